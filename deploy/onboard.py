@@ -161,9 +161,11 @@ def create_default_policy(administrator, workspace, gate):
     if workspace["spec"]["policy"] != "default" or administrator.ask("policy", "get", "default", missing=True) is not None:
         return
     spec = {"schema": "plangate.policy.v1"}
-    # Older formats of records cannot store this setting.
+    # Older formats of records cannot store these settings.
     if record_format.of_stack(gate) >= 4:
         spec["allow_revisions"] = True
+    if record_format.of_stack(gate) >= 5:
+        spec |= {"allow_release_replacements": True, "count_tag_updates_once": True}
     policy = {"id": "default", "namespace": workspace["namespace"], "owner": workspace["owner"], "spec": spec}
     administrator.ask("policy", "put", "-", "--etag", "none", stdin=json.dumps(policy))
     say("\ncreated the policy `default` with the default rules (docs/guides/policies.md)")

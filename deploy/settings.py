@@ -22,7 +22,7 @@ NAME = "[a-z][a-z0-9-]{0,39}"
 REGION = "[a-z]{2,4}(-[a-z]+)+-[0-9]"
 _WORKSPACE = {"engine": dict, "policy": str, "namespace": str, "owner": str, "plan_expiry_seconds": int, "parameters": dict, "secrets": list, "approvers": dict,
               "engine_workspace": str, "reads": list, "output_readers": list, "pull_requests": dict, "automatic_approval": bool, "reviewer": dict}
-RULE_SETS = ("basic", "everyday", "releases")
+RULE_SETS = ("basic", "everyday", "module-defaults", "releases")
 _IMAGE = {"base": str, "engines": list, "programs": list, "limits": dict, "retired_order_keys": list}
 _ENGINE = {"name": str, "version": str, "file": str, "sha256": str}
 _PROGRAM = {"path": str, "file": str, "sha256": str}

@@ -106,9 +106,10 @@ def _first_workspace(ask: Ask) -> dict[str, Any]:
 
 def _rule_sets(ask: Ask) -> list[str]:
     say("Changes without a finding can pass without a person, up to 20 a day (docs/guides/reviewer.md):")
-    say("  basic     tags, descriptions, small steps of scaling")
-    say("  everyday  the same, and new alarms, queues and private buckets, bounded increases, tuning")
-    say("  releases  another tag of an image, new code of a function. This trusts everybody who can push them")
+    say("  basic            tags, descriptions, small steps of scaling")
+    say("  everyday         the same, and new alarms, queues and private buckets, bounded increases, tuning")
+    say("  module-defaults  the same, also through public modules, with their harmless defaults")
+    say("  releases         another tag of an image, new code of a function. This trusts everybody who can push them")
     one = f"({'|'.join(RULE_SETS)})"
     answer = ask("Rule sets, like `everyday releases`, or none: a person approves all", f"|{one}([ ,]+{one})*", f"choose among {', '.join(RULE_SETS)}")
     return [name for name in RULE_SETS if name in re.split("[ ,]+", answer)]
@@ -116,6 +117,7 @@ def _rule_sets(ask: Ask) -> list[str]:
 
 def _policy(account: Account, ask: Ask) -> str:
     iam = account.client("iam")
+    say("PowerUserAccess cannot create IAM roles or policies. A plan warns if the apply role lacks a permission (docs/guides/permissions.md).")
     while name := ask("IAM policy for its applies, like PowerUserAccess, or none", r"[\w+=,.@/-]*", "write the name of one policy, not its ARN"):
         for owner in (account.number, "aws"):
             try:

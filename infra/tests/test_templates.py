@@ -135,8 +135,8 @@ def reviewers_are_asked_by_review_alone(found):
     for owner, statement in statements(found):
         actions = listed(statement["Action"])
         if "lambda:InvokeFunction" in actions and not owner.startswith("Machine"):
-            # api tries policies, for which guard records nothing; slack starts configure, which ignores its input.
-            harmless = (owner, texts(statement["Resource"])) in [("ApiRole", ["${GuardFunction.Arn}"]), ("SlackRole", ["${ConfigureFunction.Arn}"])]
+            # api and authorize try policies, for which guard records nothing; slack starts configure, which ignores its input.
+            harmless = (owner, texts(statement["Resource"])) in [("ApiRole", ["${GuardFunction.Arn}"]), ("AuthorizeRole", ["${GuardFunction.Arn}"]), ("SlackRole", ["${ConfigureFunction.Arn}"])]
             # slack passes a signed request on to itself, and checks the signature again.
             harmless |= (owner, arns(statement["Resource"])) == ("SlackRole", ["arn:aws:lambda:eu-central-1:111122223333:function:${GateName}-slack"])
             if not harmless and (owner not in ("ReviewRole", "TestReviewerRole") or arns(statement["Resource"]) != ["arn:aws:lambda:eu-central-1:111122223333:function:plangate-review-ws-*"]):

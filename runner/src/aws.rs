@@ -19,8 +19,9 @@ use aws_sdk_s3::primitives::ByteStream;
 use aws_sdk_s3::types::ServerSideEncryption;
 use aws_smithy_http_client::tls;
 use base64::Engine as _;
-use plangate_aws::{KMS, PARAMETERS_AT_ONCE, Service, get_parameters};
+use plangate_aws::{CallError, Iam, KMS, PARAMETERS_AT_ONCE, Service, get_parameters};
 use plangate_base::digest::Digest;
+use plangate_plan::document::RolePolicies;
 use plangate_records::protocol::keys::{NO_TASK_TOKEN, TASK_TOKEN};
 use plangate_records::protocol::receipt_keys::RECEIPT_SIGNATURE;
 use tokio::runtime::{Builder, Handle};
@@ -70,6 +71,7 @@ pub struct Aws {
     ssm: aws_sdk_ssm::Client,
     sts: aws_sdk_sts::Client,
     kms: Service,
+    shared: SdkConfig,
     writer: String,
     task_token: Option<String>,
 }
@@ -124,6 +126,7 @@ impl Aws {
             ssm: aws_sdk_ssm::Client::new(&shared),
             sts: aws_sdk_sts::Client::from_conf(sts),
             kms: Service::new(&signing, KMS),
+            shared,
             writer,
             task_token: invocation.task_token.clone().filter(|token| token.len() <= LONGEST_TOKEN),
         })
@@ -290,6 +293,25 @@ impl Cloud for Aws {
             session_token: Secret::new(keys.session_token),
             expires: SystemTime::try_from(keys.expiration).unwrap_or_else(|_| SystemTime::now()),
         })
+    }
+
+    fn role_policies(&self, role: &str, session: Option<&Session>, timeout: Duration) -> Result<RolePolicies> {
+        let mut config = self.shared.to_builder();
+        if let Some(Session { access_key_id, secret_access_key, session_token, .. }) = session {
+            let token = Some(session_token.expose().to_owned());
+            let keys = Credentials::new(access_key_id, secret_access_key.expose(), token, None, "session");
+            config = config.credentials_provider(SharedCredentialsProvider::new(keys));
+        }
+        let iam = role.split(':').nth(1).and_then(|partition| Iam::new(&config.build(), partition));
+        let iam = iam.ok_or_else(|| RunnerError::gate("IAM's endpoint in this partition is not known"))?;
+
+        let name = role.rsplit('/').next().unwrap_or_default();
+        let read =
+            async { Ok(RolePolicies { boundary: iam.boundary(name).await?, policies: iam.policies(name).await? }) };
+        match self.wait(async { tokio::time::timeout(timeout, read).await }) {
+            Ok(result) => result.map_err(|error: CallError| failed("reading the policies", &name, &error)),
+            Err(_) => Err(RunnerError::gate("IAM did not respond in time")),
+        }
     }
 
     fn identity_token(&self, audience: &str) -> Result<Token> {

@@ -6,10 +6,11 @@ use std::fs::OpenOptions;
 use std::io::{Read, Write as _};
 use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::Path;
-use std::time::SystemTime;
+use std::time::{Duration, SystemTime};
 
 use plangate_base::digest::Digest;
 use plangate_base::types::StoredObject;
+use plangate_plan::document::RolePolicies;
 
 use crate::error::{Result, RunnerError, io};
 use crate::stop::Stop;
@@ -175,6 +176,12 @@ pub trait Cloud: LargeObjects + Send + Sync {
     /// # Errors
     /// The service cannot be reached or refuses.
     fn assume(&self, role: &str, external_id: &str, run: &str) -> Result<Session>;
+
+    /// Reads the policies of the role with this ARN, as the task or with a `session` in the role's account.
+    ///
+    /// # Errors
+    /// The service refuses, or does not respond within `timeout`.
+    fn role_policies(&self, role: &str, session: Option<&Session>, timeout: Duration) -> Result<RolePolicies>;
 
     /// A token for `audience` that lasts as long as possible (`sts:GetWebIdentityToken`).
     ///

@@ -15,6 +15,7 @@ mod partial;
 mod pinned_providers;
 pub(crate) mod plan;
 pub(crate) mod plan_document;
+mod preflight;
 pub(crate) mod prepare;
 mod publish;
 pub(crate) mod reads;

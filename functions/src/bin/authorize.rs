@@ -11,5 +11,5 @@ pub(crate) async fn main() -> Result<(), lambda_runtime::Error> {
 }
 
 async fn handle(clients: &'static Clients, input: StepInput, now: Timestamp) -> Result<TaskParameters, FunctionError> {
-    Ok(authorize(&clients.context(now), &clients.signer, &input.run).await?)
+    Ok(authorize(&clients.context(now), &clients.signer, &clients.guard_function(), &input.run).await?)
 }

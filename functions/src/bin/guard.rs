@@ -1,5 +1,5 @@
-//! The function `guard`: evaluates the guardrails on a plan. The state machine calls it for each run, and `api` to try a policy on a past
-//! run, which changes nothing.
+//! The function `guard`: evaluates the guardrails on a plan. The state machine calls it for each run, and `api` and `authorize` to try another
+//! policy on a run, which changes nothing.
 
 use std::process::ExitCode;
 

@@ -25,6 +25,10 @@
   Effect: Allow
   Action: s3:PutObject
   Resource: !Sub "${ExchangeBucket.Arn}/waiting/*/handover"
+- Sid: CheckNewForbidRules # only few functions open plan documents, and guard records nothing then
+  Effect: Allow
+  Action: lambda:InvokeFunction
+  Resource: !GetAtt GuardFunction.Arn
 - Sid: SignApplyOrders
   Effect: Allow
   Action: kms:Sign

@@ -99,7 +99,7 @@ fn ready(context: &mut PhaseContext<'_>) -> Result<Ready> {
     let copies = Copies::of_plan_file(&artifact, context)?;
     let former = hidden_places::of_plan_file(&artifact, context)?;
     let new = new_attributes::of_plan_file(&artifact, context)?;
-    let document = sections::add(document, context.order, &prepared, &copies, &former, &new, &context.config.region)?;
+    let document = sections::add(document, context, &prepared, &copies, &former, &new)?;
     let withhold = check_projection(&document, &approved, is_signed)?;
     if let Some(given) = given {
         given.check(&prepared, &document)?;

@@ -108,7 +108,7 @@ fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared, pac
         let detail = format!("the plan file with what the plan wrote exceeds {} bytes", limits.artifact_bytes);
         return Err(RunnerError::failed(FailureReason::PlanErrored, detail));
     }
-    let document = sections::add(document, context.order, prepared, &copies, &former, &new, &context.config.region)?;
+    let document = sections::add(document, context, prepared, &copies, &former, &new)?;
 
     let sealed = &context.order.sealed;
     let artifact_key = artifact_key(&context.order.run);

@@ -1,21 +1,22 @@
 //! The sections that the runner adds to the engine's plan document. They contain what the engine does not mention.
 
+use plangate_base::types::Phase;
 use plangate_bundle::Dialect;
 use plangate_plan::document::{
-    FORMER_SECTION, NEW_ATTRIBUTES_SECTION, NewAttributes, ORIGIN_SECTION, PROGRAMS_SECTION, PROVIDERS_SECTION,
-    PlanDocument, PlanOrigin, REFERENCES_SECTION, is_aws_provider,
+    FORMER_SECTION, NEW_ATTRIBUTES_SECTION, NewAttributes, ORIGIN_SECTION, PERMISSIONS_SECTION, PROGRAMS_SECTION,
+    PROOFS_SECTION, PROVIDERS_SECTION, PlanDocument, PlanOrigin, REFERENCES_SECTION, is_aws_provider,
 };
 use plangate_plan::setup::{PlanSetup, SETUP_SECTION};
 use plangate_records::failure::FailureReason;
-use plangate_records::protocol::order::WorkOrder;
 use plangate_secrets::{RedactionPolicy, RulesVersion, SecretInputs, find_secrets};
 use serde::Serialize;
 
 use crate::error::{Result, RunnerError};
+use crate::phase_context::PhaseContext;
 use crate::phases::copies::Copies;
 use crate::phases::hidden_places::Former;
 use crate::phases::prepare::Prepared;
-use crate::phases::{ephemeral, redaction};
+use crate::phases::{ephemeral, preflight, redaction};
 
 /// Adds the sections and the marks of computed values to `document`. The apply adds them again, because a projection is also made of them.
 ///
@@ -23,13 +24,13 @@ use crate::phases::{ephemeral, redaction};
 /// The document is not a JSON object.
 pub(crate) fn add(
     document: Vec<u8>,
-    order: &WorkOrder,
+    context: &mut PhaseContext<'_>,
     prepared: &Prepared,
     copies: &Copies,
     former: &Former,
     new_attributes: &NewAttributes,
-    region: &str,
 ) -> Result<Vec<u8>> {
+    let (order, region) = (context.order, &context.config.region);
     let configuration = &prepared.configuration;
     let mut variables = prepared.variables.recorded(configuration, &document)?;
     // They can lead a provider elsewhere, so approvers see and sign them.
@@ -86,9 +87,13 @@ pub(crate) fn add(
     drop(find_secrets(&RedactionPolicy::default(), inputs));
 
     origin.copies.extend(plan.secret_texts().iter().cloned());
-    let references = section(REFERENCES_SECTION, &configuration.sole_references(&plan))?;
+    let mut of_plan = section(REFERENCES_SECTION, &configuration.references_by_rules_4(&plan))?;
+    of_plan.extend(section(PROOFS_SECTION, &configuration.proofs(&plan, &prepared.modules.secret_variables))?);
+    if order.phase == Phase::Plan {
+        of_plan.extend(section(PERMISSIONS_SECTION, &preflight::read_roles(context, &plan))?);
+    }
     let mut marked = plan.to_marked_json();
-    marked.splice(1..=first_origin.len(), [section(ORIGIN_SECTION, &origin)?, references].concat());
+    marked.splice(1..=first_origin.len(), [section(ORIGIN_SECTION, &origin)?, of_plan].concat());
     Ok(marked)
 }
 

@@ -38,6 +38,15 @@ impl Cloud for Bucket {
         Err(RunnerError::gate("not here"))
     }
 
+    fn role_policies(
+        &self,
+        _: &str,
+        _: Option<&Session>,
+        _: std::time::Duration,
+    ) -> Result<plangate_plan::document::RolePolicies> {
+        Err(RunnerError::gate("not here"))
+    }
+
     fn assume(&self, _: &str, _: &str, _: &str) -> Result<Session> {
         Err(RunnerError::gate("not here"))
     }

@@ -184,6 +184,15 @@ impl Cloud for Memory {
         Ok(self.caller.lock().unwrap().clone())
     }
 
+    fn role_policies(
+        &self,
+        _: &str,
+        _: Option<&Session>,
+        _: Duration,
+    ) -> Result<plangate_plan::document::RolePolicies> {
+        Err(RunnerError::gate("not here"))
+    }
+
     fn assume(&self, role: &str, external_id: &str, run: &str) -> Result<Session> {
         self.check("assume", role)?;
         let mut assumed = self.assumed.lock().unwrap();

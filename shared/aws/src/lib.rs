@@ -1,11 +1,14 @@
 //! AWS calls that the control plane, the runner and the CLI share, and a client for services without an SDK crate.
 
 mod endpoint;
+mod iam;
 mod kms;
 mod parameters;
 mod service;
+mod xml;
 
 pub use endpoint::ServiceEndpoint;
+pub use iam::Iam;
 pub use kms::{KMS, sign};
 pub use parameters::{PARAMETERS_AT_ONCE, get_parameters};
 pub use service::{CallError, Names, Post, Service};

@@ -35,6 +35,7 @@ use serde::de::DeserializeOwned;
 use serde_json::Value;
 
 use crate::endpoint::ServiceEndpoint;
+use crate::xml;
 
 /// Why a call has no answer.
 pub type CallError = SdkError<ErrorMetadata, HttpResponse>;
@@ -181,10 +182,12 @@ fn unsigned(request: Post) -> Result<HttpRequest, BoxError> {
 /// The error that a service names, in a header or in its answer: `namespace#Code:address` at its longest.
 fn error(answer: &HttpResponse) -> ErrorMetadata {
     let body: Value = answer.body().bytes().and_then(|body| serde_json::from_slice(body).ok()).unwrap_or_default();
+    let in_xml = answer.body().bytes().and_then(|body| xml::text(str::from_utf8(body).ok()?, "Code"));
     let named = answer
         .headers()
         .get("x-amzn-errortype")
-        .or_else(|| ["code", "__type"].iter().find_map(|name| body.get(name)?.as_str()));
+        .or_else(|| ["code", "__type"].iter().find_map(|name| body.get(name)?.as_str()))
+        .or(in_xml.as_deref());
     let code = named.and_then(|named| named.split(':').next()?.rsplit('#').next());
     code.map_or_else(ErrorMetadata::default, |code| ErrorMetadata::builder().code(code).build())
 }

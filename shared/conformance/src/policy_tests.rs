@@ -25,7 +25,7 @@ pub struct FailedCase {
 pub fn run(engine: &dyn RuleEngine, policy: &Policy, case: &TestCase) -> Result<(), FailedCase> {
     let failed = |problem: String| FailedCase { name: case.name.clone(), problem };
     if let Some(unknown) = case.findings.iter().find(|expected| !has_reason(expected)) {
-        return Err(failed(format!("expects `{unknown}`, which is not a reason; see docs/guides/policies.md")));
+        return Err(failed(format!("expects `{unknown}`, which is not a reason; see docs/reference/reasons.md")));
     }
     let bytes = case.plan_document().map_err(|problem| failed(format!("cannot be run: {problem}")))?;
     let document = PlanDocument::parse_untrusted(&bytes);
@@ -33,6 +33,14 @@ pub fn run(engine: &dyn RuleEngine, policy: &Policy, case: &TestCase) -> Result<
     let projection = document.as_ref().ok().map(|document| Projection::from_plan(document, &withhold));
     let context = GuardContext::default();
     let outcome = Guardrails::evaluate_with(engine, document.as_ref(), projection.as_ref(), policy, &context);
+    let forbidding = BTreeSet::from_iter(outcome.forbid().iter().filter(|one| one.is_blocking()).map(|one| &one.name));
+    if let Some(expected) = case.forbidden_by.as_ref().filter(|names| BTreeSet::from_iter(*names) != forbidding) {
+        return Err(failed(format!(
+            "expects `forbidden_by: {expected:?}`, but the result is {:?}",
+            Vec::from_iter(forbidding)
+        )));
+    }
+
     let findings = outcome.findings();
     let all_found = case.findings.iter().all(|expected| findings.iter().any(|finding| names(expected, finding)));
     // Cases that were written for release 0.2 do not know these reasons. They hold as long as a person decides.
@@ -86,6 +94,18 @@ mod tests {
 
     fn case(changes: Value, findings: Value) -> Value {
         json!({ "name": "n", "changes": changes, "findings": findings })
+    }
+
+    #[test]
+    fn a_case_can_name_the_entries_that_forbid_it() {
+        let holds = |kind: &str, names: Value| {
+            let mut case =
+                case(json!([{ "address": "random_pet.a", "action": "delete" }]), json!(["protected-resource-deleted"]));
+            case["forbidden_by"] = names;
+            result(json!({ "forbid": [{ "name": "keep", "message": "No.", "types": [kind] }] }), case).is_ok()
+        };
+        assert!(holds("random_pet", json!(["keep"])) && holds("random_pte", json!([])));
+        assert!(!holds("random_pte", json!(["keep"])) && !holds("random_pet", json!([])));
     }
 
     #[test]

@@ -5,6 +5,7 @@
 //! wait, and `authorize` refuses a run with one that nobody was shown.
 
 pub(crate) mod facts;
+pub(crate) mod forbidden;
 mod late_findings;
 pub(crate) mod rule;
 pub(crate) mod shown;

@@ -3,6 +3,7 @@
 pub mod counted;
 pub mod fixture;
 pub mod large_gate;
+pub mod trials;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound;

@@ -44,6 +44,7 @@ use crate::policy::{AccessWidening, Policy};
 use crate::resolved_policies::ResolvedPolicies;
 
 pub(super) use existing_rules::ExistingRules;
+pub(super) use iam::AllowedActions;
 pub(super) use origins::Origins;
 pub(super) use redacted_policies::describe_visible_part;
 pub(super) use sentences::describe;

@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::description::Grade;
 use crate::finding::Reason;
+use crate::selector::Selector;
 
 /// The most rules of a policy.
 const MAX_RULES: usize = 20;
@@ -50,20 +51,17 @@ const fn one() -> u8 {
 }
 
 impl ApprovalRule {
-    /// Whether the rule is about certain resources only.
+    /// Returns which findings the rule is about.
     #[must_use]
-    pub const fn is_about_resources(&self) -> bool {
-        !(self.types.is_empty() && self.addresses.is_empty())
-    }
-
-    /// The reasons that the rule names, or all of them.
-    pub fn reasons(&self) -> impl Iterator<Item = Reason> {
-        let named = |reason: &&Reason| {
-            let is_implied =
-                if self.grades.is_empty() { self.reasons.is_empty() } else { **reason == Reason::AccessWidened };
-            is_implied || self.reasons.iter().any(|code| code == reason.code())
-        };
-        Reason::ALL.iter().filter(named).copied()
+    pub fn selector(&self) -> Selector<'_> {
+        Selector {
+            reasons: &self.reasons,
+            grades: &self.grades,
+            rules: &[],
+            types: &self.types,
+            addresses: &self.addresses,
+            includes_children: false,
+        }
     }
 }
 

@@ -3,74 +3,26 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::ids::DocumentId;
-use plangate_base::pattern::Pattern;
-use plangate_plan::address::type_of_address;
-use plangate_plan::document::PlanDocument;
 
-use crate::approval_rules::ApprovalRule;
-use crate::description::{Description, Grade};
-use crate::finding::{Finding, Reason};
-use crate::policy::{AccessWidening, Policy, ProtectedFrom};
+use crate::finding::Finding;
+use crate::policy::Policy;
 use crate::record::{FindingRecord, RequiredApproval};
-
-/// What a rule compares with a finding: the reason, and the addresses of the resource.
-struct Found<'f> {
-    reason: Reason,
-    address: Option<&'f str>,
-    /// The address before a move. A move must not avoid a rule.
-    previous: Option<&'f str>,
-    /// The grades as which it counts.
-    grades: Vec<Grade>,
-}
-
-/// The approvals that a plan with these findings needs. The findings have the addresses of `document`. One without a
-/// description at its position counts as every grade.
-pub(super) fn required(
-    document: Option<&PlanDocument<'_>>,
-    policy: &Policy,
-    findings: &[Finding],
-    descriptions: &[Option<Description>],
-) -> Vec<RequiredApproval> {
-    if policy.approvals.is_empty() {
-        return Vec::new();
-    }
-    let rows = document.map_or(&[][..], |document| &document.planned().rows);
-    let moved: BTreeMap<&str, &str> = rows
-        .iter()
-        .filter_map(|row| Some((row.address.as_ref(), row.details.as_deref()?.previous.as_deref()?)))
-        .collect();
-    let found = findings.iter().enumerate().map(|(at, finding)| {
-        let description = descriptions.get(at).and_then(Option::as_ref);
-        let description =
-            description.filter(|one| finding.reason != Reason::AccessNotUnderstood || one.is_of_references);
-        let grades =
-            Grade::ALL.iter().copied().filter(|grade| description.is_none_or(|one| one.counts_as(*grade))).collect();
-        let address = finding.address.as_deref();
-        Found { reason: finding.reason, address, previous: address.and_then(|at| moved.get(at).copied()), grades }
-    });
-    of_found(policy, &found.collect::<Vec<_>>())
-}
+use crate::selector::Found;
 
 /// Whether the approvals that a run records include all that follow from its recorded findings. They do not if a function evaluated the
 /// run that does not know the rules of the policy, or if somebody has changed the record.
 #[must_use]
 pub fn are_recorded(policy: &Policy, findings: &[FindingRecord], recorded: &[RequiredApproval]) -> bool {
-    let found = findings.iter().map(|finding| Found {
-        reason: Reason::of_code(&finding.reason).unwrap_or(Reason::GuardrailError),
-        address: finding.address.as_deref(),
-        previous: None,
-        // A record has no grades, and all wider access counts as this one.
-        grades: vec![Grade::FurtherActions],
-    });
+    let found = findings.iter().map(Found::from_record);
     let covers = |needed: &RequiredApproval| {
         recorded.iter().any(|one| (needed.group.is_none() || one.group == needed.group) && one.people >= needed.people)
     };
-    of_found(policy, &found.collect::<Vec<_>>()).iter().all(covers)
+    required(policy, &found.collect::<Vec<_>>()).iter().all(covers)
 }
 
 /// Adds the approvals that `findings` require to those that a run has `recorded`.
 pub fn add_required_approvals(policy: &Policy, findings: &[Finding], recorded: &mut Vec<RequiredApproval>) {
-    for needed in required(None, policy, findings, &[]) {
+    for needed in required(policy, &Found::all(None, findings, &[])) {
         let Some(known) = recorded.iter_mut().find(|known| known.group == needed.group) else {
             recorded.push(needed);
             continue;
@@ -82,12 +34,13 @@ pub fn add_required_approvals(policy: &Policy, findings: &[Finding], recorded: &
     }
 }
 
-fn of_found(policy: &Policy, found: &[Found<'_>]) -> Vec<RequiredApproval> {
+/// The approvals that a plan with these findings needs.
+pub(super) fn required(policy: &Policy, found: &[Found<'_>]) -> Vec<RequiredApproval> {
     // Each person counts for every rule, so of several rules with the same group the highest number is enough.
     let mut groups: BTreeMap<Option<&DocumentId>, (u8, BTreeSet<&str>)> = BTreeMap::new();
     for rule in &policy.approvals {
         let reasons: BTreeSet<&str> =
-            found.iter().filter(|one| is_meant(rule, one, policy)).map(|one| one.reason.code()).collect();
+            found.iter().filter(|one| rule.selector().may_match(one, policy)).map(|one| one.reason.code()).collect();
         if !reasons.is_empty() {
             let (people, all) = groups.entry(rule.group.as_ref()).or_default();
             *people = rule.people.max(*people);
@@ -103,138 +56,13 @@ fn of_found(policy: &Policy, found: &[Found<'_>]) -> Vec<RequiredApproval> {
         .collect()
 }
 
-fn is_meant(rule: &ApprovalRule, found: &Found<'_>, policy: &Policy) -> bool {
-    let has_grade = rule.grades.is_empty() || rule.grades.iter().any(|grade| found.grades.contains(grade));
-    let counts_as_widened =
-        found.reason == Reason::AccessNotUnderstood && rule.reasons().all(|reason| reason != found.reason);
-    if (found.reason == Reason::AccessWidened || counts_as_widened) && !has_grade {
-        return false;
-    }
-    if rule.is_about_resources() {
-        match found.address {
-            Some(address) if type_of_address(address).is_some() => {
-                let covers = |address: &&str| {
-                    let matches = |patterns: &[Pattern], text: Option<&str>| {
-                        patterns.is_empty() || text.is_some_and(|text| patterns.iter().any(|one| one.matches(text)))
-                    };
-                    matches(&rule.types, type_of_address(address)) && matches(&rule.addresses, Some(address))
-                };
-                if ![Some(address), found.previous].iter().flatten().any(covers) {
-                    return false;
-                }
-            }
-            // This finding is about no resource. It counts if it hides one that may be.
-            _ => return rule.reasons().any(|reason| reason != found.reason && may_hide(found.reason, reason, policy)),
-        }
-    }
-    rule.reasons().any(|reason| reason == found.reason || may_hide(found.reason, reason, policy))
-}
-
-/// Whether the guardrails may have missed a finding with the reason `missed`, because there is one with the reason `found` (`R32`).
-fn may_hide(found: Reason, missed: Reason, policy: &Policy) -> bool {
-    match found {
-        Reason::GuardrailError | Reason::UnknownAction => true,
-        Reason::AccessNotUnderstood => missed == Reason::AccessWidened,
-        // The plan does not show what is overwritten, such as a denial in a bucket's policy.
-        Reason::SameObject => missed == Reason::AccessWidened || missed.is_harm(),
-        // The resources that are left out are not compared, and one of them may have the same object.
-        Reason::PartialPlan => missed == Reason::SameObject || may_hide(Reason::SameObject, missed, policy),
-        Reason::CustomRuleError => missed == Reason::CustomRuleDenied,
-        // The custom rules do not get such a projection.
-        Reason::ProjectionOverBudget => missed == Reason::CustomRuleDenied && policy.own_rules.is_some(),
-        _ => false,
-    }
-}
-
-/// A rule that can never apply, in words: the policy does not report what it names.
-#[must_use]
-pub fn never_applies(policy: &Policy) -> Option<String> {
-    policy.approvals.iter().find_map(|rule| {
-        let graded = rule.grades.first().map(|_| Reason::AccessWidened.code());
-rule.reasons.iter().map(String::as_str).chain(graded).find_map(|name| {
-            let reason = Reason::of_code(name)?;
-            if fails_the_run(reason) {
-                return Some(format!("`approvals` names `{name}`, and a run with this reason fails before a decision"));
-            }
-            if rule.is_about_resources() && is_about_the_plan(reason) {
-                return Some(format!(
-                    "`approvals` has `types` or `addresses` for `{name}`, which is about the whole plan: give it an entry of its own"
-                ));
-            }
-            let setting = reason.setting().filter(|_| !is_reported(policy, rule, reason))?;
-            Some(format!("`approvals` names `{name}`, and `{setting}` is set so that no plan has such a finding"))
-        })
-    })
-}
-
-const fn fails_the_run(reason: Reason) -> bool {
-    matches!(
-        reason,
-        Reason::PlanUnparseable | Reason::PlanFormatUnsupported | Reason::PlanErrored | Reason::PlanInconsistent
-    )
-}
-
-const fn is_about_the_plan(reason: Reason) -> bool {
-    reason.is_broken_condition()
-        || matches!(
-            reason,
-            Reason::PlanIncomplete
-                | Reason::ManagesGate
-                | Reason::PolicyPatternUseless
-                | Reason::ProviderChanged
-                | Reason::ProviderRoleUnconfirmed
-                | Reason::ProviderVersionUnlocked
-                | Reason::ChangeCountExceeded
-                | Reason::ProjectionOverBudget
-                | Reason::OutputChanged
-                | Reason::OutputRemoved
-                | Reason::DestroyRequested
-                | Reason::Rollback
-                | Reason::StoppedChange
-                | Reason::MadeCurrent
-                | Reason::RefreshOnly
-                | Reason::PartialPlan
-                | Reason::CheckFailed
-                | Reason::UnlockRequested
-        )
-}
-
-/// Whether a plan can have a finding with this reason for which the rule is meant.
-fn is_reported(policy: &Policy, rule: &ApprovalRule, reason: Reason) -> bool {
-    use ProtectedFrom::{Any, Delete, Forget, Replace};
-    let overlap = |some: &[Pattern], others: &[Pattern]| {
-        some.is_empty() || others.is_empty() || some.iter().any(|one| others.iter().any(|other| one.overlaps(other)))
-    };
-    let protects = |from: &[ProtectedFrom]| {
-        policy.protect.iter().any(|protect| {
-            protect.on.iter().any(|on| from.contains(on))
-                && overlap(&protect.types, &rule.types)
-                && overlap(&protect.addresses, &rule.addresses)
-        })
-    };
-    let max = &policy.max_changes;
-    match reason {
-        Reason::ProtectedDeleted => protects(&[Any, Delete]),
-        Reason::ProtectedReplaced => protects(&[Any, Delete, Forget, Replace]),
-        Reason::ProtectedForgotten => protects(&[Any, Forget]),
-        Reason::ProtectedChanged => protects(&[Any]),
-        Reason::ChangeCountExceeded => {
-            [max.total, max.create, max.update, max.delete, max.replace].iter().any(Option::is_some)
-        }
-        Reason::TypeNotAllowed => policy.allowed_types.is_some(),
-        Reason::ProviderNotAllowed => policy.allowed_providers.is_some(),
-        Reason::OutputChanged => policy.deny_output_changes,
-        Reason::DriftPresent => policy.deny_drift,
-        Reason::AccessWidened | Reason::AccessNotUnderstood => policy.access_widening == AccessWidening::Deny,
-        Reason::CustomRuleDenied | Reason::CustomRuleError => policy.own_rules.is_some(),
-        _ if reason.is_harm() => policy.deny_harm,
-        _ => true,
-    }
-}
-
 #[cfg(test)]
 mod tests {
+    use plangate_plan::address::type_of_address;
+    use plangate_plan::document::PlanDocument;
+
     use super::*;
+    use crate::{Reason, never_applies};
 
     fn policy(approvals: &str) -> Policy {
         let text = format!(r#"{{"schema":"plangate.policy.v1","approvals":{approvals}}}"#);
@@ -251,7 +79,7 @@ mod tests {
         let of = |one: &RequiredApproval| {
             format!("{} {}", one.group.as_ref().map_or("anybody", DocumentId::as_str), one.people)
         };
-        required(None, policy, &findings, &[]).iter().map(of).collect::<Vec<_>>().join(", ")
+        required(policy, &Found::all(None, &findings, &[])).iter().map(of).collect::<Vec<_>>().join(", ")
     }
 
     const DATABASES: &str = r#"[
@@ -302,8 +130,8 @@ mod tests {
         );
         let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
         let deleted = [finding(Reason::ProtectedDeleted, "random_pet.a")];
-        assert_eq!(required(Some(&document), &policy, &deleted, &[]).len(), 1);
-        assert_eq!(required(None, &policy, &deleted, &[]), []);
+        assert_eq!(required(&policy, &Found::all(Some(&document), &deleted, &[])).len(), 1);
+        assert_eq!(required(&policy, &Found::all(None, &deleted, &[])), []);
     }
 
     #[test]

@@ -14,6 +14,9 @@ use crate::policy::CustomRules;
 /// The longest id of a rule, in bytes.
 const MAX_ID_BYTES: usize = 64;
 
+/// The id of a denial that has none of its own.
+pub(super) const UNNAMED_RULE: &str = "deny";
+
 /// A denial by a custom rule. The message of the rule is dropped, because a finding never contains a value.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Denial {
@@ -76,12 +79,12 @@ pub(super) fn check(
     let known: BTreeSet<&str> = view.resources.iter().map(|resource| resource.address.as_ref()).collect();
     findings.extend(denials.into_iter().map(|denial| Finding {
         address: denial.address.filter(|address| known.contains(address.as_str())),
-        path: Some(if is_valid_id(&denial.rule) { denial.rule } else { "deny".to_owned() }),
+        path: Some(if is_valid_id(&denial.rule) { denial.rule } else { UNNAMED_RULE.to_owned() }),
         ..Finding::plan(Reason::CustomRuleDenied)
     }));
 }
 
-fn is_valid_id(text: &str) -> bool {
+pub(super) fn is_valid_id(text: &str) -> bool {
     let valid = text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"._-".contains(&byte));
     valid && (1..=MAX_ID_BYTES).contains(&text.len())
 }

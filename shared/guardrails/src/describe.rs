@@ -13,7 +13,7 @@ use crate::objects::Sentences;
 use crate::record::FindingRecord;
 use crate::revisions::is_revision;
 use crate::severity::Severity;
-use crate::{harm, sides};
+use crate::{harm, permissions, sides};
 
 const PLAN_ROLE: &str = "The plan role gains permissions, which every plan can use before it is reviewed";
 const PLAN_ROLE_REMEDY: &str = "Name the apply role or your administrators instead of `aws_caller_identity`";
@@ -86,7 +86,7 @@ pub fn describe<'f>(
             let text = format!("A new revision of {OBJECT} requires manual approval");
             Some(Description::graded(text, []).with_severity(Severity::Low))
         } else {
-            description(finding)
+            permissions::describe(finding).or_else(|| description(finding))
         };
 
         let is_about_itself = Reason::of_code(&finding.reason).is_some_and(Reason::is_about_objects);

@@ -167,8 +167,18 @@ impl Description {
     /// Whether a rule of `approvals` for `grade` applies. Wider access must not need fewer people than a part of it.
     #[must_use]
     pub fn counts_as(&self, grade: Grade) -> bool {
-        let has = |grade| self.grades.contains(&grade) || self.possible.contains(&grade);
-        has(grade) || grade == Grade::FurtherActions || grade == Grade::OtherAccount && has(Grade::Public)
+        self.has(grade) || self.possible.iter().any(|possible| possible.includes(grade))
+    }
+
+    /// Whether the projection shows `grade`, or one that includes it.
+    pub(super) fn has(&self, grade: Grade) -> bool {
+        grade == Grade::FurtherActions || self.grades.iter().any(|shown| shown.includes(grade))
+    }
+}
+
+impl Grade {
+    fn includes(self, other: Self) -> bool {
+        self == other || (self, other) == (Self::Public, Self::OtherAccount)
     }
 }
 

@@ -12,12 +12,16 @@ pub mod approval_rules;
 mod approvals;
 pub mod consequences;
 mod custom_rules;
+mod dead_entries;
 mod describe;
 mod description;
+mod empty_blocks;
 mod finding;
+pub mod forbid;
 mod harm;
 mod object_name;
 pub mod objects;
+pub mod permissions;
 mod plan_rules;
 mod plangate_resources;
 pub mod policy;
@@ -28,6 +32,7 @@ pub mod reassembly;
 pub mod record;
 mod resolved_policies;
 pub mod revisions;
+pub mod selector;
 mod severity;
 mod sides;
 pub mod test_case;
@@ -40,18 +45,22 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
 use plangate_base::digest::Digest;
-use plangate_plan::document::{DocumentError, PlanDocument};
+use plangate_plan::address::type_of_address;
+use plangate_plan::document::{DocumentError, PlanDocument, Row};
 use plangate_projection::{Projection, ProjectionView};
 use plangate_secrets::plain_credentials;
 
+use crate::forbid::ForbidMatch;
 use crate::policy::Policy;
 use crate::record::{FindingRecord, GuardrailRecord, RequiredApproval, RuleSetRecord};
 use crate::resolved_policies::ResolvedPolicies;
+use crate::selector::Found;
 
 pub use access::is_about_access;
 pub use access::tags::DESCRIBING_TAGS;
-pub use approvals::{add_required_approvals, are_recorded, never_applies};
+pub use approvals::{add_required_approvals, are_recorded};
 pub use custom_rules::{Denial, NoRuleEngine, RuleEngine, RuleResult};
+pub use dead_entries::never_applies;
 pub use describe::{Described, describe};
 pub use description::{Description, Grade, code};
 pub use finding::{Finding, Reason};
@@ -70,7 +79,7 @@ const MAX_RECORDED_BYTES: usize = 64 * 1024;
 const MAX_RANKED_BYTES: usize = 4 * 1024 * 1024;
 
 /// The version of the rules. Increase it with each change that could affect the result for any plan.
-const VERSION: &str = "9";
+const VERSION: &str = "10";
 
 /// The identity of the built-in rules. The record of a run names the rules that evaluated it (`R33`).
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -94,6 +103,8 @@ pub enum Outcome {
         findings: Vec<Finding>,
         /// Who must approve, if the policy names more than one person or a group for these findings.
         approvals: Vec<RequiredApproval>,
+        /// The entries of `forbid` that match.
+        forbid: Vec<ForbidMatch>,
     },
 }
 
@@ -102,6 +113,8 @@ pub enum Outcome {
 #[derive(Debug, PartialEq, Eq)]
 pub struct Eligible {
     policy: Digest,
+    /// Matches in warn mode. Any other match has a finding.
+    warnings: Vec<ForbidMatch>,
 }
 
 impl Eligible {
@@ -118,7 +131,8 @@ impl Eligible {
     #[must_use]
     pub fn recorded(record: &GuardrailRecord) -> Option<Self> {
         let clean = record.eligible && record.findings.is_empty() && record.findings_total == 0;
-        (clean && record.rule_set == Guardrails::rule_set().into()).then_some(Self { policy: record.policy })
+        (clean && record.rule_set == Guardrails::rule_set().into())
+            .then(|| Self { policy: record.policy, warnings: record.forbid.clone() })
     }
 }
 
@@ -142,8 +156,9 @@ impl Guardrails {
         let mut text = format!("{ID}\n{VERSION}\n");
         let reasons = Reason::ALL.iter().map(|reason| reason.code());
         let access = access::digest_lines();
-        let programs = plan_rules::PROGRAM_TYPES.iter().copied().chain(revisions::TYPES.map(|(kind, _)| kind));
-        let tables = harm::digest_lines().chain(objects::digest_lines());
+        let replaced = revisions::TYPES.into_iter().chain(revisions::RELEASE_TYPES).map(|(kind, _)| kind);
+        let programs = plan_rules::PROGRAM_TYPES.iter().copied().chain(replaced);
+        let tables = harm::digest_lines().chain(objects::digest_lines()).chain(permissions::digest_lines());
         for line in reasons.chain(access.iter().map(String::as_str)).chain(programs).chain(tables) {
             text.push_str(line);
             text.push('\n');
@@ -184,10 +199,14 @@ impl Guardrails {
             Ok(document) => {
                 plan_rules::check(document, policy, &mut findings);
                 plangate_resources::check(document, policy, context, &mut findings);
-                let policies = ResolvedPolicies::of(document, projection);
+                let mut policies = ResolvedPolicies::of(document, projection);
+                if policy.allow_release_replacements {
+                    policies.follow_next_versions(document);
+                }
                 access::check(document, &policies, policy, context, &mut findings);
                 access::contents::check(document, policy, context.account.as_deref(), &mut findings);
                 harm::check(document, &policies, policy, &mut findings);
+                permissions::check(document, &mut findings);
                 let redactions = policy.withhold().unwrap_or_default();
                 if let Some(projection) = projection {
                     objects::check(
@@ -225,14 +244,35 @@ impl Guardrails {
         } else if let (Some(rules), Ok(document), Some(projection)) = (&policy.own_rules, document, projection) {
             custom_rules::check(engine, rules, document, projection, &mut findings);
         }
+        if context.is_standalone {
+            findings.retain(|finding| !needs_installation(finding, policy));
+        }
         if findings.is_empty() {
-            return Outcome::Eligible(Eligible { policy: policy.digest() });
+            let warnings = forbid::matches(policy, rows(document.ok()), &[], projection);
+            return Outcome::Eligible(Eligible { policy: policy.digest(), warnings });
         }
         if let Some(format) = context.format {
             findings.iter_mut().for_each(|finding| finding.use_code_of(format));
         }
         ineligible(&findings, document.ok(), projection, policy, context)
     }
+}
+
+/// Whether a finding makes no sense without an installation.
+fn needs_installation(finding: &Finding, policy: &Policy) -> bool {
+    match finding.reason {
+        Reason::TouchesGate => policy.gate_resources.is_empty(),
+        Reason::PlanRoleGranted => true,
+        // A run reports only the states that belong to no workspace.
+        Reason::ProgramExecution => {
+            finding.address.as_deref().and_then(type_of_address) == Some("terraform_remote_state")
+        }
+        _ => false,
+    }
+}
+
+fn rows<'d, 'a>(document: Option<&'d PlanDocument<'a>>) -> &'d [Row<'a>] {
+    document.map_or(&[], |document| &document.planned().rows)
 }
 
 /// The outcome with these findings, which have the addresses of `document`.
@@ -249,13 +289,13 @@ fn ineligible(
         findings.iter().map(|one| Finding { address: one.address.as_deref().and_then(displayed), ..one.clone() });
     let shown: Vec<Finding> = shown.collect();
 
-    let is_graded = policy.approvals.iter().any(|rule| !rule.grades.is_empty());
+    let is_graded = !policy.forbid.is_empty() || policy.approvals.iter().any(|rule| !rule.grades.is_empty());
     let is_ranked =
         shown.len() > MAX_RECORDED_FINDINGS && projection.is_some_and(|made| made.bytes().len() <= MAX_RANKED_BYTES);
     let needs_view = is_ranked || is_graded && shown.iter().any(|one| one.reason.is_described());
     let view = projection.filter(|_| needs_view).and_then(|made| ProjectionView::parse(made.bytes()).ok());
     let records: Vec<FindingRecord> = shown.iter().map(FindingRecord::from).collect();
-    let described = describe(&records, view.as_ref(), context.account.as_deref()).into_iter();
+    let described = describe(&records, view.as_ref(), context.account.as_deref());
     let consequences = view.as_ref().filter(|_| is_ranked).map(consequences::consequences).unwrap_or_default();
     let losses: BTreeMap<_, _> =
         consequences.iter().filter_map(|one| Some((one.address, one.description.severity()?))).collect();
@@ -263,8 +303,11 @@ fn ineligible(
         let loss = one.finding.address.as_deref().and_then(|address| losses.get(address));
         loss.map_or(one.rank(), |severity| one.rank().min((*severity, 0)))
     };
-    let (ranks, descriptions): (Vec<_>, Vec<_>) = described.map(|one| (rank(&one), one.description)).unzip();
-    let approvals = approvals::required(document, policy, findings, &descriptions);
+    let ranks = described.iter().map(rank);
+    let has_entries = !(policy.approvals.is_empty() && policy.forbid.is_empty());
+    let found = if has_entries { Found::all(document, findings, &described) } else { Vec::new() };
+    let approvals = approvals::required(policy, &found);
+    let forbid = forbid::matches(policy, rows(document), &found, projection);
 
     let mut ranked: Vec<(Finding, _)> = shown.into_iter().zip(ranks).collect();
     ranked.sort_unstable();
@@ -276,7 +319,7 @@ fn ineligible(
         let (firsts, others): (Vec<_>, Vec<_>) = ranked.into_iter().partition(|(one, _)| reasons.insert(one.reason));
         ranked = [firsts, others].concat();
     }
-    Outcome::Ineligible { findings: ranked.into_iter().map(|(finding, _)| finding).collect(), approvals }
+    Outcome::Ineligible { findings: ranked.into_iter().map(|(finding, _)| finding).collect(), approvals, forbid }
 }
 
 impl Outcome {
@@ -285,8 +328,19 @@ impl Outcome {
     #[must_use]
     pub fn not_judged(policy: Option<&Policy>) -> Self {
         let findings = vec![Finding::plan(Reason::GuardrailError)];
-        let approvals = policy.map_or(Vec::new(), |policy| approvals::required(None, policy, &findings, &[]));
-        Self::Ineligible { findings, approvals }
+        let found = Found::all(None, &findings, &[]);
+        let approvals = policy.map_or(Vec::new(), |policy| approvals::required(policy, &found));
+        let forbid = policy.map_or(Vec::new(), |policy| forbid::matches(policy, &[], &found, None));
+        Self::Ineligible { findings, approvals, forbid }
+    }
+
+    /// The entries of `forbid` that match, the gravest first.
+    #[must_use]
+    pub fn forbid(&self) -> &[ForbidMatch] {
+        match self {
+            Self::Eligible(eligible) => &eligible.warnings,
+            Self::Ineligible { forbid, .. } => forbid,
+        }
     }
 
     /// Whether the run may be considered for automatic approval.
@@ -333,6 +387,7 @@ impl Outcome {
             eligible: self.is_eligible(),
             findings: recorded.into_values().collect(),
             findings_total: findings.len() as u64,
+            forbid: self.forbid().to_vec(),
         }
     }
 }
@@ -344,6 +399,12 @@ const fn is_always_recorded(reason: Reason) -> bool {
 }
 
 impl GuardrailRecord {
+    /// Returns the first entry of `forbid` because of which the plan cannot be applied.
+    #[must_use]
+    pub fn forbidden_by(&self) -> Option<&ForbidMatch> {
+        self.forbid.iter().find(|one| one.is_blocking())
+    }
+
     /// Adds a finding that arose after the evaluation. It comes first, because summaries show only the first findings of each reason.
     pub fn add_finding(&mut self, finding: &Finding) {
         let record = FindingRecord::from(finding);

@@ -1,15 +1,18 @@
 //! The rules for actions, numbers of changes, and facts about the whole plan.
 
 use std::borrow::Cow;
+use std::collections::BTreeSet;
 
 use plangate_base::pattern::Pattern;
 use plangate_plan::actions::Actions;
-use plangate_plan::document::PlanDocument;
+use plangate_plan::address::block_of_address;
+use plangate_plan::document::{PlanDocument, Row};
 use plangate_plan::drift;
 use plangate_projection::count;
 
+use crate::empty_blocks::EmptyBlocks;
 use crate::finding::{Finding, Reason};
-use crate::policy::{MaxChanges, Policy, Protect, ProtectedFrom};
+use crate::policy::{Policy, Protect, ProtectedFrom};
 use crate::revisions;
 
 /// Resource types that run a program when they are read, opened or created. The backend of a remote state can run one
@@ -27,7 +30,7 @@ pub(super) fn check(document: &PlanDocument<'_>, policy: &Policy, findings: &mut
         findings.push(Finding::plan(Reason::DestroyRequested));
     }
     check_rows(document, policy, findings);
-    check_counts(document, &policy.max_changes, findings);
+    check_counts(document, policy, findings);
     check_facts(document, policy, findings);
     if policy.deny_output_changes {
         let changed = document.planned().outputs.iter().filter(|output| !output.actions.is_no_op());
@@ -67,6 +70,7 @@ fn destroys_everything(document: &PlanDocument<'_>) -> bool {
 
 fn check_rows(document: &PlanDocument<'_>, policy: &Policy, findings: &mut Vec<Finding>) {
     let is_shown = has_changes(document);
+    let provisioned = BTreeSet::from_iter(document.facts().provisioners.iter().map(|(block, _)| block));
     for (row, facts) in document.planned().rows.iter().zip(&document.facts().rows) {
         let actions = &row.actions;
         let address = row.address.as_ref();
@@ -96,12 +100,18 @@ fn check_rows(document: &PlanDocument<'_>, policy: &Policy, findings: &mut Vec<F
         let covered = |rule: &&Protect| {
             rule.covers(&row.kind, address) || previous.is_some_and(|old| rule.covers(&row.kind, old))
         };
-        let is_exempt = policy.allow_revisions && revisions::is_planned_revision(row);
+        let is_exempt = policy.allow_revisions && revisions::is_planned_revision(row)
+            || policy.allow_release_replacements
+                && revisions::is_planned_release_replacement(row)
+                && !provisioned.contains(&block_of_address(address));
         let judged_as = if is_exempt { &Actions::Update } else { actions };
         for rule in policy.protect.iter().filter(covered) {
             if let Some(reason) = protection_reason(&rule.on, judged_as) {
                 add(reason);
             }
+        }
+        if policy.forbid.iter().any(|entry| entry.is_enforced() && entry.matches_change(row)) {
+            protection_reason(&[ProtectedFrom::Any], actions).into_iter().for_each(&mut add);
         }
         if !is_allowed(policy.allowed_types.as_deref(), Some(&row.kind)) {
             add(Reason::TypeNotAllowed);
@@ -168,23 +178,41 @@ pub fn kept_replacements(document: &PlanDocument<'_>) -> u64 {
     document.planned().rows.iter().filter(|row| row.actions.replaces() && row.actions.forgets()).count() as u64
 }
 
-fn check_counts(document: &PlanDocument<'_>, max: &MaxChanges, findings: &mut Vec<Finding>) {
+fn check_counts(document: &PlanDocument<'_>, policy: &Policy, findings: &mut Vec<Finding>) {
+    let max = &policy.max_changes;
     let actions = || document.planned().rows.iter().map(|row| &row.actions);
     // An ephemeral object is opened in each plan, and is no object of the infrastructure.
     let changes = || actions().filter(|actions| !matches!(actions, Actions::NoOp | Actions::Open));
     let counts = count(changes());
     let total = changes().count() as u64;
     let beside_old = kept_replacements(document);
+    let tag_updates =
+        document.planned().rows.iter().filter(|row| policy.count_tag_updates_once && only_changes_tags(row));
+    let uncounted = tag_updates.skip(1).count() as u64;
     let limits = [
-        (max.total, total),
+        (max.total, total - uncounted),
         (max.create, counts.create + beside_old),
-        (max.update, counts.update),
+        (max.update, counts.update - uncounted),
         (max.delete, counts.delete),
         (max.replace, counts.replace + beside_old),
     ];
     if limits.iter().any(|(max, count)| max.is_some_and(|max| *count > max)) {
         findings.push(Finding::plan(Reason::ChangeCountExceeded));
     }
+}
+
+fn only_changes_tags(row: &Row<'_>) -> bool {
+    if row.actions != Actions::Update || row.is_relocated() {
+        return false;
+    }
+    let change = row.difference();
+    let (Some(before), Some(after)) = (&change.before, &change.after) else { return false };
+    let mut changed = Vec::from_iter(before.differing(after));
+    changed.extend(change.after_unknown.keys().iter().map(|(name, _)| name.as_ref()));
+    !changed.is_empty()
+        && changed
+            .iter()
+            .all(|name| matches!((&*row.kind, *name), (_, "tags" | "tags_all") | ("aws_autoscaling_group", "tag")))
 }
 
 fn check_facts(document: &PlanDocument<'_>, policy: &Policy, findings: &mut Vec<Finding>) {
@@ -201,10 +229,13 @@ fn check_facts(document: &PlanDocument<'_>, policy: &Policy, findings: &mut Vec<
             .extend(drift::of(document).iter().map(|one| Finding::at(Reason::DriftPresent, one.row.address.as_ref())));
     }
     if policy.deny_program_execution {
-        findings.extend(facts.provisioners.iter().map(|(address, _)| Finding::at(Reason::ProgramExecution, address)));
+        let empty = EmptyBlocks::new(document);
+        let provisioned = facts.provisioners.iter().filter(|(block, _)| !empty.contains(block));
+        findings.extend(provisioned.map(|(address, _)| Finding::at(Reason::ProgramExecution, address)));
         let is_replaced = |block: &String| facts.setup.as_ref().is_some_and(|all| all.replaced_states.contains(block));
-        let sources =
-            PROGRAM_TYPES.iter().filter_map(|kind| facts.sources.get(*kind)?.iter().find(|block| !is_replaced(block)));
+        let sources = PROGRAM_TYPES.iter().filter_map(|kind| {
+            facts.sources.get(*kind)?.iter().find(|block| !is_replaced(block) && !empty.contains(block))
+        });
         findings.extend(sources.map(|address| Finding::at(Reason::ProgramExecution, address)));
         let owned = |text: &Option<Cow<'_, str>>| text.as_deref().map(str::to_owned);
         findings.extend(facts.programs.iter().map(|[address, path]| Finding {

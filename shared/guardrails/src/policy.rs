@@ -16,6 +16,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::apply_hours::{ApplyHours, Calendar};
 use crate::approval_rules::{self, ApprovalRule};
+use crate::forbid::{self, ForbidEntry};
 use crate::test_case::TestCase;
 use crate::toggles::{ReassemblyRules, Toggle};
 
@@ -163,6 +164,15 @@ pub struct Policy {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schemars(!skip_serializing_if)]
     pub allow_revisions: bool,
+    /// Whether the resources that a release replaces by design, such as the permissions of a Lambda version, are judged like
+    /// updates. See docs/guides/policies.md#revisions.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[schemars(!skip_serializing_if)]
+    pub allow_release_replacements: bool,
+    /// Whether all updates that change only tags count as one change for `max_changes`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[schemars(!skip_serializing_if)]
+    pub count_tag_updates_once: bool,
     /// The most changes in a plan. `{}` sets no limit. See docs/guides/policies.md#write-a-policy.
     #[serde(default = "default_max_changes")]
     pub max_changes: MaxChanges,
@@ -226,6 +236,10 @@ pub struct Policy {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 20))]
     pub approvals: Vec<ApprovalRule>,
+    /// Changes that no approval lets through. See docs/guides/forbid.md.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 50))]
+    pub forbid: Vec<ForbidEntry>,
     /// Variables that avoid findings, for `plangate reassemble`. They do not affect any run. See
     /// docs/guides/variants.md.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -256,6 +270,8 @@ impl Default for Policy {
             schema: PolicySchema::V1,
             protect: default_protect(),
             allow_revisions: false,
+            allow_release_replacements: false,
+            count_tag_updates_once: false,
             max_changes: default_max_changes(),
             projection_budget_bytes: DEFAULT_BUDGET,
             allowed_types: None,
@@ -273,6 +289,7 @@ impl Default for Policy {
             own_rules: None,
             apply_hours: None,
             approvals: Vec::new(),
+            forbid: Vec::new(),
             reassembly: None,
         }
     }
@@ -286,7 +303,7 @@ pub enum PolicyError {
     Schema(#[from] UntrustedError),
     /// A rule names a reason that no finding has.
     #[error(
-        "the policy's `{field}` names `{code}`, and no finding has this reason; docs/guides/policies.md lists the reasons"
+        "the policy's `{field}` names `{code}`, and no finding has this reason; docs/reference/reasons.md lists them"
     )]
     UnknownReason {
         /// The field.
@@ -340,6 +357,14 @@ impl Policy {
         }
         if let Some(problem) = approval_rules::problem_of(&self.approvals) {
             return Err(PolicyError::Field { field: "approvals", problem });
+        }
+        if let Some(code) =
+            approval_rules::unknown_reason(self.forbid.iter().flat_map(|entry| &entry.reasons).map(String::as_str))
+        {
+            return Err(PolicyError::UnknownReason { field: "forbid", code });
+        }
+        if let Some(problem) = forbid::entry::problem_of(&self.forbid) {
+            return Err(PolicyError::Field { field: "forbid", problem });
         }
         if let Some(rules) = &self.reassembly {
             if let Some(code) = approval_rules::unknown_reason(rules.toggles.iter().flat_map(Toggle::codes)) {

@@ -6,6 +6,8 @@ use plangate_base::schema;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use crate::forbid::ForbidMatch;
+
 /// The rule set that evaluated a run (`R33`).
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
@@ -70,4 +72,8 @@ pub struct GuardrailRecord {
     pub findings: Vec<FindingRecord>,
     /// The number of all findings.
     pub findings_total: u64,
+    /// The entries of the policy's `forbid` that match, the gravest first.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    #[schemars(length(max = 50))]
+    pub forbid: Vec<ForbidMatch>,
 }

@@ -10,6 +10,7 @@ use plangate_plan::value::Value;
 use plangate_projection::{Projection, ProjectionView};
 
 use crate::policy_documents::{KIND, PolicyDocuments, by_address};
+use crate::revisions;
 
 /// The policies of a plan that its documents give.
 #[derive(Default)]
@@ -62,6 +63,16 @@ impl<'m, 'd> ResolvedPolicies<'m, 'd> {
             resolved.judged_reads.extend(known.map(|row| row.address.as_ref()));
         }
         resolved
+    }
+
+    /// Gives what moves from a function's last version to its next one the old `qualifier`, so that only other changes count.
+    pub(crate) fn follow_next_versions(&mut self, document: &'m PlanDocument<'d>) {
+        for (row, qualifier) in revisions::moved_to_next_version(document) {
+            let rest = Vec::from_iter(row.unknown().keys().iter().filter(|(name, _)| name != "qualifier").cloned());
+            let unknown = if rest.is_empty() { Mask::Clear } else { Mask::Keys(rest.into()) };
+            self.rows
+                .insert(&row.address, ResolvedRow { policies: [("qualifier".to_owned(), qualifier)].into(), unknown });
+        }
     }
 
     /// Whether `row` gets a policy from a document.

@@ -18,6 +18,9 @@ pub struct TestCase {
     /// The reasons of all findings, each once. An empty list means that the plan is eligible. `REASON:PATH` also names the path of the
     /// finding: for a custom rule, its id.
     pub findings: Vec<String>,
+    /// The names of all `forbid` entries that fail the plan. Left out: not checked.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub forbidden_by: Option<Vec<String>>,
 }
 
 /// The change of one resource.

@@ -1,5 +1,7 @@
 //! Each reason, with a plan that results in it and a plan that does not.
 
+mod module_idioms;
+
 use plangate_secrets::RedactionPolicy;
 
 use super::*;

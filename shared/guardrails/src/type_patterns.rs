@@ -48,6 +48,9 @@ pub fn useless_patterns(policy: &Policy) -> Vec<UselessPattern> {
     for (at, rule) in policy.approvals.iter().enumerate() {
         check(format!("approvals[{at}].types"), &mut rule.types.iter().map(|one| one.as_str()));
     }
+    for (at, entry) in policy.forbid.iter().enumerate() {
+        check(format!("forbid[{at}].types"), &mut entry.types.iter().map(|one| one.as_str()));
+    }
     for (at, toggle) in policy.reassembly.iter().flat_map(|rules| &rules.toggles).enumerate() {
         check(format!("reassembly.toggles[{at}].types"), &mut toggle.types.iter().map(|one| one.as_str()));
     }

@@ -346,6 +346,7 @@ impl<'a> Adviser<'a> {
                 | Reason::LockFileInvalid
                 | Reason::ModuleNotCaptured
                 | Reason::BackendMismatch
+                | Reason::PolicyForbidden
                 | Reason::DestroyNotPermitted,
             ) => Vec::new(),
             Some(Reason::WorkspaceReserved) => now.reserved_for.map_or_else(again, |id| self.reserved(id)),

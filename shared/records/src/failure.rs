@@ -76,6 +76,8 @@ coded_enum! {
         NoApprover = "no-approver" => "let another person propose, or ask an administrator to change the grants, the group or the signers; then propose again",
         /// The plan destroys every resource, and its proposer lacks the right `destroy`.
         DestroyNotPermitted = "destroy-not-permitted" => "check that this is the right directory; if so, someone with the `destroy` permission must propose it",
+        /// An entry of the policy's `forbid` matches the plan. No approval overrides it.
+        PolicyForbidden = "policy-forbidden" => "change the configuration, or ask the policy's owner to change the rule",
         /// A pull request was applied in the workspace, and is not merged yet.
         WorkspaceReserved = "workspace-reserved" => "merge that pull request or comment `/plangate unlock` on it, then propose again",
         /// The workspace's list of approvers is invalid or cannot be read.

@@ -18,6 +18,8 @@ coded_enum! {
         Everyday = "everyday",
         /// Another tag of the same image, or new code of a function. This trusts everybody who can push it.
         Releases = "releases",
+        /// All of `everyday`, and the harmless defaults and helper resources of public modules.
+        ModuleDefaults = "module-defaults",
     }
 }
 
@@ -31,6 +33,7 @@ type Module = (&'static str, &'static str);
 const BASIC: Module = ("default.rego", include_str!("rule_sets/basic.rego"));
 const CREATIONS: Module = ("everyday_creations.rego", include_str!("rule_sets/everyday_creations.rego"));
 const UPDATES: Module = ("everyday_updates.rego", include_str!("rule_sets/everyday_updates.rego"));
+const MODULE_DEFAULTS: Module = ("module_defaults.rego", include_str!("rule_sets/module_defaults.rego"));
 const RELEASES: Module = ("releases.rego", include_str!("rule_sets/releases.rego"));
 const REVISIONS: Module = ("revisions.rego", include_str!("rule_sets/revisions.rego"));
 
@@ -39,6 +42,7 @@ impl NamedSet {
         match self {
             Self::Basic => &[BASIC],
             Self::Everyday => &[BASIC, CREATIONS, UPDATES, REVISIONS],
+            Self::ModuleDefaults => &[MODULE_DEFAULTS],
             Self::Releases => &[RELEASES, REVISIONS],
         }
     }
@@ -62,6 +66,9 @@ impl ReviewRules {
     #[must_use]
     pub fn new(sets: &[NamedSet], own: &BTreeMap<String, String>) -> Self {
         let mut sets: BTreeSet<NamedSet> = sets.iter().copied().collect();
+        if sets.contains(&NamedSet::ModuleDefaults) {
+            sets.insert(NamedSet::Everyday);
+        }
         if sets.contains(&NamedSet::Everyday) || sets.is_empty() && own.is_empty() {
             sets.insert(NamedSet::Basic);
         }

@@ -31,6 +31,7 @@ use plangate_base::types::{Kind, LockFile, Phase, PlanExit, PlanOptions, Project
 use plangate_base::untrusted;
 use plangate_guardrails::Eligible;
 use plangate_guardrails::SeverityCounts;
+use plangate_guardrails::forbid::ForbidMatch;
 use plangate_guardrails::record::{FindingRecord, GuardrailRecord, RequiredApproval};
 use plangate_plan::provider_target::{ProviderTarget, account_of, common_account};
 use plangate_plan::setup::{CheckoutPaths, EngineWarnings, ProviderVersion};
@@ -730,6 +731,12 @@ impl Run {
     #[must_use]
     pub fn findings_total(&self) -> u64 {
         self.guardrails.as_ref().map_or(0, |outcome| outcome.findings_total)
+    }
+
+    /// Returns the entry of the policy's `forbid` because of which the plan cannot be applied.
+    #[must_use]
+    pub fn forbidden_by(&self) -> Option<&ForbidMatch> {
+        self.guardrails.as_ref()?.forbidden_by()
     }
 
     /// How many findings were counted and not recorded, because there were too many.

@@ -6,7 +6,7 @@ use aws_config::retry::RetryConfig;
 use aws_config::{BehaviorVersion, Region, SdkConfig};
 use aws_sdk_dynamodb::config::{Credentials, SharedCredentialsProvider};
 use aws_smithy_runtime_api::client::endpoint::{EndpointResolverParams, ResolveEndpoint as _};
-use plangate_aws::{Service, ServiceEndpoint, get_parameters};
+use plangate_aws::{Iam, Service, ServiceEndpoint, get_parameters};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::types::Phase;
@@ -258,4 +258,29 @@ async fn the_most_detailed_log_lacks_the_value_of_a_parameter() {
     assert_eq!(ssm.secret("/slack/token").await.unwrap().unwrap(), "open-sesame");
     let logged = std::fs::read_to_string(log.path()).unwrap();
     assert!(logged.contains("GetParameter") && !logged.contains("open-sesame"), "{logged}");
+}
+
+#[tokio::test]
+async fn the_policies_of_a_role_are_read_from_every_page_and_never_from_another_answer() {
+    let xml =
+        |operation: &str, body: &str| Reply::new(200, format!("<{operation}Response>{body}</{operation}Response>\n"));
+    let server = Server::scripted(&[
+        Reply::new(400, "<ErrorResponse><Error><Code>Throttling</Code></Error></ErrorResponse>"),
+        xml("ListRolePolicies", "<PolicyNames/><IsTruncated>true</IsTruncated><Marker>a&amp;b</Marker>"),
+        xml("ListRolePolicies", "<PolicyNames><member>a+b</member></PolicyNames><IsTruncated>false</IsTruncated>"),
+        xml("GetRolePolicy", "<PolicyDocument>%7B%22Id%22%3A%20%22inline%22%7D</PolicyDocument>"),
+        xml("ListAttachedRolePolicies", "<member><PolicyName>p</PolicyName><PolicyArn>arn:p</PolicyArn></member>"),
+        xml("GetPolicy", "<DefaultVersionId>v7</DefaultVersionId>"),
+        xml("GetPolicyVersion", "<Document>%7B%7D</Document>"),
+        Reply::new(200, "<html>Sign in to the proxy</html>"),
+    ]);
+    let iam = Iam::new(&config(&server.address()), "aws").unwrap();
+
+    assert_eq!(iam.policies("apply").await.unwrap(), [json!({ "Id": "inline" }), json!({})]);
+    let seen = server.seen();
+    assert!(seen[0].headers["authorization"].contains("/us-east-1/iam/aws4_request"));
+    for (index, end) in [(2, "&Marker=a%26b"), (3, "&PolicyName=a%2Bb"), (6, "&VersionId=v7")] {
+        assert!(seen[index].body.ends_with(end.as_bytes()), "{end}");
+    }
+    assert!(iam.policies("apply").await.is_err());
 }

@@ -18,6 +18,7 @@ use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, ApplyRecord, Choice, DecisionRecord, Run, Surface, failure};
 
 use crate::approvals::{agreements, signed_approvals};
+use crate::conditions::forbidden;
 use crate::conditions::rule::Violation;
 use crate::conditions::shown::ShownReasons;
 use crate::context::StepContext;
@@ -26,6 +27,7 @@ use crate::error::Error;
 use crate::ports::objects::{Objects, approvals_key, put_same, signatures_key};
 use crate::ports::signer::Signer;
 use crate::ports::store::Store;
+use crate::ports::trials::Trials;
 use crate::runs::orders::{self, TaskParameters};
 use crate::runs::task_ahead;
 use crate::runs::terminate::{Termination, terminate};
@@ -35,7 +37,7 @@ use crate::table::keys::{
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::{self, LockRow, write};
-use crate::waiting::apply_hours::must_wait;
+use crate::waiting::apply_hours::{self, must_wait};
 use crate::workspaces::stops::{self, Stops};
 
 /// What one call has done with the run.
@@ -62,18 +64,25 @@ struct ApplyFiles {
 /// `Ended` if the run has expired or must not be applied, `NotApproved` if there is no decision and the plan has not expired,
 /// `Frozen` if an approved run must wait for the end of a freeze, the hours of applies or its forge, `TakenAhead` if the task that was
 /// started ahead answers the order. Otherwise AWS does not answer.
-pub async fn authorize(context: &StepContext<'_>, signer: &dyn Signer, run: &RunId) -> Result<TaskParameters, Error> {
+pub async fn authorize(
+    context: &StepContext<'_>,
+    signer: &dyn Signer,
+    trials: &dyn Trials,
+    run: &RunId,
+) -> Result<TaskParameters, Error> {
     let StepContext { store, objects, now, .. } = *context;
     let authorized = commit(store, run.as_str(), async || {
         let (store, mut row) = PrefetchedStore::load_run(store, run).await?;
         match row.run.status {
             Status::Applying => {
                 let ordered_at = row.run.apply.as_ref().map_or(now, |apply| apply.ordered_at);
-                let order = apply_order(objects, &policy_of(&store, &row.run).await?, &row.run, ordered_at).await?;
+                let policy = policy_of(&store, &row.run).await?;
+                let order = apply_order(objects, &policy, &row.run, ordered_at).await?;
                 let approvals = signed_approvals::load(&store, &row.run).await?;
                 // The apply may have waited for Fargate. Its order is signed, so only `conclude` can end it, with the claim.
                 if lapsed(&store, &row.run, approvals.as_deref(), context).await?.is_some()
                     || broken_condition(context, &row.run).await?.is_some()
+                    || forbidden::check(&store, trials, &row.run, &policy).await?.is_some()
                 {
                     let is_unanswered = task_ahead::close(objects, &row.run).await?;
                     return Err(if is_unanswered { Error::ApprovalsLapsed } else { Error::TakenAhead });
@@ -93,6 +102,7 @@ pub async fn authorize(context: &StepContext<'_>, signer: &dyn Signer, run: &Run
         keys.extend(row.run.decision.as_ref().map(|decision| decision_key(run, &decision.by)));
         keys.extend(row.run.pinned.as_ref().map(|pinned| policy_key(&pinned.policy)));
         keys.extend(row.run.automatically_approved().then(|| stops_key(&row.run.workspace)));
+        keys.extend(apply_hours::keys(&row.run.workspace, row.run.pinned.as_ref().map(|pinned| &pinned.spec.policy)));
         store.prefetch(&keys).await?;
         let lock = LockRow::load(&store, &row.run.workspace).await?;
         if let Some(termination) = why_not(&row.run, &lock, now) {
@@ -110,7 +120,8 @@ pub async fn authorize(context: &StepContext<'_>, signer: &dyn Signer, run: &Run
             return Err(invalid("it does not record all approvals that it needs"));
         }
         let approvals = signed_approvals::load(&store, &row.run).await?;
-        if let Some(failure) = lapsed(&store, &row.run, approvals.as_deref(), context).await? {
+        let forbidden = forbidden::check(&store, trials, &row.run, &policy).await?;
+        if let Some(failure) = forbidden.or(lapsed(&store, &row.run, approvals.as_deref(), context).await?) {
             let termination = Termination::failed(failure, Actor::gate("authorize"));
             return Ok(terminate(&store, row, termination, context).await?.map(|_| Authorized::Ended(Status::Failed)));
         }

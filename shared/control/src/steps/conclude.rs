@@ -148,7 +148,7 @@ async fn apply_result(
         return Ok(match reported {
             Some(failure) if failure.reason != FailureReason::ClaimTaken => termination_of(run, Some(failure), actor),
             _ if caught == Some(Error::ApprovalsLapsed.name()) => {
-                let detail = "an approval lapsed before the apply task could be started";
+                let detail = "an approval lapsed, or the policy changed, before the apply task could be started";
                 Termination::failed(failure(FailureReason::ApplyNotStarted, detail), actor.clone())
             }
             _ => {

@@ -24,6 +24,7 @@ use plangate_records::run::{Actor, PinnedWorkspace, Run, failure};
 use serde::Serialize;
 
 use crate::access::person_may;
+use crate::conditions::forbidden;
 use crate::conditions::shown::ShownReasons;
 use crate::context::StepContext;
 use crate::documents::pinned_policy;
@@ -172,6 +173,9 @@ async fn refusal(
     outcome: &GuardrailRecord,
     now: Timestamp,
 ) -> Result<Option<PhaseFailure>, Error> {
+    if let Some(entry) = outcome.forbidden_by() {
+        return Ok(Some(forbidden::failure_of(entry)));
+    }
     if run.unlocks() {
         return Ok(None);
     }

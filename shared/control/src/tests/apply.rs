@@ -15,6 +15,7 @@ use super::world::{CREATES, NOTHING, World, at};
 use crate::actions::acknowledge::acknowledge;
 use crate::actions::cancel::cancel;
 use crate::error::Error;
+use crate::memory::trials::LocalTrials;
 use crate::ports::objects::{claim_key, order_key, signatures_key};
 use crate::ports::store::{Key, Store, Write};
 use crate::ports::tasks::TaskState;
@@ -113,7 +114,10 @@ async fn an_order_is_signed_once_whatever_key_the_gate_has_meanwhile() {
     let world = World::new().await;
     let run = to_applying(&world).await;
     assert_eq!(keys(&world, &run), ["k"]);
-    let again = crate::steps::authorize::authorize(&world.context(at(8)), &NewKey, &run).await.unwrap();
+    let again =
+        crate::steps::authorize::authorize(&world.context(at(8)), &NewKey, &LocalTrials(world.context(at(8))), &run)
+            .await
+            .unwrap();
     assert_eq!(
         again,
         world.authorize(&run, at(8)).await.unwrap(),
@@ -129,7 +133,9 @@ async fn an_order_is_signed_once_whatever_key_the_gate_has_meanwhile() {
     let mut world = world;
     world.faults = super::world::Faults::at(3, false);
     assert!(world.authorize(&run, at(7)).await.is_err());
-    crate::steps::authorize::authorize(&world.context(at(8)), &NewKey, &run).await.unwrap();
+    crate::steps::authorize::authorize(&world.context(at(8)), &NewKey, &LocalTrials(world.context(at(8))), &run)
+        .await
+        .unwrap();
     assert_eq!(keys(&world, &run), ["new"]);
 }
 

@@ -19,6 +19,7 @@ use crate::actions::freeze::{freeze, lift};
 use crate::background::sweep::{Swept, sweep};
 use crate::context::StepContext;
 use crate::error::Error;
+use crate::memory::trials::LocalTrials;
 use crate::ports::store::{Item, Key, Store, StoreError, Write};
 use crate::steps::admit::Admission;
 use crate::steps::guard::Route;
@@ -315,6 +316,7 @@ async fn a_freeze_that_was_answered_holds_against_what_was_read_before() {
         let ordered = crate::steps::authorize::authorize(
             &StepContext { store: &Overtaken::by(&freeze, &world), ..world.context(at(7)) },
             &world,
+            &LocalTrials(world.context(at(7))),
             &run,
         )
         .await;

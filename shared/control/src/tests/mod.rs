@@ -11,6 +11,7 @@ mod capacity;
 mod configuration;
 mod crashes;
 mod current_configuration;
+mod forbid;
 mod freeze;
 mod interrupted_outputs;
 mod interruptions;

@@ -19,6 +19,7 @@ use super::schedule::{Schedule, clock, draw, pause, slice_of};
 use super::world::{CREATES, World, at, futures, installation};
 use crate::actions::annotate::{ANNOTATIONS, annotate};
 use crate::error::Error;
+use crate::memory::trials::LocalTrials;
 use crate::ports::objects::order_key;
 use crate::ports::workflow::Execution;
 use crate::steps::admit;
@@ -511,7 +512,7 @@ fn a_redrive_of_an_ended_execution_finds_the_end_and_changes_nothing() {
             futures(guard::guard(&gate.context(now()), &plangate_guardrails::NoRuleEngine, &installation(), run))
                 .unwrap_err()
                 .name(),
-            futures(authorize(&gate.context(now()), gate, run)).unwrap_err().name(),
+            futures(authorize(&gate.context(now()), gate, &LocalTrials(gate.context(now())), run)).unwrap_err().name(),
         ];
         assert_eq!(names, ["Ended"; 5], "{stage}");
         if stage == "ordered" {

@@ -38,6 +38,7 @@ use crate::actions::decide;
 use crate::actions::propose;
 use crate::context::StepContext;
 use crate::error::Error;
+use crate::memory::trials::LocalTrials;
 use crate::memory::{MemoryObjects, MemoryStore, MemoryTasks, MemoryWorkflow};
 use crate::ports::objects::{
     Object, ObjectError, Objects, PutOutcome, artifact_key, bundle_key, claim_key, document_key, log_key, order_key,
@@ -640,7 +641,7 @@ impl World {
     }
 
     pub(crate) async fn authorize(&self, run: &RunId, now: Timestamp) -> Result<TaskParameters, Error> {
-        authorize(&self.context(now), self, run).await
+        authorize(&self.context(now), self, &LocalTrials(self.context(now)), run).await
     }
 
     pub(crate) async fn conclude(&self, run: &RunId, error: Option<&str>) -> Result<Run, Error> {

@@ -39,6 +39,9 @@ const SHARES: [&str; 7] = [
     "aws_vpc_endpoint_service_allowed_principal",
 ];
 
+/// The lists of address ranges in a security group's rule.
+const RANGES: [&str; 2] = ["cidr_blocks", "ipv6_cidr_blocks"];
+
 /// Describes the finding about the attribute `path`, or about the whole resource.
 pub(crate) fn describe(
     change: Change<'_>,
@@ -71,6 +74,19 @@ fn unseen() -> Description {
     Description::unseen("widen access")
 }
 
+fn without_unseen_ranges<'v>(block: &Value<'v>) -> Value<'v> {
+    let Value::Object(fields) = block else { return block.clone() };
+    let visible =
+        |ranges: &Value<'v>| Value::Array(ranges.elements().iter().filter(|one| !is_unseen(one)).cloned().collect());
+    let fields = fields.iter().map(|(name, value)| {
+        (
+            name.clone(),
+            if RANGES.contains(&name.as_ref()) && has_unseen(value) { visible(value) } else { value.clone() },
+        )
+    });
+    Value::Object(fields.collect())
+}
+
 struct Subject<'s> {
     kind: &'s str,
     is_new: bool,
@@ -86,7 +102,8 @@ impl Subject<'_> {
         // An unknown group or source does not hide what the other attributes open.
         let mut deciding =
             shape.attributes().iter().filter(|name| !name.ends_with("_group_id") && **name != "source_arn");
-        if deciding.any(|name| has_unseen(before.get(name)) || has_unseen(after.get(name))) {
+        // Nor does one unknown range of a list hide the others.
+        if deciding.any(|name| has_unseen(before.get(name)) || !RANGES.contains(name) && has_unseen(after.get(name))) {
             return Some(vec![unseen()]);
         }
         let is_outgoing = self.kind.contains("egress") || after.get("type").text() == Some("egress");
@@ -111,9 +128,11 @@ impl Subject<'_> {
         is_outgoing: bool,
         parse: fn(&Value<'_>) -> Option<Vec<Rule>>,
     ) -> Option<Vec<Description>> {
-        let read = |block: &Value<'_>| parse(block).filter(|_| !has_unseen(block.get("protocol")));
+        let read =
+            |block: &Value<'_>| parse(&without_unseen_ranges(block)).filter(|_| !has_unseen(block.get("protocol")));
         let [old, new] = [before, after].map(|side| side.as_list().iter().map(read).collect::<Vec<_>>());
-        let is_partial = new.contains(&None);
+        let has_unseen_range = |block: &Value<'_>| RANGES.iter().any(|name| has_unseen(block.get(name)));
+        let is_partial = new.contains(&None) || after.as_list().iter().any(has_unseen_range);
         if is_unseen(before) || is_partial && !has_unseen(after) {
             return is_unseen(before).then(|| vec![unseen()]);
         }

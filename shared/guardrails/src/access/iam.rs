@@ -1,5 +1,6 @@
 //! IAM policies, compared by what they permit and not by their text.
 
+mod allowed_actions;
 mod compare;
 mod condition;
 mod gains;
@@ -10,6 +11,7 @@ mod principal;
 mod resource;
 mod sentences;
 
+pub(crate) use allowed_actions::AllowedActions;
 pub(super) use compare::widens;
 pub(super) use gains::{REDACTED, gains, lockout, new_callers};
 pub(super) use name_set::Unclear;

@@ -49,6 +49,7 @@ impl<'m, 'd> Unset<'m, 'd> {
         let expressions = Value::of_document(expressions)?;
         let is_set = |name: &str| {
             expressions.field(name).is_some_and(|one| one.fields() != [("constant_value".into(), Value::Null)])
+                && !self.document.is_proven_null(&row.address, name)
         };
         let name = block.rsplit('.').next()?;
         // Without a VPC, it takes over the group of the default VPC and removes its rules.

@@ -15,6 +15,7 @@ fn finding(reason: &str, address: &str) -> FindingRecord {
 fn judged(findings: Vec<FindingRecord>) -> GuardrailRecord {
     let digest = Digest::of(b"rules");
     GuardrailRecord {
+        forbid: Vec::new(),
         rule_set: RuleSetRecord { id: "builtin".to_owned(), version: "1".to_owned(), digest },
         policy: digest,
         own_rules: None,

@@ -47,7 +47,7 @@ pub enum ReviewerBinding {
     AlwaysEscalate,
     /// No model: Rego rules accept changes that nobody needs to read. The control plane's review function evaluates them.
     Rules {
-        /// Rule sets of plangate: `basic`, `everyday`, `releases`. They add up, also with `modules`. With neither: `basic`. See
+        /// Rule sets of plangate. They add up, also with `modules`. With neither: `basic`. See
         /// docs/guides/reviewer.md#rule-sets.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         sets: Vec<NamedSet>,

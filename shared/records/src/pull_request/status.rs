@@ -72,8 +72,11 @@ pub fn of_workspace(outcome: Outcome<'_>, apply: ApplyTime, stage: Stage) -> Sum
             Summary::new(State::Waiting, format!("Replaced by {}, which lacks this commit", run.short_name()))
         }
         Outcome::Reverted(by) => Summary::new(State::Passed, format!("Reverted by {by} before it was applied")),
-        Outcome::Run(run) if run.options.is_partial() => of_partial_run(run, apply, stage),
-        Outcome::Run(run) => of_run(run, apply, stage),
+        Outcome::Run(run) => match run.forbidden_by() {
+            Some(entry) => Summary::new(State::Failed, format!("Forbidden by `{}`: {}", entry.name, entry.message)),
+            None if run.options.is_partial() => of_partial_run(run, apply, stage),
+            None => of_run(run, apply, stage),
+        },
     }
 }
 

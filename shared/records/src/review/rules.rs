@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_guardrails::policy::CustomRules;
 use plangate_guardrails::policy_documents::PolicyDocuments;
-use plangate_guardrails::revisions::is_revision;
+use plangate_guardrails::revisions::{is_release_replacement, is_revision};
 use plangate_plan::actions::Actions;
 use plangate_plan::canonical::write_string;
 use plangate_plan::value::Value;
@@ -226,8 +226,8 @@ impl<'a> Tally<'a> {
         }
         let details = &resource.details;
         let relocated = details.import.is_some() || details.previous_address.is_some();
-        let is_like_update =
-            resource.actions == Actions::Update || accepted.revisions.contains(address) && is_revision(resource);
+        let is_like_update = resource.actions == Actions::Update
+            || accepted.revisions.contains(address) && (is_revision(resource) || is_release_replacement(resource));
         if !is_like_update || relocated || resource.attributes.iter().all(Attribute::stays) {
             return self.object(Some(address), "No rule accepts the whole change of this resource.".to_owned());
         }

@@ -144,6 +144,9 @@ is_harmless_in(type, path, change) if {
 
 is_harmless_in(type, path, change) if change.after.known == new_types[type].exactly[path]
 
+# Only the set `module-defaults` defines these.
+is_harmless_in(type, path, change) if change.after.known == data.main.module_defaults[type][path]
+
 # `topics`: an alarm notifies only topics of this account. Other actions stop instances or call functions.
 is_harmless_in(type, path, change) if {
 	attribute_of(path) in new_types[type].topics

@@ -39,12 +39,17 @@ accept contains {"rule": "release-image", "output": output.name} if {
 	output.after.known in new_images
 }
 
-new_images contains container.image if {
+new_images contains image if {
 	some resource in input.projection.resources
 	some container in documents_in(resource.attributes[containers_as_text[resource.type]].after)
+	image := container.image
 }
 
-new_images contains resource.attributes.image_uri.after.known if some resource in input.projection.resources
+# The Rego engine fails on a member that is undefined, so the body reads it.
+new_images contains image if {
+	some resource in input.projection.resources
+	image := resource.attributes.image_uri.after.known
+}
 
 # `registry:5000/shop/web:1.2@sha256:...` is in the repository `registry:5000/shop/web`.
 repository(image) := regex.replace(image, concat("", ["^", image_pattern, "$"]), "$1") if is_string(image)

@@ -78,6 +78,8 @@ fn policy_fields() -> Vec<(&'static str, Vec<Value>)> {
         ("allowed_providers", vec![json!(["registry.opentofu.org/hashicorp/aws"]), json!(["registry.*"]), json!(null)]),
         ("deny_output_changes", vec![json!(true), json!(false)]),
         ("allow_revisions", vec![json!(false), json!(true)]),
+        ("allow_release_replacements", vec![json!(false), json!(true)]),
+        ("count_tag_updates_once", vec![json!(false), json!(true)]),
         ("deny_harm", vec![json!(true), json!(false)]),
         ("deny_drift", vec![json!(true), json!(false)]),
         ("deny_moves_and_imports", vec![json!(true), json!(false)]),
@@ -573,4 +575,27 @@ fn only_new_members_of_a_group_count() {
         ["`eve` and `carol` can use the grants and give the approvals of the group `security`"]
     );
     assert_eq!(new_members("security", None, &security).len(), 1);
+}
+
+#[test]
+fn removing_or_narrowing_a_forbid_entry_loosens_and_the_reverse_does_not() {
+    let with = |mut entry: Value| {
+        entry["name"] = json!("a");
+        entry["message"] = json!("b");
+        Policy { forbid: vec![serde_json::from_value(entry).unwrap()], ..Policy::default() }
+    };
+
+    for (wide, narrow) in [
+        (json!({"types": ["aws_*"]}), json!({"types": ["aws_iam_*"]})),
+        (json!({"types": ["*"]}), json!({"types": ["*"], "mode": "warn"})),
+        (json!({"grades": ["public"], "strict": true}), json!({"grades": ["public"]})),
+        (json!({"grades": ["public"]}), json!({"grades": ["public"], "addresses": ["module.a.*"]})),
+        (json!({"reasons": ["access-widened"]}), json!({"grades": ["public"]})),
+        (json!({"reasons": ["own-rule-denied"]}), json!({"reasons": ["own-rule-denied"], "rules": ["a"]})),
+        (json!({"rules": ["a", "b"]}), json!({"rules": ["a"]})),
+    ] {
+        let (wide, narrow) = (with(wide), with(narrow));
+        assert!(loosens(&wide, &narrow) && !loosens(&narrow, &wide), "{:?}", wide.forbid);
+        assert!(loosens(&wide, &Policy::default()) && !loosens(&Policy::default(), &wide));
+    }
 }

@@ -27,6 +27,7 @@ const RELATIVES: &[(&str, &str)] = &[
     ("approvers-invalid", "apply-not-started"),
     ("no-approver", "apply-not-started"),
     ("destroy-not-permitted", "apply-not-started"),
+    ("policy-forbidden", "apply-not-started"),
     ("workspace-reserved", "apply-not-started"),
     ("outputs-unavailable", "plan-errored"),
     ("output-withheld", "plan-errored"),

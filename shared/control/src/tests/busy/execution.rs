@@ -14,6 +14,7 @@ use super::super::world::{Always, CREATES, installation};
 use super::{Busy, now};
 use crate::background::sweep::sweep;
 use crate::error::Error;
+use crate::memory::trials::LocalTrials;
 use crate::ports::workflow::Execution;
 use crate::steps::admit;
 use crate::steps::authorize::authorize;
@@ -118,7 +119,10 @@ impl Busy {
             let ask = async || request_approval(&self.context(now()), run, &token).await;
             self.step(run, ask).await?;
             self.woken(run, &token, from, guarded.seconds_left.into()).await;
-            match self.step(run, async || authorize(&self.context(now()), self, run).await).await {
+            match self
+                .step(run, async || authorize(&self.context(now()), self, &LocalTrials(self.context(now())), run).await)
+                .await
+            {
                 Err("NotApproved") => {}
                 authorized => break drop(authorized?),
             }

@@ -93,6 +93,7 @@ impl Class {
             | F::PlanExpired
             | F::NoApprover
             | F::DestroyNotPermitted
+            | F::PolicyForbidden
             | F::WorkspaceReserved
             | F::OutputsChanged
             | F::EarlierRunFailed

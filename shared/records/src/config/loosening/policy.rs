@@ -4,9 +4,12 @@ use std::collections::BTreeMap;
 
 use plangate_base::ids::WorkspaceId;
 use plangate_base::pattern::Pattern;
+use plangate_guardrails::Reason;
 use plangate_guardrails::apply_hours::ApplyHours;
 use plangate_guardrails::approval_rules::ApprovalRule;
+use plangate_guardrails::forbid::ForbidEntry;
 use plangate_guardrails::policy::{AccessWidening, MaxChanges, Policy, Protect, ProtectedFrom};
+use plangate_guardrails::selector::Selector;
 
 use crate::config::effect::{Effect, EffectKind};
 use crate::config::loosening::in_code;
@@ -40,6 +43,8 @@ pub(super) fn weaker_policy(before: &Policy, after: &Policy) -> Vec<&'static str
         schema: _,
         protect,
         allow_revisions,
+        allow_release_replacements,
+        count_tag_updates_once,
         max_changes,
         projection_budget_bytes,
         allowed_types,
@@ -56,6 +61,7 @@ pub(super) fn weaker_policy(before: &Policy, after: &Policy) -> Vec<&'static str
         own_rules,
         apply_hours,
         approvals,
+        forbid,
         // These affect no run.
         tests: _,
         reassembly: _,
@@ -64,6 +70,8 @@ pub(super) fn weaker_policy(before: &Policy, after: &Policy) -> Vec<&'static str
     let strict = [
         ("protect", protect.iter().all(|rule| is_protected(rule, &after.protect))),
         ("allow_revisions", *allow_revisions || !after.allow_revisions),
+        ("allow_release_replacements", *allow_release_replacements || !after.allow_release_replacements),
+        ("count_tag_updates_once", *count_tag_updates_once || !after.count_tag_updates_once),
         ("max_changes", keeps_limits(max_changes, &after.max_changes)),
         ("projection_budget_bytes", after.projection_budget_bytes <= *projection_budget_bytes),
         ("allowed_types", allows_no_more(allowed_types.as_deref(), after.allowed_types.as_deref())),
@@ -85,6 +93,7 @@ pub(super) fn weaker_policy(before: &Policy, after: &Policy) -> Vec<&'static str
         ("own_rules", own_rules.is_none() || after.own_rules == *own_rules),
         ("apply_hours", apply_hours.as_ref().is_none_or(|hours| opens_no_longer(hours, after.apply_hours.as_ref()))),
         ("approvals", approvals.iter().all(|rule| is_required(rule, &after.approvals))),
+        ("forbid", forbid.iter().filter(|entry| entry.is_enforced()).all(|entry| is_forbidden(entry, &after.forbid))),
     ];
     strict.into_iter().filter(|(_, holds)| !holds).map(|(field, _)| field).collect()
 }
@@ -134,16 +143,41 @@ fn opens_no_longer(before: &ApplyHours, after: Option<&ApplyHours>) -> bool {
 
 /// Whether `after` asks for the approvals of `rule` whenever that did.
 fn is_required(rule: &ApprovalRule, after: &[ApprovalRule]) -> bool {
-    let ApprovalRule { reasons: _, grades, types, addresses, group, people } = rule;
     after.iter().any(|wider| {
-        let reasons = rule.reasons().all(|reason| wider.reasons().any(|other| other == reason));
-        let grades =
-            wider.grades.is_empty() || !grades.is_empty() && grades.iter().all(|one| wider.grades.contains(one));
-        // Only a rule without types and addresses is about findings that name no resource.
-        let resources = !wider.is_about_resources()
-            || rule.is_about_resources()
-                && are_included(types, &wider.types)
-                && are_included(addresses, &wider.addresses);
-        reasons && grades && resources && (group.is_none() || wider.group == *group) && wider.people >= *people
+        selects_all_of(wider.selector(), rule.selector())
+            && (rule.group.is_none() || wider.group == rule.group)
+            && wider.people >= rule.people
     })
+}
+
+/// Whether `after` fails every run that `entry` did.
+fn is_forbidden(entry: &ForbidEntry, after: &[ForbidEntry]) -> bool {
+    after.iter().filter(|wider| wider.is_enforced() && wider.strict >= entry.strict).any(|wider| {
+        // An entry without reasons selects changes, and not findings.
+        wider.selector().is_about_reasons() == entry.selector().is_about_reasons()
+            && selects_all_of(wider.selector(), entry.selector())
+    })
+}
+
+fn selects_all_of(wider: Selector<'_>, selector: Selector<'_>) -> bool {
+    fn lists_all<T: PartialEq>(wider: &[T], items: &[T]) -> bool {
+        wider.is_empty() || !items.is_empty() && items.iter().all(|item| wider.contains(item))
+    }
+
+    let Selector { reasons: _, grades, rules, types, addresses, includes_children } = selector;
+    let keeps_children = |parent: &Pattern| {
+        parent.as_str().contains('*')
+            || wider.addresses.is_empty()
+            || wider.addresses.iter().any(|one| one == parent || one.as_str().ends_with('*') && one.includes(parent))
+    };
+    // Only an entry without types and addresses is about findings that name no resource.
+    let has_resources = !wider.is_about_resources()
+        || selector.is_about_resources()
+            && are_included(types, wider.types)
+            && are_included(addresses, wider.addresses);
+    selector.selected_reasons().all(|reason| wider.has_reason(reason))
+        && lists_all(wider.grades, grades)
+        && (!selector.has_reason(Reason::CustomRuleDenied) || lists_all(wider.rules, rules))
+        && has_resources
+        && (!includes_children || addresses.iter().all(keeps_children))
 }

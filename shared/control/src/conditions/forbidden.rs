@@ -1,0 +1,51 @@
+//! Enforces `forbid` just before an apply, because the policy and the findings can change while a run waits.
+
+use plangate_guardrails::forbid::{ForbidEffect, ForbidEntry, ForbidMatch, recorded_matches};
+use plangate_guardrails::policy::Policy;
+use plangate_guardrails::policy_for_trial;
+use plangate_records::failure::FailureReason;
+use plangate_records::protocol::receipt::PhaseFailure;
+use plangate_records::run::{Run, failure};
+
+use crate::documents::{stored_policy, workspace};
+use crate::error::Error;
+use crate::ports::store::Store;
+use crate::ports::trials::Trials;
+
+const NOT_CHECKED: &str = "the policy has changed, and this plan could not be checked against its `forbid` rules";
+
+pub(crate) fn failure_of(entry: &ForbidMatch) -> PhaseFailure {
+    failure(FailureReason::PolicyForbidden, entry.to_string())
+}
+
+/// Returns why the workspace's current policy does not let the run be applied. `pinned` is the policy that judged its plan.
+pub(crate) async fn check(
+    store: &dyn Store,
+    trials: &dyn Trials,
+    run: &Run,
+    pinned: &Policy,
+) -> Result<Option<PhaseFailure>, Error> {
+    let (_, spec) = workspace(store, &run.workspace).await?;
+    let current = stored_policy(store, &spec.policy).await?;
+    let shown = run.guardrails.as_ref().map_or(&[][..], |outcome| &outcome.forbid);
+
+    let matches = if current == *pinned {
+        recorded_matches(&current, run.findings())
+    } else if !current.forbid.iter().any(ForbidEntry::is_enforced) {
+        Vec::new()
+    } else {
+        // Only `guard` may open the plan. A trial keeps some settings of the pinned policy, so those must be the same.
+        let result = trials.try_policy(&run.id, &current).await?.result;
+        match result.filter(|_| policy_for_trial(&current, pinned) == current) {
+            Some(result) => result.after.forbid,
+            None => return Ok(Some(failure(FailureReason::ApprovalsLapsed, NOT_CHECKED))),
+        }
+    };
+
+    if let Some(entry) = matches.iter().chain(shown).find(|entry| entry.is_blocking()) {
+        return Ok(Some(failure_of(entry)));
+    }
+    let mut open = matches.iter().filter(|entry| entry.effect == ForbidEffect::ManualApproval);
+    let unseen = open.find(|entry| !shown.iter().any(|old| old.name == entry.name && old.effect == entry.effect));
+    Ok(unseen.map(|entry| failure(FailureReason::ApprovalsLapsed, format!("no approver has seen this: {entry}"))))
+}

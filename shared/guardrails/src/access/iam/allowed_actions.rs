@@ -1,0 +1,84 @@
+//! Tells which actions some policies allow on any resource and under any condition.
+
+use plangate_plan::value::Value;
+
+use crate::access::iam::glob::Glob;
+use crate::access::iam::name_set::{NamePattern, NameSet, strings};
+use crate::access::step_budget::StepBudget;
+
+/// An action that starts with another word counts as a write.
+const READ_VERBS: [&str; 9] = ["batchget", "describe", "get", "list", "lookup", "query", "scan", "search", "view"];
+
+/// The actions of policies that apply together.
+#[derive(Default)]
+pub(crate) struct AllowedActions {
+    allowed: Vec<NameSet<Glob>>,
+    /// The patterns under `Action` that may allow a write, each with its service.
+    writes: Vec<(Glob, Glob)>,
+    /// What is denied on every resource and without a condition.
+    denied: Vec<NameSet<Glob>>,
+}
+
+fn glob(action: &str) -> Glob {
+    Glob::pattern(&action.to_ascii_lowercase(), false)
+}
+
+fn any_covers(sets: &[NameSet<Glob>], action: &Glob, budget: &StepBudget) -> bool {
+    let action = NameSet::In(vec![action.clone()]);
+    sets.iter().any(|set| set.covers(&action, budget))
+}
+
+impl AllowedActions {
+    /// Returns `None` if a document is not a policy.
+    pub(crate) fn parse(documents: &[serde_json::Value]) -> Option<Self> {
+        let mut actions = Self::default();
+        for document in documents {
+            let text = document.to_string();
+            let policy = Value::of_document(&text)?;
+            policy.field("Statement")?.as_list().iter().try_for_each(|statement| actions.add(statement))?;
+        }
+        Some(actions)
+    }
+
+    fn add(&mut self, statement: &Value<'_>) -> Option<()> {
+        let actions = NameSet::read(statement, ["Action", "NotAction"], |list| {
+            Ok(strings(list)?.into_iter().map(glob).collect())
+        });
+        let actions = actions.ok().filter(|actions| *actions != NameSet::Unnamed)?;
+        let is_unconditional =
+            statement.get("Condition").is_empty() && statement.get("Resource").texts().any(|name| name == "*");
+
+        match statement.get("Effect").text()? {
+            "Allow" => {
+                self.allowed.push(actions);
+                for action in statement.get("Action").texts().map(str::to_ascii_lowercase) {
+                    let (service, name) = action.split_once(':').unwrap_or(("*", ""));
+                    if !READ_VERBS.iter().any(|verb| name.starts_with(verb)) {
+                        self.writes.push((glob(service), glob(&action)));
+                    }
+                }
+            }
+            "Deny" => self.denied.extend(is_unconditional.then_some(actions)),
+            _ => return None,
+        }
+        Some(())
+    }
+
+    /// Whether `action` is denied unconditionally. It may be `SERVICE:*`.
+    pub(crate) fn denies(&self, action: &str, budget: &StepBudget) -> bool {
+        any_covers(&self.denied, &glob(action), budget)
+    }
+
+    /// Whether a statement may allow `action`. `SERVICE:*` asks for any write action of the service.
+    pub(crate) fn may_allow(&self, action: &str, budget: &StepBudget) -> bool {
+        let wanted = glob(action);
+        let Some(service) = action.strip_suffix(":*").map(glob) else {
+            return any_covers(&self.allowed, &wanted, budget);
+        };
+
+        let leaves_some = |set: &NameSet<Glob>| matches!(set, NameSet::NotIn(excepted) if !excepted.iter().any(|one| one.covers(&wanted, budget)));
+        let is_usable =
+            |(of, write): &(Glob, Glob)| of.covers(&service, budget) && !any_covers(&self.denied, write, budget);
+        self.allowed.iter().any(leaves_some) || self.writes.iter().any(is_usable)
+    }
+}

@@ -1,0 +1,108 @@
+//! Finds entries of `approvals` and `forbid` that no plan can match, and that so protect nothing.
+
+use plangate_base::pattern::Pattern;
+
+use crate::custom_rules::UNNAMED_RULE;
+use crate::finding::Reason;
+use crate::policy::{AccessWidening, Policy, ProtectedFrom};
+use crate::selector::Selector;
+
+/// Describes the first entry that can never apply, because the policy does not report what it names.
+#[must_use]
+pub fn never_applies(policy: &Policy) -> Option<String> {
+    let approvals = policy.approvals.iter().map(|entry| ("approvals", entry.selector()));
+    let forbid = policy.forbid.iter().map(|entry| ("forbid", entry.selector()));
+
+    approvals.chain(forbid).filter(|(_, selector)| selector.is_about_reasons()).find_map(|(field, selector)| {
+        let of_reason = || selector.selected_reasons().find_map(|reason| missing_reason(policy, selector, reason));
+        Some(format!("`{field}` {}", missing_rule(policy, selector).or_else(of_reason)?))
+    })
+}
+
+fn missing_rule(policy: &Policy, selector: Selector<'_>) -> Option<String> {
+    let is_written = |id: &str| {
+        let mut modules = policy.own_rules.iter().flat_map(|rules| rules.modules.values());
+        modules.any(|text| ['"', '`'].iter().any(|quote| text.contains(&format!("{quote}{id}{quote}"))))
+    };
+    let id = selector.rules.iter().find(|id| *id != UNNAMED_RULE && !(is_written(id) && is_written("id")))?;
+    Some(format!("names the custom rule `{id}`, and no module of `own_rules` has this `id`"))
+}
+
+fn missing_reason(policy: &Policy, selector: Selector<'_>, reason: Reason) -> Option<String> {
+    let name = reason.code();
+    if fails_the_run(reason) {
+        return Some(format!("names `{name}`, and a run with this reason fails before a decision"));
+    }
+    if selector.is_about_resources() && is_about_the_plan(reason) {
+        return Some(format!(
+            "has `types` or `addresses` for `{name}`, which is about the whole plan: give it an entry of its own"
+        ));
+    }
+    let setting = reason.setting().filter(|_| !is_reported(policy, selector, reason))?;
+    Some(format!("names `{name}`, and `{setting}` is set so that no plan has such a finding"))
+}
+
+const fn fails_the_run(reason: Reason) -> bool {
+    matches!(
+        reason,
+        Reason::PlanUnparseable | Reason::PlanFormatUnsupported | Reason::PlanErrored | Reason::PlanInconsistent
+    )
+}
+
+const fn is_about_the_plan(reason: Reason) -> bool {
+    reason.is_broken_condition()
+        || matches!(
+            reason,
+            Reason::PlanIncomplete
+                | Reason::ManagesGate
+                | Reason::PolicyPatternUseless
+                | Reason::ProviderChanged
+                | Reason::ProviderRoleUnconfirmed
+                | Reason::ProviderVersionUnlocked
+                | Reason::ChangeCountExceeded
+                | Reason::ProjectionOverBudget
+                | Reason::OutputChanged
+                | Reason::OutputRemoved
+                | Reason::DestroyRequested
+                | Reason::Rollback
+                | Reason::StoppedChange
+                | Reason::MadeCurrent
+                | Reason::RefreshOnly
+                | Reason::PartialPlan
+                | Reason::CheckFailed
+                | Reason::UnlockRequested
+        )
+}
+
+/// Whether a plan can have a finding with this reason for which the rule is meant.
+fn is_reported(policy: &Policy, rule: Selector<'_>, reason: Reason) -> bool {
+    use ProtectedFrom::{Any, Delete, Forget, Replace};
+    let overlap = |some: &[Pattern], others: &[Pattern]| {
+        some.is_empty() || others.is_empty() || some.iter().any(|one| others.iter().any(|other| one.overlaps(other)))
+    };
+    let protects = |from: &[ProtectedFrom]| {
+        policy.protect.iter().any(|protect| {
+            protect.on.iter().any(|on| from.contains(on))
+                && overlap(&protect.types, rule.types)
+                && overlap(&protect.addresses, rule.addresses)
+        })
+    };
+    let max = &policy.max_changes;
+    match reason {
+        Reason::ProtectedDeleted => protects(&[Any, Delete]),
+        Reason::ProtectedReplaced => protects(&[Any, Delete, Forget, Replace]),
+        Reason::ProtectedForgotten => protects(&[Any, Forget]),
+        Reason::ProtectedChanged => protects(&[Any]),
+        Reason::ChangeCountExceeded => {
+            [max.total, max.create, max.update, max.delete, max.replace].iter().any(Option::is_some)
+        }
+        Reason::TypeNotAllowed => policy.allowed_types.is_some(),
+        Reason::ProviderNotAllowed => policy.allowed_providers.is_some(),
+        Reason::OutputChanged => policy.deny_output_changes,
+        Reason::DriftPresent => policy.deny_drift,
+        Reason::AccessWidened | Reason::AccessNotUnderstood => policy.access_widening == AccessWidening::Deny,
+        Reason::CustomRuleDenied | Reason::CustomRuleError => policy.own_rules.is_some(),
+        _ if reason.is_harm() => policy.deny_harm,
+        _ => true,
+    }
+}

@@ -1,0 +1,95 @@
+//! Matches the `forbid` entries of a policy against all findings of a plan, also those that its record leaves out.
+
+pub(crate) mod entry;
+mod record;
+#[cfg(test)]
+mod tests;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use plangate_base::display::truncate;
+use plangate_plan::document::Row;
+use plangate_projection::Projection;
+
+use crate::finding::Reason;
+use crate::policy::Policy;
+use crate::record::FindingRecord;
+use crate::selector::{Found, Selector};
+
+pub use entry::{ForbidEntry, ForbidMode};
+pub use record::{Certainty, ForbidEffect, ForbidMatch};
+
+const MAX_ADDRESS_CHARS: usize = 200;
+
+/// Returns one match for each entry that has any, the gravest first. Addresses are shown as `projection` shows them.
+pub(super) fn matches(
+    policy: &Policy,
+    rows: &[Row<'_>],
+    found: &[Found<'_>],
+    projection: Option<&Projection>,
+) -> Vec<ForbidMatch> {
+    let of_entry = |entry: &ForbidEntry| {
+        let mut places: BTreeMap<Certainty, BTreeSet<&str>> = BTreeMap::new();
+        for row in rows.iter().filter(|row| entry.matches_change(row)) {
+            places.entry(Certainty::Definite).or_default().insert(&row.address);
+        }
+        for finding in found {
+            if let Some(certainty) = certainty(entry.selector(), finding, policy) {
+                places.entry(certainty).or_default().extend(finding.address);
+            }
+        }
+
+        let (certainty, addresses) = places.pop_first()?;
+        let address = addresses.first().zip(projection).map(|(address, plan)| plan.addresses().displayed(address));
+        Some(ForbidMatch {
+            name: entry.name.clone(),
+            // A block scalar of YAML has line breaks.
+            message: Vec::from_iter(entry.message.split_whitespace()).join(" "),
+            effect: effect(entry, certainty),
+            certainty,
+            address: address.map(|address| truncate(address, MAX_ADDRESS_CHARS)),
+            resources: addresses.len() as u64,
+        })
+    };
+
+    let mut matches = Vec::from_iter(policy.forbid.iter().filter_map(of_entry));
+    matches.sort_by_key(|one| (one.effect, one.certainty));
+    matches
+}
+
+/// Matches findings that were added after the evaluation. Findings whose match depends on the plan are skipped.
+#[must_use]
+pub fn recorded_matches(policy: &Policy, findings: &[FindingRecord]) -> Vec<ForbidMatch> {
+    let found = findings.iter().map(Found::from_record);
+    let found = found.filter(|one| !one.reason.is_described() || one.reason.is_about_objects());
+    matches(policy, &[], &Vec::from_iter(found), None)
+}
+
+fn certainty(selector: Selector<'_>, found: &Found<'_>, policy: &Policy) -> Option<Certainty> {
+    if !selector.is_about_reasons() {
+        let has_failed = found.reason == Reason::GuardrailError && selector.may_match(found, policy);
+        return has_failed.then_some(Certainty::RuleFailed);
+    }
+    if !selector.may_match(found, policy) {
+        // A denial that names no resource may be about any.
+        let anywhere = Selector { types: &[], addresses: &[], ..selector };
+        return (found.address.is_none() && anywhere.may_match(found, policy)).then_some(Certainty::Open);
+    }
+
+    // A plan must not escape an entry by being too large for its rule.
+    let has_failed = found.is_over_budget
+        || matches!(found.reason, Reason::GuardrailError | Reason::CustomRuleError | Reason::ProjectionOverBudget);
+    Some(match selector.is_definite(found) {
+        true => Certainty::Definite,
+        false if has_failed => Certainty::RuleFailed,
+        false => Certainty::Open,
+    })
+}
+
+fn effect(entry: &ForbidEntry, certainty: Certainty) -> ForbidEffect {
+    match entry.mode {
+        ForbidMode::Warn => ForbidEffect::Warning,
+        ForbidMode::Enforce if certainty == Certainty::Open && !entry.strict => ForbidEffect::ManualApproval,
+        ForbidMode::Enforce => ForbidEffect::Forbidden,
+    }
+}

@@ -1,0 +1,117 @@
+//! An entry of `forbid`, as a policy has it.
+
+use std::collections::BTreeSet;
+
+use plangate_base::pattern::Pattern;
+use plangate_base::schema;
+use plangate_plan::document::Row;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::custom_rules::is_valid_id;
+use crate::description::Grade;
+use crate::selector::Selector;
+
+const MAX_ENTRIES: usize = 50;
+/// With the name, a message fits into the detail of a failure.
+const MAX_MESSAGE_CHARS: usize = 300;
+
+/// Changes that no approval lets through. With only `types` or `addresses`, every change of those resources.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(extend("anyOf" = [
+    schema::has_items("reasons"),
+    schema::has_items("grades"),
+    schema::has_items("rules"),
+    schema::has_items("types"),
+    schema::has_items("addresses"),
+]))]
+pub struct ForbidEntry {
+    /// What messages call the entry.
+    #[schemars(pattern("^[A-Za-z0-9._-]{1,64}$"))]
+    pub name: String,
+    /// Why the change is forbidden, and what to do instead. Pull requests and Slack show it.
+    #[schemars(length(min = 1, max = MAX_MESSAGE_CHARS))]
+    pub message: String,
+    /// The reasons of the findings.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(with = "Vec<schema::FindingCode>")]
+    pub reasons: Vec<String>,
+    /// Limits `access-widened` to these grades, and adds this reason to `reasons`. See docs/guides/findings.md#grades.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub grades: Vec<Grade>,
+    /// Limits `own-rule-denied` to the custom rules with these ids, and adds this reason to `reasons`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(inner(pattern("^[A-Za-z0-9._-]{1,64}$")))]
+    pub rules: Vec<String>,
+    /// Patterns of resource types.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub types: Vec<Pattern>,
+    /// Patterns of addresses. One without `*` includes its instances, and the resources of a module.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub addresses: Vec<Pattern>,
+    /// Whether the run also fails if the plan leaves the match open. Otherwise it requires manual approval.
+    #[serde(default)]
+    pub strict: bool,
+    /// What a match does.
+    #[serde(default)]
+    pub mode: ForbidMode,
+}
+
+/// What a match of a `forbid` entry does.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum ForbidMode {
+    /// The run fails.
+    #[default]
+    Enforce,
+    /// The run shows a warning, and continues as it would without the entry.
+    Warn,
+}
+
+impl ForbidEntry {
+    /// Returns which findings the entry is about.
+    #[must_use]
+    pub fn selector(&self) -> Selector<'_> {
+        let Self { reasons, grades, rules, types, addresses, .. } = self;
+        Selector { reasons, grades, rules, types, addresses, includes_children: true }
+    }
+
+    /// Whether a match fails a run.
+    #[must_use]
+    pub fn is_enforced(&self) -> bool {
+        self.mode == ForbidMode::Enforce
+    }
+
+    /// Whether the entry is about every change of certain resources, and this is one.
+    pub(crate) fn matches_change(&self, row: &Row<'_>) -> bool {
+        let selector = self.selector();
+        let previous = row.details.as_deref().and_then(|details| details.previous.as_deref());
+        !selector.is_about_reasons()
+            && (row.is_relocated() || !row.actions.is_no_op() && !row.actions.only_reads())
+            && previous.into_iter().chain([row.address.as_ref()]).any(|address| selector.covers(address))
+    }
+
+    fn problem(&self) -> Option<&'static str> {
+        if !self.rules.iter().chain([&self.name]).all(|name| is_valid_id(name)) {
+            Some("needs a `name` and `rules` of 1 to 64 letters, digits, `.`, `_` or `-`")
+        } else if !(1..=MAX_MESSAGE_CHARS).contains(&self.message.chars().count()) {
+            Some("needs a `message` of 1 to 300 characters in each entry")
+        } else if !self.selector().is_about_reasons() && !self.selector().is_about_resources() {
+            Some("needs `reasons`, `grades`, `rules`, `types` or `addresses` in each entry")
+        } else {
+            None
+        }
+    }
+}
+
+/// Returns what is wrong with the first invalid entry.
+pub(crate) fn problem_of(entries: &[ForbidEntry]) -> Option<&'static str> {
+    if entries.len() > MAX_ENTRIES {
+        Some("can have at most 50 entries")
+    } else if BTreeSet::from_iter(entries.iter().map(|entry| &entry.name)).len() < entries.len() {
+        Some("has two entries with the same `name`")
+    } else {
+        entries.iter().find_map(ForbidEntry::problem)
+    }
+}

@@ -1,0 +1,132 @@
+//! The permission preflight: finds changes that the role of the apply is certain to lack an action for.
+//!
+//! The plan phase records the policies of the roles in the plan document, so this needs no network (`R30`).
+
+mod needs;
+#[cfg(test)]
+mod tests;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use plangate_plan::address::block_of_address;
+use plangate_plan::document::{PlanDocument, RolePolicies, Row, WORKSPACE_ROLE};
+use plangate_plan::provider_target::Setting;
+
+use crate::access::{AllowedActions, StepBudget};
+use crate::description::{Description, code};
+use crate::finding::{Finding, Reason};
+use crate::record::FindingRecord;
+
+pub(crate) use needs::digest_lines;
+
+// The path of a finding is the action and one of these.
+const NOT_IN_APPLY_POLICIES: &str = "is not allowed";
+const NOT_IN_PROVIDER_ROLE: &str = "is not allowed to the provider's role";
+const NOT_IN_BOUNDARY: &str = "is outside the permissions boundary";
+const DENIED: &str = "is denied";
+
+/// Lists the roles whose policies the preflight needs: ARNs, [`WORKSPACE_ROLE`], and `None` if a change has an unknown role.
+#[must_use]
+pub fn roles_to_check<'d>(document: &'d PlanDocument<'_>) -> BTreeSet<Option<&'d str>> {
+    let changes = document.planned().rows.iter().filter(|row| !needs::of_row(document, row).is_empty());
+    changes.map(|row| role_of(document, row)).collect()
+}
+
+fn role_of<'d>(document: &'d PlanDocument<'_>, row: &Row<'_>) -> Option<&'d str> {
+    let aws = &document.facts().aws;
+    let own = aws.of_blocks.get(&block_of_address(&row.address)).and_then(|key| aws.configured.get(key));
+    // The plan does not name the provider of a removed block.
+    let common = || {
+        let mut roles = aws.configured.values().map(|(role, _)| role);
+        let first = roles.next().unwrap_or(&Setting::Workspace);
+        roles.all(|role| role == first).then_some(first)
+    };
+
+    match own.map(|(role, _)| role).or_else(common)? {
+        Setting::Workspace => Some(WORKSPACE_ROLE),
+        Setting::Known(arn) => Some(arn),
+        Setting::Unknown => None,
+    }
+}
+
+/// Adds `apply-may-fail` for each action that a change needs and its role lacks.
+pub(crate) fn check(document: &PlanDocument<'_>, findings: &mut Vec<Finding>) {
+    let recorded = document.facts().apply_roles.iter();
+    let roles = BTreeMap::from_iter(
+        recorded.filter_map(|(name, role)| Some((name.as_str(), Role::new(name, role.as_ref()?)?))),
+    );
+    if roles.is_empty() {
+        return;
+    }
+
+    let mut obstacles = BTreeMap::new();
+    for row in &document.planned().rows {
+        for need in needs::of_row(document, row) {
+            let Some((name, role)) = role_of(document, row).and_then(|name| roles.get_key_value(name)) else {
+                continue;
+            };
+            if let Some(obstacle) = obstacles.entry((name, need.clone())).or_insert_with(|| role.obstacle(&need)) {
+                findings.push(
+                    Finding::at(Reason::ApplyMayFail, row.address.as_ref()).attribute(&format!("{need} {obstacle}")),
+                );
+            }
+        }
+    }
+}
+
+struct Role {
+    policies: AllowedActions,
+    boundary: Option<AllowedActions>,
+    /// Whether plangate's templates made it, so that `ApplyPolicyArns` sets its policies.
+    is_from_template: bool,
+}
+
+impl Role {
+    fn new(name: &str, role: &RolePolicies) -> Option<Self> {
+        let boundary = AllowedActions::parse(role.boundary.as_slice())?;
+        Some(Self {
+            policies: AllowedActions::parse(&role.policies)?,
+            boundary: role.boundary.is_some().then_some(boundary),
+            is_from_template: name == WORKSPACE_ROLE || name.contains(":role/plangate/"),
+        })
+    }
+
+    /// Returns why none of the alternatives of `need` can be called.
+    fn obstacle(&self, need: &str) -> Option<&'static str> {
+        let budget = StepBudget::new();
+        let of_action = |action| {
+            let is_outside =
+                |boundary: &AllowedActions| boundary.denies(action, &budget) || !boundary.may_allow(action, &budget);
+            if self.policies.denies(action, &budget) {
+                Some(DENIED)
+            } else if !self.policies.may_allow(action, &budget) {
+                Some(if self.is_from_template { NOT_IN_APPLY_POLICIES } else { NOT_IN_PROVIDER_ROLE })
+            } else {
+                self.boundary.as_ref().is_some_and(is_outside).then_some(NOT_IN_BOUNDARY)
+            }
+        };
+
+        let obstacles: Vec<_> = need.split('|').map(of_action).collect::<Option<_>>()?;
+        obstacles.first().copied().filter(|_| !budget.is_spent())
+    }
+}
+
+/// Describes a finding of the preflight. That needs no plan.
+pub(crate) fn describe(finding: &FindingRecord) -> Option<Description> {
+    let (need, obstacle) =
+        finding.path.as_deref().filter(|_| finding.reason == Reason::ApplyMayFail.code())?.split_once(' ')?;
+    let remedy = match obstacle {
+        NOT_IN_APPLY_POLICIES => "Add a policy that allows it to the workspace's parameter `ApplyPolicyArns`",
+        NOT_IN_PROVIDER_ROLE => "Allow it in a policy of the role that the provider assumes",
+        NOT_IN_BOUNDARY => "Allow it in the role's permissions boundary (parameter `PermissionsBoundaryArn`)",
+        DENIED => "A policy of the role denies it on every resource; check those in `ApplyPolicyArns`",
+        _ => return None,
+    };
+    let action = match need.strip_suffix(":*") {
+        Some(service) => format!("any write action of {}", code(service)),
+        None => Vec::from_iter(need.split('|').map(code)).join(" or "),
+    };
+
+    let text = format!("The apply role cannot call {action}, which {} needs", code(finding.address.as_deref()?));
+    Some(Description::graded(text, []).with_remedy(remedy))
+}

@@ -1,0 +1,114 @@
+use serde_json::{Value, json};
+
+use super::*;
+
+const OTHER: &str = "arn:aws:iam::444455556666:role/deploy";
+
+fn policy(statements: &Value) -> Value {
+    json!({ "Statement": statements })
+}
+
+fn allow(actions: &[&str]) -> Value {
+    json!({ "Effect": "Allow", "Action": actions, "Resource": "*" })
+}
+
+fn plan(kind: &str, change: &Value, statements: &Value) -> Value {
+    json!({
+        "format_version": "1.2",
+        "resource_changes": [{ "address": format!("{kind}.api"), "type": kind, "change": change }],
+        "plangate_permissions": { "workspace": { "policies": [policy(statements)] } },
+    })
+}
+
+fn new_role(statements: &Value) -> Value {
+    plan("aws_iam_role", &json!({ "actions": ["create"], "after": {} }), statements)
+}
+
+fn findings(plan: &Value) -> Vec<Finding> {
+    let mut findings = Vec::new();
+    check(&PlanDocument::parse_untrusted(plan.to_string().as_bytes()).unwrap(), &mut findings);
+    findings
+}
+
+fn paths(plan: &Value) -> String {
+    Vec::from_iter(findings(plan).into_iter().filter_map(|finding| finding.path)).join(", ")
+}
+
+#[test]
+fn a_power_user_cannot_create_a_role() {
+    let found = findings(&new_role(&json!({ "Effect": "Allow", "NotAction": "iam:*", "Resource": "*" })));
+
+    assert_eq!(
+        describe(&(&found[0]).into()).unwrap().to_line(),
+        "The apply role cannot call `iam:CreateRole`, which `aws_iam_role.api` needs. \
+         Add a policy that allows it to the workspace's parameter `ApplyPolicyArns`"
+    );
+}
+
+#[test]
+fn a_resource_or_a_condition_never_counts_against_the_role() {
+    let condition = json!({ "Bool": { "aws:SecureTransport": "false" } });
+    let denial = |limit: &str, value: Value| {
+        let mut statement = json!({ "Effect": "Deny", "Action": "IAM:create*", "Resource": "*" });
+        statement[limit] = value;
+        paths(&new_role(&json!([allow(&["*"]), statement])))
+    };
+
+    assert_eq!(denial("Sid", json!("All")), "iam:CreateRole is denied");
+    assert_eq!(denial("Resource", json!(OTHER)), "");
+    assert_eq!(denial("Condition", condition.clone()), "");
+    assert_eq!(
+        paths(&new_role(&json!({ "Effect": "Allow", "Action": "iam:*", "Resource": OTHER, "Condition": condition }))),
+        ""
+    );
+}
+
+#[test]
+fn each_kind_of_change_needs_its_own_actions() {
+    let reader = json!([allow(&["lambda:Get*", "lambda:List*", "s3:*"])]);
+    let function = |actions: &[&str], before: Value, after: Value| {
+        let change = json!({ "actions": actions, "before": before, "after": after });
+        paths(&plan("aws_lambda_function", &change, &reader)).replace(" is not allowed", "")
+    };
+    let role = || json!({ "role": OTHER });
+
+    assert_eq!(
+        function(&["delete", "create"], role(), role()),
+        "lambda:CreateFunction, lambda:DeleteFunction, iam:PassRole"
+    );
+    assert_eq!(function(&["update"], role(), json!({ "role": OTHER, "timeout": 5 })), "lambda:*");
+    assert_eq!(function(&["update"], json!({ "role": "old" }), role()), "lambda:*, iam:PassRole");
+    assert_eq!(function(&["update"], role(), json!({ "role": OTHER, "skip_destroy": true })), "");
+    assert_eq!(function(&["delete"], json!({ "skip_destroy": true }), Value::Null), "");
+    assert_eq!(function(&["forget"], role(), Value::Null), "");
+
+    let unlisted =
+        |actions| paths(&plan("aws_db_instance", &json!({ "actions": ["create"], "after": {} }), &allow(actions)));
+    assert_eq!(unlisted(&["rds:Describe*"]), "rds:* is not allowed");
+    assert_eq!(unlisted(&["rds:De*"]), "");
+}
+
+#[test]
+fn the_role_of_the_resource_s_provider_counts_and_an_unknown_or_unreadable_one_is_not_checked() {
+    let with = |role_arn: Value, other: Value| {
+        let mut plan = new_role(&json!([]));
+        plan["plangate_permissions"][OTHER] = other;
+        plan["plangate_providers"] =
+            json!({ "blocks": { "aws": {}, "aws.other": { "assume_role": [{ "role_arn": role_arn }] } } });
+        let block = json!({ "address": "aws_iam_role.api", "mode": "managed", "type": "aws_iam_role", "provider_config_key": "aws.other" });
+        plan["configuration"] = json!({ "root_module": { "resources": [block] } });
+        paths(&plan)
+    };
+    let known = || json!({ "constant_value": OTHER });
+    let all = policy(&allow(&["*"]));
+
+    assert_eq!(with(known(), json!({ "policies": [all] })), "");
+    assert_eq!(with(known(), json!({ "policies": [] })), "iam:CreateRole is not allowed to the provider's role");
+    assert_eq!(
+        with(known(), json!({ "policies": [all], "boundary": policy(&allow(&["s3:*"])) })),
+        "iam:CreateRole is outside the permissions boundary"
+    );
+    assert_eq!(with(known(), Value::Null), "");
+    assert_eq!(with(known(), json!({ "policies": ["no policy"] })), "");
+    assert_eq!(with(json!({ "references": ["var.role"] }), json!({ "policies": [] })), "");
+}
