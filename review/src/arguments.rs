@@ -16,7 +16,7 @@ Exit codes:
   0  reviewed, with or without findings
   1  a plan is errored, unreadable or over budget
   2  invalid arguments
-  3  --fail-on is reached
+  3  --fail-on is reached, or the policy forbids the change
 
 A plan file is read by `tofu` or `terraform` from PATH, or by PLANGATE_ENGINE.";
 

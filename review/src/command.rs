@@ -8,6 +8,7 @@ use plangate_base::digest::Digest;
 use plangate_base::display::{inert, inert_json};
 use plangate_files::FileError;
 use plangate_files::policy_file::read_policy;
+use plangate_guardrails::forbid::recorded_matches;
 use plangate_guardrails::{Reason, never_applies};
 use plangate_overview::{Judged, PlanSummary, ReviewSummary};
 use plangate_projection::ProjectionView;
@@ -55,7 +56,11 @@ fn review(arguments: &ReviewArguments, wants_json: bool) -> Result<ReviewExit, F
     let names = inputs::short_names(&Vec::from_iter(plans.iter().map(|plan| plan.path.as_path())));
     let conflicts = overwrites::find(&Vec::from_iter(names.iter().zip(plans.iter().map(|plan| &plan.objects))));
     for (plan, findings) in plans.iter_mut().zip(conflicts) {
-        plan.records.extend(findings.iter().map(to_record));
+        let records = Vec::from_iter(findings.iter().map(to_record));
+        let mut matches = recorded_matches(&judge.policy, &records);
+        matches.retain(|new| !plan.forbid.iter().any(|old| old.name == new.name && old.effect <= new.effect));
+        plan.forbid.extend(matches);
+        plan.records.extend(records);
     }
 
     let views = plans
@@ -81,7 +86,10 @@ fn review(arguments: &ReviewArguments, wants_json: bool) -> Result<ReviewExit, F
     errors.iter().for_each(|error| note(&format!("error: {error}")));
     let failure = why_failed(arguments, &review);
     failure.iter().for_each(|why| note(why));
+    let forbidden = Vec::from_iter(plans.iter().flat_map(|plan| &plan.forbid).filter(|entry| entry.is_blocking()));
+    forbidden.iter().for_each(|entry| note(&entry.to_string()));
     Ok(match failure {
+        _ if !forbidden.is_empty() => ReviewExit::Failed,
         _ if !errors.is_empty() => ReviewExit::Incomplete,
         Some(_) => ReviewExit::Failed,
         None => ReviewExit::Passed,
@@ -141,6 +149,7 @@ fn summarize<'a>(judge: &Judge, plan: &'a JudgedPlan, view: &'a ProjectionView<'
 
     let mut summary = PlanSummary::new(name, view, &plan.records, &plan.redactions, judged);
     summary.locate(|address, path| plan.sources.locate(address, path));
+    summary.facts.extend(plan.forbid.iter().map(Into::into));
     summary.facts.extend(plan.facts.iter().cloned());
     summary
 }

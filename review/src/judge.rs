@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use plangate_files::FileError;
+use plangate_guardrails::forbid::ForbidMatch;
 use plangate_guardrails::policy::{MaxChanges, Policy};
 use plangate_guardrails::record::FindingRecord;
 use plangate_guardrails::{Finding, GuardContext, Guardrails, Reason, providers};
 use plangate_overview::{Fact, FactKind, Weight, redaction_notes};
-use plangate_plan::address::type_of_address;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::provider_target::{ProviderTarget, Setting};
 use plangate_projection::{FORMAT, Projection};
@@ -38,6 +38,7 @@ pub(crate) struct JudgedPlan {
     pub(crate) path: PathBuf,
     pub(crate) projection: Vec<u8>,
     pub(crate) records: Vec<FindingRecord>,
+    pub(crate) forbid: Vec<ForbidMatch>,
     pub(crate) redactions: Vec<RedactionNote>,
     pub(crate) account: Option<String>,
     pub(crate) facts: Vec<Fact>,
@@ -48,7 +49,12 @@ pub(crate) struct JudgedPlan {
 /// Returns the default policy without the limits that only matter for auto-approval.
 pub(crate) fn default_policy() -> Policy {
     let policy = Policy::default();
-    Policy { allow_revisions: true, max_changes: MaxChanges { total: None, ..policy.max_changes }, ..policy }
+    Policy {
+        allow_revisions: true,
+        allow_release_replacements: true,
+        max_changes: MaxChanges { total: None, ..policy.max_changes },
+        ..policy
+    }
 }
 
 impl Judge {
@@ -74,7 +80,7 @@ impl Judge {
             self.has_several_plans.then(|| PlanObjects::new(&plan, &projection, &self.redactions, account.as_deref()));
 
         let account = account.or_else(|| only_account(&targets));
-        let context = GuardContext { account: account.clone(), ..GuardContext::default() };
+        let context = GuardContext { account: account.clone(), is_standalone: true, ..GuardContext::default() };
         let outcome = Guardrails::evaluate_with(
             &Sandbox::of_this_program(),
             Ok(&plan),
@@ -92,6 +98,7 @@ impl Judge {
         Ok(JudgedPlan {
             path: json.path.clone(),
             records: outcome.findings().iter().filter(|finding| self.applies(finding)).map(to_record).collect(),
+            forbid: outcome.forbid().to_vec(),
             redactions: redaction_notes(&projection, &plan, &self.redactions, note_count),
             projection: projection.into_bytes(),
             account,
@@ -101,18 +108,8 @@ impl Judge {
         })
     }
 
-    /// Whether a finding makes sense without an installation.
     fn applies(&self, finding: &Finding) -> bool {
-        match finding.reason {
-            Reason::TouchesGate => !self.policy.gate_resources.is_empty(),
-            Reason::PlanRoleGranted => false,
-            Reason::ProjectionOverBudget => self.has_own_policy,
-            // A run reports only the states that belong to no workspace.
-            Reason::ProgramExecution => {
-                finding.address.as_deref().and_then(type_of_address) != Some("terraform_remote_state")
-            }
-            _ => true,
-        }
+        self.has_own_policy || finding.reason != Reason::ProjectionOverBudget
     }
 
     /// Names the accounts and regions that the plan reveals.

@@ -66,7 +66,8 @@ pub(crate) fn guard(console: &Console, args: &Guard) -> Result<Exit, CliError> {
     let judged =
         Judged { limits: Some(policy.limits()), change: view.as_ref(), bytes, account: context.account.as_deref() };
     let warning = view.as_ref().and_then(UnreviewableWarning::from_plan);
-    let warning = warning.map(|warning| format!("  {}\n", warning.to_note())).unwrap_or_default();
+    let notes = record.forbid.iter().map(ToString::to_string).chain(warning.map(|warning| warning.to_note()));
+    let warning: String = notes.map(|note| format!("  {note}\n")).collect();
     let findings = plangate_overview::explain(&record.findings, &judged);
     if console.json {
         let approvals = Some(outcome.approvals()).filter(|approvals| !approvals.is_empty());
@@ -83,10 +84,13 @@ pub(crate) fn guard(console: &Console, args: &Guard) -> Result<Exit, CliError> {
         console.out(&format!("{}\n{warning}", console.paint.tone(Tone::Good, "eligible")))?;
     } else {
         let approvals = match outcome.approvals() {
-            [] => String::new(),
+            required if required.is_empty() || record.forbidden_by().is_some() => String::new(),
             required => format!("  needs approval by {}\n", in_words(&missing(required, std::iter::empty()))),
         };
-        let outcome = console.paint.tone(Tone::Wait, "not eligible");
+        let outcome = match record.forbidden_by() {
+            Some(_) => console.paint.tone(Tone::Bad, "forbidden"),
+            None => console.paint.tone(Tone::Wait, "not eligible"),
+        };
         let mut sheet = Sheet::new(console.paint, "CRITICAL ".len()).within(console.width());
         for finding in &findings {
             sheet.add_fact(&finding.to_fact());

@@ -82,6 +82,9 @@ impl<'a> PlannedWorkspace<'a> {
     /// The result in a few words.
     fn summary(&self, change: Option<&ProjectionView<'_>>) -> String {
         let Ok(view) = &self.run else { return "not planned".to_owned() };
+        if let Some(entry) = view.run.forbidden_by() {
+            return format!("forbidden by policy rule `{}`", inert(&entry.name));
+        }
         match (view.run.status, change) {
             _ if self.is_deferred() => format!("planned after the apply of {}", self.earlier),
             (Status::Proposed, _) if !view.run.after.is_empty() => format!("waits for {}", self.earlier),
@@ -257,6 +260,7 @@ impl Results<'_> {
             Ok(view) if planned.is_deferred() || !view.run.awaited().is_empty() => Exit::Success,
             // What people decide about a merge is no result of its job.
             Ok(view) if planned.is_of_merge && !has_failed_to_plan(view) => Exit::Success,
+            Ok(view) if view.run.forbidden_by().is_some() => Exit::Failed,
             Ok(view) if view.run.status.is_terminal() || self.is_awaited => Exit::of(view.run.status),
             Ok(_) => Exit::Success,
         });

@@ -1,6 +1,7 @@
 //! The output of `--json`. docs/guides/review.md lists its fields.
 
 use plangate_files::FileError;
+use plangate_guardrails::forbid::ForbidMatch;
 use plangate_guardrails::record::FindingRecord;
 use plangate_overview::{Finding, PlanSummary, ReviewSummary, SeverityCounts};
 use serde::Serialize;
@@ -28,6 +29,8 @@ struct JsonPlan<'a> {
     unreviewable: bool,
     notes: Vec<&'a str>,
     findings: Vec<Value>,
+    #[serde(skip_serializing_if = "<[_]>::is_empty")]
+    forbid: &'a [ForbidMatch],
     records: &'a [FindingRecord],
     projection: Option<&'a RawValue>,
 }
@@ -61,6 +64,7 @@ fn to_plan<'a>(summary: &'a PlanSummary<'_>, plan: &'a JudgedPlan) -> JsonPlan<'
         unreviewable: summary.has_unreviewable_access(),
         notes: summary.facts.iter().filter(|fact| fact.needs_attention()).map(|fact| fact.text.as_str()).collect(),
         findings: summary.findings().map(to_finding).collect(),
+        forbid: &plan.forbid,
         records: &plan.records,
         projection: serde_json::from_slice(&plan.projection).ok(),
     }

@@ -76,6 +76,12 @@ fn annotations<'a>(summary: &'a PlanSummary<'_>, plan: &JudgedPlan) -> Vec<Annot
         add(finding.reasons.first().map_or("", String::as_str), finding.severity, &finding.to_line(), sources);
     }
 
+    for entry in &plan.forbid {
+        let source = entry.address.as_ref().and_then(|address| plan.sources.locate(address, None));
+        let severity = if entry.is_blocking() { Severity::Critical } else { Severity::Medium };
+        add("policy-forbidden", severity, &entry.to_string(), Vec::from_iter(source));
+    }
+
     let warnings = summary.facts.iter().filter(|fact| fact.kind == FactKind::Unreviewable);
     let warning = Vec::from_iter(warnings.map(|fact| capital(&fact.text))).join(". ");
     if !warning.is_empty() {

@@ -89,3 +89,18 @@ fn two_formats_are_a_usage_error() {
         assert_eq!(Project::new().review(flags).code, 2, "{flags}");
     }
 }
+
+#[test]
+fn a_forbidden_change_fails_without_a_level_unless_the_entry_only_warns() {
+    for (mode, code) in [("enforce", 3), ("warn", 0)] {
+        let project = Project::with_plan(&plan([open_ssh("aws_security_group.a")]));
+        let entry = json!({ "name": "private", "message": "Use the VPN.", "grades": ["public"], "mode": mode });
+        project.write("policy.json", json!({ "schema": "plangate.policy.v1", "forbid": [entry] }).to_string());
+
+        for format in FORMATS {
+            let output = project.review(&format!("plan.json --policy policy.json {format}"));
+            assert_eq!(output.code, code, "{format}");
+            assert!(output.out.contains("VPN"), "{format}");
+        }
+    }
+}

@@ -21,9 +21,14 @@ pub(crate) fn fact_row(fact: &Fact) -> String {
         None => code(&fact.text),
     };
     let text = if fact.weight == Weight::Danger { format!("**{text}**") } else { text };
-    let mut row = format!("- {}{}: {text}", fact.sign(), capital(&fact.label.to_lowercase()));
+    let mut workspaces = (!fact.workspaces.is_empty()).then(|| sentences(&format!("in {}", fact.workspaces)));
+    // After "here, and there", the name would seem to say where "there" is.
+    let place = workspaces
+        .take_if(|_| fact.kind == FactKind::Comparison)
+        .map(|place| format!(" ({place})"))
+        .unwrap_or_default();
+    let mut row = format!("- {}{}{place}: {text}", fact.sign(), capital(&fact.label.to_lowercase()));
 
-    let workspaces = (!fact.workspaces.is_empty()).then(|| sentences(&format!("in {}", fact.workspaces)));
     let location =
         Vec::from_iter(workspaces.into_iter().chain((!fact.resources.is_empty()).then(|| code(&fact.resources))));
     if !location.is_empty() {

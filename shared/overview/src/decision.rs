@@ -43,7 +43,8 @@ pub struct Waiting {
 #[must_use]
 pub fn facts(run: &Run, overview: Option<&Overview>, findings: &[Finding], waiting: Waiting) -> Vec<Fact> {
     let urgent = |reason: &Message| Fact::new("urgent", inert(reason.subject()), Weight::Danger);
-    let mut facts = Vec::from_iter(partial(run));
+    let mut facts = Vec::from_iter(run.guardrails.iter().flat_map(|outcome| &outcome.forbid).map(Fact::from));
+    facts.extend(partial(run));
     facts.extend(run.urgent().map(urgent));
     let can_plan_again = !matches!(run.status, Status::Applying | Status::Applied);
     facts.extend(overview.into_iter().flat_map(|overview| plan_facts::unreviewable(overview, can_plan_again)));

@@ -2,6 +2,7 @@
 
 use plangate_base::time::Timestamp;
 use plangate_guardrails::Severity;
+use plangate_guardrails::forbid::ForbidMatch;
 
 /// How much a fact matters for the decision.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -19,6 +20,8 @@ pub enum Weight {
 pub enum FactKind {
     /// A finding, or a deletion that the policy allows.
     Finding(Severity),
+    /// An entry of the policy's `forbid` matches, or may.
+    Forbidden,
     /// How the plan compares with those of other workspaces.
     Comparison,
     /// One of the most common changes.
@@ -109,7 +112,14 @@ impl Fact {
     /// Whether the text is a sentence with names in backticks. Other texts are shown exactly as they are.
     #[must_use]
     pub const fn is_prose(&self) -> bool {
-        matches!(self.kind, FactKind::Finding(_) | FactKind::Comparison | FactKind::Unreviewable | FactKind::Limitation)
+        matches!(
+            self.kind,
+            FactKind::Finding(_)
+                | FactKind::Forbidden
+                | FactKind::Comparison
+                | FactKind::Unreviewable
+                | FactKind::Limitation
+        )
     }
 
     /// Returns the workspaces and the resources on one line.
@@ -127,9 +137,19 @@ impl Fact {
     pub const fn sign(&self) -> &'static str {
         match (self.kind, self.weight) {
             (FactKind::Finding(severity), _) => severity_sign(severity),
-            (_, Weight::Danger) | (FactKind::InstanceRefresh | FactKind::Unreviewable, Weight::Notice) => "⚠️ ",
+            (FactKind::Forbidden, Weight::Danger) => "⛔ ",
+            (_, Weight::Danger)
+            | (FactKind::Forbidden | FactKind::InstanceRefresh | FactKind::Unreviewable, Weight::Notice) => "⚠️ ",
             _ => "",
         }
+    }
+}
+
+impl From<&ForbidMatch> for Fact {
+    fn from(entry: &ForbidMatch) -> Self {
+        let (label, weight) =
+            if entry.is_blocking() { ("forbidden", Weight::Danger) } else { ("policy", Weight::Notice) };
+        Self::new(label, entry.to_string(), weight).with_kind(FactKind::Forbidden)
     }
 }
 

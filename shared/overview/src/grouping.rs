@@ -76,7 +76,7 @@ impl GroupSummary {
 /// A difference between workspaces comes before the findings that only need a look.
 fn position(fact: &Fact) -> u8 {
     match fact.kind {
-        FactKind::Partial | FactKind::Unreviewable => 0,
+        FactKind::Forbidden | FactKind::Partial | FactKind::Unreviewable => 0,
         FactKind::Finding(Severity::Critical | Severity::High) => 1,
         FactKind::Comparison => 2,
         FactKind::Finding(_) => 3,

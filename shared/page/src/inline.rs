@@ -46,6 +46,9 @@ impl Badge {
 
     #[must_use]
     pub fn from_run(run: &Run) -> Self {
+        if run.forbidden_by().is_some() {
+            return Self::new(State::Failed, "forbidden by policy");
+        }
         Self::new(run.status.state(), run.qualified(&run.status_in_words()).replace('`', ""))
     }
 

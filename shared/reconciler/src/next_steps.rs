@@ -97,10 +97,11 @@ impl Situation {
         order.into_iter().filter(|(_, earlier)| !earlier.is_empty()).map(|(workspace, _)| workspace).collect()
     }
 
-    /// Whether `/plangate apply` would be refused.
+    /// Whether `/plangate apply` would be refused, or its run would fail at once.
     fn is_blocked(&self, workspace: &WorkspaceId) -> bool {
         let has_no_approver = self.survey.approvers.get(workspace).is_some_and(BTreeSet::is_empty);
-        self.is_unapplied(workspace) && (has_no_approver || !self.obstacles(workspace).is_empty())
+        let is_forbidden = self.newest_run(workspace).is_some_and(|run| run.forbidden_by().is_some());
+        self.is_unapplied(workspace) && (has_no_approver || is_forbidden || !self.obstacles(workspace).is_empty())
     }
 
     fn has_failed_plan(&self, workspace: &WorkspaceId) -> bool {

@@ -3,6 +3,7 @@
 use plangate_records::failure::FailureReason;
 use serde_json::json;
 
+use crate::failure_reason;
 use crate::message::{Message, Subject, is_harmless, next_steps};
 use crate::text::{field, header, section};
 
@@ -11,9 +12,10 @@ impl Message {
     #[must_use]
     pub fn failed_apply(subject: &Subject<'_>) -> Option<Self> {
         let run = subject.run;
-        let reason = run.failure.as_ref().filter(|_| run.has_failed_after_approval())?.reason;
-        let may_have_changed = matches!(reason, FailureReason::ApplyErrored | FailureReason::ApplyOutcomeUnknown)
-            || run.apply.as_ref().is_some_and(|apply| apply.state_after.is_some());
+        let failure = run.failure.as_ref().filter(|_| run.has_failed_after_approval())?;
+        let may_have_changed =
+            matches!(failure.reason, FailureReason::ApplyErrored | FailureReason::ApplyOutcomeUnknown)
+                || run.apply.as_ref().is_some_and(|apply| apply.state_after.is_some());
         let headline = run.qualified(match run.interruption() {
             Some(_) => "the apply was interrupted",
             None if may_have_changed => "the apply failed",
@@ -23,7 +25,7 @@ impl Message {
 
         let fields = [
             field("Proposed by", &run.proposer.to_string()),
-            field("Reason", reason.code()),
+            field("Reason", &failure_reason::describe(run, failure)),
             field("Details", &format!("plangate show {}", run.id)),
         ];
         let mut blocks = vec![

@@ -17,6 +17,7 @@ use serde::Serialize;
 use serde_json::{Value, json};
 
 use crate::facts;
+use crate::failure_reason;
 use crate::interaction::{APPROVE, About, REJECT, RENEW, Target};
 use crate::text::{cut, header, length, pieces, plain, preformatted, section, timed};
 
@@ -187,7 +188,7 @@ pub(crate) fn summarize<'a>(
     summary.workspace = inert(subject.workspace);
 
     if let Some(failure) = &run.failure {
-        let text = format!("{}. Next: {}", failure.reason.code(), failure.reason.next_step());
+        let text = format!("{}. Next: {}", failure_reason::describe(run, failure), failure.reason.next_step());
         summary.facts.insert(0, Fact::new("reason", text, Weight::Notice));
     }
     if let Some(review) = &run.review {

@@ -4,6 +4,7 @@ use plangate_base::display::inert;
 use plangate_records::run::lifecycle::Status;
 use serde_json::json;
 
+use crate::failure_reason;
 use crate::message::{Message, Subject, footer, is_harmless, next_steps};
 use crate::text::{field, header, section};
 
@@ -22,8 +23,8 @@ impl Message {
                 ("your change was rejected", format!("{} rejected it: {reason}", decision.by.name()))
             }
             (Status::Failed, None, Some(failure)) => {
-                let (code, next) = (failure.reason.code(), failure.reason.next_step());
-                ("your change failed before a decision", format!("Reason: {code}. Next: {next}"))
+                let (why, next) = (failure_reason::describe(run, failure), failure.reason.next_step());
+                ("your change failed before a decision", format!("Reason: {why}. Next: {next}"))
             }
             (Status::Canceled, ..) => {
                 let cancel = run.cancel.as_ref()?;

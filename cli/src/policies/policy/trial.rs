@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use http::Method;
 use plangate_files::policy_file::PolicyFile;
+use plangate_guardrails::forbid::ForbidMatch;
 use plangate_guardrails::record::FindingRecord;
 use plangate_overview::Judged;
 use plangate_terminal::style::Tone;
@@ -34,6 +35,11 @@ struct Difference {
     eligible_before: bool,
     /// Whether it is by this policy.
     eligible_after: bool,
+    /// The entries of `forbid` that match by this policy, and did not before.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    forbid: Vec<ForbidMatch>,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    no_longer_forbidden: bool,
     appeared: Vec<FindingRecord>,
     vanished: Vec<FindingRecord>,
 }
@@ -47,19 +53,24 @@ impl Difference {
         };
         let appeared = only_in(&after.findings, &before.findings);
         let vanished = only_in(&before.findings, &after.findings);
-        let same = appeared.is_empty() && vanished.is_empty() && before.eligible == after.eligible;
-        (!same).then(|| Self {
+        let has_other_findings = !(appeared.is_empty() && vanished.is_empty());
+        let is_new =
+            |new: &&ForbidMatch| !before.forbid.iter().any(|old| old.name == new.name && old.effect == new.effect);
+        let difference = Self {
             run: run.run.id.to_string(),
             workspace: run.run.workspace_name().to_owned(),
             eligible_before: before.eligible,
             eligible_after: after.eligible,
             appeared,
             vanished,
-        })
+            forbid: after.forbid.iter().filter(is_new).cloned().collect(),
+            no_longer_forbidden: before.forbidden_by().is_some() && after.forbidden_by().is_none(),
+        };
+        (has_other_findings || difference.has_other_outcome()).then_some(difference)
     }
 
     const fn has_other_outcome(&self) -> bool {
-        self.eligible_before != self.eligible_after
+        self.eligible_before != self.eligible_after || !self.forbid.is_empty() || self.no_longer_forbidden
     }
 }
 
@@ -134,11 +145,16 @@ fn show(console: &Console, differences: &[Difference], judged: u64, different: u
     for difference in differences.iter().filter(|difference| difference.has_other_outcome()) {
         let (outcome, tone) = if difference.eligible_after {
             ("would be eligible", Tone::Good)
+        } else if difference.forbid.iter().any(ForbidMatch::is_blocking) {
+            ("would be forbidden", Tone::Bad)
         } else {
             ("would need a person", Tone::Wait)
         };
         let outcome = console.paint.tone(tone, outcome);
         console.out(&format!("{}  {}  {outcome}\n", difference.run, inert(&difference.workspace)))?;
+        for entry in &difference.forbid {
+            console.out(&format!("  + {entry}\n"))?;
+        }
         for (sign, findings) in [('+', &difference.appeared), ('-', &difference.vanished)] {
             let judged = Judged::default();
             for finding in plangate_overview::explain(findings, &judged) {

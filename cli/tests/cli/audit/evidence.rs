@@ -42,7 +42,8 @@ fn a_page_has_the_change_the_people_and_the_events_as_text() {
     assert_eq!(drawn(&export), [1, 8].into());
     let [index, page] = ["index.html".to_owned(), page(1)].map(|file| fs::read_to_string(export.file(&file)).unwrap());
     assert!(
-        index.contains(&format!("<a href=\"runs/{}.html\">&#60;i&#62;shop", run_id(8))) && index.contains("rejected by")
+        index.contains(&format!("<a href=\"runs/{}.html\">&#60;i&#62;shop", run_id(8)))
+            && index.contains("rejected by")
     );
     for part in [
         "aws_instance.web1",

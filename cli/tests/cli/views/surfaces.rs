@@ -359,7 +359,7 @@ fn each_first_screen_has_what_a_decision_needs() {
             let context = ["123456789012", "ana", "Move the orders", "06:00:00"];
             assert!(first.contains("| Workspace |") || context.iter().all(|text| first.contains(text)), "{first}");
             let links_to_diff = first.matches("href=\"#resource-").count();
-assert_eq!(first.matches("terraform_data.orders").count(), 1 + links_to_diff, "{first}");
+            assert_eq!(first.matches("terraform_data.orders").count(), 1 + links_to_diff, "{first}");
         }
     }
 }

@@ -8,6 +8,7 @@ use plangate_base::record_format::Feature;
 use plangate_control::Refusal;
 use plangate_control::actions::cancel::{may_cancel, may_interrupt};
 use plangate_records::advice::{NextStep, StepKind};
+use plangate_records::failure::FailureReason;
 use plangate_records::pull_request::command::{Command, Verb};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
@@ -67,7 +68,7 @@ impl NextSteps {
         match (action.map(|action| ActionForm::new(visit, action)).transpose()?.flatten(), &step.by) {
             (Some(form), None) => self.forms.push(form),
             (Some(_), Some(by)) => {
-                let text = format!("Ask {} to retry. If you did, nobody could approve the new run.", inert(by));
+                let text = format!("A retry has to come from {}, or nobody could approve the new run.", inert(by));
                 self.commands.push((text.replace('`', ""), None));
             }
             (None, _) if is_on_run_page => self.runs.extend(step.run.clone()),
@@ -84,6 +85,8 @@ fn is_retry(visit: &Visit<'_>, step: &NextStep, run: &Run) -> bool {
         StepKind::Repeat => step.run.as_ref() == Some(&run.id),
         StepKind::Comment => {
             matches!(verb, Some(Verb::Plan | Verb::Apply))
+// The button retries one workspace, and the upstream one has to come first.
+&& run.failure.as_ref().is_none_or(|failure| failure.reason != FailureReason::EarlierRunFailed)
                 && step.pull_request == run.pull_request_id()
                 && visit.api.format.allows(Feature::ConsoleRetries)
         }

@@ -43,7 +43,7 @@ impl Progress {
         }
         let without_list = |remark| Self { remark: Some(remark), rows: Vec::new(), done: 0, total: 0 };
         let Some(log) = log else {
-            return Some(without_list("The progress of each resource needs the action read-logs."));
+            return Some(without_list("The progress of each resource needs the read-logs permission."));
         };
         if !log.is_whole {
             return Some(without_list("The log is too long for this page. The command plangate log has it."));

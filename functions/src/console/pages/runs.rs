@@ -72,3 +72,8 @@ fn parse_filter(visit: &Visit<'_>, workspaces: &[Document]) -> Result<Filter, &'
     }
     Ok(filter)
 }
+
+/// Two statuses are usually shown like their neighbors, but a filter has to tell them apart.
+fn status_label(status: Status) -> String {
+    capital(if matches!(status, Status::Proposed | Status::Reviewing) { status.as_str() } else { status.in_words() })
+}

@@ -1,6 +1,6 @@
 //! The audit events of a run that matter to people.
 
-use plangate_base::display::{capital, count, inert};
+use plangate_base::display::{capital, inert};
 use plangate_control::Error;
 use plangate_page::Time;
 use plangate_records::audit::{AuditEvent, Chain, EventKind};
@@ -53,9 +53,7 @@ fn words(event: &AuditEvent) -> Option<(String, Option<&String>)> {
         EventKind::GuardrailsEvaluated { outcome, .. } if outcome.findings_total == 0 => {
             plain("Planned, without a finding")
         }
-        EventKind::GuardrailsEvaluated { outcome, .. } => {
-            (format!("Planned, with {}", count(outcome.findings_total, "finding")), None)
-        }
+        EventKind::GuardrailsEvaluated { .. } => plain("Planned, with findings"),
         EventKind::Reviewed { review } if review.decision == Judgement::Approve => plain("The reviewer agreed"),
         EventKind::Reviewed { .. } => plain("The reviewer asked for a person"),
         EventKind::ApprovalRequested { .. } => plain("Approval requested"),

@@ -138,7 +138,7 @@ async fn progress_has_addresses_of_the_projection_and_no_text_of_the_log() {
     );
     assert!(!answer.body.contains("leaked"));
     let without_logs = world.page(&world.sign_in("bob").await, &place).await;
-    assert!(without_logs.contains("needs the action read-logs") && !without_logs.contains("70 s"));
+    assert!(without_logs.contains("needs the read-logs permission") && !without_logs.contains("70 s"));
 
     let archived = format!("{}\nterraform_data.run1: Creation complete after 1m15s [id=leaked]\n", log.join("\n"));
     world.objects.replace(&log_part_key(&workspace(), &run, Phase::Apply, 1), archived.as_bytes());

@@ -4,6 +4,7 @@ use plangate_base::display::{capital, inert, list_some, moment_utc, truncate};
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_records::advice::NextStep;
+use plangate_records::failure::FailureReason;
 use plangate_records::run::engine_log::failed_phase;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::wording::State;
@@ -32,7 +33,9 @@ impl NextSteps {
 
         let steps = Vec::from_iter(sections.iter().map(|section| step(section, applies_all)));
         let all = || sections.iter().zip(&steps).filter(|(_, step)| !step.is_empty());
-        let Some((_, first)) = all().min_by_key(|(section, _)| (status(section).0, expiry(section).is_none())) else {
+        let Some((_, first)) =
+            all().min_by_key(|(section, _)| (status(section).0, !is_forbidden(section), expiry(section).is_none()))
+        else {
             return Self { first: String::new(), others: steps };
         };
 
@@ -59,6 +62,10 @@ impl NextSteps {
     }
 }
 
+fn is_forbidden(section: &Section<'_>) -> bool {
+    matches!(section.content, SectionContent::Run { view, .. } if view.run.forbidden_by().is_some())
+}
+
 fn expiry(section: &Section<'_>) -> Option<Timestamp> {
     let SectionContent::Run { view, .. } = section.content else { return None };
     view.run.plan.as_ref().filter(|_| view.run.status == Status::AwaitingApproval).map(|plan| plan.expires_at)
@@ -66,6 +73,15 @@ fn expiry(section: &Section<'_>) -> Option<Timestamp> {
 
 fn step(section: &Section<'_>, applies_all: bool) -> String {
     let view = if let SectionContent::Run { view, .. } = section.content { Some(view) } else { None };
+    if let Some(view) = view.filter(|_| is_forbidden(section)) {
+        let command = if view.run.kind == Kind::Applicable { APPLY } else { "/plangate plan" };
+        return format!(
+            "{}. Once the rule has changed: {}.",
+            capital(FailureReason::PolicyForbidden.next_step()),
+            code(command)
+        );
+    }
+
     let mut texts = view.map(run_step).unwrap_or_default();
     if matches!(section.content, SectionContent::Failed(_)) {
         texts.push("Fix the cause, and run the pipeline again.".to_owned());

@@ -95,9 +95,10 @@ pub(super) fn status(section: &Section<'_>) -> (State, String) {
         SectionContent::Undone(run) => {
             (State::Waiting, format!("replaced by {}, which lacks this commit", run.short_name()))
         }
-        SectionContent::Run { view, .. } => {
-            (view.run.status.state(), view.run.qualified(&run_status(&view.run, section)))
-        }
+        SectionContent::Run { view, .. } => match view.run.forbidden_by() {
+            Some(entry) => (State::Failed, format!("forbidden by policy rule {}", code(&inert(&entry.name)))),
+            None => (view.run.status.state(), view.run.qualified(&run_status(&view.run, section))),
+        },
     };
 
     let sign = match (state, section.content) {

@@ -61,7 +61,7 @@ pub(super) fn of_run(rows: impl IntoIterator<Item = Value>, expressions: &Value)
     let mut plan = plan(rows);
     let text = plan.to_string();
     let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
-    plan["plangate_references"] = json!(prove(&document, |address, name| term(&expressions[address][name])));
+    plan["plangate_references"] = json!(prove(&document, |address, name| term(&expressions[address][name])).references);
     plan["plangate_setup"] = json!({});
     plan
 }

@@ -12,6 +12,7 @@ use plangate_base::time::Timestamp;
 use plangate_base::types::{Kind, LockFile, Phase, PlanExit, StoredObject};
 use plangate_control::Error;
 use plangate_control::memory::MemoryTasks;
+use plangate_control::memory::trials::LocalTrials;
 use plangate_control::ports::objects::{Objects, artifact_key, claim_key, document_key, order_key, receipt_key};
 use plangate_control::ports::reviewers::Reviewers;
 use plangate_control::ports::signer::Signer;
@@ -262,7 +263,7 @@ impl Team {
                 Ok(())
             }
             _ => {
-                authorize::authorize(&context, &OrderKey, id).await?;
+                authorize::authorize(&context, &OrderKey, &LocalTrials(context), id).await?;
                 if self.holds_applies { Ok(()) } else { Box::pin(self.apply(run)).await }
             }
         }
