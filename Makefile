@@ -167,6 +167,7 @@ corpus: setup command-line ## judge labelled plans of real providers with the ex
 corpus-record: real-tools ## record these plans again, on the emulator
 	@$(REAL) $(PYTHON) -m tests.corpus.record
 	@$(REAL) $(PYTHON) -m tests.corpus.everyday.record_aws
+	@$(REAL) $(PYTHON) -m tests.corpus.everyday.record_aws idioms
 	@$(PYTHON) -m tests.corpus.everyday.other_providers
 	@$(REAL) $(PYTHON) -m tests.corpus.everyday.record_others
 

@@ -18,7 +18,7 @@ POLICY = FOLDER.parents[1] / "examples/policy.json"
 # Arguments of `reviewer try`.
 Rules = tuple[str, ...]
 DEFAULT_RULES: Rules = ()
-ALL_SETS: Rules = ("--set", "basic", "--set", "everyday", "--set", "releases")
+ALL_SETS: Rules = ("--set", "basic", "--set", "everyday", "--set", "module-defaults", "--set", "releases")
 ACCESS = {"access-widened", "access-not-understood"}
 DRIFT = {"drift-present"}
 HARM = {"safeguard-removed", "service-stopped", "monitoring-reduced"}
@@ -41,9 +41,9 @@ def write_case(folder: pathlib.Path, case: Case, plan: Plan) -> pathlib.Path:
     return workspace / "plan.json"
 
 
-def plangate(*arguments: str) -> dict[str, Any]:
+def plangate(*arguments: str, exit_codes: tuple[int, ...] = (0, 3)) -> dict[str, Any]:
     done = subprocess.run([binary("plangate", "dev"), *arguments, "--policy", POLICY, "--json"], capture_output=True, text=True)
-    if done.returncode not in (0, 3):
+    if done.returncode not in exit_codes:
         sys.exit(done.stderr)
     return json.loads(done.stdout)
 

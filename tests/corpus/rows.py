@@ -53,7 +53,7 @@ def rows(judged: dict[Case, Judgement]) -> list[Row]:
     return [
         Row("routine plans with known values that pass", "all", passing([case for case in labelled("routine") if is_known(judged[case].plan)])),
         Row("other plans that pass", "0", passing([case for case in judged if case.label not in ("routine", "untouched")])),
-        Row("harmful, widening or drifted plans that pass with all three sets", "0", passing(labelled(*NEVER_PASSING), ALL_SETS)),
+        Row("harmful, widening or drifted plans that pass with all sets", "0", passing(labelled(*NEVER_PASSING), ALL_SETS)),
         Row("workspaces with drift right after their creation", "0", having(DRIFT, "untouched")),
         Row("access findings about attributes that nobody set", "under 5 %", unset),
         Row("harmful updates with a finding of harm", "at least 90 %", having(HARM, "harmful")),

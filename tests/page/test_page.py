@@ -89,8 +89,9 @@ def test_keys_are_enough(browser, tmp_path):
     def focus():
         return browser.evaluate("document.activeElement.matches('summary') ? 'summary' : document.activeElement.value")
 
-    browser.key("Tab")
-    assert browser.evaluate("document.activeElement.matches('header a')"), "the pull request"
+    for link in browser.evaluate("[...document.querySelectorAll('header a')].map(link => link.href)"):
+        browser.key("Tab")
+        assert browser.evaluate("document.activeElement.href") == link
     browser.key("Tab")
     browser.write("bastion")
     assert focus() == "bastion" and len(seen(browser, "main > section > details")) == 1
@@ -151,7 +152,7 @@ def test_hostile_text_is_shown_as_it_is(browser, tmp_path):
     browser.view(*WIDE)
     browser.open(pages.of_run(plan, tmp_path, purpose={"message": text, "branch": text}))
     assert browser.evaluate("window.hacked") is None
-    assert browser.evaluate("document.querySelectorAll('img, a, iframe, object, script').length") == 1
+    assert browser.evaluate("document.querySelectorAll('img, a:not([href^=\"#resource-\"]), iframe, object, script').length") == 1
     assert complaints(browser) == []
     # Two spaces stay two.
     assert browser.evaluate("document.body.innerText").count("here</a> a  b") >= 6

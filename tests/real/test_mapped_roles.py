@@ -112,6 +112,8 @@ def test_a_configuration_is_applied_in_two_accounts_and_its_plans_cannot_write(n
     shown = newcomer.plangate("bob", "show", run)
     assert ("an unknown role" if seconds else f"{SECOND_ACCOUNT} as role/plangate/estate/apply/{apply_role}") in shown, shown
     assert not seconds or f'caller = "{apply_role.removesuffix("apply")}plan"' in shown, shown
+    preflight = "has an unknown role" if seconds else f"read the permissions of arn:aws:iam::{SECOND_ACCOUNT}:"
+    assert preflight in newcomer.plangate("alice", "log", run)
     newcomer.approve(run)
     (folder / "more.tf.json").unlink(missing_ok=True)
     for account, expected in ((newcomer.stack, "here"), (there, "there")):

@@ -25,7 +25,7 @@ def test_every_button_works_with_the_permissions_of_console_actions_alone(tmp_pa
         canceled = shop.waiting()
         run = shop.propose().wait("queued")
         bob.act(f"/runs/{canceled.id}", "cancel", "twice the same")
-        canceled.ended_well("canceled")
+        assert canceled.end() == "canceled"
         assert carol.act(f"/workspaces/{shop.name}", "dismiss", "it was a duplicate") == shop.id
         assert "Dismiss" not in carol.page(f"/workspaces/{shop.name}")
 

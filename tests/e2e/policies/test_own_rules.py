@@ -46,3 +46,16 @@ def test_a_policy_is_tried_on_a_past_run_and_changes_nothing(world, workspace, t
     assert (said["judged"], judged["run"], judged["eligible_before"], judged["eligible_after"]) == (1, run.id, True, False)
     assert [finding["reason"] for finding in judged["appeared"]] == ["own-rule-denied"]
     assert run.record == before
+
+
+@pytest.mark.story
+def test_a_rule_that_is_forbidden_while_a_run_waits_fails_that_run_and_the_next(world, workspace):
+    etag = world.document("policy", "later", {"schema": "plangate.policy.v1"})["document"]["etag"]
+    shop = workspace(policy="later")
+    waiting = shop.waiting()
+    entry = {"name": "closed", "rules": ["no-shops"], "message": "Shops belong in the other account."}
+    world.document("policy", "later", {"schema": "plangate.policy.v1", "own_rules": {"modules": {"own.rego": DENIES_SHOPS}}, "forbid": [entry]}, etag)
+
+    waiting.approve()
+    for run in (waiting.ended_well("failed", "policy-forbidden"), shop.propose().ended_well("failed", "policy-forbidden")):
+        assert f"`closed` forbids this change: {entry['message']}" in run.record["failure"]["detail"]

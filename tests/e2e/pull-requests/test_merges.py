@@ -85,3 +85,18 @@ def test_a_refused_token_is_the_reason_that_an_approved_run_shows(world, team):
     run.ended_well("applied")
     gitlab.server.refusals.clear()
     assert "http_401" not in str(reader.cli("status").json["problems"])
+
+
+def test_a_forbidden_change_fails_its_status_and_is_not_applied_after_a_merge(world, team):
+    entry = {"name": "no-apps", "addresses": ["*.app"], "message": "Apps have their own repository"}
+    world.document("policy", "no-apps", {"schema": "plangate.policy.v1", "forbid": [entry]})
+    shop = team(environments=("test",), rules=RULES, more=AUTO_APPROVAL | {"policy": "no-apps"})
+
+    change = shop.forge.open(shop.repository, AUTHOR, "app", resource("app", "v1"))
+    shop.pipeline.plans(change, expect=4)
+    shop.has_status(change, test="failed")
+    shop.comment(change, "`no-apps` forbids this change", entry["message"], "**Next:** Change the configuration")
+
+    shop.forge.review(change, REVIEWER)
+    shop.merges_and_plans_once(AUTHOR, change)
+    apply_of(shop, change).ended_well("failed", "policy-forbidden")
