@@ -33,7 +33,8 @@ def gates(gate):
         "GateName": OTHER, "CodeBucket": "code", "CodePrefix": "release", "Architecture": "x86_64", "RunnerImage": "plangate-runner:local",
         "AdministratorRoleArn": f"arn:aws:iam::{ACCOUNT}:role/administrator", "SlackSigningSecretParameter": "/slack/signing-secret",
         "SlackBotTokenParameter": "/slack/bot-token", "GitHubAppId": "1", "GitHubWebhookSecretParameter": "/github/webhook-secret",
-        "PullRequestDecisions": "ENABLED", "Console": "ENABLED", "ConsoleDecisions": "ENABLED", "ConsoleActions": "ENABLED", "TransactionKeys": "TABLE", "IndexKeys": "UNCHECKED"})
+        "PullRequestDecisions": "ENABLED", "Console": "ENABLED", "ConsoleDecisions": "ENABLED", "ConsoleActions": "ENABLED",
+        "TransactionKeys": "TABLE", "IndexKeys": "UNCHECKED"})
     toggle = gate.stack.directory / "other-reading-of-leading-keys"
     toggle.touch()
     yield "plangate", OTHER
