@@ -216,14 +216,21 @@ fn a_proof_follows_a_condition_only_if_it_is_known_public_and_the_same_in_the_ap
         "var.on ? upper(local.a) : local.a",
         "try(terraform_data.unsteady[0].id, local.b)",
         "try(terraform_data.a[1].id, upper(local.b))",
+        // The engine turns the flag into a string.
+        r#"(var.on ? module.flag : { on = "text" }).on == true ? local.a : local.b"#,
         "coalesce(local.a, local.b)",
         "element([local.a], 0)",
     ];
-    let mut main = CONDITIONS.to_owned();
+    let mut main = format!("{CONDITIONS}module \"flag\" {{ source = \"./flag\" }}\n");
     for (index, input) in proven.iter().chain(&unproven).enumerate() {
         main.push_str(&format!("resource \"terraform_data\" \"c{index}\" {{ input = {input} }}\n"));
     }
-    let files = folder(&[("main.tf", &main), ("m/main.tf", OPTIONAL_MODULE), ("terraform.tfvars", "off = false")]);
+    let files = folder(&[
+        ("main.tf", &main),
+        ("m/main.tf", OPTIONAL_MODULE),
+        ("flag/main.tf", r#"output "on" { value = true }"#),
+        ("terraform.tfvars", "off = false"),
+    ]);
     let data = folder(&[]);
 
     let (_, found, by_rules_4) = plan(&files, &data);

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use crate::eval::number::Decimal;
 use crate::eval::string::Gap;
 pub(super) use crate::eval::value::Conversion;
-use crate::eval::value::{AbstractValue, MAX_KEY_ALTERNATIVES, ValueShape};
+use crate::eval::value::{AbstractValue, MAX_KEY_ALTERNATIVES, Symbol, ValueShape};
 
 /// The types of larger values are not compared.
 const MAX_COMPARED_NODES: usize = 1000;
@@ -23,6 +23,10 @@ struct Widening {
 
 impl Widening {
     fn widen_value(&mut self, value: &AbstractValue) -> AbstractValue {
+        if let Some(symbol) = value.symbol() {
+            return AbstractValue::from_symbol(Symbol { is_intact: false, ..symbol })
+                .with_origins(value.origins().clone());
+        }
         // Otherwise each conditional in a chain would copy all parts of those before it.
         if value.covers(self.conversion) {
             return value.clone();

@@ -250,7 +250,6 @@ impl AbstractValue {
     /// Returns an unknown value with an identity.
     pub fn from_symbol(symbol: Symbol) -> Self {
         let mut value = Self::unknown();
-        value.mark_as_covering(Conversion::AnyType);
         if let Some(content) = Rc::get_mut(&mut value.content) {
             content.symbol = Some(symbol);
         }

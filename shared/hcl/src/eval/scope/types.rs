@@ -12,9 +12,9 @@ impl<C: EvalContext> EvalScope<C> {
         if let (Some(symbol), Some(constraint)) = (value.symbol(), constraint)
             && !has_optional_default(constraint)
         {
-            // A collection type can drop fields and reorder items.
-            let is_intact =
-                symbol.is_intact && matches!(constraint, Expression::Variable(name) if name != "list" && name != "map");
+            // A collection type can drop fields and reorder items, and `any` inside one converts them.
+            let is_intact = symbol.is_intact
+                && matches!(constraint, Expression::Variable(name) if matches!(name.as_str(), "string" | "number" | "bool"));
             return AbstractValue::from_symbol(Symbol { is_intact, ..symbol }).with_origins(value.origins().clone());
         }
 
