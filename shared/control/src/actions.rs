@@ -11,5 +11,4 @@ pub mod freeze;
 pub mod interrupt;
 pub mod propose;
 pub mod purge;
-pub mod retry;
 mod unlock;

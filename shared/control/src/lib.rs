@@ -25,6 +25,7 @@ mod limits;
 mod pause;
 pub mod pull_requests;
 pub mod refused_callers;
+pub mod retry_run;
 pub mod runs;
 pub mod sessions;
 pub mod waiting;

@@ -7,7 +7,7 @@ use plangate_base::ids::DocumentId;
 use crate::finding::Finding;
 use crate::policy::Policy;
 use crate::record::{FindingRecord, RequiredApproval};
-use crate::selector::Found;
+use crate::selection::Found;
 
 /// Whether the approvals that a run records include all that follow from its recorded findings. They do not if a function evaluated the
 /// run that does not know the rules of the policy, or if somebody has changed the record.

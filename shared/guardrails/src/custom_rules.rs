@@ -10,9 +10,7 @@ use plangate_projection::{Projection, ProjectionView, rule_input};
 
 use crate::finding::{Finding, Reason};
 use crate::policy::CustomRules;
-
-/// The longest id of a rule, in bytes.
-const MAX_ID_BYTES: usize = 64;
+use crate::selector::is_valid_id;
 
 /// The id of a denial that has none of its own.
 pub(super) const UNNAMED_RULE: &str = "deny";
@@ -82,9 +80,4 @@ pub(super) fn check(
         path: Some(if is_valid_id(&denial.rule) { denial.rule } else { UNNAMED_RULE.to_owned() }),
         ..Finding::plan(Reason::CustomRuleDenied)
     }));
-}
-
-pub(super) fn is_valid_id(text: &str) -> bool {
-    let valid = text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"._-".contains(&byte));
-    valid && (1..=MAX_ID_BYTES).contains(&text.len())
 }

@@ -1,7 +1,5 @@
 //! Matches the `forbid` entries of a policy against all findings of a plan, also those that its record leaves out.
 
-pub(crate) mod entry;
-mod record;
 #[cfg(test)]
 mod tests;
 
@@ -14,10 +12,11 @@ use plangate_projection::Projection;
 use crate::finding::Reason;
 use crate::policy::Policy;
 use crate::record::FindingRecord;
-use crate::selector::{Found, Selector};
+use crate::selection::Found;
+use crate::selector::Selector;
 
-pub use entry::{ForbidEntry, ForbidMode};
-pub use record::{Certainty, ForbidEffect, ForbidMatch};
+pub use crate::forbid_entry::{ForbidEntry, ForbidMode};
+pub use crate::forbid_match::{Certainty, ForbidEffect, ForbidMatch};
 
 const MAX_ADDRESS_CHARS: usize = 200;
 

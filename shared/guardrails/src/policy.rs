@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::apply_hours::{ApplyHours, Calendar};
 use crate::approval_rules::{self, ApprovalRule};
-use crate::forbid::{self, ForbidEntry};
+use crate::forbid_entry::{self, ForbidEntry};
 use crate::test_case::TestCase;
 use crate::toggles::{ReassemblyRules, Toggle};
 
@@ -363,7 +363,7 @@ impl Policy {
         {
             return Err(PolicyError::UnknownReason { field: "forbid", code });
         }
-        if let Some(problem) = forbid::entry::problem_of(&self.forbid) {
+        if let Some(problem) = forbid_entry::problem_of(&self.forbid) {
             return Err(PolicyError::Field { field: "forbid", problem });
         }
         if let Some(rules) = &self.reassembly {

@@ -6,7 +6,7 @@ use plangate_base::schema;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::forbid::ForbidMatch;
+use crate::forbid_match::ForbidMatch;
 
 /// The rule set that evaluated a run (`R33`).
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

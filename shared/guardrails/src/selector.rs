@@ -1,16 +1,13 @@
-//! Selects findings for the entries of `approvals` and `forbid`.
-
-use std::collections::BTreeMap;
+//! The fields with which the entries of `approvals` and `forbid` select findings.
 
 use plangate_base::pattern::Pattern;
 use plangate_plan::address::type_of_address;
-use plangate_plan::document::PlanDocument;
 
-use crate::describe::Described;
-use crate::description::{Description, Grade};
-use crate::finding::{Finding, Reason};
-use crate::policy::Policy;
-use crate::record::FindingRecord;
+use crate::description::Grade;
+use crate::finding::Reason;
+
+/// The longest id of a rule, in bytes.
+const MAX_ID_BYTES: usize = 64;
 
 /// Which findings an entry is about. An empty list selects all.
 #[derive(Debug, Clone, Copy)]
@@ -27,66 +24,6 @@ pub struct Selector<'p> {
     pub addresses: &'p [Pattern],
     /// Whether an address without `*` also selects its instances and its module's resources, as `-target` does.
     pub includes_children: bool,
-}
-
-/// A finding, as a selector sees it.
-pub(super) struct Found<'f> {
-    pub(super) reason: Reason,
-    pub(super) address: Option<&'f str>,
-    path: Option<&'f str>,
-    /// The address before a move. A move must not avoid an entry.
-    previous: Option<&'f str>,
-    /// The grades that it may have.
-    grades: Vec<Grade>,
-    description: Option<&'f Description>,
-    pub(super) is_over_budget: bool,
-}
-
-impl<'f> Found<'f> {
-    /// The findings have the addresses of `document`. One without a description at its position may have every grade.
-    pub(super) fn all(
-        document: Option<&'f PlanDocument<'_>>,
-        findings: &'f [Finding],
-        described: &'f [Described<'_>],
-    ) -> Vec<Self> {
-        let rows = document.map_or(&[][..], |document| &document.planned().rows);
-        let moved: BTreeMap<&str, &str> = rows
-            .iter()
-            .filter_map(|row| Some((row.address.as_ref(), row.details.as_deref()?.previous.as_deref()?)))
-            .collect();
-
-        let found = findings.iter().enumerate().map(|(index, finding)| {
-            let described = described.get(index);
-            let description = described
-                .and_then(|one| one.description.as_ref())
-                .filter(|one| finding.reason != Reason::AccessNotUnderstood || one.is_of_references);
-            let may_have = |grade: &Grade| description.is_none_or(|one| one.counts_as(*grade));
-            let address = finding.address.as_deref();
-            Self {
-                reason: finding.reason,
-                address,
-                path: finding.path.as_deref(),
-                previous: address.and_then(|address| moved.get(address).copied()),
-                grades: Grade::ALL.iter().copied().filter(may_have).collect(),
-                description,
-                is_over_budget: described.is_some_and(|one| one.is_over_budget),
-            }
-        });
-        found.collect()
-    }
-
-    pub(super) fn from_record(finding: &'f FindingRecord) -> Self {
-        Self {
-            reason: Reason::of_code(&finding.reason).unwrap_or(Reason::GuardrailError),
-            address: finding.address.as_deref(),
-            path: finding.path.as_deref(),
-            previous: None,
-            // A record has no grades, and all wider access counts as this one.
-            grades: vec![Grade::FurtherActions],
-            description: None,
-            is_over_budget: false,
-        }
-    }
 }
 
 impl Selector<'_> {
@@ -126,57 +63,9 @@ impl Selector<'_> {
             && (matches(self.addresses, Some(address))
                 || self.includes_children && self.addresses.iter().any(is_child_of))
     }
-
-    /// Whether the finding is selected, or may hide one that is.
-    pub(super) fn may_match(self, found: &Found<'_>, policy: &Policy) -> bool {
-        let has_grade = self.grades.is_empty() || self.grades.iter().any(|grade| found.grades.contains(grade));
-        let has_rule = self.rules.is_empty() || self.rules.iter().any(|id| found.path == Some(id));
-        if self.counts_as_widened(found) && !has_grade || found.reason == Reason::CustomRuleDenied && !has_rule {
-            return false;
-        }
-
-        let hides_another =
-            || self.selected_reasons().any(|reason| reason != found.reason && may_hide(found.reason, reason, policy));
-        if self.is_about_resources() {
-            if found.address.and_then(type_of_address).is_none() {
-                return hides_another();
-            }
-            if !found.address.into_iter().chain(found.previous).any(|address| self.covers(address)) {
-                return false;
-            }
-        }
-        self.has_reason(found.reason) || hides_another()
-    }
-
-    /// For a finding that [may match](Self::may_match): whether the visible part of the plan settles it.
-    pub(super) fn is_definite(self, found: &Found<'_>) -> bool {
-        let certain = found.description.filter(|description| description.is_certain);
-        if self.counts_as_widened(found) {
-            let widening = certain.filter(|one| found.reason == Reason::AccessWidened || !one.grades.is_empty());
-            return widening
-                .is_some_and(|one| self.grades.is_empty() || self.grades.iter().any(|grade| one.has(*grade)));
-        }
-        self.has_reason(found.reason) && (!found.reason.is_harm() || certain.is_some())
-    }
-
-    fn counts_as_widened(self, found: &Found<'_>) -> bool {
-        found.reason == Reason::AccessWidened
-            || found.reason == Reason::AccessNotUnderstood && !self.has_reason(found.reason)
-    }
 }
 
-/// Whether the guardrails may have missed a finding with the reason `missed`, because there is one with the reason `found` (`R32`).
-fn may_hide(found: Reason, missed: Reason, policy: &Policy) -> bool {
-    match found {
-        Reason::GuardrailError | Reason::UnknownAction => true,
-        Reason::AccessNotUnderstood => missed == Reason::AccessWidened,
-        // The plan does not show what is overwritten, such as a denial in a bucket's policy.
-        Reason::SameObject => missed == Reason::AccessWidened || missed.is_harm(),
-        // The resources that are left out are not compared, and one of them may have the same object.
-        Reason::PartialPlan => missed == Reason::SameObject || may_hide(Reason::SameObject, missed, policy),
-        Reason::CustomRuleError => missed == Reason::CustomRuleDenied,
-        // The custom rules do not get such a projection.
-        Reason::ProjectionOverBudget => missed == Reason::CustomRuleDenied && policy.own_rules.is_some(),
-        _ => false,
-    }
+pub(super) fn is_valid_id(text: &str) -> bool {
+    let valid = text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"._-".contains(&byte));
+    valid && (1..=MAX_ID_BYTES).contains(&text.len())
 }

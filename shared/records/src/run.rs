@@ -47,6 +47,7 @@ use crate::review::ReviewRecord;
 use crate::review::verdict::Judgement;
 use crate::run::drift::DriftStatus;
 use crate::run::lifecycle::{Status, TransitionError};
+pub use crate::run::provenance::EarlierRun;
 use crate::run::provenance::Provenance;
 use crate::run::state_tracker::{ExternalChange, ObservedState, StateComparison};
 use crate::state::StateIdentity;
@@ -584,16 +585,6 @@ pub struct Run {
     /// The time at which the run ended.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub ended_at: Option<Timestamp>,
-}
-
-/// A run of another workspace that comes first.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
-pub struct EarlierRun {
-    /// The run.
-    pub run: RunId,
-    /// The name of its workspace.
-    pub name: String,
 }
 
 /// A request to cancel a run, or to interrupt its apply.

@@ -3,8 +3,8 @@
 use plangate_base::ids::RunId;
 use plangate_control::Error;
 use plangate_control::access::CallerIdentity;
-use plangate_control::actions::retry::{Retried, retry};
 use plangate_control::pull_requests::retries::RetryRequest;
+use plangate_control::retry_run::{Retried, retry};
 use plangate_control::sessions::Session;
 use plangate_control::table::keys::pull_request_key;
 

@@ -7,7 +7,6 @@ use plangate_projection::PlanDifference;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::run::EarlierRun;
 use crate::run::lifecycle::Status;
 use crate::run::merges::IncludedMerge;
 
@@ -106,4 +105,14 @@ pub struct RepeatedRun {
     pub rejected_by: Option<Person>,
     /// When the first of these runs was proposed.
     pub since: Timestamp,
+}
+
+/// A run of another workspace that comes first.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct EarlierRun {
+    /// The run.
+    pub run: RunId,
+    /// The name of its workspace.
+    pub name: String,
 }

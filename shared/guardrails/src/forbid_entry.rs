@@ -8,9 +8,8 @@ use plangate_plan::document::Row;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::custom_rules::is_valid_id;
 use crate::description::Grade;
-use crate::selector::Selector;
+use crate::selector::{Selector, is_valid_id};
 
 const MAX_ENTRIES: usize = 50;
 /// With the name, a message fits into the detail of a failure.

@@ -6,8 +6,6 @@ use plangate_base::display::inert;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::description::code;
-
 /// An entry of `forbid` that matches a plan, or may.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
@@ -64,6 +62,7 @@ impl ForbidMatch {
 
 impl fmt::Display for ForbidMatch {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let code = |name: &str| format!("`{}`", inert(name).replace('`', "'"));
         let verb = match (self.effect, self.certainty) {
             (ForbidEffect::Forbidden, _) => "forbids",
             (ForbidEffect::ManualApproval, _) => "may forbid",
