@@ -20,7 +20,7 @@ WRITERS = {
     f"orders/{OURS}/%/apply.json": {"plangate-authorize"},
     f"orders/{OURS}/%/apply.sig.json": {"plangate-authorize"},
     f"orders/{OURS}/%/apply.approvals.json": {"plangate-authorize"},
-    f"orders/{OURS}/%/apply.interrupt.json": {"plangate-api"},
+    f"orders/{OURS}/%/apply.interrupt.json": {"plangate-api", "plangate-console"},  # with ConsoleActions
     f"receipts/{OURS}/%/plan.json": {f"plangate-{OURS}-plan"},
     f"receipts/{OURS}/%/apply.json": {f"plangate-{OURS}-apply"},
     f"documents/{OURS}/%.json": {f"plangate-{OURS}-plan"},
@@ -605,7 +605,7 @@ def test_tasks_are_found_by_api_too_and_stopped_by_conclude_and_sweep_alone(gate
 @pytest.mark.parametrize("name", CONTROL)
 def test_runs_are_started_by_those_who_propose_them_and_by_sweep_and_by_drift_where_nothing_can_be_applied(gate, name):
     states = gate.client(f"plangate-{name}", "stepfunctions")
-    for machine, starts in (("Applicable", ("api", "console", "sweep", "pull-requests", "slack")), ("PlanOnly", ("api", "sweep", "pull-requests", "drift"))):
+    for machine, starts in (("Applicable", ("api", "console", "sweep", "pull-requests", "slack")), ("PlanOnly", ("api", "console", "sweep", "pull-requests", "drift"))):
         arn = gate.outputs[f"Machine{machine}Arn"]
         if name not in starts:
             assert refused(states.start_execution, stateMachineArn=arn, name=RUN, input="{}")

@@ -36,6 +36,7 @@ NOT_SEEN = {
     ("sweep", "CloseHandovers", "s3:*"): "of a waiting task that has to end: test_task_ahead.py",
     ("*", "ReadOutcomes", "s3:GetObject"): "the same; a runner that is asked to stop may still leave its receipt, and then nobody has to look further",
     ("*", "StopTasksAndSeeThem", "ecs:*"): "the same",
+    ("authorize", "CheckNewForbidRules", "lambda:InvokeFunction"): "test_own_rules.py",
     ("slack", "StartRenewals", "states:StartExecution"): "test_ways_out.py",
     ("slack", "DecideBatchesLater", "lambda:InvokeFunction"): "of several runs of a pull request: test_pull_requests.py",
     ("console", "StartRenewalsAndRetries", "states:StartExecution"): "test_ways_out.py, test_buttons.py",
