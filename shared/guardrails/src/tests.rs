@@ -534,8 +534,8 @@ fn a_record_restores_eligibility_only_if_it_is_clean_and_of_the_current_rules() 
 fn a_changed_table_changes_the_digest_of_the_rule_set() {
     // If this test fails, the rules changed: increase their version, then write the new digest here.
     let rules = Guardrails::rule_set();
-    assert_eq!((rules.id, rules.version), ("plangate.guardrails", "9"));
-    assert_eq!(rules.digest.to_string(), "sha256:c84549184df3b4f25df4807a135bfc80aa835a220b439dbd8a90b43b4af3a6b8");
+    assert_eq!((rules.id, rules.version), ("plangate.guardrails", "10"));
+    assert_eq!(rules.digest.to_string(), "sha256:51d06a9dc85e9880ff12959da3ff18f46a0ebf97894c1aa49ac2c980f6ff01ab");
 }
 
 /// An engine that always returns the same result.

@@ -148,7 +148,7 @@ async fn the_last_possible_approver_is_told_to_leave_the_retry_to_others() {
     let session = world.sign_in("bob").await;
 
     assert!(world.button("bob", &place, "retry").await.is_none());
-    assert!(world.page(&session, &place).await.contains("Ask somebody other than bob to retry"));
+    assert!(world.page(&session, &place).await.contains("has to come from somebody other than bob"));
 
     world.enabled.actions = false;
     assert!(world.page(&session, &place).await.contains(&format!(">plangate propose --again {run}</code>")));
