@@ -187,6 +187,8 @@ class Story:
         self.bucket = self.outputs["StateBucket"]
         self.gate.secret(self.outputs, "database_password", self.first_secret)
         for kind, identity, spec in shop.documents(self.gate, self.workspace, self.outputs, self.github):
+            if kind == "policy":
+                del spec["allow_release_replacements"]  # it would cover the terraform_data that stands in for the database
             if kind == "workspace":
                 self.pull_requests = spec.pop("pull_requests")
                 spec |= {"automatic_approval": True, "reviewer": {"binding": "rules"}}

@@ -60,6 +60,7 @@ def test_the_story_is_short_and_its_changes_have_their_own_reasons(tmp_path):
         "A routine change passes", "A dangerous change is approved in Slack", "A stale plan is refused", "An auditor verifies", "A plan can mislead"]
     assert len(demo.text.splitlines()) <= 120
     assert "Announce the autumn sale" in demo.text and "Move the orders database" in demo.text
+    assert "Medium: Resource terraform_data.database is destroyed" in demo.text
 
 
 @pytest.mark.stack
