@@ -7,6 +7,8 @@ mod http_client;
 pub(crate) mod parallel;
 pub(crate) mod parameters;
 pub(crate) mod random_ids;
+pub(crate) mod s3_object;
+mod sdk_connector;
 pub(crate) mod signer;
 
 use std::collections::BTreeSet;
@@ -16,6 +18,8 @@ use std::time::{Duration, SystemTime};
 use http::{Method, Uri};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
+use plangate_http::SendErrorKind;
+use plangate_http::address::loopback_addresses;
 use plangate_records::protocol::receipt::PhaseFailure;
 use plangate_terminal::style::Tone;
 use plangate_wire::{ApiError, ApiErrorBody, RELEASE_HEADER, Reason, Release, RunAnswer, RunView, Shapes};
@@ -254,6 +258,11 @@ impl<'a> Api<'a> {
         if (200..300).contains(&response.status) { Ok(response.body) } else { Err(refusal(&response)) }
     }
 
+    /// Whether the API is on this machine.
+    pub(crate) fn is_sandbox(&self) -> bool {
+        self.base.join(&[], &[]).is_ok_and(|url| url.host().and_then(loopback_addresses).is_some())
+    }
+
     /// Sends a request until the response is final, as far as `policy` permits.
     fn retry(
         &self,
@@ -266,7 +275,11 @@ impl<'a> Api<'a> {
             let outcome = send();
             let Temporary { temporary, harmless, detail } = match &outcome {
                 Ok(response) => Temporary::of(response),
-                Err(error) => Temporary { temporary: true, harmless: !error.reached, detail: error.detail.clone() },
+                Err(error) => Temporary {
+                    temporary: !matches!(error.kind, SendErrorKind::Forbidden | SendErrorKind::InvalidRequest),
+                    harmless: !error.reached,
+                    detail: error.detail.clone(),
+                },
             };
             let repeatable = harmless || policy == RetryPolicy::Idempotent;
             if !temporary || !repeatable || attempt == ATTEMPTS {

@@ -1,13 +1,16 @@
 //! The AWS credential chain: environment, profile, single sign-on, process, web identity, container, instance.
 
+use aws_config::profile::ProfileFileCredentialsProvider;
+use aws_config::provider_config::ProviderConfig;
 use aws_config::{BehaviorVersion, Region, SdkConfig, profile};
+use aws_credential_types::provider::error::CredentialsError;
 use aws_runtime::env_config::file::EnvConfigFiles;
-use aws_smithy_http_client::tls::Provider;
-use aws_smithy_http_client::tls::rustls_provider::CryptoMode;
 use aws_types::os_shim_internal::{Env, Fs};
 use tokio::runtime::Runtime;
 
+use super::sdk_connector::{http_client, network_cause};
 use crate::error::CliError;
+use crate::format::inert;
 
 /// Whether the profile gets its credentials from another program, which could ask the person a question.
 pub(crate) fn may_ask() -> bool {
@@ -33,12 +36,42 @@ pub(crate) fn may_ask() -> bool {
     true
 }
 
-/// The name of the profile that `AWS_PROFILE` selects, if no configuration file has it.
-pub(crate) fn missing_profile(runtime: &Runtime) -> Option<String> {
+/// Says why the chain has no credentials.
+pub(crate) fn explain(runtime: &Runtime, error: &CredentialsError) -> String {
+    let of_network = network_cause(error).filter(|_| !matches!(error, CredentialsError::CredentialsNotLoaded(_)));
+    inert(&problem_of_profile(runtime).or(of_network).unwrap_or_else(|| cause(error)))
+}
+
+fn problem_of_profile(runtime: &Runtime) -> Option<String> {
     let files = EnvConfigFiles::default();
     let profiles = runtime.block_on(profile::load(&Fs::real(), &Env::real(), &files, None)).ok()?;
-    let name = Some(profiles.selected_profile()).filter(|name| !["", "default"].contains(name))?;
-    profiles.get_profile(name).is_none().then(|| name.to_owned())
+    let name = profiles.selected_profile();
+    let Some(selected) = profiles.get_profile(name) else {
+        return (!["", "default"].contains(&name))
+            .then(|| format!("no AWS configuration file has the profile `{name}`"));
+    };
+
+    let chain = std::iter::successors(Some(selected), |profile| profiles.get_profile(profile.get("source_profile")?));
+    chain.take(10).any(|profile| profile.get("mfa_serial").is_some()).then(|| {
+        format!(
+            "the profile `{name}` has `mfa_serial`, and plangate cannot ask for its code. \
+             Run `eval \"$(aws configure export-credentials --format env)\"` first"
+        )
+    })
+}
+
+/// The kind of failure. The error's own text is left out, because it may be the output of a credential helper.
+fn cause(error: &CredentialsError) -> String {
+    match error {
+        CredentialsError::CredentialsNotLoaded(_) => "no part of the credential chain has any",
+        CredentialsError::ProviderTimedOut(_) => "the credential chain took too long",
+        CredentialsError::InvalidConfiguration(_) => "the AWS configuration file has an error",
+        CredentialsError::ProviderError(_) => {
+            "a part of the credential chain failed (an expired sign-on, a helper program, a role that you may not assume)"
+        }
+        _ => "the credential chain failed",
+    }
+    .to_owned()
 }
 
 /// Loads the AWS configuration, with the runtime that its clients need. `region` replaces the region of the chain.
@@ -46,14 +79,27 @@ pub(crate) fn missing_profile(runtime: &Runtime) -> Option<String> {
 /// # Errors
 /// The asynchronous runtime cannot start.
 pub(crate) fn load(region: Option<&str>) -> Result<(Runtime, SdkConfig), CliError> {
+    load_profile(region, None)
+}
+
+/// Like [`load`]. A named `profile` wins over credentials in the environment.
+///
+/// # Errors
+/// The asynchronous runtime cannot start.
+pub(crate) fn load_profile(region: Option<&str>, profile: Option<&str>) -> Result<(Runtime, SdkConfig), CliError> {
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()
         .map_err(|error| CliError::Machine(format!("cannot start the credential chain: {error}")))?;
-    let client = aws_smithy_http_client::Builder::new().tls_provider(Provider::Rustls(CryptoMode::Ring)).build_https();
-    let mut loader = aws_config::defaults(BehaviorVersion::latest()).http_client(client);
+    let mut loader = aws_config::defaults(BehaviorVersion::latest()).http_client(http_client());
     if let Some(region) = region {
         loader = loader.region(Region::new(region.to_owned()));
+    }
+    if let Some(name) = profile {
+        let region = region.map(|region| Region::new(region.to_owned()));
+        let settings = ProviderConfig::default().with_http_client(http_client()).with_region(region);
+        let provider = ProfileFileCredentialsProvider::builder().configure(&settings).profile_name(name).build();
+        loader = loader.profile_name(name).credentials_provider(provider);
     }
     let config = runtime.block_on(loader.load());
     Ok((runtime, config))

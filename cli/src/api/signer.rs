@@ -4,7 +4,6 @@ use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, SystemTime};
 
 use aws_credential_types::Credentials;
-use aws_credential_types::provider::error::CredentialsError;
 use aws_credential_types::provider::{ProvideCredentials, SharedCredentialsProvider};
 use aws_sigv4::http_request::{SignableBody, SignableRequest, SigningSettings, sign};
 use aws_sigv4::sign::v4;
@@ -12,7 +11,6 @@ use http::{Method, Uri};
 
 use crate::api::credentials;
 use crate::error::CliError;
-use crate::format::inert;
 
 /// Credentials that expire within this time are renewed.
 const MARGIN: Duration = Duration::from_secs(120);
@@ -62,30 +60,13 @@ impl Signer {
         if let Some(cached) = cached.as_ref().filter(|cached| fresh(cached)) {
             return Ok(cached.clone());
         }
-        let credentials =
-            self.runtime.block_on(self.provider.provide_credentials()).map_err(|error| CliError::Credentials {
-                detail: match credentials::missing_profile(&self.runtime) {
-                    Some(name) => format!("no AWS configuration file has the profile `{}`", inert(&name)),
-                    None => cause(&error),
-                },
-            })?;
+        let credentials = self
+            .runtime
+            .block_on(self.provider.provide_credentials())
+            .map_err(|error| CliError::Credentials { detail: credentials::explain(&self.runtime, &error) })?;
         *cached = Some(credentials.clone());
         Ok(credentials)
     }
-}
-
-/// The kind of failure. The error's own text is left out, because it may be the output of a credential helper.
-fn cause(error: &CredentialsError) -> String {
-    match error {
-        CredentialsError::CredentialsNotLoaded(_) => "no part of the credential chain has any",
-        CredentialsError::ProviderTimedOut(_) => "the credential chain took too long",
-        CredentialsError::InvalidConfiguration(_) => "the AWS configuration file has an error",
-        CredentialsError::ProviderError(_) => {
-            "a part of the credential chain failed (an expired sign-on, a helper program, a role that you may not assume)"
-        }
-        _ => "the credential chain failed",
-    }
-    .to_owned()
 }
 
 fn sign_as(

@@ -11,12 +11,11 @@ use ureq::unversioned::resolver::DefaultResolver;
 use ureq::unversioned::transport::DefaultConnector;
 use ureq::{Agent, AsSendBody, Body, Error};
 
-use crate::address::{is_protected, loopback_addresses};
-use crate::error::{SendError, SendErrorKind};
-use crate::resolver::{CheckedResolver, LoopbackResolver};
+use crate::error::SendError;
+use crate::resolver::CheckedResolver;
 
 /// By default, ureq uses the proxy that the environment names.
-fn config() -> ConfigBuilder<AgentScope> {
+pub(crate) fn config() -> ConfigBuilder<AgentScope> {
     let agent = concat!("plangate/", env!("CARGO_PKG_VERSION"));
     Agent::config_builder().http_status_as_error(false).max_redirects(0).user_agent(agent)
 }
@@ -48,36 +47,9 @@ impl Client {
     }
 }
 
-/// The client of the command line. It reaches this machine directly, and others only by TLS, through the proxy of the
-/// environment.
-#[derive(Debug)]
-pub struct WorkstationClient(Agent);
-
-impl Default for WorkstationClient {
-    fn default() -> Self {
-        let step = Some(Duration::from_secs(10));
-        let config = config().timeout_resolve(step).timeout_connect(step).build();
-        Self(Agent::with_parts(config, DefaultConnector::default(), LoopbackResolver::default()))
-    }
-}
-
-impl WorkstationClient {
-    /// Like [`Client::send`], with a time limit for this request.
-    pub fn send(&self, head: Builder, body: impl AsSendBody, within: Duration) -> Result<Response, SendError> {
-        let request = head.body(body).map_err(|error| SendError::unsent(SendErrorKind::InvalidRequest, error))?;
-        if !is_protected(request.uri()) {
-            return Err(SendError::unsent(SendErrorKind::Forbidden, "the address is not protected by TLS"));
-        }
-        let is_local = request.uri().host().and_then(loopback_addresses).is_some();
-        let request = self.0.configure_request(request).timeout_global(Some(within));
-        let request = if is_local { request.proxy(None) } else { request };
-        Ok(Response(self.0.run(request.build())?))
-    }
-}
-
 /// A response whose body has not been read.
 #[derive(Debug)]
-pub struct Response(http::Response<Body>);
+pub struct Response(pub(crate) http::Response<Body>);
 
 impl Response {
     /// The HTTP status.
@@ -99,8 +71,14 @@ impl Response {
     }
 
     /// Reads the body, or fails at `limit` bytes.
-    pub fn read(mut self, limit: u64) -> Result<Vec<u8>, SendError> {
+    pub fn read(self, limit: u64) -> Result<Vec<u8>, SendError> {
+        self.into_http(limit).map(http::Response::into_body)
+    }
+
+    /// Like [`Self::read`], with status and headers.
+    pub fn into_http(mut self, limit: u64) -> Result<http::Response<Vec<u8>>, SendError> {
         let body = self.0.body_mut().with_config().limit(limit).read_to_vec();
-        body.map_err(|error| SendError { reached: true, ..error.into() })
+        let body = body.map_err(|error| SendError { reached: true, ..error.into() })?;
+        Ok(self.0.map(|_| body))
     }
 }

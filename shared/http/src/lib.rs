@@ -1,12 +1,14 @@
-//! The HTTP client for all calls that the AWS SDK does not make. It blocks, limits time and size, and follows no redirect.
+//! The HTTP client of the CLI, and of the functions wherever the AWS SDK does not call. It blocks, limits time and size, and follows no redirect.
 
 pub mod address;
 mod client;
 mod error;
 mod resolver;
 mod token;
+mod workstation;
 
-pub use client::{Client, Response, WorkstationClient};
+pub use client::{Client, Response};
 pub use error::{CallError, SendError, SendErrorKind};
 pub use token::Token;
 pub use ureq::SendBody;
+pub use workstation::WorkstationClient;

@@ -1,0 +1,100 @@
+//! Conditional reads and writes of single S3 objects.
+
+use aws_sdk_s3::Client;
+use aws_sdk_s3::error::{ProvideErrorMetadata, SdkError};
+use aws_sdk_s3::primitives::ByteStream;
+use aws_sdk_s3::types::{ObjectCannedAcl, ServerSideEncryption};
+use tokio::runtime::Runtime;
+
+use super::sdk_connector::network_cause;
+
+/// A bucket, with the credentials to use it. Errors are messages for people.
+pub(crate) struct Bucket {
+    pub(crate) runtime: Runtime,
+    pub(crate) client: Client,
+    pub(crate) name: String,
+    /// The canned ACL of new objects.
+    pub(crate) acl: Option<ObjectCannedAcl>,
+}
+
+pub(crate) struct S3Object {
+    pub(crate) bytes: Vec<u8>,
+    pub(crate) etag: String,
+    pub(crate) encryption: Encryption,
+}
+
+/// Server-side encryption. The default is that of the bucket.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) struct Encryption {
+    pub(crate) algorithm: Option<ServerSideEncryption>,
+    pub(crate) kms_key: Option<String>,
+}
+
+/// The result of a conditional write.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) enum PutOutcome {
+    /// The object was written, with this version.
+    Written(Option<String>),
+    /// The object is not as expected, and stays as it is.
+    ConditionFailed,
+}
+
+impl Bucket {
+    pub(crate) fn url(&self, key: &str) -> String {
+        format!("s3://{}/{key}", self.name)
+    }
+
+    pub(crate) fn get(&self, key: &str) -> Result<Option<S3Object>, String> {
+        let failed = |cause: String| format!("cannot read `{}` ({cause})", self.url(key));
+        self.runtime.block_on(async {
+            let found = match self.client.get_object().bucket(&self.name).key(key).send().await {
+                Err(error) if error.code() == Some("NoSuchKey") => return Ok(None),
+                found => found.map_err(|error| failed(error_code(&error)))?,
+            };
+            Ok(Some(S3Object {
+                bytes: found.body.collect().await.map_err(|_| failed("the download is damaged".to_owned()))?.to_vec(),
+                etag: found.e_tag.ok_or_else(|| failed("it has no ETag".to_owned()))?,
+                encryption: Encryption { algorithm: found.server_side_encryption, kms_key: found.ssekms_key_id },
+            }))
+        })
+    }
+
+    /// Replaces the object that has `etag`. Without one, it only creates the object.
+    pub(crate) fn put(
+        &self,
+        key: &str,
+        bytes: &[u8],
+        etag: Option<&str>,
+        encryption: &Encryption,
+    ) -> Result<PutOutcome, String> {
+        let request = (self.client.put_object().bucket(&self.name).key(key))
+            .content_type("application/json")
+            .set_acl(self.acl.clone())
+            .set_server_side_encryption(encryption.algorithm.clone())
+            .set_ssekms_key_id(encryption.kms_key.clone())
+            .body(ByteStream::from(bytes.to_vec()));
+        let request = match etag {
+            Some(etag) => request.if_match(etag),
+            None => request.if_none_match("*"),
+        };
+
+        match self.runtime.block_on(request.send()) {
+            Ok(written) => Ok(PutOutcome::Written(written.version_id)),
+            Err(error) if matches!(error.code(), Some("PreconditionFailed" | "NoSuchKey")) => {
+                Ok(PutOutcome::ConditionFailed)
+            }
+            Err(error) => Err(format!("cannot write `{}` ({})", self.url(key), error_code(&error))),
+        }
+    }
+
+    pub(crate) fn delete(&self, key: &str) -> Result<(), String> {
+        let deleted = self.runtime.block_on(self.client.delete_object().bucket(&self.name).key(key).send());
+        deleted.map(drop).map_err(|error| format!("cannot delete `{}` ({})", self.url(key), error_code(&error)))
+    }
+}
+
+/// Returns the service's error code, or why there was no response. A service's message can repeat the request.
+pub(crate) fn error_code<E: ProvideErrorMetadata + std::error::Error + 'static>(error: &SdkError<E>) -> String {
+    let known = error.code().map(str::to_owned).or_else(|| network_cause(error));
+    known.unwrap_or_else(|| "no AWS credentials, or a role that you cannot assume".to_owned())
+}
