@@ -193,7 +193,9 @@ pub fn serve() -> Option<ExitCode> {
 }
 
 fn respond() -> Option<()> {
-    for (resource, most) in [(Resource::As, MAX_MEMORY), (Resource::Core, 0), (Resource::Fsize, 0)] {
+    // macOS refuses to limit the address space. The parent's time limit holds there too.
+    let memory = (!cfg!(target_os = "macos")).then_some((Resource::As, MAX_MEMORY));
+    for (resource, most) in memory.into_iter().chain([(Resource::Core, 0), (Resource::Fsize, 0)]) {
         setrlimit(resource, Rlimit { current: Some(most), maximum: Some(most) }).ok()?;
     }
     let mut bytes = Vec::new();
