@@ -5,8 +5,8 @@ use plangate_control::background::archive::{Archived, archive, backfill};
 use plangate_functions::events::dynamodb_stream::StreamEvent;
 use plangate_functions::runtime::{Clients, FunctionError, run_on_events};
 
-/// How far back the schedule compares table and archive, in seconds: three days. A stream keeps its records for one.
-const BACKFILL: u32 = 3 * 86_400;
+/// How far back the daily schedule compares table and archive. A stream keeps its records for one day.
+const DEFAULT_HOURS: u16 = 72;
 
 #[tokio::main(flavor = "current_thread")]
 pub(crate) async fn main() -> Result<(), lambda_runtime::Error> {
@@ -15,8 +15,9 @@ pub(crate) async fn main() -> Result<(), lambda_runtime::Error> {
 
 async fn handle(clients: &'static Clients, event: StreamEvent, now: Timestamp) -> Result<Archived, FunctionError> {
     let (store, objects) = (&clients.store, &clients.archive());
+    let since = now.minus_seconds(u32::from(event.hours.unwrap_or(DEFAULT_HOURS)) * 3600);
     match event.changes().map_err(FunctionError::InvalidInput)? {
         Some(changes) => Ok(archive(objects, &changes, now).await?),
-        None => Ok(backfill(store, objects, now.minus_seconds(BACKFILL), now).await?),
+        None => Ok(backfill(store, objects, since, now).await?),
     }
 }

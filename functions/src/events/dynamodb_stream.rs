@@ -12,6 +12,8 @@ use serde_json::Value;
 pub struct StreamEvent {
     #[serde(rename = "Records", default)]
     records: Option<Vec<Record>>,
+    /// How many hours a schedule looks back, if it says so.
+    pub hours: Option<u16>,
 }
 
 #[derive(Debug, Deserialize)]

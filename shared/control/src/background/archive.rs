@@ -140,6 +140,8 @@ async fn record_tampering(objects: &dyn Objects, record: &Tampering, archived: &
     Ok(())
 }
 
+/// A younger event can still be in the stream, so it is no gap. The alarm `audit-behind` has the same threshold.
+const STREAM_DELAY_SECONDS: u32 = 15 * 60;
 /// How many events are read at a time.
 const PAGE: u64 = 100;
 /// How many of them are compared at the same time.
@@ -156,6 +158,7 @@ pub async fn backfill(
     now: Timestamp,
 ) -> Result<Archived, Error> {
     let mut archived = Archived::default();
+    let mut gaps = 0_u32;
     for (chain, head) in changed_since(store, since, now).await? {
         let mut until = head.seq;
         // Backwards from the last event, page by page, until the events are older than `since`.
@@ -164,13 +167,18 @@ pub async fn backfill(
             let limit = usize::try_from(until + 1 - from).unwrap_or(usize::MAX);
             let events = store.events(&chain, from, limit).await?;
             let chain = &chain;
-            let compared = stream::iter(events.clone()).map(|event| async move {
+            // A forged time must not hide an event, so the newest of the older ones is compared too.
+            let older = events.iter().take_while(|event| time_of(&event.bytes).is_some_and(|at| at < since)).count();
+            let recent = Vec::from_iter(events.iter().skip(older.saturating_sub(1)).cloned());
+            let compared = stream::iter(recent).map(|event| async move {
                 let outcome = compare_event(objects, chain, &event).await?;
                 Ok::<_, Error>((event, outcome))
             });
             // Each event needs a request of its own.
             let compared: Vec<(StoredEvent, Put)> = compared.buffered(PARALLEL).try_collect().await?;
             for (event, outcome) in &compared {
+                let is_overdue = time_of(&event.bytes).is_none_or(|at| at.seconds_until(now) >= STREAM_DELAY_SECONDS);
+                gaps += u32::from(is_overdue && matches!(outcome, Put::Written));
                 record_comparison(objects, chain, event, outcome, &mut archived).await?;
             }
             for seq in (from..=until).filter(|seq| events.iter().all(|event| event.seq != *seq)) {
@@ -182,10 +190,9 @@ pub async fn backfill(
             until = from - 1;
         }
     }
-    let gaps = f64::from(u32::try_from(archived.written).unwrap_or(u32::MAX));
-    emit(&Measurement::of(Metric::AuditGaps, gaps));
-    if archived.written > 0 {
-        tracing::error!(events = archived.written, "the archive lacked events: the stream did not deliver them");
+    emit(&Measurement::of(Metric::AuditGaps, f64::from(gaps)));
+    if gaps > 0 {
+        tracing::error!(events = gaps, "the archive lacked events: the stream did not deliver them");
     }
     Ok(archived)
 }
