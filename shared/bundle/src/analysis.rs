@@ -5,5 +5,6 @@ mod functions;
 pub(crate) mod listings;
 pub(crate) mod modules;
 pub(crate) mod pattern;
+pub(crate) mod programs;
 pub(crate) mod reads;
 pub(crate) mod states;

@@ -5,6 +5,7 @@ pub(crate) mod check;
 pub(crate) mod config;
 mod dynamic_blocks;
 pub(crate) mod ephemeral_blocks;
+pub(crate) mod extra_files;
 pub(crate) mod literals;
 pub(crate) mod lock;
 pub(crate) mod manifest;

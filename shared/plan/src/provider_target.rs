@@ -48,6 +48,15 @@ pub fn account_of(arn: &str) -> Option<&str> {
     arn.split(':').nth(4).filter(|id| id.len() == 12 && id.bytes().all(|byte| byte.is_ascii_digit()))
 }
 
+/// Whether a text has the form of an AWS region.
+#[must_use]
+pub fn is_region(text: &str) -> bool {
+    let Some((name, number)) = text.rsplit_once('-') else { return false };
+    let is_name =
+        name.len() <= 24 && name.contains('-') && name.bytes().all(|byte| byte.is_ascii_lowercase() || byte == b'-');
+    is_name && number.len() <= 2 && number.parse::<u8>().is_ok()
+}
+
 /// Whether a text has the form of a role's ARN.
 #[must_use]
 pub fn is_role(text: &str) -> bool {

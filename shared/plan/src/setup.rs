@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use plangate_base::digest::Digest;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -26,6 +27,38 @@ pub struct PlanSetup {
     pub replaced_states: BTreeSet<String>,
     /// The id of the AWS account in which the workspace's own role plans.
     pub account: Option<String>,
+    /// Present if the configuration can read any file of its repository.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub repository_files: Option<RepositoryFiles>,
+}
+
+/// Whether a bundle has the repository's tracked files, which programs and providers can read.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "lowercase", deny_unknown_fields)]
+#[schemars(inline)]
+pub enum RepositoryFiles {
+    /// It has them.
+    Included {
+        /// The digest of all other files, by which configurations are compared.
+        configuration: Digest,
+    },
+    /// They did not fit.
+    Omitted,
+}
+
+impl RepositoryFiles {
+    /// What proposer and approver are told about [`Self::Omitted`].
+    pub const OMITTED: &str = "Scripts and providers may miss files, because the whole repository does not fit into this bundle. \
+        List what they read under `include` in `plangate.yaml`";
+
+    /// Returns the digest by which configurations are compared, unless it is that of the bundle.
+    #[must_use]
+    pub const fn configuration(self) -> Option<Digest> {
+        match self {
+            Self::Included { configuration } => Some(configuration),
+            Self::Omitted => None,
+        }
+    }
 }
 
 /// The version of a provider in a run.

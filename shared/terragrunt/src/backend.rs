@@ -68,6 +68,22 @@ impl TerragruntUnit {
         read.filter_map(|dependency| self.to_repository_path(dependency.directory.as_deref()?)).collect()
     }
 
+    /// Returns the outputs that the unit uses by name, each with the directory of its dependency.
+    #[must_use]
+    pub fn used_outputs(&self) -> BTreeSet<(String, String)> {
+        let dependencies = &self.trace.dependencies;
+        let computed =
+            dependencies.iter().flat_map(|dependency| dependency.computed.iter().map(move |name| (dependency, name)));
+        let passed = self.trace.bound_by_runner.iter();
+        let passed = passed.filter_map(|(_, reference, index)| dependencies.get(*index).zip(reference.path.first()));
+
+        let used = computed.chain(passed);
+        used.filter_map(|(dependency, name)| {
+            Some((self.to_repository_path(dependency.directory.as_deref()?)?, name.clone()))
+        })
+        .collect()
+    }
+
     /// Reads the unit's module, if it is in the repository, with the unit's backend. Without the `terragrunt` binary,
     /// values that come from a command or from AWS are unknown.
     ///

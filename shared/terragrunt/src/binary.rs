@@ -4,7 +4,7 @@ use std::path::Path;
 use std::process::{Command, Output, Stdio};
 use std::{fs, io};
 
-use plangate_bundle::unit_support::{EnvValue, Environment, forbid_prompts};
+use plangate_bundle::unit_support::{EnvValue, Environment, forbid_prompts, withhold_module_env};
 use plangate_bundle::{BundleError, Dialect};
 use regex::Regex;
 
@@ -88,6 +88,7 @@ pub(crate) fn remove_env_settings(
     environment: &Environment,
     is_read: &dyn Fn(&str) -> bool,
 ) -> Result<(), BundleError> {
+    withhold_module_env(command);
     for name in environment.names() {
         // These can contain secrets, and the fake engine does not read them.
         if name.starts_with("TF_CLI_ARGS") {

@@ -5,6 +5,7 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 
 use plangate_bundle::unit_support::file_names;
+use plangate_bundle::unit_support::withhold_module_env;
 use plangate_bundle::{BundleError, STACK_FILE};
 use plangate_hcl::Body;
 
@@ -60,7 +61,7 @@ pub(crate) struct TerragruntVersion([u32; 3]);
 impl TerragruntVersion {
     /// Runs `terragrunt --version`. Returns `None` for a build without a version number.
     pub(crate) fn detect(binary: &Path) -> Result<Option<Self>, BundleError> {
-        let printed = run(Command::new(binary).arg("--version").stdin(Stdio::null()))?.stdout;
+        let printed = run(withhold_module_env(&mut Command::new(binary)).arg("--version").stdin(Stdio::null()))?.stdout;
         Ok(String::from_utf8_lossy(&printed).split_whitespace().find_map(Self::parse))
     }
 

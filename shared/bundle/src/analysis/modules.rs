@@ -37,7 +37,9 @@ pub(crate) struct Modules<'a> {
     pub(super) instances: Vec<Instance>,
     pub(super) listings: Listings,
     /// By the number of a module and a name.
-    values: RefCell<BTreeMap<(usize, String), AbstractValue>>,
+    /// Each value, and whether a result has influenced it.
+    values: RefCell<BTreeMap<(usize, String), (AbstractValue, bool)>>,
+    has_read_result: Cell<bool>,
     /// What can be made of the content of the files at a path.
     contents: RefCell<BTreeMap<PartialString, Gap>>,
     depth: Cell<usize>,
@@ -61,6 +63,7 @@ impl<'a> Modules<'a> {
             instances,
             listings: Listings::default(),
             values: RefCell::default(),
+            has_read_result: Cell::new(false),
             contents: RefCell::default(),
             depth: Cell::new(0),
         }
@@ -77,14 +80,24 @@ impl<'a> Modules<'a> {
 
     fn once(&self, number: usize, name: String, evaluate: impl FnOnce() -> AbstractValue) -> AbstractValue {
         let key = (number, name);
-        if let Some(known) = self.values.borrow().get(&key) {
+        if let Some((known, is_from_result)) = self.values.borrow().get(&key) {
+            self.has_read_result.set(self.has_read_result.get() || *is_from_result);
             return known.clone();
         }
         // A circle ends here.
-        self.values.borrow_mut().insert(key.clone(), AbstractValue::unknown());
-        let value = evaluate();
-        self.values.borrow_mut().insert(key, value.clone());
+        self.values.borrow_mut().insert(key.clone(), (AbstractValue::unknown(), false));
+        let (value, is_from_result) = self.trace_results(evaluate);
+        self.values.borrow_mut().insert(key, (value.clone(), is_from_result));
         value
+    }
+
+    /// Returns a value, and whether its evaluation has read a result of a resource or data source.
+    pub(super) fn trace_results(&self, evaluate: impl FnOnce() -> AbstractValue) -> (AbstractValue, bool) {
+        let outer = self.has_read_result.replace(false);
+        let value = evaluate();
+        let inner = self.has_read_result.get();
+        self.has_read_result.set(outer || inner);
+        (value, inner)
     }
 
     /// The value of an argument of a block, if the block has it.
@@ -177,6 +190,9 @@ impl EvalContext for InModule<'_> {
                 self.modules.once(*module, format!("{address}.{name}"), || widen(&argument, Conversion::AnyType))
             }),
         };
+        if value.is_none() && matches!(block, BlockRef::Resource { .. }) {
+            self.modules.has_read_result.set(true);
+        }
         value.unwrap_or_else(AbstractValue::unknown)
     }
 }

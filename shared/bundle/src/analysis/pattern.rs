@@ -63,6 +63,10 @@ impl Pattern {
         self.rest.parts().is_empty()
     }
 
+    pub(crate) fn has_known_ending(&self) -> bool {
+        !self.rest.known_suffix().is_empty()
+    }
+
     /// Whether it can have files that the engine does not read.
     pub(crate) fn is_guess(&self) -> bool {
         self.rest.has_any_gap(&[Gap::Anything, Gap::NoParent])

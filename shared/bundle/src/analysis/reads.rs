@@ -11,10 +11,14 @@ use crate::analysis::definitions::{Definition, Definitions, Files};
 use crate::analysis::functions::{CONCATENATION, glob};
 use crate::analysis::modules::{InModule, Instance, Modules};
 use crate::analysis::pattern::Pattern;
+use crate::analysis::programs;
 use crate::configuration::check::{is_local, join, with_slashes};
 use crate::configuration::manifest::Captured;
 use crate::configuration::notes::ResolvedCall;
 use crate::content::credentials::looks_like_credentials;
+use crate::content::tree::is_above;
+
+const PROVIDER_FUNCTION: &str = "provider::";
 
 /// What a configuration does with a path.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -27,6 +31,8 @@ pub(crate) enum Access {
     Mentioned,
     /// A remote module that is not at hand gets it.
     Passed,
+    /// It comes from the result of a resource or data source. Mostly the run itself writes that file.
+    Computed,
     Written,
 }
 
@@ -47,6 +53,10 @@ pub(crate) struct Analysis {
     pub(crate) leaves_folder: bool,
     /// The values of `profile` and `role_arn`, by that name and the place of their provider block. `None` is unknown or sensitive.
     pub(crate) identities: BTreeMap<(Place, &'static str), BTreeSet<Option<String>>>,
+    /// The programs that it runs, each with its first use. `None` is one whose name is not known.
+    pub(crate) programs: BTreeMap<Option<String>, Place>,
+    /// Whether a program or a provider can read files that the configuration does not name.
+    pub(crate) has_unpredictable_reads: bool,
     /// Why a module could not be read. It counts as empty.
     pub(crate) error: Option<BundleError>,
 }
@@ -119,6 +129,14 @@ impl Analysis {
                             found.identities.entry(((file.clone(), block.line), name)).or_default().insert(value);
                         }
                     }
+                    let texts = |expression: &Expression| programs::texts(&scope.evaluate(expression));
+                    let read_script =
+                        |path: &str| files.tree.read_disk(&join(&files.tree.planned, path)?, files.limits).ok();
+                    for (name, line) in programs::in_block(block, &texts, &read_script) {
+                        found.programs.entry(name).or_insert_with(|| (file.clone(), line));
+                        found.has_unpredictable_reads = true;
+                    }
+                    found.has_unpredictable_reads |= has_local_chart(block, &texts);
                     let arguments = match block.kind.as_str() {
                         "module" if is_absent => Some(Access::Passed),
                         "module" | "locals" | "variable" | "output" | "terraform" => None,
@@ -133,6 +151,7 @@ impl Analysis {
                         arguments,
                         templates,
                         renders_strings,
+                        is_from_result: false,
                     }
                     .body(&scope, &block.body);
                 }
@@ -200,10 +219,19 @@ struct Finder<'a> {
     templates: BTreeSet<String>,
     /// Whether any file can become a template, through `templatestring`.
     renders_strings: bool,
+    /// Whether the current path comes from the result of a resource or data source.
+    is_from_result: bool,
 }
 
 fn reads(call: &FunctionCall) -> bool {
-    call.name.starts_with("file") || call.name.starts_with("template")
+    call.name.starts_with("file") || call.name.starts_with("template") || call.name.starts_with(PROVIDER_FUNCTION)
+}
+
+/// A chart in the repository can depend on others by `file://`.
+fn has_local_chart(block: &Block, texts: &dyn Fn(&Expression) -> Vec<String>) -> bool {
+    let is_remote =
+        |name| block.body.value(name).is_some_and(|value| texts(value).iter().all(|text| text.contains("://")));
+    matches!(block.label(), Some("helm_release" | "helm_template")) && !is_remote("repository") && !is_remote("chart")
 }
 
 /// The paths in a text that can leave the working directory. The text can be one path, or a command.
@@ -245,7 +273,9 @@ impl Finder<'_> {
             (Some(access), _) => access,
         };
         let is_path = ["file", "path", "source"].iter().any(|word| attribute.key.contains(word));
-        for text in scope.evaluate(&attribute.value).nested_strings() {
+        let (value, is_from_result) = self.modules.trace_results(|| scope.evaluate(&attribute.value));
+        self.is_from_result = is_from_result;
+        for text in value.nested_strings() {
             let is_credentials = || text.is_fixed() && looks_like_credentials(&text.fill_gaps("?"));
             match access {
                 Access::Optional => self.add(&text.concat("/").concat(Gap::GlobPath), access, attribute.line),
@@ -272,11 +302,25 @@ impl Finder<'_> {
                     parts = vec![condition, if flag { then } else { otherwise }];
                 }
             }
+            Expression::Call(call) if call.name.starts_with(PROVIDER_FUNCTION) => self.provider_call(scope, call),
             Expression::Call(call) if reads(call) => self.call(scope, call, access),
             Expression::Call(call) if matches!(call.name.as_str(), "try" | "can") => access = Access::Optional,
             _ => {}
         }
         parts.into_iter().for_each(|part| self.expression(inner.as_ref().unwrap_or(scope), part, access));
+    }
+
+    fn provider_call(&mut self, scope: &EvalScope<InModule<'_>>, call: &FunctionCall) {
+        let function = call.name.rsplit("::").next().unwrap_or_default();
+        let takes_path =
+            function.split('_').any(|word| ["file", "dir", "path"].iter().any(|start| word.starts_with(start)));
+        self.found.has_unpredictable_reads |= takes_path;
+
+        let texts = call.arguments.iter().flat_map(|argument| scope.evaluate(argument).nested_strings());
+        for path in texts.flat_map(|text| Vec::from_iter(outward_paths(&text))) {
+            self.found.has_unpredictable_reads = true;
+            self.add(&path, Access::Mentioned, call.line);
+        }
     }
 
     fn call(&mut self, scope: &EvalScope<InModule<'_>>, call: &FunctionCall, access: Access) {
@@ -286,6 +330,8 @@ impl Finder<'_> {
                 .filter(|_| !call.expands)
                 .map_or_else(AbstractValue::unknown, |one| scope.evaluate(one))
         };
+        let is_from_result = |at| self.modules.trace_results(|| argument(at)).1;
+        self.is_from_result = is_from_result(0) || call.name == "fileset" && is_from_result(1);
         let (paths, access) = match call.name.as_str() {
             "fileset" => {
                 let folder = |folder: &PartialString| {
@@ -343,7 +389,13 @@ impl Finder<'_> {
         let written = path.fill_gaps("?");
         self.found.leaves_folder |= written.contains("../") && join("", &written).is_none();
         let place = || (self.file.clone(), line);
-        match Pattern::of(path, &self.modules.files.tree.planned, access == Access::Optional) {
+        let pattern = Pattern::of(path, &self.modules.files.tree.planned, access == Access::Optional);
+        let is_computed = self.is_from_result && access <= Access::Required && path.has_any_gap(&[Gap::Anything]);
+        let access = if is_computed { Access::Computed } else { access };
+        let planned = &self.modules.files.tree.planned;
+        self.found.has_unpredictable_reads |=
+            is_computed && pattern.as_ref().is_some_and(|one| is_above(&one.base, planned));
+        match pattern {
             Some(pattern) => self.found.paths.entry((pattern, access)).or_insert_with(place),
             None => {
                 let names: Vec<PartialString> =

@@ -1,12 +1,16 @@
 //! Evaluates the backend of a configuration and its `terraform_remote_state` blocks.
 
+use std::cell::LazyCell;
+
 use plangate_hcl::Body;
 use plangate_hcl::eval::{AbstractValue, EvalScope, MAX_KEY_ALTERNATIVES, ValueShape};
 use plangate_records::config::reads::RemoteState;
 use serde_json::Value as Json;
 
+use crate::analysis::definitions::Definition;
 use crate::analysis::modules::{InModule, Modules};
 use crate::configuration::backend::{Backend, DEFAULT_WORKSPACE, Unlocated, naming_settings};
+use crate::configuration::output_uses::{ModuleUses, OutputUses};
 
 /// A `terraform_remote_state` block.
 #[derive(Debug, Clone)]
@@ -15,6 +19,8 @@ pub struct RemoteStateBlock {
     pub place: String,
     /// The states that its instances can read. None if it has no instance.
     pub states: Vec<Result<RemoteState, Unlocated>>,
+    /// The outputs that its module uses.
+    pub uses: OutputUses,
 }
 
 /// The backend of the planned folder, if it or a `generated` file names one. `given` are further settings, the weakest first.
@@ -54,6 +60,7 @@ fn alternatives(value: &AbstractValue) -> Vec<Option<Json>> {
 pub(crate) fn remote_states(modules: &Modules<'_>) -> Vec<RemoteStateBlock> {
     let mut found = Vec::new();
     for (number, instance) in modules.instances.iter().enumerate() {
+        let uses = LazyCell::new(|| output_uses(&instance.definition, number == 0));
         for (address, blocks) in &instance.definition.blocks {
             let Some((file, block)) = blocks.first().filter(|_| address.starts_with("data.terraform_remote_state."))
             else {
@@ -66,10 +73,18 @@ pub(crate) fn remote_states(modules: &Modules<'_>) -> Vec<RemoteStateBlock> {
                     states.extend((!states.contains(&state)).then_some(state));
                 }
             }
-            found.push(RemoteStateBlock { place: format!("{file}:{}", block.line), states });
+            let uses = block.labels.last().and_then(|name| uses.blocks.get(name)).cloned().unwrap_or_default();
+            found.push(RemoteStateBlock { place: format!("{file}:{}", block.line), states, uses });
         }
     }
     found
+}
+
+fn output_uses(module: &Definition, is_root: bool) -> ModuleUses {
+    let blocks = module.blocks.values().flatten().cloned();
+    let bodies =
+        Vec::from_iter(blocks.map(|(file, block)| (file, Body { attributes: Vec::new(), blocks: vec![block] })));
+    ModuleUses::of(&Vec::from_iter(bodies.iter().map(|(file, body)| (file.clone(), body))), is_root)
 }
 
 /// A scope for each instance of a block. Otherwise the bucket of one instance would be combined with the key of another.

@@ -10,9 +10,9 @@ use tempfile::TempDir;
 use crate::building::dialects::dialects;
 use crate::building::engine::{engine_command, run};
 use crate::building::packages::originals;
-use crate::building::questions;
 use crate::building::repository::{Gathered, gather};
 use crate::building::scan::{Rules, scan};
+use crate::building::{module_env, questions};
 use crate::configuration::check::{ModuleLocation, relative, walk};
 use crate::configuration::config::{is_configuration_file, parse_hcl};
 use crate::configuration::manifest::{CAPTURED_MANIFEST, Captured, EngineManifest, Installed, package};
@@ -147,7 +147,7 @@ fn allow_any_engine(file: &Path, limits: &Limits) -> Result<(), BundleError> {
 fn get(fetcher: Fetcher<'_>, top: &Path, planned: &str) -> Result<(), BundleError> {
     let engine = fetcher.program;
     let mut command = engine_command(engine);
-    command.args(["get", "-no-color"]).current_dir(top.join(planned));
+    command.envs(module_env::variables()).args(["get", "-no-color"]).current_dir(top.join(planned));
     command.env("TF_DATA_DIR", relative(planned, ".terraform"));
     match fetcher.on_terminal {
         Some(starts) => starts(),

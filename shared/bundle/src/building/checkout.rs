@@ -15,6 +15,8 @@ pub(crate) struct Checkout {
     pub(crate) absent: BTreeSet<String>,
     /// Whether there is a repository of which git tells nothing, for example because another user owns it.
     pub(crate) is_silent: bool,
+    /// The path prefixes of the repository and its submodules.
+    pub(crate) repositories: Vec<String>,
 }
 
 impl Checkout {
@@ -23,6 +25,7 @@ impl Checkout {
         let mut open = Vec::from_iter(top.ancestors().any(|folder| folder.join(".git").exists()).then(String::new));
         while let Some(prefix) = open.pop() {
             let folder = top.join(&prefix);
+            checkout.repositories.push(prefix.clone());
             let mut list = |options: &[&str]| {
                 let answer = Git::new(&folder).ask(&[&["ls-files", "-z"], options].concat());
                 checkout.is_silent |= answer.is_none();

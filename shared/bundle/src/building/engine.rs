@@ -3,10 +3,12 @@
 use std::path::Path;
 use std::process::{Command, Stdio};
 
+use crate::building::module_env;
+
 /// The engine with the proposer's environment, but for `TF_` settings that would change what it does.
 pub(super) fn engine_command(program: &Path) -> Command {
     let mut command = Command::new(program);
-    command.stdin(Stdio::null()).stdout(Stdio::null());
+    module_env::withhold_module_env(&mut command).stdin(Stdio::null()).stdout(Stdio::null());
     for (name, _) in std::env::vars_os() {
         // Credentials for registries and the proposer's own CLI configuration stay.
         let name_text = name.to_string_lossy();
@@ -22,7 +24,11 @@ pub(super) fn engine_command(program: &Path) -> Command {
 /// Runs it to its end, or gives its error.
 pub(super) fn run(command: &mut Command) -> Result<(), String> {
     let output = command.output().map_err(|error| format!("the engine cannot be started: {error}"))?;
-    if output.status.success() { Ok(()) } else { Err(error_text(&String::from_utf8_lossy(&output.stderr))) }
+    if output.status.success() {
+        Ok(())
+    } else {
+        Err(error_text(&module_env::redact(&String::from_utf8_lossy(&output.stderr))))
+    }
 }
 
 /// The engine's first error in one line, without the frame that it draws and without credentials in addresses.

@@ -4,6 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::env;
 use std::sync::LazyLock;
 
+use crate::building::module_env;
+
 /// The names of the CI job's variables that it has not passed to this process. The job separates them by spaces.
 static WITHHELD: LazyLock<BTreeSet<String>> = LazyLock::new(|| {
     env::var("PLANGATE_WITHHELD_ENV").unwrap_or_default().split_whitespace().map(str::to_owned).collect()
@@ -33,6 +35,7 @@ impl Environment {
             return EnvValue::Assigned(value.clone());
         }
         match env::var_os(name) {
+            Some(_) if name.starts_with(module_env::PREFIX) => EnvValue::Withheld,
             Some(value) => value.into_string().map_or(EnvValue::NotUnicode, EnvValue::Inherited),
             None if WITHHELD.contains(name) => EnvValue::Withheld,
             None => EnvValue::Unset,

@@ -5,7 +5,10 @@ use serde::Serialize;
 
 use crate::BundleError;
 use crate::analysis::definitions::Definition;
+use crate::analysis::modules::Instance;
+use crate::analysis::programs;
 use crate::analysis::reads::{Access, Analysis};
+use crate::configuration::check::is_local;
 use crate::configuration::config::reads_own_path;
 use crate::configuration::versions::is_too_old;
 use crate::content::names::printable;
@@ -38,6 +41,11 @@ impl Obstacle {
     /// Something to set up. The folder can be proposed without it.
     pub fn note(code: &'static str, place: &str, message: impl Into<String>) -> Self {
         Self { code, blocks: false, place: place.to_owned(), message: message.into(), remedy: Remedy::Setting }
+    }
+
+    /// Something to change in the configuration. The folder can be proposed without it.
+    pub fn edit(code: &'static str, place: &str, message: impl Into<String>) -> Self {
+        Self { remedy: Remedy::Edit, ..Self::note(code, place, message) }
     }
 
     /// Something that keeps the folder from running.
@@ -87,8 +95,14 @@ const ROLE: Kind = setting(
     "assume-role",
     "map this role in `aws_roles` of the workspace, so that plans only read (docs/guides/credentials.md#aws-profiles-and-roles)",
 );
-const NO_REGION: Kind =
-    setting("aws-region", "without `region`, this provider acts in the region of plangate, not in that of its profile");
+const NO_REGION: Kind = setting(
+    "aws-region",
+    "the AWS provider has no region, and gets none from your pipeline or profile: set `region`, or `default_region` on the workspace (docs/guides/credentials.md#default-region)",
+);
+const TFE_OUTPUTS: Kind = edit(
+    "tfe-outputs",
+    "`tfe_outputs` would keep reading HCP Terraform, where the outputs stop changing: use `terraform_remote_state`, which `repo init` maps",
+);
 const ACCESS_KEY: Kind = edit(
     "aws-credentials",
     "`aws_roles` cannot replace keys, and plans would get them too: remove `access_key`, `secret_key` and `token`. By hand, export them",
@@ -106,7 +120,10 @@ const REMOTE_STATE: Kind = setting(
     "it gets the outputs of a workspace if `reads` maps its location. Otherwise it reads the whole state (docs/guides/layers.md#readers)",
 );
 const PROGRAM: Kind =
-    setting("program", "this starts a program: add it to the runner's image (docs/guides/repositories.md#programs)");
+    setting("program", "the runner's default image lacks this program (docs/guides/repositories.md#programs)");
+pub(super) const PROGRAM_FILES: &str = "scripts get the repository's tracked files, but no git history. To plan a pull request that \
+    changes only a file that they read, list it under `include` in `plangate.yaml`";
+const SCRIPTS: Kind = setting("files", PROGRAM_FILES);
 const EKS_TOKEN: Kind = setting(
     "eks-token",
     "plans expire with this token, which lasts 15 minutes. For more time to approve, use the ephemeral resource `aws_eks_cluster_auth`",
@@ -181,6 +198,9 @@ pub(super) fn with_further_files(analyses: &[Analysis], further: &[(String, Body
                 }
             }
         }
+        for (name, (file, line)) in &analysis.programs {
+            found.add_program(name.as_deref(), file, *line);
+        }
         for ((path, access), (file, line)) in &analysis.outside {
             if *access == Access::Written && !is_writable(path) {
                 found.add(OUTPUT_PATH, Some(&printable(path.as_bytes())), file, *line);
@@ -190,7 +210,13 @@ pub(super) fn with_further_files(analyses: &[Analysis], further: &[(String, Body
     for (file, body) in further {
         for block in &body.blocks {
             found.add_block(file, block, None);
+            for (name, line) in programs::in_block(block, &programs::literal_texts, &|_| None) {
+                found.add_program(name.as_deref(), file, line);
+            }
         }
+    }
+    if let Some((file, block)) = without_region(analyses.first(), further) {
+        found.add(NO_REGION, None, file, block.line);
     }
     found.0.sort_by_key(|obstacle| !obstacle.blocks);
     found.0
@@ -206,6 +232,11 @@ impl Found {
         if self.0.iter().all(|known| known.message != message) {
             self.0.push(Obstacle { code, blocks, place: format!("{file}:{line}"), message, remedy });
         }
+    }
+
+    fn add_program(&mut self, name: Option<&str>, file: &str, line: usize) {
+        self.add(PROGRAM, name, file, line);
+        self.add(SCRIPTS, None, file, line);
     }
 
     /// Without an analysis of the block, its profile and its role are not named.
@@ -235,6 +266,43 @@ impl Found {
             self.add(CREDENTIALS, Some(name), file, block.line);
         }
     }
+}
+
+/// Finds a block of the AWS provider without a region, or else the first use of that provider without any block.
+fn without_region<'a>(analysis: Option<&'a Analysis>, further: &'a [(String, Body)]) -> Option<(&'a str, &'a Block)> {
+    let modules = analysis.map_or(&[][..], |analysis| &analysis.modules);
+    let blocks_of =
+        |module: &'a Instance| module.definition.blocks.values().flatten().map(|(file, block)| (file.as_str(), block));
+    let generated = further.iter().flat_map(|(file, body)| body.blocks.iter().map(move |block| (file.as_str(), block)));
+    let root = Vec::from_iter(modules.iter().take(1).flat_map(blocks_of).chain(generated));
+    let is_aws = |block: &Block| matches!(provider_of(block), Some("aws" | "awscc"));
+    let is_provider = |block: &Block| block.kind == "provider" && is_aws(block);
+    let has_region = |block: &Block| block.body.value("region").is_some_and(|region| *region != Expression::Null);
+    let key = |block: &'a Block| (block.label(), block.body.value("alias").and_then(Expression::as_str));
+
+    // An override file can add the region.
+    let providers = || root.iter().copied().filter(|(_, block)| is_provider(block));
+    let unset =
+        providers().find(|(_, block)| !providers().any(|(_, other)| key(other) == key(block) && has_region(other)));
+    if unset.is_some() || providers().any(|(_, block)| key(block).1.is_none()) {
+        return unset;
+    }
+
+    let children = || modules.iter().skip(1).flat_map(blocks_of);
+    let inherits = children().any(|(_, block)| is_aws(block))
+        && !children().any(|(_, block)| is_provider(block) && has_region(block));
+    let is_aws_module = |block: &Block| {
+        block
+            .body
+            .value("source")
+            .and_then(Expression::as_str)
+            .is_some_and(|source| !is_local(source) && source.contains("aws"))
+    };
+    root.iter().copied().find(|(_, block)| match block.kind.as_str() {
+        "provider" => false,
+        "module" => block.body.value("providers").is_none() && (inherits || is_aws_module(block)),
+        _ => is_aws(block) && block.body.value("provider").is_none(),
+    })
 }
 
 fn is_callers_arn(expression: &Expression) -> bool {
@@ -279,15 +347,13 @@ fn of_block(block: &Block) -> Vec<Option<(Kind, usize)>> {
             vec![
                 profile,
                 has("assume_role", ROLE),
-                profile.filter(|_| !is_set("region")).map(|(_, line)| (NO_REGION, line)),
                 has("access_key", ACCESS_KEY),
                 has("shared_config_files", CONFIG_FILES),
                 has("assume_role_with_web_identity", WEB_IDENTITY),
             ]
         }
-        ("provider", _) => vec![has("exec", PROGRAM)],
         ("data", "terraform_remote_state") => vec![Some((REMOTE_STATE, block.line))],
-        ("data", "external") => vec![Some((PROGRAM, block.line))],
+        ("data" | "ephemeral", "tfe_outputs") => vec![Some((TFE_OUTPUTS, block.line))],
         ("data", "aws_eks_cluster_auth") => vec![Some((EKS_TOKEN, block.line))],
         ("module", _) if text("source").is_some_and(|source| source.contains("terraform-aws-modules/")) => {
             let builds_image = text("source").is_some_and(|source| source.contains("/modules/docker-build"));
@@ -301,7 +367,7 @@ fn of_block(block: &Block) -> Vec<Option<(Kind, usize)>> {
             has("required_version", OLD_ENGINE).filter(|_| text("required_version").is_some_and(is_too_old)),
             block.body.blocks_of("encryption").find_map(|inner| Some((PLAN_ENCRYPTION, line_of(inner, "plan")?))),
         ],
-        _ => vec![has("local-exec", PROGRAM), docker_command(block)],
+        _ => vec![docker_command(block)],
     }
 }
 

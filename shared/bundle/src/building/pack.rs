@@ -10,7 +10,7 @@ use tar::{EntryType, Header};
 use crate::building::capture::CapturedModules;
 use crate::building::dialects::dialects;
 use crate::building::obstacles::{Obstacle, obstacles};
-use crate::building::repository::{Gathered, gather};
+use crate::building::repository::{Gathered, TrackedFiles, gather_with};
 use crate::configuration::lock::{LOCK_FILE_NAME, LockFile};
 use crate::content::tree::{Node, Tree};
 use crate::{BundleError, CheckedConfiguration, Dialect, Limits, Source};
@@ -27,6 +27,7 @@ const WINDOW_LOG: u32 = 22;
 pub struct Bundle {
     bytes: Vec<u8>,
     digest: Digest,
+    configuration_digest: Option<Digest>,
     lock_file_digest: Option<Digest>,
     files: usize,
     unpacked_bytes: u64,
@@ -61,8 +62,20 @@ impl Bundle {
         engine: Option<Dialect>,
         limits: &Limits,
     ) -> Result<Self, BundleError> {
+        // The repository's other files never refuse a directory. An error of its own files recurs.
+        Self::build_with(TrackedFiles::Include, source, captured, engine, limits)
+            .or_else(|_| Self::build_with(TrackedFiles::Omit, source, captured, engine, limits))
+    }
+
+    fn build_with(
+        tracked: TrackedFiles,
+        source: &Source,
+        captured: &CapturedModules,
+        engine: Option<Dialect>,
+        limits: &Limits,
+    ) -> Result<Self, BundleError> {
         let Gathered { tree, remarks, depends_on_paths, analyses, excluded } =
-            gather(source, captured, engine, limits)?;
+            gather_with(tracked, source, captured, engine, limits)?;
         let checked = match engine {
             Some(dialect) => vec![CheckedConfiguration::for_engine(&tree, dialect, limits)?],
             None => dialects(&tree)
@@ -77,6 +90,7 @@ impl Bundle {
         }
         Ok(Self {
             digest: Digest::of(&bytes),
+            configuration_digest: checked.first().and_then(|one| one.setup().repository_files?.configuration()),
             lock_file_digest: tree.read(&tree.in_planned(LOCK_FILE_NAME), limits)?.map(|lock| Digest::of(&lock)),
             files: tree.layout.len(),
             unpacked_bytes: tree.layout.bytes(),
@@ -118,6 +132,12 @@ impl Bundle {
     #[must_use]
     pub const fn digest(&self) -> Digest {
         self.digest
+    }
+
+    /// The digest by which configurations are compared. The repository's other files do not count.
+    #[must_use]
+    pub fn configuration_digest(&self) -> Digest {
+        self.configuration_digest.unwrap_or(self.digest)
     }
 
     /// The digest of the `.terraform.lock.hcl` in it, `None` without one (`R5`).

@@ -41,7 +41,7 @@ fn is_written(analysis: &Analysis, path: &str) -> bool {
 
 fn has_path(analysis: &Analysis, tree: &Tree, path: &str) -> bool {
     analysis.paths.keys().any(|(pattern, access)| match access {
-        Access::Written => false,
+        Access::Written | Access::Computed => false,
         Access::Optional | Access::Required => pattern.has(path),
         Access::Mentioned | Access::Passed => {
             let is_around = pattern.base == tree.planned || is_above(&pattern.base, &tree.planned);

@@ -24,7 +24,7 @@ pub(super) fn include(
     paths.sort_by_key(|((pattern, _), _)| (pattern.is_guess(), !pattern.is_exact()));
     for ((pattern, access), place) in paths {
         match access {
-            Access::Written => {}
+            Access::Written | Access::Computed => {}
             // `fileexists(a) ? file(a) : ...` misses nothing.
             Access::Required if analysis.paths.contains_key(&(pattern.clone(), Access::Optional)) => {}
             Access::Mentioned | Access::Passed if is_above(&pattern.base, &collector.tree.planned) => {}
@@ -54,6 +54,28 @@ pub(super) fn include(
         }
     }
     Ok(())
+}
+
+/// Adds what the paths from results can mean, and refuses nothing. The tracked files cover a path that can mean any file, unless they
+/// are omitted.
+pub(super) fn include_computed(
+    collector: &mut Collector<'_>,
+    listings: &Listings,
+    analysis: &Analysis,
+    omits_tracked: bool,
+) {
+    for ((pattern, access), place) in analysis.paths.iter().filter(|((_, access), _)| *access == Access::Computed) {
+        let is_wide = is_above(&pattern.base, &collector.tree.planned);
+        // Without a known ending, it means the whole repository, which has not fitted.
+        if is_wide && !(omits_tracked && pattern.has_known_ending()) {
+            continue;
+        }
+
+        let before = (collector.tree.layout.clone(), collector.included.clone(), collector.remarks.clone());
+        if read(collector, listings, pattern, *access, place).is_err() {
+            (collector.tree.layout, collector.included, collector.remarks) = before;
+        }
+    }
 }
 
 fn refusal((file, line): &Place, what: &str) -> BundleError {

@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_hcl::Expression;
+use plangate_plan::setup::RepositoryFiles;
 
 use crate::analysis::definitions::{Definitions, Files, configuration_files, file_names};
 use crate::analysis::listings::Listings;
@@ -12,11 +13,13 @@ use crate::building::collector::Collector;
 use crate::building::dialects::dialects;
 use crate::building::git::Git;
 use crate::building::ignore::IgnoreFile;
+use crate::building::obstacles::PROGRAM_FILES;
 use crate::building::old_paths::had_its_path;
 use crate::building::scan::Rules;
-use crate::building::{packages, placeholders, read_files};
+use crate::building::{packages, placeholders, read_files, tracked_files};
 use crate::configuration::check::{Module, join};
 use crate::configuration::config::{is_configuration_file, reads_own_path};
+use crate::configuration::extra_files::ExtraFiles;
 use crate::configuration::lock::{LOCK_FILE_NAME, LockFile};
 use crate::configuration::manifest::{CAPTURED_MANIFEST, Captured, CapturedManifest, package};
 use crate::configuration::notes::{NOTES, Notes};
@@ -38,8 +41,29 @@ pub(crate) struct Gathered {
     pub(crate) excluded: Option<String>,
 }
 
-/// Gathers the files of a bundle. `engine` is that of the workspace, if it is known.
+/// Whether a configuration with unpredictable reads gets the repository's tracked files.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum TrackedFiles {
+    /// The caller only examines the configuration.
+    Irrelevant,
+    Include,
+    /// They have not fitted.
+    Omit,
+}
+
+/// Gathers the files that the configuration names. `engine` is that of the workspace, if it is known.
 pub(crate) fn gather(
+    source: &Source,
+    modules: &CapturedModules,
+    engine: Option<Dialect>,
+    limits: &Limits,
+) -> Result<Gathered, BundleError> {
+    gather_with(TrackedFiles::Irrelevant, source, modules, engine, limits)
+}
+
+/// Gathers the files of a bundle.
+pub(crate) fn gather_with(
+    tracked: TrackedFiles,
     source: &Source,
     modules: &CapturedModules,
     engine: Option<Dialect>,
@@ -53,17 +77,18 @@ pub(crate) fn gather(
     }
     // Runners before 0.3 cannot copy packages, so with their paths this is the last resort.
     let runner_copies = source.top_folder.is_some();
-    match collect(source, modules, engine, runner_copies, limits) {
+    match collect(tracked, source, modules, engine, runner_copies, limits) {
         Err(BundleError::TooManyFiles { .. } | BundleError::FilesTooLarge { .. })
             if !runner_copies && !modules.calls.is_empty() =>
         {
-            collect(source, modules, engine, true, limits)
+            collect(tracked, source, modules, engine, true, limits)
         }
         gathered => gathered,
     }
 }
 
 fn collect(
+    tracked: TrackedFiles,
     source: &Source,
     modules: &CapturedModules,
     engine: Option<Dialect>,
@@ -119,6 +144,7 @@ fn collect(
         analysis.error.take().map_or(Ok(()), Err)?;
         include_modules(&mut collector, analysis)?;
         read_files::include(&mut collector, &listings, analysis)?;
+        read_files::include_computed(&mut collector, &listings, analysis, tracked == TrackedFiles::Omit);
         let optional = analysis.paths.keys().filter(|(pattern, access)| {
             *access == Access::Optional && pattern.base != source.folder() && !is_above(source.folder(), &pattern.base)
         });
@@ -164,6 +190,27 @@ fn collect(
     }
     let is_bound = source.top_folder.is_none() && (reads_path || !placed.is_empty());
     let has_path = if is_bound { had_its_path(source, &analyses) } else { keeps_path };
+
+    if analyses.iter().any(|analysis| !analysis.programs.is_empty()) && tracked != TrackedFiles::Irrelevant {
+        remarks.insert(PROGRAM_FILES.to_owned());
+    }
+    let needs_repository = tracked != TrackedFiles::Irrelevant
+        && !source.folder().is_empty()
+        && analyses.iter().any(|analysis| analysis.has_unpredictable_reads);
+    if needs_repository {
+        // Further files would move a directory whose workspace keeps the paths of 0.2.
+        let would_move = is_bound && !has_path && has_only_planned(&tree);
+        if tracked == TrackedFiles::Omit || would_move {
+            remarks.remove(PROGRAM_FILES);
+            remarks.insert(RepositoryFiles::OMITTED.to_owned());
+            ExtraFiles::Omitted.write(&mut tree, limits)?;
+        } else {
+            let added = tracked_files::add_to(&mut tree, source, limits)?;
+            if !added.is_empty() {
+                ExtraFiles::Included(added).write(&mut tree, limits)?;
+            }
+        }
+    }
     let tree = arranged(tree, has_path, limits)?;
     if is_bound && reads_path && !has_path && !tree.planned.is_empty() {
         return Err(BundleError::PathWouldChange);
@@ -174,21 +221,26 @@ fn collect(
 /// Makes the planned folder the top if nothing can tell the difference, because every runner can plan such a bundle.
 fn arranged(mut tree: Tree, keeps_path: bool, limits: &Limits) -> Result<Tree, BundleError> {
     let folder = tree.planned.clone();
-    let is_own = |path: &str| {
-        path == folder
-            || is_above(path, &folder)
-            || is_above(&folder, path)
-            || path == ".terraform"
-            || path == UNIT_NOTES
-            || path.starts_with(MODULES)
-    };
-    if folder.is_empty() || !keeps_path && tree.layout.iter().all(|(path, _)| is_own(path)) {
+    if folder.is_empty() || !keeps_path && has_only_planned(&tree) {
         tree = tree.with_planned_as_top();
     } else {
         tree.layout.insert(PLANNED, Node::Link { target: format!("../{folder}") }, limits)?;
     }
     tree.layout.check_links()?;
     Ok(tree)
+}
+
+/// Whether the tree has nothing of the repository outside of the planned folder.
+fn has_only_planned(tree: &Tree) -> bool {
+    let folder = &tree.planned;
+    tree.layout.iter().all(|(path, _)| {
+        path == folder
+            || is_above(path, folder)
+            || is_above(folder, path)
+            || path == ".terraform"
+            || path == UNIT_NOTES
+            || path.starts_with(MODULES)
+    })
 }
 
 /// Adds the folder, and what the repository's settings and the workspace name.

@@ -23,6 +23,10 @@ pub struct RootModule {
     pub backend: Backend,
     /// Its `terraform_remote_state` blocks.
     pub remote_states: Vec<RemoteStateBlock>,
+    /// The names of its sensitive outputs.
+    pub sensitive_outputs: BTreeSet<String>,
+    /// Whether it has an `encryption` block.
+    pub has_encryption: bool,
     /// Whether it reads `terraform.workspace`.
     pub reads_workspace: bool,
     /// The engine that its files are written for, if they show one.
@@ -68,11 +72,22 @@ impl RootModule {
         }
         let settings_blocks = generated.iter().flat_map(|body| body.blocks_of("terraform"));
         required_versions.extend(settings_blocks.filter_map(required_version));
+
+        let own = analysis.modules.iter().take(1).flat_map(|root| root.definition.blocks.values().flatten());
+        let own = Vec::from_iter(own.map(|(_, block)| block).chain(generated.iter().flat_map(|body| &body.blocks)));
+        let is_sensitive =
+            |block: &&&Block| block.kind == "output" && block.body.value("sensitive") == Some(&Expression::Bool(true));
+        let sensitive_outputs = own.iter().filter(is_sensitive).map(|block| block.labels.concat()).collect();
+        let has_encryption =
+            own.iter().any(|block| block.kind == "terraform" && block.body.blocks_of("encryption").next().is_some());
+
         let modules = Modules::new(files, &given, analysis.modules);
         let backend = states::backend(&modules, generated, &settings);
         Ok(Self {
             backend: backend.unwrap_or_else(|| Backend::new("local")),
             remote_states: states::remote_states(&modules),
+            sensitive_outputs,
+            has_encryption,
             reads_workspace,
             engine: engine(source),
             required_versions,

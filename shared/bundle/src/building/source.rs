@@ -50,6 +50,8 @@ pub struct Source {
     account: Account,
     /// Present if Terragrunt has rendered the folder.
     rendered: Option<Arc<Rendered>>,
+    /// The unit in the checkout, if this is its rendering.
+    unit: Option<Arc<Self>>,
 }
 
 /// The AWS account in which the workspace acts.
@@ -93,6 +95,7 @@ impl Source {
             environment: Environment::default(),
             account: Account::Later,
             rendered: None,
+            unit: None,
         }
     }
 
@@ -199,7 +202,13 @@ impl Source {
             .iter()
             .filter_map(|(path, file)| Some((path.as_str(), file.strip_prefix(&self.top).ok()?.to_str()?)));
         let checkout = Arc::new(self.checkout().of_copies(originals).into());
-        Self { top, folder, checkout, rendered: Some(Arc::new(rendered)), ..self }
+        let unit = Some(Arc::new(self.clone()));
+        Self { top, folder, checkout, unit, rendered: Some(Arc::new(rendered)), ..self }
+    }
+
+    /// Returns the directory as it is in the checkout, before Terragrunt has rendered it.
+    pub(super) fn unrendered(&self) -> &Self {
+        self.unit.as_deref().unwrap_or(self)
     }
 
     pub(super) fn rendered(&self) -> Option<&Rendered> {

@@ -185,7 +185,7 @@ impl<'l> UsageReader<'l> {
                     Access::Written => {}
                     Access::Mentioned if pattern.base == tree.planned || is_above(&pattern.base, &tree.planned) => {}
                     Access::Mentioned | Access::Passed => usage.patterns.extend([pattern.below(), pattern]),
-                    Access::Optional | Access::Required => usage.patterns.extend([pattern]),
+                    Access::Optional | Access::Required | Access::Computed => usage.patterns.extend([pattern]),
                 }
             }
             if !analysis

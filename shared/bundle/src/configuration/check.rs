@@ -7,18 +7,20 @@ use std::sync::Arc;
 
 use plangate_base::types::VariableSource;
 use plangate_plan::document::{PlanDocument, Program, Proofs, SoleReferences, is_aws_provider};
-use plangate_plan::setup::{PlanSetup, ProviderVersion};
+use plangate_plan::setup::{PlanSetup, ProviderVersion, RepositoryFiles};
 use plangate_records::config::aws_roles::AwsRole;
 use relative_path::RelativePath;
 use serde_json::{Value, json};
 
 use crate::configuration::config::{Facts, Literal, Variable, constraints, is_tofu_file, read_facts, reads_own_path};
 use crate::configuration::ephemeral_blocks::EphemeralBlock;
+use crate::configuration::extra_files::ExtraFiles;
 use crate::configuration::literals::Literals;
 use crate::configuration::lock::{LOCK_FILE_NAME, LockFile};
 use crate::configuration::manifest::{EngineManifest, Installed, captured, package};
 use crate::configuration::notes::{Notes, ResolvedCall};
 use crate::configuration::programs::{LocalExec, is_of_encryption};
+use crate::configuration::programs::{ProviderCommand, provider_commands};
 use crate::configuration::provider_blocks::ProviderBlocks;
 use crate::configuration::references::{References, variables_of_providers};
 use crate::configuration::sole_references::{self, Definitions, Modules};
@@ -45,6 +47,8 @@ pub struct CheckedConfiguration {
     aws_blocks: BTreeMap<String, ProviderBlocks>,
     programs: BTreeSet<Program>,
     local_execs: BTreeSet<LocalExec>,
+    provider_commands: BTreeSet<ProviderCommand>,
+    repository_files: Option<RepositoryFiles>,
     ephemeral_blocks: Vec<EphemeralBlock>,
     ephemeral: BTreeSet<String>,
     variables: BTreeMap<String, Variable>,
@@ -75,6 +79,7 @@ impl CheckedConfiguration {
             top_folder: self.notes.top_folder.clone(),
             reads_own_path: self.reads_own_path,
             dynamic_blocks: Some(self.dynamic_blocks.clone()),
+            repository_files: self.repository_files,
             ..PlanSetup::default()
         }
     }
@@ -149,6 +154,12 @@ impl CheckedConfiguration {
     #[must_use]
     pub const fn local_execs(&self) -> &BTreeSet<LocalExec> {
         &self.local_execs
+    }
+
+    /// The literal `exec` commands of its providers.
+    #[must_use]
+    pub const fn provider_commands(&self) -> &BTreeSet<ProviderCommand> {
+        &self.provider_commands
     }
 
     /// The `ephemeral` blocks of all modules, sorted by their addresses.
@@ -249,7 +260,15 @@ impl CheckedConfiguration {
             BundleError::Damaged { detail: format!("the module manifest cannot be written: {error}") }
         })?;
         let Configuration {
-            providers, aws_blocks, programs, local_execs, variables, mut secrets, of_providers, ..
+            providers,
+            aws_blocks,
+            programs,
+            local_execs,
+            provider_commands,
+            variables,
+            mut secrets,
+            of_providers,
+            ..
         } = walked;
         let ephemeral = variables.iter().filter(|(_, variable)| variable.ephemeral == Some(true));
         let ephemeral = ephemeral.map(|(name, _)| name.clone()).collect();
@@ -267,6 +286,8 @@ impl CheckedConfiguration {
             aws_blocks,
             programs,
             local_execs,
+            provider_commands,
+            repository_files: ExtraFiles::describe(tree, limits)?,
             ephemeral_blocks: walked.ephemeral_blocks.into_iter().collect(),
             ephemeral,
             variables,
@@ -349,6 +370,7 @@ pub(crate) struct Configuration {
     pub(crate) aws_blocks: BTreeMap<String, ProviderBlocks>,
     pub(crate) programs: BTreeSet<Program>,
     pub(crate) local_execs: BTreeSet<LocalExec>,
+    provider_commands: BTreeSet<ProviderCommand>,
     ephemeral_blocks: BTreeSet<EphemeralBlock>,
     /// The variables of the top.
     pub(crate) variables: BTreeMap<String, Variable>,
@@ -441,6 +463,7 @@ pub(crate) fn walk(
         aws_blocks,
         programs,
         local_execs,
+        provider_commands: cache.values().flat_map(|module| module.provider_commands.iter().cloned()).collect(),
         ephemeral_blocks,
         variables,
         secrets,
@@ -590,6 +613,7 @@ pub(crate) struct Module {
     aws_blocks: Option<ProviderBlocks>,
     programs: Vec<Program>,
     local_execs: Vec<LocalExec>,
+    provider_commands: Vec<ProviderCommand>,
     ephemeral_blocks: Vec<EphemeralBlock>,
     references: References,
     pub(crate) variables: BTreeMap<String, Variable>,
@@ -645,6 +669,7 @@ impl Module {
             versions.extend(constraints(&facts.body));
             module.references.merge(facts.references);
             module.programs.extend(facts.programs);
+            module.provider_commands.extend(provider_commands(&facts.body));
             module.local_execs.extend(facts.local_execs);
             module.ephemeral_blocks.extend(ephemeral_blocks::of(&facts.body));
             for (name, variable) in facts.variables {

@@ -24,6 +24,37 @@ pub struct LocalExec {
     pub program: Option<String>,
 }
 
+/// The `command` in a provider's `exec`.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct ProviderCommand {
+    /// The provider's local name.
+    pub provider: String,
+    /// The program.
+    pub program: String,
+}
+
+/// Returns the literal commands in a file.
+pub(crate) fn provider_commands(body: &Body) -> impl Iterator<Item = ProviderCommand> {
+    body.blocks_of("provider").filter_map(|block| {
+        let program = exec_command(&block.body)?.as_str()?.to_owned();
+        Some(ProviderCommand { provider: block.label()?.to_owned(), program })
+    })
+}
+
+/// Finds `exec.command` in a provider's blocks or objects, unless a condition decides on it.
+pub(crate) fn exec_command(body: &Body) -> Option<&Expression> {
+    let in_object = body.attributes.iter().find_map(|attribute| {
+        let exec = if attribute.key == "exec" { &attribute.value } else { attribute.value.field("exec")? };
+        exec.field("command")
+    });
+    let mut blocks = body.blocks.iter().filter(|block| block.kind != "dynamic");
+    in_object.or_else(|| {
+        blocks.find_map(
+            |block| if block.kind == "exec" { block.body.value("command") } else { exec_command(&block.body) },
+        )
+    })
+}
+
 /// The interpreter of engines on Linux and macOS.
 const SHELL: &str = "/bin/sh";
 

@@ -114,6 +114,12 @@ impl Layout {
         matches!(self.nodes.get(path), Some(Node::File { .. } | Node::Link { .. }))
     }
 
+    /// Whether a regular file is at or below `path`.
+    pub(crate) fn has_file_in(&self, path: &str) -> bool {
+        let mut nearby = self.nodes.range(path.to_owned()..).take_while(|(other, _)| other.starts_with(path));
+        nearby.any(|(other, node)| matches!(node, Node::File { .. }) && (other == path || is_above(path, other)))
+    }
+
     /// Sets the length of the file at `path`.
     pub(crate) fn resize(&mut self, path: &str, length: u64) {
         if let Some(Node::File { bytes, .. }) = self.nodes.get_mut(path) {

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::json::{ReadResult, Reader};
-use crate::provider_target::{Setting, is_role};
+use crate::provider_target::{Setting, is_region, is_role};
 use crate::value::Value;
 
 /// The section in which the runner completes `configuration.provider_config`, where the engine writes only constants and leaves out
@@ -84,11 +84,4 @@ fn of_value(value: &Value<'_>, has_form: fn(&str) -> bool) -> Setting {
         Value::String(text) if has_form(text) => Setting::Known(text.to_string()),
         _ => Setting::Unknown,
     }
-}
-
-fn is_region(text: &str) -> bool {
-    let Some((name, number)) = text.rsplit_once('-') else { return false };
-    let is_name =
-        name.len() <= 24 && name.contains('-') && name.bytes().all(|byte| byte.is_ascii_lowercase() || byte == b'-');
-    is_name && number.len() <= 2 && number.parse::<u8>().is_ok()
 }
