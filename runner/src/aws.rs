@@ -193,7 +193,14 @@ impl Aws {
     /// An object with its ETag.
     async fn get(&self, place: Place<'_>, limit: u64) -> Result<Option<(Fetched, Option<String>)>> {
         let too_large = || RunnerError::TooLarge { place: place.to_string(), limit };
-        let mut found = match self.s3.get_object().bucket(place.bucket).key(place.key).send().await {
+        let request = || self.s3.get_object().bucket(place.bucket).key(place.key);
+        let mut response = request().send().await;
+        // The state of another tool can be in another region, and the SDK follows no redirect.
+        if let Some(region) = response.as_ref().err().and_then(redirected_region) {
+            let there = aws_sdk_s3::config::Builder::new().region(region);
+            response = request().customize().config_override(there).send().await;
+        }
+        let mut found = match response {
             Ok(found) => found,
             Err(error) if error.as_service_error().is_some_and(|error| error.is_no_such_key()) => return Ok(None),
             Err(error) => return Err(failed("GetObject", &place, &error)),
@@ -210,7 +217,7 @@ impl Aws {
             }
             bytes.extend_from_slice(&chunk);
         }
-        Ok(Some((Fetched { bytes, version_id: found.version_id }, found.e_tag)))
+        Ok(Some((Fetched { bytes, version_id: found.version_id, kms_key: found.ssekms_key_id }, found.e_tag)))
     }
 }
 
@@ -236,6 +243,11 @@ fn credentials(invocation: &Invocation, http: &SharedHttpClient) -> SharedCreden
             SharedCredentialsProvider::new(EcsCredentialsProvider::builder().configure(&settings).build())
         }
     }
+}
+
+fn redirected_region<E>(error: &SdkError<E>) -> Option<Region> {
+    let response = error.raw_response().filter(|_| matches!(status(error), Some(301 | 307 | 400)))?;
+    Some(Region::new(response.headers().get("x-amz-bucket-region")?.to_owned()))
 }
 
 fn status<E>(error: &SdkError<E>) -> Option<u16> {

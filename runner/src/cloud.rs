@@ -61,6 +61,8 @@ pub struct Fetched {
     pub bytes: Vec<u8>,
     /// Its version, in a bucket that has versions.
     pub version_id: Option<String>,
+    /// The ARN of the KMS key that encrypts it, if one does.
+    pub kms_key: Option<String>,
 }
 
 /// Under which key an object is written.

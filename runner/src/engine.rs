@@ -84,6 +84,9 @@ pub enum Stopped {
     Output,
 }
 
+/// The exit code after SIGKILL.
+const KILLED: i32 = 137;
+
 /// How an engine ended.
 #[derive(Debug)]
 pub struct Ended {
@@ -117,7 +120,13 @@ impl Ended {
     /// How it ended, for the detail of a failure.
     pub(crate) fn describe(&self) -> String {
         let place = self.first_error.as_ref().map_or(String::new(), |place| format!(": error in {place}"));
-        format!("exit code {}{place}", self.code)
+        let was_killed = self.code == KILLED && self.stopped.is_none();
+        let remedy = if was_killed {
+            Some(missing::OUT_OF_MEMORY)
+        } else {
+            self.missing.remedy.filter(|_| self.stopped.is_none())
+        };
+        format!("exit code {}{place}{}", self.code, remedy.map_or(String::new(), |remedy| format!("; {remedy}")))
     }
 }
 

@@ -54,6 +54,11 @@ pub(crate) struct Evidence {
 }
 
 impl PhaseContext<'_> {
+    /// Returns the region of AWS providers that set none.
+    pub(crate) fn default_region(&self) -> Option<&str> {
+        if self.order.default_region.is_some() { self.order.named_region() } else { Some(&self.config.region) }
+    }
+
     /// Checks that the phase may continue.
     ///
     /// # Errors

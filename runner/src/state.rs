@@ -7,11 +7,12 @@ use plangate_base::time::Timestamp;
 use plangate_plan::state::State;
 use plangate_records::config::workspace::StateLocation;
 use plangate_records::failure::FailureReason;
+use plangate_records::protocol::order::WorkOrder;
 use plangate_records::protocol::receipt::OrphanedLock;
 use plangate_records::state::StateIdentity;
 use serde::Deserialize;
 
-use crate::cloud::{Cloud, Place};
+use crate::cloud::{Cloud, Fetched, Place};
 use crate::error::{Result, RunnerError};
 
 /// Reads the identity of the state that stands at `state` now.
@@ -28,7 +29,40 @@ pub(crate) fn identity(cloud: &dyn Cloud, state: &StateLocation, limit: u64) -> 
 /// As [`identity`].
 pub(crate) fn read(cloud: &dyn Cloud, state: &StateLocation, limit: u64) -> Result<(StateIdentity, Vec<u8>)> {
     let place = Place { bucket: &state.bucket, key: &state.key };
-    let Some(found) = cloud.fetch(place, limit)? else { return Ok((StateIdentity::None, Vec::new())) };
+    identify(place, cloud.fetch(place, limit)?)
+}
+
+/// Reads the state that `order` is planned against, with its identity.
+///
+/// # Errors
+/// As [`identity`].
+pub(crate) fn read_planned(cloud: &dyn Cloud, order: &WorkOrder, limit: u64) -> Result<(StateIdentity, Vec<u8>)> {
+    let Some(beside) = &order.beside else { return read(cloud, &order.state, limit) };
+    let place = Place { bucket: &beside.bucket, key: &beside.key };
+    let mut found = fetch_foreign(cloud, place, limit)?;
+
+    // Only an apply needs a versioned bucket. This is S3's own id for an object without versions.
+    if let Some(found) = &mut found {
+        found.version_id.get_or_insert_with(|| "null".to_owned());
+    }
+    identify(place, found).map_err(|error| error.because(FailureReason::InitFailed))
+}
+
+/// Fetches a state that another tool applies.
+///
+/// # Errors
+/// `init-failed`.
+pub(crate) fn fetch_foreign(cloud: &dyn Cloud, place: Place<'_>, limit: u64) -> Result<Option<Fetched>> {
+    cloud.fetch(place, limit).map_err(|error| {
+        let cause = error.for_receipt().detail;
+        let detail =
+            format!("the plan role cannot read a state ({cause}); see docs/guides/side-by-side.md#permissions");
+        RunnerError::failed(FailureReason::InitFailed, detail)
+    })
+}
+
+fn identify(place: Place<'_>, found: Option<Fetched>) -> Result<(StateIdentity, Vec<u8>)> {
+    let Some(found) = found else { return Ok((StateIdentity::None, Vec::new())) };
     let parsed = State::parse(&found.bytes);
     let (lineage, serial) = parsed
         .identity()

@@ -82,6 +82,7 @@ pub(crate) async fn propose(
         old_clients::require_sight_of_options(context, event, caller, Action::Propose, first).await?;
     }
     if request.options.unlock.is_some() {
+        propose::require_own_state(&spec)?;
         // No pull request can remove a lock, so `pull_requests.only` does not hold for it.
         propose::require_person(&spec, &proposer, caller.is_bot())?;
     } else if request.kind == Kind::Applicable {

@@ -142,6 +142,7 @@ pub(crate) fn known(
         commit: run.commit().cloned(),
         pull_request: run.pull_request().map(|source| source.id.clone()),
         bundle: run.bundle.digest,
+        configuration: run.repository_files.and_then(|files| files.configuration()),
         run: run.id,
     });
     Some(KnownView { seen: known.seen, unsettled: known.unsettled, outside, current })

@@ -19,7 +19,7 @@ pub(super) fn write(
     let (mut configuration, mut credentials) = (String::new(), String::new());
     for (name, session) in profiles {
         let _ = writeln!(configuration, "[{}{name}]", if *name == "default" { "" } else { "profile " });
-        let _ = writeln!(configuration, "region = {}", context.config.region);
+        configuration.extend(context.default_region().map(|region| format!("region = {region}\n")));
         // A profile without credentials leads to the container's endpoint.
         match (session, own("AWS_ACCESS_KEY_ID"), own("AWS_SECRET_ACCESS_KEY"), own("AWS_SESSION_TOKEN")) {
             // Providers with the first SDK for Go read no configuration file, and would go on to the task's own role.

@@ -7,6 +7,22 @@ use serde_json::Value;
 /// The most fields that are remembered.
 const FIELDS: usize = 100;
 
+/// At the memory limit, the kernel kills the largest process: a provider or the engine, and not the runner.
+pub(super) const OUT_OF_MEMORY: &str =
+    "a process crashed or was killed, often for lack of memory: raise `task_size` of the workspace";
+const NO_REGION: &str =
+    "an AWS provider has no region: set `region` in its block, or `default_region` on the workspace";
+
+/// Texts in errors, with their remedies.
+const REMEDIES: [(&str, &str); 6] = [
+    ("Plugin did not respond", OUT_OF_MEMORY),
+    ("signal: killed", OUT_OF_MEMORY),
+    ("invalid AWS Region: \"", NO_REGION),
+    ("Invalid AWS Region: \"", NO_REGION),
+    ("Missing Region", NO_REGION),
+    ("unencrypted payload", "the configuration expects an encrypted state (docs/guides/migrating.md#encrypted-states)"),
+];
+
 /// What errors have missed.
 #[derive(Clone, Default)]
 pub struct Missing {
@@ -16,6 +32,8 @@ pub struct Missing {
     pub identity: bool,
     /// Whether a `count` or a `for_each` needs a value that only an apply gives.
     pub instances: bool,
+    /// What to do about the first error that has a known remedy.
+    pub remedy: Option<&'static str>,
     /// The names of fields that an object lacks. A key can be a secret, so only those are shown that the configuration has too.
     pub fields: BTreeSet<String>,
 }
@@ -33,6 +51,8 @@ impl Missing {
         let part = |pointer: &str| message.pointer(pointer).and_then(Value::as_str).unwrap_or_default();
         self.identity |=
             ["failed to get shared config profile", "Cannot assume IAM Role"].iter().any(|text| line.contains(text));
+        self.remedy =
+            self.remedy.or_else(|| REMEDIES.iter().find(|(text, _)| line.contains(text)).map(|(_, remedy)| *remedy));
         let named = match part("/diagnostic/summary") {
             "Unable to find remote state" => {
                 self.state = true;

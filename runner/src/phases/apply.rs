@@ -147,7 +147,8 @@ fn fetch_artifact(context: &PhaseContext<'_>, approved: &ApprovedPlan) -> Result
         return replaced("has another bucket or key than expected");
     }
     let place = Place { bucket: &recorded.bucket, key: &recorded.key };
-    let Some(Fetched { bytes, version_id }) = context.cloud.fetch(place, context.config.limits.artifact_bytes)? else {
+    let Some(Fetched { bytes, version_id, .. }) = context.cloud.fetch(place, context.config.limits.artifact_bytes)?
+    else {
         return replaced("is missing");
     };
     if recorded.version_id.is_some() && version_id != recorded.version_id {
@@ -442,7 +443,14 @@ fn failure(ended: &Result<Ended>, unsaved: &UnsavedState) -> Option<RunnerError>
                 Some(Stopped::Deadline) => "the apply exceeded its time limit",
                 _ => "`apply` failed",
             };
-            Some(RunnerError::failed(FailureReason::ApplyErrored, format!("{why}; {}", ended.describe())))
+            let mut detail = format!("{why}; {}", ended.describe());
+            if ended.provider_denied {
+                let action = ended.denied_action.as_deref().unwrap_or("a request");
+                detail += &format!(
+                    "; AWS denied {action}: allow it in the workspace's ApplyPolicyArns (docs/guides/permissions.md)"
+                );
+            }
+            Some(RunnerError::failed(FailureReason::ApplyErrored, detail))
         }
     }
 }

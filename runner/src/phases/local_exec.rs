@@ -1,14 +1,17 @@
-//! Programs that `local-exec` provisioners start. An apply in an image without such a program would fail half-way, so the plan
+//! Programs that `local-exec` provisioners and the `exec` blocks of providers start. An apply in an image without such a program would fail half-way, so the plan
 //! phase checks that it is there.
 
 use std::path::Path;
 
-use plangate_bundle::{LocalExec, without_keys};
+use plangate_bundle::{LocalExec, ProviderCommand, without_keys};
+use plangate_plan::address::type_of_address;
 use plangate_records::failure::FailureReason;
 
 use crate::engine::PATH;
 use crate::error::{Result, RunnerError};
 use crate::phases::plan_document::{self, ResourceChanges};
+
+const REMEDY: &str = "use the tools image, or add it to the image's `programs` (docs/guides/repositories.md#programs)";
 
 /// Checks that the image has the programs that the apply of the plan in `document` would start.
 ///
@@ -32,9 +35,35 @@ fn check_in<'a>(root: &Path, provisioners: impl IntoIterator<Item = &'a LocalExe
         };
         if let Some(provisioner) = missing.iter().find(runs) {
             let detail = format!(
-                "`local-exec` in {} starts `{}`, which the runner's image does not have: add it to the image's `programs` (docs/operate/deploy.md)",
+                "`local-exec` in {} starts `{}`, which the runner's image does not have: {REMEDY}",
                 resource.address,
                 provisioner.program.as_deref().unwrap_or_default()
+            );
+            return Err(RunnerError::failed(FailureReason::PlanErrored, detail));
+        }
+    }
+    Ok(())
+}
+
+/// Checks the `exec` command of each provider with a planned change. A provider may need no credentials before the apply.
+///
+/// # Errors
+/// As [`check`].
+pub(crate) fn check_providers<'a>(
+    commands: impl IntoIterator<Item = &'a ProviderCommand>,
+    document: &[u8],
+) -> Result<()> {
+    for ProviderCommand { provider, program } in
+        commands.into_iter().filter(|one| !is_there(Path::new("/"), &one.program))
+    {
+        let plan: ResourceChanges = plan_document::read(document)?;
+        let changed =
+            plan.resource_changes.iter().filter(|resource| !resource.plans("no-op") && !resource.plans("forget"));
+        let mut types = changed.filter_map(|resource| type_of_address(&resource.address));
+
+        if types.any(|kind| kind.split('_').next() == Some(provider)) {
+            let detail = format!(
+                "`exec` of provider `{provider}` starts `{program}`, which the runner's image does not have: {REMEDY}"
             );
             return Err(RunnerError::failed(FailureReason::PlanErrored, detail));
         }
@@ -54,6 +83,19 @@ fn is_there(root: &Path, program: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_missing_exec_command_fails_a_plan_that_uses_its_provider() {
+        let fails = |program: &str, kind: &str, action: &str| {
+            let plan = serde_json::json!({"resource_changes": [{"address": format!("{kind}.a"), "change": {"actions": [action]}}]});
+            let command = ProviderCommand { provider: "kubernetes".to_owned(), program: program.to_owned() };
+            check_providers([&command], plan.to_string().as_bytes()).is_err()
+        };
+        assert!(fails("no-such-program", "kubernetes_namespace", "create"));
+        assert!(!fails("sh", "kubernetes_namespace", "create"));
+        assert!(!fails("no-such-program", "kubernetes_namespace", "no-op"));
+        assert!(!fails("no-such-program", "aws_vpc", "create"));
+    }
 
     #[test]
     fn a_plan_fails_if_its_apply_would_miss_a_program() {

@@ -29,7 +29,8 @@ use crate::phases::prepare::{Prepared, check_stopped};
 use crate::phases::show::GivenPlan;
 use crate::phases::written_files::Snapshots;
 use crate::phases::{
-    approvers, hidden_places, local_exec, new_attributes, partial, redaction, secrets, sections, show, tokens,
+    approvers, hidden_places, live_outputs, local_exec, new_attributes, partial, redaction, secrets, sections, show,
+    state_key, tokens,
 };
 use crate::providers::Package;
 use crate::providers::new_packages::NewPackages;
@@ -44,11 +45,19 @@ const REMOTE_STATE_DENIED: &str = "; S3 refused the state of `terraform_remote_s
 const PROVIDER_DENIED: &str = "if plans should be able to make it, add a policy that allows it to the parameter \
      PlanPolicyArns (docs/guides/workspaces.md#rights-of-the-plan-role)";
 
+const SECRET_DENIED: &str = "if plans should read this secret, add it to the parameter PlanSecretArns, or a policy to PlanPolicyArns \
+     (docs/guides/workspaces.md#rights-of-the-plan-role)";
+
 /// Plans. The order has been checked.
 ///
 /// # Errors
 /// Whatever kept it from a plan that is stored and can be believed.
 pub(crate) fn plan(context: &mut PhaseContext<'_>) -> Result<Planned> {
+    let order = live_outputs::add_to_order(context)?;
+    plan_with_outputs(&mut PhaseContext { order: &order, log: context.log, evidence: context.evidence, ..*context })
+}
+
+fn plan_with_outputs(context: &mut PhaseContext<'_>) -> Result<Planned> {
     let may_name_approvers = context.invocation.record_format.allows(Feature::SignedApprovals);
     let approvers = if may_name_approvers { approvers::read(context)? } else { None };
     check_engine_workspace(context)?;
@@ -64,7 +73,7 @@ pub(crate) fn plan(context: &mut PhaseContext<'_>) -> Result<Planned> {
 /// Plans in an initialised folder.
 fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared, packages: &[Package]) -> Result<Planned> {
     let limits = &context.config.limits;
-    let (before, state) = state::read(context.cloud, &context.order.state, limits.document_bytes)?;
+    let (before, state) = state::read_planned(context.cloud, context.order, limits.document_bytes)?;
     context.log.text(&format!("plangate: state: {before}"));
     let copies = Copies::of_state(context)?;
     let (former, stored) = {
@@ -79,7 +88,11 @@ fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared, pac
     let started = crate::now()?;
     let (exit_code, artifact) = run(context, prepared, &file)?;
 
-    let after = state::identity(context.cloud, &context.order.state, limits.document_bytes)?;
+    let after = match context.order.beside {
+        // The other tool may apply at any time, and this plan never is.
+        Some(_) => before.clone(),
+        None => state::identity(context.cloud, &context.order.state, limits.document_bytes)?,
+    };
     if after != before {
         let detail = format!("the state was {before} before the plan, and {after} after it");
         return Err(RunnerError::failed(FailureReason::StateMovedDuringPlan, detail));
@@ -94,10 +107,12 @@ fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared, pac
     let plan_format = plan_format(&document)?;
     check_replaced(&document, &context.order.options)?;
     local_exec::check(prepared.configuration.local_execs(), &document)?;
+    local_exec::check_providers(prepared.configuration.provider_commands(), &document)?;
     prepared.reads.learn(context.order, &document)?;
     prepared.reads.verify(context)?;
     let token = short_lived_token(context, &document, started)?;
-    let copies = copies.found_in(&prepared.credentials.secrets(), &document);
+    let of_live_states = live_outputs::secrets_of_plan(context, &prepared.reads, &document)?;
+    let copies = copies.found_in(&[prepared.credentials.secrets(), of_live_states].concat(), &document);
     let artifact = files.seal(context, prepared, artifact, &document)?;
     let artifact = prepared.pinned.added_to(artifact)?;
     let artifact = hidden_places::added_to(copies.added_to(artifact)?, &former)?;
@@ -116,10 +131,11 @@ fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared, pac
     let document_key = document_key(&context.order.workspace, &context.order.run);
     let document_place = Place { bucket: &context.config.exchange_bucket, key: &document_key };
     let artifact = store(context.cloud, artifact_place, &artifact, Protection::Key(&sealed.key_arn))?;
+    state_key::check(context, artifact_place)?;
     let document = store(context.cloud, document_place, &document, Protection::Key(&context.config.document_key))?;
     context.log.text(&format!("plangate: planned; plan file {}, plan document {}", artifact.digest, document.digest));
     let lock_file = prepared.lock_file.clone();
-    let reads = prepared.reads.used.iter().cloned().collect();
+    let reads = prepared.reads.used.iter().filter(|id| !live_outputs::is_live(context.order, id)).cloned().collect();
     Ok(Planned { exit_code, artifact, document, plan_format, lock_file, state: before, approvers: None, reads, token })
 }
 
@@ -202,7 +218,8 @@ fn run(context: &mut PhaseContext<'_>, prepared: &mut Prepared, file: &std::path
         } else if ended.provider_denied {
             // The secrets of the state are known only now.
             let action = ended.denied_action.as_deref().unwrap_or("a request");
-            format!("; AWS denied {}: {PROVIDER_DENIED}", context.log.masker().mask(action))
+            let remedy = if action.ends_with("GetSecretValue") { SECRET_DENIED } else { PROVIDER_DENIED };
+            format!("; AWS denied {}: {remedy}", context.log.masker().mask(action))
         } else if ended.missing.instances {
             "; a `count` or `for_each` is known only after an apply: first propose what it depends on, alone or with `--target` \
              (docs/guides/partial-plans.md)"
@@ -221,7 +238,7 @@ fn run(context: &mut PhaseContext<'_>, prepared: &mut Prepared, file: &std::path
 fn check_engine_workspace(context: &PhaseContext<'_>) -> Result<()> {
     let Some(name) = &context.order.engine_workspace else { return Ok(()) };
     let limit = context.config.limits.document_bytes;
-    if state::identity(context.cloud, &context.order.state, limit)? != StateIdentity::None {
+    if state::read_planned(context.cloud, context.order, limit)?.0 != StateIdentity::None {
         return Ok(());
     }
     let detail = format!(

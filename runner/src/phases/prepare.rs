@@ -362,13 +362,19 @@ fn environment(
         ("TF_IN_AUTOMATION", Path::new("1")),
         ("TF_INPUT", Path::new("0")),
         ("CHECKPOINT_DISABLE", Path::new("1")),
-        ("AWS_REGION", Path::new(&context.config.region)),
         ("AWS_CONFIG_FILE", &aws_config),
         ("AWS_SHARED_CREDENTIALS_FILE", &aws_credentials),
         ("AWS_EC2_METADATA_DISABLED", Path::new("true")),
     ]
     .map(|(name, value)| (name.into(), value.into()))
     .into();
+    if let Some(region) = context.default_region() {
+        all.push(("AWS_REGION".into(), region.into()));
+    }
+    // boto3 and version 1 of the AWS CLI read only this one.
+    if let Some(region) = context.order.named_region() {
+        all.push(("AWS_DEFAULT_REGION".into(), region.into()));
+    }
     if let Some(name) = &context.order.engine_workspace {
         all.push(("TF_WORKSPACE".into(), name.into()));
     }

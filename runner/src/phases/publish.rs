@@ -138,7 +138,7 @@ fn attempt(
 }
 
 /// What was published last. The role may not list objects, so the first apply gets an error, which means nothing.
-fn head(context: &PhaseContext<'_>) -> Option<Head> {
+pub(super) fn head(context: &PhaseContext<'_>) -> Option<Head> {
     let key = outputs_head_key(&context.order.workspace);
     let place = Place { bucket: &context.config.exchange_bucket, key: &key };
     let found = context.cloud.fetch(place, HEAD_LIMIT as u64).ok()??;

@@ -144,7 +144,9 @@ impl Reads {
     /// `outputs-changed`.
     pub(crate) fn verify(&self, context: &mut PhaseContext<'_>) -> Result<()> {
         let order = context.order;
-        for source in order.sources.iter().filter(|source| self.used.contains(&source.workspace)) {
+        for source in
+            order.sources.iter().filter(|source| source.live.is_none() && self.used.contains(&source.workspace))
+        {
             let name = &source.name;
             let changed = |detail: String| RunnerError::failed(FailureReason::OutputsChanged, detail);
             let key = outputs_head_key(&source.workspace);
@@ -171,6 +173,20 @@ impl Reads {
         }
         Ok(())
     }
+}
+
+/// Returns the outputs that `terraform_remote_state` blocks have read from their own backends, by the addresses of the blocks.
+pub(super) fn unmapped_outputs(document: &[u8], replaced: &BTreeSet<String>) -> Result<Vec<(String, Value)>> {
+    let prior: Prior = plan_document::read(document)?;
+    let mut found = Vec::new();
+    let mut modules = vec![prior.prior_state.values.root_module];
+    while let Some(module) = modules.pop() {
+        modules.extend(module.child_modules);
+        let blocks = module.resources.into_iter().filter(|resource| resource.kind == "terraform_remote_state");
+        found.extend(blocks.map(|block| (without_keys(&block.address), block.values.outputs)));
+    }
+    found.retain(|(address, _)| !replaced.contains(address));
+    Ok(found)
 }
 
 /// Refuses a withheld output of `source` for which `place_of` gives a use, or any if there is a place that uses `all`.
@@ -216,6 +232,8 @@ struct Module {
 #[serde(default)]
 struct Resource {
     address: String,
+    #[serde(rename = "type")]
+    kind: String,
     values: Arguments,
 }
 
@@ -224,6 +242,7 @@ struct Resource {
 struct Arguments {
     backend: Value,
     config: Value,
+    outputs: Value,
 }
 
 impl Arguments {

@@ -30,7 +30,7 @@ pub(crate) fn add(
     former: &Former,
     new_attributes: &NewAttributes,
 ) -> Result<Vec<u8>> {
-    let (order, region) = (context.order, &context.config.region);
+    let order = context.order;
     let configuration = &prepared.configuration;
     let mut variables = prepared.variables.recorded(configuration, &document)?;
     // They can lead a provider elsewhere, so approvers see and sign them.
@@ -53,7 +53,10 @@ pub(crate) fn add(
             order.engine_workspace.as_deref().unwrap_or("default"),
             &order.aws_roles,
         );
-        sections.extend(section(PROVIDERS_SECTION, &serde_json::json!({ "region": region, "blocks": blocks }))?);
+        sections.extend(section(
+            PROVIDERS_SECTION,
+            &serde_json::json!({ "region": context.default_region(), "blocks": blocks }),
+        )?);
     }
     let document = match prepared.dialect {
         Dialect::Terraform => ephemeral::added_to(document, configuration.ephemeral_blocks())?,
@@ -89,7 +92,8 @@ pub(crate) fn add(
     origin.copies.extend(plan.secret_texts().iter().cloned());
     let mut of_plan = section(REFERENCES_SECTION, &configuration.references_by_rules_4(&plan))?;
     of_plan.extend(section(PROOFS_SECTION, &configuration.proofs(&plan, &prepared.modules.secret_variables))?);
-    if order.phase == Phase::Plan {
+    // While plangate only observes, its apply role is denied everything.
+    if order.phase == Phase::Plan && order.beside.is_none() {
         of_plan.extend(section(PERMISSIONS_SECTION, &preflight::read_roles(context, &plan))?);
     }
     let mut marked = plan.to_marked_json();

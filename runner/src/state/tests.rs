@@ -64,7 +64,7 @@ impl Cloud for Bucket {
         if bytes.len() as u64 > limit {
             return Err(RunnerError::gate("too large"));
         }
-        Ok(Some(Fetched { bytes, version_id }))
+        Ok(Some(Fetched { bytes, version_id, kms_key: None }))
     }
 
     fn put_new(&self, _: Place<'_>, _: &[u8], _: Protection<'_>) -> Result<Put> {

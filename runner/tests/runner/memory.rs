@@ -236,7 +236,11 @@ impl Cloud for Memory {
             Some(version) if version.bytes.len() as u64 > limit => {
                 Err(RunnerError::TooLarge { place: place.to_string(), limit })
             }
-            other => Ok(other.map(|version| Fetched { bytes: version.bytes, version_id: Some(version.id) })),
+            other => Ok(other.map(|version| Fetched {
+                bytes: version.bytes,
+                version_id: Some(version.id),
+                kms_key: version.key_arn,
+            })),
         }
     }
 

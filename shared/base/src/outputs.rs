@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 
 use crate::digest::Digest;
 use crate::ids::{RunId, WorkspaceId};
+use crate::types::RedactionRule;
 
 /// The most bytes of the published outputs of a workspace.
 pub const OUTPUTS_LIMIT: usize = 2 * 1024 * 1024;
@@ -162,6 +163,25 @@ pub struct Offer {
     pub name: String,
     /// The version of its outputs.
     pub outputs: Offered<Publication>,
+    /// Where the runner reads the outputs itself, if both workspaces have `beside`.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub live: Option<LiveState>,
+}
+
+/// A state that another tool applies, with the rules by which its workspace would publish outputs.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct LiveState {
+    /// The bucket.
+    pub bucket: String,
+    /// The key.
+    pub key: String,
+    /// The redaction rules of that workspace's policy.
+    pub withhold: Vec<RedactionRule>,
+    /// The values that its policy declares public.
+    pub public_values: Vec<String>,
+    /// Whether that workspace has secrets, which its state may contain without a sensitive mark.
+    pub has_secrets: bool,
 }
 
 /// Outputs that a plan has read.

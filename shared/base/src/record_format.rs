@@ -63,6 +63,7 @@ pub enum Feature {
     RedactionNotes,
     Summaries,
     ConsoleRetries,
+    RepositoryFiles,
 }
 
 impl Feature {
@@ -100,6 +101,7 @@ impl Feature {
                 (RecordFormat::V5, "the severities of findings, or a comparison with an upstream workspace")
             }
             Self::ConsoleRetries => (RecordFormat::V5, "retrying the run of a pull request in the console"),
+            Self::RepositoryFiles => (RecordFormat::V5, "whether a bundle has the files of its repository"),
             Self::Readers => (RecordFormat::V4, "the readers of outputs that change"),
             Self::Layers => (RecordFormat::V3, "outputs of workspaces, or an order between them"),
             Self::Targets => (RecordFormat::V4, "the target branch of a pull request's plans"),

@@ -34,7 +34,7 @@ coded_enum! {
         /// The plan role gets rights, which plans have before anybody reviews them. See
         /// docs/guides/findings.md#rights-for-the-plan-role.
         PlanRoleGranted = "plan-role-granted" => None,
-        /// A provider has another account, role or region than in the last applied run.
+        /// A provider has another account, role or region than in the last applied run, or its default region is not where its resources are.
         ProviderChanged = "provider-changed" => None,
         /// A provider has a role that is unknown, or that the last applied run has not recorded.
         ProviderRoleUnconfirmed = "provider-role-unconfirmed" => None,
@@ -178,6 +178,7 @@ impl Finding {
             Reason::CredentialInPlainText => (Feature::MaskingFindings, Reason::ProtectedChanged),
             Reason::PolicyPatternUseless => (Feature::MaskingFindings, Reason::TypeNotAllowed),
             reason if reason.is_about_objects() => (Feature::Objects, Reason::ProtectedChanged),
+            Reason::ProviderChanged => (Feature::ProviderTargets, Reason::ProviderNotAllowed),
             Reason::OutputRemoved => (Feature::Readers, Reason::OutputChanged),
             _ => return,
         };

@@ -13,6 +13,7 @@ mod approvals;
 pub mod consequences;
 mod custom_rules;
 mod dead_entries;
+pub mod default_region;
 mod describe;
 mod description;
 mod empty_blocks;
@@ -209,6 +210,7 @@ impl Guardrails {
                 access::check(document, &policies, policy, context, &mut findings);
                 access::contents::check(document, policy, context.account.as_deref(), &mut findings);
                 harm::check(document, &policies, policy, &mut findings);
+                default_region::check(document, &mut findings);
                 permissions::check(document, &mut findings);
                 let redactions = policy.withhold().unwrap_or_default();
                 if let Some(projection) = projection {

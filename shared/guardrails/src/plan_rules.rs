@@ -233,9 +233,8 @@ fn check_facts(document: &PlanDocument<'_>, policy: &Policy, findings: &mut Vec<
         let provisioned = facts.provisioners.iter().filter(|(block, _)| !empty.contains(block));
         findings.extend(provisioned.map(|(address, _)| Finding::at(Reason::ProgramExecution, address)));
         let is_replaced = |block: &String| facts.setup.as_ref().is_some_and(|all| all.replaced_states.contains(block));
-        let sources = PROGRAM_TYPES.iter().filter_map(|kind| {
-            facts.sources.get(*kind)?.iter().find(|block| !is_replaced(block) && !empty.contains(block))
-        });
+        let sources = PROGRAM_TYPES.iter().filter_map(|kind| facts.sources.get(*kind)).flatten();
+        let sources = sources.filter(|block| !is_replaced(block) && !empty.contains(block));
         findings.extend(sources.map(|address| Finding::at(Reason::ProgramExecution, address)));
         let owned = |text: &Option<Cow<'_, str>>| text.as_deref().map(str::to_owned);
         findings.extend(facts.programs.iter().map(|[address, path]| Finding {

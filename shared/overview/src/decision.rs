@@ -8,6 +8,7 @@ use plangate_base::types::Kind;
 use plangate_guardrails::apply_hours::HoursStatus;
 use plangate_guardrails::{Reason, providers};
 use plangate_plan::provider_target::Setting;
+use plangate_plan::setup::RepositoryFiles;
 use plangate_projection::PlanDifference;
 use plangate_records::protocol::approvers::ApproversSummary;
 use plangate_records::run::approval_rights::ApprovalRights;
@@ -58,6 +59,16 @@ pub fn facts(run: &Run, overview: Option<&Overview>, findings: &[Finding], waiti
     facts.extend(new_versions(run));
     facts
         .extend(run.engine_warnings.as_ref().map(|all| Fact::new("warnings", inert(&all.to_string()), Weight::Notice)));
+    if run.repository_files == Some(RepositoryFiles::Omitted) {
+        facts.push(Fact::new("files", RepositoryFiles::OMITTED.to_owned(), Weight::Notice));
+    }
+    if run.is_beside() {
+        facts.push(Fact::new(
+            "mode",
+            "plangate only observes. Another tool applies this workspace".to_owned(),
+            Weight::Plain,
+        ));
+    }
     facts.extend(people(run));
     facts.extend(consequences(run, waiting));
     facts

@@ -260,6 +260,9 @@ impl CommandInterpreter<'_> {
                 None => Err(nothing_to_do("The workspace is not reserved. To cancel an apply: `/plangate cancel`.")),
             };
         }
+        if verb != Verb::Plan && self.situation.is_beside(workspace) {
+            return Err(nothing_to_do("plangate only observes this workspace. Apply with your usual tool."));
+        }
         if let Some(by) = self.situation.survey.reverted.get(workspace).filter(|_| verb != Verb::Plan) {
             return Err(nothing_to_do(&format!("This change was reverted by {by}.")));
         }

@@ -10,7 +10,7 @@ use plangate_records::advice::NextStep;
 use plangate_records::pull_request::CommandAnswer;
 use plangate_records::pull_request::command::listed;
 use plangate_records::pull_request::requirements::Stage;
-use plangate_records::pull_request::status::{Outcome, Summary, of_all, of_workspace};
+use plangate_records::pull_request::status::{Outcome, Summary, observing, observing_notice, of_all, of_workspace};
 use plangate_records::run::Run;
 use plangate_records::run::wording::State;
 use serde_json::{Value, json};
@@ -46,9 +46,16 @@ pub(crate) struct Row<'a> {
     pub(crate) missing: Vec<String>,
     /// Whether it has a status even if it is not affected. Each status counts towards the limits of the forge.
     always_status: bool,
+    /// Whether another tool applies the workspace.
+    is_beside: bool,
 }
 
 impl Row<'_> {
+    /// Returns what the forge shows. While plangate only observes, not even a pending status may block a merge.
+    fn status(&self) -> Summary {
+        if self.is_beside { observing(&self.summary) } else { self.summary.clone() }
+    }
+
     pub(crate) const fn is_affected(&self) -> bool {
         !matches!(self.outcome, Outcome::Unaffected | Outcome::Unassigned)
     }
@@ -108,7 +115,9 @@ impl<'a> PullRequestView<'a> {
             .filter_map(|(id, spec)| {
                 let rules = spec.pull_requests.as_ref()?;
                 let outcome = if is_from_fork { Outcome::Unaffected } else { situation.outcome(id) };
-                let mut summary = of_workspace(outcome, rules.apply, stage);
+                let is_beside = spec.beside.is_some();
+                // As in a closed pull request, no apply is to come.
+                let mut summary = of_workspace(outcome, rules.apply, if is_beside { Stage::Closed } else { stage });
                 let is_ready = situation.is_unapplied(id) && situation.obstacles(id).is_empty();
                 if stage == Stage::Open && summary.state == State::Passed && situation.is_unapplied(id) && !is_ready {
                     // A green status would let people merge what cannot be applied.
@@ -130,6 +139,7 @@ impl<'a> PullRequestView<'a> {
                     folder: situation.reported(id).map_or("", |one| one.folder.as_str()),
                     summary,
                     outcome,
+                    is_beside,
                     next: steps.remove(id),
                     can_decide: rules.decide && allowed.decisions,
                     missing: situation.advice(id),
@@ -166,14 +176,20 @@ impl<'a> PullRequestView<'a> {
         } else if let Some(mismatch) = mismatch {
             Summary::new(State::Waiting, mismatch.summary())
         } else if is_reported {
-            of_all(rows.iter().map(|row| (row.name, row.summary.state)))
+            of_all(rows.iter().map(|row| (row.name, row.status().state)))
         } else if has_waited {
             Summary::new(State::Waiting, UNREPORTED)
         } else {
             Summary::new(State::Running, "Waiting for the pipeline")
         };
+        let only_observes = !rows.is_empty() && rows.iter().all(|row| row.is_beside);
+        let overall =
+            if only_observes { Summary::new(State::Passed, "Only observing: never blocks a merge") } else { overall };
+        let observed = Vec::from_iter(rows.iter().filter(|row| row.is_beside && row.is_affected()).map(|row| row.name));
+        let notice =
+            observing_notice(&observed).into_iter().chain(notice).reduce(|first, second| first + " " + &second);
         let (commit, answers) = (situation.facts.newest_commit(), record.answers.as_slice());
-        let takes_commands = allowed.commands && !is_from_fork && stage != Stage::Closed;
+        let takes_commands = allowed.commands && !only_observes && !is_from_fork && stage != Stage::Closed;
         let has_rows = !is_from_fork && is_reported;
         let corrects_rows = mismatch.is_some();
         Self {
@@ -211,9 +227,16 @@ impl<'a> PullRequestView<'a> {
         rows.sort_by_key(|row| !row.is_affected());
         let of_rows = rows.into_iter().map(|row| WantedStatus {
             is_optional: !row.is_affected() && !row.always_status || self.corrects_rows && row.run().is_none(),
-            ..wanted(format!("{OVERALL}/{}", row.name), &row.summary, row.is_affected(), row.run())
+            ..wanted(format!("{OVERALL}/{}", row.name), &row.status(), row.is_affected() && !row.is_beside, row.run())
         });
-        std::iter::once(wanted(OVERALL.to_owned(), &self.overall, self.has_rows, None)).chain(of_rows).collect()
+        std::iter::once(wanted(
+            OVERALL.to_owned(),
+            &self.overall,
+            self.has_rows && !self.rows.iter().all(|row| row.is_beside),
+            None,
+        ))
+        .chain(of_rows)
+        .collect()
     }
 
     /// Whether a merge queue can have taken the pull request.

@@ -113,7 +113,8 @@ impl Situation {
     }
 
     fn is_time_for(&self, workspace: &WorkspaceId) -> bool {
-        self.rules(workspace).is_some_and(|rules| wrong_time(rules.apply, self.stage()).is_none())
+        !self.is_beside(workspace)
+            && self.rules(workspace).is_some_and(|rules| wrong_time(rules.apply, self.stage()).is_none())
     }
 
     fn is_renewable(&self, workspace: &WorkspaceId) -> bool {

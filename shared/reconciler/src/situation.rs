@@ -95,6 +95,11 @@ pub(crate) fn reported_runs(report: Option<&PullRequestReport>) -> impl Iterator
 }
 
 impl Situation {
+    /// Whether another tool applies the workspace.
+    pub(crate) fn is_beside(&self, workspace: &WorkspaceId) -> bool {
+        self.workspaces.get(workspace).is_some_and(|spec| spec.beside.is_some())
+    }
+
     pub(crate) fn stage(&self) -> Stage {
         match (&self.facts.merged_as, self.facts.is_open) {
             (Some(_), _) => Stage::Merged,
@@ -149,6 +154,7 @@ impl Situation {
     /// run shows nothing about the rest.
     pub(crate) fn is_unapplied(&self, workspace: &WorkspaceId) -> bool {
         match self.outcome(workspace) {
+            _ if self.is_beside(workspace) => false,
             Outcome::Run(run) if run.options.is_partial() => run.status.is_terminal(),
             Outcome::Run(run) if run.kind == Kind::PlanOnly => {
                 run.status == Status::Planned

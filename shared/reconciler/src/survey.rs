@@ -156,7 +156,7 @@ impl<'a> Surveyor<'a> {
             // Somebody may have applied the very same commit with other values.
             let has_values = current.is_from_forge()
                 || commit != Some(facts.newest_commit())
-                || own.is_some_and(|run| run.bundle.digest == current.bundle.digest);
+                || own.is_some_and(|run| run.has_configuration_of(&current));
             // A command can bring the target branch back after a pull request that was never merged.
             let is_asked_for = own.is_some_and(|run| run.is_from_forge() && Some(run.proposed_at) >= current.ended_at);
             if has_values && !(is_asked_for && self.is_unmerged(&current).await?) {

@@ -46,7 +46,8 @@ pub(crate) async fn applies(
         let is_free = matches!(situation.outcome(workspace), Outcome::Expected)
             && situation.holder(workspace).is_none()
             && stops.open().is_empty();
-        let is_asked_for = situation.rules(workspace).is_some_and(|rules| rules.propose_on_merge)
+        let is_asked_for = !situation.is_beside(workspace)
+            && situation.rules(workspace).is_some_and(|rules| rules.propose_on_merge)
             && situation.obstacles(workspace).is_empty();
         if !is_free || !is_asked_for || surveyor.contents(situation, workspace).await?.has_others {
             continue;

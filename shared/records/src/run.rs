@@ -34,7 +34,7 @@ use plangate_guardrails::SeverityCounts;
 use plangate_guardrails::forbid::ForbidMatch;
 use plangate_guardrails::record::{FindingRecord, GuardrailRecord, RequiredApproval};
 use plangate_plan::provider_target::{ProviderTarget, account_of, common_account};
-use plangate_plan::setup::{CheckoutPaths, EngineWarnings, ProviderVersion};
+use plangate_plan::setup::{CheckoutPaths, EngineWarnings, ProviderVersion, RepositoryFiles};
 use plangate_secrets::RedactionNote;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -546,6 +546,9 @@ pub struct Run {
     /// The number of replacements that keep the old object (`destroy = false`), if any. `counts` leaves them out.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub kept_replacements: Option<u64>,
+    /// Whether the bundle has the repository's tracked files. Present only if the configuration can read them.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub repository_files: Option<RepositoryFiles>,
     /// The review.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub review: Option<ReviewRecord>,

@@ -92,7 +92,8 @@ impl WorkspaceStatus {
         }
         // A freeze keeps an emptied workspace, such as that of `make try-out`, from being used.
         let is_retired = self.destroyed && open.is_empty();
-        if self.frozen.contains(&FreezeScope::Workspace) && !is_retired {
+        let is_frozen = self.frozen.contains(&FreezeScope::Workspace);
+        if is_frozen && !is_retired {
             found.push(Problem::new("frozen", None, FROZEN, adviser.frozen()));
         }
         if let Some(run) = self.failed_apply.as_ref().filter(|_| !is_quarantined) {
@@ -109,7 +110,7 @@ impl WorkspaceStatus {
         let failed = self
             .last_run
             .as_ref()
-            .filter(|last| last.status == Status::Failed && !last.is_obsolete)
+            .filter(|last| last.status == Status::Failed && !last.is_obsolete && !(is_frozen && is_retired))
             .map(|last| &last.id);
         if let Some(run) = failed.filter(|run| self.failed_apply.as_ref() != Some(*run) && !is_merge(run)) {
             found.push(Problem::of_run("failed", run, "the last run has failed", adviser, Vec::new()));

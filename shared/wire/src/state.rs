@@ -38,6 +38,9 @@ pub struct CurrentView {
     pub run: RunId,
     /// The bundle, which includes the proposed values.
     pub bundle: Digest,
+    /// The digest of the configuration alone, if the bundle also has the repository's other files.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub configuration: Option<Digest>,
     /// The commit, if the run names one.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub commit: Option<CommitId>,
@@ -73,6 +76,9 @@ pub struct AdoptRequest {
     pub serial: u64,
     /// The digest of its bytes.
     pub digest: Digest,
+    /// The digest of an adopted state to replace, under the break-glass role. Refused after the first apply. Open runs are canceled.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub replaces: Option<Digest>,
 }
 
 /// How to write the state.

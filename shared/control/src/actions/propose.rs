@@ -116,6 +116,7 @@ pub fn require_allowed(
     proposer: &Proposer,
     is_bot: bool,
 ) -> Result<(), Refusal> {
+    require_own_state(spec)?;
     if let Some(rules) = spec.pull_requests.as_ref().filter(|rules| rules.only) {
         let message = format!(
             "this workspace accepts applies only from pull requests of `{}`: open one, or only plan. \
@@ -126,6 +127,22 @@ pub fn require_allowed(
         return Err(Refusal::new(Reason::InvalidRequest, message).with(serde_json::json!({ "next_steps": steps })));
     }
     require_person(spec, proposer, is_bot)
+}
+
+/// Requires that plangate, and no other tool, writes the workspace's state.
+///
+/// # Errors
+/// The workspace has `beside`.
+pub fn require_own_state(spec: &WorkspaceSpec) -> Result<(), Refusal> {
+    if spec.beside.is_none() {
+        return Ok(());
+    }
+    let message = format!(
+        "plangate only observes `{}`, so it cannot apply or write the state. Use `--plan-only`, or end the trial \
+         (docs/guides/side-by-side.md#end-the-trial)",
+        spec.name
+    );
+    Err(Refusal::new(Reason::InvalidRequest, message))
 }
 
 /// Requires that the person behind a bot is named, if the workspace requires another one as approver.
@@ -480,6 +497,7 @@ pub(crate) async fn record_with(
         redactions: Vec::new(),
         severities: None,
         kept_replacements: None,
+        repository_files: None,
         interruptible: false,
         apply: None,
         drift: None,

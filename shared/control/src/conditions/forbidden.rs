@@ -26,6 +26,9 @@ pub(crate) async fn check(
     pinned: &Policy,
 ) -> Result<Option<PhaseFailure>, Error> {
     let (_, spec) = workspace(store, &run.workspace).await?;
+    if spec.beside.is_some() {
+        return Ok(Some(failure(FailureReason::ApplyNotStarted, "the workspace now has `beside`, so it cannot apply")));
+    }
     let current = stored_policy(store, &spec.policy).await?;
     let shown = run.guardrails.as_ref().map_or(&[][..], |outcome| &outcome.forbid);
 

@@ -156,7 +156,8 @@ async fn of_workspace(
 ) -> Result<Vec<Effect>, Error> {
     let Ok(id) = after.id.parse::<WorkspaceId>() else { return Ok(Vec::new()) };
     let new: WorkspaceSpec = spec(after)?;
-    if !is_live(store, &id, &new.state).await? {
+    let ends_trial = new.beside.is_none() && readable::<WorkspaceSpec>(before).is_some_and(|old| old.beside.is_some());
+    if !ends_trial && !is_live(store, &id, &new.state).await? {
         return Ok(Vec::new());
     }
     let new_policy = documents::readable_policy(store, &new.policy).await?;

@@ -60,7 +60,7 @@ async fn applied(store: &dyn Store, ids: &[WorkspaceId]) -> Result<BTreeSet<Work
     for item in store.get_all(&keys).await?.iter().flatten() {
         let tracker: StateTracker = rows::read(item)?;
         let has_state = tracker.adopted.is_some() || tracker.seen.is_some_and(|seen| seen.state != StateIdentity::None);
-        applied.extend((has_state || tracker.applied.is_some()).then_some(tracker.workspace));
+        applied.extend((has_state || tracker.was_beside || tracker.applied.is_some()).then_some(tracker.workspace));
     }
     let marks: Vec<Key> = ids.iter().map(destroyed_key).collect();
     let marks = store.get_all(&marks).await?;

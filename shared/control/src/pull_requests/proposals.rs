@@ -15,7 +15,7 @@ use plangate_wire::{ProposeRequest, Reason};
 
 use crate::access::Caller;
 use crate::actions::cancel::cancel_if_open;
-use crate::actions::propose::{Channel, earlier, permit, permit_urgent, propose_as, require_engine};
+use crate::actions::propose::{Channel, earlier, permit, permit_urgent, propose_as, require_engine, require_own_state};
 use crate::approvals::candidates::Candidates;
 use crate::context::StepContext;
 use crate::documents::known_workspace;
@@ -160,6 +160,9 @@ async fn propose_bundle_of(
         return Err(Refusal::new(Reason::InvalidRequest, message).into());
     }
     require_engine(&workspace, &basis.options)?;
+    if kind == Kind::Applicable {
+        require_own_state(&workspace)?;
+    }
     let needs_second_person = workspace.distinct_approver && !workspace.approves_automatically();
     if kind == Kind::Applicable && (needs_second_person || provenance.urgent.is_some()) {
         let people = Candidates::load(context.store, context.now).await?.of(context.store, &basis.workspace).await?;

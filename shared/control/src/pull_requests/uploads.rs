@@ -59,7 +59,8 @@ async fn proposed_on_merge(store: &dyn Store, report: &PullRequestReport) -> Res
     let ids: Vec<WorkspaceId> = without_run.map(|one| one.workspace.clone()).collect();
     let mut found = BTreeSet::new();
     for document in of_workspaces(store, &ids).await? {
-        if workspace_spec(document.spec)?.pull_requests.is_some_and(|rules| rules.propose_on_merge) {
+        let spec = workspace_spec(document.spec)?;
+        if spec.beside.is_none() && spec.pull_requests.is_some_and(|rules| rules.propose_on_merge) {
             found.extend(document.id.as_str().parse::<WorkspaceId>());
         }
     }

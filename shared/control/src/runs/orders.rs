@@ -85,6 +85,7 @@ fn source(offer: &Offer, spec: &WorkspaceSpec) -> Source {
         name: offer.name.clone(),
         remote_states: reads.filter_map(|read| read.remote_state.clone()).collect(),
         outputs: offer.outputs.with(|_| Outputs::default()),
+        live: offer.live.clone(),
     }
 }
 
@@ -114,6 +115,8 @@ fn without_outputs(
         bundle: run.bundle.clone(),
         engine: spec.engine.clone(),
         state: spec.state.clone(),
+        beside: spec.beside.clone(),
+        default_region: spec.default_region.clone(),
         secrets: spec.secrets.clone(),
         phase_seconds: spec.phase_seconds(phase),
         parallelism: spec.parallelism,

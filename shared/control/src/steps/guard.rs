@@ -131,6 +131,7 @@ pub async fn guard(
             row.run.engine_warnings = Some(setup.warnings.clone()).filter(|warnings| warnings.count > 0);
             row.run.paths = paths.clone();
         }
+        row.run.repository_files = setup.repository_files.filter(|_| context.format.allows(Feature::RepositoryFiles));
         row.run.readers = readers.clone().filter(|_| context.format.allows(Feature::Readers));
         row.run.severities = summary.severities;
         row.run.kept_replacements = summary.kept_replacements;

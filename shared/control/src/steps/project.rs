@@ -10,7 +10,7 @@ use plangate_guardrails::record::GuardrailRecord;
 use plangate_guardrails::{GuardContext, Guardrails, Outcome};
 use plangate_overview::redaction_notes;
 use plangate_plan::document::{DocumentError, PlanDocument, PlanOutcome};
-use plangate_plan::setup::EngineWarnings;
+use plangate_plan::setup::PlanSetup;
 use plangate_projection::{FORMAT, PlanDifference, Projection, ProjectionView};
 use plangate_records::audit::EventKind;
 use plangate_records::config::reviewer::ReviewerBinding;
@@ -53,7 +53,7 @@ pub enum Projected {
 
 /// What the plan document has become.
 enum Rendered {
-    NoChanges(Option<EngineWarnings>),
+    NoChanges(Box<PlanSetup>),
     /// The projection, the newest rules that the runner of the plan knows, and the reasons for its redactions.
     Projection(Box<ProjectionRecord>, RulesVersion, Vec<RedactionNote>),
     /// There is no projection. If the document was readable, the guardrails record why.
@@ -133,9 +133,11 @@ pub async fn project(context: &StepContext<'_>, run: &RunId) -> Result<Projected
                 let writes = row.put_with_event(&store, now, &actor, event).await?;
                 Ok(Attempt::Write(writes, Some(Projected::Changes)))
             }
-            Rendered::NoChanges(warnings) => {
-                row.run.engine_warnings =
-                    warnings.clone().filter(|all| all.count > 0 && context.format.allows(Feature::PlanSetup));
+            Rendered::NoChanges(setup) => {
+                row.run.repository_files =
+                    setup.repository_files.filter(|_| context.format.allows(Feature::RepositoryFiles));
+                row.run.engine_warnings = Some(setup.warnings.clone())
+                    .filter(|all| all.count > 0 && context.format.allows(Feature::PlanSetup));
                 let termination = Termination::new(Status::NoChanges, actor.clone());
                 Ok(terminate(&store, row, termination, context).await?.map(|_| Some(Projected::NoChanges)))
             }
@@ -222,7 +224,7 @@ async fn render(
     {
         Ok((PlanOutcome::Changes, _)) if run.makes_current() => return Ok(moved("the infrastructure has changed")),
         Ok((PlanOutcome::NoChanges, document)) if !run.makes_current() => {
-            return Ok(Rendered::NoChanges(document.setup().map(|setup| setup.warnings.clone())));
+            return Ok(Rendered::NoChanges(Box::new(document.setup().cloned().unwrap_or_default())));
         }
         // No runner confirms the digest of a run that is never applied.
         Ok((_, document)) if run.kind == Kind::PlanOnly => {

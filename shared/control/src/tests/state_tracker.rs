@@ -66,7 +66,7 @@ async fn a_state_that_was_changed_around_the_gate_is_told_once_with_both_identit
 /// A request that names the state with this text.
 fn adoption(id: &str, text: &str) -> AdoptRequest {
     let digest = Digest::of(text.as_bytes());
-    AdoptRequest { request_id: id.parse().unwrap(), lineage: "l".into(), serial: 1, digest }
+    AdoptRequest { request_id: id.parse().unwrap(), lineage: "l".into(), serial: 1, digest, replaces: None }
 }
 
 #[tokio::test]

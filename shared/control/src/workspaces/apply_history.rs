@@ -33,6 +33,7 @@ struct Stored {
 #[serde(deny_unknown_fields)]
 struct Apply {
     run: RunId,
+    /// See [`Run::configuration_digest`].
     bundle: Digest,
     commit: Option<CommitId>,
 }
@@ -143,7 +144,7 @@ impl ApplyHistory {
     /// Adds a run whose engine has applied, with or without success.
     pub(crate) fn add(&mut self, run: &Run) {
         let applies = &mut self.stored.applies;
-        applies.push(Apply { run: run.id.clone(), bundle: run.bundle.digest, commit: run.commit().cloned() });
+        applies.push(Apply { run: run.id.clone(), bundle: run.configuration_digest(), commit: run.commit().cloned() });
         applies.drain(..applies.len().saturating_sub(REMEMBERED));
         self.stored.reserved_for = run.pull_request().filter(|source| !source.merged).map(|source| source.id.clone());
     }
@@ -184,15 +185,17 @@ impl ApplyHistory {
     }
 
     fn is_older(&self, run: &Run, latest: &Run) -> bool {
-        if run.bundle.digest == latest.bundle.digest {
+        if run.has_configuration_of(latest) {
             return false;
         }
         if let Some(source) = run.pull_request() {
             return !source.includes.contains(&latest.id);
         }
         let commit = run.commit().filter(|commit| Some(*commit) != latest.commit());
-        let is_same =
-            |one: &Apply| one.bundle == run.bundle.digest || commit.is_some() && one.commit.as_ref() == commit;
+        let is_same = |one: &Apply| {
+            [run.bundle.digest, run.configuration_digest()].contains(&one.bundle)
+                || commit.is_some() && one.commit.as_ref() == commit
+        };
         run.is_rollback()
             // The urgent run has overtaken this one, which would undo the fix.
             || latest.urgent().is_some() && run.urgent().is_none() && run.first_proposed_at() <= latest.proposed_at

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use plangate_base::ids::WorkspaceId;
 use plangate_base::outputs::{
-    HEAD_LIMIT, Head, OUTPUTS_LIMIT, Offer, Offered, Outputs, OutputsRead, Publication, SOURCES_LIMIT,
+    HEAD_LIMIT, Head, LiveState, OUTPUTS_LIMIT, Offer, Offered, Outputs, OutputsRead, Publication, SOURCES_LIMIT,
 };
 use plangate_base::untrusted;
 use plangate_records::config::workspace::WorkspaceSpec;
@@ -12,7 +12,7 @@ use plangate_records::failure::FailureReason;
 use plangate_records::protocol::keys::{outputs_head_key, outputs_key};
 use plangate_records::run::Run;
 
-use crate::documents::existing_workspace;
+use crate::documents::{existing_workspace, stored_policy};
 use crate::error::Error;
 use crate::ports::objects::Objects;
 use crate::ports::store::Store;
@@ -86,18 +86,36 @@ pub(crate) async fn offers(
         let source =
             existing_workspace(store, &workspace).await?.filter(|source| source.output_readers.contains(reader));
         let Some(source) = source else {
-            offers.push(Offer { name: workspace.to_string(), workspace, outputs: Offered::NotPermitted });
+            offers.push(Offer { name: workspace.to_string(), workspace, outputs: Offered::NotPermitted, live: None });
             continue;
         };
+        if spec.beside.is_some()
+            && let Some(live) = live_state(store, &source).await?
+        {
+            offers.push(Offer { workspace, name: source.name, outputs: Offered::Unpublished, live: Some(live) });
+            continue;
+        }
         let mut outputs = Offered::Unpublished;
         if let Some(Head { current, .. }) = head(objects, &workspace).await? {
             let bytes = objects.head(&outputs_key(&workspace, &current.run)).await?.map_or(0, |(bytes, _)| bytes);
             outputs = if bytes <= room { Offered::Published(current) } else { Offered::TooLarge };
             room = room.checked_sub(bytes).unwrap_or(room);
         }
-        offers.push(Offer { workspace, name: source.name, outputs });
+        offers.push(Offer { workspace, name: source.name, outputs, live: None });
     }
     Ok(offers)
+}
+
+async fn live_state(store: &dyn Store, source: &WorkspaceSpec) -> Result<Option<LiveState>, Error> {
+    let Some(location) = source.beside.clone() else { return Ok(None) };
+    let policy = stored_policy(store, &source.policy).await?;
+    Ok(Some(LiveState {
+        bucket: location.bucket,
+        key: location.key,
+        withhold: policy.withhold,
+        public_values: policy.public_values,
+        has_secrets: !source.secrets.is_empty() || source.environment.iter().any(|one| one.parameter.is_some()),
+    }))
 }
 
 /// What to record of the workspaces that the plan of `run` has read. `None` if one of them was not offered.

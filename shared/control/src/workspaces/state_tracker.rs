@@ -66,6 +66,11 @@ pub(crate) async fn compare_state(
     // An applicable run holds the lock itself, so no other run applies.
     let applying = run.kind == Kind::PlanOnly && is_applying(store, &run.workspace).await?;
     let mut row = StateTrackerRow::load(store, &run.workspace).await?;
+    if run.is_beside() {
+        // The other tool is expected to write this state, so there is nothing to compare.
+        let is_first = !std::mem::replace(&mut row.tracker.was_beside, true);
+        return Ok((is_first.then(|| row.put()).transpose()?, None));
+    }
     let before = row.tracker.clone();
     let comparison = row.tracker.record_plan(observed, revision, applying);
     let event = match &comparison {

@@ -47,7 +47,7 @@ pub async fn upstream_state(store: &dyn Store, objects: &dyn Objects, id: &RunId
         false => Touched::Unknown,
     };
     for run in &later {
-        if run.bundle.digest == earlier.bundle.digest && run.options.destroy == earlier.options.destroy {
+        if run.has_configuration_of(&earlier) && run.options.destroy == earlier.options.destroy {
             if run.was_fully_applied() {
                 state = UpstreamState::Applied;
             }

@@ -223,7 +223,7 @@ async fn problems(store: &dyn Store, workspaces: &[WorkspaceId]) -> Result<BTree
 
 /// Whether `plangate rollback` goes back to the `current` configuration after the apply of `failed`.
 pub(crate) fn can_roll_back(failed: &Run, current: Option<&Run>) -> bool {
-    let is_other = |current: &Run| failed.options.destroy || current.bundle.digest != failed.bundle.digest;
+    let is_other = |current: &Run| failed.options.destroy || !current.has_configuration_of(failed);
     current.is_some_and(is_other) && !failed.is_proposed_as_rollback()
 }
 

@@ -1,6 +1,7 @@
 //! What a finding says if the plan has no sentence for it.
 
 use plangate_base::display::{capital, inert};
+use plangate_guardrails::default_region;
 use plangate_guardrails::record::FindingRecord;
 use plangate_guardrails::{CORRECTION_PREFIX, Reason, Severity, code};
 use plangate_plan::actions::Actions;
@@ -47,6 +48,13 @@ fn specific_headline(reason: Reason, record: &FindingRecord) -> Option<String> {
         }
         (Reason::StoppedChange, None) => Some(format!("This may bring back {path}")),
         (Reason::Rollback, _) => Some(format!("This is a rollback, which can undo {path}")),
+        (Reason::ProviderChanged, _) => {
+            let region = path.strip_prefix(default_region::PATH_PREFIX)?;
+            let provider = code(record.address.as_ref()?.strip_prefix("provider.")?);
+            Some(format!(
+                "New resources go to the default region {region}, but provider {provider} has all others elsewhere. Set its `region`"
+            ))
+        }
         (Reason::ProviderVersionUnlocked, _) => {
             let provider = capital(&inert(record.address.as_ref()?).replacen('.', " ", 1));
             Some(format!("{provider} {} is not pinned", path.split(',').next()?))

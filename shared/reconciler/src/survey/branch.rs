@@ -84,7 +84,7 @@ impl Surveyor<'_> {
             let has_failed = matches!(newest.result, Some(ReportedResult::Failed { .. }));
             return Ok(if has_failed { BranchHead::Unknown } else { BranchHead::Planning });
         };
-        if situation.newest_run(workspace).is_some_and(|own| own.bundle.digest == later.bundle.digest) {
+        if situation.newest_run(workspace).is_some_and(|own| own.has_configuration_of(&later)) {
             return Ok(BranchHead::Same);
         }
         if later.projection.is_none() && later.status != Status::NoChanges {

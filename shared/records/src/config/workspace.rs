@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use plangate_base::ids::{DocumentId, WorkspaceId};
 use plangate_base::schema;
 use plangate_base::types::Phase;
+use plangate_plan::provider_target::is_region;
 use plangate_plan::setup::is_folder_name;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -26,6 +27,9 @@ pub const LONGEST_PLAN_EXPIRY: u32 = 604_800;
 pub const DEFAULT_PLAN_EXPIRY: u32 = 3600;
 /// The maximum length of a workspace's instructions to the reviewer, in characters.
 pub const LONGEST_REVIEW_POLICY: usize = 8000;
+
+/// The `default_region` that gives providers no default.
+pub const NO_REGION: &str = "none";
 
 /// The maximum duration of a phase, in minutes.
 const LONGEST_PHASE: u16 = 720;
@@ -204,6 +208,14 @@ pub struct WorkspaceSpec {
     pub engine: Engine,
     /// The location of the state (`R1`).
     pub state: StateLocation,
+    /// The state that another tool still applies. While this is set, the workspace plans against that state and cannot apply. See
+    /// docs/guides/side-by-side.md.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub beside: Option<StateLocation>,
+    /// The region of AWS providers that set none. With `none`, they get no default. If omitted, they get plangate's own region.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(length(max = 27), pattern("^(none|[a-z]+(-[a-z]+)+-[0-9]{1,2})$"))]
+    pub default_region: Option<String>,
     /// The ARN of the role of the plan phase (`R18`). Its name contains the id of the workspace.
     #[schemars(length(max = 512))]
     #[schemars(pattern(schema::expand("^arn:aws<text>:role/plangate/plan/<text><workspace><text>$")))]
@@ -380,6 +392,10 @@ pub struct SlackChannel {
     pub private_messages: bool,
 }
 
+pub(crate) fn is_default_region(text: &str) -> bool {
+    text == NO_REGION || is_region(text)
+}
+
 /// Whether `text` is a valid name of an engine's variable.
 fn variable_name(text: &str) -> bool {
     text.len() <= 128
@@ -427,6 +443,19 @@ impl WorkspaceSpec {
         self.phase_seconds(phase).map_or(SHORTEST_TASK, |seconds| SHORTEST_TASK.max(seconds + AROUND_PHASE))
     }
 
+    fn validate_beside(&self) -> Result<(), SpecError> {
+        let Some(beside) = &self.beside else { return Ok(()) };
+        // Both become part of an IAM policy.
+        let is_literal = |text: &str, limit| plain(text, limit) && !text.contains(['*', '?', ',', '$']);
+        let is_foreign = !beside.bucket.starts_with("plangate-ws-") && beside.bucket != self.state.bucket;
+
+        require("beside.bucket", is_literal(&beside.bucket, 63) && is_foreign, "is a bucket outside of plangate")?;
+        require("beside.key", is_literal(&beside.key, 512), "is an object's key without `*`, `?`, `,` and `$`")?;
+        require("beside.region", is_region(&beside.region), "is the region of the bucket")?;
+        let has_name = self.engine_workspace.as_ref().is_none_or(|name| beside.in_engine_workspace(name).is_some());
+        require("beside.key", has_name, "is the full key, `env:/NAME/KEY`, because `engine_workspace` is set")
+    }
+
     fn validate_shadow_review(&self) -> Result<(), SpecError> {
         const FIELD: &str = "shadow_review";
         if !self.shadow_review {
@@ -454,6 +483,9 @@ impl WorkspaceSpec {
         require("state.bucket", plain(&self.state.bucket, 63), "is a bucket's name")?;
         require("state.key", plain(&self.state.key, 512), "is an object's key")?;
         require("state.region", plain(&self.state.region, 32), "is a region")?;
+        self.validate_beside()?;
+        let has_region = self.default_region.as_deref().is_none_or(is_default_region);
+        require("default_region", has_region, "is a region such as `us-west-2`, or `none`")?;
         require(
             "top_folder",
             self.top_folder.as_deref().is_none_or(|name| name.is_ascii() && is_folder_name(name)),
@@ -594,6 +626,12 @@ mod tests {
         assert_eq!(refused(|s| s.secrets.push(s.secrets[0].clone())), "secrets.variable");
         assert_eq!(refused(|s| drop(s.variables.insert("a b".into(), 1.into()))), "variables");
         assert_eq!(refused(|s| s.var_files.push("/etc/test.tfvars".into())), "var_files");
+        assert_eq!(refused(|s| s.default_region = Some("us-west-2\nrole_arn = x".into())), "default_region");
+        assert_eq!(refused(|s| s.beside = Some(s.state.clone())), "beside.bucket");
+        let wildcard = |s: &mut WorkspaceSpec| {
+            s.beside = Some(StateLocation { bucket: "old".into(), key: "*".into(), ..s.state.clone() });
+        };
+        assert_eq!(refused(wildcard), "beside.key");
         assert_eq!(refused(|s| s.plan_minutes = Some(0)), "plan_minutes");
         assert_eq!(refused(|s| s.apply_minutes = Some(721)), "apply_minutes");
         assert_eq!(refused(|s| s.apply_ahead_minutes = Some(61)), "apply_ahead_minutes");

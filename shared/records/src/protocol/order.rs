@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
-use plangate_base::outputs::{Offered, Outputs, SOURCES_LIMIT};
+use plangate_base::outputs::{LiveState, Offered, Outputs, SOURCES_LIMIT};
 use plangate_base::schema_tag;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{
@@ -19,7 +19,7 @@ use crate::config::aws_roles::{self, AwsRole, DEFAULT_PROFILE, GATE_PROFILE};
 use crate::config::environment::{self, EnvironmentVariable};
 use crate::config::providers::ProviderSources;
 use crate::config::reads::RemoteState;
-use crate::config::workspace::{Engine, Estate, SecretReference, StateLocation};
+use crate::config::workspace::{Engine, Estate, NO_REGION, SecretReference, StateLocation, is_default_region};
 use crate::state::StateIdentity;
 
 /// The maximum size of an order, in bytes.
@@ -103,6 +103,12 @@ pub struct WorkOrder {
     pub engine: Engine,
     /// The location of the state.
     pub state: StateLocation,
+    /// The state of another tool, which a plan-only run reads in place of `state`.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub beside: Option<StateLocation>,
+    /// The `default_region` of the workspace.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub default_region: Option<String>,
     /// The secret variables, whose values the runner reads itself (`R21`).
     pub secrets: Vec<SecretReference>,
     /// How long the phase may take in seconds. Without it, the limit of the runner's image applies.
@@ -151,6 +157,9 @@ pub struct Source {
     pub remote_states: Vec<RemoteState>,
     /// Its outputs. The runner compares them with what the workspace itself has published.
     pub outputs: Offered<Outputs>,
+    /// Where the runner reads the outputs itself, because another tool applies that workspace.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub live: Option<LiveState>,
 }
 
 /// The approved plan, identified by its exact content.
@@ -173,17 +182,30 @@ pub struct ApprovedPlan {
 }
 
 impl WorkOrder {
+    /// Returns the state that the engine reads.
+    #[must_use]
+    pub fn planned_state(&self) -> &StateLocation {
+        self.beside.as_ref().unwrap_or(&self.state)
+    }
+
+    /// Returns the default region of providers, if the workspace names one.
+    #[must_use]
+    pub fn named_region(&self) -> Option<&str> {
+        self.default_region.as_deref().filter(|region| *region != NO_REGION)
+    }
+
     /// The settings of the `s3` backend, with the names and types that the engine uses (`R1`): the location of the
     /// state, the sealed key, and a lock object beside the state.
     #[must_use]
     pub fn backend_settings(&self) -> BTreeMap<&'static str, Value> {
-        let workspace = self.engine_workspace.as_deref().and_then(|name| self.state.in_engine_workspace(name));
-        let key = workspace.map_or(self.state.key.as_str(), |(_, key)| key);
+        let state = self.planned_state();
+        let workspace = self.engine_workspace.as_deref().and_then(|name| state.in_engine_workspace(name));
+        let key = workspace.map_or(state.key.as_str(), |(_, key)| key);
         let prefix = workspace.map(|(prefix, _)| ("workspace_key_prefix", Value::from(prefix)));
         let settings = [
-            ("bucket", Value::from(self.state.bucket.as_str())),
+            ("bucket", Value::from(state.bucket.as_str())),
             ("key", Value::from(key)),
-            ("region", Value::from(self.state.region.as_str())),
+            ("region", Value::from(state.region.as_str())),
             ("use_lockfile", Value::from(true)),
             ("encrypt", Value::from(true)),
             ("kms_key_id", Value::from(self.sealed.key_arn.as_str())),
@@ -225,8 +247,10 @@ impl WorkOrder {
             let phase = one.phase.map_or(String::new(), |phase| format!(".{phase}"));
             (format!("environment.{}{phase}", one.name), entry)
         });
+        let region =
+            self.named_region().map(|name| ("environment.AWS_REGION".to_owned(), serde_json::json!({ "value": name })));
         let shown = |(name, value)| PlanVariable { name, source: VariableSource::Workspace, value: Some(value) };
-        roles.chain(variables).map(shown).collect()
+        roles.chain(variables).chain(region).map(shown).collect()
     }
 
     /// Reads an order. The caller must check whether the order is meant for it.
@@ -241,10 +265,18 @@ impl WorkOrder {
             (Phase::Apply, Kind::PlanOnly, _) => return malformed("a plan-only run is never applied"),
             _ => return malformed("phase and `approved` do not fit"),
         }
+        let only_observes = order.beside.is_some() || order.sources.iter().any(|source| source.live.is_some());
+        if only_observes && order.kind != Kind::PlanOnly {
+            return malformed("a workspace with `beside` only plans");
+        }
+        if !order.default_region.as_deref().is_none_or(is_default_region) {
+            return malformed("`default_region` is not a region");
+        }
         if order.attempt != 1 {
             return malformed("`attempt` is not 1");
         }
-        if order.engine_workspace.as_ref().is_some_and(|name| order.state.in_engine_workspace(name).is_none()) {
+        if order.engine_workspace.as_ref().is_some_and(|name| order.planned_state().in_engine_workspace(name).is_none())
+        {
             return malformed("the state's key does not contain `engine_workspace`");
         }
         // The runner does not rely on the control plane for what steers its engine.

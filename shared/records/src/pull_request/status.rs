@@ -80,6 +80,23 @@ pub fn of_workspace(outcome: Outcome<'_>, apply: ApplyTime, stage: Stage) -> Sum
     }
 }
 
+/// Returns the status of a workspace that another tool applies. It always passes.
+#[must_use]
+pub fn observing(summary: &Summary) -> Summary {
+    Summary::new(State::Passed, format!("Only observing. {}", summary.text))
+}
+
+/// Returns the sentence of a comment about the workspaces that another tool applies, if there are any.
+#[must_use]
+pub fn observing_notice(workspaces: &[&str]) -> Option<String> {
+    let subject = match workspaces {
+        [] => return None,
+        few if few.len() <= 3 => format!("`{}`", inert(&few.join("`, `"))),
+        many => count(many.len() as u64, "workspace"),
+    };
+    Some(format!("plangate only observes {subject}: it does not apply or block the merge. Apply with your usual tool."))
+}
+
 fn of_run(run: &Run, apply: ApplyTime, stage: Stage) -> Summary {
     let words = capital(&run.status_in_words());
     let text = match run.status {

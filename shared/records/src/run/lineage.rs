@@ -1,9 +1,11 @@
 //! Where a run comes from: by its provenance, or else by the claims in its purpose.
 
+use plangate_base::digest::Digest;
 use plangate_base::purpose::{CommitId, Message, PullRequestId};
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_guardrails::Reason;
+use plangate_plan::setup::RepositoryFiles;
 
 use crate::run::EarlierRun;
 use crate::run::lifecycle::Status;
@@ -26,6 +28,24 @@ impl RepeatedRun {
 }
 
 impl Run {
+    /// Returns the digest of the configuration, without the repository files that only programs can read.
+    #[must_use]
+    pub fn configuration_digest(&self) -> Digest {
+        self.repository_files.and_then(RepositoryFiles::configuration).unwrap_or(self.bundle.digest)
+    }
+
+    /// Whether both runs have the same configuration and values. Until a run is planned, only its bundle tells.
+    #[must_use]
+    pub fn has_configuration_of(&self, other: &Self) -> bool {
+        self.bundle.digest == other.bundle.digest || self.configuration_digest() == other.configuration_digest()
+    }
+
+    /// Whether it was planned against the state of another tool.
+    #[must_use]
+    pub fn is_beside(&self) -> bool {
+        self.pinned.as_ref().is_some_and(|pinned| pinned.spec.beside.is_some())
+    }
+
     /// The pull request that has proposed the run.
     #[must_use]
     pub fn pull_request(&self) -> Option<&PullRequestSource> {

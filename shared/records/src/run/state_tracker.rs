@@ -108,6 +108,9 @@ pub struct StateTracker {
     /// The state that the next plan should find, after a person brought one into the workspace.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub adopted: Option<AdoptedState>,
+    /// Whether a plan has read the state of another tool. The workspace then counts as one with infrastructure.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub was_beside: bool,
 }
 
 impl StateTracker {
@@ -124,6 +127,7 @@ impl StateTracker {
             applied: None,
             external_change: None,
             adopted: None,
+            was_beside: false,
         }
     }
 
@@ -131,6 +135,8 @@ impl StateTracker {
     /// this one.
     pub fn adopt(&mut self, adopted: AdoptedState) {
         self.adopted = Some(adopted);
+        // What a plan has seen of a replaced copy says nothing about the new one.
+        self.seen.take_if(|seen| seen.state != StateIdentity::None);
         self.revision += 1;
     }
 

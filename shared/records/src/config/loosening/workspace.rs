@@ -83,6 +83,8 @@ fn weaker_spec(before: &WorkspaceSpec, after: &WorkspaceSpec) -> Vec<(EffectKind
     let WorkspaceSpec {
         name,
         state,
+        beside,
+        default_region,
         plan_role,
         apply_role,
         estate,
@@ -127,6 +129,9 @@ fn weaker_spec(before: &WorkspaceSpec, after: &WorkspaceSpec) -> Vec<(EffectKind
     if pull_requests.as_ref().is_some_and(|rules| rules.only) && after.pull_requests.is_none() {
         effects.push((EffectKind::WeakerWorkspace, "pull requests can be bypassed".to_owned()));
     }
+    if beside.is_some() && after.beside.is_none() {
+        effects.push((EffectKind::WeakerWorkspace, "it stops only observing, and can apply changes".to_owned()));
+    }
     // People decide on runs and on changes by the name.
     if after.name != *name {
         effects.push((EffectKind::WeakerWorkspace, format!("it is called `{}` from now on", after.name)));
@@ -136,6 +141,8 @@ fn weaker_spec(before: &WorkspaceSpec, after: &WorkspaceSpec) -> Vec<(EffectKind
     let before_mirror = providers.as_ref().and_then(|providers| providers.network_mirror.clone());
     let replaced = [
         ("state", after.state != *state),
+        ("beside", after.beside.is_some() && after.beside != *beside),
+        ("default_region", after.default_region != *default_region),
         ("plan_role", after.plan_role != *plan_role),
         ("apply_role", after.apply_role != *apply_role),
         ("estate", after.estate != *estate),

@@ -1,0 +1,125 @@
+//! Reads the outputs of states that another tool applies. `terraform_remote_state` would drop their sensitive marks, so the engine
+//! gets only what an apply would publish.
+
+use std::borrow::Cow;
+
+use plangate_base::ids::WorkspaceId;
+use plangate_base::outputs::{LiveState, Offered, Outputs};
+use plangate_plan::state::State;
+use plangate_projection::redact_state;
+use plangate_records::failure::FailureReason;
+use plangate_records::protocol::order::WorkOrder;
+use plangate_secrets::{RedactionPolicy, SecretInputs, find_secrets};
+use serde_json::Value;
+
+use crate::cloud::{Place, Secret};
+use crate::error::{Result, RunnerError};
+use crate::phase_context::PhaseContext;
+use crate::phases::reads::{Reads, unmapped_outputs};
+use crate::state::fetch_foreign;
+
+/// Returns the order with the outputs of its live sources.
+pub(super) fn add_to_order<'p>(context: &mut PhaseContext<'p>) -> Result<Cow<'p, WorkOrder>> {
+    if context.order.beside.is_none() {
+        return Ok(Cow::Borrowed(context.order));
+    }
+
+    let mut order = context.order.clone();
+    for source in &mut order.sources {
+        let Some(live) = &source.live else { continue };
+        let place = Place { bucket: &live.bucket, key: &live.key };
+        let Some(found) = fetch_foreign(context.cloud, place, context.config.limits.document_bytes)? else { continue };
+        let outputs = publishable_outputs(&found.bytes, live).ok_or_else(|| {
+            let detail = format!(
+                "the outputs of `{}` cannot be read: `{place}` is encrypted, or not a current state",
+                source.name
+            );
+            RunnerError::failed(FailureReason::OutputWithheld, detail)
+        })?;
+
+        let redacted = if live.has_secrets { "; redacted, because that workspace has secrets" } else { "" };
+        context.log.text(&format!("plangate: outputs of {}: read from {place}{redacted}", source.name));
+        source.outputs = Offered::Published(outputs);
+    }
+    context.log.learn(&possible_secrets(&order));
+    Ok(Cow::Owned(order))
+}
+
+fn publishable_outputs(bytes: &[u8], live: &LiveState) -> Option<Outputs> {
+    let mut state = Some(State::parse(bytes)).filter(|state| state.version == Some(4))?;
+    let policy = RedactionPolicy::from_rules(&live.withhold).ok()?.with_public(&live.public_values);
+
+    // Unlike an apply, this has no plan with the provider's marks, so telling names count too.
+    let secrets = find_secrets(&policy, SecretInputs { state: Some(&mut state), ..SecretInputs::default() });
+    redact_state(&state, &secrets.search).map(|(outputs, _)| outputs)
+}
+
+/// Returns all that the plan in `document` has read from live states, and that may be a secret.
+pub(super) fn secrets_of_plan(context: &mut PhaseContext<'_>, reads: &Reads, document: &[u8]) -> Result<Vec<Secret>> {
+    let mut secrets = possible_secrets(context.order);
+    if context.order.beside.is_none() {
+        return Ok(secrets);
+    }
+
+    // The plan role's own policies can allow a state that no entry of `reads` maps. Its sensitive marks are lost.
+    for (address, outputs) in unmapped_outputs(document, &reads.replaced)? {
+        context.log.text(&format!(
+            "plangate: the outputs of {address} are redacted, because it fits no entry of `reads` (docs/guides/side-by-side.md#outputs)"
+        ));
+        secrets.extend(texts(vec![&outputs]));
+    }
+    context.log.learn(&secrets);
+    Ok(secrets)
+}
+
+/// Returns the outputs of sources with workspace secrets. Only the source's own run could tell which of them contain one.
+fn possible_secrets(order: &WorkOrder) -> Vec<Secret> {
+    let sources = order.sources.iter().filter(|source| source.live.as_ref().is_some_and(|live| live.has_secrets));
+    let outputs = sources.filter_map(|source| source.outputs.get().ok()).flat_map(|outputs| outputs.values.values());
+    texts(outputs.map(|output| &output.value).collect())
+}
+
+fn texts(mut worklist: Vec<&Value>) -> Vec<Secret> {
+    let mut texts = Vec::new();
+    while let Some(value) = worklist.pop() {
+        match value {
+            Value::String(text) if !text.is_empty() => texts.push(Secret::new(text.clone())),
+            Value::Array(items) => worklist.extend(items),
+            Value::Object(fields) => worklist.extend(fields.values()),
+            _ => {}
+        }
+    }
+    texts
+}
+
+pub(super) fn is_live(order: &WorkOrder, workspace: &WorkspaceId) -> bool {
+    order.sources.iter().any(|source| source.workspace == *workspace && source.live.is_some())
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn sensitive_outputs_and_copies_of_secrets_are_not_passed_on() {
+        let output = |value: &str, sensitive: bool| json!({"value": value, "type": "string", "sensitive": sensitive});
+        let state = json!({
+            "version": 4, "serial": 1, "lineage": "l",
+            "outputs": {
+                "vpc": output("vpc-0123456789abcdef0", false), "marked": output("Zq8vK2mXw4Lp", true),
+                "copy": output("x=Zq8vK2mXw4Lp", false), "old": output("Tb7nR3cYh9Jd", false), "ruled": output("Gf5sW1eUk6Na", false),
+            },
+            "resources": [{"mode": "managed", "type": "aws_db_instance", "name": "a",
+                "instances": [{"attributes": {"password": "Tb7nR3cYh9Jd", "note": "Gf5sW1eUk6Na"}}]}],
+        });
+        let live = json!({"bucket": "b", "key": "k", "public_values": [], "has_secrets": false,
+            "withhold": [{"types": ["aws_db_instance"], "paths": ["note"]}]});
+        let live = serde_json::from_value(live).unwrap();
+
+        let outputs = publishable_outputs(state.to_string().as_bytes(), &live).unwrap();
+        assert_eq!(Vec::from_iter(outputs.values.keys()), ["vpc"]);
+        assert!(publishable_outputs(br#"{"serial": 1, "lineage": "l", "encrypted_data": "x"}"#, &live).is_none());
+    }
+}
