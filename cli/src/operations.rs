@@ -6,3 +6,4 @@ pub(crate) mod gate;
 pub(crate) mod outputs;
 pub(crate) mod slack;
 pub(crate) mod state;
+pub(crate) mod state_roles;

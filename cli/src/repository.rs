@@ -67,6 +67,11 @@ fn find(folder: &Path) -> Result<Source, CliError> {
     Ok(Source::find(folder, &current, &Limits::default())?)
 }
 
+/// A folder for people: the top is `.`.
+pub(crate) fn shown(folder: &str) -> &str {
+    if folder.is_empty() { "." } else { folder }
+}
+
 /// The files and folders that every bundle contains.
 pub(crate) fn included(settings: &RepositorySettings) -> impl Iterator<Item = String> {
     settings.include.iter().map(|path| plain(path).to_owned())

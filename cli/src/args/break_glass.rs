@@ -133,3 +133,14 @@ pub(crate) struct Ephemeral {
     /// The variable file with which the plan was made
     pub(crate) variables: PathBuf,
 }
+
+/// How to assume break-glass roles.
+#[derive(Debug, Args)]
+pub(crate) struct BreakGlassLogin {
+    /// AWS profile that assumes the break-glass role, if your usual credentials cannot
+    #[arg(long, value_name = "NAME")]
+    pub(crate) break_glass_profile: Option<String>,
+    /// ARN of your MFA device, if an IAM user assumes the break-glass role. The command asks for one code
+    #[arg(long, value_name = "SERIAL")]
+    pub(crate) mfa_serial: Option<String>,
+}

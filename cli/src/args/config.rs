@@ -90,6 +90,9 @@ pub(crate) struct ConfigTransfer {
 pub(crate) struct AcceptChange {
     /// Id of the change
     pub(crate) change: ChangeId,
+    /// Further changes. The command shows all, and asks once
+    #[arg(value_name = "CHANGES", conflicts_with = "digest")]
+    pub(crate) others: Vec<ChangeId>,
     /// Digest of the change that you have read. Without it, the command shows the change and asks
     #[arg(long, value_name = "DIGEST", conflicts_with = "yes")]
     pub(crate) digest: Option<Digest>,

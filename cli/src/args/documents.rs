@@ -6,6 +6,7 @@ use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, Subcommand};
 use plangate_records::config::DocumentKind;
 
+use super::break_glass::BreakGlassLogin;
 use super::recovery::Recovery;
 use super::run::RunName;
 
@@ -123,6 +124,11 @@ pub(crate) enum StateCommand {
         /// Accept a state that OpenTofu encrypted, because the configuration can decrypt it
         #[arg(long)]
         encrypted: bool,
+        /// Replace an adopted state before the workspace's first apply, under the break-glass role
+        #[arg(long)]
+        replace: bool,
+        #[command(flatten)]
+        login: BreakGlassLogin,
     },
     /// Propose to remove a stale lock from the state. People approve it as an apply (docs/operate/recovery.md#remove-a-stale-state-lock)
     Unlock {

@@ -5,8 +5,12 @@ use std::path::PathBuf;
 use clap::{Args, Subcommand, ValueEnum};
 use plangate_base::ids::Person;
 use plangate_base::purpose::PullRequest;
+use plangate_base::time::Timestamp;
+use plangate_plan::provider_target::is_region;
 
+use super::break_glass::BreakGlassLogin;
 use super::follow::interval;
+use super::moment::first_moment;
 use super::propose::person;
 
 /// `repo`
@@ -16,8 +20,14 @@ pub(crate) enum RepoCommand {
     Check(RepoCheck),
     /// Write the workspaces of the root modules into `plangate.yaml`, and their settings for `plangate-install`. Needs no AWS
     Init(RepoInit),
-    /// Bring the state of each workspace in from the backend that its folder names, with your own engine and credentials
+    /// Summarize a side-by-side trial: plans, failures, findings, and what the rule sets would have auto-approved
+    Report(RepoReport),
+    /// Copy the state of each workspace from its present backend, with your own credentials
     Adopt(RepoAdopt),
+    /// Finish a migration: back up each old S3 state and replace it with a marker, so that the old tool fails
+    Retire(RepoRetire),
+    /// Stop using plangate: freeze the workspaces, and write each state back to its S3 backend
+    Leave(RepoLeave),
     /// Plan the workspaces that a change touches. For pipelines
     Plan(RepoPlan),
     /// Propose to apply the workspaces that a change touches, in their order. For changes without a pull request
@@ -33,7 +43,7 @@ impl RepoCommand {
             Self::Check(RepoCheck { output })
             | Self::Plan(RepoPlan { output, .. })
             | Self::Propose(RepoPlan { output, .. }) => *output == Output::Json,
-            Self::Init(_) | Self::Adopt(_) | Self::Env(_) => false,
+            Self::Init(_) | Self::Report(_) | Self::Adopt(_) | Self::Retire(_) | Self::Leave(_) | Self::Env(_) => false,
         }
     }
 }
@@ -64,6 +74,15 @@ pub(crate) struct RepoInit {
     /// The settings of the installation. The command adds to them, or begins them
     #[arg(long, value_name = "FILE", default_value = "deploy.json")]
     pub(crate) settings: PathBuf,
+    /// Make plan-only workspaces that read your S3 states where they are, while your present tool keeps applying
+    #[arg(long)]
+    pub(crate) beside: bool,
+    /// End that trial, so that the workspaces can adopt their states and apply
+    #[arg(long, conflicts_with = "beside")]
+    pub(crate) end_beside: bool,
+    /// Region for the AWS providers that set none: the AWS_REGION of your pipeline
+    #[arg(long, value_name = "REGION", value_parser = region)]
+    pub(crate) default_region: Option<String>,
     /// IAM role or user that may adopt the states. Can be repeated
     #[arg(long, value_name = "ARN", value_parser = principal)]
     pub(crate) adopter: Vec<String>,
@@ -79,6 +98,10 @@ pub(crate) struct RepoInit {
     /// A variable file for the new workspaces. Can be repeated
     #[arg(long, value_name = "FILE")]
     pub(crate) var_file: Vec<PathBuf>,
+}
+
+fn region(text: &str) -> Result<String, &'static str> {
+    Some(text.trim().to_owned()).filter(|text| is_region(text)).ok_or("expected a region like us-west-2")
 }
 
 fn principal(text: &str) -> Result<String, String> {
@@ -111,6 +134,58 @@ pub(crate) struct RepoAdopt {
     /// Only the workspaces in and below these folders
     #[arg(value_name = "FOLDER")]
     pub(crate) folders: Vec<PathBuf>,
+    /// Also propose a verifying run for each workspace, in dependency order, and wait until people have approved them
+    #[arg(long)]
+    pub(crate) verify: bool,
+    /// With --verify, exit with code 8 when runs need approval. Repeat the command to continue
+    #[arg(long, requires = "verify")]
+    pub(crate) no_wait: bool,
+    /// Replace copies that are out of date, before their first apply. Uses the break-glass roles
+    #[arg(long)]
+    pub(crate) replace: bool,
+    #[command(flatten)]
+    pub(crate) login: BreakGlassLogin,
+    /// Seconds between two requests for results
+    #[arg(long, value_name = "SECONDS", default_value_t = 5.0, value_parser = interval)]
+    pub(crate) interval: f64,
+}
+
+/// `repo report`
+#[derive(Debug, Args)]
+pub(crate) struct RepoReport {
+    /// Only the workspaces in and below these directories
+    #[arg(value_name = "FOLDER")]
+    pub(crate) folders: Vec<PathBuf>,
+    /// The first day, such as 2026-11-30. The default is the whole trial
+    #[arg(long, value_name = "DAY", value_parser = first_moment)]
+    pub(crate) since: Option<Timestamp>,
+}
+
+/// `repo retire`
+#[derive(Debug, Args)]
+pub(crate) struct RepoRetire {
+    /// Only the workspaces in and below these directories
+    #[arg(value_name = "FOLDER")]
+    pub(crate) folders: Vec<PathBuf>,
+    /// Do not ask for confirmation
+    #[arg(long)]
+    pub(crate) yes: bool,
+}
+
+/// `repo leave`
+#[derive(Debug, Args)]
+pub(crate) struct RepoLeave {
+    /// Only the workspaces in and below these directories
+    #[arg(value_name = "FOLDER")]
+    pub(crate) folders: Vec<PathBuf>,
+    /// Do not ask for confirmation
+    #[arg(long)]
+    pub(crate) yes: bool,
+    #[command(flatten)]
+    pub(crate) login: BreakGlassLogin,
+    /// Seconds between two checks of a running apply
+    #[arg(long, value_name = "SECONDS", default_value_t = 5.0, value_parser = interval)]
+    pub(crate) interval: f64,
 }
 
 /// `repo env`

@@ -1,7 +1,10 @@
 //! The state file of an engine, as people save it. A file that is something else is refused with its kind, and no error contains a
 //! value.
 
+use std::collections::BTreeSet;
+
 use plangate_bundle::encoding::without_mark;
+use plangate_plan::provider_target::account_of;
 use plangate_plan::state::State;
 use plangate_records::config::plain;
 
@@ -17,6 +20,9 @@ pub(crate) struct StateFile {
     pub(crate) serial: u64,
     /// The number of managed resource instances. `None` if the state is encrypted.
     pub(crate) resources: Option<usize>,
+    pub(crate) has_outputs: bool,
+    /// The AWS accounts in the ARNs of its managed resources.
+    pub(crate) accounts: BTreeSet<String>,
 }
 
 impl StateFile {
@@ -55,7 +61,12 @@ impl StateFile {
         let Some((lineage, serial)) = state.identity().filter(|(lineage, _)| plain(lineage, 128)) else {
             return Err(format!("this state has no lineage and serial; {PULL}"));
         };
-        Ok(Self { lineage: lineage.to_owned(), bytes, serial, resources })
+        let has_outputs = state.objects.iter().any(|object| object.output_name().is_some());
+        let managed = state.objects.iter().filter(|object| object.is_managed);
+        let accounts = managed
+            .filter_map(|object| account_of(object.stored_attributes().get("arn").text()?).map(str::to_owned))
+            .collect();
+        Ok(Self { lineage: lineage.to_owned(), bytes, serial, resources, has_outputs, accounts })
     }
 }
 

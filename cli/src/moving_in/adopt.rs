@@ -1,110 +1,58 @@
 //! `plangate repo adopt`
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::path::Path;
 
-use plangate_base::ids::WorkspaceId;
-use plangate_base::ordering::Graph;
-use plangate_bundle::{DEFAULT_WORKSPACE, Limits, Unlocated, configuration_folders};
-use plangate_records::config::DocumentKind;
-use plangate_records::config::repository::Assignment;
-use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::state::StateIdentity;
-use plangate_wire::KnownView;
-use serde::{Deserialize as _, Serialize};
+use serde::Serialize;
 
 use super::layers::Layers;
-use super::local_workspace::{LocalWorkspace, Setup, by_location, listed};
-use super::pull::pull;
-use super::selection::Selection;
+use super::local_workspace::listed;
+use super::migration::{Migration, Workspace};
+use super::old_state;
+use super::outcome::{Outcome, Status, summarize};
+use super::verify::{CopiedState, OUT_OF_DATE, Verifier};
+use crate::api::Api;
 use crate::api::parallel::in_parallel;
-use crate::api::{Api, configuration};
+use crate::api::s3_object::PutOutcome;
 use crate::args::repo::RepoAdopt;
 use crate::error::CliError;
 use crate::exit::Exit;
 use crate::files::state_file::StateFile;
-use crate::files::text_file::{PLAN_DOCUMENT_LIMIT, read_file};
 use crate::format::{count, inert, shell_word};
-use crate::operations::state::{self, Written};
+use crate::operations::state;
+use crate::operations::state_roles::BreakGlassUser;
 use crate::output::console::Console;
-use crate::proposals::engine::local_engine;
-use crate::proposals::terragrunt::local_terragrunt;
-use crate::pull_requests::check::shown;
-use crate::repository::settings::SettingsFile;
-use crate::repository::top;
+use crate::repository::shown;
 
-const COMPLETE: &str = "has a current configuration, so nothing is left to do";
-const BY_HAND: &str =
-    "correct that, or adopt it with `tofu state pull | plangate state adopt WORKSPACE -` in its folder";
-
-/// A workspace, as the repository and the control plane know it.
-#[derive(Debug)]
-struct Workspace {
-    local: LocalWorkspace,
-    id: WorkspaceId,
-    spec: WorkspaceSpec,
-    known: Option<KnownView>,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "kebab-case")]
-enum Status {
-    Adopted,
-    /// It had a state before.
-    Present,
-    /// It has a current configuration.
-    Complete,
-    Failed,
-}
-
-#[derive(Debug, Serialize)]
-struct Outcome<'a> {
-    folder: &'a str,
-    workspace: &'a str,
-    status: Status,
-    message: String,
-}
+const COMPLETE: &str = "already verified";
 
 /// Adopts the states of the workspaces in `plangate.yaml` from the backends of their folders.
 ///
 /// # Errors
 /// The repository assigns no workspace. One that fails is a part of the result.
 pub(crate) fn adopt(api: &Api<'_>, console: &Console, args: &RepoAdopt) -> Result<Exit, CliError> {
-    let top = top()?;
-    let (selection, settings) = (Selection::new(&top, &args.folders)?, SettingsFile::read(&top)?);
-    let (settings, mut assigned) = (settings.map(|file| file.settings).unwrap_or_default(), Vec::new());
-    for folder in configuration_folders(&top, &Limits::default())? {
-        let rule = settings.rule(&folder).map_err(|error| CliError::Usage(error.to_string()))?;
-        assigned.extend(rule.into_iter().flat_map(|rule| rule.assignments).map(|one| (folder.clone(), one)));
+    let migration = Migration::read(api, console, &args.folders)?;
+    let chosen = migration.chosen();
+    let replacer = chosen.first().filter(|_| args.replace);
+    let replacer = replacer
+        .map(|first| BreakGlassUser::sign_in(console, &args.login, &first.remote.spec.state.region))
+        .transpose()?;
+
+    let copier = Copier { api, console, top: &migration.repository.top, replacer };
+    let (mut outcomes, copies): (Vec<_>, Vec<_>) =
+        in_parallel(&chosen, |workspace| copier.copy(workspace)).into_iter().unzip();
+    outcomes.extend(migration.failures.iter().cloned());
+    outcomes.sort_by(|one, other| one.folder.cmp(&other.folder));
+
+    if args.verify {
+        outcomes.retain(|outcome| matches!(outcome.status, Status::Complete | Status::Failed));
+        outcomes.extend(
+            Verifier::new(api, console, &migration, args).verify(&Vec::from_iter(copies.into_iter().flatten())),
+        );
+        return summarize(console, &outcomes, (Status::Complete, "verified"), "Next: plangate repo retire");
     }
-    if !assigned.iter().any(|(folder, _)| selection.covers(folder)) {
-        return Err(CliError::Usage(
-            "no folder has a workspace in `plangate.yaml`: begin with `plangate repo init`".to_owned(),
-        ));
-    }
-    // All of them are read, because any can have the same state as a chosen one.
-    let found = in_parallel(&assigned, |(folder, assignment)| {
-        Workspace::read(api, &top, folder, assignment, selection.covers(folder))
-    });
-    let owners = by_location(found.iter().flatten().map(|workspace| &workspace.local));
-    let chosen: Vec<_> = assigned.iter().zip(&found).filter(|((folder, _), _)| selection.covers(folder)).collect();
-    let outcomes = in_parallel(&chosen, |&((folder, assignment), workspace)| {
-        let done = workspace.as_ref().map_err(ToString::to_string).and_then(|one| {
-            let is_twice = |other: &&Workspace| other.id == one.id && !std::ptr::eq(*other, one);
-            if let Some(other) = found.iter().flatten().find(is_twice) {
-                return Err(format!(
-                    "it is also assigned to `{}`: correct `plangate.yaml`",
-                    shown(&other.local.folder)
-                ));
-            }
-            one.adopt(api, &top, &owners)
-        });
-        let (status, message) = done.unwrap_or_else(|cause| (Status::Failed, cause));
-        let failed = if status == Status::Failed { "not adopted: " } else { "" };
-        console.note(&inert(&format!("{}: {failed}{message}", assignment.workspace)));
-        Outcome { folder: shown(folder), workspace: &assignment.workspace, status, message }
-    });
-    let next = NextSteps::of(&top, &Vec::from_iter(found.iter().flatten()), &outcomes);
+    let next = NextSteps::of(&migration, &outcomes);
     if console.json {
         console.out_json(&serde_json::json!({ "workspaces": outcomes, "next": next }))?;
     } else {
@@ -113,102 +61,57 @@ pub(crate) fn adopt(api: &Api<'_>, console: &Console, args: &RepoAdopt) -> Resul
     Ok(if outcomes.iter().any(|outcome| outcome.status == Status::Failed) { Exit::Error } else { Exit::Success })
 }
 
-impl Workspace {
-    fn read(
-        api: &Api<'_>,
-        top: &Path,
-        folder: &str,
-        assignment: &Assignment,
-        is_chosen: bool,
-    ) -> Result<Self, CliError> {
-        let id = configuration::workspace_id(api, &assignment.workspace)?;
-        let document = configuration::document(api, DocumentKind::Workspace, id.as_str())?.document;
-        let unreadable = |_| CliError::unexpected_response("an unknown field of a workspace");
-        let spec = WorkspaceSpec::deserialize(&document.spec).map_err(unreadable)?;
-        let local =
-            LocalWorkspace::read(top, folder, assignment.clone(), Setup::of(&spec, is_chosen.then(local_terragrunt)))?;
-        Ok(Self { local, id, spec, known: document.known })
-    }
+struct Copier<'a> {
+    api: &'a Api<'a>,
+    console: &'a Console,
+    top: &'a Path,
+    /// Present with `--replace`.
+    replacer: Option<BreakGlassUser>,
+}
 
-    fn is_complete(&self) -> bool {
-        self.known.as_ref().is_some_and(|known| known.current.is_some())
-    }
-
-    fn adopt(
-        &self,
-        api: &Api<'_>,
-        top: &Path,
-        owners: &BTreeMap<String, Vec<&LocalWorkspace>>,
-    ) -> Result<(Status, String), String> {
-        let (from, state) = match self.old_state(top, owners) {
-            // The old backend can be gone by then.
-            Err(_) if self.is_complete() => return Ok((Status::Complete, COMPLETE.to_owned())),
-            found => found?,
+impl Copier<'_> {
+    /// Returns the outcome, and what is left to verify.
+    fn copy<'w>(&self, workspace: &'w Workspace) -> (Outcome, Option<CopiedState<'w>>) {
+        let (from, state) = match old_state::read(self.top, workspace) {
+            Ok(found) => found,
+            // The old backend can be retired or gone by then.
+            Err(_) if workspace.is_verified() => {
+                return (workspace.report(self.console, Ok((Status::Complete, COMPLETE.to_owned()))), None);
+            }
+            Err(cause) => return (workspace.report(self.console, Err(cause)), None),
         };
-        let seen = self.known.as_ref().and_then(|known| known.seen.as_ref()).map(|seen| &seen.state);
-        if let Some(StateIdentity::Present { lineage, serial, .. }) = seen {
+
+        let outcome = workspace.report(self.console, self.write(workspace, &from, &state));
+        if !matches!(outcome.status, Status::Adopted | Status::Present) {
+            return (outcome, None);
+        }
+        workspace.remote.account_warning(&state).iter().for_each(|warning| self.console.note(warning));
+        (outcome, Some(CopiedState { workspace, lineage: state.lineage, serial: state.serial }))
+    }
+
+    fn write(&self, workspace: &Workspace, from: &str, state: &StateFile) -> Result<(Status, String), String> {
+        let replacer = self.replacer.as_ref().filter(|_| !workspace.is_verified());
+        let same = (Status::Present, format!("has the state of `{from}` already"));
+        if let (Some(StateIdentity::Present { lineage, serial, .. }), None) = (workspace.remote.seen(), replacer) {
             if *lineage != state.lineage || *serial < state.serial {
-                let next = "check that the folder has the right workspace, and that nothing else applies it (docs/guides/migrating.md)";
-                return Err(format!("it has a state already, and `{from}` has another or a newer one: {next}"));
+                return Err(format!("it has a state already, and `{from}` has another or a newer one. {OUT_OF_DATE}"));
             }
-            if self.is_complete() {
-                return Ok((Status::Complete, COMPLETE.to_owned()));
-            }
-            return Ok((Status::Present, format!("has the state of `{from}` already")));
+            return Ok(if workspace.is_verified() { (Status::Complete, COMPLETE.to_owned()) } else { same });
         }
-        let resources = count(state.resources.unwrap_or_default() as u64, "resource");
-        let adopted = format!("adopted {resources} from `{from}`, serial {}", state.serial);
-        Ok(match state::adopt(api, &self.id, state).map_err(|error| error.to_string())? {
-            Written::Created(_) => (Status::Adopted, adopted),
-            Written::Exists => (Status::Present, "has a state already, which stays".to_owned()),
-        })
-    }
 
-    /// The state that its folder has outside of plangate, with its location.
-    fn old_state(
-        &self,
-        top: &Path,
-        owners: &BTreeMap<String, Vec<&LocalWorkspace>>,
-    ) -> Result<(String, StateFile), String> {
-        let from = match self.local.location() {
-            Ok(location) => location,
-            Err(Unlocated::Kind(kind)) => kind,
-            Err(cause) => {
-                return Err(format!(
-                    "its backend names no state, because {cause}: give it under `backend_config` in `plangate.yaml`"
-                ));
-            }
+        let written = match replacer {
+            Some(user) => state::replace(self.api, &workspace.remote, state, user),
+            None => state::adopt(self.api, &workspace.remote.id, state),
         };
-        if let Some(several) = owners.get(&from).filter(|owners| owners.len() > 1) {
-            let names = listed(several.iter().map(|owner| owner.name()));
-            return Err(format!(
-                "{names} would share the state `{from}`: correct their backends or their `engine_workspace`"
-            ));
-        }
-        let bytes = self.pulled(top, &from)?.ok_or_else(|| {
-            format!(
-                "there is no state at `{from}`: correct its backend, or propose it as usual if it was never applied"
-            )
-        })?;
-        Ok((from, StateFile::parse(bytes, false)?))
-    }
-
-    fn pulled(&self, top: &Path, location: &str) -> Result<Option<Vec<u8>>, String> {
-        let backend = &self.local.root.backend;
-        if backend.kind == "local" {
-            let file = Some(top.join(location)).filter(|file| file.exists());
-            return file
-                .map(|file| read_file(&file, PLAN_DOCUMENT_LIMIT).map_err(|error| error.to_string()))
-                .transpose();
-        }
-        if !backend.unknown.is_empty() {
-            let names = listed(backend.unknown.iter().map(String::as_str));
-            return Err(format!("its backend has no known value for {names}: {BY_HAND}"));
-        }
-        let program = local_engine(Some(self.spec.engine.name))
-            .ok_or("no engine found to read its backend: install `tofu` or `terraform`, or set PLANGATE_ENGINE")?;
-        let workspace = self.local.engine_workspace.as_deref().unwrap_or(DEFAULT_WORKSPACE);
-        pull(&program, &top.join(&self.local.folder), backend, workspace).map_err(|cause| format!("{cause}: {BY_HAND}"))
+        let resources =
+            state.resources.map_or("an encrypted state".to_owned(), |number| count(number as u64, "resource"));
+        Ok(match written.map_err(|error| error.to_string())? {
+            PutOutcome::Written(_) => {
+                (Status::Adopted, format!("adopted {resources} from `{from}`, serial {}", state.serial))
+            }
+            PutOutcome::ConditionFailed if replacer.is_some() => same,
+            PutOutcome::ConditionFailed => (Status::Present, "has a state already, which stays".to_owned()),
+        })
     }
 }
 
@@ -223,20 +126,17 @@ struct NextSteps {
 }
 
 impl NextSteps {
-    fn of(top: &Path, all: &[&Workspace], outcomes: &[Outcome<'_>]) -> Self {
-        let open: BTreeMap<&WorkspaceId, &Workspace> =
-            all.iter().filter(|one| !one.is_complete()).map(|one| (&one.id, *one)).collect();
-        let name = |workspace: &&Workspace| workspace.local.name().to_owned();
-        let sources =
-            |one: &Workspace| one.spec.reads.iter().filter_map(|read| open.get(&read.workspace)).map(name).collect();
-        let graph: Graph<String> = open.values().map(|one| (name(one), sources(one))).collect();
+    fn of(migration: &Migration, outcomes: &[Outcome]) -> Self {
+        let graph = migration.dependencies();
         let Layers { layers, cycles } = Layers::of(graph.clone());
         let has_state = |name: &str| outcomes.iter().any(|one| one.workspace == name && one.status != Status::Failed);
         let (mut next, mut stuck) = (Self { layers: Vec::new(), waiting: BTreeSet::new(), cycles }, BTreeSet::new());
         let current = std::env::current_dir().unwrap_or_default();
         for layer in layers {
             let mut commands = Vec::new();
-            for Workspace { local, .. } in layer.iter().filter_map(|own| open.values().find(|one| name(one) == *own)) {
+            for Workspace { local, .. } in
+                layer.iter().filter_map(|own| migration.workspaces.iter().find(|one| one.name() == own))
+            {
                 let name = local.name();
                 if !has_state(name)
                     || graph.get(name).into_iter().flatten().any(|source| stuck.contains(source.as_str()))
@@ -245,7 +145,7 @@ impl NextSteps {
                     stuck.insert(name);
                     continue;
                 }
-                let folder = top.join(&local.folder);
+                let folder = migration.repository.top.join(&local.folder);
                 let folder = folder.strip_prefix(&current).unwrap_or(&folder).to_string_lossy();
                 let (folder, name) = (shell_word(shown(&folder)), shell_word(name));
                 commands.push(format!(
@@ -257,7 +157,7 @@ impl NextSteps {
         next
     }
 
-    fn text(&self, outcomes: &[Outcome<'_>]) -> String {
+    fn text(&self, outcomes: &[Outcome]) -> String {
         let number = |statuses: &[Status]| outcomes.iter().filter(|one| statuses.contains(&one.status)).count();
         let mut text = format!(
             "{} adopted, {} had a state, {} failed.\n",
@@ -271,7 +171,7 @@ impl NextSteps {
             text += &format!("These read a workspace that is not adopted, so repeat the command afterwards: {names}\n");
         }
         if !self.layers.is_empty() {
-            text += "\nComplete the adoptions in this order. Each first plan has to end with `no_changes`.\n";
+            text += "\nNext: `plangate repo adopt --verify`. Or verify by hand in this order; each first plan has to end with `no_changes`.\n";
         }
         for (number, commands) in (1..).zip(&self.layers) {
             text += &format!("\nLayer {number}:\n");

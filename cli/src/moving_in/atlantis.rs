@@ -19,7 +19,7 @@ use super::local_workspace::LocalWorkspace;
 use crate::args::repo::engine_workspace;
 use crate::error::CliError;
 use crate::files::text_file::{invalid, read_text};
-use crate::pull_requests::check::shown;
+use crate::repository::shown;
 
 /// The second name needs a setting of the server, but is common.
 const FILE_NAMES: [&str; 2] = ["atlantis.yaml", "atlantis.yml"];

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use plangate_base::purpose::RepositoryName;
-use plangate_records::config::workspace::{Engine, EngineName};
+use plangate_records::config::workspace::{Engine, EngineName, NO_REGION};
 use serde::Deserialize;
 use serde_json::json;
 
@@ -12,11 +12,14 @@ use super::json_file::JsonFile;
 use super::local_workspace::LocalWorkspace;
 use super::readers::Readers;
 use super::selection::Selection;
+use crate::args::repo::RepoInit;
 use crate::error::CliError;
 use crate::files::text_file::{invalid, read_text};
 
 /// The maximum size of the settings, in bytes.
 const LIMIT: u64 = 4 * 1024 * 1024;
+
+const DEFAULTS: &str = "workspace_defaults";
 
 /// The settings of a deployment.
 #[derive(Debug)]
@@ -31,6 +34,7 @@ pub(super) struct Deployment<'p> {
 struct Known {
     region: Option<String>,
     image: Image,
+    workspace_defaults: KnownWorkspace,
     workspaces: BTreeMap<String, KnownWorkspace>,
 }
 
@@ -46,13 +50,13 @@ struct ImageEngine {
     version: String,
 }
 
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Default, Deserialize)]
+#[serde(default)]
 struct KnownWorkspace {
-    engine: Engine,
+    engine: Option<Engine>,
     engine_workspace: Option<String>,
-    #[serde(default)]
-    var_files: Vec<String>,
-    #[serde(default)]
+    beside: Option<serde_json::Value>,
+    var_files: Option<Vec<String>>,
     parameters: BTreeMap<String, serde_json::Value>,
 }
 
@@ -65,6 +69,7 @@ pub(super) struct Common<'a> {
     pub(super) selection: &'a Selection,
     /// The engines of the workspaces that the settings lack, by their names.
     pub(super) engines: &'a BTreeMap<String, Engine>,
+    pub(super) args: &'a RepoInit,
 }
 
 impl<'p> Deployment<'p> {
@@ -85,12 +90,18 @@ impl<'p> Deployment<'p> {
 
     /// The engine of a workspace. `None` if the settings do not have the workspace.
     pub(super) fn engine(&self, name: &str) -> Option<&Engine> {
-        Some(&self.known.workspaces.get(name)?.engine)
+        self.known.workspaces.get(name)?.engine.as_ref().or(self.known.workspace_defaults.engine.as_ref())
+    }
+
+    /// Whether the settings have the workspace, without `beside`.
+    pub(super) fn can_apply(&self, name: &str) -> bool {
+        self.known.workspaces.get(name).is_some_and(|workspace| workspace.beside.is_none())
     }
 
     /// The variable files that the settings give to a workspace.
     pub(super) fn var_files(&self, name: &str) -> &[String] {
-        self.known.workspaces.get(name).map_or(&[], |workspace| &workspace.var_files)
+        let own = self.known.workspaces.get(name).and_then(|workspace| workspace.var_files.as_deref());
+        own.or(self.known.workspace_defaults.var_files.as_deref()).unwrap_or_default()
     }
 
     /// Whether a workspace has another value for a parameter, which it keeps.
@@ -139,15 +150,25 @@ impl<'p> Deployment<'p> {
         common: &Common<'_>,
     ) -> Result<(), String> {
         let settings = ["workspaces", workspace.name()];
-        file.add(&settings, "engine", json!(engine))?;
-        file.add(&settings, "policy", json!("default"))?;
+        let defaults = &self.known.workspace_defaults;
+        if defaults.engine.as_ref() != Some(engine) {
+            file.add(&settings, "engine", json!(engine))?;
+        }
+        for (field, value) in [("policy", "default"), ("default_region", NO_REGION)] {
+            if file.field(&[DEFAULTS], field).is_none() {
+                file.add(&settings, field, json!(value))?;
+            }
+        }
+        if common.args.beside {
+            file.add(&settings, "beside", json!(workspace.beside()?))?;
+        }
         if let Some(engine_workspace) = &workspace.engine_workspace {
             file.add(&settings, "engine_workspace", json!(engine_workspace))?;
         }
         if let Some(repository) = common.repository {
             file.add(&settings, "pull_requests", json!({ "repository": repository }))?;
         }
-        if let Some(policy) = self.plan_policy() {
+        if let Some(policy) = self.plan_policy().filter(|_| !defaults.parameters.contains_key("PlanPolicyArns")) {
             file.add(&["workspaces", workspace.name(), "parameters"], "PlanPolicyArns", json!(policy))?;
         }
         Ok(())
@@ -161,10 +182,11 @@ impl<'p> Deployment<'p> {
         Some(format!("arn:{partition}:iam::aws:policy/ReadOnlyAccess"))
     }
 
-    /// The engines of the image, then those of the workspaces.
+    /// The default engine, those of the image, then those of the workspaces.
     pub(super) fn engines(&self) -> Vec<Engine> {
         let image = self.known.image.engines.iter().map(|one| Engine { name: one.name, version: one.version.clone() });
-        image.chain(self.known.workspaces.values().map(|workspace| workspace.engine.clone())).collect()
+        let own = self.known.workspaces.values().filter_map(|workspace| workspace.engine.clone());
+        self.known.workspace_defaults.engine.clone().into_iter().chain(image).chain(own).collect()
     }
 }
 
@@ -177,6 +199,17 @@ fn add_missing(
 ) -> Result<(), String> {
     let name = workspace.name();
     if common.selection.covers(&workspace.folder) {
+        let settings = ["workspaces", name];
+        if common.args.end_beside {
+            // The installer leaves a field alone that the settings omit.
+            file.replace(&settings, "beside", json!(null))?;
+        }
+        if let Some(region) = &common.args.default_region {
+            if file.field(&settings, "default_region").is_some_and(|present| present == NO_REGION) {
+                file.replace(&settings, "default_region", json!(region))?;
+            }
+            file.add(&settings, "default_region", json!(region))?;
+        }
         for (parameter, value) in &common.parameters {
             file.add(&["workspaces", name, "parameters"], parameter, json!(value))?;
         }

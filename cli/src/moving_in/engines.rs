@@ -22,11 +22,13 @@ pub(super) struct Pin {
 pub(super) struct Engines {
     known: Vec<Engine>,
     has_asked_machine: bool,
+    /// The engine that all lock files of the repository show. A root without one prefers it.
+    usual: Option<EngineName>,
 }
 
 impl Engines {
-    pub(super) const fn new(of_settings: Vec<Engine>) -> Self {
-        Self { known: of_settings, has_asked_machine: false }
+    pub(super) const fn new(of_settings: Vec<Engine>, usual: Option<EngineName>) -> Self {
+        Self { known: of_settings, has_asked_machine: false, usual }
     }
 
     /// The first engine that can plan `root`. A pinned version that can do so wins, even if it is not installed yet.
@@ -43,7 +45,7 @@ impl Engines {
         if !self.known.iter().any(fits) {
             self.ask_machine();
         }
-        self.known.iter().find(|engine| fits(engine)).cloned()
+        self.known.iter().filter(|engine| fits(engine)).min_by_key(|engine| Some(engine.name) != self.usual).cloned()
     }
 
     /// Why `choose` has found none, and what to do.

@@ -28,8 +28,8 @@ use crate::exit::Exit;
 use crate::files::text_file::read_text;
 use crate::format::inert;
 use crate::output::console::Console;
-use crate::pull_requests::check::shown;
 use crate::repository::settings::{self, SettingsFile};
+use crate::repository::shown;
 use crate::repository::top;
 
 /// Writes the workspaces of the repository around the current folder into `plangate.yaml` and the settings of the deployment.
@@ -43,7 +43,14 @@ pub(crate) fn init(console: &Console, args: &RepoInit) -> Result<Exit, CliError>
     let repository: Option<RepositoryName> =
         Git::new(&top).text(&["ls-remote", "--get-url"]).and_then(|address| address.parse().ok());
     let hints = hints(&top, args)?;
-    let inputs = Inputs { top: &top, file: &file, deployment: &deployment, selection: &selection, hints: &hints };
+    let inputs = Inputs {
+        top: &top,
+        file: &file,
+        deployment: &deployment,
+        selection: &selection,
+        hints: &hints,
+        is_beside: args.beside,
+    };
     let own = Source::alone(&top).own_top_folder();
     let own = repository.as_ref().and_then(|name| name.as_str().rsplit('/').next()).unwrap_or(&own);
     let survey = Survey::of(&inputs, own)?;
@@ -63,6 +70,13 @@ pub(crate) fn init(console: &Console, args: &RepoInit) -> Result<Exit, CliError>
     }
     readers.notes.extend(Layers::of(graph).cycles.into_iter().map(|cycle| ("reads".to_owned(), cycle)));
 
+    let is_missed =
+        |one: &&&LocalWorkspace| args.beside && selection.covers(&one.folder) && deployment.can_apply(one.name());
+    for workspace in by_name.iter().filter(is_missed) {
+        let note = format!("`{}` is already in the settings, so `--beside` leaves it able to apply", workspace.name());
+        readers.notes.insert((shown(&workspace.folder).to_owned(), note));
+    }
+
     let mut unused = unused::options(&inputs, &survey);
     let is_complete = survey.left_out.is_empty() && unused.is_empty();
     let mut parameters = Vec::new();
@@ -79,7 +93,7 @@ pub(crate) fn init(console: &Console, args: &RepoInit) -> Result<Exit, CliError>
     unused.extend(unused::value_files(&inputs, &survey));
 
     let common =
-        Common { repository: repository.as_ref(), parameters, selection: &selection, engines: &survey.engines };
+        Common { repository: repository.as_ref(), parameters, selection: &selection, engines: &survey.engines, args };
     let settings = deployment.with(&by_name, &readers, &common)?;
     let files =
         [(top.join(&file.name), assignments_text(&top, &file, &survey.new)?), (args.settings.clone(), settings)];

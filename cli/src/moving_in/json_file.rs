@@ -19,6 +19,14 @@ impl JsonFile {
         Ok(())
     }
 
+    /// Changes the value of a field, if the object at `path` has that field.
+    pub(super) fn replace(&self, path: &[&str], name: &str, value: Value) -> Result<(), String> {
+        if let Some(field) = self.open(path)?.get(name) {
+            field.set_value(input(value));
+        }
+        Ok(())
+    }
+
     /// Adds those `items` to a list that are not in it, by `key`.
     pub(super) fn extend(
         &self,
@@ -43,7 +51,7 @@ impl JsonFile {
     }
 
     /// The value of a field of the object at `path`, if there is one.
-    fn field(&self, path: &[&str], name: &str) -> Option<Value> {
+    pub(super) fn field(&self, path: &[&str], name: &str) -> Option<Value> {
         let mut object = self.0.object_value()?;
         for step in path {
             object = object.object_value(step)?;

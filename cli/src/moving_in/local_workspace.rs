@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use plangate_bundle::{DEFAULT_WORKSPACE, Limits, RootModule, Source, Unlocated, Value};
 use plangate_records::config::repository::Assignment;
-use plangate_records::config::workspace::WorkspaceSpec;
+use plangate_records::config::workspace::{StateLocation, WorkspaceSpec};
 use plangate_terragrunt::TerragruntUnit;
 
 use super::location::location;
@@ -45,6 +45,8 @@ pub(super) struct LocalWorkspace {
     pub(super) root: RootModule,
     /// If it is a Terragrunt unit, the folders whose outputs it reads.
     pub(super) unit_sources: Option<BTreeSet<String>>,
+    /// The outputs that a unit uses by name, each with the folder that has it.
+    pub(super) unit_outputs: BTreeSet<(String, String)>,
 }
 
 impl LocalWorkspace {
@@ -72,6 +74,7 @@ impl LocalWorkspace {
             assignment,
             engine_workspace,
             root,
+            unit_outputs: unit.as_ref().map(TerragruntUnit::used_outputs).unwrap_or_default(),
             unit_sources: unit.as_ref().map(TerragruntUnit::output_sources),
         })
     }
@@ -84,6 +87,22 @@ impl LocalWorkspace {
     /// The name of its engine workspace, also of the default one.
     pub(super) fn engine_workspace(&self) -> &str {
         self.engine_workspace.as_deref().unwrap_or(DEFAULT_WORKSPACE)
+    }
+
+    /// Returns the bucket and the key of its state, if that is in S3.
+    pub(super) fn s3_object(&self) -> Option<(String, String)> {
+        let location = self.location().ok().filter(|_| self.root.backend.kind == "s3")?;
+        let (bucket, key) = location.strip_prefix("s3://")?.split_once('/')?;
+        Some((bucket.to_owned(), key.to_owned()))
+    }
+
+    /// Returns the state that a side-by-side trial reads.
+    pub(super) fn beside(&self) -> Result<StateLocation, String> {
+        let (bucket, key) =
+            self.s3_object().ok_or("`--beside` needs a state in S3. To try it without one, use `plangate review`")?;
+        let region = self.root.backend.config.get("region").and_then(serde_json::Value::as_str);
+        let region = region.ok_or("its backend names no region: add `--backend-config region=REGION`")?;
+        Ok(StateLocation { bucket, key, region: region.to_owned() })
     }
 
     /// Where its state is.

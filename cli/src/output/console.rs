@@ -220,7 +220,8 @@ impl Console {
         Ok(matches!(answer.trim().to_ascii_lowercase().as_str(), "y" | "yes"))
     }
 
-    fn answer(&self, question: &str) -> Result<String, CliError> {
+    /// Asks for one line.
+    pub(crate) fn answer(&self, question: &str) -> Result<String, CliError> {
         self.clear_status();
         let mut stream = std::io::stderr().lock();
         let _ = write!(stream, "{question}").and_then(|()| stream.flush());

@@ -46,7 +46,7 @@ pub(super) fn request(
 ///
 /// # Errors
 /// The run has not ended, or its bundle was deleted.
-pub(super) fn repetition(api: &Api<'_>, view: &RunView, message: Option<Message>) -> Result<ProposeRequest, CliError> {
+pub(crate) fn repetition(api: &Api<'_>, view: &RunView, message: Option<Message>) -> Result<ProposeRequest, CliError> {
     let (run, id) = (view.run.clone(), &view.run.id);
     if !run.status.is_terminal() {
         let status = run.status;

@@ -32,8 +32,19 @@ fn find(configured: Option<PathBuf>, search_path: Option<&OsStr>, workspace: Opt
 /// The engine of this machine. `workspace` is the preferred one.
 pub(crate) fn local_engine(workspace: Option<EngineName>) -> Option<PathBuf> {
     let program = find(setting("PLANGATE_ENGINE"), std::env::var_os("PATH").as_deref(), workspace)?;
+    let program = behind_wrapper(&program).unwrap_or(program);
     // It is started in other folders.
     if program.components().count() > 1 { std::path::absolute(program).ok() } else { Some(program) }
+}
+
+/// Returns the real engine, if a setup action of GitHub has put its wrapper in front of it. The wrapper adds to the engine's output,
+/// and copies it into the outputs of the job's step.
+fn behind_wrapper(program: &Path) -> Option<PathBuf> {
+    let name = program.file_name()?.to_str()?;
+    let real = setting(&format!("{}_CLI_PATH", name.to_uppercase()))?.join(format!("{name}-bin"));
+    let is_chosen_elsewhere =
+        setting("PLANGATE_ENGINE").is_some() && program.is_absolute() && program.parent() != real.parent();
+    (is_executable(&real) && !is_chosen_elsewhere).then_some(real)
 }
 
 fn setting(name: &str) -> Option<PathBuf> {

@@ -13,7 +13,7 @@ use crate::api::configuration::ProposedWorkspace;
 use crate::api::random_ids;
 use crate::api::{Api, RetryPolicy};
 use crate::error::CliError;
-use crate::format::bytes;
+use crate::format::{bytes, inert};
 use crate::output::console::Console;
 use crate::proposals::purpose::Background;
 use crate::proposals::{engine, terragrunt};
@@ -50,6 +50,11 @@ impl Proposal {
         let bundle = engine::build_bundle(rendered, Some(&workspace), console, |draft| {
             Ok(announce(api, &workspace.id, draft)?.paths)
         })?;
+        for program in bundle.obstacles().iter().filter(|one| one.code == "program" && api.is_sandbox()) {
+            let warning =
+                format!("warning: {}: {}. The sandbox borrows it from this machine", program.place, program.message);
+            console.note(&inert(&warning));
+        }
         let dim = |text: &str| console.err_paint.tone(Tone::Dim, text);
         console.step(&format!(
             "bundle of {}, {}  {}",

@@ -93,7 +93,8 @@ impl Search<'_> {
         let bundle = engine::build_bundle(folder.proposed()?, Some(self.workspace), &Console::silent(), |_| {
             Ok(self.run.paths.clone())
         })?;
-        if bundle.digest() == self.run.bundle.digest {
+        if bundle.digest() == self.run.bundle.digest || bundle.configuration_digest() == self.run.configuration_digest()
+        {
             return Ok(());
         }
         let commit = self.run.purpose.as_ref().and_then(|purpose| purpose.commit.as_ref());

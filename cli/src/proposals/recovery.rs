@@ -89,7 +89,7 @@ fn previous(mut runs: Vec<Run>, workspace: &str) -> Result<Run, CliError> {
     runs.sort_by_key(|run| run.fence);
     let refuse = |problem: &str| CliError::Usage(format!("{problem}; {}", choose(workspace)));
     let last = runs.pop().ok_or_else(|| refuse("no recent run was applied"))?;
-    let is_other = |run: &Run| last.options.destroy || run.bundle.digest != last.bundle.digest;
+    let is_other = |run: &Run| last.options.destroy || !run.has_configuration_of(&last);
     if last.is_proposed_as_rollback() {
         // The default would be the configuration that was just given up.
         return Err(refuse(&format!("the last apply, {}, was a rollback itself", last.id)));

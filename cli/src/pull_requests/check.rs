@@ -13,10 +13,11 @@ use super::order;
 use crate::error::CliError;
 use crate::exit::Exit;
 use crate::format::{count, inert, some_of, table};
+use crate::moving_in::shared_outputs;
 use crate::output::console::Console;
 use crate::repository::roots::{Role, Roles};
 use crate::repository::settings::SettingsFile;
-use crate::repository::{assigned_values, included, scripts, top};
+use crate::repository::{assigned_values, included, scripts, shown, top};
 
 /// The output of `repo check --json`.
 #[derive(Debug, Default, Serialize)]
@@ -146,6 +147,12 @@ fn explain(top: &Path, file: &SettingsFile) -> Result<Explanation, CliError> {
             }
         }
     }
+    let roots = Vec::from_iter(explanation.roots.iter().map(|root| plain(&root.folder).to_owned()));
+    let mut between_roots = shared_outputs::obstacles(top, &file.settings, &roots);
+    for root in &mut explanation.roots {
+        root.obstacles.extend(between_roots.remove(plain(&root.folder)).unwrap_or_default());
+        root.needs_edit = root.obstacles.iter().any(Obstacle::needs_edit);
+    }
     for (blindspot, place) in scripts::blindspots(top) {
         explanation.scripts.push(Problem { place, message: blindspot.message().to_owned() });
     }
@@ -230,11 +237,6 @@ impl Explanation {
         }
         self.problems.extend(problems);
     }
-}
-
-/// A folder for people: the top is `.`.
-pub(crate) fn shown(folder: &str) -> &str {
-    if folder.is_empty() { "." } else { folder }
 }
 
 fn text(explanation: &Explanation, console: &Console) -> String {

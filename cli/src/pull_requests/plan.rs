@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use plangate_base::types::{Kind, PlanOptions};
 use plangate_bundle::{Limits, SETTINGS_FILE_NAMES, STACK_FOLDER, Source, configuration_folders};
 use plangate_records::config::repository::{RepositorySettings, fits, plain};
+use plangate_records::pull_request::status::observing_notice;
 use plangate_records::run::Origin;
 use plangate_wire::{ProposeRequest, ReportedResult, RunView};
 
@@ -228,7 +229,8 @@ fn notices(
     assigning: &RepositorySettings,
     workspaces: &[RepositoryWorkspace],
 ) -> Vec<String> {
-    let mut notices = Vec::new();
+    let observed = workspaces.iter().filter(|one| one.is_affected && one.is_beside()).map(RepositoryWorkspace::name);
+    let mut notices = Vec::from_iter(observing_notice(&Vec::from_iter(observed)));
     if !change.is_merged && checked_out.is_some_and(|file| file.settings.folders != assigning.folders) {
         let name = checked_out.map_or("plangate.yaml", |file| &file.name);
         notices

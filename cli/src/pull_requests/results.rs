@@ -15,7 +15,6 @@ use plangate_wire::RunView;
 use serde::Serialize;
 
 use super::change::Changeset;
-use super::check::shown;
 use super::workspaces::RepositoryWorkspace;
 use crate::api::Api;
 use crate::api::parallel::in_parallel;
@@ -25,6 +24,7 @@ use crate::error::CliError;
 use crate::exit::Exit;
 use crate::format::{count, inert, table};
 use crate::output::console::Console;
+use crate::repository::shown;
 use crate::runs::follow::Until;
 use crate::runs::projection::VerifiedProjection;
 use crate::runs::{engine_error, facts, projection, waiting};
@@ -38,6 +38,8 @@ pub(super) struct PlannedWorkspace<'a> {
     run: Result<RunView, CliError>,
     /// Whether the run is an apply that a merge has proposed. Only its plan concerns the job.
     is_of_merge: bool,
+    /// Whether another tool applies the workspace, so that its plan must not fail the job.
+    only_observes: bool,
     projection: Option<VerifiedProjection>,
     /// The engine's first error.
     engine_error: Option<String>,
@@ -50,7 +52,7 @@ impl<'a> PlannedWorkspace<'a> {
         run: Result<RunView, CliError>,
     ) -> Self {
         let earlier = Vec::from_iter(earlier.into_iter().map(|one| format!("`{}`", inert(one.name())))).join(", ");
-        Self { workspace, earlier, run, is_of_merge: false, projection: None, engine_error: None }
+        Self { workspace, earlier, run, is_of_merge: false, only_observes: false, projection: None, engine_error: None }
     }
 
     /// The same for a job that has only asked for a plan.
@@ -60,7 +62,7 @@ impl<'a> PlannedWorkspace<'a> {
         run: Result<RunView, CliError>,
     ) -> Self {
         let is_of_merge = run.as_ref().is_ok_and(|view| view.run.kind == Kind::Applicable);
-        Self { is_of_merge, ..Self::new(workspace, earlier, run) }
+        Self { is_of_merge, only_observes: workspace.is_beside(), ..Self::new(workspace, earlier, run) }
     }
 
     /// The run that a later workspace waits for.
@@ -256,6 +258,7 @@ impl Results<'_> {
             console.out(&self.text(&changes, console))?;
         }
         let mut exits = self.planned.iter().map(|planned| match &planned.run {
+            _ if planned.only_observes => Exit::Success,
             Err(error) => error.exit(),
             Ok(view) if planned.is_deferred() || !view.run.awaited().is_empty() => Exit::Success,
             // What people decide about a merge is no result of its job.

@@ -62,6 +62,11 @@ impl RepositoryWorkspace {
         reads.into_iter().flatten().filter_map(|read| read.get("workspace")?.as_str()?.parse().ok()).collect()
     }
 
+    /// Whether another tool applies it, if the caller may know.
+    pub(super) fn is_beside(&self) -> bool {
+        self.document.as_ref().is_some_and(|document| document.spec.get("beside").is_some_and(|state| !state.is_null()))
+    }
+
     fn var_files(&self) -> Vec<String> {
         let files = self.document.as_ref().and_then(|document| document.spec.get("var_files").cloned());
         files.and_then(|files| serde_json::from_value(files).ok()).unwrap_or_default()

@@ -243,7 +243,11 @@ pub(crate) fn print_outcome(api: &Api<'_>, console: &Console, view: &RunView) ->
 fn is_not_current(api: &Api<'_>, run: &Run) -> bool {
     let known =
         document(api, DocumentKind::Workspace, run.workspace.as_str()).ok().and_then(|answer| answer.document.known);
-    known.is_some_and(|known| known.current.is_none_or(|current| current.bundle != run.bundle.digest))
+    known.is_some_and(|known| {
+        known
+            .current
+            .is_none_or(|current| current.configuration.unwrap_or(current.bundle) != run.configuration_digest())
+    })
 }
 
 /// The end of a run in one line.

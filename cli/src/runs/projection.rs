@@ -54,6 +54,10 @@ pub(crate) fn fetch_if_present(api: &Api<'_>, run: &RunView) -> Result<Option<Ve
 }
 
 impl VerifiedProjection {
+    pub(crate) fn bytes(&self) -> &[u8] {
+        &self.bytes
+    }
+
     fn check(bytes: Vec<u8>, answered: Digest, recorded: Digest) -> Result<Self, CliError> {
         let found = Digest::of(&bytes);
         match [answered, recorded].into_iter().find(|digest| *digest != found) {

@@ -14,7 +14,7 @@ use crate::format::{count, inert, shell_word, table};
 use crate::moving_in::local_workspace::{LocalWorkspace, listed};
 use crate::moving_in::readers::{Blocks, Readers};
 use crate::output::console::Console;
-use crate::pull_requests::check::shown;
+use crate::repository::shown;
 
 /// The output with `--json`.
 #[derive(Debug, Serialize)]
@@ -120,10 +120,15 @@ fn next_steps(args: &RepoInit, is_installed: bool) -> String {
     ];
     let missing = missing
         .iter()
-        .filter(|(is_missing, _)| *is_missing)
+        .filter(|(is_missing, _)| *is_missing && !args.beside)
         .map(|(_, how)| format!("  If the workspaces lack it: {how}\n"));
+    let last = if args.beside {
+        "Add the CI job (docs/guides/side-by-side.md). After a week: plangate repo report"
+    } else {
+        "plangate repo adopt --verify"
+    };
     format!(
-        "\nNext:\n{}  plangate repo check\n  plangate-install --settings {}\n  plangate repo adopt\n",
+        "\nNext:\n{}  plangate repo check\n  plangate-install --settings {}\n  {last}\n",
         String::from_iter(missing),
         inert(&shell_word(&settings.to_string_lossy()))
     )

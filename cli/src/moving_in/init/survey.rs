@@ -16,9 +16,9 @@ use crate::moving_in::discovery::{self, Hints, words};
 use crate::moving_in::engines::{self, Engines, Pin};
 use crate::moving_in::local_workspace::{LocalWorkspace, Setup, by_location, listed};
 use crate::moving_in::selection::Selection;
-use crate::pull_requests::check::shown;
 use crate::repository::roots::{Role, Roles};
 use crate::repository::settings::SettingsFile;
+use crate::repository::shown;
 
 /// The most characters that a name takes from its folder or its project.
 const NAME: usize = 80;
@@ -30,6 +30,7 @@ pub(super) struct Inputs<'a> {
     pub(super) deployment: &'a Deployment<'a>,
     pub(super) selection: &'a Selection,
     pub(super) hints: &'a Hints,
+    pub(super) is_beside: bool,
 }
 
 #[derive(Debug)]
@@ -83,6 +84,9 @@ impl Survey {
             }
         }
         survey.leave_out_shared_states();
+        if inputs.is_beside {
+            survey.leave_out_unobservable(inputs.deployment);
+        }
         survey.name_workspaces(repository, inputs);
         survey.choose_engines(inputs.deployment)?;
         survey.order_workspaces(inputs.selection);
@@ -152,6 +156,15 @@ impl Survey {
         }
     }
 
+    /// A workspace that cannot read its state in place must not become one that can apply.
+    fn leave_out_unobservable(&mut self, deployment: &Deployment<'_>) {
+        let mut is_observable = |workspace: &LocalWorkspace| {
+            workspace.beside().map_err(|cause| self.left_out.insert(workspace.folder.clone(), cause)).is_ok()
+        };
+        self.new.retain(&mut is_observable);
+        self.assigned.retain(|workspace| deployment.engine(workspace.name()).is_some() || is_observable(workspace));
+    }
+
     /// Names the new workspaces after their projects or folders. A name in the settings can belong to another repository, so it is never
     /// taken.
     fn name_workspaces(&mut self, repository: &str, inputs: &Inputs<'_>) {
@@ -178,7 +191,10 @@ impl Survey {
 
     /// Gives an engine to each workspace that the settings lack, or leaves its folder out.
     fn choose_engines(&mut self, deployment: &Deployment<'_>) -> Result<(), CliError> {
-        let mut engines = Engines::new(deployment.engines());
+        let mut shown_engines = self.workspaces().filter_map(|workspace| workspace.root.engine);
+        let usual = shown_engines.next().filter(|first| shown_engines.all(|other| other == *first));
+        drop(shown_engines);
+        let mut engines = Engines::new(deployment.engines(), usual);
         let mut without_engine = BTreeMap::new();
         // The settings have workspaces by name. One that is assigned by its id exists, and is written elsewhere.
         for workspace in self.assigned.iter().chain(&self.new).filter(|one| one.name().parse::<WorkspaceId>().is_err())

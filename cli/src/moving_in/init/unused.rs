@@ -10,8 +10,8 @@ use super::survey::{Inputs, Survey};
 use crate::format::some_of;
 use crate::moving_in::discovery::{is_backend_file, is_variable_file, relative};
 use crate::moving_in::local_workspace::{LocalWorkspace, Setup};
-use crate::pull_requests::check::shown;
 use crate::repository::files;
+use crate::repository::shown;
 
 const NAME_THE_FOLDER: &str = "no workspace has got it: name the folder that it is meant for";
 

@@ -33,5 +33,8 @@ pub(super) fn environment(order: &WorkOrder) -> Vec<String> {
         Origin::Token(audience) => format!("give_token {name} {}", quoted_for_shell(audience)),
         Origin::TokenFile(audience) => format!("give_token_file {name} {}", quoted_for_shell(audience)),
     };
-    environment::of_phase(&order.environment, order.phase).map(line).collect()
+    let region = order
+        .named_region()
+        .map(|region| ["AWS_REGION", "AWS_DEFAULT_REGION"].map(|name| (name, Origin::Value(region))));
+    environment::of_phase(&order.environment, order.phase).chain(region.into_iter().flatten()).map(line).collect()
 }

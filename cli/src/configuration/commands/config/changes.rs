@@ -40,33 +40,46 @@ pub(super) fn changes(api: &Api<'_>, console: &Console, change: Option<&ChangeId
 
 /// Accepts a change, after it was shown and confirmed unless the arguments name its digest.
 pub(super) fn accept(api: &Api<'_>, console: &Console, args: &AcceptChange) -> Result<Exit, CliError> {
-    let digest = match args.digest {
-        Some(digest) => digest,
-        None => {
-            if !args.yes && !console.can_ask() {
-                let message =
-                    "no terminal for a question: name the digest that you have read with --digest, or use --yes";
-                return Err(CliError::Usage(message.to_owned()));
-            }
-            let answer = read(api, &args.change)?;
-            let change = &answer.change;
-            // On standard error, because standard output is for the result.
-            console.note(&details(change, clock::now()?, console.err_paint));
-            if change.status == ChangeStatus::Lapsed {
-                let message = format!("`{}` has lapsed; its author can ask for it again", args.change);
-                return Err(CliError::refused(Reason::ChangeMoved, message));
-            }
-            if change.status == ChangeStatus::Waiting && !args.yes && !console.ask("Accept this change?")? {
-                if console.json {
-                    console.out_json(&answer)?;
-                }
-                console.note("not accepted");
-                return Ok(Exit::Waiting);
-            }
-            change.digest
-        }
+    let accept = |id, digest| {
+        decide(api, console, id, &ChangeDecisionRequest { decision: ChangeChoice::Accept, digest, reason: None })
     };
-    decide(api, console, &args.change, &ChangeDecisionRequest { decision: ChangeChoice::Accept, digest, reason: None })
+    if let Some(digest) = args.digest {
+        return accept(&args.change, digest);
+    }
+    if !args.yes && !console.can_ask() {
+        let message = "no terminal for a question: name the digest that you have read with --digest, or use --yes";
+        return Err(CliError::Usage(message.to_owned()));
+    }
+
+    let mut shown = Vec::new();
+    for id in std::iter::once(&args.change).chain(&args.others) {
+        let answer = read(api, id)?;
+        // On standard error, because standard output is for the result.
+        console.note(&details(&answer.change, clock::now()?, console.err_paint));
+        if answer.change.status == ChangeStatus::Lapsed {
+            return Err(CliError::refused(
+                Reason::ChangeMoved,
+                format!("`{id}` has lapsed; its author can ask for it again"),
+            ));
+        }
+        shown.push((id, answer));
+    }
+
+    let question = if shown.len() == 1 {
+        "Accept this change?".to_owned()
+    } else {
+        format!("Accept these {} changes?", shown.len())
+    };
+    if shown.iter().any(|(_, answer)| answer.change.status == ChangeStatus::Waiting)
+        && !args.yes
+        && !console.ask(&question)?
+    {
+        shown.iter().filter(|_| console.json).try_for_each(|(_, answer)| console.out_json(answer))?;
+        console.note("not accepted");
+        return Ok(Exit::Waiting);
+    }
+    let exits = shown.iter().map(|(id, answer)| accept(id, answer.change.digest)).collect::<Result<Vec<_>, _>>()?;
+    Ok(exits.into_iter().find(|exit| *exit != Exit::Success).unwrap_or(Exit::Success))
 }
 
 /// Rejects a change, or withdraws it.
