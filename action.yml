@@ -72,6 +72,10 @@ inputs:
     description: Path of the engine that downloads remote modules. By default tofu or terraform on PATH.
     required: false
     default: ""
+  module-env:
+    description: Names of the job's variables that only the download of modules gets, such as `GH_TOKEN` for a git credential helper.
+    required: false
+    default: ""
   comment:
     description: Whether to write the projection as a comment on the pull request, unless plangate does it. It replaces the previous comment.
     required: false
@@ -127,6 +131,7 @@ runs:
       PLANGATE_ON_BEHALF_OF: ${{ inputs.on-behalf-of }}
       PLANGATE_CLI: ${{ inputs.cli }}
       PLANGATE_ENGINE: ${{ inputs.engine }}
+      PLANGATE_MODULE_ENV: ${{ inputs.module-env }}
       PLANGATE_COMMENT: ${{ inputs.comment }}
       PLANGATE_COMMENT_TOKEN: ${{ inputs.token }}
       PLANGATE_COMMENT_AUTHOR: ${{ inputs.comment-author }}

@@ -9,6 +9,7 @@
 # Without it, the image needs python3 and plangate, and PLANGATE_SCRIPT is the path of ci/propose.py. PLANGATE_COMMENT_TOKEN is a project access token
 # with the scope `api`, because a job's own token cannot write comments. Store it as a masked and hidden variable that is not protected, or set
 # PLANGATE_COMMENT to "false". Authors of merge requests can read the token, so give it the lowest role that can comment.
+# PLANGATE_MODULE_ENV names variables that only the download of modules gets, such as CI_JOB_TOKEN for a git credential helper.
 # PLANGATE_PLAN_JSON is a folder that gets the masked plan of each workspace, for scanners (docs/guides/scanners.md).
 .plangate:
   stage: test

@@ -16,6 +16,7 @@ Everything comes by environment, so that no secret is an argument of a program a
     PLANGATE_ID_TOKEN               GitLab: the identity token; GitHub's is fetched
     PLANGATE_REASSEMBLE             true: search for variants that avoid the findings of a plan, and suggest them in a comment of their own
     PLANGATE_PLAN_JSON              a folder that gets the masked plan of each workspace as NAME.json, for scanners
+    PLANGATE_MODULE_ENV             names of variables that only the download of modules gets, such as the token of a git credential helper
 
 The program also gets proxies, what private modules need (TF_TOKEN_..., TF_CLI_CONFIG_FILE, GIT_... and SSH_AUTH_SOCK), and what `public_env` in
 `plangate.yaml` lists. Of all other variables it gets the names, so that it can refuse a plan that would depend on one.
@@ -46,6 +47,8 @@ CHANGE = (
     "CI_MERGE_REQUEST_TITLE")
 # Private modules are fetched with these, as on any other machine.
 MODULES = ("TF_TOKEN_", "TF_CLI_CONFIG_FILE", "GIT_", "SSH_AUTH_SOCK")
+# The setup actions put a wrapper on PATH, and the engine itself into this directory.
+WRAPPERS = ("TOFU_CLI_PATH", "TERRAFORM_CLI_PATH")
 # The program reads these, and refuses what would change the plan.
 ENGINE = ("TF_CLI_ARGS", "TF_WORKSPACE")
 OWN_TOKENS = ("PLANGATE_COMMENT_TOKEN", "PLANGATE_ID_TOKEN", "GITHUB_TOKEN", "ACTIONS_ID_TOKEN_REQUEST_TOKEN", "ACTIONS_RUNTIME_TOKEN", "CI_JOB_TOKEN")
@@ -211,7 +214,7 @@ class GitLab:
 def environment(token_file):
     """What the program gets: its own settings and the identity, and nothing that it does not need, such as the comment's token."""
     kept = ("PATH", "HOME", "TMPDIR", "AWS_REGION", "AWS_ENDPOINT_URL", "PLANGATE_API", "PLANGATE_ENGINE", "PLANGATE_TERRAGRUNT",
-            "PLANGATE_PROVIDER_MIRROR", "SSL_CERT_FILE", *CHANGE)
+            "PLANGATE_PROVIDER_MIRROR", "SSL_CERT_FILE", "SSL_CERT_DIR", "AWS_CA_BUNDLE", *WRAPPERS, *CHANGE)
     session = re.sub(r"[^\w+=,.@-]", "-", os.environ.get("GITHUB_RUN_ID") or os.environ.get("CI_PIPELINE_ID") or "pipeline", flags=re.ASCII)
     given = {name: value for name, value in os.environ.items()
              if value and (name in kept or name.upper() in PROXIES or name.startswith(MODULES + ENGINE))}
@@ -235,11 +238,21 @@ def public_names(variables):
 def with_public(job, variables):
     """The variables for the program with the public ones, and with the names of those that stay out."""
     tokens = [os.environ[name] for name in OWN_TOKENS if os.environ.get(name)]
-    given = dict(variables)
+    private = os.environ.get("PLANGATE_MODULE_ENV", "").replace(",", " ").split()
+    if not all(re.fullmatch(r"[A-Za-z_]\w*", name, re.ASCII) and name.upper() not in PROXIES and name not in ("PATH", "HOME") for name in private):
+        raise Failure("`module-env` (PLANGATE_MODULE_ENV) lists the names of credentials, like `GH_TOKEN`. Set their values under `env`")
+    given = {name: value for name, value in variables.items() if name not in private}
+    for name in private:
+        if value := os.environ.get(name):
+            # The program removes the prefix for the download, and hides these variables from all else.
+            given[f"PLANGATE_MODULE_ENV_{name}"] = value
+            tokens += [value] if len(value) >= 8 else []
+        else:
+            job.warn(f"{name} of `module-env` is not set")
     for name in public_names(variables):
         if name == "AWS_REGION":
             job.warn("AWS_REGION of `public_env` is the region of plangate here; give a unit another one under `env` in plangate.yaml")
-        if any(token in os.environ.get(name, "") for token in tokens):
+        if name in private or any(token in os.environ.get(name, "") for token in tokens):
             job.warn(f"{name} of `public_env` has a token of the job, and is not passed on")
         elif name in os.environ:
             given.setdefault(name, os.environ[name])
