@@ -15,7 +15,8 @@ import re
 import subprocess
 from typing import Any
 
-from . import DeployError, approvers, changes, control_planes, dist, errors, readers, receipt_keys, record_format, stack_parameters, workspace_access
+from . import (DeployError, approvers, beside, changes, control_planes, dist, errors, readers, receipt_keys, record_format, stack_parameters,
+               workspace_access, workspace_fields)
 from .account import Account, agreed, say
 from .package import OUT
 from .release import Release
@@ -61,12 +62,10 @@ def stacks(cloudformation, gate):
 def document(identity, name, told, outputs, region):
     """The workspace as the gate is told of it, of the settings and of the stack's outputs."""
     secrets = [{"variable": each["variable"], "parameter": f"{outputs['SecretPrefix']}{each['parameter']}"} for each in told.get("secrets", [])]
-    spec = {"name": name, "engine": told["engine"], "policy": told["policy"],
-            "state": {"bucket": outputs["StateBucket"], "key": outputs["StateKey"], "region": region},
+    spec = {"name": name, **workspace_fields.given(told),
+            "state": {"bucket": outputs["StateBucket"], "key": outputs["StateKey"], "region": region, **(told.get("state") or {})},
             "plan_role": outputs["PlanRoleArn"], "apply_role": outputs["ApplyRoleArn"],
             "sealed_bucket": outputs["StateBucket"], "sealed_key": outputs["SealedKeyArn"], "secrets": secrets}
-    optional = ("plan_expiry_seconds", "engine_workspace", "reads", "output_readers", "pull_requests", "automatic_approval", "reviewer")
-    spec |= {field: told[field] for field in optional if field in told}
     return {"id": identity, "namespace": told.get("namespace", name), "owner": told.get("owner", "platform"), "spec": spec}
 
 
@@ -90,6 +89,8 @@ class Administrator:
 
     def __init__(self, account, role, api, program, settings=None):
         self.program, self.api, self.environment, self.arn = str(program), api, dict(os.environ), account.caller["Arn"]
+        # The ids of its changes that wait for a second person.
+        self.waiting = []
         # assumed-role/NAME/SESSION is a session of role/[PATH/]NAME
         if account.caller["Arn"].split(":")[5].split("/")[:2] != ["assumed-role", role.rsplit("/", 1)[-1]]:
             sts = account.client("sts")
@@ -134,6 +135,7 @@ class Administrator:
         except CommandFailed as failed:
             if failed.change:
                 say(f"{what}: another administrator has to accept it: plangate config accept {failed.change}")
+                self.waiting.append(failed.change)
             elif failed.reason in ELSEWHERE:
                 say(f"{what}: not written. {failed.answer['error']['message']}")
             else:
@@ -250,7 +252,10 @@ def take_in(account, settings, release, name, program, api=None, yes=False):
 
     known = administrator.ask("workspace", "get", identity, missing=True) if begun else None
     planes = control_planes.find(account, settings.stack)
-    change_set = stack_change(account, settings, release, stands | shared, planes, name, identity, told, known["document"]["spec"] if known else {})
+    told, spec = workspace_fields.with_id(told, identity), known["document"]["spec"] if known else {}
+    others = {each["id"]: each["spec"] for each in administrator.ask("workspace", "list")["documents"]} if (spec or told).get("beside") else {}
+    states = beside.live_states({identity}, spec or told, others)
+    change_set = stack_change(account, settings, release, stands | shared, planes, name, identity, told, spec, states)
     say(f"\n{'makes' if change_set.creates else 'changes'} the stack `{change_set.stack}`:")
     say("\n".join(changes.show(change_set)))
     if change_set.pending and not (yes or agreed("\nCarry this out?", "yes")):
@@ -261,13 +266,13 @@ def take_in(account, settings, release, name, program, api=None, yes=False):
 
 
 def stack_change(account: Account, settings: Settings, release: Release, gate: dict[str, str], planes: list[control_planes.ControlPlane], name: str,
-                 identity: str, told: dict[str, Any], spec: dict[str, Any]) -> changes.ChangeSet:
+                 identity: str, told: dict[str, Any], spec: dict[str, Any], live_states: list[dict[str, str]]) -> changes.ChangeSet:
     """The change set of a workspace's stack. `gate` has the parameters and outputs of the control plane, `spec` is that of the workspace's document."""
     cloudformation, bucket, stack = account.client("cloudformation"), account.code_bucket(settings.stack), f"{settings.stack}-{identity}"
     account.upload(bucket, f"{release.prefix}/workspace.yaml", release.folder / "workspace.yaml")
     wanted = {**gate_name(cloudformation, settings, release, stack, told), **receipt_keys.parameter(account, release, identity, told),
               **stack_parameters.boundary(name, gate, changes.describe(cloudformation, stack), told),
-              **stack_parameters.derived(account, release, gate, planes, spec, told),
+              **stack_parameters.derived(account, release, gate, planes, spec, told, live_states),
               "WorkspaceId": identity, "ExchangeBucket": gate["ExchangeBucket"], "DocumentKeyArn": gate["DocumentKeyArn"]}
     return changes.make(cloudformation, stack, account.url(bucket, f"{release.prefix}/workspace.yaml"), wanted,
                         {**settings.gate_tags, NAME: name, ID: identity}, account.pause)
@@ -285,7 +290,7 @@ def register(account: Account, settings: Settings, administrator: Administrator,
     if there is None:
         # Until Slack is connected, the settings have the channel's name and not its id.
         if re.fullmatch("[CG][A-Z0-9]+", settings.slack.get("channel", "")):
-            written["spec"]["slack"] = {"channel": settings.slack["channel"]}
+            written["spec"].setdefault("slack", {"channel": settings.slack["channel"]})
         try:
             administrator.ask("workspace", "put", "-", "--etag", "none", stdin=json.dumps(written))
             if not quiet:

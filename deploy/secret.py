@@ -120,7 +120,7 @@ def main(parser: argparse.ArgumentParser) -> None:
         raise DeployError(f"the workspace reads `{variable}` from {entry['parameter']}, which is not below {stack['SecretPrefix']}: correct its document")
     read_and_store(entry["parameter"])
     if entry not in secrets and administrator.set_fields(workspace["id"], {"secrets": [*secrets, entry]}):
-        listed = settings.workspaces.get(workspace["spec"]["name"], {}).setdefault("secrets", [])
+        listed = settings.workspaces.get(workspace["spec"]["name"], {}).setdefault("secrets", list(settings.workspace_defaults.get("secrets") or []))
         if all(each["variable"] != variable for each in listed):
             listed.append({"variable": variable, "parameter": variable})
         save(settings, arguments.settings)

@@ -7,21 +7,21 @@ import pathlib
 import re
 from typing import Any
 
-from . import DeployError, readers
+from . import DeployError, readers, workspace_fields
 
 LIMIT = 4 * 1024 * 1024
 # Set by the deployment itself, from the release and from the runs in flight.
 OWN = ("GateName", "CodeBucket", "CodePrefix", "Architecture", "EarlierTaskDefinitions", "RunnerEngines", "RecordFormat")
 STACK = "[a-z][a-z0-9]{1,15}"
-_FIELDS = {"region": str, "stack": str, "parameters": dict, "tags": dict, "image": dict, "workspaces": dict,
+_FIELDS = {"region": str, "stack": str, "parameters": dict, "tags": dict, "image": dict, "workspace_defaults": dict, "workspaces": dict,
            "people": dict, "profiles": dict, "slack": dict, "release": str, "trial": bool}
 _PERSON = {"role": str, "user": str, "session": str, "slack": str, "slack_team": str, "actions": list}
 ACTIONS = ["read", "read-logs", "read-outputs", "propose", "destroy", "target", "urgent", "approve", "administer"]
 _TYPES = {str: "a text", dict: "an object", list: "a list", int: "a number", bool: "true or false"}
 NAME = "[a-z][a-z0-9-]{0,39}"
 REGION = "[a-z]{2,4}(-[a-z]+)+-[0-9]"
-_WORKSPACE = {"engine": dict, "policy": str, "namespace": str, "owner": str, "plan_expiry_seconds": int, "parameters": dict, "secrets": list, "approvers": dict,
-              "engine_workspace": str, "reads": list, "output_readers": list, "pull_requests": dict, "automatic_approval": bool, "reviewer": dict}
+_WORKSPACE = {"namespace": str, "owner": str, "parameters": dict, "approvers": dict, **workspace_fields.FIELDS}
+_LOCATION = {"bucket": str, "key": str, "region": str}
 RULE_SETS = ("basic", "everyday", "module-defaults", "releases")
 _IMAGE = {"base": str, "engines": list, "programs": list, "limits": dict, "retired_order_keys": list}
 _ENGINE = {"name": str, "version": str, "file": str, "sha256": str}
@@ -45,6 +45,7 @@ class Settings:
     slack: dict = dataclasses.field(default_factory=dict)
     release: str = ""
     trial: bool = False
+    workspace_defaults: dict = dataclasses.field(default_factory=dict)
 
     @property
     def repository(self) -> str:
@@ -60,7 +61,7 @@ class Settings:
         """What is said of a workspace; a DeployError if nothing is."""
         if name not in self.workspaces:
             raise DeployError(f"the settings say nothing of a workspace `{name}`: add it under `workspaces` (it has {sorted(self.workspaces) or 'none'})")
-        return self.workspaces[name]
+        return workspace_fields.with_defaults(self.workspace_defaults, self.workspaces[name])
 
 
 def parser_for_make(module: str) -> argparse.ArgumentParser:
@@ -94,7 +95,7 @@ def read(path: pathlib.Path) -> Any:
 
 def are_begun(path: pathlib.Path) -> bool:
     """Whether the file has only workspaces, as `plangate repo init` writes it before the first installation."""
-    return isinstance(told := read(path), dict) and list(told) == ["workspaces"]
+    return isinstance(told := read(path), dict) and set(told) - {"workspace_defaults"} == {"workspaces"}
 
 
 def save(settings: Settings, path: pathlib.Path) -> None:
@@ -150,9 +151,28 @@ def parse(told, where="the settings"):
         _texts(profile["parameters"], f"{where}: profile {name}: parameters")
     if "slack" in told:
         _is(told["slack"], {"channel": str, "team": str}, ("channel",), f"{where}: slack")
-    for name, workspace in told.get("workspaces", {}).items():
+    defaults = told.get("workspace_defaults", {})
+    _is({field: value for field, value in defaults.items() if value is not None}, _WORKSPACE, (), f"{where}: workspace_defaults")
+    for name, own in told.get("workspaces", {}).items():
         place = f"{where}: workspace {name}"
+        if not isinstance(own, dict):
+            raise DeployError(f"{place} is no object")
+        if derived := [field for field in workspace_fields.DERIVED if field in own]:
+            raise DeployError(f"{place}: the installer sets `{derived[0]}` itself, so leave it out")
+        _is({field: value for field, value in own.items() if value is not None or field not in _WORKSPACE}, _WORKSPACE, (), place)
+        workspace = {field: value for field, value in workspace_fields.with_defaults(defaults, own).items() if value is not None}
         _is(workspace, _WORKSPACE, ("engine", "policy"), place)
+        _is(workspace.get("state", {}), _LOCATION, (), f"{place}: state")
+        if "beside" in workspace:
+            _is(workspace["beside"], _LOCATION, tuple(_LOCATION), f"{place}: beside")
+            # They become part of an IAM policy before the API checks them.
+            if re.search("[*?,$]|^plangate-ws-", workspace["beside"]["bucket"] + workspace["beside"]["key"]):
+                raise DeployError(f"{place}: `beside` names one object in your own bucket, without `*`, `?`, `,` and `$`")
+        if "estate" in workspace:
+            _is(workspace["estate"], {"plan_role": str, "apply_role": str}, ("plan_role", "apply_role"), f"{place}: estate")
+        for field in ("aws_roles", "environment"):
+            if not all(isinstance(entry, dict) and all(isinstance(value, str) for value in entry.values()) for entry in workspace.get(field, [])):
+                raise DeployError(f"{place}: `{field}` is a list of objects whose values are strings (docs/guides/credentials.md)")
         _neighbours(workspace, set(told["workspaces"]) - {name}, place)
         if not re.fullmatch("(?!default$)[A-Za-z0-9_-]{1,90}", workspace.get("engine_workspace", "none")):
             raise DeployError(f"{place}: `engine_workspace` has up to 90 letters, digits, `-` and `_`. For `default`, leave it out")
@@ -180,15 +200,13 @@ def _neighbours(workspace: dict[str, Any], others: set[str], where: str) -> None
 
 
 def _reviewer(workspace: dict[str, Any], where: str) -> None:
-    """The settings can choose rule sets. Models and own rules are written into the workspace's document."""
+    """Checks the rule sets. The API checks the settings of models."""
     if "reviewer" not in workspace:
         if workspace.get("automatic_approval"):
             raise DeployError(f'{where}: `automatic_approval` needs a reviewer, like "reviewer": {{"binding": "rules", "sets": ["everyday"]}}')
         return
     reviewer = workspace["reviewer"]
-    _is(reviewer, {"binding": str, "sets": list}, ("binding",), f"{where}: reviewer")
-    if reviewer["binding"] != "rules":
-        raise DeployError(f"{where}: the settings only have the binding `rules`; write a model into the workspace's document (docs/guides/reviewer.md)")
+    _is({field: reviewer[field] for field in ("binding", "sets") if field in reviewer}, {"binding": str, "sets": list}, ("binding",), f"{where}: reviewer")
     if unknown := [each for each in reviewer.get("sets", []) if each not in RULE_SETS]:
         raise DeployError(f"{where}: `{unknown[0]}` is no rule set; choose among {', '.join(RULE_SETS)}")
 

@@ -2,9 +2,10 @@
 
 import dataclasses
 import re
+from collections.abc import Sequence
 from typing import Any
 
-from . import DeployError, changes, control_planes
+from . import DeployError, beside, changes, control_planes, workspace_fields
 from .account import Account, say
 from .control_planes import ControlPlane
 from .release import Release
@@ -18,9 +19,9 @@ BOUNDARY = "PermissionsBoundaryArn"
 
 def state_key(spec: dict[str, Any], told: dict[str, Any]) -> dict[str, str]:
     """The parameter with the key of the state. A document decides, because a state does not move when the settings change."""
-    if spec:
+    if key := ((spec or told).get("state") or {}).get("key"):
         # In a policy, other characters can stand for more than one object.
-        return {"StateKey": spec["state"]["key"]} if re.fullmatch("state/[A-Za-z0-9_./-]+", spec["state"]["key"]) else {}
+        return {"StateKey": key} if re.fullmatch("state/[A-Za-z0-9_./-]+", key) else {}
     return {"StateKey": f"state/{told['engine_workspace']}/terraform.tfstate"} if "engine_workspace" in told else {}
 
 
@@ -49,13 +50,19 @@ def credentials(spec: dict[str, Any]) -> dict[str, str]:
 
 
 def derived(account: Account, release: Release, gate: dict[str, str], planes: list[ControlPlane], spec: dict[str, Any],
-            told: dict[str, Any]) -> dict[str, str]:
+            told: dict[str, Any], live_states: Sequence[dict[str, str]] = ()) -> dict[str, str]:
     """The parameters in `told`, the settings of a workspace, with those that nobody should have to copy. `spec` is empty for a new workspace."""
     given, template = told.get("parameters", {}), (release.folder / "workspace.yaml").read_text()
     found = dict(given)
     # Releases 0.1 and 0.2, to which an installation can go back, lack these.
     if "${StateKey}" in template:
         found |= state_key(spec, told)
+    # Once there is a document, the roles follow it, so a change of the settings reaches them only after a second person has accepted it.
+    spec = spec or workspace_fields.given(told)
+    if "\n  BesideStateArns:" in template:
+        found |= beside.parameters(account.partition, list(live_states))
+    if estate := spec.get("estate"):
+        found = {"EstatePlanRoleArn": estate["plan_role"], "EstateApplyRoleArn": estate["apply_role"]} | found
     if "\n  GateSecretArns:" in template:
         found.setdefault("ManagesGate", "ENABLED" if spec.get("manages_gate") else "DISABLED")
         own = dataclasses.replace(planes[0], parameters=gate)  # with the parameters that an update is about to set

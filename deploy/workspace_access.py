@@ -65,8 +65,7 @@ def _answer(account: Account) -> dict[str, str]:
 
 def ask(account: Account, settings: Settings, name: str, questions: bool) -> Settings:
     """Prints the warnings, and asks who may use break-glass if the settings do not say it. Returns the settings with the answer."""
-    workspace = settings.workspace(name)
-    parameters = workspace.get("parameters", {})
+    parameters = settings.workspace(name).get("parameters", {})
     for warning in warnings(parameters):
         say(f"warning: {warning}")
     if parameters.get(PRINCIPALS) or parameters.get(PERMISSION_SET):
@@ -80,4 +79,5 @@ def ask(account: Account, settings: Settings, name: str, questions: bool) -> Set
         say(f"nobody can change the infrastructure of `{name}` by hand if plangate does not work, and nobody can read its state. To allow it, set {PRINCIPALS} "
             f"or {PERMISSION_SET} in its `parameters`, and repeat this command (docs/operate/break-glass.md)")
         return settings
-    return dataclasses.replace(settings, workspaces={**settings.workspaces, name: {**workspace, "parameters": {**parameters, **given}}})
+    own = settings.workspaces[name]
+    return dataclasses.replace(settings, workspaces={**settings.workspaces, name: {**own, "parameters": {**own.get("parameters", {}), **given}}})

@@ -11,6 +11,7 @@ Description: plangate, one workspace - its state, its sealed key, its roles.
 Metadata:
   Reasons: # for each statement with Resource "*", by its Sid
     GetIdentityTokens: The action has no resource. The condition names the audiences.
+    NeverApply: It denies everything while the workspace only observes.
     ConnectToTheSubnets: Lambda creates the network interfaces, whose names nobody knows before, and ec2:Describe* knows no resource. The function's own code is refused.
 
 Parameters:
@@ -110,6 +111,16 @@ Parameters:
     Description: >-
       IAM roles or users that can bring an existing state into the workspace, with `plangate state adopt`. They can create the state
       if there is none, and neither read nor replace it. See docs/guides/migrating.md.
+  BesideStateArns:
+    Type: CommaDelimitedList
+    Default: ""
+    Description: >-
+      S3 objects with the states of another tool, which the plan role can read. While this is set, the apply role, the break-glass role and the adopt role
+      are denied everything. `plangate-install` takes it from `beside` and `reads`. See docs/guides/side-by-side.md.
+  BesideBucketArns:
+    Type: CommaDelimitedList
+    Default: ""
+    Description: The buckets of BesideStateArns, each also with `/*`. The plan role can list them, and cannot write to them. `plangate-install` sets this.
   StateReaderArns:
     Type: CommaDelimitedList
     Default: ""
@@ -142,6 +153,7 @@ Conditions:
   HasBreakGlassPrincipals: !Not [!Equals [!Join ["", !Ref BreakGlassPrincipalArns], ""]]
   HasBreakGlassPermissionSet: !Not [!Equals [!Ref BreakGlassPermissionSet, ""]]
   HasAdopters: !Not [!Equals [!Join ["", !Ref AdoptPrincipalArns], ""]]
+  OnlyObserves: !Not [!Equals [!Join ["", !Ref BesideStateArns], ""]]
   HasStateReaders: !Not [!Equals [!Join ["", !Ref StateReaderArns], ""]]
   HasEstatePlan: !Not [!Equals [!Ref EstatePlanRoleArn, ""]]
   HasEstateApply: !Not [!Equals [!Ref EstateApplyRoleArn, ""]]
@@ -851,6 +863,53 @@ Resources:
           Condition:
             ForAllValues:StringEquals: {sts:IdentityTokenAudience: !Ref IdentityTokenAudiences}
             "Null": {sts:IdentityTokenAudience: "false"}
+
+  # While another tool applies, plans read its states where they are, and no role of the workspace can lock or write them.
+  BesidePlanPolicy:
+    Type: AWS::IAM::ManagedPolicy
+    Condition: OnlyObserves
+    Properties:
+      ManagedPolicyName: !Sub ${WorkspaceId}-beside-plan
+      Path: /plangate/plan/
+      Roles: [!Ref PlanRole]
+      PolicyDocument:
+        Version: "2012-10-17"
+        Statement:
+        - Sid: FindLiveStates
+          Effect: Allow
+          Action: s3:ListBucket
+          Resource: !Ref BesideBucketArns
+        - Sid: ReadLiveStates
+          Effect: Allow
+          Action: s3:GetObject
+          Resource: !Ref BesideStateArns
+        - Sid: OpenLiveStates # not with an S3 Bucket Key, whose context would open every object of the bucket
+          Effect: Allow
+          Action: kms:Decrypt
+          Resource: !Sub arn:${AWS::Partition}:kms:*:*:key/*
+          Condition: {StringEquals: {kms:EncryptionContext:aws:s3:arn: !Ref BesideStateArns}}
+        - Sid: NeverWriteLiveStates
+          Effect: Deny
+          NotAction: [s3:Get*, s3:List*]
+          Resource: !Ref BesideBucketArns
+        - Sid: NeverLockLiveStates
+          Effect: Deny
+          Action: [dynamodb:PutItem, dynamodb:UpdateItem, dynamodb:DeleteItem, dynamodb:BatchWriteItem, dynamodb:PartiQLInsert, dynamodb:PartiQLUpdate,
+            dynamodb:PartiQLDelete]
+          Resource: !Sub arn:${AWS::Partition}:dynamodb:*:*:table/*
+  BesideApplyPolicy:
+    Type: AWS::IAM::Policy
+    Condition: OnlyObserves
+    Properties:
+      PolicyName: only-observes
+      Roles: [!Ref ApplyRole, !If [HasBreakGlass, !Ref BreakGlassRole, !Ref AWS::NoValue], !If [HasAdopters, !Ref AdoptRole, !Ref AWS::NoValue]]
+      PolicyDocument:
+        Version: "2012-10-17"
+        Statement:
+        - Sid: NeverApply
+          Effect: Deny
+          Action: "*"
+          Resource: "*"
 
   # A state that is kept in the estate's account: the bucket's policy there says the same.
   EstateStatePlanPolicy:

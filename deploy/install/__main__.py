@@ -33,7 +33,7 @@ def main(parser: argparse.ArgumentParser) -> None:
     if not arguments.settings.exists() or are_begun(arguments.settings):
         dist.require(arguments.release, architecture())
         answers = Answers(arguments.settings)
-        begun = read(arguments.settings)["workspaces"] if arguments.settings.exists() else {}
+        begun = read(arguments.settings) if arguments.settings.exists() else {}
         save(questions.settings(answers.ask, begun), arguments.settings)
         answers.forget()
         say(f"\nwrote {arguments.settings}. Keep it: it has no secrets, and each upgrade needs it")

@@ -20,8 +20,8 @@ IAM_NAME = r"[\w+=,.@-]+"
 Ask = Callable[..., str]
 
 
-def settings(ask: Ask, workspaces: dict[str, Any]) -> Settings:
-    """Asks, and changes nothing. `workspaces` are those that `plangate repo init` has written."""
+def settings(ask: Ask, written: dict[str, Any]) -> Settings:
+    """Asks, and changes nothing. `written` has the workspaces that `plangate repo init` has found, and their defaults."""
     if not sys.stdin.isatty():
         raise DeployError("there are no settings, and no terminal to ask for them: write them by docs/operate/deploy.md#settings")
     account = Account.of(ask("AWS region", REGION, "write it like eu-central-1", os.environ.get("AWS_REGION") or Account.of(None).region or ""))
@@ -34,13 +34,16 @@ def settings(ask: Ask, workspaces: dict[str, Any]) -> Settings:
     parameters["AutomaticApprovalsPerDay"] = "20"
     parameters |= _network(account, ask)
     begun = {"region": account.region, "stack": stack, "trial": trial, "parameters": parameters}
-    workspaces = parse({**begun, "workspaces": workspaces}).workspaces or _first_workspace(ask)
-    engines = sorted({(each["engine"]["name"], each["engine"]["version"]) for each in workspaces.values()})
-    if without := [each for each in workspaces.values() if "ApplyPolicyArns" not in each.get("parameters", {})]:
+    begun |= written
+    workspaces = parse(begun).workspaces or _first_workspace(ask)
+    known = parse({**begun, "workspaces": workspaces})
+    engines = sorted({(known.workspace(name)["engine"]["name"], known.workspace(name)["engine"]["version"]) for name in workspaces})
+    inherited = known.workspace_defaults.get("parameters", {})
+    if without := [each for each in workspaces.values() if "ApplyPolicyArns" not in inherited | each.get("parameters", {})]:
         policies = {"PlanPolicyArns": f"arn:{account.partition}:iam::aws:policy/ReadOnlyAccess", "ApplyPolicyArns": _policy(account, ask)}
         for each in without:
-            each["parameters"] = policies | each.get("parameters", {})
-    if sets := _rule_sets(ask):
+            each["parameters"] = {name: arn for name, arn in policies.items() if name not in inherited} | each.get("parameters", {})
+    if "reviewer" not in known.workspace_defaults and (sets := _rule_sets(ask)):
         for each in workspaces.values():
             each.setdefault("reviewer", {"binding": "rules", "sets": sets})
             each.setdefault("automatic_approval", True)

@@ -10,7 +10,7 @@ from typing import Any
 
 from ci.install import architecture
 
-from .. import DeployError, changes, control_planes, dist, gate, image, onboard, record_format, workspace_access
+from .. import DeployError, changes, control_planes, dist, gate, image, onboard, record_format, workspace_access, workspace_fields
 from ..account import Account, agreed, say
 from ..container import ecr, engines
 from ..journal import Journal
@@ -113,7 +113,8 @@ class Installation:
     def prepare(self, workspace: Workspace, stack: dict[str, str]) -> None:
         """Makes the change set of a workspace."""
         change_set = onboard.stack_change(self.account, self.settings, self.release, stack, self.planes, workspace.name, workspace.identity,
-                                          workspace.told, workspace.document.get("spec", {}))
+                                          workspace_fields.with_id(workspace.told, workspace.identity), workspace.document.get("spec", {}),
+                                          workspaces.live_states(workspace, self.workspaces))
         self.refuse(change_set, [])
         workspace.change_set = change_set
 
@@ -146,7 +147,7 @@ class Installation:
             lines += [f"control plane {settings.stack}:", "  + resources: " + ", ".join(f"{count} {name}" for name, count in services.most_common()),
                       f"  + an audit archive in which nobody can delete an event for {template.values['ArchiveDays']} day(s)",
                       f"  + a bucket for releases, and the runner's image in the repository {settings.repository}"]
-            self.workspaces = [Workspace(name, told) for name, told in settings.workspaces.items()]
+            self.workspaces = workspaces.of_settings(settings)
         lines += workspaces.show(settings, self.journal, self.workspaces)
         if slack.is_pending(account, settings, stack.get("GateKeyArn", "")):
             lines.append("+ Slack, with its secrets under the key of the control plane")
@@ -206,7 +207,7 @@ class Installation:
             self.discard_change_sets()  # they name its secrets
 
     def all_workspaces(self) -> None:
-        """Their stacks, several at a time, then their documents."""
+        """Their stacks, several at a time, then their documents, then the stacks again whose roles follow a changed field."""
         stack, caller = self.stack(), self.administrator()
         before, self.planes = self.planes, control_planes.find(self.account, self.settings.stack)
         if before and before[0].apis != self.planes[0].apis:  # the change sets do not deny an API that the update has added
@@ -218,21 +219,37 @@ class Installation:
                 self.prepare(workspace, stack)
             change_set, workspace.change_set = workspace.change_set, None
             workspace.outputs = changes.outputs(changes.execute(self.cloudformation, change_set, self.account.pause))
+
+        def deploy_and_count(workspace: Workspace) -> None:
+            deploy(workspace)
             done.append(workspace)
             print(f"  {len(done)} of {len(self.workspaces)}: {workspace.name}\n", end="", flush=True)  # one write, because threads share the output
 
         done: list[Workspace] = []
         failure = None
         try:
-            workspaces.each_of(self.workspaces, deploy)
+            workspaces.each_of(self.workspaces, deploy_and_count)
         except DeployError as error:
             failure = error
         caller = self.administrator()
         workspaces.fill_in_ids(self.workspaces)
         for workspace in done:
-            workspaces.register(self.account, self.settings, caller, self.journal, workspace)
+            try:
+                workspaces.register(self.account, self.settings, caller, self.journal, workspace)
+            except onboard.CommandFailed as refusal:
+                # The format is raised at the end of the installation, which has to get there.
+                if "--raise-format" not in str(refusal):
+                    raise
+                say(f"`{workspace.name}` waits for the new record format: {refusal}")
+                self.waiting.append(f"the workspace {workspace.name}")
+        if caller.waiting:
+            say(f"\nAnother administrator has to accept these changes. Then repeat this command, so that the roles follow them:\n"
+                f"  plangate config accept {' '.join(caller.waiting)}")
         if failure:
             raise failure
+        if outdated := workspaces.reload(caller, self.workspaces):
+            say(f"updating the roles of {', '.join(each.name for each in outdated)}")
+            workspaces.each_of(outdated, deploy)
 
     def sample_run(self) -> None:
         """It stays due after a fault. One that needs a second person does not, or it would stop every later installation."""
@@ -294,7 +311,7 @@ def _begin(account: Account, settings: Settings, options: Options) -> Installati
             provided = ["the secrets of Slack", *(["the administrator role"] if administrator.is_missing(account, settings) else [])]
             checks.require(account, settings, template, definition, provided, processor)
             # Of an existing workspace, only its document tells which settings are written.
-            new = [] if before else [Workspace(name, told) for name, told in settings.workspaces.items()]
+            new = [] if before else workspaces.of_settings(settings)
             _report({text: True for text, stops in mistakes.find(account, settings, journal, new, []) if stops}, options.path, False)
         found = engines.provide(settings.image.get("engines", []), processor, in_use)
         if found:
@@ -349,7 +366,8 @@ def install(account: Account, settings: Settings, options: Options) -> None:
     one.record_format(options)
     if behind := workspaces.behind_profiles(one.administrator(), one.workspaces):
         say(f"\nnote: these workspaces get the present values of their profile when they are written again: {', '.join(behind)}")
-    if any(not {workspace_access.PRINCIPALS, workspace_access.PERMISSION_SET} & set(each.get("parameters", {})) for each in settings.workspaces.values()):
+    if any(not {workspace_access.PRINCIPALS, workspace_access.PERMISSION_SET} & set(settings.workspace(name).get("parameters", {}))
+           for name in settings.workspaces):
         say("\nnote: not every workspace has people who can apply by hand if plangate does not work (docs/operate/break-glass.md)")
     step(f"plangate {one.release.manifest['version']} is installed")
     say(f"To use it, with your own role:\n  . ./{os.path.relpath(ENVIRONMENT)}\n  plangate propose FOLDER --workspace NAME --watch\n"

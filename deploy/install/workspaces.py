@@ -6,15 +6,15 @@ import json
 from collections.abc import Callable
 from typing import Any
 
-from .. import DeployError, changes, errors, onboard, readers, receipt_keys, template
+from .. import DeployError, beside, changes, errors, onboard, readers, receipt_keys, stack_parameters, template, workspace_fields
 from ..account import Account, say
 from ..journal import Journal
 from ..release import Release
 from ..settings import Settings
 
 AT_A_TIME = 8
-# The fields of a document that follow the settings.
-FIELDS = ("engine", "policy", "plan_expiry_seconds", "secrets", "slack", "reads", "output_readers", "pull_requests", "automatic_approval", "reviewer")
+# The fields of a document from which parameters of its stack follow.
+STACK_FIELDS = ("aws_roles", "environment", "estate", "manages_gate", "reviewer")
 
 
 @dataclasses.dataclass
@@ -30,6 +30,16 @@ class Workspace:
     change_set: changes.ChangeSet | None = None
     outputs: dict[str, str] = dataclasses.field(default_factory=dict)
 
+    @property
+    def spec(self) -> dict[str, Any]:
+        """Its fields, as the control plane has them or is about to get them."""
+        return self.document.get("spec") or workspace_fields.given(self.told)
+
+    @property
+    def aliases(self) -> set[str]:
+        """How others refer to it. Teams choose the names of workspaces outside of the settings."""
+        return {self.identity, self.name if "engine" in self.told else ""} - {""}
+
 
 def find(account: Account, settings: Settings, release: Release, administrator: onboard.Administrator) -> list[Workspace]:
     """The workspaces of a complete control plane."""
@@ -40,7 +50,7 @@ def find(account: Account, settings: Settings, release: Release, administrator: 
         if stack["StackStatus"] != "DELETE_COMPLETE":
             document, name = documents.pop(tags[onboard.ID], {}), tags[onboard.NAME]
             kept = {"parameters": {key: value for key, value in changes.parameters(stack).items() if key in declared}}
-            told = settings.workspaces.get(name) or settings.profiles.get(_profile(document)) or kept
+            told = settings.workspace(name) if name in settings.workspaces else settings.profiles.get(_profile(document)) or kept
             found.append(Workspace(name, told, tags[onboard.ID], document, True, outputs=changes.outputs(stack)))
     named = {each.name for each in found}
     buckets = {each["Name"] for page in account.client("s3").get_paginator("list_buckets").paginate() for each in page["Buckets"]} if documents else set()
@@ -52,14 +62,39 @@ def find(account: Account, settings: Settings, release: Release, administrator: 
         else:
             say(f"note: `{name}` ({identity}) is left out: its stack is not one of `plangate-install`, or another workspace has its name")
         named.add(name)
-    return sorted([*found, *(Workspace(name, told) for name, told in settings.workspaces.items() if name not in named)], key=lambda each: each.name)
+    return sorted([*found, *(each for each in of_settings(settings) if each.name not in named)], key=lambda each: each.name)
+
+
+def of_settings(settings: Settings) -> list[Workspace]:
+    """The workspaces of the settings, as if none existed."""
+    return [Workspace(name, settings.workspace(name)) for name in settings.workspaces]
+
+
+def live_states(workspace: Workspace, workspaces: list[Workspace]) -> list[dict[str, str]]:
+    """The states of another tool that its plans read."""
+    others = {alias: each.spec for each in workspaces for alias in each.aliases} if workspace.spec.get("beside") else {}
+    return beside.live_states(workspace.aliases, workspace.spec, others)
+
+
+def reload(administrator: onboard.Administrator, workspaces: list[Workspace]) -> list[Workspace]:
+    """Reads the documents again. Returns the workspaces whose stacks no longer fit them."""
+    def inputs(workspace: Workspace) -> list[Any]:
+        fields = {field: workspace.spec.get(field) or None for field in STACK_FIELDS}
+        fields["reviewer"] = (fields["reviewer"] or {}).get("binding") in stack_parameters.OWN_FUNCTION
+        return [fields, live_states(workspace, workspaces)]
+
+    before = [inputs(each) for each in workspaces]
+    documents = {each["id"]: each for each in administrator.ask("workspace", "list")["documents"]}
+    for each in workspaces:
+        each.document = documents.get(each.identity, each.document)
+    return [each for each, former in zip(workspaces, before, strict=True) if each.outputs and inputs(each) != former]
 
 
 def fill_in_ids(workspaces: list[Workspace]) -> None:
     """Replaces the names in `reads` and `output_readers`, as far as their workspaces have stacks."""
     ids = {each.name: each.identity for each in workspaces if each.outputs}
     for each in workspaces:
-        each.told = readers.with_ids(each.told, ids)
+        each.told = readers.with_ids(workspace_fields.with_id(each.told, each.identity) if each.identity else each.told, ids)
 
 
 def _profile(document: dict[str, Any]) -> str:
@@ -84,8 +119,8 @@ def each_of(workspaces: list[Workspace], work: Callable[[Workspace], None]) -> N
 def _settings(settings: Settings, workspace: Workspace) -> dict[str, Any]:
     if "engine" not in workspace.told:
         return {}
-    told = {"secrets": [], **workspace.told, **({"slack": {"channel": settings.slack["channel"]}} if settings.slack else {})}
-    return {field: told.get(field) for field in FIELDS}
+    told = {"secrets": [], **({"slack": {"channel": settings.slack["channel"]}} if settings.slack else {}), **workspace.told}
+    return {field: told.get(field) for field in workspace_fields.OWNED} | {field: told[field] for field in workspace_fields.OPTIONAL if field in told}
 
 
 def new_fields(settings: Settings, journal: Journal, workspace: Workspace) -> dict[str, Any]:
@@ -94,8 +129,14 @@ def new_fields(settings: Settings, journal: Journal, workspace: Workspace) -> di
     if not spec or not workspace.outputs:
         return {}
     for field, value in _settings(settings, workspace).items():
-        if before.get(field) != value if before else field not in spec:
+        if field in workspace_fields.OPTIONAL:
+            has_changed = field not in (before or {}) or before[field] != value
+        else:
+            has_changed = before.get(field) != value if before else field not in spec
+        if has_changed:
             fields[field] = value
+    if "state" in fields:
+        fields["state"] = spec["state"] | (fields["state"] or {})
     if "secrets" in fields:
         fields["secrets"] = [{**each, "parameter": workspace.outputs["SecretPrefix"] + each["parameter"]} for each in fields["secrets"]]
     if _profile(workspace.document) and spec["sealed_bucket"] == workspace.outputs["StateBucket"] and ":alias/" not in spec["sealed_key"]:
@@ -117,7 +158,9 @@ def show(settings: Settings, journal: Journal, workspaces: list[Workspace]) -> l
         else:
             lines = ["  + a stack with state bucket, key and roles",
                      *(f"  parameter {key}: {value}" for key, value in each.told.get("parameters", {}).items() if value)]
-        lines += ["  + its document"] if _is_unknown(journal, each) else []
+        if _is_unknown(journal, each):
+            lines.append("  + its document")
+            lines += ["  it only observes: its plans read your live states, and it cannot apply"] if each.told.get("beside") else []
         lines += [f"  ~ {field}: {'(default)' if value is None else json.dumps(value)}" for field, value in new_fields(settings, journal, each).items()]
         for line in lines:
             concerned.setdefault(line, []).append(each.name)

@@ -60,7 +60,8 @@ def engines(settings: Settings) -> Iterator[Finding]:
             except DeployError as error:
                 yield note(f"{error}. The image cannot have it.", "Take the engine for Linux")
     known = [(engine["name"], engine["version"]) for engine in given]
-    for name, workspace in settings.workspaces.items():
+    for name in settings.workspaces:
+        workspace = settings.workspace(name)
         if given and (workspace["engine"]["name"], workspace["engine"]["version"]) not in known:
             yield note(f"The workspace `{name}` uses {workspace['engine']['name']} {workspace['engine']['version']}, which is not in `image.engines`.",
                        "Add this engine, or change the workspace. Its runs would fail")

@@ -49,7 +49,11 @@ def test_the_example_is_read_as_it_stands():
     (changed("workspaces", "payments", "output_readers", value=["payments"]), "`payments` in `reads` or `output_readers` is no other workspace"),
     (changed("workspaces", "payments", "engine_workspace", value="*"), "`engine_workspace` has up to 90"),
     (changed("workspaces", "payments", "reviewer", "sets", value=["release"]), "`release` is no rule set"),
-    (changed("workspaces", "payments", "reviewer", "binding", value="bedrock"), "only have the binding `rules`"),
+    (changed("workspaces", "payments", "plan_role", value="arn"), "the installer sets `plan_role` itself"),
+    (changed("workspaces", "payments", "drift_hours", value="24"), "`drift_hours` is of the wrong type"),
+    (changed("workspaces", "payments", "polcy", value=None), "payments: unknown: polcy"),
+    (changed("workspaces", "payments", "beside", value={"bucket": "states", "key": "*", "region": "us-west-2"}), "`beside` names one object"),
+    (changed("workspace_defaults", value={"drift_hour": 24}), "workspace_defaults: unknown: drift_hour"),
     ([], "no object"),
 ])
 def test_what_is_not_as_it_must_be_is_named(told, reason):

@@ -236,13 +236,14 @@ def try_out(account: Account, settings: Settings, release: Release, program: pat
     parameters, outputs = changes.parameters(stack), changes.outputs(stack)
     if parameters["RunnerImage"].endswith(":none"):
         raise DeployError("the stack has no image for the runner: run `plangate-install`")
-    engines = [*settings.image.get("engines", []), *(each["engine"] for each in settings.workspaces.values())]
+    engines = [*settings.image.get("engines", []), *(settings.workspace(name)["engine"] for name in settings.workspaces)]
     if not engines:
         raise DeployError("the settings name no engine: `image.engines`")
     engine = {name: engines[0][name] for name in ("name", "version")}
     workspace = {"engine": engine, "policy": "default", "owner": "platform", "secrets": [{"variable": sample.VARIABLE, "parameter": sample.VARIABLE}]}
     workspace["parameters"] = {"PermissionsBoundaryArn": parameters.get("PermissionsBoundaryArn", "")}
-    identity, made, document = take_in(account, dataclasses.replace(settings, workspaces={NAME: workspace}), release, NAME, program, api, yes)
+    alone = dataclasses.replace(settings, workspaces={NAME: workspace}, workspace_defaults={})
+    identity, made, document = take_in(account, alone, release, NAME, program, api, yes)
     administrator = Administrator(account, parameters["AdministratorRoleArn"], api or outputs["ApiUrl"], program, settings)
     secret = {"Name": document["spec"]["secrets"][0]["parameter"]}
     say("\nthe sample run takes about ten minutes in AWS:")

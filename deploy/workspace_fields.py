@@ -1,0 +1,36 @@
+"""The fields of a workspace's document, as `deploy.json` gives them."""
+
+import json
+from typing import Any
+
+# The settings decide these alone: once a line is removed, the field has its default again.
+OWNED = {"engine": dict, "policy": str, "plan_expiry_seconds": int, "secrets": list, "slack": dict, "reads": list, "output_readers": list,
+         "pull_requests": dict, "automatic_approval": bool, "reviewer": dict}
+# These stay as they are while the settings omit them.
+OPTIONAL = {"apply_ahead_minutes": int, "apply_minutes": int, "automatic_approval_budget": dict, "aws_roles": list, "beside": dict, "confirm_applies": bool,
+            "default_region": str, "distinct_approver": bool, "drift_hours": int, "environment": list, "estate": dict, "known_proposer": bool,
+            "manages_gate": bool, "parallelism": int, "plan_minutes": int, "providers": dict, "review_policy": str, "shadow_review": bool, "state": dict,
+            "task_size": dict, "top_folder": str, "var_files": list, "variables": dict, "variants": str}
+# A state does not move, so only the first document gets this.
+INITIAL = {"engine_workspace": str}
+FIELDS = OWNED | OPTIONAL | INITIAL
+# The installer takes these from the workspace's key in the settings, and from its stack.
+DERIVED = ("name", "plan_role", "apply_role", "sealed_bucket", "sealed_key")
+MERGED = ("parameters", "variables")
+ID_PLACEHOLDER = "${workspace_id}"
+
+
+def with_defaults(defaults: dict[str, Any], own: dict[str, Any]) -> dict[str, Any]:
+    """A workspace's own value replaces the default. Only `parameters` and `variables` are merged by name."""
+    merged = {field: defaults[field] | own[field] for field in MERGED if isinstance(defaults.get(field), dict) and isinstance(own.get(field), dict)}
+    return {field: value for field, value in (defaults | own | merged).items() if value is not None or field in OPTIONAL}
+
+
+def with_id(told: dict[str, Any], identity: str) -> dict[str, Any]:
+    """Fills in the id, which names of roles and secrets contain, and which a workspace gets only at its installation."""
+    return dict(json.loads(json.dumps(told).replace(ID_PLACEHOLDER, identity)))
+
+
+def given(told: dict[str, Any]) -> dict[str, Any]:
+    """The fields that have a value."""
+    return {field: told[field] for field in FIELDS if told.get(field) is not None}
