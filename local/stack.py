@@ -333,23 +333,9 @@ class Stack:
         cloudformation, url = (session or self).client("cloudformation"), self._template_url(template, session)
         try:
             change_set = changes.make(cloudformation, stack_name, url, parameters or {}, tags or {}, PAUSE)
-            if change_set.changes or change_set.creates:
-                return changes.outputs(changes.execute(cloudformation, change_set, PAUSE))
-            # The emulator's change sets do not see what only a condition changes; its updates do.
-            return changes.outputs(self._update(cloudformation, stack_name, url, parameters or {}))
+            return changes.outputs(changes.execute(cloudformation, change_set, PAUSE))
         except DeployError as error:
             raise StackError(str(error)) from None
-
-    @staticmethod
-    def _update(cloudformation, stack_name, url, parameters):
-        """Updates a stack without a change set; gives it."""
-        asked = [{"ParameterKey": key, "ParameterValue": value} for key, value in parameters.items()]
-        try:
-            cloudformation.update_stack(StackName=stack_name, TemplateURL=url, Capabilities=["CAPABILITY_NAMED_IAM"], Parameters=asked)
-        except cloudformation.exceptions.ClientError as error:
-            if "No updates are to be performed" not in str(error):
-                raise
-        return changes.settled(cloudformation, stack_name, PAUSE)
 
     def _template_url(self, template, session=None):
         """Puts a template where CloudFormation reads it, in the account that deploys: in a request it could not be over 51,200 bytes."""

@@ -42,3 +42,18 @@ def test_a_code_of_ones_own_device_is_a_second_factor_once(lab, role):
     code = device.code(time.time())
     assert enters(owner, SerialNumber=device.serial, TokenCode=code)
     assert not enters(owner, SerialNumber=device.serial, TokenCode=code)
+
+
+def test_a_session_token_keeps_the_second_factor_of_its_code(lab, role):
+    user = lab.stack.user(f"holder-{lab.id}", {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": "sts:AssumeRole", "Resource": "*"}]})
+    device = otp.Device.of(lab.stack, f"holder-{lab.id}")
+
+    def enter(**factor):
+        keys = user.client("sts").get_session_token(**factor)["Credentials"]
+        session = lab.stack.session(keys["AccessKeyId"], keys["SecretAccessKey"], keys["SessionToken"])
+        return session.client("sts").assume_role(RoleArn=role, RoleSessionName="test")["AssumedRoleUser"]["Arn"]
+
+    for factor in ({}, {"SerialNumber": device.serial, "TokenCode": device.code(time.time() - 300)}):
+        with pytest.raises(botocore.exceptions.ClientError, match="AccessDenied"):
+            enter(**factor)
+    assert f"guarded-{lab.id}" in enter(SerialNumber=device.serial, TokenCode=device.code(time.time()))

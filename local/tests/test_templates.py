@@ -65,3 +65,15 @@ def role(service):
 def test_a_template_whose_role_does_not_trust_the_service_fails_and_says_so(lab, tmp_path, resource, why):
     with pytest.raises(StackError, match=why):
         deploy(lab, tmp_path, {"Stranger": role("ec2.amazonaws.com"), "Resource": resource})
+
+
+def test_a_resource_exists_only_while_its_condition_holds(lab, tmp_path):
+    template, name = tmp_path / "template.json", f"stack-{lab.id}"
+    template.write_text(json.dumps({
+        "Parameters": {"Names": {"Type": "CommaDelimitedList"}},
+        "Conditions": {"HasNames": {"Fn::Not": [{"Fn::Equals": [{"Fn::Join": ["", {"Ref": "Names"}]}, ""]}]}},
+        "Resources": {"Always": {"Type": "AWS::SQS::Queue"}, "Maybe": {"Type": "AWS::SQS::Queue", "Condition": "HasNames"}}}))
+    for names, expected in (("", {"Always"}), ("a,b", {"Always", "Maybe"}), ("", {"Always"})):
+        lab.stack.deploy(template, name, {"Names": names})
+        resources = lab.stack.client("cloudformation").describe_stack_resources(StackName=name)["StackResources"]
+        assert {each["LogicalResourceId"] for each in resources} == expected
