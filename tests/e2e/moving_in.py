@@ -6,8 +6,10 @@ import os
 import pathlib
 import secrets
 import shutil
+import signal
 import subprocess
 import types
+from collections.abc import Iterator
 
 from deploy import dist, settings
 from deploy.account import Account
@@ -55,17 +57,37 @@ class Move:
         done = subprocess.run(command, shell=True, cwd=self.folder / "before" / folder, env=environment, capture_output=True, text=True, timeout=120)
         assert done.returncode == 0, done.stdout + done.stderr
 
-    def types(self, command: str, by: str = "administrator", expect: int = 0, **variables: str) -> Answer:
+    def _terminal(self, by: str, variables: dict[str, str]) -> dict[str, object]:
         person = self.world.admin if by == "administrator" else self.world.person(by)
         environment = {**self.world.stack.environment(person.session), **person.environment, **self.variables, **variables}
         environment["PATH"] = f"{self.program.parent}:{environment['PATH']}"
-        done = subprocess.run(command, shell=True, cwd=self.top, env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=240)
+        return {"shell": True, "cwd": self.top, "env": environment, "stdin": subprocess.DEVNULL, "text": True}
+
+    def types(self, command: str, by: str = "administrator", expect: int | None = 0, **variables: str) -> Answer:
+        done = subprocess.run(command, **self._terminal(by, variables), capture_output=True, timeout=600)
         self.world.heard(command, done.stdout + done.stderr)
-        assert done.returncode == expect, done.stdout + done.stderr
+        assert expect in (None, done.returncode), done.stdout + done.stderr
         return Answer(done.returncode, done.stdout, done.stderr)
 
+    @contextlib.contextmanager
+    def starts(self, command: str, by: str, stderr: int = subprocess.DEVNULL) -> Iterator[subprocess.Popen[str]]:
+        """Runs a command in the background, until the end of the block at most."""
+        with subprocess.Popen(command, **self._terminal(by, {}), stdout=subprocess.PIPE, stderr=stderr, start_new_session=True) as process:
+            try:
+                yield process
+            finally:
+                with contextlib.suppress(ProcessLookupError):
+                    os.killpg(process.pid, signal.SIGKILL)
+
     def installs(self) -> dict[str, str]:
-        """Takes the step of `make install` that creates workspaces, and returns their ids. alice and bob get grants."""
+        """Creates the workspaces, and gives alice and bob grants for them."""
+        ids = self.install_workspaces()
+        for person in ("alice", "bob"):
+            self.world.grant(person, list(ids.values()), ACTIONS)
+        return ids
+
+    def install_workspaces(self) -> dict[str, str]:
+        """Takes the step of `make install` that creates and changes workspaces, and returns their ids."""
         shutil.copy(ROOT / "infra/workspace.yaml", self.folder / "release")
         (self.folder / "release/manifest.json").write_text(self.bucket)
         account, told, release = Account.of(REGION, 0.1), settings.load(self.settings), Release(self.folder / "release", {"version": "test"})
@@ -73,18 +95,16 @@ class Move:
         one = steps.Installation(account, told, release, [], Journal(account, told.stack), self.settings)
         one.workspaces = [each for each in workspaces.find(account, told, release, one.administrator()) if each.name in told.workspaces]
         one.all_workspaces()
-        ids = {each.name: each.identity for each in one.workspaces}
-        for person in ("alice", "bob"):
-            self.world.grant(person, list(ids.values()), ACTIONS)
-        return ids
+        return {each.name: each.identity for each in one.workspaces}
 
-    def plant(self, ids: dict[str, str], name: str) -> str:
-        """A secret that belongs into the old backend, and into what the workspace `name` seals, once `ids` has it."""
+    def plant(self, ids: dict[str, str], *names: str) -> str:
+        """A secret that belongs into the old backend, and into what these workspaces seal, once `ids` has them."""
         def may_hold(place: str) -> bool:
-            sealed, documents = f"s3://plangate-{ids[name]}-{ACCOUNT}", f"s3://{self.world.outputs['ExchangeBucket']}/documents/{ids[name]}/"
-            return place.startswith((f"s3://{self.bucket}/", f"{sealed}/state/", f"{sealed}/artifacts/", documents))
+            sealed = [f"s3://plangate-{ids[name]}-{ACCOUNT}/{prefix}/" for name in names for prefix in ("state", "artifacts")]
+            documents = [f"s3://{self.world.outputs['ExchangeBucket']}/documents/{ids[name]}/" for name in names]
+            return place.startswith((f"s3://{self.bucket}/", *sealed, *documents))
 
-        return str(self.world.plant(types.SimpleNamespace(id=name, made_by=__name__, may_hold_secrets=may_hold)))
+        return str(self.world.plant(types.SimpleNamespace(id=names[0], made_by=__name__, may_hold_secrets=may_hold)))
 
     def untouched(self) -> tuple[object, ...]:
         """All that an adoption must leave as it is: the checkout, the folder for temporary files, and the old backend."""
