@@ -249,6 +249,10 @@ pictures: setup build real-tools ## draw all pictures of the manual again, with 
 	@$(PYTHON) -m tests.page.pictures
 	@PYTHONPATH=. $(REAL) $(PYTHON) tests/e2e/console_pictures.py
 
+.PHONY: tools-lock
+tools-lock: setup ## pin the current Debian packages of the tools image; needs apt and debian-archive-keyring
+	@$(PYTHON) -m local.tools_lock
+
 .PHONY: templates
 templates: setup ## write infra/gate.yaml from infra/gate/
 	@$(PYTHON) -m infra.render

@@ -2,8 +2,8 @@
 
     python -m deploy.image SETTINGS [--release FOLDER] [--push]
 
-The image is the runner, the engines and programs of the settings, certificates, and `runner.json` with the addresses and the public order keys of the gate's
-stack. It needs no container tool.
+The image is the runner, the engines and programs of the settings, certificates, time zones, and `runner.json` with the addresses and the public order keys of
+the gate's stack. It needs no container tool.
 """
 
 import argparse
@@ -11,11 +11,12 @@ import base64
 import json
 import pathlib
 import shutil
+import zoneinfo
 from typing import Any
 
 from . import DeployError, changes, elf, errors
 from .account import Account, say
-from .container import base, ecr, oci
+from .container import base, ecr, oci, tools
 from .container.engines import provide
 from .package import OUT
 from .places import WORK
@@ -81,6 +82,7 @@ def lay_out(context, runner, architecture, engines, certificates, configure, pro
         carried.append({"path": program["path"], "sha256": program["sha256"]})
     executable = {root / path[1:] for path in (RUNNER, *(each["path"] for each in [*told, *carried]))}
     shutil.copyfile(certificates, root / "etc/ssl/certs/ca-certificates.crt")
+    copy_time_zones(root / "usr/share/zoneinfo")
     (root / "etc/passwd").write_text(f"runner:x:{USER}:{USER}::{HOME}:/nonexistent\n")
     (root / "etc/group").write_text(f"runner:x:{USER}:\n")
     (root / "plangate/runner.json").write_text(json.dumps(configure(told, carried), indent=2) + "\n")
@@ -114,6 +116,17 @@ def certificates() -> str:
     raise DeployError("this machine has no bundle of certificates to give to the image: on Debian or Ubuntu, apt-get install ca-certificates")
 
 
+def copy_time_zones(folder: pathlib.Path) -> None:
+    """Copies this machine's time zones. Without them, some providers refuse a name like Europe/Berlin."""
+    names = zoneinfo.available_timezones() - {"localtime"}
+    sources = {name: path for directory in reversed(zoneinfo.TZPATH) for name in names if (path := pathlib.Path(directory, name)).is_file()}
+    if not sources:
+        say("note: this machine has no time zones to give to the image: on Debian or Ubuntu, apt-get install tzdata")
+    for name, source in sources.items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        shutil.copyfile(source, folder / name)
+
+
 def _program(source, architecture, programs, advice="take a static build"):
     """Checks a program for the image, where there is no library, and a loader only among `programs`. None: the base image brings them."""
     found = elf.read(source)
@@ -134,10 +147,12 @@ def write(account: Account, settings: Settings, release: Release, outputs: dict[
         context, release.folder / "plangate-runner", architecture, engines, certificates(),
         # Each task has a disk of its own, so that a workspace's runs can all have the same path.
         lambda engines, programs: configuration(outputs, settings.region, engines, keys, settings.image.get("limits"), programs=programs, own_disk=True, **more),
-        settings.image.get("programs", []), "base" in settings.image)
+        settings.image.get("programs", []), settings.image_has_libraries)
     image = oci.Image(context / "oci", architecture.replace("x86_64", "amd64"))
     if "base" in settings.image:
         base.add(image, settings.image["base"], account)
+    if settings.image.get("tools"):
+        image.add_archive(tools.layer(image.architecture))
     # The task's volumes get the owner of these folders, because the image declares them as volumes.
     image.add(context / "rootfs", dict.fromkeys(VOLUMES, USER))
     labels = {"org.opencontainers.image.title": "plangate-runner", "org.opencontainers.image.version": release.manifest["version"], "plangate.engines": named}

@@ -23,7 +23,7 @@ REGION = "[a-z]{2,4}(-[a-z]+)+-[0-9]"
 _WORKSPACE = {"namespace": str, "owner": str, "parameters": dict, "approvers": dict, **workspace_fields.FIELDS}
 _LOCATION = {"bucket": str, "key": str, "region": str}
 RULE_SETS = ("basic", "everyday", "module-defaults", "releases")
-_IMAGE = {"base": str, "engines": list, "programs": list, "limits": dict, "retired_order_keys": list}
+_IMAGE = {"tools": bool, "base": str, "engines": list, "programs": list, "limits": dict, "retired_order_keys": list}
 _ENGINE = {"name": str, "version": str, "file": str, "sha256": str}
 _PROGRAM = {"path": str, "file": str, "sha256": str}
 # The folders in which the runner's engine looks for programs.
@@ -51,6 +51,11 @@ class Settings:
     def repository(self) -> str:
         """The repository of the runner's image."""
         return self.parameters.get("RunnerRepository", "plangate-runner")
+
+    @property
+    def image_has_libraries(self) -> bool:
+        """Whether the runner's image has an operating system's loader and libraries."""
+        return "base" in self.image or self.image.get("tools", False)
 
     @property
     def gate_tags(self):
@@ -136,8 +141,10 @@ def parse(told, where="the settings"):
         raise DeployError(f"{where}: image: two programs have the path {twice[0]}")
     if "base" in image and not re.fullmatch(r"[\w-]+[.:][\w.:-]+/[\w./:-]+@sha256:[0-9a-f]{64}", image["base"]):
         raise DeployError(f"{where}: `image.base` is REGISTRY/NAME@sha256:DIGEST, because a tag can come to name another image")
-    if "base" in image and any(not path.startswith("/usr/bin/") for path in paths):
-        raise DeployError(f"{where}: with `image.base`, programs are in /usr/bin: /bin and /lib are links in most images, which they would replace")
+    if "base" in image and image.get("tools"):
+        raise DeployError(f"{where}: `image.tools` and `image.base` are two operating systems for one image: remove one of them")
+    if ("base" in image or image.get("tools")) and any(not path.startswith("/usr/bin/") for path in paths):
+        raise DeployError(f"{where}: with `image.{'base' if 'base' in image else 'tools'}`, programs are in /usr/bin: /bin and /lib are links in most images, which they would replace")
     for name, person in told.get("people", {}).items():
         _is(person, _PERSON, ("actions",), f"{where}: person {name}")
         if not re.fullmatch(NAME, name) or not {"role", "slack"} & set(person):

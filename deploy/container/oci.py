@@ -18,6 +18,14 @@ def digest(content: bytes) -> str:
     return f"sha256:{hashlib.sha256(content).hexdigest()}"
 
 
+def compress(plain: bytes) -> bytes:
+    """With gzip, and without a date."""
+    packed = io.BytesIO()
+    with gzip.GzipFile("", "wb", 4, packed, mtime=0) as file:
+        file.write(plain)
+    return packed.getvalue()
+
+
 @dataclasses.dataclass
 class Image:
     """An image in a folder: layers are added, then it is finished."""
@@ -41,17 +49,19 @@ class Image:
 
     def add(self, root: pathlib.Path, owners: dict[str, int]) -> None:
         """Adds a folder as a layer. Paths that `owners` does not name belong to root."""
-        plain, packed = io.BytesIO(), io.BytesIO()
+        plain = io.BytesIO()
         with tarfile.open(fileobj=plain, mode="w") as archive:
             for path in sorted(root.rglob("*")):
                 entry, content = tarfile.TarInfo(path.relative_to(root).as_posix()), b"" if path.is_dir() else path.read_bytes()
                 entry.type, entry.size, entry.mode = tarfile.DIRTYPE if path.is_dir() else tarfile.REGTYPE, len(content), path.stat().st_mode & 0o755
                 entry.uid = entry.gid = owners.get(f"/{entry.name}", 0)
                 archive.addfile(entry, io.BytesIO(content))
-        with gzip.GzipFile("", "wb", 4, packed, mtime=0) as file:
-            file.write(plain.getbuffer())
-        self.diff_ids.append(digest(plain.getvalue()))
-        self.layers.append(self._store(LAYER, packed.getvalue()))
+        self.add_archive(compress(plain.getvalue()))
+
+    def add_archive(self, packed: bytes) -> None:
+        """Adds a compressed tar archive as a layer."""
+        self.diff_ids.append(digest(gzip.decompress(packed)))
+        self.layers.append(self._store(LAYER, packed))
 
     def finish(self, container: dict[str, Any]) -> None:
         """Writes configuration, manifest and index. `container` says how the image is started."""

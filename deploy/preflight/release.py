@@ -48,7 +48,7 @@ def engines(settings: Settings) -> Iterator[Finding]:
         elif (found := digest(path)) != engine.get("sha256", found):
             yield note(f"{path} has the SHA-256 {found}, and the settings have {engine['sha256']} for {label}. The image cannot have it.",
                        "Compare it with the checksums that the makers of the engine publish, and correct the file or the settings")
-        elif "base" not in settings.image:
+        elif not settings.image_has_libraries:
             try:
                 program = elf.read(path)
                 if program.libraries:

@@ -20,7 +20,7 @@ CHOICES = ("AssignPublicIp", "RunnerCpu", "RunnerMemory", "FunctionMemoryLimit",
 # The report says only whether these are set.
 REFERENCES = ("VpcId", "Subnets", "SecurityGroups", "PermissionsBoundaryArn", "ReviewModelArns")
 KEPT = ("DocumentDays", "LogRetentionDays")
-IMAGE = ("base", "programs", "limits")
+IMAGE = ("tools", "base", "programs", "limits")
 
 
 def new_name() -> str:

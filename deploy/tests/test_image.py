@@ -1,9 +1,11 @@
 """The runner's image: what it is laid out of, what is refused, and, where there is something to build it with, that it starts."""
 
+import datetime
 import json
 import os
 import shutil
 import subprocess
+import zoneinfo
 
 import pytest
 
@@ -44,10 +46,20 @@ def test_an_image_holds_the_runner_its_settings_the_engines_and_nothing_to_break
     assert (settings["exchange_bucket"], settings["order_keys"], settings["endpoint_url"], settings["limits"]["plan_seconds"]) == ("plangate-exchange", KEYS, None, 600)
     carried, = settings["engines"]
     assert digest(root / carried["path"][1:]) == carried["sha256"] == one["sha256"]
-    files = {str(path.relative_to(root)) for path in root.rglob("*") if path.is_file()}
+    files = {str(path.relative_to(root)) for path in root.rglob("*") if path.is_file() and "zoneinfo" not in path.parts}
     assert files == {"plangate/runner", "plangate/runner.json", carried["path"][1:], "etc/ssl/certs/ca-certificates.crt", "etc/passwd", "etc/group", "var/lib/plangate/.keep"}
     assert all(not path.stat().st_mode & 0o022 for path in root.rglob("*")), "only root could write it"
     assert {str(path.relative_to(root)) for path in root.rglob("*") if path.is_file() and path.stat().st_mode & 0o111} == {"plangate/runner", carried["path"][1:]}
+
+
+def test_an_image_has_the_time_zones_of_this_machine_or_says_that_there_are_none(tmp_path, monkeypatch, capsys):
+    lay_out(tmp_path / "context")
+    with open(tmp_path / "context/rootfs/usr/share/zoneinfo/Europe/Berlin", "rb") as file:
+        assert datetime.datetime(2025, 7, 1, tzinfo=zoneinfo.ZoneInfo.from_file(file)).tzname() == "CEST"
+    assert "tzdata" not in str(capsys.readouterr())
+    monkeypatch.setattr(zoneinfo, "TZPATH", ())
+    lay_out(tmp_path / "context")
+    assert "apt-get install tzdata" in str(capsys.readouterr())
 
 
 def test_an_image_carries_the_programs_of_the_settings(tmp_path):
