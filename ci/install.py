@@ -9,6 +9,7 @@
     PLANGATE_ENGINE_SIGNER    the fingerprint of another key than the maker's, for a mirror with builds of your own
 
 Without the first two, programs that the job has already are used. `plangate-install` downloads with the same functions.
+Downloads honor HTTPS_PROXY, NO_PROXY, SSL_CERT_FILE and AWS_CA_BUNDLE.
 """
 
 import base64
@@ -21,6 +22,7 @@ import pathlib
 import platform
 import re
 import shutil
+import ssl
 import subprocess
 import sys
 import tarfile
@@ -64,16 +66,32 @@ def architecture() -> str:
     return "arm64" if platform.machine() in ("arm64", "aarch64") else "x86_64"
 
 
+def tls() -> ssl.SSLContext:
+    """Trusts the authorities of the system or of SSL_CERT_FILE, and like the CLI those of AWS_CA_BUNDLE."""
+    context = ssl.create_default_context()
+    # Python 3.13 sets this flag, and then refuses the authorities of many company proxies for their form.
+    context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+    if bundle := os.environ.get("AWS_CA_BUNDLE"):
+        try:
+            context.load_verify_locations(bundle)
+        except OSError:
+            raise DownloadError(f"AWS_CA_BUNDLE names `{bundle}`, which is not a readable PEM file with certificates") from None
+    return context
+
+
 def fetch(url: str, sha256: str | None = None) -> bytes:
     """The content of an address, which has to have this digest."""
     parts = urllib.parse.urlsplit(url)
     if parts.scheme not in ("https", "file") and parts.hostname not in ("127.0.0.1", "localhost"):
         raise DownloadError(f"{url} is no address with https")
     try:
-        with urllib.request.urlopen(urllib.request.Request(url, headers=HEADERS), timeout=60) as answer:
+        with urllib.request.urlopen(urllib.request.Request(url, headers=HEADERS), timeout=60, context=tls() if parts.scheme == "https" else None) as answer:
             content: bytes = answer.read(LARGEST)
     except (OSError, http.client.HTTPException) as error:
-        raise DownloadError(f"{url} cannot be downloaded ({error}). Check the version and the connection") from None
+        advice = "Check the version and the connection"
+        if isinstance(getattr(error, "reason", None), ssl.SSLCertVerificationError):
+            advice = "Behind a proxy that inspects TLS, name the PEM file of its authority in AWS_CA_BUNDLE"
+        raise DownloadError(f"{url} cannot be downloaded ({error}). {advice}") from None
     if sha256 and (found := hashlib.sha256(content).hexdigest()) != sha256:
         raise DownloadError(f"{url} has the SHA-256 {found}, not {sha256}. Do not use it")
     return content

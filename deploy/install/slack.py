@@ -7,6 +7,8 @@ import urllib.parse
 import urllib.request
 from typing import Any
 
+from ci import install as downloads
+
 from .. import DeployError, secret
 from ..account import Account, say
 from ..onboard import Administrator
@@ -45,7 +47,7 @@ def _call(settings: Settings, token: str, method: str, **arguments: str) -> Any:
     url = f"{settings.parameters.get('SlackApiUrl', 'https://slack.com/api')}/{method}"
     request = urllib.request.Request(url, urllib.parse.urlencode(arguments).encode(), {"Authorization": f"Bearer {token}"})
     try:
-        with urllib.request.urlopen(request, timeout=30) as response:
+        with urllib.request.urlopen(request, timeout=30, context=downloads.tls()) as response:
             answer = json.load(response)
     except (OSError, ValueError) as error:
         raise DeployError(f"{url} does not answer ({type(error).__name__}). Repeat the command: it continues") from None
