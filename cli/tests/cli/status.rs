@@ -113,6 +113,22 @@ fn a_run_that_ends_between_two_requests_and_an_emptied_frozen_workspace_are_no_p
 }
 
 #[test]
+fn a_failed_run_is_no_problem_only_in_a_workspace_that_is_both_emptied_and_frozen() {
+    let failed = json!({ "id": run_id(), "status": "failed", "proposed_at": "2026-01-01T00:00:00Z" });
+    let statuses = [
+        json!({ "last_run": failed, "frozen": ["workspace"], "destroyed": true }),
+        json!({ "last_run": failed, "frozen": ["workspace"] }),
+        json!({ "last_run": failed, "destroyed": true }),
+    ];
+    let workspaces =
+        (0..).zip(statuses).map(|(at, status)| workspace(at, &format!("shop-{at}"), &[], status)).collect();
+    let status = gate(workspaces, Vec::new()).run(&["--json", "status"]).json();
+    let problems = status["problems"].as_array().unwrap().iter();
+    let failed = Vec::from_iter(problems.filter(|one| one["state"] == "failed").map(|one| &one["name"]));
+    assert_eq!(failed, ["shop-1", "shop-2"]);
+}
+
+#[test]
 fn the_page_lists_workspaces_after_those_that_they_read_and_keeps_names_as_text() {
     let layers = [("app", &[1, 2][..]), ("cluster", &[2]), ("net<script>", &[]), ("a-loop", &[4]), ("b-loop", &[3])];
     let workspaces = (0..).zip(layers).map(|(at, (name, reads))| workspace(at, name, reads, json!({}))).collect();

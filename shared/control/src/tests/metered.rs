@@ -238,15 +238,21 @@ async fn the_archive_tells_how_far_behind_it_is_what_it_lacked_and_what_was_tamp
     })
     .await;
     assert_eq!(told, [(Metric::AuditTampering, 1.0)]);
+    // An event that can still be in the stream is no gap.
+    let early = heard(async {
+        assert!(backfill(&world, &MemoryObjects::default(), at(0), at(890)).await.unwrap().written > 1);
+    })
+    .await;
+    assert_eq!(early, [(Metric::AuditGaps, 0.0)]);
     // What the stream did not bring is counted; where nothing lacks, that is told as well.
     let empty = MemoryObjects::default();
     let filled = heard(async {
-        backfill(&world, &empty, at(0), at(40)).await.unwrap();
+        backfill(&world, &empty, at(0), at(910)).await.unwrap();
     })
     .await;
     assert!(matches!(filled.as_slice(), [(Metric::AuditGaps, events)] if *events > 1.0), "{filled:?}");
     let again = heard(async {
-        backfill(&world, &empty, at(0), at(40)).await.unwrap();
+        backfill(&world, &empty, at(0), at(910)).await.unwrap();
     })
     .await;
     assert_eq!(again, [(Metric::AuditGaps, 0.0)]);

@@ -179,6 +179,20 @@ async fn what_is_no_event_comes_to_no_place_of_the_archive() {
 }
 
 #[tokio::test]
+async fn a_short_backfill_leaves_the_old_events_of_a_chain_that_has_moved() {
+    let world = World::new().await;
+    let run = world.propose(Kind::Applicable, 1).await;
+    world.to_approval(&run).await;
+    world.decide("bob", &run, Choice::Approve, at(500)).await.unwrap();
+    let (bucket, first) = (MemoryObjects::default(), event_key(&Chain::Run(run), 1));
+
+    assert!(backfill(&world, &bucket, at(400), at(600)).await.unwrap().written > 0);
+    assert!(bucket.head(&first).await.unwrap().is_none());
+    backfill(&world, &bucket, at(0), at(600)).await.unwrap();
+    assert!(bucket.head(&first).await.unwrap().is_some());
+}
+
+#[tokio::test]
 async fn the_backfill_writes_down_what_differs_and_what_the_table_lacks() {
     let (world, bucket) = (story().await, MemoryObjects::default());
     archive_all(&world, &bucket).await;
