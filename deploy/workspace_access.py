@@ -1,4 +1,4 @@
-"""Who may use a workspace's break-glass role, and whether its plan role can write: what `make onboard` asks and warns about."""
+"""The permissions of a workspace's roles, and who may use its break-glass role: what the installer offers, asks and warns about."""
 
 import contextlib
 import dataclasses
@@ -13,6 +13,32 @@ PRINCIPALS, PERMISSION_SET = "BreakGlassPrincipalArns", "BreakGlassPermissionSet
 # AWS managed policies with such a name allow changes.
 WRITES = re.compile("full_?access|administrator|power_?user|write|datascientist", re.IGNORECASE)
 _ARNS = r"arn:[a-z-]+:iam::\d{12}:(user|role)/[^\s,]+"
+
+# What the sandbox gives a workspace, and the installer suggests for a trial.
+SUGGESTED_POLICY, ALL_SECRETS = "AdministratorAccess", "*"
+
+
+def aws_policy(partition: str, name: str) -> str:
+    """The ARN of a policy that AWS manages."""
+    return f"arn:{partition}:iam::aws:policy/{name}"
+
+
+def role_parameters(partition: str, account: str, apply_policy_arn: str, secrets: list[str]) -> dict[str, str]:
+    """The parameters of a workspace's stack. `secrets` are names in Secrets Manager, which can end with `*`."""
+    # Secrets Manager ends an ARN with six random characters. A `*` in their place would also match longer names.
+    arns = [f"arn:{partition}:secretsmanager:*:{account}:secret:{name}{'' if name.endswith('*') else '-??????'}" for name in secrets]
+    policies = {"PlanPolicyArns": aws_policy(partition, "ReadOnlyAccess"), "ApplyPolicyArns": apply_policy_arn}
+    return policies | ({"PlanSecretArns": ",".join(arns)} if arns else {})
+
+
+def suggested(partition: str, account: str) -> dict[str, str]:
+    """The parameters for the suggested answers."""
+    return role_parameters(partition, account, aws_policy(partition, SUGGESTED_POLICY), [ALL_SECRETS])
+
+
+def reads_all_secrets(parameters: dict[str, str]) -> bool:
+    """Whether the plan role is not limited to named secrets."""
+    return any(arn.strip() == "*" or arn.strip().endswith(":secret:*") for arn in parameters.get("PlanSecretArns", "").split(","))
 
 
 def warnings(parameters: dict[str, str]) -> list[str]:

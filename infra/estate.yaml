@@ -19,6 +19,12 @@ Parameters:
     AllowedPattern: "|[a-z][a-z0-9]{1,15}"
     Description: Parameter GateName of the workspace's stack in the account of the control plane.
   PlanPolicyArns: {Type: CommaDelimitedList, Default: "", Description: Managed policies of this account that allow the plan role to read the managed infrastructure.}
+  PlanSecretArns:
+    Type: CommaDelimitedList
+    Default: ""
+    Description: >-
+      Secrets in Secrets Manager whose values the plan role can read, which ReadOnlyAccess does not allow. An ARN can have `*` and `?`. Plans run before any
+      review, so every proposer can get these values. See docs/guides/workspaces.md.
   ApplyPolicyArns: {Type: CommaDelimitedList, Default: "", Description: Managed policies of this account that allow the apply role and the break-glass role to change the managed infrastructure.}
   PermissionsBoundaryArn:
     Type: String
@@ -34,6 +40,7 @@ Parameters:
 Conditions:
   HasGateName: !Not [!Equals [!Ref GateName, ""]]
   HasPlanPolicies: !Not [!Equals [!Join ["", !Ref PlanPolicyArns], ""]]
+  HasPlanSecrets: !Not [!Equals [!Join ["", !Ref PlanSecretArns], ""]]
   HasApplyPolicies: !Not [!Equals [!Join ["", !Ref ApplyPolicyArns], ""]]
   HasBoundary: !Not [!Equals [!Ref PermissionsBoundaryArn, ""]]
   KeepsState: !Not [!Equals [!Ref SealedKeyArn, ""]]
@@ -64,6 +71,27 @@ Resources:
           Action: sts:SetSourceIdentity
           Condition: {StringLike: {sts:SourceIdentity: "run-??????????????????????????"}}
       ManagedPolicyArns: !If [HasPlanPolicies, !Ref PlanPolicyArns, !Ref AWS::NoValue]
+
+  PlanSecretsPolicy:
+    Type: AWS::IAM::ManagedPolicy
+    Condition: HasPlanSecrets
+    Properties:
+      ManagedPolicyName: !Sub ${WorkspaceId}-estate-plan-secrets
+      Path: /plangate/estate/plan/
+      Roles: [!Ref PlanRole]
+      PolicyDocument:
+        Version: "2012-10-17"
+        Statement:
+        - Sid: ReadNamedSecrets
+          Effect: Allow
+          Action: secretsmanager:GetSecretValue
+          Resource: !Ref PlanSecretArns
+        - Sid: OpenNamedSecrets # under a customer managed key, and nothing else under that key
+          Effect: Allow
+          Action: kms:Decrypt
+          Resource: !Sub arn:${AWS::Partition}:kms:*:*:key/*
+          Condition:
+            StringLike: {kms:ViaService: secretsmanager.*.amazonaws.com, kms:EncryptionContext:SecretARN: !Ref PlanSecretArns}
 
   ApplyRole:
     Type: AWS::IAM::Role

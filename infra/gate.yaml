@@ -3362,7 +3362,7 @@ Resources:
     Properties: {FunctionName: !Ref ConfigureFunction, Action: lambda:InvokeFunction, Principal: events.amazonaws.com, SourceArn: !GetAtt ConfigureRule.Arn}
 
   # archive: a batch that fails is halved until the failing record is alone. After twelve hours at most, that record goes to the
-  # failure queue, and the hourly backfill copies it from the table.
+  # failure queue, and a backfill copies it from the table.
   ArchiveMapping:
     Type: AWS::Lambda::EventSourceMapping
     Properties:
@@ -3378,16 +3378,27 @@ Resources:
   ArchiveFailures:
     Type: AWS::SQS::Queue
     Properties: {Tags: [{Key: "plangate:gate", Value: !Ref GateName}], QueueName: !Sub "${GateName}-archive-failures", SqsManagedSseEnabled: true, MessageRetentionPeriod: 1209600}
+  # Each comparison of an event costs a request to KMS. So the hourly backfill looks back two hours, and only the daily one three days.
   BackfillRule:
     Type: AWS::Events::Rule
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       Name: !Sub ${GateName}-backfill
       ScheduleExpression: rate(1 hour)
-      Targets: [{Id: archive, Arn: !GetAtt ArchiveFunction.Arn, Input: "{}"}]
+      Targets: [{Id: archive, Arn: !GetAtt ArchiveFunction.Arn, Input: '{"hours": 2}'}]
   BackfillPermission:
     Type: AWS::Lambda::Permission
     Properties: {FunctionName: !Ref ArchiveFunction, Action: lambda:InvokeFunction, Principal: events.amazonaws.com, SourceArn: !GetAtt BackfillRule.Arn}
+  DailyBackfillRule:
+    Type: AWS::Events::Rule
+    Properties:
+      Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
+      Name: !Sub ${GateName}-daily-backfill
+      ScheduleExpression: rate(1 day)
+      Targets: [{Id: archive, Arn: !GetAtt ArchiveFunction.Arn, Input: "{}"}]
+  DailyBackfillPermission:
+    Type: AWS::Lambda::Permission
+    Properties: {FunctionName: !Ref ArchiveFunction, Action: lambda:InvokeFunction, Principal: events.amazonaws.com, SourceArn: !GetAtt DailyBackfillRule.Arn}
 
   ExpiryRule:
     Type: AWS::Events::Rule
@@ -4174,7 +4185,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-audit-gaps
-      AlarmDescription: The audit table's stream did not deliver events to the archive. The hourly backfill has copied them. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: The audit table's stream did not deliver events to the archive. A backfill has copied them. See `plangate docs docs/operate/monitoring.md`.
       Namespace: plangate
       MetricName: AuditGaps
       Dimensions: [{Name: Gate, Value: !Ref GateName}]

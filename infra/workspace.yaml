@@ -11,7 +11,6 @@ Description: plangate, one workspace - its state, its sealed key, its roles.
 Metadata:
   Reasons: # for each statement with Resource "*", by its Sid
     GetIdentityTokens: The action has no resource. The condition names the audiences.
-    NeverApply: It denies everything while the workspace only observes.
     ConnectToTheSubnets: Lambda creates the network interfaces, whose names nobody knows before, and ec2:Describe* knows no resource. The function's own code is refused.
 
 Parameters:
@@ -30,6 +29,12 @@ Parameters:
   ExchangeBucket: {Type: String, Description: Output ExchangeBucket of the control plane's stack.}
   DocumentKeyArn: {Type: String, Description: Output DocumentKeyArn of the control plane's stack.}
   PlanPolicyArns: {Type: CommaDelimitedList, Default: "", Description: Managed policies that allow the plan role to read the managed infrastructure.}
+  PlanSecretArns:
+    Type: CommaDelimitedList
+    Default: ""
+    Description: >-
+      Secrets in Secrets Manager whose values the plan role can read, which ReadOnlyAccess does not allow. An ARN can have `*` and `?`. Plans run before any
+      review, so every proposer can get these values. See docs/guides/workspaces.md.
   ApplyPolicyArns: {Type: CommaDelimitedList, Default: "", Description: Managed policies that allow the apply role and the break-glass role to change the managed infrastructure.}
   PermissionsBoundaryArn: {Type: String, Default: "", Description: Permissions boundary of the workspace's roles. It must allow what their policies allow.}
   GateSecretArns:
@@ -145,6 +150,7 @@ Parameters:
 Conditions:
   HasGateName: !Not [!Equals [!Ref GateName, ""]]
   HasPlanPolicies: !Not [!Equals [!Join ["", !Ref PlanPolicyArns], ""]]
+  HasPlanSecrets: !Not [!Equals [!Join ["", !Ref PlanSecretArns], ""]]
   HasApplyPolicies: !Not [!Equals [!Join ["", !Ref ApplyPolicyArns], ""]]
   HasGateSecrets: !Not [!Equals [!Ref GateSecretArns, ""]]
   HasGateResources: !Not [!Equals [!Ref GateResourceArns, ""]]
@@ -750,6 +756,28 @@ Resources:
             - !Sub arn:${AWS::Partition}:ssm:*:${AWS::AccountId}:parameter/plangate/reviewer/*
             - !Sub arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/*/*
             - !Sub arn:${AWS::Partition}:iam::${AWS::AccountId}:policy/plangate/*/*
+
+  # Managed, because the inline policies of the plan role are near IAM's limit. plangate keeps no secret of its own in Secrets Manager.
+  PlanSecretsPolicy:
+    Type: AWS::IAM::ManagedPolicy
+    Condition: HasPlanSecrets
+    Properties:
+      ManagedPolicyName: !Sub ${WorkspaceId}-plan-secrets
+      Path: /plangate/plan/
+      Roles: [!Ref PlanRole]
+      PolicyDocument:
+        Version: "2012-10-17"
+        Statement:
+        - Sid: ReadNamedSecrets
+          Effect: Allow
+          Action: secretsmanager:GetSecretValue
+          Resource: !Ref PlanSecretArns
+        - Sid: OpenNamedSecrets # under a customer managed key, and nothing else under that key
+          Effect: Allow
+          Action: kms:Decrypt
+          Resource: !Sub arn:${AWS::Partition}:kms:*:*:key/*
+          Condition:
+            StringLike: {kms:ViaService: secretsmanager.*.amazonaws.com, kms:EncryptionContext:SecretARN: !Ref PlanSecretArns}
 
   # Each leads to the role of its own phase in the estate's account, and to no other; with an external id and the run's name.
   EstatePlanPolicy:

@@ -8,7 +8,7 @@ Tampering:
   metric: AuditTampering
 Gap:
   name: audit-gaps
-  description: The audit table's stream did not deliver events to the archive. The hourly backfill has copied them.
+  description: The audit table's stream did not deliver events to the archive. A backfill has copied them.
   metric: AuditGaps
   period: 3600
 ArchiveBehind:

@@ -2,7 +2,7 @@
 
 import pytest
 
-from deploy import control_planes
+from deploy import control_planes, workspace_access
 from deploy.account import Account
 from deployed import ACCOUNT, OURS, REGION, ROOT
 from local.stack import refused
@@ -10,7 +10,10 @@ from local.stack import refused
 pytestmark = pytest.mark.xdist_group("isolation")
 WIDE, MANAGER = "ws-aaaaaaaaaaaaaaaa", "ws-bbbbbbbbbbbbbbbb"
 SECRET, EVENT = "/chat/app/signing-secret", "events/isolation.json"
-ROLES = [f"plangate-{workspace}-{phase}" for workspace in (WIDE, MANAGER) for phase in ("plan", "apply")]
+POWER_USER = "ws-9999999999999999"
+# The policies that the installer offers. Plans read all secrets.
+OFFERED = {WIDE: workspace_access.SUGGESTED_POLICY, MANAGER: workspace_access.SUGGESTED_POLICY, POWER_USER: "PowerUserAccess"}
+ROLES = [f"plangate-{workspace}-{phase}" for workspace in OFFERED for phase in ("plan", "apply")]
 
 
 @pytest.fixture(scope="module")
@@ -19,9 +22,10 @@ def wide(gate):
     found = control_planes.find(account, "plangate")[0]
     assert gate.outputs["ApiId"] in found.apis
     found.parameters["SlackSigningSecretParameter"] = SECRET
-    for workspace, manages in ((WIDE, "DISABLED"), (MANAGER, "ENABLED")):
+    for workspace, policy in OFFERED.items():
+        manages = "ENABLED" if workspace == MANAGER else "DISABLED"
         gate._workspace(workspace, GateName="plangate", ManagesGate=manages, **control_planes.denials(account, [found], manages == "ENABLED"),
-                        PlanPolicyArns="arn:aws:iam::aws:policy/ReadOnlyAccess", ApplyPolicyArns="arn:aws:iam::aws:policy/AdministratorAccess")
+                        **workspace_access.role_parameters("aws", ACCOUNT, workspace_access.aws_policy("aws", policy), [workspace_access.ALL_SECRETS]))
     ssm = gate.stack.client("ssm")
     for name in (SECRET, "/shop/setting", f"/plangate/{OURS}/default-key"):
         ssm.put_parameter(Name=name, Value="x", Type="SecureString")

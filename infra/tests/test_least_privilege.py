@@ -57,6 +57,7 @@ WILDCARDS = {
     r"arn:aws:lambda:\S+:function:plangate-review-ws-\*": "review functions of workspaces",
     r"arn:aws:ssm:\S+:parameter/plangate/(reviewer/)?\$\{WorkspaceId\}(-apply)?/\*": "parameters of one workspace",
     r"arn:aws:iam::\*:role/plangate/estate/break-glass/\$\{WorkspaceId\}-break-glass": "one role in each account that the workspace maps",
+    r"arn:aws:kms:\*:\*:key/\*": "the keys of secrets and live states, which nobody names: a condition names what they open",
     r"arn:aws:ssm:\S+:parameter/plangate/ws-\*/approvers/\*": "the lists of approvers of all workspaces, for auditors",
     r"arn:aws:execute-api:\S+:\$\{ApiId\}/\$default/(GET/v1/\*|POST/v1/runs/\*/cancel)": "an agent reads what its grant allows, and cancels runs by their ids",
 }

@@ -12,7 +12,7 @@ import types
 
 import pytest
 
-from deploy import control_planes, release_bucket
+from deploy import control_planes, release_bucket, workspace_access
 from evaluated import ACCOUNT, REGION, Evaluated, Resource, Role, arn
 from tests import npm
 
@@ -50,11 +50,11 @@ def plane(stack):
     return control_planes.ControlPlane(stack.template.values, [stack.ref(name) for name, kind in stack.types.items() if kind == "ApiGatewayV2::Api"])
 
 
-def workspace(identity, own, others, manages=False):
+def workspace(identity, own, others, manages=False, **more):
     return Evaluated("workspace.yaml", f"{own.name}-{identity}", {
         "WorkspaceId": identity, "GateName": own.name, "ExchangeBucket": own.ref("ExchangeBucket"), "DocumentKeyArn": own.arn("DocumentKey"),
         "ManagesGate": "ENABLED" if manages else "DISABLED", "SignReceipts": "ENABLED", "BreakGlassPrincipalArns": EVERYBODY, "AdoptPrincipalArns": EVERYBODY,
-        **control_planes.denials(HERE, [plane(each) for each in (own, *others)], manages)})
+        **control_planes.denials(HERE, [plane(each) for each in (own, *others)], manages), **more})
 
 
 def beside_the_template(stack):
@@ -181,6 +181,33 @@ def test_no_policy_lets_another_role_than_that_of_applies_record_a_schema():
     roles = [stack.role(role, everything) for role in ("ApplyRole", "PlanRole", "BreakGlassRole")]
     allowed = simulate(roles, [schema], [(role, 0) for role in range(len(roles))])
     assert ["s3:PutObject" in actions for actions in allowed] == [True, False, False]
+
+
+@pytest.mark.parametrize(("answer", "readable"), [
+    ([], []), (["shop/key"], ["shop/key"]), (["shop/*"], ["shop/key", "shop/key-2"]), (["*"], ["shop/key", "shop/key-2", "payroll"])])
+def test_a_plan_only_reads_the_secrets_of_the_installers_answer_and_opens_nothing_else_under_their_key(answer, readable):
+    stack = workspace("ws-aaaaaaaaaaaaaaaa", gate("own"), [], **workspace_access.role_parameters("aws", ACCOUNT, "", answer))
+    policy = {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Principal": {"AWS": EVERYBODY}, "Action": "kms:*", "Resource": "*"}]}
+    key, resources = Resource("key", "kms:key", arn("kms", "key/shared"), policy=policy), []
+    for name in ("shop/key", "shop/key-2", "payroll"):
+        secret = Resource(name, "secretsmanager:Secret", arn("secretsmanager", f"secret:{name}-a1B2c3"))
+        context = {"kms:EncryptionContext:SecretARN": secret.arn}
+        through = {**context, "kms:ViaService": f"secretsmanager.{REGION}.amazonaws.com"}
+        resources += [secret, dataclasses.replace(key, name=name, context=through), dataclasses.replace(key, context=context)]
+    allowed = simulate([stack.role("PlanRole", [])], resources, [(0, index) for index in range(len(resources))])
+    assert [(each.name, actions) for each, actions in zip(resources, allowed, strict=True) if actions] == [
+        (name, [action]) for name in readable for action in ("secretsmanager:GetSecretValue", "kms:Decrypt")]
+
+
+def test_all_secrets_are_none_of_plangates():
+    own = gate("own")
+    stack, neighbour = (workspace(identity, own, [], PlanSecretArns="*") for identity in ("ws-aaaaaaaaaaaaaaaa", "ws-cccccccccccccccc"))
+    context = {"kms:ViaService": f"secretsmanager.{REGION}.amazonaws.com", "kms:EncryptionContext:SecretARN": arn("secretsmanager", "secret:any-a1B2c3")}
+    keys = [each for each in (*own.resources(), *neighbour.resources()) if each.kind == "kms:key"]
+    resources = [*with_services(keys), *(dataclasses.replace(each, context=context) for each in keys), *beside_the_template(own)]
+    roles = [each.role("PlanRole", []) for each in (stack, workspace("ws-aaaaaaaaaaaaaaaa", own, []))]
+    with_all, without = (simulate([role], resources, [(0, index) for index in range(len(resources))]) for role in roles)
+    assert with_all == without
 
 
 def test_the_fullest_lists_fit_into_the_inline_policies_of_each_role():
