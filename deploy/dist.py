@@ -121,14 +121,15 @@ def take(source: str | None, architecture: str) -> tuple[Release, str | None]:
             shutil.copytree(folder, package.OUT)
     else:
         published = downloads.Published.release(source if source and "://" in source else folder.as_uri())
-        _unpack(published.file(rf"plangate-.*-aws-{architecture}\.tar\.gz"), package.OUT)
+        unpack(published.file(rf"plangate-.*-aws-{architecture}\.tar\.gz"), package.OUT)
         downloads.write_program(PROGRAM, downloads.command_line(published))
         return Release.load(package.OUT), published.pinned
     downloads.write_program(PROGRAM, program(release).read_bytes())
     return release, source
 
 
-def _unpack(packed: bytes, folder: pathlib.Path) -> None:
+def unpack(packed: bytes, folder: pathlib.Path) -> None:
+    """Replaces `folder` with the files of the archive that `add` has written."""
     shutil.rmtree(folder, ignore_errors=True)
     folder.mkdir(parents=True)
     with tarfile.open(fileobj=io.BytesIO(packed)) as archive:

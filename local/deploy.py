@@ -20,7 +20,7 @@ import sys
 
 from deploy import image, key_import, private_key, release
 
-from . import own_tmp, profiles, programs, tools
+from . import own_tmp, profiles, programs, released, tools
 from .slack import CHANNEL
 from .stack import ACCOUNT, REGION, ROOT, Stack, StackError
 
@@ -176,6 +176,12 @@ def binary(name, profile):
     return path
 
 
+def uses_this_version() -> bool:
+    """Whether the binaries are this checkout's own, or those that local/released.py has unpacked for it."""
+    named = os.environ.get("PLANGATE_PROGRAMS")
+    return not named or pathlib.Path(named).parent == released.FOLDER
+
+
 def function_command(function, profile):
     """What starts a function: its own program from the folder PLANGATE_PROGRAMS, otherwise the program that contains every function, with its name."""
     if os.environ.get("PLANGATE_PROGRAMS"):
@@ -225,7 +231,7 @@ def build_image(stack, outputs, engines, profile, provider_mirror=None, limits=N
         outputs, REGION, [dataclasses.asdict(engine) for engine in engines], image.order_keys(outputs, stack.client("kms"), retired), limits,
         endpoint_url=stack.endpoint, provider_mirror=str(provider_mirror) if provider_mirror else None, work_root=str(work), engine_user=user)
     # The runners of earlier releases refuse this setting. An engine of the image can be a script that starts an installed one.
-    if not os.environ.get("PLANGATE_PROGRAMS") and own_tmp.provide(stack.directory, [*needed, *installed_engines()]):
+    if uses_this_version() and own_tmp.provide(stack.directory, [*needed, *installed_engines()]):
         configuration["temporary_folder"] = str(own_tmp.TMP)
     (directory / "runner.json").write_text(json.dumps(configuration, indent=2) + "\n")
     return directory

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Says what is missing on this machine, and how to get it; silent if all is there. If only an engine is missing, it installs one.
-# With the argument `python` or `rust`, it checks only that.
+# With the argument `python` or `rust`, it checks only that. With `engine`, it checks everything but the compilers.
 set -u
 missing=0
 need() {
@@ -30,15 +30,17 @@ fi
 
 [ "${1:-}" != python ] || exit $missing
 
-if command -v rustc >/dev/null 2>&1 && command -v cargo >/dev/null 2>&1; then
+if [ "${1:-}" = engine ]; then
+    :
+elif command -v rustc >/dev/null 2>&1 && command -v cargo >/dev/null 2>&1; then
     # Debian's own Rust is older than the version that Cargo.toml names, and cargo then fails on the manifest.
     wanted=$(sed -n 's/^rust-version = "\(.*\)"/\1/p' "$(dirname "$0")/../Cargo.toml")
     found=$(rustc --version | cut -d ' ' -f 2)
     reaches "$wanted" "$found" || need "Rust $wanted or newer (rustc is $found)" "rustup update stable; without rustup: https://rustup.rs, then a new shell"
 else
-    need "Rust (cargo)" "https://rustup.rs, then a new shell"
+    need "Rust (cargo)" "https://rustup.rs, then a new shell. make demo and make up need none with RELEASE=URL"
 fi
-command -v cc >/dev/null 2>&1 || need "a C compiler (cc), for TLS and zstd" "Debian and Ubuntu: sudo apt-get install build-essential"
+[ "${1:-}" = engine ] || command -v cc >/dev/null 2>&1 || need "a C compiler (cc), for TLS and zstd" "Debian and Ubuntu: sudo apt-get install build-essential"
 
 [ "${1:-}" != rust ] || exit $missing
 

@@ -16,14 +16,14 @@ PYTHON = f"""exec '{sys.executable}' -c "import sys; {{}}; exec(sys.argv[1])" "$
 COMPLETE = {"rustc": "echo 'rustc 1.99.0 (0 2026-01-01)'", "cargo": "", "cc": "", "python3": PYTHON.format("pass"), "tofu": "echo 'OpenTofu v1.10.0'"}
 
 
-def missing(folder: pathlib.Path, programs: dict[str, str], **environment: str) -> str:
+def missing(folder: pathlib.Path, programs: dict[str, str], *arguments: str, **environment: str) -> str:
     """What the script says on a machine with these programs alone. It fails exactly if it says something."""
     for name in TOOLS:
         (folder / name).symlink_to(os.path.realpath(shutil.which(name) or name))
     for name, script in programs.items():
         (folder / name).write_text(f"#!/bin/sh\n{script}\n")
         (folder / name).chmod(0o755)
-    done = subprocess.run([ROOT / "local/prerequisites.sh"], env={"PATH": str(folder), **environment}, capture_output=True, text=True, timeout=60)
+    done = subprocess.run([ROOT / "local/prerequisites.sh", *arguments], env={"PATH": str(folder), **environment}, capture_output=True, text=True, timeout=60)
     assert (done.stdout, done.returncode) == ("", int(bool(done.stderr))), done
     return done.stderr
 
@@ -35,6 +35,11 @@ def test_it_is_silent_on_a_complete_machine(tmp_path):
 def test_it_names_everything_that_an_empty_machine_lacks(tmp_path):
     said = missing(tmp_path, {})
     assert [line.split()[1] for line in said.splitlines() if line.startswith("missing:")] == ["Python", "Rust", "a"], said
+
+
+@pytest.mark.parametrize(("version", "is_refused"), [("1.10.0", False), ("1.9.1", True)])
+def test_the_sandbox_of_a_release_needs_an_engine_and_no_compiler(tmp_path, version, is_refused):
+    assert bool(missing(tmp_path, {"python3": COMPLETE["python3"], "tofu": f"echo 'OpenTofu v{version}'"}, "engine")) == is_refused
 
 
 def test_it_installs_an_engine_if_there_is_none_and_fails_if_that_fails(tmp_path):
