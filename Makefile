@@ -50,18 +50,28 @@ review: prerequisites ## show the findings and the redacted diff of your own PLA
 	@plans=("$${PLAN:-}"); [ -e "$${plans[0]}" ] || plans=($${PLAN:+$${PLAN/#\~/$$HOME}}); \
 		"$${CARGO_TARGET_DIR:-target}/quick/plangate-review" $(OPTIONS) $${plans[@]+"$${plans[@]}"}
 
+# With RELEASE, the sandbox runs the binaries of that release, and nothing is compiled.
+SANDBOX := $(if $(RELEASE),setup,ready)
+USE_RELEASE = $(if $(RELEASE),PLANGATE_PROGRAMS=$$($(PYTHON) -m local.released "$(RELEASE)"); export PLANGATE_PROGRAMS;)
+demo up: ONLY_NEEDS := $(if $(RELEASE),engine)
+workspace down: ONLY_NEEDS := python
+
 .PHONY: demo
-demo: ready ## play a routine change, a dangerous one, a stale plan and an audit on this machine; ALL=1 adds further chapters
-	@$(PYTHON) -m local.demo $(if $(call on,ALL),--all)
+demo: $(SANDBOX) ## play a routine change, a dangerous one, a stale plan and an audit on this machine; ALL=1 adds further chapters, RELEASE=URL needs no Rust
+	@$(USE_RELEASE) $(PYTHON) -m local.demo $(if $(call on,ALL),--all)
 
 .PHONY: up
-up: ready ## start plangate on this machine, and print the commands to use it; with REVIEW=1, changes of its rules need a second person
-	@$(PYTHON) -m local.play up
+up: $(SANDBOX) ## start plangate on this machine, and print the commands to use it; with REVIEW=1, changes of its rules need a second person. RELEASE as for demo
+	@$(USE_RELEASE) $(PYTHON) -m local.play up
 	@$(if $(call on,REVIEW),$(PYTHON) -m local.play review)
 
 .PHONY: workspace
 workspace: setup ## add the workspace NAME to what `make up` started, for a configuration of your own; with PULL_REQUESTS=1, pull requests change it
 	@$(PYTHON) -m local.play workspace "$(NAME)" $(if $(call on,PULL_REQUESTS),--pull-requests)
+
+.PHONY: workspaces
+workspaces: setup ## create or update the workspaces of SETTINGS (deploy.json) in what `make up` started, as the installer does in an account
+	@$(PYTHON) -m local.workspaces $(settings)
 
 .PHONY: down
 down: setup ## stop what `make up` started, and delete its data
@@ -182,8 +192,16 @@ test-upgrade: published-release setup build provider ## build each published rel
 	@UPGRADE_FROM="$(RELEASE)" $(PYTHON) -m pytest -o pythonpath="tests/e2e deploy/tests" tests/upgrade
 
 .PHONY: test-release
-test-release: setup build provider dist ## build a release, run the corpus and the vectors on its binaries, start them in an empty root, and install it on the emulator
+test-release: setup build provider real-tools dist ## build a release, test its binaries, install it on the emulator, and run its images under runc; needs root
 	@$(PYTHON) -m pytest deploy/tests/test_built_release.py
+	@cargo test --locked --workspace --test rules -- --ignored ends_at_the_time_limit
+	@$(PYTHON) -m tests.corpus.everyday.other_providers kubernetes
+	@$(PYTHON) -c 'from deploy.container import tools; tools.download("amd64")'
+	@$(REAL) $(PYTHON) -m pytest deploy/tests/test_containers.py
+
+.PHONY: test-arm
+test-arm: setup ## build the runner and one function for ARM without optimization, and start them and the tools image's programs under qemu-user
+	@$(PYTHON) -m pytest deploy/tests/test_arm.py
 
 .PHONY: test-review-install
 test-review-install: setup real-tools ## install `plangate-review` from this repository's last commit, and review a plan of each engine with it

@@ -34,7 +34,7 @@ jobs:
           - {runner: ubuntu-24.04, target: x86_64-unknown-linux-gnu}
           - {runner: ubuntu-24.04-arm, target: aarch64-unknown-linux-gnu}
           - {runner: macos-15, target: aarch64-apple-darwin}
-          - {runner: macos-15, target: x86_64-apple-darwin}
+          - {runner: macos-15-intel, target: x86_64-apple-darwin}
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 90
     env:
@@ -50,6 +50,11 @@ jobs:
           python-version: "3.12"
       - run: rustup update stable && rustup target add "$TARGET"
       - run: make dist
+      - name: The binaries start, and evaluate rules
+        run: python3 -m tests.smoke target/dist
+      - name: Rules have a time limit, which is their only limit on macOS
+        if: runner.os == 'macOS'
+        run: cargo test --locked --package plangate-rules --test rules -- --ignored ends_at_the_time_limit
       - uses: actions/upload-artifact@v4
         with:
           name: ${{ matrix.target }}
@@ -61,7 +66,9 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     permissions:
+      attestations: write
       contents: write
+      id-token: write
     steps:
       - uses: actions/checkout@v4
         with:
@@ -72,6 +79,9 @@ jobs:
           merge-multiple: true
       - name: Add the site, the installer and the checksums
         run: make dist CHECKSUMS=1
+      - uses: actions/attest-build-provenance@v3
+        with:
+          subject-path: target/dist/*
       - name: A draft, which a maintainer publishes with its notes
         env:
           GH_TOKEN: ${{ github.token }}

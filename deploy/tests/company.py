@@ -32,7 +32,7 @@ class Proxy(socketserver.ThreadingTCPServer):
 
     def __init__(self, folder):
         super().__init__(("127.0.0.1", 0), Tunnel)
-        self.context = make_certificates(folder, f"DNS:*.{DOMAIN},DNS:*.execute-api.{DOMAIN},IP:0.0.0.0")
+        self.context = make_certificates(folder, f"DNS:*.{DOMAIN},DNS:deb.debian.org,IP:0.0.0.0")
         self.authority, self.url = str(folder / "authority.pem"), f"http://127.0.0.1:{self.server_address[1]}"
         self.ports = {}
         # The host and the head of each CONNECT request.

@@ -40,8 +40,6 @@ def accept_tls(server, context):
         request = context.wrap_socket(server.accept()[0], server_side=True).recv(4096).decode(errors="replace")
     except OSError:
         request = None
-        # A program that has refused the certificate prints why before it tries again.
-        server.accept()
     seen.put({"name": names[0], "request": request})
 
 
@@ -68,9 +66,15 @@ def main(root, variables, command):
     threading.Thread(target=accept_tls, args=[socket.create_server(("127.0.0.1", 443)), context], daemon=True).start()
     threading.Thread(target=invocations.serve_forever, daemon=True).start()
     program = subprocess.Popen(["/usr/sbin/chroot", root, *command], env=variables, stdout=sys.stderr)
-    while program.poll() is None or not seen.empty():
+    has_ended = False
+    while not has_ended:
+        has_ended = program.poll() is not None
         with contextlib.suppress(queue.Empty):
-            print(json.dumps(seen.get(timeout=0.1)))
+            connection = seen.get(timeout=1)
+            # A program that has refused the certificate prints why, and ends.
+            if connection["request"] is None:
+                program.wait()
+            print(json.dumps(connection))
             return
 
 

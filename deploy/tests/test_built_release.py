@@ -11,6 +11,7 @@ import zipfile
 
 import pytest
 
+import company
 import empty_root
 import installer
 import served
@@ -20,6 +21,7 @@ from deploy.release import ROOT, Release
 from local.deploy import binary
 from local.slack import Slack
 from local.stack import ACCOUNT, REGION, Stack
+from tests import smoke
 from tests.corpus import table
 
 ADDRESS = f"https://aws.{empty_root.DOMAIN}"
@@ -34,13 +36,7 @@ def release():
 @pytest.fixture
 def root(tmp_path):
     """A root whose only certificate authority has signed the certificate of the server."""
-    def make_certificate(name, *options):
-        subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", f"/CN={name}",
-                        "-keyout", f"{name}.key", "-out", f"{name}.pem", *options], cwd=tmp_path, check=True, capture_output=True)
-
-    make_certificate("authority")
-    make_certificate("server", "-CA", "authority.pem", "-CAkey", "authority.key", "-addext", "basicConstraints=CA:FALSE",
-                     "-addext", f"subjectAltName=DNS:aws.{empty_root.DOMAIN}")
+    company.make_certificates(tmp_path, f"DNS:aws.{empty_root.DOMAIN}")
     root = tmp_path / "root"
     for folder in ("proc", "etc/ssl/certs", "work"):
         (root / folder).mkdir(parents=True)
@@ -94,29 +90,65 @@ def test_every_program_is_static(release):
 
 def test_the_runner_reaches_aws_by_dns_and_tls_from_an_empty_root(release, root):
     shutil.copy(release.folder / "plangate-runner", root)
+    check_runner(root)
+
+
+def check_runner(root, *emulator):
     outputs = {"ExchangeBucket": "exchange", "DocumentKeyArn": f"arn:aws:kms:{REGION}:{ACCOUNT}:key/1"}
     engines = [{"name": "opentofu", "version": "1.11.5", "path": "/tofu", "sha256": "0" * 64}]
     public_key = subprocess.check_output(["openssl", "pkey", "-in", root.parent / "server.key", "-pubout"], text=True)
     keys = [{"key_id": f"arn:aws:kms:{REGION}:{ACCOUNT}:key/2", "public_key_pem": public_key, "state": "accepted"}]
     (root / "runner.json").write_text(json.dumps(image.configuration(outputs, REGION, engines, keys, endpoint_url=ADDRESS, work_root="/work")))
     task = {"PLANGATE_WORKSPACE": f"ws-{1:016}", "PLANGATE_RUN": f"run-{1:026}", "PLANGATE_PHASE": "plan"}
-    assert "AWS4-HMAC-SHA256" in first_connection(root, task, "/plangate-runner")["request"]
+    assert "AWS4-HMAC-SHA256" in first_connection(root, task, *emulator, "/plangate-runner")["request"]
 
 
 def test_a_function_reaches_aws_by_dns_and_tls_from_an_empty_root(release, root):
     with zipfile.ZipFile(release.folder / "project.zip") as archive:
         pathlib.Path(archive.extract("bootstrap", root)).chmod(0o755)
+    check_function(root)
+
+
+def check_function(root, *emulator):
     variables = {"AWS_LAMBDA_RUNTIME_API": empty_root.RUNTIME_API, "AWS_LAMBDA_FUNCTION_NAME": "project", "AWS_LAMBDA_FUNCTION_MEMORY_SIZE": "128",
                  "AWS_LAMBDA_FUNCTION_VERSION": "1", "AWS_ENDPOINT_URL": ADDRESS, "PLANGATE_TABLE": "table", "PLANGATE_AUDIT_TABLE": "audit",
                  "PLANGATE_BUCKET": "exchange"}
-    assert "DynamoDB_20120810" in first_connection(root, variables, "/bootstrap")["request"]
+    assert "DynamoDB_20120810" in first_connection(root, variables, *emulator, "/bootstrap")["request"]
 
 
 def test_the_command_line_resolves_a_name_and_checks_the_certificate_in_an_empty_root(release, root, capfd):
-    """For the API, it trusts only the public authorities that it brings."""
     shutil.copy(release.folder / "plangate", root)
+    assert "GET /v1/workspaces" in first_connection(root, {"PLANGATE_API": ADDRESS}, "/plangate", "workspace", "list")["request"]
+    (root / "etc/ssl/certs/ca-certificates.crt").unlink()
     assert first_connection(root, {"PLANGATE_API": ADDRESS}, "/plangate", "workspace", "list")["request"] is None
-    assert "invalid peer certificate: UnknownIssuer" in capfd.readouterr().err
+    assert "certificate is from an unknown authority" in capfd.readouterr().err
+
+
+def test_the_smoke_test_of_the_release_workflow_passes():
+    smoke.check(dist.OUT)
+
+
+@pytest.fixture
+def without_rust(tmp_path):
+    """Runs a command in the checkout, on a machine without compilers and without a build."""
+    for name in ("cargo", "rustc", "cc"):
+        (tmp_path / name).write_text("#!/bin/sh\nexit 1\n")
+        (tmp_path / name).chmod(0o755)
+    variables = {name: value for name, value in os.environ.items() if not name.startswith("MAKE")} | {
+        "PATH": f"{tmp_path}:{os.environ['PATH']}", "CARGO_TARGET_DIR": str(tmp_path), "PLANGATE_STACK": f"released-{os.getpid()}"}
+    return lambda command: subprocess.run(["bash", "-ec", command], cwd=ROOT, env=variables, stdout=subprocess.PIPE, text=True, check=True).stdout
+
+
+@pytest.mark.stack
+def test_the_demo_of_a_release_needs_no_rust(without_rust):
+    assert "All checks have passed." in without_rust(f"make demo RELEASE={dist.OUT}")
+
+
+@pytest.mark.stack
+def test_the_sandbox_of_a_release_needs_no_rust_and_keeps_its_binaries(release, without_rust):
+    printed = without_rust(f"""trap 'make down' EXIT; make up RELEASE={dist.OUT}; make workspace NAME=network
+        eval "$(make -s as-alice)"; plangate --version; plangate propose examples/shop --workspace shop --watch || test $? = 8""")
+    assert release.manifest["revision"][:8] in printed
 
 
 @pytest.mark.stack
@@ -133,7 +165,8 @@ def test_four_commands_lead_from_an_empty_folder_to_a_change_approved_in_slack(r
         clone.variables.update(SLACK_API_URL=slack.api)
         clone.types(f"{program} --pause 0.2 --release {address}", [
             ("AWS region", ""), ("trial or production", ""), ("Engine", f"{clone.engine.name} {clone.engine.version}"), ("first workspace", ""),
-            ("IAM policy", "PowerUserAccess"), ("Rule sets", ""), ("Slack channel", "#changes"), ("in the console", "no"), ("drift in the console", "no"),
+            ("IAM policy for", ""), ("Secrets that", ""), ("Rule sets", ""), ("Add bash", ""), ("for alarms", ""),
+            ("Slack channel", "#changes"), ("in the console", "no"), ("drift in the console", "no"),
             ("the administrators", "alice bob"), ("set of alice", "alice"), ("address of alice", "alice@example.com"), ("set of bob", "bob"),
             ("address of bob", "bob@example.com"), ("Carry this out?", "yes"), ("Signing Secret", slack.secret), ("OAuth Token", slack.token)])
         gate = clone.stacks()["plangatetrial"]

@@ -1,8 +1,9 @@
-"""Installs the providers of the workspaces in others/ from conda-forge. The recording cannot, because it runs without a network."""
+"""Installs the providers of the workspaces in others/, or only the named ones, from conda-forge. The recording has no network."""
 
 import pathlib
 import shutil
 import subprocess
+import sys
 import tempfile
 
 # Each workspace has the name of its provider.
@@ -11,7 +12,7 @@ MIRROR = pathlib.Path(__file__).resolve().parents[3] / "target/corpus-providers"
 
 
 def main() -> None:
-    packages = [f"terraform-provider-{name}={version}" for name, version in VERSIONS.items()]
+    packages = [f"terraform-provider-{name}={version}" for name, version in VERSIONS.items() if name in (sys.argv[1:] or VERSIONS)]
     with tempfile.TemporaryDirectory() as work:
         prefix = pathlib.Path(work) / "prefix"
         create = ["micromamba", "create", "--yes", "--quiet", "--override-channels", "--channel", "conda-forge"]

@@ -68,6 +68,21 @@ fn rules_have_a_depth_limit_and_an_output_limit() {
     assert_eq!(many.len(), 500, "many are all counted");
 }
 
+/// On macOS, this is the only limit of the process. The release workflow runs the test there.
+#[test]
+#[ignore = "waits 20 seconds: `make test-release` runs it"]
+fn a_process_that_never_responds_ends_at_the_time_limit() {
+    use std::os::unix::fs::PermissionsExt as _;
+
+    let program = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("rules-without-a-response");
+    std::fs::write(&program, "#!/bin/sh\nexec /bin/sleep 300\n").unwrap();
+    std::fs::set_permissions(&program, std::fs::Permissions::from_mode(0o755)).unwrap();
+
+    let began = std::time::Instant::now();
+    assert_eq!(Sandbox::of(program).evaluate(&rules("deny contains 1"), b"{}"), None);
+    assert!((20..120).contains(&began.elapsed().as_secs()), "{:?}", began.elapsed());
+}
+
 #[test]
 fn another_program_returns_no_result() {
     assert_eq!(Sandbox::of("/nowhere/to/be/found".into()).evaluate(&rules("deny contains 1"), b"{}"), None);
