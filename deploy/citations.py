@@ -12,8 +12,13 @@ def remember(message: str) -> None:
     _cited.extend(re.findall(r"(?<![\w/])docs/[a-z/-]+\.md", message))
 
 
+def forget() -> None:
+    """What follows has nothing to do with the pages that were cited so far."""
+    _cited.clear()
+
+
 def hint() -> str | None:
     """Where the page is that was cited last, if one was since the last call."""
     files = [PAGES / path for path in _cited if (PAGES / path).is_file()]
-    _cited.clear()
+    forget()
     return f"to read the page, open {files[-1]}" if files else None

@@ -6,7 +6,7 @@ import sys
 
 from . import destroy, errors, github_app, secret
 from .install import __main__ as install
-from .install import removal
+from .install import removal, workspace_removal
 from .prove import __main__ as prove
 from .try_out import __main__ as try_out
 
@@ -15,6 +15,7 @@ STEPS = {
     "github-app": (github_app.main, "register the GitHub App, or import its private key"),
     "try-out": (try_out.main, "play a sample run"),
     "prove": (prove.main, "try each assumption about AWS with a trial, and remove it"),
+    "remove-workspace": (workspace_removal.main, "remove the roles of a deleted workspace; its state, key and audit stay"),
     "uninstall": (removal.main, "remove a trial with all its data"),
     "destroy": (destroy.main, "delete the stacks; state, audit and keys stay"),
 }
@@ -28,7 +29,7 @@ def main() -> None:
         parser = argparse.ArgumentParser(prog=f"plangate-install {name}", description=description)
     else:
         run = install.main
-        steps = "".join(f"\n  {name:<12}{description}" for name, (_, description) in STEPS.items())
+        steps = "".join(f"\n  {name:<18}{description}" for name, (_, description) in STEPS.items())
         parser = argparse.ArgumentParser(prog="plangate-install", description="Installs plangate, or brings it to the settings and a release.",
                                          epilog=f"further steps, as the first argument:{steps}", formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--settings", type=pathlib.Path, default="deploy.json", metavar="FILE", help="default: deploy.json")

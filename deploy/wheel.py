@@ -11,6 +11,8 @@ from .places import PACKED_PAGES, ROOT
 NAME = "plangate_install"
 # `aws login` needs crt.
 LIBRARIES = ("boto3", "botocore[crt]", "cryptography", "pyelftools", "pyyaml")
+# The manual uses these as $PLANGATE_FILES/NAME.
+NAMED_IN_PAGES = ("examples/shop/main.tf", "infra/agent.yaml", "infra/estate.yaml", "infra/witness-copy.yaml")
 
 
 def version(root: pathlib.Path = ROOT) -> str:
@@ -34,9 +36,10 @@ def _record(name: str, content: bytes) -> str:
 
 def build_wheel(wheel_directory: str, config_settings: object = None, metadata_directory: object = None) -> str:
     """Writes the wheel, and returns its name. PEP 517 names the arguments."""
-    sources = [path.relative_to(ROOT) for path in (ROOT / "ci/install.py", *sorted((ROOT / "deploy").rglob("*.py")))]
+    sources = [path.relative_to(ROOT) for path in (ROOT / "ci/install.py", ROOT / "deploy/container/tools.lock", *sorted((ROOT / "deploy").rglob("*.py")))]
     files = {str(path): (ROOT / path).read_bytes() for path in sources if "tests" not in path.parts}
-    files |= {f"{PACKED_PAGES}/{page.relative_to(ROOT)}": page.read_bytes() for page in sorted((ROOT / "docs").rglob("*.md"))}
+    carried = [*sorted((ROOT / "docs").rglob("*.md")), *(ROOT / name for name in NAMED_IN_PAGES)]
+    files |= {f"{PACKED_PAGES}/{file.relative_to(ROOT)}": file.read_bytes() for file in carried}
     info = f"{NAME}-{version()}.dist-info"
     files[f"{info}/LICENSE"] = (ROOT / "LICENSE").read_bytes()
     files[f"{info}/METADATA"] = _metadata().encode()

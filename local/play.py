@@ -17,14 +17,16 @@ import subprocess
 import sys
 import types
 
+from deploy import workspace_access
+
 from . import deploy, github_beside, profiles, shop, tools
 from .stack import ACCOUNT, ROOT, Stack, StackError
 
 # Tests start theirs under another name, beside that of a developer.
 NAME = os.environ.get("PLANGATE_STACK", "play")
 READ_ONLY, ADMINISTRATOR = "arn:aws:iam::aws:policy/ReadOnlyAccess", "arn:aws:iam::aws:policy/AdministratorAccess"
-# What plans need beyond ReadOnlyAccess: the provider reads the secrets that it manages.
-READ_SECRETS = {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": ["secretsmanager:GetSecretValue", "kms:Decrypt"], "Resource": "*"}]}
+# The same as the installer suggests for a trial, so that the sandbox hides no missing permission.
+ROLES = workspace_access.suggested("aws", ACCOUNT)
 
 # The emulator asks for this besides the trust of the role.
 ADOPT = {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": "sts:AssumeRole", "Resource": "arn:aws:iam::*:role/plangate/adopt/*"}]}
@@ -108,7 +110,7 @@ def up():
             stack, engine=deploy.confined_engine(stack), provider_mirror=mirror and os.path.abspath(mirror), say=say, slack=slack, github=github)
         workspace = plangate(gate, "workspace", "new-id")["id"]
         say(f"deploying infra/workspace.yaml for the workspace {workspace}")
-        outputs = gate.workspace(workspace)
+        outputs = gate.workspace(workspace, **ROLES)
         gate.secret(outputs, "database_password", f"sesame-{secrets.token_hex(12)}")
         for person in shop.PEOPLE:
             gate.person(person)
@@ -118,7 +120,8 @@ def up():
         add_pipeline(gate)
         known = {
             "outputs": gate.outputs, "administrator": gate.administrator, "engine": dataclasses.asdict(gate.engine),
-            "mirror": mirror and os.path.abspath(mirror), "workspace": workspace, "slack": slack.api.removesuffix("/api"), "github": github.page}
+            "mirror": mirror and os.path.abspath(mirror), "workspace": workspace, "slack": slack.api.removesuffix("/api"), "github": github.page,
+            "programs": os.environ.get("PLANGATE_PROGRAMS")}
         (stack.directory / "gate.json").write_text(json.dumps(known))
     except BaseException:
         stack.stop()
@@ -143,6 +146,8 @@ def running() -> deploy.Gate:
     """The gate of the running stack."""
     stack = Stack.load(NAME)
     known = json.loads((stack.directory / "gate.json").read_text())
+    if known.get("programs"):  # `make up RELEASE=...`
+        os.environ.setdefault("PLANGATE_PROGRAMS", known["programs"])
     return deploy.Gate(stack, "plangate", known["outputs"], deploy.Engine(**known["engine"]), known["administrator"])
 
 
@@ -154,8 +159,7 @@ def add_workspace(name: str, pull_requests: bool = False) -> None:
         raise StackError(f"there is a workspace `{name}` already; choose another NAME")
     workspace = plangate(gate, "workspace", "new-id")["id"]
     say(f"deploying infra/workspace.yaml for the workspace {workspace}")
-    read_secrets = gate.stack.client("iam").create_policy(PolicyName=f"{workspace}-read-secrets", PolicyDocument=json.dumps(READ_SECRETS))["Policy"]["Arn"]
-    outputs = gate.workspace(workspace, [READ_ONLY, read_secrets], [ADMINISTRATOR], AdoptPrincipalArns=gate.administrator)
+    outputs = gate.workspace(workspace, **ROLES, AdoptPrincipalArns=gate.administrator)
     gate.stack.client("iam").put_role_policy(RoleName="administrator", PolicyName="adopt", PolicyDocument=json.dumps(ADOPT))
     for kind, identity, spec in shop.documents(gate, workspace, outputs):
         if kind == "workspace":

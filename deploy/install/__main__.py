@@ -4,13 +4,11 @@ import argparse
 import fcntl
 import os
 
-from ci.install import architecture
-
 from .. import DeployError, dist, errors
 from ..account import Account, say
 from ..places import WORK
 from ..settings import are_begun, load, parser_for_make, read, save
-from . import questions
+from . import processors, questions
 from .answers import Answers
 from .steps import Options, install
 
@@ -31,7 +29,8 @@ def main(parser: argparse.ArgumentParser) -> None:
     except BlockingIOError:
         raise DeployError("another installation runs in this folder: wait for it") from None
     if not arguments.settings.exists() or are_begun(arguments.settings):
-        dist.require(arguments.release, architecture())
+        dist.require(arguments.release, processors.of_release(arguments.release))
+        processors.require_command_line(arguments.release)
         answers = Answers(arguments.settings)
         begun = read(arguments.settings) if arguments.settings.exists() else {}
         save(questions.settings(answers.ask, begun), arguments.settings)

@@ -4,6 +4,7 @@ import json
 import pathlib
 import re
 
+from .. import citations
 from ..account import say
 
 # For a question that can stay open. Enter alone would take the earlier answer.
@@ -34,6 +35,7 @@ class Answers:
                 if re.fullmatch(pattern, spelling):
                     self.earlier[question] = spelling
                     self.path.write_text(json.dumps(self.earlier))
+                    citations.forget()
                     return spelling
             say(f"  {form}")
 

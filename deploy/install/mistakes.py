@@ -49,5 +49,7 @@ def find(account: Account, settings: Settings, journal: Journal, workspaces: lis
             if each.document and each.told.get(field, each.document[field]) != each.document[field]:
                 yield f"{each.name}: its {field} stays `{each.document[field]}`, because the settings give only the first: see `plangate workspace`", False
         yield from ((f"{each.name}: {warning}", False) for warning in workspace_access.warnings(parameters))
+        if not settings.trial and workspace_access.reads_all_secrets(parameters):
+            yield f"{each.name}: its plans can read every secret before any review: name its own in `PlanSecretArns`", False
         attached |= {arn.strip() for name in ("PlanPolicyArns", "ApplyPolicyArns") for arn in parameters.get(name, "").split(",")}
     yield from ((f"IAM has no policy {arn}", False) for arn in sorted(attached) if arn and _is_missing(account, "get_policy", PolicyArn=arn))

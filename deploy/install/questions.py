@@ -8,7 +8,7 @@ from typing import Any
 
 from ci.install import DEFAULT_ENGINE, VERSION
 
-from .. import DeployError, changes, errors
+from .. import DeployError, changes, errors, workspace_access
 from ..account import Account, say
 from ..preflight import network
 from ..settings import ACTIONS, NAME, REGION, RULE_SETS, STACK, Settings, parse
@@ -38,15 +38,16 @@ def settings(ask: Ask, written: dict[str, Any]) -> Settings:
     workspaces = parse(begun).workspaces or _first_workspace(ask)
     known = parse({**begun, "workspaces": workspaces})
     engines = sorted({(known.workspace(name)["engine"]["name"], known.workspace(name)["engine"]["version"]) for name in workspaces})
-    inherited = known.workspace_defaults.get("parameters", {})
-    if without := [each for each in workspaces.values() if "ApplyPolicyArns" not in inherited | each.get("parameters", {})]:
-        policies = {"PlanPolicyArns": f"arn:{account.partition}:iam::aws:policy/ReadOnlyAccess", "ApplyPolicyArns": _policy(account, ask)}
-        for each in without:
-            each["parameters"] = {name: arn for name, arn in policies.items() if name not in inherited} | each.get("parameters", {})
-    if "reviewer" not in known.workspace_defaults and (sets := _rule_sets(ask)):
-        for each in workspaces.values():
-            each.setdefault("reviewer", {"binding": "rules", "sets": sets})
-            each.setdefault("automatic_approval", True)
+    # With several workspaces, the file has each answer once.
+    defaults = dict(known.workspace_defaults)
+    common = defaults if len(workspaces) > 1 else next(iter(workspaces.values()))
+    if missing := _roles(account, ask, trial, [known.workspace(name).get("parameters", {}) for name in workspaces]):
+        common["parameters"] = missing | common.get("parameters", {})
+    if "reviewer" not in defaults and (sets := _rule_sets(ask)):
+        common.setdefault("reviewer", {"binding": "rules", "sets": sets})
+        common.setdefault("automatic_approval", True)
+    image = {"engines": [{"name": name, "version": version} for name, version in engines], **_tools(ask)}
+    parameters |= _alarms(ask)
     channel = _channel(ask)
     if channel and (url := os.environ.get("SLACK_API_URL")):
         parameters["SlackApiUrl"] = url
@@ -59,8 +60,8 @@ def settings(ask: Ask, written: dict[str, Any]) -> Settings:
     people: dict[str, Any] = {}
     for person in _administrators(ask):
         people[person] = _person(account, ask, stack, person, bool(channel), people)
-    return parse({**begun, "image": {"engines": [{"name": name, "version": version} for name, version in engines]}, "workspaces": workspaces,
-                  "people": people, **({"slack": {"channel": channel}} if channel else {})})
+    return parse({**begun, "image": image, "workspace_defaults": defaults, "workspaces": workspaces, "people": people,
+                  **({"slack": {"channel": channel}} if channel else {})})
 
 
 def _free_name(account: Account, ask: Ask, name: str) -> str:
@@ -118,10 +119,46 @@ def _rule_sets(ask: Ask) -> list[str]:
     return [name for name in RULE_SETS if name in re.split("[ ,]+", answer)]
 
 
-def _policy(account: Account, ask: Ask) -> str:
+def _roles(account: Account, ask: Ask, trial: bool, given: list[dict[str, str]]) -> dict[str, str]:
+    """The parameters that one of the workspaces lacks. `given` has those of each. Only a trial gets wide permissions by pressing Enter."""
+    def is_missing(name: str) -> bool:
+        return any(name not in each for each in given)
+
+    policy = _policy(account, ask, workspace_access.SUGGESTED_POLICY if trial else "") if is_missing("ApplyPolicyArns") else ""
+    secrets = _secrets(ask, workspace_access.ALL_SECRETS if trial else "") if is_missing("PlanSecretArns") else []
+    answered = workspace_access.role_parameters(account.partition, account.number, policy, secrets)
+    return {name: value for name, value in answered.items() if is_missing(name)}
+
+
+def _secrets(ask: Ask, default: str) -> list[str]:
+    say("A plan has to read each secret that the workspace manages in Secrets Manager. Plans run before any review, so every proposer can get these values.")
+    one = r"([A-Za-z0-9/_+=.@!-]+\*?|\*)"
+    answer = ask("Secrets that plans may read, like `shop/* api-key`, * for all, or none", f"|{one}([ ,]+{one})*",
+                 "write names, not ARNs. A name can end with *", default)
+    return list(dict.fromkeys(filter(None, re.split("[ ,]+", answer))))
+
+
+def _tools(ask: Ask) -> dict[str, bool]:
+    say("The runner's image has no shell. `local-exec`, `external` and modules that package Lambda code need programs (docs/operate/deploy.md#image).")
+    answer = ask("Add bash, git, jq, Python and the AWS CLI to the image, yes or no", "yes|no|y|n", "write yes or no", "no")
+    return {"tools": True} if answer.startswith("y") else {}
+
+
+def _alarms(ask: Ask) -> dict[str, str]:
+    say("Alarms report failing runs and tampering with the audit (docs/operate/monitoring.md). SNS asks an email address to confirm.")
+    answer = ask("Email address or ARN of an SNS topic for alarms, or none", r"|arn:[a-z-]+:sns:[a-z0-9-]+:\d{12}:[\w-]+|[^@ ,]+@[^@ ,]+",
+                 "write one address, or the ARN of one topic")
+    return {"AlarmEmail" if "@" in answer else "AlarmTopicArn": answer} if answer else {}
+
+
+def _policy(account: Account, ask: Ask, default: str) -> str:
     iam = account.client("iam")
-    say("PowerUserAccess cannot create IAM roles or policies. A plan warns if the apply role lacks a permission (docs/guides/permissions.md).")
-    while name := ask("IAM policy for its applies, like PowerUserAccess, or none", r"[\w+=,.@/-]*", "write the name of one policy, not its ARN"):
+    say("An IAM policy limits what approved changes can manage (docs/guides/permissions.md):")
+    say("  AdministratorAccess  everything. A role that a change creates can reach plangate itself, unless a boundary or another account prevents it")
+    say("  PowerUserAccess      everything but IAM. It cannot create or pass a role, so no Lambda function, ECS task or instance with a role")
+    question = "IAM policy for applies: one of these, the name of your own, or none"
+    while name := ask(question, r"[\w+=,.@/-]*", "write the name of one policy, not its ARN", default):
+        default = ""  # after a misspelt name, Enter must not give more than was meant
         for owner in (account.number, "aws"):
             try:
                 return str(iam.get_policy(PolicyArn=f"arn:{account.partition}:iam::{owner}:policy/{name}")["Policy"]["Arn"])

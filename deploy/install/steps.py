@@ -6,11 +6,10 @@ import os
 import pathlib
 import sys
 import time
+from collections.abc import Iterator
 from typing import Any
 
-from ci.install import architecture
-
-from .. import DeployError, changes, control_planes, dist, gate, image, onboard, record_format, workspace_access, workspace_fields
+from .. import DeployError, changes, citations, control_planes, costs, dist, gate, image, onboard, record_format, workspace_access, workspace_fields
 from ..account import Account, agreed, say
 from ..container import ecr, engines
 from ..journal import Journal
@@ -20,7 +19,7 @@ from ..release import Release
 from ..settings import Settings, save
 from ..template import Template
 from ..try_out.steps import NeedsSecondPerson, try_out
-from . import administrator, environment, memory, mistakes, people, slack, workspaces
+from . import administrator, environment, memory, mistakes, people, processors, slack, workspaces
 from .workspaces import Workspace
 
 SAMPLE = "sample-run-is-due"
@@ -41,6 +40,7 @@ class Options:
 
 def step(title: str) -> None:
     """Shows the progress."""
+    citations.forget()
     say(f"\n== {time.strftime('%H:%M')} {title}")
 
 
@@ -152,7 +152,21 @@ class Installation:
         if slack.is_pending(account, settings, stack.get("GateKeyArn", "")):
             lines.append("+ Slack, with its secrets under the key of the control plane")
         lines += [people.show(settings, self.journal, name) for name in people.changed(settings, self.journal)]
-        return lines + (["+ a sample run in the workspace try-out"] if not stack or SAMPLE in self.journal.entries else [])
+        lines += ["+ a sample run in the workspace try-out"] if not stack or SAMPLE in self.journal.entries else []
+        return lines + self.cost(is_new=not stack)
+
+    def cost(self, is_new: bool) -> list[str]:
+        """What the new stacks cost without runs."""
+        def template(name: str, parameters: dict[str, str]) -> Template:
+            return Template((self.release.folder / name).read_text(), parameters, self.account.number, self.account.region, self.account.partition)
+
+        added = [template("workspace.yaml", {"SignReceipts": "ENABLED" if "approvers" in each.told else "DISABLED", **each.told.get("parameters", {})})
+                 for each in self.workspaces if not each.has_stack]
+        if is_new:
+            plane = template("gate.yaml", costs.NEW_INSTALLATION | self.settings.parameters)
+            dollars = costs.idle(plane, [*added, template("workspace.yaml", {})])  # the last is try-out
+            return [f"cost: about {sum(dollars.values()):.0f} US dollars a month without runs, at list prices (docs/operate/costs.md)"]
+        return [f"cost: about {costs.keys(added):.0f} USD more a month, for the keys of new workspaces (docs/operate/costs.md)"] if added else []
 
     def name_mistakes(self, unchecked: bool) -> None:
         """Prints what will not work as the settings say."""
@@ -251,6 +265,17 @@ class Installation:
             say(f"updating the roles of {', '.join(each.name for each in outdated)}")
             workspaces.each_of(outdated, deploy)
 
+    def notes(self, stack: dict[str, str]) -> Iterator[str]:
+        """What works, and is easily overlooked."""
+        for each in self.workspaces:
+            if each.has_stack and not each.document and (each.identity in self.journal.entries or each.name not in self.settings.workspaces):
+                yield f"`{each.name}` is no workspace any more, but still has its roles. To remove them: plangate-install remove-workspace {each.name}"
+        if any(not {workspace_access.PRINCIPALS, workspace_access.PERMISSION_SET} & set(self.settings.workspace(name).get("parameters", {}))
+               for name in self.settings.workspaces):
+            yield "not every workspace has people who can apply by hand if plangate does not work (docs/operate/break-glass.md)"
+        if not (self.settings.trial or stack.get("AlarmEmail") or stack.get("AlarmTopicArn")):
+            yield "alarms reach nobody, not even that for tampering with the audit. Set the parameter AlarmEmail or AlarmTopicArn (docs/operate/monitoring.md)"
+
     def sample_run(self) -> None:
         """It stays due after a fault. One that needs a second person does not, or it would stop every later installation."""
         try:
@@ -300,8 +325,7 @@ def _begin(account: Account, settings: Settings, options: Options) -> Installati
     control_planes.require_own_secrets(account, settings.stack, settings.parameters, before)
     # The same address again keeps its pin.
     source = (settings.release if (options.release or "").rstrip("/") in ("", settings.release.partition("#")[0]) else options.release) or None
-    # One zone of us-east-1 runs no arm64 tasks.
-    processor = before.get("Architecture") or ("x86_64" if source and account.region == "us-east-1" else architecture())
+    processor = before.get("Architecture") or processors.of_release(source)
     dist.require(source, processor)
     journal, in_use = Journal(account, settings.stack), before.get("RunnerEngines", "").split(",")
 
@@ -313,10 +337,11 @@ def _begin(account: Account, settings: Settings, options: Options) -> Installati
             # Of an existing workspace, only its document tells which settings are written.
             new = [] if before else workspaces.of_settings(settings)
             _report({text: True for text, stops in mistakes.find(account, settings, journal, new, []) if stops}, options.path, False)
+            citations.forget()  # those of notes
         found = engines.provide(settings.image.get("engines", []), processor, in_use)
         if found:
             image.certificates()
-            image.require_contents(found, processor, settings.image.get("programs", []), "base" in settings.image)
+            image.require_contents(found, processor, settings.image.get("programs", []), settings.image_has_libraries)
         return found
 
     if root := dist.checkout(source):
@@ -329,7 +354,8 @@ def _begin(account: Account, settings: Settings, options: Options) -> Installati
         dist.require_known(release.manifest["version"])
         programs = check(release.folder / "gate.yaml", release.folder / "run.asl.json", release.manifest["architecture"])
     if programs:
-        image.require_runner(release.folder / "plangate-runner", release.manifest["architecture"], settings.image.get("programs", []), "base" in settings.image)
+        image.require_runner(release.folder / "plangate-runner", release.manifest["architecture"], settings.image.get("programs", []),
+                             settings.image_has_libraries)
     pinned = dataclasses.replace(settings, release=source or "")
     save(settings if before else pinned, options.path)  # an upgrade can still be declined
     return Installation(account, pinned, release, programs, journal, options.path, retire_runners=options.retire_runners)
@@ -364,12 +390,12 @@ def install(account: Account, settings: Settings, options: Options) -> None:
         step("sample run")
         one.sample_run()
     one.record_format(options)
-    if behind := workspaces.behind_profiles(one.administrator(), one.workspaces):
-        say(f"\nnote: these workspaces get the present values of their profile when they are written again: {', '.join(behind)}")
-    if any(not {workspace_access.PRINCIPALS, workspace_access.PERMISSION_SET} & set(settings.workspace(name).get("parameters", {}))
-           for name in settings.workspaces):
-        say("\nnote: not every workspace has people who can apply by hand if plangate does not work (docs/operate/break-glass.md)")
+    behind = workspaces.behind_profiles(one.administrator(), one.workspaces)
     step(f"plangate {one.release.manifest['version']} is installed")
+    if behind:
+        say(f"note: these workspaces get the present values of their profile when they are written again: {', '.join(behind)}")
+    for note in one.notes(stack):
+        say(f"note: {note}")
     say(f"To use it, with your own role:\n  . ./{os.path.relpath(ENVIRONMENT)}\n  plangate propose FOLDER --workspace NAME --watch\n"
         "  plangate audit verify")
     if role := onboard.role_of_user(account, settings):

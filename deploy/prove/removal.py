@@ -62,11 +62,17 @@ def _end_runs(trial: Trial) -> None:
 
 
 def _made_by_checks(trial: Trial) -> None:
-    iam, events, role = trial.client("iam"), trial.client("events"), trial_settings.mapped_role(trial.name)
+    iam, events, functions, secrets = (trial.client(service) for service in ("iam", "events", "lambda", "secretsmanager"))
+    worker = samples.worker(trial.name)
     trial.client("ssm").delete_parameters(Names=[samples.parameter(trial.name)])
-    if roles.find(trial.account, role):
-        for policy in iam.list_role_policies(RoleName=role)["PolicyNames"]:
-            iam.delete_role_policy(RoleName=role, PolicyName=policy)
-        iam.delete_role(RoleName=role)
+    with contextlib.suppress(functions.exceptions.ResourceNotFoundException):
+        functions.delete_function(FunctionName=worker)
+    with contextlib.suppress(secrets.exceptions.ResourceNotFoundException):
+        secrets.delete_secret(SecretId=worker, ForceDeleteWithoutRecovery=True)
+    for role in (trial_settings.mapped_role(trial.name), worker):
+        if roles.find(trial.account, role):
+            for policy in iam.list_role_policies(RoleName=role)["PolicyNames"]:
+                iam.delete_role_policy(RoleName=role, PolicyName=policy)
+            iam.delete_role(RoleName=role)
     if events.list_event_buses(NamePrefix=trial.name)["EventBuses"]:
         events.delete_event_bus(Name=trial.name)

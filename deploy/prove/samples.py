@@ -1,5 +1,6 @@
-"""The configurations that the checks propose. Only `with_parameter` creates something in AWS."""
+"""The configurations that the checks propose. Only `with_parameter` and `with_function` create something in AWS."""
 
+import json
 import pathlib
 import secrets
 
@@ -14,6 +15,11 @@ REMOTE_STATE = {"backend": "s3", "config": {"bucket": BUCKET, "key": KEY}}
 def parameter(trial: str) -> str:
     """The name of the parameter in Parameter Store."""
     return f"/{trial}/sample"
+
+
+def worker(trial: str) -> str:
+    """The name of the function, of its role and of its secret."""
+    return f"{trial}-worker"
 
 
 def write(folder: pathlib.Path, text: str) -> pathlib.Path:
@@ -78,6 +84,51 @@ resource "aws_ssm_parameter" "sample" {{
   type  = "String"
   value = "sample"
 {after}}}
+'''
+
+
+def with_function(trial: str, region: str, boundary: str | None, tags: dict[str, str]) -> str:
+    """A typical first change. Boundary and tags are those that the account may demand."""
+    name, tagged = worker(trial), json.dumps(tags, ensure_ascii=False).replace("${", "$${").replace("%{", "%%{")
+    return _provider(region, None) + f'''
+data "archive_file" "code" {{
+  type        = "zip"
+  output_path = "${{path.module}}/worker.zip"
+  source {{
+    filename = "worker.py"
+    content  = "def handle(event, context): return event"
+  }}
+}}
+
+resource "aws_secretsmanager_secret" "worker" {{
+  name                    = "{name}"
+  recovery_window_in_days = 0
+  tags                    = {tagged}
+}}
+
+resource "aws_secretsmanager_secret_version" "worker" {{
+  secret_id     = aws_secretsmanager_secret.worker.id
+  secret_string = "{secrets.token_hex(16)}"
+}}
+
+resource "aws_iam_role" "worker" {{
+  name                 = "{name}"
+  permissions_boundary = {json.dumps(boundary or None)}
+  tags                 = {tagged}
+  assume_role_policy = jsonencode({{
+    Version   = "2012-10-17"
+    Statement = [{{ Effect = "Allow", Action = "sts:AssumeRole", Principal = {{ Service = "lambda.amazonaws.com" }} }}]
+  }})
+}}
+
+resource "aws_lambda_function" "worker" {{
+  function_name = "{name}"
+  role          = aws_iam_role.worker.arn
+  runtime       = "python3.13"
+  handler       = "worker.handle"
+  filename      = data.archive_file.code.output_path
+  tags          = {tagged}
+}}
 '''
 
 

@@ -31,7 +31,7 @@ def announce(account: Account, name: str, chosen: list[Assumption]) -> None:
     """What the person agrees to."""
     minutes = 5 * math.ceil((sum(each.minutes for each in chosen) + table.REMOVAL_MINUTES) / 5)
     say(f"This installs the trial `{name}` in the account {account.number}, {account.region}, as {administrator.deployer(account)},\n"
-        f"tries {len(chosen)} assumptions, and removes it. One of its workspaces has PowerUserAccess, and only your identity can propose there.\n"
+        f"tries {len(chosen)} assumptions, and removes it. One of its workspaces has AdministratorAccess, and only your identity can propose there.\n"
         f"It takes about {minutes} minutes, so your credentials must last that long, and costs less than one US dollar. Both are estimates.\n"
         "Its audit archive is locked for a day, so that bucket and the one of its release stay until then.")
 

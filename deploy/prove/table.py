@@ -9,7 +9,7 @@ from .trial import Trial
 ORGANIZATION = "Look for a permissions boundary or a policy of your organization that denies this"
 REFUSALS = "docs/operate/aws-account.md#if-aws-refuses-a-permission"
 REPORT = "No setting changes this: report it"
-ISOLATION = "Give workspaces narrower policies than PowerUserAccess in ApplyPolicyArns and PlanPolicyArns, and report it"
+ISOLATION = "Give workspaces narrower policies in ApplyPolicyArns and PlanPolicyArns, and report it"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -60,6 +60,8 @@ TABLE = (
                8, needs=RUN),
     Assumption("mapped-role", "A provider gets the role of its profile", providers.mapped_role,
                f"Let the Subnets reach STS. Otherwise: {ORGANIZATION}", 2.5, needs=("aws-provider",)),
+    Assumption("function", "The suggested roles apply a function with a role and a secret, and plan it again", providers.function, ORGANIZATION, 7,
+               needs=("aws-provider",)),
     Assumption("bedrock", "A model in Bedrock gives a verdict", providers.bedrock,
                "Name the inference profile and its models with --model or in ReviewModelArns (docs/guides/reviewer.md#models)", on_request=True),
     Assumption("long-apply", "The session of a provider is renewed after an hour", providers.long_apply, "Keep `apply_minutes` below 60",
@@ -69,7 +71,7 @@ TABLE = (
     Assumption("denied-changes", "A workspace cannot change the control plane", denials.changes, ISOLATION, 0.7, only_aws="policies that go by tags"),
     Assumption("unsigned", "API Gateway refuses a request without a signature", gateway.unsigned),
     Assumption("page", "A signed link shows a change", gateway.page, "Set PageLinks to DISABLED", 1.5, needs=RUN),
-    Assumption("console", "The console answers", gateway.console, "Set Console to DISABLED"),
+    Assumption("console", "A link signs a person in to the console", gateway.console, "Set Console to DISABLED"),
     Assumption("throttling", "API Gateway limits a route that anybody can call", gateway.throttling, "Set PageLinks and Console to DISABLED",
                only_aws="throttling"),
     Assumption("upgrade", "A run that waits survives an upgrade", stacks.upgrade, "Upgrade only while no run is in flight", 8, needs=RUN),

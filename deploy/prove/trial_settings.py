@@ -6,13 +6,15 @@ import secrets
 
 from ci.install import DEFAULT_ENGINE
 
+from .. import workspace_access
 from ..account import Account
 from ..install import administrator
 from ..settings import Settings, parse
 from ..try_out.sample import VARIABLE
+from . import samples
 
 NAME = "prove[0-9a-f]{8}"
-# The workspace without a policy, and the one with the policies that the installer suggests.
+# The workspace without a policy, and the one with the policies that the installer suggests. Its plans read only the trial's secret.
 PLAIN, WIDE = "plain", "wide"
 AUDIENCE = "plangate-prove"
 # Their values say nothing about the account, so the report has them.
@@ -53,9 +55,9 @@ def make(account: Account, own: Settings | None, name: str, models: list[str]) -
     engines = own.image.get("engines") or [dict(zip(("name", "version"), DEFAULT_ENGINE.split(), strict=True))]
     image = {key: value for key, value in own.image.items() if key in IMAGE} | {"engines": engines[:1]}
     common = {"engine": {key: engines[0][key] for key in ("name", "version")}, "policy": "default"}
-    iam = f"arn:{account.partition}:iam:"
-    rights = {"PlanPolicyArns": f"{iam}:aws:policy/ReadOnlyAccess", "ApplyPolicyArns": f"{iam}:aws:policy/PowerUserAccess",
-              "MappedPlanRoleArns": f"{iam}:{account.number}:role/{mapped_role(name)}", "IdentityTokenAudiences": AUDIENCE}
+    policy = workspace_access.aws_policy(account.partition, workspace_access.SUGGESTED_POLICY)
+    rights = workspace_access.role_parameters(account.partition, account.number, policy, [samples.worker(name)])
+    rights |= {"MappedPlanRoleArns": f"arn:{account.partition}:iam::{account.number}:role/{mapped_role(name)}", "IdentityTokenAudiences": AUDIENCE}
     workspaces = {PLAIN: {**common, "secrets": [{"variable": VARIABLE, "parameter": VARIABLE}]}, WIDE: {**common, "parameters": rights}}
     return parse({"region": account.region, "stack": name, "trial": True, "release": own.release, "parameters": parameters, "tags": own.tags,
                   "image": image, "workspaces": workspaces})

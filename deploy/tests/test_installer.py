@@ -19,6 +19,7 @@ from deploy import DeployError, changes, citations, command, dist, errors, gate,
 from deploy.account import say
 from deploy.in_flight import InFlight
 from deploy.install import steps
+from deploy.install.answers import Answers
 from deploy.places import ROOT
 from deploy.settings import Settings
 
@@ -47,8 +48,8 @@ def test_a_git_url_gives_the_file_of_the_release(packed, tmp_path):
     clone = tmp_path / "clone"
     shutil.copytree(ROOT / "deploy", clone / "deploy", ignore=shutil.ignore_patterns("__pycache__"))
     shutil.copytree(ROOT / "docs", clone / "docs")
-    for name in ("pyproject.toml", "Cargo.toml", "LICENSE", "ci/install.py", "local/requirements.txt"):
-        (clone / name).parent.mkdir(exist_ok=True)
+    for name in ("pyproject.toml", "Cargo.toml", "LICENSE", "ci/install.py", "local/requirements.txt", *wheel.NAMED_IN_PAGES):
+        (clone / name).parent.mkdir(exist_ok=True, parents=True)
         shutil.copy(ROOT / name, clone / name)
     subprocess.run("git init -q && git add -A && git -c user.name=a -c user.email=a@example.com commit -qm all", shell=True, cwd=clone, check=True)
     subprocess.run([*installer.PIP, "wheel", "--no-deps", "--no-index", "--wheel-dir", tmp_path / "built", f"git+{clone.as_uri()}"], check=True)
@@ -64,9 +65,40 @@ def test_without_a_checkout_an_error_leads_to_the_page_that_it_cites(packed, tmp
 
 @pytest.mark.parametrize(("note", "hint"), [("see docs/guides/slack.md.", f"to read the page, open {ROOT}/docs/guides/slack.md\n"), ("done", "")])
 def test_a_command_that_succeeds_ends_with_the_page_of_its_note(note, hint, capsys):
-    citations.hint()  # forgets what other tests have said
+    citations.forget()  # what other tests have said
     errors.reported(lambda: say(note))
     assert capsys.readouterr().err == hint
+
+
+@pytest.mark.parametrize("ends", ["question", "step"])
+def test_an_error_does_not_lead_to_the_page_of_an_earlier_question_or_step(ends, tmp_path):
+    def install():
+        say("see docs/guides/console.md")
+        Answers(tmp_path / "s").ask("Console", "no", "") if ends == "question" else steps.step("engines")
+        raise DeployError("the engine does not start")
+
+    with mock.patch("builtins.input", return_value="no"), pytest.raises(SystemExit, match="^error: the engine does not start$"):
+        errors.reported(install)
+
+
+@pytest.mark.parametrize("is_cached", [True, False])
+def test_the_command_and_its_files_survive_a_cleaned_cache(packed, tmp_path, is_cached):
+    program = installer.installed(packed, tmp_path / "uv/environment")
+    # uv marks its cache, and also each environment.
+    (tmp_path / ("uv" if is_cached else "uv/environment") / "CACHEDIR.TAG").touch()
+
+    def shell(line):
+        return subprocess.run(["sh", "-c", line], cwd=tmp_path, env={"PATH": os.defpath, "HOME": str(tmp_path)}, check=True, stdout=subprocess.PIPE).stdout
+
+    write = "from deploy.install import environment; environment.write('r', dict.fromkeys(('ApiUrl', 'GateName', 'ArchiveBucket'), 'x'))"
+    shell(f'{program.with_name("python")} -c "{write}"')
+    assert len(list(tmp_path.glob(".local/share/plangate-install/*/installer"))) == is_cached, "a lasting installation stays the one that upgrades reach"
+    if is_cached:
+        shutil.rmtree(tmp_path / "uv")
+    assert b"remove-workspace" in shell(". ./plangate.env; plangate-install --help")
+    named = {name for page in (ROOT / "docs").rglob("*.md") for name in re.findall(r"\$PLANGATE_FILES/([\w./-]+)", page.read_text())}
+    assert "examples/shop" in named
+    shell(f'. ./plangate.env; cd "$PLANGATE_FILES" && ls {" ".join(named)}')
 
 
 def test_the_release_has_the_site_as_an_archive_without_dates(tmp_path):
@@ -90,7 +122,8 @@ def test_a_release_needs_an_installer_that_is_not_older(monkeypatch):
 
 @pytest.mark.parametrize("step", command.STEPS)
 def test_each_step_takes_the_settings_as_an_option(step, monkeypatch, tmp_path):
-    monkeypatch.setattr("sys.argv", ["plangate-install", step, "--settings", str(tmp_path / "other.json"), *(["shop", "a"] if step == "secret" else [])])
+    arguments = {"secret": ["shop", "a"], "remove-workspace": ["shop"]}.get(step, [])
+    monkeypatch.setattr("sys.argv", ["plangate-install", step, "--settings", str(tmp_path / "other.json"), *arguments])
     with pytest.raises(SystemExit, match="other.json cannot be read"):
         command.main()
 

@@ -13,7 +13,7 @@ import served
 from clone import Clone
 from local.deploy import make_person
 from local.slack import CHANNEL, Slack
-from local.stack import ACCOUNT, MAY_ASSUME_ROLES, REGION, ROOT, Stack
+from local.stack import ACCOUNT, MAY_ASSUME_ROLES, REGION, Stack
 from releases import edited
 from tests.manual.pages import blocks
 
@@ -31,17 +31,16 @@ def clone(tmp_path):
 
 
 def test_four_commands_lead_from_an_empty_folder_to_a_change_approved_in_slack(clone):
-    commands, = (block for block in blocks("operate/install.md", "sh") if block.startswith("uvx "))
-    first, environment, secret, propose = re.findall(r"^(\S.*?)(?: +#.*)?$", commands, re.MULTILINE)
+    commands, = (block for block in blocks("operate/install.md", "sh") if block.startswith("uv tool "))
+    start, first, environment, secret, propose = re.findall(r"^(\S.*?)(?: +#.*)?$", commands, re.MULTILINE)
     stack, address = clone.stack, clone.publish("first")
     wheel, = (clone.served / "first").glob("*.whl")
-    start = f"uvx --from ADDRESS/{wheel.name} plangate-install"
-    assert first.startswith(start) and wheel.name in (clone.served / "first/SHA256SUMS").read_text()
+    assert start == f"uv tool install ADDRESS/{wheel.name}" and wheel.name in (clone.served / "first/SHA256SUMS").read_text()
     program = clone.leave("first")
     assert "name what to install" in clone.types(str(program), expect=1)
     install = f"{program} --pause 0.2"
-    first = install + first.removeprefix(start).replace("ADDRESS", address)
-    propose = propose.replace("FOLDER", str(ROOT / "examples/shop"))
+    first = install + first.removeprefix("plangate-install").replace("ADDRESS", address)
+    propose = propose.replace("FOLDER", '"$PLANGATE_FILES/examples/shop"')
     with Slack() as slack:
         clone.variables.update(SLACK_API_URL=slack.api)
         dana = stack.user("dana", MAY_ASSUME_ROLES).client("sts").get_caller_identity()["Arn"]
@@ -49,7 +48,8 @@ def test_four_commands_lead_from_an_empty_folder_to_a_change_approved_in_slack(c
         clone.types(first, begun, expect=130)
         screen = clone.types(first, [
             ("AWS region", ""), ("trial or production", ""), (f"[{clone.engine.name} {clone.engine.version}]", ""), ("first workspace", ""),
-            ("IAM policy", "PowerUserAccess"), ("Rule sets", "release"), ("Rule sets", "Releases, everyday"),
+            ("IAM policy for", "PowerUserAccess"), ("Secrets that", "shop/*"), ("Rule sets", "release"), ("Rule sets", "Releases, everyday"),
+            ("Add bash", ""), ("for alarms", "platform@example.com"),
             ("Slack channel", "#changes"), ("in the console", "yes"), ("drift in the console", "yes"),
             ("the administrators", "alice bob dana"), ("set of alice", "alice"),
             ("address of alice", "alice@example.com"), ("set of bob", "alice"), ("set of bob", "bob"), ("address of bob", "bob@example.com"),
@@ -63,6 +63,7 @@ def test_four_commands_lead_from_an_empty_folder_to_a_change_approved_in_slack(c
         assert "shop" in clone.types(f"{environment}; plangate workspace list", by="dana")
         for part in ("image", "network", "roles", "keys", "logs", "destroy", "Slack"):
             assert f"  ok      {part}: " in screen
+        assert "cost: about 13 US dollars a month" in screen.partition("Carry this out?")[0] and gate["AlarmEmail"] == "platform@example.com"
         assert f"The console is at {gate['ConsoleUrl']}." in screen
         manifest = json.loads(urllib.parse.unquote(re.search(r"manifest_json=(\S+)", screen)[1]))
         assert manifest["settings"]["interactivity"]["request_url"] == f"{gate['ApiUrl']}/slack/interactions"
@@ -94,6 +95,16 @@ def test_four_commands_lead_from_an_empty_folder_to_a_change_approved_in_slack(c
     clone.types(onboard, [("for nobody", "alice"), ("no permission set", dana), AGREES])
     assert clone.plangate("workspace get network")["document"]["spec"]["slack"]["channel"] == CHANNEL
     assert "changes\nnothing\n" in clone.types(install)
+
+    # Neither its absence from the settings nor its deletion removes the stack. What the removal keeps, `uninstall` finds below.
+    settings = json.loads((clone.folder / "deploy.json").read_text())
+    del settings["workspaces"]["network"]
+    (clone.folder / "deploy.json").write_text(json.dumps(settings))
+    clone.plangate("workspace delete network --yes")
+    before = len(clone.stacks())
+    assert "plangate-install remove-workspace network" in clone.types(install) and len(clone.stacks()) == before
+    clone.types(f"{program} remove-workspace network --pause 0.2", [("Delete this stack?", "network")])
+    assert len(clone.stacks()) == before - 1
 
     copied = {**json.loads((clone.folder / "deploy.json").read_text()), "stack": "second", "people": {}}
     (clone.folder.parent / "copied.json").write_text(json.dumps(copied))

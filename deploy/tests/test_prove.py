@@ -6,6 +6,7 @@ import datetime
 import json
 import os
 import signal
+from unittest import mock
 
 import boto3
 import botocore.exceptions
@@ -158,6 +159,17 @@ def test_only_a_denial_counts_as_one(trial, monkeypatch, code, outcome):
         kms.add_client_error("enable_key", "AccessDeniedException")
         kms.add_client_error("enable_key", code)
         denials._deny(trial, [denials.Call("switch a key", "kms", "enable_key", {"KeyId": "key"})])
+
+
+@pytest.mark.parametrize(("status", "code", "outcome"), [
+    ("PENDING", "UserInitiated", None), ("RUNNING", "UserInitiated", None), ("PENDING", "EssentialContainerExited", NotHeld),
+    ("STOPPED", "EssentialContainerExited", NotTried)])
+def test_a_plan_that_ends_before_its_cancellation_refutes_nothing(status, code, outcome, monkeypatch):
+    monkeypatch.setattr(tasks, "_propose", lambda _: RUN)
+    monkeypatch.setattr(tasks, "_of", mock.Mock())
+    trial = mock.MagicMock(**{"tasks.side_effect": [[{"lastStatus": status}], [{"lastStatus": "STOPPED", "stopCode": code}]]})
+    with pytest.raises(outcome) if outcome else contextlib.nullcontext():
+        tasks.cancel(trial)
 
 
 def alarms(*states):

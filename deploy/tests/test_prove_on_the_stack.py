@@ -18,7 +18,7 @@ from local import deploy, tools
 from local.stack import ACCOUNT, REGION, Stack
 
 pytestmark = pytest.mark.stack
-SAMPLE = ("wake-up", "firewall", "denied-data", "denied-keys", "index-keys", "object-lock", "audit", "alarm")
+SAMPLE = ("wake-up", "firewall", "denied-data", "denied-keys", "index-keys", "object-lock", "audit", "alarm", "console")
 
 
 @pytest.fixture
@@ -40,6 +40,8 @@ def left(stack):
         *(each["StackName"] for each in stack.client("cloudformation").describe_stacks()["Stacks"] if each["StackStatus"] != "DELETE_COMPLETE"),
         *(each["Name"] for each in stack.client("s3").list_buckets()["Buckets"]), *stack.client("dynamodb").list_tables()["TableNames"],
         *(each["Name"] for each in stack.client("ssm").describe_parameters()["Parameters"]),
+        *(each["Name"] for each in stack.client("secretsmanager").list_secrets()["SecretList"]),
+        *(each["FunctionName"] for each in stack.client("lambda").list_functions()["Functions"]),
         *(each["repositoryName"] for each in stack.client("ecr").describe_repositories()["repositories"]),
         *(each["RoleName"] for each in stack.client("iam").list_roles()["Roles"] if re.search("plangate|prove", each["Arn"])),
         *(each["Name"] for each in stack.client("events").list_event_buses()["EventBuses"] if each["Name"] != "default"),
@@ -87,7 +89,8 @@ def test_broken_assumptions_are_not_held_and_the_trial_is_removed(stack, tmp_pat
     (trial,), screen = trials, capsys.readouterr().out
     text = (trial.folder / "report.json").read_text()
     found = {each["name"]: each for each in json.loads(text)["assumptions"]}
-    assert [name for name, each in found.items() if each["result"] == "held"] == ["install", "run", "wake-up", "streams", "object-lock", "removal"], screen
+    held = [name for name, each in found.items() if each["result"] == "held"]
+    assert held == ["install", "run", "wake-up", "streams", "console", "object-lock", "removal"], screen
     assert list(found) == [*table.NAMES, "removal"]
     assert (found["index-keys"]["code"], found["audit"]["detail"]) == ("AccessDeniedException", "it needs `schedules`")
     assert (found["alarm"]["detail"], found["page"]["detail"]) == ("the emulator has no alarms", "not requested")
@@ -138,7 +141,7 @@ def test_the_whole_command_without_a_clone(stack, tmp_path):
             (stack.directory / "mirror").symlink_to(tools.MIRROR)
             clone.variables["PLANGATE_PROVIDER_MIRROR"] = str(tools.MIRROR)
         (stack.directory / "task-delay").write_text("2")  # so that a plan cannot end before it is canceled
-        rest = [each.name for each in table.TABLE if not each.on_request and (has_provider or each.name not in ("aws-provider", "mapped-role"))]
+        rest = [each.name for each in table.TABLE if not each.on_request and (has_provider or each.name not in ("aws-provider", "mapped-role", "function"))]
         screen = clone.types(f"{prove} --only {' '.join(rest)} --also identity-token", [("Begin?", "yes")])
     results = {name: result for result, name in re.findall(r"^(held|not held|not tried) +\d+ s  ([\w-]+):", screen, re.MULTILINE)}
     held = [each.name for each in table.TABLE if each.name in (*rest, "identity-token") and not each.only_aws]

@@ -1,4 +1,4 @@
-"""What the roles of a workspace cannot do, with ReadOnlyAccess and PowerUserAccess.
+"""What the roles of a workspace cannot do, with ReadOnlyAccess and AdministratorAccess.
 
 The calls are real, because IAM's simulator leaves out the policies of resources for roles. Each concerns the trial, and would change nothing if it
 succeeded: it reads, writes what is there already, or has a condition that fails.

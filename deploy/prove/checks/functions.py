@@ -62,7 +62,7 @@ def schedules(trial: Trial) -> str:
             failed.append(f"{function}: its rule is {rule['State']}")
     if failed or not called:
         raise NotHeld("; ".join(failed) or "there is no schedule")
-    return ", ".join(sorted(called))
+    return ", ".join(sorted(set(called)))
 
 
 def logging(trial: Trial) -> str:

@@ -5,6 +5,7 @@ import time
 import urllib.error
 import urllib.parse
 import urllib.request
+from typing import Any
 
 from ...try_out.steps import WAITING
 from .. import samples
@@ -16,16 +17,30 @@ from ..trial_settings import PLAIN
 REQUESTS, AT_A_TIME = 400, 8
 
 
-def _get(url: str) -> tuple[int, str]:
+class _NoRedirects(urllib.request.HTTPRedirectHandler):
+    """The redirect after a sign-in has the cookie."""
+
+    def redirect_request(self, *_: Any) -> None:
+        return None
+
+
+def _request(url: str, cookie: str = "") -> tuple[int, str, str]:
+    """The status, the body, and the first cookie of the response."""
     parts = urllib.parse.urlsplit(url)
     # Names below `localhost` mean this machine (RFC 6761), which not every resolver knows.
     if (parts.hostname or "").endswith(".localhost"):
         url = parts._replace(netloc=f"127.0.0.1:{parts.port}").geturl()
+    request = urllib.request.Request(url, headers={"Host": parts.netloc, **({"Cookie": cookie} if cookie else {})})
     try:
-        with urllib.request.urlopen(urllib.request.Request(url, headers={"Host": parts.netloc}), timeout=30) as answer:
-            return answer.status, answer.read().decode(errors="replace")
+        answer = urllib.request.build_opener(_NoRedirects).open(request, timeout=30)
     except urllib.error.HTTPError as error:
-        return error.code, error.read().decode(errors="replace")
+        answer = error
+    with answer:
+        return answer.status, answer.read().decode(errors="replace"), answer.headers.get("Set-Cookie", "").partition(";")[0]
+
+
+def _get(url: str) -> tuple[int, str]:
+    return _request(url)[:2]
 
 
 def _require_pages(trial: Trial) -> None:
@@ -58,13 +73,19 @@ def page(trial: Trial) -> str:
 
 
 def console(trial: Trial) -> str:
-    """Before anybody has signed in."""
+    """A sign-in needs cookies to pass API Gateway in both directions, and the role of the console to write."""
     if "ConsoleUrl" not in trial.gate:
         raise NotTried("your settings switch Console off")
     status, body = _get(trial.gate["ConsoleUrl"])
     if status >= 500 or "plangate console" not in body:
         raise NotHeld(f"it answers {status}, and does not say how to sign in")
-    return "it says how to sign in"
+    status, _, cookie = _request(trial.administrator().ask("console", "--print")["url"])
+    if not cookie:
+        raise NotHeld(f"the link of `plangate console` gives {status}, without a cookie")
+    status, body, _ = _request(f"{trial.gate['ConsoleUrl']}/workspaces", cookie)
+    if status != 200 or PLAIN not in body:
+        raise NotHeld(f"with the cookie of a sign-in, it answers {status}, without the workspaces")
+    return "it asks for a sign-in, and after one shows the workspaces"
 
 
 def throttling(trial: Trial) -> str:

@@ -92,6 +92,22 @@ def long_apply(trial: Trial) -> str:
     return f"a parameter was created after {LONG_MINUTES} minutes"
 
 
+def function(trial: Trial) -> str:
+    """The second plan reads the value of the secret, which ReadOnlyAccess does not allow."""
+    settings = trial.settings
+    with trial.runs(WIDE) as one:
+        _use_engine(trial, one)
+        text = samples.with_function(trial.name, trial.account.region, settings.parameters.get("PermissionsBoundaryArn"), settings.tags)
+        folder = samples.write(one.folder, text)
+        one.applied(one.run(folder))
+        again = one.run(folder, "--plan-only")
+        if again["status"] == "planned":
+            raise NotHeld("the second plan has changes")
+        one.expect(again, "no_changes")
+        one.applied(one.run(folder, "--destroy"))
+    return "applied, planned again without changes, and destroyed"
+
+
 def identity_token(trial: Trial) -> str:
     """The runner asks for the token before it starts the engine, and fails without one."""
     with trial.runs(WIDE, environment=[{"name": "PROVE_TOKEN", "identity_token_file": AUDIENCE}]) as one:

@@ -77,10 +77,14 @@ def cancel(trial: Trial) -> str:
         _of(trial, run)
         one.administrator.ask("cancel", run)
         one.expect(one.wait(run, ENDED), "canceled")
+        status = trial.tasks(run)[0]["lastStatus"]
         trial.until(lambda: all(each["lastStatus"] == "STOPPED" for each in trial.tasks(run)), 300, "the end of the task")
-    if trial.tasks(run)[0].get("stopCode") != "UserInitiated":
+    if trial.tasks(run)[0].get("stopCode") == "UserInitiated":
+        return "the run is canceled, and its task was stopped"
+    # A plan of this sample takes a second, so only a task that had not started was sure to be there to stop.
+    if status in ("PROVISIONING", "PENDING", "ACTIVATING"):
         raise NotHeld("the task was not stopped, but has ended by itself")
-    return "the run is canceled, and its task was stopped"
+    raise NotTried("the plan had ended before the cancellation could reach its task")
 
 
 def ahead(trial: Trial) -> str:

@@ -1,0 +1,99 @@
+"""Removes the stack of a workspace that was deleted through the API: `plangate-install remove-workspace`."""
+
+import argparse
+import shlex
+from typing import Any
+
+from .. import DeployError, changes, destroy, dist, onboard
+from ..account import Account, agreed, say
+from ..journal import Journal
+from ..kept import kept
+from ..settings import Settings, load
+from . import administrator, roles
+
+# The profile of the AWS CLI that the printed steps use for the account with the state.
+TARGET_PROFILE = "TARGET_ACCOUNT"
+
+
+def remove_workspace(account: Account, settings: Settings, name: str, confirm: str | None) -> None:
+    """`name` is the name or the id of the workspace."""
+    cloudformation, gate = account.client("cloudformation"), onboard.complete(account, settings)
+    stacks = [(tags, stack) for tags, stack in onboard.stacks(cloudformation, settings.stack) if stack["StackStatus"] != "DELETE_COMPLETE"]
+    named = [(tags, stack) for tags, stack in stacks if name in (tags[onboard.ID], tags.get(onboard.NAME))]
+    if not named:
+        raise DeployError(f"`{settings.stack}` has no stack of a workspace `{name}`")
+    if len(named) > 1:
+        raise DeployError(f"several stacks have the name `{name}`. Name one by its id: {', '.join(tags[onboard.ID] for tags, _ in named)}")
+    (tags, stack), = named
+
+    caller = onboard.Administrator(account, changes.parameters(gate)["AdministratorRoleArn"], changes.outputs(gate)["ApiUrl"], dist.any_program(), settings)
+    _require_unused(settings, caller, tags, [each for each in stacks if each[1] is not stack])
+
+    stays = [(kind, physical) for _, kind, physical in kept(cloudformation, stack["StackName"]) if kind != "AWS::S3::BucketPolicy"]
+    say(f"This deletes the stack {stack['StackName']} of `{tags[onboard.NAME]}` in the account {account.number}, with its roles and any keys for receipts.\n"
+        "Its infrastructure, audit and secrets stay, and so do its state and the key of that, which costs 1 US dollar a month:")
+    say("\n".join(f"  {kind} {physical}" for kind, physical in stays))
+    # Before the deletion, so that an interruption cannot lose them.
+    if values := changes.outputs(stack):
+        say("\nAfterwards nobody can read the state. Keep these commands, which read it again:\n")
+        say(reading_steps(account, changes.parameters(stack) | values))
+    if not (confirm == name if confirm else agreed("\nDelete this stack?", name)):
+        raise DeployError("nothing was deleted")
+
+    if settings.trial:  # for `uninstall`, which no longer finds the stack
+        Journal(account, settings.stack).write({destroy.KEPT + physical: kind for kind, physical in stays})
+    destroy.delete(cloudformation, stack["StackName"], account.pause)
+    say(f"deleted {stack['StackName']}")
+    if changes.parameters(stack).get("EstateApplyRoleArn") or changes.parameters(stack).get("MappedApplyRoleArns"):
+        say("Its roles in other accounts stay: delete them there (docs/operate/accounts.md)")
+
+
+def _require_unused(settings: Settings, caller: onboard.Administrator, tags: dict[str, str], others: list[tuple[dict[str, str], Any]]) -> None:
+    """The API decides whether a workspace exists. The settings do not: they can omit one that is in use."""
+    identity, name = tags[onboard.ID], tags[onboard.NAME]
+    for document in caller.ask("workspace", "list")["documents"]:
+        if document["id"] == identity:
+            raise DeployError(f"the workspace `{document['spec']['name']}` exists. To retire it, first run: plangate workspace delete {identity}")
+    if name in settings.workspaces and all(other.get(onboard.NAME) != name for other, _ in others):
+        raise DeployError(f"the settings still have `{name}`, so the next installation would create it again: remove it from `workspaces`")
+    for other, stack in others:
+        # IAM refuses a policy with a principal that does not exist, so that stack could not be updated any more.
+        if identity in changes.parameters(stack).get("StateReaderArns", ""):
+            raise DeployError(f"`{other[onboard.NAME]}` has a role of `{name}` in StateReaderArns: remove it there, and run `plangate-install`")
+
+
+def reading_steps(account: Account, stack: dict[str, str]) -> str:
+    """Shell commands that write the state to a file. The policies of bucket and key name the plan role, so they create it again for a moment."""
+    role = stack["PlanRoleArn"]
+    path, _, name = role.partition(":role")[2].rpartition("/")
+    is_elsewhere = stack.get("EstateStateBucket", "none") != "none"
+    bucket = stack["EstateStateBucket"] if is_elsewhere else stack["StateBucket"]
+    states = f"arn:{account.partition}:s3:::{bucket}/state/*"
+    trust = roles.allow(Principal={"AWS": administrator.deployer(account)}, Action=["sts:AssumeRole", "sts:SetSourceIdentity"])
+    rights = roles.allow(Action=["s3:GetObject", "kms:Decrypt"], Resource=[states, stack["SealedKeyArn"]])
+    boundary = f" --permissions-boundary {arn}" if (arn := stack.get("PermissionsBoundaryArn")) else ""
+    # That bucket has the deleted role as a principal, which a new role of the same name does not inherit.
+    opening = shlex.quote(roles.allow(Principal={"AWS": role}, Action="s3:GetObject", Resource=states))
+    lines = [
+        f"aws iam create-role --role-name {name} --path {path}/ --tags Key=plangate-workspace,Value={stack['WorkspaceId']}{boundary} \\",
+        f"    --assume-role-policy-document {shlex.quote(trust)}",
+        f"aws iam put-role-policy --role-name {name} --policy-name read-state --policy-document {shlex.quote(rights)}",
+        "sleep 15    # until IAM knows the role everywhere",
+        *([f"aws s3api put-bucket-policy --profile {TARGET_PROFILE} --bucket {bucket} --policy {opening}"] if is_elsewhere else []),
+        f"aws sts assume-role --role-arn {role} --role-session-name read-state \\",
+        "    --query 'Credentials.[AccessKeyId,SecretAccessKey,SessionToken]' --output text | (",
+        "  read -r AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY AWS_SESSION_TOKEN && export AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY AWS_SESSION_TOKEN &&",
+        f"  umask 077 && aws s3api get-object --region {account.region} --bucket {bucket} --key {stack['StateKey']} {stack['WorkspaceId']}.tfstate)",
+        f"aws iam delete-role-policy --role-name {name} --policy-name read-state",
+        f"aws iam delete-role --role-name {name}"]
+    return "\n".join(f"  {line}" for line in lines)
+
+
+def main(parser: argparse.ArgumentParser) -> None:
+    """The command line. `parser` has the argument `settings`."""
+    parser.add_argument("workspace", help="the name or id of a workspace that `plangate workspace delete` has deleted")
+    parser.add_argument("--confirm", metavar="WORKSPACE", help="the same again, instead of being asked for it")
+    parser.add_argument("--pause", type=float, default=5, help=argparse.SUPPRESS)
+    arguments = parser.parse_args()
+    settings = load(arguments.settings)
+    remove_workspace(Account.of(settings.region, arguments.pause), settings, arguments.workspace, arguments.confirm)
