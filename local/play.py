@@ -205,6 +205,8 @@ def speak_as(person):
     variables = {**profiles.environment(gate.stack, person, role), "PLANGATE_API": gate.api}
     if mirror := json.loads((gate.stack.directory / "gate.json").read_text()).get("mirror"):
         variables["PLANGATE_PROVIDER_MIRROR"] = mirror
+    if person == "administrator":
+        profiles.equip_administrator(gate.stack)
     if person == "auditor":
         gate.stack.client("iam").attach_role_policy(RoleName=person, PolicyArn=gate.outputs["AuditorPolicyArn"])
         variables["PLANGATE_ARCHIVE"] = gate.outputs["ArchiveBucket"]

@@ -4,10 +4,15 @@ Credentials in environment variables end after an hour. With a profile, each com
 long as its stack runs.
 """
 
-from .stack import MAY_ASSUME_ROLES, PEOPLE, REGION, Stack
+import contextlib
+import json
+
+from .stack import ACCOUNT, MAY_ASSUME_ROLES, PEOPLE, REGION, Stack
 
 # Credentials in the environment would come before the profile.
 UNSET = ("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN", "AWS_ENDPOINT_URL")
+# The name of a permission set, and of the profile that has it.
+BREAK_GLASS = "break-glass"
 
 
 def environment(stack: Stack, name: str, role_arn: str) -> dict[str, str]:
@@ -27,7 +32,22 @@ endpoint_url = {stack.endpoint}
 aws_access_key_id = {key.access_key}
 aws_secret_access_key = {key.secret_key}
 """)
-    return {"AWS_CONFIG_FILE": str(path), "AWS_PROFILE": name, "AWS_REGION": REGION, "AWS_DEFAULT_REGION": REGION}
+    # An engine ignores `endpoint_url` when it assumes the profile's role, and would ask the real STS.
+    endpoints = {"AWS_ENDPOINT_URL": stack.endpoint, "AWS_ENDPOINT_URL_STS": stack.endpoint}
+    return {"AWS_CONFIG_FILE": str(path), "AWS_PROFILE": name, "AWS_REGION": REGION, "AWS_DEFAULT_REGION": REGION, **endpoints}
+
+
+def equip_administrator(stack: Stack) -> None:
+    """Lets the administrator play the team's present tool, and adds the profile for the break-glass roles to theirs."""
+    iam, role = stack.client("iam"), f"AWSReservedSSO_{BREAK_GLASS}_{'0' * 16}"
+    iam.attach_role_policy(RoleName="administrator", PolicyArn="arn:aws:iam::aws:policy/AdministratorAccess")
+    trust = {"Effect": "Allow", "Principal": {"AWS": f"arn:aws:iam::{ACCOUNT}:root"}, "Action": "sts:AssumeRole"}
+    with contextlib.suppress(iam.exceptions.EntityAlreadyExistsException):
+        iam.create_role(RoleName=role, Path="/aws-reserved/sso.amazonaws.com/",
+                        AssumeRolePolicyDocument=json.dumps({"Version": "2012-10-17", "Statement": [trust]}))
+        iam.put_role_policy(RoleName=role, PolicyName="assume", PolicyDocument=json.dumps(MAY_ASSUME_ROLES))
+    with open(stack.directory / "administrator.profile", "a") as file:
+        file.write(f"\n[profile {BREAK_GLASS}]\nrole_arn = {iam.get_role(RoleName=role)['Role']['Arn']}\nsource_profile = {PEOPLE}\n")
 
 
 def exports(variables: dict[str, str]) -> str:

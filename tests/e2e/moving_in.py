@@ -12,12 +12,8 @@ import types
 from collections.abc import Iterator
 
 from deploy import dist, settings
-from deploy.account import Account
-from deploy.install import steps, workspaces
-from deploy.journal import Journal
-from deploy.release import Release
-from local import deploy
-from local.stack import ACCOUNT, REGION, ROOT
+from local import deploy, workspaces
+from local.stack import ACCOUNT, REGION
 from people import Answer
 from runs import ACTIONS
 
@@ -28,7 +24,7 @@ class Move:
     def __init__(self, world, folder: pathlib.Path, monkeypatch, bucket: str | None = None) -> None:
         self.world, self.folder, self.top, self.settings = world, folder, folder / "infra", folder / "deploy.json"
         self.bucket, self.program = bucket or f"old-{secrets.token_hex(6)}", deploy.binary("plangate", "dev")
-        for name in ("infra/.git", "scratch", "release"):
+        for name in ("infra/.git", "scratch"):
             (folder / name).mkdir(parents=True)
         s3, engine = world.stack.client("s3"), world.gate.engine
         s3.create_bucket(Bucket=self.bucket, CreateBucketConfiguration={"LocationConstraint": REGION})
@@ -88,14 +84,7 @@ class Move:
 
     def install_workspaces(self) -> dict[str, str]:
         """Takes the step of `make install` that creates and changes workspaces, and returns their ids."""
-        shutil.copy(ROOT / "infra/workspace.yaml", self.folder / "release")
-        (self.folder / "release/manifest.json").write_text(self.bucket)
-        account, told, release = Account.of(REGION, 0.1), settings.load(self.settings), Release(self.folder / "release", {"version": "test"})
-        account.code_bucket(told.stack)  # the step before has made it
-        one = steps.Installation(account, told, release, [], Journal(account, told.stack), self.settings)
-        one.workspaces = [each for each in workspaces.find(account, told, release, one.administrator()) if each.name in told.workspaces]
-        one.all_workspaces()
-        return {each.name: each.identity for each in one.workspaces}
+        return workspaces.install(settings.load(self.settings), self.settings)
 
     def plant(self, ids: dict[str, str], *names: str) -> str:
         """A secret that belongs into the old backend, and into what these workspaces seal, once `ids` has them."""
