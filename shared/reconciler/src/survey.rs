@@ -116,7 +116,7 @@ impl<'a> Surveyor<'a> {
     ) -> Result<BTreeMap<WorkspaceId, RunId>, ReconcileError> {
         let mut unplanned = BTreeMap::new();
         for (workspace, plan) in &situation.survey.reviewed {
-            if situation.workspaces.contains_key(workspace)
+            if situation.workspaces.get(workspace).is_some_and(|spec| spec.beside.is_none())
                 && matches!(situation.outcome(workspace), Outcome::Expected | Outcome::NotPlanned(_))
                 && self.run(Some(plan)).await?.is_some_and(|plan| plan.status != Status::NoChanges)
                 && self.is_for_branch_of(situation, workspace).await?

@@ -1,5 +1,6 @@
 //! Pull requests from their first commit to the merge, over a forge and a table in memory.
 
+mod beside;
 mod commands;
 mod crashes;
 mod fake_forge;
