@@ -83,3 +83,20 @@ def test_a_job_with_a_terminal_and_nobody_there_fails_with_the_reason(repository
     words = " ".join(shown.split())
     assert "Permission denied (publickey)" in words and "ssh-add" in words, shown
     assert "passphrase" not in words
+
+
+def test_the_download_gets_past_a_wrapper_and_is_given_the_variables_for_modules(repository):
+    programs, engine = repository.parent / "bin", pathlib.Path(find_engine().path)
+    (programs / "ssh").write_text('#!/bin/sh\n[ "$GH_TOKEN" = right-token ] || { echo "denied: $GH_TOKEN" >&2; exit 255; }\n'
+                                  'for command; do :; done\nexec sh -c "$command"\n')
+    # As the setup actions leave them.
+    name = "tofu" if find_engine().name == "opentofu" else "terraform"
+    (programs / name).write_text("#!/bin/sh\necho the wrapper was started >&2; exit 1\n")
+    (programs / name).chmod(0o755)
+    (programs / f"{name}-bin").symlink_to(engine)
+    job = {"PATH": f"{programs}:{os.defpath}", "PLANGATE_ENGINE": "", f"{name.upper()}_CLI_PATH": str(programs), "CI": "true"}
+
+    code, shown = bundle(repository, "", PLANGATE_MODULE_ENV_GH_TOKEN="wrong-token", **job)
+    assert code != 0 and "denied" in shown and "wrong-token" not in shown, shown
+    code, shown = bundle(repository, "", PLANGATE_MODULE_ENV_GH_TOKEN="right-token", **job)
+    assert code == 0, shown

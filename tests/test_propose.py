@@ -254,3 +254,18 @@ def test_a_job_fails_if_scanners_would_miss_a_plan(job):
     code, said = job.run((0, "queued"), PLANGATE_MODE="applicable", PLANGATE_PLAN_JSON=str(job.folder / "plans"))
     assert code == 1 and "cannot be written for scanners" in said
     assert not (job.folder / "plans").exists()
+
+
+def test_variables_for_modules_reach_the_program_only_under_their_prefix(job):
+    (job.folder / "plangate.yaml").write_text("")
+    (job.folder / "public").write_text(json.dumps({"public_env": ["GH_TOKEN", "CLONE_URL"]}))
+    tokens = {"GH_TOKEN": "ghs-first-token", "GIT_TOKEN": "second-token"}
+    code, said = job.run((0, "planned"), PLANGATE_FOLDER=str(job.folder / "app"), PLANGATE_MODULE_ENV="GH_TOKEN, GIT_TOKEN\nUNSET",
+                         CLONE_URL="https://x:ghs-first-token@forge.example", TOFU_CLI_PATH="/opt/tofu", **tokens)
+    assert code == 0 and "UNSET of `module-env` is not set" in said, said
+    environment = job.calls[1][1]
+    assert {name: value for name, value in environment.items() if "-token" in value} == {f"PLANGATE_MODULE_ENV_{name}": tokens[name] for name in tokens}
+    assert environment["TOFU_CLI_PATH"] == "/opt/tofu"
+
+    code, said = job.run((0, "planned"), PLANGATE_MODULE_ENV="GH_TOKEN=ghs-first-token")
+    assert code != 0 and "lists the names" in said and "ghs-first" not in said

@@ -28,7 +28,7 @@ class Newcomer:
         self.shells = {}
         # Each command with all that it has printed.
         self.printed = []
-        for person in ("alice", "bob"):
+        for person in ("alice", "bob", "administrator"):
             with contextlib.redirect_stdout(io.StringIO()) as exports:
                 play.speak_as(person)
             self.shells[person] = exports.getvalue()

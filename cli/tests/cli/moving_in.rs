@@ -11,7 +11,7 @@ use crate::repositories::repo;
 const SETTINGS: &str = r#"{"region": "eu-central-1", "stack": "plangate", "parameters": {},
   "image": {"engines": [{"name": "opentofu", "version": "1.11.5"}, {"name": "terraform", "version": "1.11.4"}]}}"#;
 
-fn repository(files: &[(&str, &str)]) -> Repository {
+pub(crate) fn repository(files: &[(&str, &str)]) -> Repository {
     let repository = Repository::empty();
     [("deploy.json", SETTINGS)]
         .iter()
@@ -20,27 +20,27 @@ fn repository(files: &[(&str, &str)]) -> Repository {
     repository
 }
 
-fn init(repository: &Repository, arguments: &[&str]) -> Said {
+pub(crate) fn init(repository: &Repository, arguments: &[&str]) -> Said {
     repo(None, repository, repository.folder.path(), &[&["init"], arguments].concat(), &[])
 }
 
-fn text(repository: &Repository, file: &str) -> String {
+pub(crate) fn text(repository: &Repository, file: &str) -> String {
     fs::read_to_string(repository.folder.path().join(file)).unwrap()
 }
 
-fn workspaces(repository: &Repository) -> Value {
+pub(crate) fn workspaces(repository: &Repository) -> Value {
     serde_json::from_str::<Value>(&text(repository, "deploy.json")).unwrap()["workspaces"].take()
 }
 
-fn backend(settings: &str) -> String {
+pub(crate) fn backend(settings: &str) -> String {
     format!("terraform {{\n  backend \"s3\" {{\n{}\n  }}\n}}\n", settings.replace("; ", "\n"))
 }
 
-fn state(key: &str) -> String {
+pub(crate) fn state(key: &str) -> String {
     backend(&format!("bucket = \"old\"; key = \"{key}\""))
 }
 
-fn reads(name: &str, arguments: &str) -> String {
+pub(crate) fn reads(name: &str, arguments: &str) -> String {
     format!(
         "data \"terraform_remote_state\" \"{name}\" {{\n  backend = \"s3\"\n{}\n}}\n",
         arguments.replace("; ", "\n")
@@ -83,7 +83,7 @@ fn blocks_are_mapped_through_variables_loops_and_modules_and_no_credential_is_co
     let expected = [read("network", "old", "network"), read("dns", "other", "dns"), read("cluster", "old", "cluster")];
     assert_eq!(all["app"]["reads"], json!(expected));
     let network = json!({
-        "engine": {"name": "terraform", "version": "1.11.4"}, "policy": "default", "output_readers": ["app"],
+        "engine": {"name": "terraform", "version": "1.11.4"}, "policy": "default", "default_region": "none", "output_readers": ["app"],
         "pull_requests": {"repository": "github.com/acme/infra"},
         "parameters": {"PlanPolicyArns": "arn:aws:iam::aws:policy/ReadOnlyAccess", "AdoptPrincipalArns": "arn:aws:iam::111122223333:role/platform"},
     });

@@ -116,7 +116,10 @@ fn answer(memory: &Memory, request: &Request) -> Reply {
                     .with("x-amz-version-id", version.id)
                     .with("etag", etag(&version.bytes))
                     .with("last-modified", "Mon, 30 Nov 2026 05:00:00 GMT");
-                if let Some(writer) = version.writer { reply.with(WRITER, writer) } else { reply }
+                let optional =
+                    [(WRITER, version.writer), ("x-amz-server-side-encryption-aws-kms-key-id", version.key_arn)];
+                let present = optional.into_iter().filter_map(|(name, value)| Some((name, value?)));
+                present.fold(reply, |reply, (name, value)| reply.with(name, value))
             }
             None => error(404, "NoSuchKey"),
         },

@@ -13,6 +13,7 @@ mod repository;
 mod round_trip;
 mod sole_references;
 mod syntax;
+mod tracked_files;
 mod unit_inputs;
 mod usage;
 mod variants;

@@ -7,6 +7,7 @@ use plangate_base::ids::RunId;
 use plangate_base::types::{Kind, Phase, PlanExit};
 use plangate_records::audit::{Chain, EventKind};
 use plangate_records::run::Choice;
+use plangate_records::run::lifecycle::Status;
 use plangate_records::run::state_tracker::{ObservedState, StateComparison, StateTracker};
 use plangate_records::state::StateIdentity;
 use plangate_wire::{AcknowledgeRequest, AdoptRequest, Reason};
@@ -112,6 +113,31 @@ async fn a_state_is_adopted_only_where_there_is_none_and_no_run_is_in_progress()
     let refused =
         adopt(&world.context(at(1)), &administrator, &world.workspace, &adoption("adoption-3", "brought")).await;
     assert!(matches!(refused, Err(Error::Refused(refusal)) if refusal.reason == Reason::NotAdoptable));
+}
+
+#[tokio::test]
+async fn only_an_unchanged_copy_is_replaced_and_its_open_runs_are_canceled() {
+    let world = World::new().await;
+    let administrator = world.caller("administrator").await;
+    let replace = async |id: &str, present: &str| {
+        let request = AdoptRequest { replaces: Some(Digest::of(present.as_bytes())), ..adoption(id, "newer") };
+        adopt(&world.context(at(1)), &administrator, &world.workspace, &request).await
+    };
+    let is_refused = |result| matches!(result, Err(Error::Refused(refusal)) if refusal.reason == Reason::NotAdoptable);
+    adopt(&world.context(at(1)), &administrator, &world.workspace, &adoption("adoption-1", "copy")).await.unwrap();
+    world.write_state(&world.workspace, "copy");
+    let open = world.propose(Kind::Applicable, 1).await;
+    world.to_approval(&open).await;
+
+    assert!(is_refused(replace("adoption-2", "edited by hand").await));
+    assert_eq!(world.run(&open).await.status, Status::AwaitingApproval);
+    replace("adoption-3", "copy").await.unwrap();
+    assert_eq!(world.run(&open).await.status, Status::Canceled);
+
+    world.write_state(&world.workspace, "newer");
+    world.applied_run(2).await;
+    assert_eq!(told(&world).await, []);
+    assert!(is_refused(replace("adoption-4", "newer").await), "after the first apply");
 }
 
 #[tokio::test]
@@ -232,7 +258,7 @@ fn however_plans_applies_and_hands_cross_only_what_a_hand_has_written_is_told_an
                 let kind = if number % 3 == 0 { Kind::Applicable } else { Kind::PlanOnly };
                 let run = gate.propose(&workspace, kind).await;
                 if kind == Kind::Applicable {
-                    let waits = plangate_records::run::lifecycle::Status::AwaitingApproval;
+                    let waits = Status::AwaitingApproval;
                     gate.until(|| gate.status(&run) == Some(waits) || gate.ended(&run)).await;
                     if !gate.ended(&run) {
                         gate.decide("bob", &run, Choice::Approve).await.unwrap();

@@ -1,0 +1,85 @@
+"""`deploy.json` describes a workspace alone, and leaves alone what it omits."""
+
+import json
+import types
+
+import pytest
+
+from deploy import DeployError, beside, onboard, settings, stack_parameters, workspace_fields
+from deploy.install import workspaces
+from deploy.release import ROOT
+
+ID = "ws-0123456789abcdef"
+ENGINE = {"name": "opentofu", "version": "1.12.6"}
+OUTPUTS = dict.fromkeys(("StateBucket", "StateKey", "PlanRoleArn", "ApplyRoleArn", "SealedKeyArn", "SecretPrefix"), "of the stack")
+SCHEMA = json.loads((ROOT / "docs/schemas/workspace.v1.json").read_text())
+
+
+def parse(own, **defaults):
+    return settings.parse({"region": "eu-central-1", "stack": "plangate", "parameters": {},
+                           "workspace_defaults": {"engine": ENGINE, "policy": "default", **defaults}, "workspaces": {"shop": own}})
+
+
+def test_every_field_of_the_schema_is_accepted_or_set_by_the_installer():
+    assert {*workspace_fields.FIELDS, *workspace_fields.DERIVED} == set(SCHEMA["properties"])
+    for example in json.loads((ROOT / "docs/schemas/examples/workspace.v1.json").read_text()):
+        given = {field: value for field, value in example.items() if field not in (*workspace_fields.DERIVED, "secrets") and value is not None}
+        spec = onboard.document(ID, "shop", parse(given).workspace("shop"), OUTPUTS, "eu-central-1")["spec"]
+        assert given.items() <= spec.items()
+
+
+def test_a_workspace_inherits_the_defaults_and_the_file_keeps_them_apart(tmp_path):
+    own = {"drift_hours": None, "variables": {"size": 2}, "parameters": {"ApplyPolicyArns": "own"}, "var_files": ["own.tfvars"]}
+    told = parse(own, drift_hours=24, plan_minutes=30, variables={"size": 1, "team": "shop"}, var_files=["all.tfvars"],
+                 parameters={"PlanPolicyArns": "all", "ApplyPolicyArns": "all"})
+    assert told.workspace("shop") == {
+        "engine": ENGINE, "policy": "default", "drift_hours": None, "plan_minutes": 30, "variables": {"size": 2, "team": "shop"},
+        "var_files": ["own.tfvars"], "parameters": {"PlanPolicyArns": "all", "ApplyPolicyArns": "own"}}
+
+    settings.save(told, tmp_path / "deploy.json")
+    assert settings.read(tmp_path / "deploy.json")["workspaces"] == {"shop": own} and settings.load(tmp_path / "deploy.json") == told
+
+
+@pytest.mark.parametrize(("stored", "installed", "now", "written"), [
+    ({"drift_hours": 6}, {}, {}, {}),
+    ({"drift_hours": 6}, {"drift_hours": 6}, {}, {}),
+    ({"drift_hours": 6}, {}, {"drift_hours": None}, {"drift_hours": None}),
+    ({"drift_hours": 6}, {"drift_hours": 24}, {"drift_hours": 24}, {}),
+    ({"drift_hours": 6}, {"drift_hours": 24}, {"drift_hours": 12}, {"drift_hours": 12}),
+    ({"distinct_approver": True}, {}, {"distinct_approver": False}, {"distinct_approver": False}),
+    ({"pull_requests": {"repository": "a"}}, {"pull_requests": {"repository": "a"}}, {}, {"pull_requests": None}),
+])
+def test_only_what_the_settings_have_changed_is_written(stored, installed, now, written):
+    common = {"engine": ENGINE, "policy": "default", "secrets": []}
+    journal, told = types.SimpleNamespace(entries={ID: common | installed}), parse(now)
+    workspace = workspaces.Workspace("shop", told.workspace("shop"), ID, {"spec": common | stored}, outputs=OUTPUTS)
+    assert workspaces.new_fields(told, journal, workspace) == written
+
+
+def parameters(spec, told, states=()):
+    account = types.SimpleNamespace(partition="aws", number="111122223333", region="eu-central-1")
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(stack_parameters.control_planes, "denials", lambda *_: {})
+        patch.setattr(stack_parameters.dataclasses, "replace", lambda plane, **_: plane)
+        return stack_parameters.derived(account, types.SimpleNamespace(folder=ROOT / "infra"), {}, [None], spec, told, states)
+
+
+def test_roles_follow_the_settings_only_until_there_is_a_document():
+    role = "arn:aws:iam::444455556666:role/plangate/estate/{0}/${{workspace_id}}-{0}".format
+    told = workspace_fields.with_id(parse({}, estate={"plan_role": role("plan"), "apply_role": role("apply")}).workspace("shop"), ID)
+    assert parameters({}, told)["EstateApplyRoleArn"] == f"arn:aws:iam::444455556666:role/plangate/estate/apply/{ID}-apply"
+    assert "EstateApplyRoleArn" not in parameters({"state": {"key": "state/terraform.tfstate"}}, told)
+
+
+def test_a_plan_role_reads_only_the_live_states_whose_workspaces_allow_it():
+    def state(name):
+        return {"bucket": "states", "key": name, "region": "us-west-2"}
+
+    others = {"open": {"beside": state("open"), "output_readers": [ID]}, "closed": {"beside": state("closed")}, "migrated": {"output_readers": [ID]}}
+    reads = [{"workspace": name} for name in (*others, "deleted")]
+    found = beside.live_states({ID}, {"beside": state("own"), "reads": reads}, others)
+    assert parameters({}, {}, found)["BesideStateArns"] == "arn:aws:s3:::states/open,arn:aws:s3:::states/own"
+    assert beside.live_states({ID}, {"reads": reads}, others) == []
+    assert parameters({}, {"parameters": {"BesideStateArns": "left over"}})["BesideStateArns"] == ""
+    with pytest.raises(DeployError, match="would read 200 states"):
+        beside.parameters("aws", [state(str(number)) for number in range(200)])
