@@ -1,4 +1,4 @@
-"""Plays docs/guides/moving-in.md, and then docs/guides/layers.md with the workspaces that have moved in."""
+"""Plays docs/guides/moving-in.md and migrating.md, and then docs/guides/layers.md with the workspaces that have moved in."""
 
 import re
 import shutil
@@ -59,6 +59,11 @@ def terminal(move, person):
     return Terminal(move.top, variables)
 
 
+def in_order(printed):
+    """The states are handled at the same time, and each is reported when it is done. A backup is named after the digest of its state."""
+    return re.sub(r"backup-\w+", "backup-5f2c9e81b7a4", re.sub(r"(?m)^(network: .*\n)(app: .*\n)", r"\2\1", printed))
+
+
 def test_two_layers_move_in_and_are_changed_in_their_order(world, tmp_path, monkeypatch):
     move = Move(world, tmp_path, monkeypatch, "acme-states")
     administrator, alice = terminal(move, world.admin), terminal(move, world.person("alice"))
@@ -77,10 +82,13 @@ def test_two_layers_move_in_and_are_changed_in_their_order(world, tmp_path, monk
         examples.block("settings", "json", move.settings.read_text().replace(f'"{engine.name}"', '"opentofu"').replace(engine.version, "1.11.5"))
         alice.commit("Move into plangate")
         ids = move.installs()
-        adopted = administrator.run("plangate repo adopt")
-        # The states are adopted at the same time, and each is reported when it is done.
-        examples.console("adopt", re.sub(r"(?m)^(network: .*\n)(app: .*\n)", r"\2\1", adopted))
-    move.completes(adopted)
+        world.grant("administrator", list(ids.values()), ["read", "propose"])
+        adopted = administrator.run("plangate repo adopt --verify --no-wait", expect=8)
+        examples.console("adopt", in_order(adopted))
+        for layer in ("network", "app"):
+            move.types(f"{re.search('plangate approve .*', adopted)[0]} --yes --watch --interval 0.2", by="bob")
+            adopted = move.types("plangate repo adopt --verify --no-wait --interval 0.2", expect=8 if layer == "network" else 0).err
+        examples.console("retire", in_order(administrator.run("plangate repo retire --yes")))
 
     world.grant("alice", list(ids.values()), ["read-outputs"])
     with Examples("layers") as examples:
