@@ -6,6 +6,7 @@ pub(crate) mod backend;
 pub(crate) mod cli_config;
 mod copies;
 mod ephemeral;
+mod former_outputs;
 mod hidden_places;
 mod inputs;
 mod interruption;

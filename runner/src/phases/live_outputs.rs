@@ -79,7 +79,8 @@ fn possible_secrets(order: &WorkOrder) -> Vec<Secret> {
     texts(outputs.map(|output| &output.value).collect())
 }
 
-fn texts(mut worklist: Vec<&Value>) -> Vec<Secret> {
+/// Returns the strings in these values.
+pub(super) fn texts(mut worklist: Vec<&Value>) -> Vec<Secret> {
     let mut texts = Vec::new();
     while let Some(value) = worklist.pop() {
         match value {

@@ -24,8 +24,10 @@ use crate::error::{Result, RunnerError};
 use crate::folder::read_plain;
 use crate::phase_context::PhaseContext;
 use crate::phases::copies::Copies;
+use crate::phases::former_outputs::FormerOutputs;
 use crate::phases::plan_document::{self, ResourceChanges};
 use crate::phases::prepare::{Prepared, check_stopped};
+use crate::phases::reads::unmapped_outputs;
 use crate::phases::show::GivenPlan;
 use crate::phases::written_files::Snapshots;
 use crate::phases::{
@@ -76,12 +78,12 @@ fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared, pac
     let (before, state) = state::read_planned(context.cloud, context.order, limits.document_bytes)?;
     context.log.text(&format!("plangate: state: {before}"));
     let copies = Copies::of_state(context)?;
-    let (former, stored) = {
+    let (former, stored, former_outputs) = {
         let bytes = prepared.decrypt(context, state)?;
         let mut state = State::parse(&bytes);
         let former = hidden_places::of_state(context, &state)?;
         redaction::learn_state(context, &prepared.modules, &mut state);
-        (former, StoredAttributes::from_state(&state))
+        (former, StoredAttributes::from_state(&state), FormerOutputs::from_state(&bytes))
     };
     let file = prepared.folder.out().join("plan.tfplan");
     let files = Snapshots::take(context.config, &prepared.folder)?;
@@ -111,8 +113,14 @@ fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared, pac
     prepared.reads.learn(context.order, &document)?;
     prepared.reads.verify(context)?;
     let token = short_lived_token(context, &document, started)?;
-    let of_live_states = live_outputs::secrets_of_plan(context, &prepared.reads, &document)?;
-    let copies = copies.found_in(&[prepared.credentials.secrets(), of_live_states].concat(), &document);
+    let mut secrets = live_outputs::secrets_of_plan(context, &prepared.reads, &document)?;
+    if !former_outputs.is_empty() {
+        let sources = Vec::from_iter(context.order.sources.iter().filter_map(|source| source.outputs.get().ok()));
+        let unmapped = unmapped_outputs(&document, &prepared.reads.replaced)?.into_iter().map(|(address, _)| address);
+        secrets.extend(former_outputs.secrets(&sources, &unmapped.collect(), &document)?);
+    }
+    secrets.extend(prepared.credentials.secrets());
+    let copies = copies.found_in(&secrets, &document);
     let artifact = files.seal(context, prepared, artifact, &document)?;
     let artifact = prepared.pinned.added_to(artifact)?;
     let artifact = hidden_places::added_to(copies.added_to(artifact)?, &former)?;
@@ -242,7 +250,7 @@ fn check_engine_workspace(context: &PhaseContext<'_>) -> Result<()> {
         return Ok(());
     }
     let detail = format!(
-        "the engine workspace `{name}` has no state yet, and a plan cannot create one: bring its state in first (docs/guides/workspaces.md)"
+        "the engine workspace `{name}` has no state yet, and a plan cannot create one: bring its state in first (docs/guides/migrating.md)"
     );
     Err(RunnerError::failed(FailureReason::InitFailed, detail))
 }
