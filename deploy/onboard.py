@@ -302,7 +302,7 @@ def register(account: Account, settings: Settings, administrator: Administrator,
     else:
         update_roles(administrator, there["document"], written["spec"])
         spec = there["document"]["spec"]
-        other = sorted(field for field, value in written["spec"].items() if spec.get(field, []) != value)
+        other = sorted(field for field, value in written["spec"].items() if (spec.get(field) or None) != (value or None))
         if other or not quiet:
             say(f"\nthe gate knows the workspace `{name}` already" + (f"; other than in the settings, and left so: {', '.join(other)}" if other else ""))
     return written

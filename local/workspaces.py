@@ -10,7 +10,7 @@ import shutil
 import tempfile
 from collections.abc import Iterator
 
-from deploy import DeployError, dist, errors, settings, workspace_fields
+from deploy import DeployError, dist, errors, settings, template, workspace_fields
 from deploy.account import Account
 from deploy.install import steps, workspaces
 from deploy.journal import Journal
@@ -47,14 +47,18 @@ def _for_sandbox(gate: deploy.Gate, path: pathlib.Path) -> settings.Settings:
     written = settings.read(path)
     if not isinstance(written, dict):
         raise DeployError(f"{path} is no JSON object")
-    own = {field: written[field] for field in ("workspace_defaults", "workspaces") if field in written}
-    told = settings.parse({"region": REGION, "stack": gate.name, "parameters": {}, **own}, str(path))
+    told = settings.parse({**written, "region": REGION, "stack": gate.name, "parameters": {}}, str(path))
+
+    # CloudFormation refuses an unknown parameter, and the emulator does not.
+    declared = template.read((ROOT / "infra/workspace.yaml").read_text())["Parameters"]
+    if unknown := [each for name in told.workspaces for each in told.workspace(name).get("parameters", {}) if each not in declared]:
+        raise DeployError(f"{path}: a workspace has no parameter `{unknown[0]}` (docs/reference/parameters.md)")
 
     engine = {"name": gate.engine.name, "version": gate.engine.version}
     if others := [name for name in told.workspaces if told.workspace(name)["engine"] != engine]:
         raise DeployError(f"the sandbox has only {gate.engine.name} {gate.engine.version}: set it as the `engine` of {', '.join(others)}")
     parameters = {**play.ROLES, "AdoptPrincipalArns": gate.administrator, "BreakGlassPermissionSet": profiles.BREAK_GLASS}
-    return dataclasses.replace(told, workspace_defaults=workspace_fields.with_defaults({"parameters": parameters}, told.workspace_defaults))
+    return dataclasses.replace(told, slack={}, workspace_defaults=workspace_fields.with_defaults({"parameters": parameters}, told.workspace_defaults))
 
 
 def main() -> None:

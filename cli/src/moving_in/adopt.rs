@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use plangate_records::state::StateIdentity;
+use plangate_wire::Reason;
 use serde::Serialize;
 
 use super::layers::Layers;
@@ -39,7 +40,7 @@ pub(crate) fn adopt(api: &Api<'_>, console: &Console, args: &RepoAdopt) -> Resul
         .map(|first| BreakGlassUser::sign_in(console, &args.login, &first.remote.spec.state.region))
         .transpose()?;
 
-    let copier = Copier { api, console, top: &migration.repository.top, replacer };
+    let copier = Copier { api, console, top: &migration.repository.top, replacer, verifies: args.verify };
     let (mut outcomes, copies): (Vec<_>, Vec<_>) =
         in_parallel(&chosen, |workspace| copier.copy(workspace)).into_iter().unzip();
     outcomes.extend(migration.failures.iter().cloned());
@@ -50,7 +51,12 @@ pub(crate) fn adopt(api: &Api<'_>, console: &Console, args: &RepoAdopt) -> Resul
         outcomes.extend(
             Verifier::new(api, console, &migration, args).verify(&Vec::from_iter(copies.into_iter().flatten())),
         );
-        return summarize(console, &outcomes, (Status::Complete, "verified"), "Next: plangate repo retire");
+        return summarize(
+            console,
+            &outcomes,
+            (Status::Complete, "verified"),
+            "If the old states are still live: plangate repo retire",
+        );
     }
     let next = NextSteps::of(&migration, &outcomes);
     if console.json {
@@ -67,6 +73,7 @@ struct Copier<'a> {
     top: &'a Path,
     /// Present with `--replace`.
     replacer: Option<BreakGlassUser>,
+    verifies: bool,
 }
 
 impl Copier<'_> {
@@ -103,6 +110,14 @@ impl Copier<'_> {
             Some(user) => state::replace(self.api, &workspace.remote, state, user),
             None => state::adopt(self.api, &workspace.remote.id, state),
         };
+        let spec = &workspace.remote.spec;
+        let is_busy = written.as_ref().is_err_and(|error| error.is(Reason::NotAdoptable))
+            && replacer.is_none()
+            && spec.state.bucket == spec.sealed_bucket;
+        if is_busy && self.verifies {
+            // After an interruption, the first verifying run can still be planning. Its plan tells which state it has found.
+            return Ok((Status::Present, "has a run in progress, which is followed".to_owned()));
+        }
         let resources =
             state.resources.map_or("an encrypted state".to_owned(), |number| count(number as u64, "resource"));
         Ok(match written.map_err(|error| error.to_string())? {
@@ -110,7 +125,9 @@ impl Copier<'_> {
                 (Status::Adopted, format!("adopted {resources} from `{from}`, serial {}", state.serial))
             }
             PutOutcome::ConditionFailed if replacer.is_some() => same,
-            PutOutcome::ConditionFailed => (Status::Present, "has a state already, which stays".to_owned()),
+            PutOutcome::ConditionFailed => {
+                (Status::Present, "has a state already, which its next plan compares".to_owned())
+            }
         })
     }
 }

@@ -93,6 +93,10 @@ impl<'p> Deployment<'p> {
         self.known.workspaces.get(name)?.engine.as_ref().or(self.known.workspace_defaults.engine.as_ref())
     }
 
+    pub(super) fn has_workspaces(&self) -> bool {
+        !self.known.workspaces.is_empty()
+    }
+
     /// Whether the settings have the workspace, without `beside`.
     pub(super) fn can_apply(&self, name: &str) -> bool {
         self.known.workspaces.get(name).is_some_and(|workspace| workspace.beside.is_none())

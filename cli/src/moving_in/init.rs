@@ -40,6 +40,12 @@ pub(crate) fn init(console: &Console, args: &RepoInit) -> Result<Exit, CliError>
     let (top, [name, _]) = (top()?, SETTINGS_FILE_NAMES);
     let file = SettingsFile::read(&top)?.map_or_else(|| SettingsFile::parse(name, b""), Ok)?;
     let (deployment, selection) = (Deployment::read(&args.settings)?, Selection::new(&top, &args.folders)?);
+    if args.end_beside && !deployment.has_workspaces() {
+        let path = inert(&args.settings.to_string_lossy());
+        return Err(CliError::Usage(format!(
+            "`{path}` has no workspaces: name the settings of the trial with `--settings`"
+        )));
+    }
     let repository: Option<RepositoryName> =
         Git::new(&top).text(&["ls-remote", "--get-url"]).and_then(|address| address.parse().ok());
     let hints = hints(&top, args)?;

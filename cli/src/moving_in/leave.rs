@@ -34,7 +34,7 @@ pub(crate) fn leave(api: &Api<'_>, console: &Console, args: &RepoLeave) -> Resul
     let mut ready = Vec::new();
     for workspace in migration.chosen() {
         let result = if workspace.remote.spec.beside.is_some() {
-            (Status::Returned, "plangate only observes it, so its state has never moved".to_owned())
+            (Status::Present, "plangate only observes it, so there is nothing to give back".to_owned())
         } else if let Err(cause) = S3Backend::new(&workspace.local) {
             (Status::Manual, format!("{cause}. {}", steps_by_hand(&workspace.remote)))
         } else {
@@ -58,12 +58,11 @@ pub(crate) fn leave(api: &Api<'_>, console: &Console, args: &RepoLeave) -> Resul
             workspace.report(console, frozen.clone().and_then(|()| leaver.give_back(workspace)))
         }));
     }
-    summarize(
-        console,
-        &outcomes,
-        (Status::Returned, "given back"),
-        "Your own tool can apply again. Leave the workspaces frozen, or delete them.",
-    )
+    let next = match ready.is_empty() {
+        true => "To stop a side-by-side trial, remove its CI job.",
+        false => "Your own tool can apply again. Leave the workspaces frozen, or delete them.",
+    };
+    summarize(console, &outcomes, (Status::Returned, "given back"), next)
 }
 
 fn preview(ready: &[&Workspace]) -> String {
@@ -179,7 +178,8 @@ fn replaceable_object(
         |bytes: &[u8]| RetirementMarker::parse(bytes).is_some_and(|marker| marker.plangate_workspace == workspace.id);
     match backend.read()? {
         Some(old) if old.bytes != state.bytes && !is_own_marker(&old.bytes) => Err(format!(
-            "`{}` has a state that differs from plangate's, and is not overwritten. If it is the outdated one, run `plangate repo retire` first",
+            "`{}` has a state that differs from plangate's, and is not overwritten. If it was given back earlier, your tool has \
+             applied since, and nothing is left to do. If it was never retired, run `plangate repo retire` first",
             backend.url()
         )),
         old => Ok(old),

@@ -75,7 +75,11 @@ pub(super) fn summarize(
         console.out_json(&serde_json::json!({ "workspaces": outcomes }))?;
     } else {
         let totals = others.iter().map(|(status, word, _)| format!(", {} {word}", number_with(outcomes, *status)));
-        let next = if others.is_empty() { next } else { "Repeat the command to continue." };
+        let next = match others.first() {
+            None => next,
+            Some((Status::Waiting, ..)) => "Repeat the command to continue.",
+            Some(_) => "The lines above say what to do. The command can be repeated.",
+        };
         console.out(&format!("{} {}{}. {next}\n", number_with(outcomes, done.0), done.1, String::from_iter(totals)))?;
     }
     Ok(others.first().map_or(Exit::Success, |(.., exit)| *exit))

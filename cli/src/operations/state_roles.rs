@@ -50,8 +50,8 @@ impl BreakGlassUser {
                 config.into_builder().credentials_provider(SharedCredentialsProvider::new(session.clone())).build();
         }
 
-        let remedy = "the workspace must name you in BreakGlassPrincipalArns or BreakGlassPermissionSet, and an IAM user needs \
-            `--mfa-serial` (docs/operate/break-glass.md#the-role)";
+        let remedy = "the workspace must name you in BreakGlassPrincipalArns or BreakGlassPermissionSet. Choose those \
+            credentials with `--break-glass-profile`; an IAM user also needs `--mfa-serial` (docs/operate/break-glass.md#the-role)";
         open_as(&role, "plangate-state-move", (runtime, config), &spec.state)
             .map_err(|cause| format!("{cause}: {remedy}"))
     }

@@ -89,6 +89,7 @@ fn only_a_state_in_s3_is_observed() {
     assert_eq!(all["app"]["beside"], json!({"bucket": "old", "key": "app", "region": "us-west-2"}));
     assert!(all.get("other").is_none() && !text(&repository, "deploy.json").contains("trial"));
 
+    assert_eq!(init(&repository, &["--end-beside", "--settings", "deplyo.json"]).code, 2);
     init(&repository, &["app", "--end-beside"]);
     assert_eq!(workspaces(&repository)["app"].get("beside"), Some(&Value::Null));
 }

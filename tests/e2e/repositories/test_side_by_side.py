@@ -71,6 +71,12 @@ def play_the_week(world, team, ids):
     # The engine itself would show the password, because the data source loses its mark.
     team.write({"app/leak.tf": LEAK % "network"})
     assert team.plans("app", expect=4)["failure"]["reason"] == "output-withheld"
+    # The present tool has copied it into the reader's state, unmarked. The plan that corrects this would show it as the old value.
+    team.applies("app")
+    team.write({"app/leak.tf": 'resource "terraform_data" "leak" { input = "/app/password" }\n'})
+    assert_same_plan(team, "app", "terraform_data.leak")
+    (team.top / "app/leak.tf").unlink()
+    team.applies("app")
     # A block that `reads` does not map gets the state with the plan role's own permissions.
     team.write({"app/leak.tf": team.reader("other") + LEAK % "other"})
     team.s3.put_object(Bucket=team.bucket, Key="other.tfstate", Body=team.object("network.tfstate")[0])
@@ -87,9 +93,9 @@ def play_the_week(world, team, ids):
     assert team.stored() == before
 
     report = team.types("plangate --json repo report", by="alice").json
-    assert (report["plans"], report["with_changes"], report["no_changes"], list(report["failures"])) == (6, 3, 2, ["output-withheld"])
+    assert (report["plans"], report["with_changes"], report["no_changes"], list(report["failures"])) == (7, 4, 2, ["output-withheld"])
     assert list(report["findings"]) == ["program-execution"]
-    assert "6 plans: 3 with changes, 2 without, 1 failed" in team.types("plangate repo report", by="alice").out
+    assert "7 plans: 4 with changes, 2 without, 1 failed" in team.types("plangate repo report", by="alice").out
 
 
 def assert_roles_only_read(world, team, workspace):
@@ -133,10 +139,12 @@ def migrate(world, team, ids):
     assert "no successful verifying run" in team.types("plangate repo retire --yes", by="carol", expect=1).err
 
     with team.starts(verify, by="carol"):
-        wait_until(lambda: waiting_runs(world), "the first verifying run, before the command is killed")
-    first = waiting_runs(world)
+        wait_until(world.open_runs, "the first verifying run, while whose plan the command is killed")
     resumed = team.types(f"{verify} --no-wait", by="carol", expect=8)
-    assert statuses(resumed) == {"app": "waiting", "network": "waiting"} and waiting_runs(world) == first
+    first = waiting_runs(world)
+    assert statuses(resumed) == {"app": "waiting", "network": "waiting"} and len(world.open_runs()) == 1
+    team.types(f"{verify} --no-wait", by="carol", expect=8)
+    assert list(world.open_runs()) == first
 
     # Somebody has not heard of the migration.
     team.write({"network/late.tf": 'resource "terraform_data" "late" {}\n'})
