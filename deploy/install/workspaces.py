@@ -130,7 +130,7 @@ def new_fields(settings: Settings, journal: Journal, workspace: Workspace) -> di
         return {}
     for field, value in _settings(settings, workspace).items():
         if field in workspace_fields.OPTIONAL:
-            has_changed = field not in (before or {}) or before[field] != value
+            has_changed = not before or field not in before or before[field] != value
         else:
             has_changed = before.get(field) != value if before else field not in spec
         if has_changed:
