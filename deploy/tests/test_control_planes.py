@@ -44,7 +44,7 @@ def test_a_stack_names_each_api_and_secret_except_the_apis_that_its_workspace_ma
 def test_an_update_that_adds_an_api_makes_the_change_sets_of_workspaces_again(account, previewed, made_again):
     one = steps.Installation(account, SETTINGS, None, [], None, None, [Workspace("shop", {}, "ws-1", change_set="previewed")],
                              [control_planes.ControlPlane({}, previewed)])
-    one.stack = one.administrator = dict
+    one.stack, one.administrator = dict, lambda: SimpleNamespace(waiting=[], ask=lambda *_: {"documents": []})
     one.prepare = lambda workspace, _: setattr(workspace, "change_set", "new")
     with mock.patch.object(steps, "changes") as changes, mock.patch.object(steps.workspaces, "register"):
         one.all_workspaces()

@@ -35,7 +35,7 @@ class Agent(Person):
         parameters = dict(filled(each).split("=") for each in command[command.index("--parameter-overrides") + 1:])
         developer = world.stranger("developer")
         world.stack.client("iam").put_role_policy(RoleName=developer.name, PolicyName="assume", PolicyDocument=json.dumps(MAY_ASSUME_ROLES))
-        world.stack.deploy(ROOT / after("--template-file", command), after("--stack-name", command), parameters)
+        world.stack.deploy(after("--template-file", command).replace("$PLANGATE_FILES", str(ROOT)), after("--stack-name", command), parameters)
 
         (folder / "principal.json").write_text(filled(principal.text))
         (folder / "grant.json").write_text(filled(grant.text))

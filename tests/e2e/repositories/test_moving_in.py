@@ -110,7 +110,8 @@ def test_each_workspace_is_reported_and_no_error_shows_a_credential(world, move)
     local = {**QUEUE, "resources": [{"mode": "managed", "type": "terraform_data", "name": "one", "provider": 'provider["terraform.io/builtin/terraform"]',
                                      "instances": [{"schema_version": 0, "attributes": {"id": "one"}}]}]}
     move.write({"queue/main.tf": block.format("queue", ""), "file/main.tf": "", "file/terraform.tfstate": json.dumps(local),
-                "broken/main.tf": block.format("broken", 'max_retries = "hunter2-of-the-backend"')})
+                # Only the engine can use a backend with `insecure`.
+                "broken/main.tf": block.format("broken", 'insecure = false\nmax_retries = "hunter2-of-the-backend"')})
     world.stack.client("s3").put_object(Bucket=move.bucket, Key="queue", Body=json.dumps(QUEUE))
     move.types(f"plangate repo init --settings {move.settings} --adopter {world.admin.arn}")
     move.installs()
