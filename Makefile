@@ -54,7 +54,7 @@ review: prerequisites ## show the findings and the redacted diff of your own PLA
 SANDBOX := $(if $(RELEASE),setup,ready)
 USE_RELEASE = $(if $(RELEASE),PLANGATE_PROGRAMS=$$($(PYTHON) -m local.released "$(RELEASE)"); export PLANGATE_PROGRAMS;)
 demo up: ONLY_NEEDS := $(if $(RELEASE),engine)
-workspace down: ONLY_NEEDS := python
+workspace workspaces down: ONLY_NEEDS := python
 
 .PHONY: demo
 demo: $(SANDBOX) ## play a routine change, a dangerous one, a stale plan and an audit on this machine; ALL=1 adds further chapters, RELEASE=URL needs no Rust
