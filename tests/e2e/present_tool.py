@@ -60,6 +60,8 @@ class Team(Move):
 
     def engine(self, folder: str, command: str, **variables: str) -> subprocess.CompletedProcess[str]:
         """Runs the present tool on the present files, in a checkout of its own."""
+        for file in (self.folder / "before" / folder).glob("*.tf"):
+            file.unlink()
         shutil.copytree(self.top / folder, self.folder / "before" / folder, dirs_exist_ok=True)
         environment = {"PATH": os.defpath, "HOME": str(self.folder), "ENGINE": self.world.gate.engine.path, "CHECKPOINT_DISABLE": "1",
                        **self.world.stack.environment(), **variables}

@@ -78,15 +78,16 @@ def test_other_backends_get_the_steps_and_a_quarantined_state_stays(world, team)
     assert "Retire it by hand" in team.types("plangate repo retire --yes", by="carol", expect=3).err
 
     run = team.types("plangate --json runs --workspace bucket", by="carol").json["runs"][0]["id"]
-    world.edit(f"WS#{ids['bucket']}", "LOCK", lambda lock: lock.update(lock={"state": "quarantined", "run": run}))
+    world.edit(f"WS#{ids['bucket']}", "LOCK", lambda lock: lock.update(lock={"state": "quarantined", "run": run, "since": "2026-11-30T09:15:00Z"}))
     marker = team.object("bucket.tfstate")
     left = team.types(team.with_mfa("plangate repo leave --yes"), by="carol", expect=1)
     assert "Give it back by hand" in left.err and "it is quarantined" in left.err and team.object("bucket.tfstate") == marker
 
 
 def test_a_script_reads_a_tracked_file_outside_of_its_directory(world, team):
-    script = 'resource "terraform_data" "hosts" {\n  provisioner "local-exec" { command = "grep web-1 ../inventory/hosts.txt" }\n}\n'
-    team.write({"scripted/main.tf": team.backend("scripted") + script, "inventory/hosts.txt": "web-1\n"})
+    script = 'resource "terraform_data" "hosts" {\n  provisioner "local-exec" { command = "sh hosts.sh" }\n}\n'
+    team.write({"scripted/main.tf": team.backend("scripted") + script, "scripted/hosts.sh": "grep web-1 ../inventory/hosts.txt\n",
+                "inventory/hosts.txt": "web-1\n"})
     subprocess.run("git init --quiet && git add --all", shell=True, cwd=team.top, check=True)
     init(team)
     proposed = team.types("plangate --json propose scripted --watch --interval 0.2", by="alice", expect=8)
