@@ -25,15 +25,22 @@ fn heading(line: &str) -> Option<(usize, String)> {
     Some((level, title.chars().filter(|letter| letter.is_alphanumeric() || matches!(letter, '-' | '_')).collect()))
 }
 
-/// The section with this anchor, with the sections below it.
+/// The name in a line like `<a name="harm"></a>`, which keeps a former anchor of the next heading valid.
+fn alias(line: &str) -> Option<&str> {
+    line.trim_end().strip_prefix("<a name=\"")?.strip_suffix("\"></a>")
+}
+
+/// The section with this anchor or alias, with the sections below it.
 pub(crate) fn section<'a>(text: &'a str, anchor: &str) -> Option<&'a str> {
     let mut position = 0;
+    let mut follows_alias = false;
     let mut headings = lines(text).filter_map(|(line, is_prose)| {
         let start = position;
         position += line.len();
-        heading(line).filter(|_| is_prose).map(|(level, name)| (start, level, name))
+        follows_alias |= is_prose && alias(line) == Some(anchor);
+        heading(line).filter(|_| is_prose).map(|(level, name)| (start, level, follows_alias || name == anchor))
     });
-    let (start, level, _) = headings.find(|(_, _, name)| name == anchor)?;
+    let (start, level, _) = headings.find(|(_, _, is_wanted)| *is_wanted)?;
     let end = headings.find(|(_, next, _)| *next <= level).map_or(text.len(), |(end, _, _)| end);
     text.get(start..end)
 }
@@ -54,6 +61,17 @@ pub(crate) fn first_link(text: &str) -> Option<&str> {
 pub(crate) fn without_comments(text: &str) -> String {
     let is_comment = |line: &str| line.trim().starts_with("<!--") && line.trim().ends_with("-->");
     lines(text).filter(|(line, is_prose)| !(*is_prose && is_comment(line))).map(|(line, _)| line).collect()
+}
+
+/// The text without the aliases of its headings, and without the blank line after each.
+pub(crate) fn without_aliases(text: &str) -> String {
+    let mut follows_alias = false;
+    let shown = lines(text).filter(|(line, is_prose)| {
+        let is_gap = follows_alias && line.trim().is_empty();
+        follows_alias = *is_prose && alias(line).is_some();
+        !follows_alias && !is_gap
+    });
+    shown.map(|(line, _)| line).collect()
 }
 
 /// The text of the page at `path`, with links from the top of the repository, as `plangate docs` takes them.
@@ -93,6 +111,14 @@ mod tests {
         assert_eq!(section(&page, "the-var_files-again"), Some(wanted));
         assert_eq!(section(&page, "last"), Some("## Last\nend\n"));
         assert_eq!(section(&page, "comment"), None);
+    }
+
+    #[test]
+    fn a_renamed_section_is_found_by_its_former_anchor() {
+        let page = "# Page\n\n<a name=\"grades\"></a>\n\n## Severity\ntext\n\n<a name=\"harm\"></a>\n\n## Data loss\n";
+        assert_eq!(section(page, "grades"), section(page, "severity"));
+        assert_eq!(without_aliases(section(page, "grades").unwrap()), "## Severity\ntext\n\n");
+        assert_eq!(section(page, "harm"), Some("## Data loss\n"));
     }
 
     #[test]

@@ -32,10 +32,11 @@ pub(crate) fn docs(console: &Console, place: Option<&str>) -> Result<Exit, CliEr
             &page.text
         })
     };
+    let text = markdown::without_aliases(text);
     if console.json {
         console.out_json(&serde_json::json!({"page": page.path, "text": text}))?;
     } else {
-        console.page(text)?;
+        console.page(&text)?;
     }
     Ok(Exit::Success)
 }
