@@ -9,6 +9,7 @@ import sys
 
 from deploy.template import read
 from generate import code_pages, examples, fields, json_text, template_pages
+from generate.markdown import MARK
 from infra.render import render
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
@@ -39,7 +40,8 @@ def generated() -> dict[str, str]:
 
 def update(root: pathlib.Path, files: dict[str, str], check: bool) -> list[str]:
     """Returns what is still wrong afterwards. Unchanged files are not touched, so nothing is compiled again."""
-    present = {path.relative_to(root).as_posix() for pattern in ("docs/schemas/*.json", "docs/reference/*.md") for path in root.glob(pattern)}
+    marked = [path for path in root.glob("docs/reference/*.md") if MARK in path.read_text()]
+    present = {path.relative_to(root).as_posix() for path in [*root.glob("docs/schemas/*.json"), *marked]}
     problems = [f"{name} has no source: delete or move it" for name in sorted(present - files.keys() - BY_HAND)]
     for name, text in files.items():
         path = root / name

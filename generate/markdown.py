@@ -3,9 +3,12 @@
 import re
 from collections.abc import Iterable, Sequence
 
+# Tells a generated page from the handwritten ones beside it.
+MARK = "<!-- `make generate` writes this page"
+
 
 def page(title: str, source: str, *blocks: str) -> str:
-    return "\n\n".join([f"# {title}", f"<!-- `make generate` writes this page from {source}. -->", *filter(None, blocks)]) + "\n"
+    return "\n\n".join([f"# {title}", f"{MARK} from {source}. -->", *filter(None, blocks)]) + "\n"
 
 
 def prose(text: str) -> str:
