@@ -74,3 +74,8 @@ def test_cargo_runs_every_unit_test_and_doctest(packages):
         assert target["doctest"] or not has_doctests, f"{path} has examples: remove `doctest = false`"
     for directory in SEPARATE_PACKAGES:
         assert not unit_test.search(rust_source(ROOT / directory)), f"nothing runs the tests in {directory}"
+
+
+def test_one_helper_counts_the_omitted_items_of_a_list():
+    found = subprocess.check_output(["git", "grep", "-lE", r"and \{\w*\} more", "--", "*.rs", ":!*/tests/*"], cwd=ROOT, text=True)
+    assert found.split() == ["shared/base/src/display.rs"]

@@ -1,6 +1,7 @@
 //! Formats values for people: times, sizes, tables, and text of unknown origin, whose control characters are escaped.
 
 use jiff::tz::TimeZone;
+use plangate_base::display::list_some;
 pub(crate) use plangate_base::display::{
     age, count, inert, inert_json, inert_line, moment_utc, quoted_for_shell, shell_word,
 };
@@ -143,11 +144,7 @@ pub(crate) fn provider(target: &ProviderTarget) -> String {
 /// The first names of a list, and how many more it has.
 pub(crate) fn some_of(names: &[&str]) -> String {
     const SHOWN: usize = 5;
-    let first = inert(&names.get(..SHOWN).unwrap_or(names).join(", "));
-    match names.len().saturating_sub(SHOWN) {
-        0 => first,
-        more => format!("{first} and {more} more"),
-    }
+    inert(&list_some(names, SHOWN))
 }
 
 #[cfg(test)]

@@ -122,7 +122,8 @@ fn note_outside_changes(console: &Console, report: &Report) {
         console.note(&format!("  {}", inert(&change.in_words())));
     }
     if changes.len() > LISTED_CHANGES {
-        console.note(&format!("  and {} more, which --json lists", changes.len() - LISTED_CHANGES));
+        console
+            .note(&format!("  {} more changes are not shown. Use --json to list all.", changes.len() - LISTED_CHANGES));
     }
 }
 
@@ -178,7 +179,7 @@ fn cells(row: &Decision) -> [String; 24] {
     }
     let (facts, mut resources) = (&row.facts, Vec::from_iter(row.resources.iter().take(LISTED_RESOURCES).cloned()));
     let more = row.resources.len() - resources.len();
-    resources.extend((more > 0).then(|| format!("and {more} more, which --json lists")));
+    resources.extend((more > 0).then(|| format!("({more} more resources; --json lists all)")));
     [
         row.decided_at.to_string(),
         row.decision.to_owned(),

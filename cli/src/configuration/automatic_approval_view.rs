@@ -45,7 +45,8 @@ pub(crate) fn add_comparison(sheet: &mut Sheet, comparison: &ShadowComparison) {
         add_difference(sheet, difference);
     }
     if differences.len() > SHOWN {
-        sheet.row("", &format!("and {} more; see `--json`", differences.len() - SHOWN));
+        sheet
+            .row("", &format!("{} more differences are not shown. Use --json to list all.", differences.len() - SHOWN));
     }
     if let (Some(cause), 1..) = (last_cause, without_verdict) {
         let reviews = count(*without_verdict, "review");

@@ -2,6 +2,7 @@
 
 use std::time::{Duration, Instant};
 
+use plangate_base::display::and_more;
 use plangate_conformance::policy_tests;
 use plangate_control::Refusal;
 use plangate_guardrails::RuleEngine;
@@ -32,6 +33,5 @@ pub(super) fn check(engine: &dyn RuleEngine, policy: &Policy) -> Result<(), Refu
     }
     let more = failures.len().saturating_sub(MAX_FAILURES);
     failures.truncate(MAX_FAILURES);
-    let more = if more > 0 { format!("; and {more} more") } else { String::new() };
-    Err(Refusal::new(Reason::InvalidDocument, format!("{}{more}", failures.join("; "))))
+    Err(Refusal::new(Reason::InvalidDocument, and_more(&failures.join("; "), more)))
 }

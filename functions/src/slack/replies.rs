@@ -1,7 +1,7 @@
 //! The texts of private replies in Slack.
 
-use plangate_base::display::capital;
-use plangate_base::ids::RunId;
+use plangate_base::display::{capital, list_some};
+use plangate_base::ids::{Person, RunId};
 use plangate_control::access::Caller;
 use plangate_control::approvals::candidates::awaited;
 use plangate_control::ports::store::Store;
@@ -88,14 +88,9 @@ async fn other_approvers(store: &dyn Store, caller: &Caller, run: &RunId) -> Res
         return Ok(None);
     }
     let found = awaited(store, &run, caller.identified_at()).await?;
-    let names: Vec<&str> = found.iter().map(|person| person.as_str()).collect();
-    let more = names.len().saturating_sub(NAMED);
-    let named = names.iter().take(NAMED).copied().collect::<Vec<_>>().join(", ");
-    Ok(match (names.is_empty(), more) {
-        (true, _) => {
-            Some("No other person may approve in this workspace. Ask an administrator for a grant.".to_owned())
-        }
-        (false, 0) => Some(format!("Approvers: {named}.")),
-        (false, more) => Some(format!("Approvers: {named} and {more} more.")),
-    })
+    Ok(Some(if found.is_empty() {
+        "No other person may approve in this workspace. Ask an administrator for a grant.".to_owned()
+    } else {
+        format!("Approvers: {}.", list_some(found.iter().map(Person::as_str), NAMED))
+    }))
 }

@@ -50,10 +50,13 @@ pub fn list_some(items: impl IntoIterator<Item = impl AsRef<str>>, max: usize) -
     let mut items = items.into_iter();
     let listed = Vec::from_iter(items.by_ref().take(max).map(|item| item.as_ref().to_owned())).join(", ");
 
-    match items.count() {
-        0 => listed,
-        more => format!("{listed} and {more} more"),
-    }
+    and_more(&listed, items.count())
+}
+
+/// Appends the number of omitted items to the shown part of a list. The count is a `usize`, or the `u64` of a record.
+#[must_use]
+pub fn and_more<N: std::fmt::Display + PartialEq + From<u8>>(shown: &str, omitted: N) -> String {
+    if omitted == N::from(0) { shown.to_owned() } else { format!("{shown} and {omitted} more") }
 }
 
 /// Cuts a text after `max_chars` characters, and marks the cut with an ellipsis.

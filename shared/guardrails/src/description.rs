@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use plangate_base::coded_enum;
-use plangate_base::display::{capital, inert};
+use plangate_base::display::{and_more, capital, inert};
 use schemars::JsonSchema;
 
 use crate::severity::Severity;
@@ -203,8 +203,6 @@ pub(super) fn codes(names: impl IntoIterator<Item = impl AsRef<str>>) -> String 
 
 /// The first of some texts, and the number of the others.
 pub(super) fn listed(texts: &[String], separator: &str) -> String {
-    match texts.split_at_checked(LISTED.0) {
-        Some((first, more @ [_, ..])) => format!("{}{separator}and {} more", first.join(separator), more.len()),
-        _ => texts.join(separator),
-    }
+    let (shown, omitted) = texts.split_at(texts.len().min(LISTED.0));
+    and_more(&shown.join(separator), omitted.len())
 }

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use plangate_base::display::inert;
+use plangate_base::display::{and_more, inert};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -78,8 +78,7 @@ impl fmt::Display for ForbidMatch {
 
         match (&self.address, self.resources.saturating_sub(1)) {
             (None, _) => Ok(()),
-            (Some(address), 0) => write!(f, " ({})", code(address)),
-            (Some(address), more) => write!(f, " ({} and {more} more)", code(address)),
+            (Some(address), more) => write!(f, " ({})", and_more(&code(address), more)),
         }
     }
 }

@@ -1,6 +1,6 @@
 //! What a person needs to know for a decision, besides the single changes.
 
-use plangate_base::display::{count, inert};
+use plangate_base::display::{and_more, count, inert, list_some};
 use plangate_base::outputs::ReaderEffect;
 use plangate_base::purpose::{Message, Purpose};
 use plangate_base::time::Timestamp;
@@ -78,7 +78,9 @@ pub fn facts(run: &Run, overview: Option<&Overview>, findings: &[Finding], waiti
 fn dangers(run: &Run, overview: Option<&Overview>, findings: &[Finding]) -> Vec<Fact> {
     let mut facts = Vec::from_iter(abridge(findings).iter().map(Finding::to_fact));
     let more = run.unrecorded_findings();
-    facts.extend((more > 0).then(|| Fact::new("findings", format!("and {more} more findings"), Weight::Notice)));
+    facts.extend(
+        (more > 0).then(|| Fact::new("findings", format!("{more} more findings are not shown"), Weight::Notice)),
+    );
     facts.extend(why_without_findings(run).map(|why| Fact::new("findings", why, Weight::Plain)));
 
     if let Some(lock) = run.held_state_lock() {
@@ -201,8 +203,7 @@ fn partial(run: &Run) -> Option<Fact> {
 
 fn named(difference: &PlanDifference) -> String {
     let more = difference.total.saturating_sub(difference.named.len() as u64);
-    let more = if more > 0 { format!(", and {more} more") } else { String::new() };
-    format!("{}{more}", inert(&difference.named.join(", ")))
+    and_more(&inert(&difference.named.join(", ")), more)
 }
 
 /// Who wants the change and why, and who approves it.
@@ -294,11 +295,7 @@ impl Waiting {
 
 /// The people who can sign approvals.
 fn signers(approvers: &ApproversSummary) -> String {
-    let people = approvers.people();
-    let more = people.len().saturating_sub(NAMED);
-    let mut names: Vec<String> = people.iter().take(NAMED).map(ToString::to_string).collect();
-    names.extend((more > 0).then(|| format!("{more} more people")));
-    format!("{}, each with an SSH key", names.join(", "))
+    format!("{}, each with an SSH key", list_some(approvers.people().iter().map(ToString::to_string), NAMED))
 }
 
 /// The commit that the configuration comes from, without what the proposer and the pull request say already.
@@ -325,10 +322,9 @@ fn layers(run: &Run) -> Vec<Fact> {
     let mut reads: Vec<_> = run.reads().iter().collect();
     reads.sort_by_key(|read| !read.changed);
     if let Some(first) = reads.first() {
-        let mut names: Vec<String> = reads.iter().take(NAMED).map(|read| inert(&read.to_string())).collect();
-        names.extend((reads.len() > NAMED).then(|| format!("{} more", reads.len() - NAMED)));
+        let names = list_some(reads.iter().map(|read| inert(&read.to_string())), NAMED);
         let weight = if first.changed { Weight::Notice } else { Weight::Plain };
-        facts.push(Fact::new("reads", format!("outputs of {}", names.join(", ")), weight));
+        facts.push(Fact::new("reads", format!("outputs of {names}"), weight));
     }
     facts
 }
@@ -370,7 +366,7 @@ fn accounts(run: &Run) -> Vec<Fact> {
         Some(Fact::new("account", format!("{target}{names}"), weight))
     });
     let more = places.len().saturating_sub(NAMED);
-    let rest = Fact::new("account", format!("and {more} more, which `plangate show --record` lists"), Weight::Notice);
+    let rest = Fact::new("account", format!("`plangate show --record` lists {more} more"), Weight::Notice);
     facts.take(NAMED).chain((more > 0).then_some(rest)).collect()
 }
 

@@ -1,6 +1,6 @@
 //! What a deletion leaves: whether its data remains, and which resources still use the object.
 
-use plangate_base::display::inert;
+use plangate_base::display::{and_more, inert};
 use plangate_guardrails::objects::{Remains, remains};
 use plangate_plan::value::Value;
 use plangate_projection::{ResourceChange, Users};
@@ -27,8 +27,7 @@ fn in_words(users: &Users) -> String {
     let addresses = &users.addresses;
     let noun = if users.total == 1 { "resource" } else { "resources" };
     let more = users.total.saturating_sub(addresses.len() as u64);
-    let more = if more > 0 { format!(" and {more} more") } else { String::new() };
-    format!("{} {noun}: {}{more}", users.total, addresses.join(", "))
+    format!("{} {noun}: {}", users.total, and_more(&addresses.join(", "), more))
 }
 
 impl Loss {

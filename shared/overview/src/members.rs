@@ -1,5 +1,7 @@
 //! The addresses of a group in few words.
 
+use plangate_base::display::{and_more, list_some};
+
 use crate::model::Member;
 
 /// The most addresses where not all of them are necessary.
@@ -40,18 +42,14 @@ pub(super) fn some(members: &[Member]) -> String {
 pub(super) fn some_addresses(addresses: &[String]) -> String {
     let first = |count: usize| compact(addresses.iter().take(count)).join(", ");
     let count = (2..=SOME).rfind(|count| first(*count).len() <= ROOM).unwrap_or(1);
-    let (shown, more) = (first(count), addresses.len().saturating_sub(count));
-    if more > 0 { format!("{shown} and {more} more") } else { shown }
+    and_more(&first(count), addresses.len().saturating_sub(count))
 }
 
 /// The first names, as many as fit on a first screen, and how many more there are.
 pub(super) fn few(names: &[String]) -> String {
     let first = |count: usize| names.get(..count).unwrap_or(names).join(", ");
     let count = (2..=3).rfind(|count| first(*count).len() <= ROOM).unwrap_or(1);
-    match names.len().saturating_sub(count) {
-        0 => first(count),
-        more => format!("{} and {more} more", first(count)),
-    }
+    list_some(names, count)
 }
 
 /// The address without its last key, and the key: `a.b["c"]` becomes `a.b` and `"c"`. The key is empty if there is none.

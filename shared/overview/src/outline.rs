@@ -48,7 +48,7 @@ impl Overview {
         );
         if lines.len() > most {
             let left_out = lines.split_off(most.saturating_sub(1)).len();
-            lines.push(format!("  … and {left_out} more lines like these"));
+            lines.push(format!("  … {left_out} more lines like these"));
         }
         lines
     }

@@ -1,6 +1,6 @@
 //! Names attributes in a sentence.
 
-use plangate_base::display::inert;
+use plangate_base::display::{and_more, inert};
 
 use crate::members::ROOM;
 
@@ -21,8 +21,5 @@ pub(crate) fn list_places(mut places: impl Iterator<Item = String>) -> String {
         listed.pop();
     }
 
-    match total - listed.len() {
-        0 => listed.join(", "),
-        more => format!("{} and {more} more", listed.join(", ")),
-    }
+    and_more(&listed.join(", "), total - listed.len())
 }

@@ -42,7 +42,7 @@ impl Overview {
         if let more @ 1.. = self.unreadable.len().saturating_sub(notes.len())
             && !notes.is_empty()
         {
-            self.redactions.push(format!("… and {more} more (docs/guides/masking.md)"));
+            self.redactions.push(format!("… {more} more redacted values (docs/guides/masking.md)"));
         }
         self
     }

@@ -21,6 +21,7 @@ pub mod upstream_comparison;
 pub mod wording;
 
 use plangate_base::digest::Digest;
+use plangate_base::display::list_some;
 use plangate_base::ids::{DocumentId, Person, RunId, WorkspaceId};
 use plangate_base::outputs::{Offer, OutputsRead, Readers};
 use plangate_base::purpose::Purpose;
@@ -697,10 +698,7 @@ impl Run {
     #[must_use]
     pub fn earlier_names(&self) -> String {
         const NAMED: usize = 5;
-        let mut names: Vec<String> =
-            self.after.iter().take(NAMED).map(|earlier| format!("`{}`", earlier.name)).collect();
-        names.extend((self.after.len() > NAMED).then(|| format!("{} more", self.after.len() - NAMED)));
-        names.join(", ")
+        list_some(self.after.iter().map(|earlier| format!("`{}`", earlier.name)), NAMED)
     }
 
     /// Whether the infrastructure matched the configuration when the run ended.

@@ -109,7 +109,7 @@ fn objections(review: &ReviewRecord) -> Vec<Fact> {
         None => remark.note.clone(),
     });
     let more = review.findings.len().saturating_sub(REMARKS);
-    let more = (more > 0).then(|| format!("and {more} more, which `plangate show --record` lists"));
+    let more = (more > 0).then(|| format!("`plangate show --record` lists {more} more remarks"));
     let texts = review.reasoning.iter().cloned().chain(remarks).chain(more);
     texts.map(|text| Fact::new("reviewer", inert(&text), Weight::Notice)).collect()
 }

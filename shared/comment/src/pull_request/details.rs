@@ -58,7 +58,7 @@ pub(super) fn runs(entries: &[Entry<'_>], steps: &[String], is_shown: impl Fn(us
     });
     match take_fitting(short, room) {
         (text, 0) => text,
-        (text, more) => format!("{text}- and {more} more. `plangate runs` lists their runs.\n"),
+        (text, more) => format!("{text}- {more} more workspaces are not shown. `plangate runs` lists their runs.\n"),
     }
 }
 

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use plangate_base::display::{capital, count, inert, truncate};
+use plangate_base::display::{and_more, capital, count, inert, truncate};
 use plangate_overview::{RunSummary, SeverityCounts, severity_sign};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
@@ -45,10 +45,10 @@ pub(super) fn write(entries: &[Entry<'_>], room: usize) -> String {
 
     let lines = rows.iter().flat_map(|(row, names)| {
         let is_shared = names.len() >= MIN_SHARED_ROW + usize::from(!row.is_usual);
-        let more = if is_shared { format!(" and {} more", names.len() - 1) } else { String::new() };
+        let more = if is_shared { names.len() - 1 } else { 0 };
         let cells = row.cells.each_ref().map(|text| cell(text)).join(" | ");
         let shown = names.iter().take(if is_shared { 1 } else { names.len() });
-        shown.map(move |name| format!("| {}{more} | {cells} |\n", cell(&code(&inert(name)))))
+        shown.map(move |name| format!("| {} | {cells} |\n", and_more(&cell(&code(&inert(name))), more)))
     });
 
     match take_fitting(lines, room) {

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use plangate_base::display::list_some;
 use plangate_base::ids::Person;
 use plangate_base::time::Timestamp;
 use plangate_records::config::DocumentKind;
@@ -125,9 +126,7 @@ impl KnownPeople {
     pub(crate) fn unknown(&self, mut people: Vec<Person>) -> Option<String> {
         const NAMED: usize = 10;
         people.retain(|person| !self.has(person));
-        let mut names: Vec<String> = people.iter().take(NAMED).map(|person| format!("`{person}`")).collect();
-        names.extend((people.len() > NAMED).then(|| format!("{} more", people.len() - NAMED)));
-        (!names.is_empty()).then(|| names.join(", "))
+        (!people.is_empty()).then(|| list_some(people.iter().map(|person| format!("`{person}`")), NAMED))
     }
 }
 

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_base::display::list_some;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::{CommitId, Message, RepositoryName};
 use plangate_base::record_format::Feature;
@@ -262,11 +263,8 @@ async fn require_workspaces(store: &dyn Store, caller: &Caller, report: &PullReq
 }
 
 /// Some workspaces in words.
-fn in_words<'a>(names: impl ExactSizeIterator<Item = &'a str>) -> String {
-    let more = names.len().saturating_sub(NAMED);
-    let named: Vec<String> = names.take(NAMED).map(|name| format!("`{name}`")).collect();
-    let more = if more > 0 { format!(" and {more} more") } else { String::new() };
-    format!("the workspaces {}{more}", named.join(", "))
+fn in_words<'a>(names: impl Iterator<Item = &'a str>) -> String {
+    format!("the workspaces {}", list_some(names.map(|name| format!("`{name}`")), NAMED))
 }
 
 /// Requires that each reported run is a plan-only run of its workspace. Otherwise a plan could count for another workspace.

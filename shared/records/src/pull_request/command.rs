@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use plangate_base::coded_enum;
 use plangate_base::digest::Digest;
-use plangate_base::display::{capital, inert};
+use plangate_base::display::{capital, inert, list_some};
 use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::Message;
 use plangate_base::suggestion::nearest;
@@ -303,11 +303,7 @@ fn unknown(name: &str, known: &[Named<'_>]) -> String {
 /// The names for people: the first ones, and how many others there are.
 #[must_use]
 pub fn listed(names: &[&str]) -> String {
-    let shown = names.iter().take(LISTED).map(|name| code(name)).collect::<Vec<_>>().join(", ");
-    match names.len().saturating_sub(LISTED) {
-        0 => shown,
-        more => format!("{shown} and {more} more"),
-    }
+    list_some(names.iter().map(|name| code(name)), LISTED)
 }
 
 /// A name in backticks. It cannot end them.

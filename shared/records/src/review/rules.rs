@@ -5,6 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_base::display::list_some;
 use plangate_guardrails::policy::CustomRules;
 use plangate_guardrails::policy_documents::PolicyDocuments;
 use plangate_guardrails::revisions::{is_release_replacement, is_revision};
@@ -243,10 +244,8 @@ impl<'a> Tally<'a> {
             }
         }
         if !left.is_empty() {
-            let named: Vec<String> = left.iter().take(NAMED_ATTRIBUTES).map(|path| format!("`{path}`")).collect();
-            let more = left.len() - named.len();
-            let more = if more > 0 { format!(" and {more} more") } else { String::new() };
-            self.object(Some(address), format!("No rule accepts the change of {}{more}.", named.join(", ")));
+            let named = list_some(left.iter().map(|path| format!("`{path}`")), NAMED_ATTRIBUTES);
+            self.object(Some(address), format!("No rule accepts the change of {named}."));
         }
     }
 

@@ -174,7 +174,7 @@ impl Report {
         for (reason, number) in &of_reason {
             if *number > SHOWN_PROBLEMS {
                 let more = number - SHOWN_PROBLEMS;
-                text += &format!("  ... and {more} more with the reason `{}`; --json has all\n", inert(reason));
+                text += &format!("  {more} more `{}` problems are not shown. Use --json to list all.\n", inert(reason));
             }
         }
         if of_reason.contains_key(Reason::OwnedElsewhere.code()) {

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use plangate_base::display::list_some;
 use plangate_base::ids::{DocumentId, RunId, WorkspaceId};
 use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::GrantSpec;
@@ -56,10 +57,8 @@ pub(super) fn check(what: &str, users: &[User]) -> Result<(), Refusal> {
     if users.is_empty() {
         return Ok(());
     }
-    let named = users.iter().take(NAMED).map(|user| format!("the {} `{}`", user.kind, user.name)).collect::<Vec<_>>();
-    let more = users.len().saturating_sub(NAMED);
-    let more = if more > 0 { format!(" and {more} more") } else { String::new() };
-    let message = format!("{what} is still used by {}{more}", named.join(", "));
+    let named = users.iter().map(|user| format!("the {} `{}`", user.kind, user.name));
+    let message = format!("{what} is still used by {}", list_some(named, NAMED));
     let listed = users.get(..LISTED).unwrap_or(users);
     Err(Refusal::new(Reason::InUse, message).with(serde_json::json!({ "used_by": listed })))
 }

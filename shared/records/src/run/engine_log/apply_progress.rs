@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_base::display::inert;
+use plangate_base::display::{inert, list_some};
 use plangate_plan::actions::Actions;
 use plangate_plan::address::block_of_address;
 use plangate_plan::value::Value;
@@ -263,8 +263,7 @@ fn seconds_of(duration: &str) -> Option<u32> {
 }
 
 fn list(addresses: &[&str]) -> String {
-    let shown = addresses.iter().take(SHOWN).map(|address| inert(address)).collect::<Vec<_>>().join(", ");
-    if addresses.len() > SHOWN { format!("{shown} and {} more", addresses.len() - SHOWN) } else { shown }
+    list_some(addresses.iter().map(|address| inert(address)), SHOWN)
 }
 
 #[cfg(test)]
