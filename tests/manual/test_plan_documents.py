@@ -34,7 +34,9 @@ def test_the_guides_judge_recorded_plans(tmp_path):
     guard = "plangate guard plan.json --policy policy.yaml"
     with Examples("plans") as examples:
         examples.console("overwrite", judged(checkout.run("plangate guard examples/second-policy/plan.json --policy examples/policy.json", expect=3)))
-        examples.console("review", checkout.run("plangate review examples/second-policy/plan.json"))
+        reviewed = checkout.run("plangate review examples/second-policy/plan.json")
+        examples.console("review", reviewed)
+        examples.console("first-screen", excerpt(reviewed, "  HIGH ", r" +aws_\S+ at "))
         examples.console("guard", judged(beside("customers/dangerous/no backups").run(guard, expect=3)))
 
         replaced = beside("customers/dangerous/database replaced")
