@@ -17,7 +17,8 @@ INTRODUCTION = """\
 
 <!-- `.venv/bin/python -m tests.conformance` writes this page from requirements.md and tests/requirements.json. -->
 
-This page lists the code and the tests of each [requirement](requirements.md). `.ci/run all` runs these tests.
+This page lists the code and the tests of each [requirement](requirements.md). `.ci/run all` runs these tests. Some requirements have
+[deviations](requirements.md#deviations).
 
 Another implementation can run the cases in [vectors](../../vectors/README.md).
 """
@@ -47,7 +48,7 @@ def section(requirement: str, sentence: str, shown: Evidence) -> str:
 
 def render() -> str:
     """The text of the page."""
-    requirements = (ROOT / "docs/develop/requirements.md").read_text().split("\n## Stricter than required\n")[0]
+    requirements = (ROOT / "docs/develop/requirements.md").read_text().split("\n## Deviations\n")[0]
     shown = evidence()
     parts = [INTRODUCTION.rstrip()]
     for topic, requirement, sentence in re.findall(r"^## (.+)$|^- \*\*(R\d+)\*\* (.+)$", requirements, re.MULTILINE):

@@ -33,3 +33,13 @@ def test_the_page_has_every_requirement_and_is_up_to_date():
     page = conformance.render()
     assert re.findall(r"^### (R\d+)$", page, re.M) == list(ROWS)
     assert conformance.PAGE.read_text() == page, "run `.venv/bin/python -m tests.conformance`"
+
+
+def test_the_allow_list_has_every_section_that_the_parser_reads():
+    table = (ROOT / "docs/develop/requirements.md").read_text().partition("## The allow-list")[2].partition("\n## ")[0]
+    source = "".join(path.read_text() for path in (ROOT / "shared/plan/src").rglob("*.rs"))
+    top_level = (ROOT / "shared/plan/src/document.rs").read_text().partition("#[cfg(test)]\nmod tests {")[0]
+    additions = re.search(r"const ADDITIONS[^=]*=\s*\[(.*?)\]", source, re.S)[1]
+    read = {*re.findall(r'_SECTION: &str = "(\w+)"', source), *re.findall(r'^ +"(\w+)" =>', top_level, re.M), *re.findall(r'"(\w+)"', additions)}
+    assert {"plangate_plan", "prior_state", "resource_drift"} <= read
+    assert [name for name in sorted(read) if not re.search(rf"`{name}[`\[]", table)] == []
