@@ -79,3 +79,20 @@ def test_cargo_runs_every_unit_test_and_doctest(packages):
 def test_one_helper_counts_the_omitted_items_of_a_list():
     found = subprocess.check_output(["git", "grep", "-lE", r"and \{\w*\} more", "--", "*.rs", ":!*/tests/*"], cwd=ROOT, text=True)
     assert found.split() == ["shared/base/src/display.rs"]
+
+
+def test_the_diagram_of_the_architecture_has_the_imports_of_the_crates(packages):
+    def reached(edges):
+        found = set(edges)
+        while new := {(one, last) for one, middle in found for other, last in edges if middle == other} - found:
+            found |= new
+        return found
+
+    diagram = (ROOT / "docs/develop/architecture.md").read_text().partition("```mermaid")[2].partition("```")[0]
+    rows = [[part.strip().split(" & ") for part in line.split("-->")] for line in diagram.splitlines()]
+    drawn = {(one, other) for row in rows for left, right in zip(row, row[1:], strict=False) for one in left for other in right}
+    names = {package["name"]: pathlib.Path(package["manifest_path"]).parent.relative_to(ROOT) for package in packages}
+    shown = {name: path.name for name, path in names.items() if path.parts[0] != "tests" and path.name not in ("faults", "features", "release")}
+    real = {(shown[package["name"]], shown[each["name"]]) for package in packages for each in package["dependencies"]
+            if each["kind"] is None and {package["name"], each["name"]} <= shown.keys()}
+    assert reached(drawn) == reached(real)
