@@ -15,7 +15,7 @@ def main() -> None:
     packages = [f"terraform-provider-{name}={version}" for name, version in VERSIONS.items() if name in (sys.argv[1:] or VERSIONS)]
     with tempfile.TemporaryDirectory() as work:
         prefix = pathlib.Path(work) / "prefix"
-        create = ["micromamba", "create", "--yes", "--quiet", "--override-channels", "--channel", "conda-forge"]
+        create = [shutil.which("micromamba") or "conda", "create", "--yes", "--quiet", "--override-channels", "--channel", "conda-forge"]
         subprocess.run([*create, "--prefix", prefix, *packages], check=True)
         shutil.copytree(prefix / "plugins/registry.terraform.io", MIRROR / "registry.opentofu.org", dirs_exist_ok=True)
 
