@@ -115,7 +115,7 @@ pub(crate) async fn put(
     let mut warnings = rule_check::check(kind, &request.spec)?;
     let outcome = change_document::put(&context.step(), &context.rules, caller, kind, id, &request).await?;
     let Outcome { document: Some(document), committed, change, .. } = outcome else {
-        return Err(Refusal::new(Reason::Internal, "the document is missing").into());
+        return Err(Refusal::new(Reason::Internal, "the configuration document is missing").into());
     };
     warnings.extend(configure::engine_warning(&document, context.engines));
     warnings.extend(configure::reviewer_warning(&document));
@@ -146,7 +146,8 @@ pub(crate) async fn delete(
 ) -> Result<HttpAnswer, Error> {
     let request = deletion(event)?;
     let outcome = change_document::delete(&context.step(), &context.rules, caller, kind, id, &request).await?;
-    let document = outcome.document.ok_or_else(|| Refusal::new(Reason::Internal, "the document is missing"))?;
+    let document =
+        outcome.document.ok_or_else(|| Refusal::new(Reason::Internal, "the configuration document is missing"))?;
     let mut warnings = Vec::new();
     if outcome.committed && matches!(kind, DocumentKind::Grant | DocumentKind::Principal) {
         warnings = after_removal(context, caller, kind).await;
@@ -171,7 +172,7 @@ async fn after_removal(context: &RequestContext<'_>, caller: &Caller, kind: Docu
     };
     found.await.unwrap_or_else(|error| {
         tracing::warn!(%error, "it is not known which approvals have lapsed");
-        vec!["open approvals and keys could not be checked".to_owned()]
+        vec!["plangate could not check whether this change affects pending approvals or signing keys".to_owned()]
     })
 }
 
@@ -192,7 +193,10 @@ pub(crate) async fn transfer(
 fn deletion(event: &HttpRequest) -> Result<DocumentDelete, Refusal> {
     let invalid = |message: &str| Refusal::new(Reason::InvalidRequest, message);
     let query = event.query()?;
-    let etag = query.get("etag").ok_or_else(|| invalid("`etag` is missing: read the document first"))?.clone();
+    let etag = query
+        .get("etag")
+        .ok_or_else(|| invalid("`etag` is missing: read the configuration document first to get its etag"))?
+        .clone();
     let request_id = query.get("request_id").ok_or_else(|| invalid("`request_id` is missing"))?;
     let request_id: RequestId = request_id.parse().map_err(|error| invalid(&format!("{error}")))?;
     let validate_only = match query.get("validate_only").map(String::as_str) {

@@ -107,7 +107,7 @@ async fn named_workspaces(
     }
     let ids = ids.map(|ids| ids.split(',').map(str::parse).collect::<Result<BTreeSet<WorkspaceId>, _>>());
     let ids = ids.transpose().ok().filter(|ids| ids.as_ref().is_none_or(|ids| ids.len() <= NAMED));
-    let invalid = || Refusal::new(Reason::InvalidRequest, "`id` must be 1 to 100 ids of workspaces");
+    let invalid = || Refusal::new(Reason::InvalidRequest, "`id` must list 1 to 100 workspace ids");
     let mut found = ids.ok_or_else(invalid)?;
     if let Some(name) = name {
         let named = documents::workspace_named(context.store, name).await?;

@@ -63,7 +63,7 @@ pub(crate) async fn require_sight_of_options(
         return Ok(());
     }
     let message = format!(
-        "the plan of {} is partial, which this client cannot show: use the command line of 0.4 or newer, or send `{RELEASE_HEADER}: 0.4`",
+        "the plan of {} is partial, which this client cannot show: use CLI 0.4 or newer, or send `{RELEASE_HEADER}: 0.4`",
         run.id
     );
     Err(Refusal::new(Reason::InvalidRequest, message).into())
@@ -73,13 +73,15 @@ pub(crate) async fn require_sight_of_options(
 fn refusal_for_first_release(request: &HttpRequest, answer: &Value) -> Option<Refusal> {
     let text = |pointer| answer.pointer(pointer).and_then(Value::as_str);
     if text("/error/reason") == Some(Reason::SignatureRequired.code()) {
-        let message = "signature-required: this workspace requires signed approvals, and while the parameter OldestClient is 0.1, \
-                       only the command line of 0.3 or newer can sign";
+        let message = "signature-required: this workspace requires signed approvals, and while the parameter OldestClient is \
+             0.1, only CLI 0.3 or newer can sign";
         return Some(Refusal::new(Reason::InvalidRequest, message));
     }
     // Its command line would take a write that waits for a successful dry run.
     let change = text("/change").filter(|_| request.method() == "PUT")?;
-    let message = format!("the document is not written yet: the change `{change}` waits for a second person");
+    let message = format!(
+        "the configuration document is not written yet: a second administrator must accept the change `{change}`"
+    );
     Some(Refusal::new(Reason::DistinctApproverRequired, message).with(serde_json::json!({ "change": change })))
 }
 
@@ -145,9 +147,9 @@ mod tests {
         let held = || HttpAnswer::of(200, &serde_json::json!({ "committed": false, "change": "chg-1" })).unwrap();
         assert_eq!(held().fitted(&request, Release::V0_2), held());
         let refused = held().fitted(&request, Release::V0_1);
-        assert!(refused.status_code == 403 && refused.body.contains("`chg-1` waits"), "{refused:?}");
+        assert!(refused.status_code == 403 && refused.body.contains("must accept the change `chg-1`"), "{refused:?}");
         let unsigned = HttpAnswer::refusal(Refusal::new(Reason::SignatureRequired, "sign"));
-        assert!(unsigned.fitted(&request, Release::V0_1).body.contains("command line of 0.3"));
+        assert!(unsigned.fitted(&request, Release::V0_1).body.contains("CLI 0.3"));
     }
 
     #[test]

@@ -24,21 +24,22 @@ pub(crate) async fn get(context: &RequestContext<'_>, caller: &Caller, id: &str)
 pub(crate) async fn read(context: &RequestContext<'_>, caller: &Caller, id: &str) -> Result<OutputsAnswer, Error> {
     let RequestContext { store, objects, presigner, .. } = *context;
     let workspace: WorkspaceId =
-        id.parse().map_err(|_| Refusal::new(Reason::NoSuchRoute, "this is no id of a workspace"))?;
+        id.parse().map_err(|_| Refusal::new(Reason::NoSuchRoute, "the path does not contain a valid workspace id"))?;
     if !caller.may(Action::ReadOutputs, Some(&workspace)) {
-        let message = "you lack the action `read-outputs`, or the workspace does not exist";
+        let message = "you do not have the `read-outputs` permission, or the workspace does not exist";
         return Err(Refusal::new(Reason::NotPermitted, message).into());
     }
     known_workspace(store, &workspace).await?;
     let Some(Head { current, changing }) = outputs::head(objects, &workspace).await? else {
-        let message = "the workspace has published nothing yet. Each apply of the whole configuration publishes, also that of a run without changes after \
-            `plangate propose --again RUN --make-current`";
+        let message = "the workspace has not published any outputs yet. Outputs are published by each apply of the whole \
+             configuration. If the plan has no changes, publish them with `plangate propose --again RUN \
+             --make-current`";
         return Err(Refusal::new(Reason::NotThereYet, message).into());
     };
     let key = resources_key(&workspace, &current.run);
     let Some((bytes, Some(digest))) = objects.head(&key).await? else {
         return Err(Error::RecordInvalid {
-            what: "the addresses of a workspace",
+            what: "the resource addresses of a workspace",
             error: "they are missing".to_owned(),
         });
     };

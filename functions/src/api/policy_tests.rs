@@ -23,7 +23,8 @@ pub(super) fn check(engine: &dyn RuleEngine, policy: &Policy) -> Result<(), Refu
     let mut failures = Vec::new();
     for case in &policy.tests {
         if started.elapsed() > TIME {
-            let message = format!("the test cases take more than {} seconds; leave some out", TIME.as_secs());
+            let message =
+                format!("the policy's test cases take more than {} seconds; remove some of them", TIME.as_secs());
             return Err(Refusal::new(Reason::InvalidDocument, message));
         }
         failures.extend(policy_tests::run(engine, policy, case).err().map(|failure| failure.to_string()));

@@ -111,12 +111,15 @@ pub(crate) async fn projection(
     };
     let run = readable(context, caller, run, Action::Read).await?;
     let Some(record) = run.projection else {
-        return Err(
-            Refusal::new(Reason::NotThereYet, format!("the run is `{}` and has no projection", run.status)).into()
-        );
+        return Err(Refusal::new(
+            Reason::NotThereYet,
+            format!("the run has no redacted plan: its status is `{}`", run.status),
+        )
+        .into());
     };
     if newest && record.format_1.is_none() {
-        let message = "the run has a projection in format 1 only, because its plan is older than format 2";
+        let message =
+            "the run's redacted plan exists only in format 1, because the plan was made before format 2 was available";
         return Err(Refusal::new(Reason::InvalidRequest, message).into());
     }
     let stored = if newest { &record.object } else { record.in_format_1() };

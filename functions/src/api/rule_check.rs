@@ -58,7 +58,8 @@ fn warnings_of<E>(explained: Result<Explanation, E>, command: &str) -> Result<Ve
 
 fn faults(explanation: &Explanation) -> Result<Vec<String>, Refusal> {
     if explanation.never_matching.is_empty() {
-        let mistake = explanation.mistake.iter().map(|mistake| format!("the custom rules have no result: {mistake}"));
+        let mistake =
+            explanation.mistake.iter().map(|mistake| format!("the custom rules could not be evaluated: {mistake}"));
         let others = explanation.doubtful.iter().map(ToString::to_string);
         return Ok(mistake.chain(others).take(MAX_FAULTS).collect());
     }

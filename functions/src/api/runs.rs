@@ -41,10 +41,11 @@ pub(crate) async fn bundle(
     caller.require(Action::Propose, Some(&request.workspace))?;
     let spec = known_workspace(context.store, &request.workspace).await?;
     if request.bytes == 0 {
-        return Err(Refusal::new(Reason::InvalidRequest, "the bundle is empty").into());
+        return Err(Refusal::new(Reason::InvalidRequest, "the configuration bundle is empty").into());
     }
     if request.bytes > BUNDLE_LIMIT {
-        let message = format!("the bundle has {} bytes; at most {BUNDLE_LIMIT} are allowed", request.bytes);
+        let message =
+            format!("the configuration bundle has {} bytes; at most {BUNDLE_LIMIT} are allowed", request.bytes);
         return Err(Refusal::new(Reason::BundleTooLarge, message).into());
     }
     let paths = offered_paths(&spec, last_applied(context.store, &request.workspace).await?.as_ref(), context.format);
@@ -89,7 +90,7 @@ pub(crate) async fn propose(
         propose::require_allowed(&request.workspace, &spec, &proposer, caller.is_bot())?;
     }
     if request.on_behalf_of.is_some() && !caller.is_bot() {
-        let message = "only a bot may set `on_behalf_of`";
+        let message = "only a bot can set `on_behalf_of`";
         return Err(Refusal::new(Reason::InvalidRequest, message).into());
     }
     if let Some(name) = &request.on_behalf_of {
@@ -97,7 +98,8 @@ pub(crate) async fn propose(
             Some(person) => proposer.on_behalf_of = Some(person),
             None if spec.known_proposer => {
                 let message = format!(
-                    "no principal is the person `{name}` in `on_behalf_of`, and this workspace requires one: correct the name, or add the principal"
+                    "`{name}` in `on_behalf_of` is not registered as a principal, which this workspace requires: \
+                     correct the name, or add the principal"
                 );
                 return Err(Refusal::new(Reason::InvalidRequest, message).into());
             }

@@ -316,7 +316,7 @@ async fn destroying_everything_needs_a_permission_of_its_own() {
     };
     let destroy = || Some(proposal(1, json!({ "destroy": true })));
     let (status, body) = world.ask("ana", "POST", "/v1/runs", destroy()).await;
-    assert!(status == 403 && body.contains("the action `destroy` in a grant"), "{body}");
+    assert!(status == 403 && body.contains("requires the `destroy` permission"), "{body}");
     let replace = Some(proposal(2, json!({ "replace": ["a.b"] })));
     assert_eq!(world.ask("ana", "POST", "/v1/runs", replace).await.0, 201);
     let both = Some(proposal(3, json!({ "replace": ["a.b"], "refresh_only": true })));
@@ -344,7 +344,7 @@ async fn a_partial_plan_needs_its_own_permission_format_4_and_an_engine_with_the
     };
     for option in ["target", "exclude"] {
         let (status, body) = proposes(&world, &workspace(), option, "a.b").await;
-        assert!(status == 403 && body.contains("the action `target` in a grant"), "{body}");
+        assert!(status == 403 && body.contains("requires the `target` permission"), "{body}");
     }
     let grant = json!({ "person": "ana", "workspaces": ["*"], "actions": ["propose", "target"] });
     world.put(DocumentKind::Grant, "ana-targets", grant).await;
@@ -621,7 +621,7 @@ async fn a_principal_of_another_account_gets_a_warning() {
         let put = json!({ "etag": null, "request_id": format!("request-{account}"), "namespace": "default", "owner": "platform",
                           "spec": {"person": "zoe", "iam": [{"account": account, "role": "zoe"}]}, "validate_only": true });
         let (status, body) = world.ask("administrator", "PUT", "/v1/principals/zoe", Some(put)).await;
-        assert!(status < 300 && body.contains("API Gateway refuses") == warns, "{body}");
+        assert!(status < 300 && body.contains("API Gateway rejects") == warns, "{body}");
     }
 }
 
@@ -635,7 +635,7 @@ async fn a_workspace_whose_engine_the_image_lacks_gets_a_warning() {
         (
             "1.11.6",
             json!([
-                "the runner's image has no opentofu 1.11.6, so runs will fail; it has opentofu 1.11.4, terraform 1.11.4"
+                "the runner image does not include opentofu 1.11.6, so runs will fail; it includes opentofu 1.11.4, terraform 1.11.4"
             ]),
         ),
         ("1.11.4", Value::Null),

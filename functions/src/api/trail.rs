@@ -36,14 +36,16 @@ pub(crate) fn queries(
     );
     vec![
         SuggestedCommand {
-            what: "sessions of the workspace's break-glass role (last 90 days; repeat it in the region of the STS endpoint \
-                   that your users call, us-east-1 for the global endpoint)"
+            what: "sessions of the workspace's break-glass role (covers the last 90 days; repeat the query in the \
+                 region of the STS endpoint that your users call, which is us-east-1 for the global endpoint)"
                 .to_owned(),
             command: events,
         },
         SuggestedCommand {
-            what: "the same in Athena, with all writes to the state object (these need a trail that records S3 data events)"
-                .to_owned(),
+            what:
+                "break-glass sessions and all writes to the state object, as an Athena query (writes require a trail \
+                 that records S3 data events)"
+                    .to_owned(),
             command: query,
         },
     ]

@@ -34,7 +34,7 @@ pub(crate) async fn lock(context: &RequestContext<'_>, workspace: &WorkspaceId) 
                 view.since = Some(ended_at);
                 view.reason = Some("held-by-an-ended-run".to_owned());
                 view.detail = Some(format!(
-                    "`{run}` has ended but still holds the lock, because the lock was edited in the table"
+                    "`{run}` has finished but still holds the workspace's lock, because the lock was edited directly in DynamoDB"
                 ));
                 add_release(&mut view, context, workspace, &run, record.as_ref());
             }
@@ -65,7 +65,7 @@ fn add_release(
     let step = |what: &str, command: String| SuggestedCommand { what: what.to_owned(), command };
     view.steps = vec![
         step("see the planned changes and the result of the run", format!("plangate show {run}")),
-        step("read the engine's log of the apply", format!("plangate log {run} apply")),
+        step("read the OpenTofu/Terraform log of the apply", format!("plangate log {run} apply")),
         step(
             "check the infrastructure and repair it if necessary; then read the current state with a plan-only run",
             format!("plangate propose FOLDER --workspace {workspace} --plan-only --watch"),
@@ -76,13 +76,13 @@ fn add_release(
         ),
     ];
     view.next_step = Some(format!(
-        "it is unknown which changes `{run}` has applied: check the infrastructure, propose a plan-only run, then run \
-         `plangate workspace acknowledge {workspace} --run RUN --note TEXT`"
+        "plangate does not know which changes `{run}` applied: check the infrastructure, propose a plan-only run, \
+         then run `plangate workspace acknowledge {workspace} --run RUN --note TEXT`"
     ));
     if view.state == "held" {
         view.next_step = Some(format!(
-            "`{run}` has ended and still holds the lock: check the infrastructure, propose a plan-only run, then run \
-             `plangate workspace acknowledge {workspace} --run RUN --note TEXT`"
+            "`{run}` has finished but still holds the workspace's lock: check the infrastructure, propose a \
+             plan-only run, then run `plangate workspace acknowledge {workspace} --run RUN --note TEXT`"
         ));
     }
 }
@@ -94,7 +94,7 @@ fn evidence(context: &RequestContext<'_>, run: &Run) -> Vec<Evidence> {
     let Some(apply) = &run.apply else { return found };
     add("apply ordered at", apply.ordered_at.to_string());
     add(
-        "claim (names the process that may apply)",
+        "apply claim (identifies the only process allowed to apply)",
         format!("s3://{}/{}", context.bucket, claim_key(&run.workspace, &run.id)),
     );
     if let Some(plan) = &run.plan {
@@ -104,11 +104,11 @@ fn evidence(context: &RequestContext<'_>, run: &Run) -> Vec<Evidence> {
         add("state after the apply", state.to_string());
     }
     if let Some(code) = apply.exit_code {
-        add("exit code of the engine", code.to_string());
+        add("exit code of OpenTofu/Terraform", code.to_string());
     }
     if let Some(object) = &apply.errored_state {
-        let partial = "partial state of the crashed engine (never push it)";
-        let whole = "state that the engine could not save";
+        let partial = "partial state after OpenTofu/Terraform crashed (never push it)";
+        let whole = "state that OpenTofu/Terraform could not save";
         add(if apply.errored_state_is_partial() { partial } else { whole }, address(object));
     }
     if let Some(orphan) = run.remaining_state_lock() {
@@ -168,8 +168,9 @@ pub(crate) async fn drift(
         (Some(last), Some(run), Some(hours)) if run.status.is_terminal() => Some(last.next(hours, is_conclusive(run))),
         _ => None,
     };
-    let note = (spec.drift_hours.is_some() && known.applied.is_none())
-        .then(|| "no configuration is applied, so there is nothing to compare the infrastructure with".to_owned());
+    let note = (spec.drift_hours.is_some() && known.applied.is_none()).then(|| {
+        "no configuration has been applied yet, so there is nothing to compare the infrastructure with".to_owned()
+    });
     Ok(Some(DriftView {
         hours: spec.drift_hours,
         run: run.as_ref().map(|run| run.id.clone()),

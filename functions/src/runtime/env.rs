@@ -4,7 +4,7 @@ use std::num::NonZeroU32;
 
 /// A missing or invalid environment variable.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("the environment variable `{0}` is not set, or not to what it takes")]
+#[error("the environment variable `{0}` is not set, or has an invalid value")]
 pub struct InvalidEnv(&'static str);
 
 /// The value of a variable that every caller needs.

@@ -92,7 +92,7 @@ pub struct Done {}
 #[derive(Debug, thiserror::Error)]
 pub enum FunctionError {
     /// The input does not follow its schema.
-    #[error("the input is not what this function takes: {0}")]
+    #[error("the function's input is invalid: {0}")]
     InvalidInput(String),
     /// The clock shows a time before 1970 or after 9999.
     #[error("the clock cannot be read")]

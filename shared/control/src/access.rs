@@ -204,13 +204,13 @@ impl Caller {
 /// The refusal of every unauthorized caller. It is also the answer if the resource does not exist, so it reveals nothing.
 #[must_use]
 pub fn not_permitted() -> Refusal {
-    Refusal::new(Reason::NotPermitted, "you may not do this, or the resource does not exist")
+    Refusal::new(Reason::NotPermitted, "you do not have permission to do this, or the resource does not exist")
 }
 
 /// The refusal of an identity without a principal. It names the identity, which the caller knows anyway.
 fn unknown_identity(caller: &CallerIdentity) -> Refusal {
     let message = format!(
-        "no principal has your identity, the role `{}` in the account {} with the session `{}`",
+        "your identity (the role `{}` in the account {} with the session `{}`) is not registered with plangate: no principal has it",
         caller.role, caller.account, caller.session
     );
     Refusal::new(Reason::NotPermitted, message).with(serde_json::json!({ "identity": caller.arn }))
@@ -478,7 +478,7 @@ pub(crate) async fn principal_writes(
             }
         }
         if kept.contains(&key) {
-            let message = format!("the identity `{name}` is named twice");
+            let message = format!("the identity `{name}` is listed twice");
             return Err(Refusal::new(Reason::InvalidDocument, message).into());
         }
         let identity = Identity { principal: id.to_owned(), person: new.person.clone(), bot: new.bot, role_id };

@@ -67,13 +67,13 @@ pub enum Error {
     #[error(transparent)]
     Workflow(#[from] WorkflowError),
     /// Other processes changed the same items, at every attempt.
-    #[error("other processes changed the same items at every attempt")]
+    #[error("every attempt conflicted with a concurrent write to the same DynamoDB items")]
     Contended,
     /// A task was asked to stop and is still running.
     #[error("a task of the run has not stopped yet")]
     StillRunning,
     /// The plan task has left no receipt.
-    #[error("the plan task has written no receipt")]
+    #[error("the plan task did not report a result (it wrote no receipt)")]
     NoReceipt,
     /// A stored record is invalid.
     #[error("the record of {what} is invalid: {error}")]
@@ -93,29 +93,29 @@ pub enum Error {
         status: Status,
     },
     /// The run has ended.
-    #[error("the run has ended as `{status}`")]
+    #[error("the run has already finished with the status `{status}`")]
     Ended {
         /// The terminal status.
         status: Status,
     },
     /// The run has not been admitted yet.
-    #[error("the run is not admitted")]
+    #[error("the run has not been admitted from the queue yet")]
     NotAdmitted,
     /// There is no decision on the run yet.
     #[error("the run is not approved")]
     NotApproved,
     /// Too few people may approve the run.
-    #[error("too few people may approve the run")]
+    #[error("too few people are allowed to approve the run")]
     NoApprover,
     /// The apply was ordered, and its approvals have lapsed before a task was started.
     #[error("the approvals of the run no longer count")]
     ApprovalsLapsed,
     /// The task that was started ahead has taken the apply order, so no other one is started.
-    #[error("the waiting task has taken the order")]
+    #[error("the runner task that was started in advance has already taken the work order")]
     TakenAhead,
     /// A freeze is active, or it is outside of the hours of applies, so the run is not started. Executions in flight know only
     /// this name.
-    #[error("a freeze or the hours of applies keep the run waiting")]
+    #[error("the run must wait for a freeze to end, or for the hours in which applies are allowed")]
     Frozen,
     /// The run's status does not allow the new one.
     #[error(transparent)]

@@ -31,8 +31,10 @@ pub(crate) fn check_documents(kind: DocumentKind, documents: u64) -> Result<(), 
     if documents < DOCUMENTS_OF_A_KIND {
         return Ok(());
     }
-    let message =
-        format!("there are {documents} documents of the kind `{}`, the most that are possible", kind.as_str());
+    let message = format!(
+        "there are already {documents} configuration documents of the kind `{}`, which is the limit",
+        kind.as_str()
+    );
     Err(Refusal::new(Reason::LimitReached, message))
 }
 
@@ -61,8 +63,9 @@ pub(crate) async fn count_writes(
     let mut written = written.unwrap_or(Written { since: now, documents: 0 });
     if written.documents >= WRITES {
         let seconds = MINUTE - written.since.seconds_until(now);
-        let message =
-            format!("`{person}` has written {WRITES} documents within a minute; continue in {seconds} seconds");
+        let message = format!(
+            "`{person}` has reached the limit of {WRITES} configuration documents written per minute; continue in {seconds} seconds"
+        );
         let details = serde_json::json!({ "retry_after_seconds": seconds });
         return Err(Refusal::new(Reason::LimitReached, message).with(details).into());
     }
@@ -83,15 +86,18 @@ pub(crate) fn count_proposal(ledger: &mut ChainRow, proposer: &Proposer, actor: 
     let of_person = open.entry(responsible(proposer).clone()).or_default();
     let message = match actor {
         Actor::Gate { .. } | Actor::Automatic => None,
-        _ if all >= OPEN_RUNS => Some(format!("the workspace has {all} open runs, the most that are possible")),
+        _ if all >= OPEN_RUNS => Some(format!("the workspace has {all} unfinished runs, which is the limit")),
         _ if *of_person >= OPEN_RUNS_OF_PERSON => Some(format!(
-            "`{}` has {of_person} open runs in this workspace, the most that are possible",
+            "`{}` has {of_person} unfinished runs in this workspace, which is the limit per person",
             responsible(proposer)
         )),
         _ => None,
     };
     if let Some(message) = message {
-        return Err(Refusal::new(Reason::LimitReached, format!("{message}: decide on them, cancel them or wait")));
+        return Err(Refusal::new(
+            Reason::LimitReached,
+            format!("{message}: approve, reject or cancel some of them, or wait until they finish"),
+        ));
     }
     *of_person += 1;
     store_open_runs(ledger, &open);

@@ -75,7 +75,10 @@ async fn renew_one(context: &StepContext<'_>, caller: &Caller, expired: &RunId) 
         if let Some(known) = &row.run.renewed_as {
             let known = RunRow::load(store, known).await?.run;
             if known.status.is_terminal() && !known.has_succeeded() {
-                return refuse(format!("{expired} was renewed as {}, which is `{}`", known.id, known.status));
+                return refuse(format!(
+                    "{expired} was already renewed as {}, whose status is `{}`",
+                    known.id, known.status
+                ));
             }
             return Ok(Attempt::Done(known));
         }
@@ -172,10 +175,13 @@ async fn check(store: &dyn Store, run: &Run, now: Timestamp) -> Result<Vec<Earli
     if run.status != Status::Expired
         && !matches!(reason, Some(FailureReason::PlanExpired | FailureReason::EarlierRunFailed))
     {
-        return refuse(format!("only an expired run can be renewed, and {id} is `{}`", run.status));
+        return refuse(format!("only an expired run can be renewed, and the status of {id} is `{}`", run.status));
     }
     if now > until(run) {
-        return refuse(format!("a run can be renewed for seven days, and those of {id} ended at {}", until(run)));
+        return refuse(format!(
+            "an expired run can be renewed for seven days, and for {id} that period ended at {}",
+            until(run)
+        ));
     }
     require_newest(store, run).await?;
     require_proposable(store, run, now).await?;
@@ -186,7 +192,10 @@ async fn check(store: &dyn Store, run: &Run, now: Timestamp) -> Result<Vec<Earli
             earlier = RunRow::load(store, renewal).await?.run;
         }
         if earlier.status.is_terminal() && !earlier.has_succeeded() {
-            return refuse(format!("{id} comes after `{name}`, where {} is `{}`", earlier.id, earlier.status));
+            return refuse(format!(
+                "{id} depends on the workspace `{name}`, where {} has the status `{}`",
+                earlier.id, earlier.status
+            ));
         }
         after.push(EarlierRun { run: earlier.id, name: name.clone() });
     }
@@ -197,11 +206,13 @@ async fn check(store: &dyn Store, run: &Run, now: Timestamp) -> Result<Vec<Earli
 async fn require_newest(store: &dyn Store, run: &Run) -> Result<(), Error> {
     let id = &run.id;
     if run.unlocks() {
-        return refuse(format!("{id} was to remove a lock: run `plangate state unlock` again"));
+        return refuse(format!(
+            "{id} was proposed to remove a state lock, and cannot be renewed: run `plangate state unlock` again"
+        ));
     }
     match last_applicable(&mut ChainRow::of_workspace(store, &run.workspace).await?) {
         Some(last) if last == *id => {}
-        Some(last) => return refuse(format!("{last} was proposed after {id}")),
+        Some(last) => return refuse(format!("the newer run {last} was proposed after {id}")),
         None => return refuse(format!("{id} was proposed before plangate could renew runs")),
     }
     if let Some(latest) = ApplyHistory::load(store, &run.workspace).await?.latest() {
@@ -209,7 +220,7 @@ async fn require_newest(store: &dyn Store, run: &Run) -> Result<(), Error> {
         // A run without a fence was never planned.
         let is_later = if run.fence > 0 { applied.fence > run.fence } else { applied.ended_at > run.ended_at };
         if is_later {
-            return refuse(format!("{latest} was applied after {id} had ended"));
+            return refuse(format!("{latest} was applied after {id} had finished"));
         }
     }
     if let Some(source) = run.pull_request() {
@@ -234,7 +245,7 @@ async fn require_proposable(store: &dyn Store, run: &Run, now: Timestamp) -> Res
     let was_unknown = |person| proposer.unknown_person && proposer.on_behalf_of.as_ref() == Some(person);
     let is_needed = |person| spec.known_proposer || !was_unknown(person);
     if let Some(person) = proposer.people().find(|person| is_needed(*person) && !principals.contains_key(*person)) {
-        return refuse(format!("`{person}` is a proposer of {}, and has no principal", run.id));
+        return refuse(format!("`{person}` is a proposer of {}, but is not registered as a principal", run.id));
     }
     let is_bot_merge = run.pull_request().is_some() && principals.get(&proposer.person) == Some(&true);
     let needs = [
@@ -244,19 +255,25 @@ async fn require_proposable(store: &dyn Store, run: &Run, now: Timestamp) -> Res
     ];
     for (action, is_needed) in needs {
         if is_needed && !person_may(store, &proposer.person, action, workspace, now).await? {
-            return refuse(format!("`{}` has proposed {}, and may not do that any more", proposer.person, run.id));
+            return refuse(format!(
+                "`{}` proposed {}, but no longer has permission to propose such a run",
+                proposer.person, run.id
+            ));
         }
     }
     match (run.pull_request(), &spec.pull_requests) {
         (Some(source), Some(rules)) if rules.repository.is_same(&source.id.repository) => {}
-        (Some(source), _) => return refuse(format!("the workspace has left `{}`", source.id.repository)),
+        (Some(source), _) => {
+            return refuse(format!("the workspace is no longer connected to the repository `{}`", source.id.repository));
+        }
         (None, _) => require_allowed(workspace, &spec, proposer, principals.get(&proposer.person) == Some(&true))?,
     }
     match purged_bundle(store, workspace, &run.bundle.digest).await? {
-        Some(purged) => {
-            Err(Refusal::new(Reason::BundleMissing, format!("the bundle of {} was purged at {}", run.id, purged.at))
-                .into())
-        }
+        Some(purged) => Err(Refusal::new(
+            Reason::BundleMissing,
+            format!("the configuration bundle of {} was purged at {}", run.id, purged.at),
+        )
+        .into()),
         None => Ok(()),
     }
 }

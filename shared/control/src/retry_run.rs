@@ -41,7 +41,7 @@ pub async fn retry(
     let run = RunRow::load(context.store, &request.run).await.map_err(hide_missing_run)?.run;
     permit(caller, &run.workspace, &run.options)?;
     if !run.status.is_terminal() || run.unlocks() {
-        return Err(invalid("only a run that has a configuration and has ended can be retried"));
+        return Err(invalid("only a finished run can be retried, and not a run that removes a state lock"));
     }
 
     // Any proposer can name a pull request. It counts only for the plans that plangate shows there.
@@ -53,7 +53,7 @@ pub async fn retry(
                 return Err(invalid(format!("#{} has a newer commit or run in this workspace", id.number)));
             }
             if run.options.is_partial() {
-                return Err(invalid("this run is partial. Repeat its command in the pull request"));
+                return Err(invalid("this run is a partial plan. To retry it, repeat its command in the pull request"));
             }
             retries::put(context.store, &id, request).await?;
             return Ok(Retried::Requested);
@@ -71,7 +71,7 @@ async fn propose_again(context: &StepContext<'_>, caller: &Caller, run: Run, new
     }
 
     let request = ProposeRequest {
-        request_id: new.as_str().parse().map_err(|_| invalid("the id of the run is no request id"))?,
+        request_id: new.as_str().parse().map_err(|_| invalid("the run's id is not a valid request id"))?,
         workspace: run.workspace.clone(),
         kind: run.kind,
         bundle: run.bundle.digest,

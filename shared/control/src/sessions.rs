@@ -99,9 +99,11 @@ pub async fn make_link(
 ) -> Result<Timestamp, Error> {
     let person = caller.person().clone();
     if caller.is_bot() {
-        return Err(
-            Refusal::new(Reason::NotPermitted, format!("`{person}` is a bot, and the console is for people")).into()
-        );
+        return Err(Refusal::new(
+            Reason::NotPermitted,
+            format!("`{person}` is a bot, and only people can sign in to the console"),
+        )
+        .into());
     }
     let until = now.plus_seconds(LINK_SECONDS);
     Session { identity: SignedInAs::Iam(identity), person, until }.store(store, sign_in_link_key(link)).await?;

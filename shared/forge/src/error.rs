@@ -6,10 +6,12 @@ pub use plangate_http::CallError;
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ClientError {
     /// The address is invalid, or a token would travel unprotected.
-    #[error("`{0}` is not a valid address: expected `https://HOST`, with a path if the forge has one")]
+    #[error("`{0}` is not a valid URL: expected `https://HOST`, with a path if your GitHub or GitLab server has one")]
     Address(String),
     /// The repository cannot be one of this forge.
-    #[error("`{0}` is not a repository of this forge: expected a name such as `github.com/acme/infrastructure`")]
+    #[error(
+        "`{0}` is not a repository on this GitHub or GitLab server: expected a name such as `github.com/acme/infrastructure`"
+    )]
     Repository(String),
 }
 

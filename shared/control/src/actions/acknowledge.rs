@@ -49,7 +49,7 @@ pub async fn acknowledge(
             LockState::Free => None,
         };
         let Some(since) = since else {
-            return Err(refuse("the workspace's lock is neither quarantined nor held by a run that has ended"));
+            return Err(refuse("there is nothing to acknowledge: the workspace's lock is neither quarantined nor held by a finished run"));
         };
         let shown = match RunRow::load(store, &request.run).await {
             Err(Error::NoSuchRun) => return Err(refuse("the run does not exist")),
@@ -63,7 +63,8 @@ pub async fn acknowledge(
             && shown.plan.is_some();
         if !checked {
             return Err(refuse(
-                "the run must be a successful plan-only run of this workspace, not a partial one, proposed after the quarantine began",
+                "the run must be a successful plan-only run of this workspace that covers the whole configuration \
+                 and was proposed after the quarantine started",
             ));
         }
         let mut writes = grant_to_next(store, &mut lock, actor, now).await?;
@@ -94,7 +95,8 @@ async fn remaining_steps(context: &StepContext<'_>, checked: &Run) -> Result<Vec
         let holder = format!("{} since {}, id {}", lock.operation, lock.created, lock.id);
         add(
             &format!(
-                "the state was still locked ({holder}), which fails every apply; if that process has ended, remove the lock"
+                "the state was still locked ({holder}), so every apply will fail; if the process that locked it has \
+                 exited, remove the lock"
             ),
             &command,
         );
@@ -102,17 +104,17 @@ async fn remaining_steps(context: &StepContext<'_>, checked: &Run) -> Result<Vec
     if let Some(spec) = existing_workspace(store, workspace).await?
         && outputs::are_awaited(store, objects, workspace, &spec).await?
     {
-        let wait = "readers of the outputs cannot apply until a run here is approved and applied";
+        let wait = "workspaces that read this workspace's outputs cannot apply until a run in this workspace is approved and applied";
         if spec.pull_requests.is_some_and(|rules| rules.only) {
             add(&format!("{wait}; plan a pull request again"), "/plangate plan");
-            add("if its plan has changes, write `/plangate apply`; otherwise", "/plangate accept");
+            add("if the new plan has changes, comment `/plangate apply`; otherwise", "/plangate accept");
         } else if let Some(applied) = last_applied(store, workspace).await? {
             // The default of a rollback is another configuration than the interrupted one, which can be the current one.
             let command = format!("plangate rollback {workspace} --to {} --watch", applied.id);
-            add(&format!("{wait}; propose a correction, or go back"), &command);
+            add(&format!("{wait}; propose a fix, or roll back"), &command);
         } else {
             add(
-                &format!("{wait}; propose the folder"),
+                &format!("{wait}; propose the configuration"),
                 &format!("plangate propose FOLDER --workspace {workspace} --watch"),
             );
         }

@@ -44,7 +44,7 @@ pub async fn adopt(
     caller.require(Action::Administer, Some(workspace))?;
     context.format.require(Feature::Adoption)?;
     if !plain(&request.lineage, 128) {
-        return Err(Refusal::new(Reason::InvalidRequest, "`lineage` has 1 to 128 characters").into());
+        return Err(Refusal::new(Reason::InvalidRequest, "`lineage` must have 1 to 128 characters").into());
     }
     let refuse = |message: String| Error::from(Refusal::new(Reason::NotAdoptable, message));
     let idempotent = IdempotentRequest::new(caller.person(), &request.request_id, &(workspace, request), now)?;
@@ -54,7 +54,9 @@ pub async fn adopt(
         require_own_state(&known_workspace(store, workspace).await?)?;
         require_no_apply(store, workspace).await?;
         if !was_adopted(store, workspace, copy).await? {
-            return Err(refuse("its state has changed since it was adopted, so it is not replaced".to_owned()));
+            return Err(refuse(
+                "the workspace's state has changed since it was migrated, so plangate does not replace it".to_owned(),
+            ));
         }
         cancel_open_runs(context, caller, workspace).await?;
     }
@@ -66,7 +68,10 @@ pub async fn adopt(
         }
         require_own_state(&spec)?;
         if spec.state.bucket != spec.sealed_bucket {
-            return Err(refuse("the state is in the target account: write it there, with your own access".to_owned()));
+            return Err(refuse(
+                "the workspace's state is stored in the target account, so write it there with your own credentials"
+                    .to_owned(),
+            ));
         }
         let lock = LockRow::load(store, workspace).await?;
         let mut known = StateTrackerRow::load(store, workspace).await?;
@@ -75,9 +80,11 @@ pub async fn adopt(
             require_no_apply(store, workspace).await?;
         } else if lock.lock.lock != LockState::Free || !QueueEntry::first(store, workspace, 1).await?.is_empty() {
             return Err(refuse("a run is in progress, or the workspace is quarantined".to_owned()));
-        } else if let Some(StateIdentity::Present { serial, .. }) = known.tracker.seen.as_ref().map(|seen| &seen.state) {
+        } else if let Some(StateIdentity::Present { serial, .. }) = known.tracker.seen.as_ref().map(|seen| &seen.state)
+        {
             return Err(refuse(format!(
-                "the workspace has a state already, with serial {serial}. Until its first apply, `--replace` replaces it"
+                "the workspace already has a state, with serial {serial}. Before the workspace's first apply, you \
+                 can overwrite that state with `--replace`"
             )));
         }
         known.tracker.adopt(AdoptedState { digest: request.digest, at: now });
@@ -120,7 +127,7 @@ async fn was_adopted(store: &dyn Store, workspace: &WorkspaceId, state: Digest) 
 
 async fn cancel_open_runs(context: &StepContext<'_>, caller: &Caller, workspace: &WorkspaceId) -> Result<(), Error> {
     for row in open_runs::of_workspace(context.store, workspace).await? {
-        Box::pin(cancel_if_open(context, caller.actor(), &row.run.id, "the adopted state was replaced")).await?;
+        Box::pin(cancel_if_open(context, caller.actor(), &row.run.id, "the migrated state was replaced")).await?;
     }
     Ok(())
 }

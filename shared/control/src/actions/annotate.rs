@@ -51,7 +51,7 @@ pub async fn annotate(
         }
         let events = events_until(store, &Chain::Run(run.clone()), end).await?;
         if events.iter().filter_map(note_in).count() >= ANNOTATIONS {
-            let message = format!("a run has at most {ANNOTATIONS} annotations");
+            let message = format!("a run can have at most {ANNOTATIONS} annotations");
             return Err(Refusal::new(Reason::TooManyAnnotations, message).into());
         }
         let (note, corrects) = (request.note.clone(), request.corrects);

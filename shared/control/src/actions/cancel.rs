@@ -94,7 +94,8 @@ pub(crate) async fn cancel_as(
             Status::Planning if row.run.cancel.is_some() => Ok(Attempt::Done(execution)),
             Status::Applying => Err(Refusal::new(Reason::AlreadyApplying, "the run is being applied").into()),
             status if status.is_terminal() => {
-                Err(Refusal::new(Reason::RunEnded, format!("the run has ended as `{status}`")).into())
+                Err(Refusal::new(Reason::RunEnded, format!("the run has already finished with the status `{status}`"))
+                    .into())
             }
             Status::Planning => {
                 row.run.updated_at = now;
@@ -178,8 +179,8 @@ pub(crate) async fn make_way(context: &StepContext<'_>, urgent: &Run) -> Result<
 /// Why the `holder` of the workspace's lock yields to `next`, if it does.
 fn reason_to_make_way(holder: &Run, next: &Run) -> Option<String> {
     if holder.held_state_lock().zip(next.options.unlock.as_ref()).is_some_and(|(lock, id)| lock.id == id.as_str()) {
-        return Some(format!("its apply would fail on the state lock that {} removes", next.id));
+        return Some(format!("this run's apply would fail on the state lock that {} removes", next.id));
     }
     (next.cancels_waiting() && holder.urgent().is_none())
-        .then(|| format!("the urgent run {} by {} has taken its place", next.id, next.proposer.person))
+        .then(|| format!("the urgent run {} by {} has replaced this run", next.id, next.proposer.person))
 }

@@ -44,13 +44,13 @@ pub async fn check_drift(
         }
 
         if active_freeze_of(store, workspace).await?.is_some() {
-            return Err(refusal("it is frozen").into());
+            return Err(refusal("the workspace is frozen").into());
         }
         if is_applying(store, workspace).await? {
             return Err(refusal("an apply is in progress").into());
         }
         let applied = StateTrackerRow::load(store, workspace).await?.tracker.applied;
-        let applied = applied.ok_or_else(|| refusal("it has no applied configuration to compare with"))?;
+        let applied = applied.ok_or_else(|| refusal("the workspace has no applied configuration to compare with"))?;
         let applied = RunRow::load(store, &applied).await?.run;
 
         let options = Default::default();

@@ -117,7 +117,7 @@ pub(crate) async fn decide_with(
         }
         if row.run.pinned.as_ref().is_some_and(|pinned| pinned.spec.state != spec.state) {
             // Rights in the workspace are rights over its present infrastructure.
-            let message = "the workspace has got another state since this plan was made";
+            let message = "the workspace's `state` setting has changed since this plan was made";
             let refusal = Refusal::new(Reason::PlanExpired, message);
             record_without_effect(&store, &row.run, &decision, refusal.reason, now).await?;
             return Err(refusal.into());
@@ -174,7 +174,7 @@ async fn never_applied(
         return Ok(None);
     };
     let expires_at = run.plan.as_ref().map(|plan| plan.expires_at);
-    let message = format!("this workspace allows no apply before {from}, and the plan expires earlier");
+    let message = format!("this workspace allows no apply before {from}, and the plan expires before then");
     let details = serde_json::json!({ "applies_from": from, "expires_at": expires_at });
     Ok(Some(Refusal::new(Reason::OutsideHours, message).with(details)))
 }
@@ -210,8 +210,8 @@ pub(crate) async fn approve_automatically(
     now: Timestamp,
 ) -> Result<Attempt<Run>, Error> {
     let AutomaticGround { proof: _proof, unchanged } = ground;
-    let invalid = |error: &str| Error::RecordInvalid { what: "an eligible run", error: error.to_owned() };
-    let projection = row.run.projection.as_ref().ok_or_else(|| invalid("it has no projection"))?.object.digest;
+    let invalid = |error: &str| Error::RecordInvalid { what: "an auto-approvable run", error: error.to_owned() };
+    let projection = row.run.projection.as_ref().ok_or_else(|| invalid("it has no redacted plan"))?.object.digest;
     let decision = DecisionRecord {
         choice: Choice::Approve,
         by: Actor::Automatic,
@@ -228,7 +228,7 @@ pub(crate) async fn approve_automatically(
     let mut after = row.run.clone();
     after.decision = Some(decision.clone());
     if !after.automatically_approved() {
-        return Err(invalid("it does not meet the conditions of an automatic approval"));
+        return Err(invalid("it does not meet the conditions for auto-approval"));
     }
     let approval = Approval { decision: &decision, signature: None, reviewed: Some(reviewed), unchanged };
     approve(store, row, approval, now).await
@@ -275,21 +275,30 @@ async fn approve(
 /// Why nobody can decide on `projection`, if so. The run must have the status `from`.
 fn not_decidable(run: &Run, from: Status, projection: Digest, now: Timestamp) -> Option<Refusal> {
     if run.kind == Kind::PlanOnly {
-        return Some(Refusal::new(Reason::RunPlanOnly, "a plan-only run is never applied, so it needs no decision"));
+        return Some(Refusal::new(
+            Reason::RunPlanOnly,
+            "a plan-only run is never applied, so it cannot be approved or rejected",
+        ));
     }
     if let Some(decision) = &run.decision {
         let by = decision.by.name();
         let choice = if decision.choice == Choice::Approve { "approved" } else { "rejected" };
-        let state = if run.status.is_terminal() { "it has ended as" } else { "it is" };
+        let state = if run.status.is_terminal() { "it has finished with the status" } else { "it is" };
         let message = format!("`{by}` {choice} this run at {}, and {state} `{}`", decision.at, run.status);
         let details = serde_json::json!({ "by": by, "decision": decision.choice, "at": decision.at });
         return Some(Refusal::new(Reason::AlreadyDecided, message).with(details));
     }
     if run.status.is_terminal() {
-        return Some(Refusal::new(Reason::RunEnded, format!("the run has ended as `{}`", run.status)));
+        return Some(Refusal::new(
+            Reason::RunEnded,
+            format!("the run has already finished with the status `{}`", run.status),
+        ));
     }
     if run.status != from {
-        return Some(Refusal::new(Reason::NotAwaitingApproval, format!("the run is `{}`", run.status)));
+        return Some(Refusal::new(
+            Reason::NotAwaitingApproval,
+            format!("the run is not awaiting approval: its status is `{}`", run.status),
+        ));
     }
     if run.plan_expired(now) {
         return Some(Refusal::new(Reason::PlanExpired, "the plan has expired"));
@@ -298,11 +307,11 @@ fn not_decidable(run: &Run, from: Status, projection: Digest, now: Timestamp) ->
     if recorded.map(|recorded| recorded.object.digest) != Some(projection) {
         let message = match recorded.filter(|recorded| recorded.in_format_1().digest == projection) {
             Some(_) => format!(
-                "format 1 of the projection leaves out something that the apply does, such as an import or a move; \
-                 read all of it with `GET /v1/runs/{}/projection?format=2` or the command line of 0.2 or newer",
+                "format 1 of the redacted plan leaves out something that the apply does, such as an import or a \
+                 move; read the whole plan with `GET /v1/runs/{}/projection?format=2` or with CLI 0.2 or newer",
                 run.id
             ),
-            None => format!("the run's projection is not `{projection}`"),
+            None => format!("the digest `{projection}` does not match the run's redacted plan"),
         };
         return Some(Refusal::new(Reason::ProjectionMismatch, message));
     }

@@ -43,7 +43,7 @@ async fn record(context: &StepContext<'_>, actor: &Actor, run: &RunId, reason: &
         let mut row = RunRow::load(store, run).await?;
         let status = row.run.status;
         if status != Status::Applying {
-            return Err(Refusal::new(Reason::RunEnded, format!("the run has ended as `{status}`")).into());
+            return Err(Refusal::new(Reason::RunEnded, format!("the run has already finished with the status `{status}`")).into());
         }
         if !row.run.interruptible {
             let message = "this run was planned before release 0.4 or with an older runner image, so its apply cannot be interrupted";

@@ -61,12 +61,12 @@ pub fn permit(caller: &Caller, workspace: &WorkspaceId, options: &PlanOptions) -
     caller.require(Action::Propose, Some(workspace))?;
     check_proposed_options(options).map_err(|message| Refusal::new(Reason::InvalidRequest, message))?;
     if options.destroy && !caller.may(Action::Destroy, Some(workspace)) {
-        let message = "a plan that destroys everything needs the action `destroy` in a grant, besides `propose`";
+        let message = "a plan that destroys everything requires the `destroy` permission in addition to `propose`";
         return Err(Refusal::new(Reason::NotPermitted, message));
     }
     if options.is_partial() && !caller.may(Action::Target, Some(workspace)) {
         let message =
-            "a plan that targets or excludes addresses needs the action `target` in a grant, besides `propose`";
+            "a plan that targets or excludes resources requires the `target` permission in addition to `propose`";
         return Err(Refusal::new(Reason::NotPermitted, message));
     }
     Ok(())
@@ -91,15 +91,21 @@ pub fn require_engine(spec: &WorkspaceSpec, options: &PlanOptions) -> Result<(),
 /// The caller may not, or the run cannot be urgent.
 pub fn permit_urgent(caller: &Caller, request: &ProposeRequest, proposer: &Proposer) -> Result<(), Refusal> {
     if request.urgent.is_none() {
-        let alone = Refusal::new(Reason::InvalidRequest, "only an urgent run can cancel the holder of the lock");
+        let alone = Refusal::new(
+            Reason::InvalidRequest,
+            "only an urgent run can cancel the run that holds the workspace's lock",
+        );
         return if request.cancel_waiting { Err(alone) } else { Ok(()) };
     }
     let (reason, message) = if !caller.may(Action::Urgent, Some(&request.workspace)) {
-        (Reason::NotPermitted, "an urgent run needs the action `urgent` in a grant, besides `propose`")
+        (Reason::NotPermitted, "an urgent run requires the `urgent` permission in addition to `propose`")
     } else if request.kind != Kind::Applicable {
-        (Reason::InvalidRequest, "a plan-only run waits for no queue and no hours, so it cannot be urgent")
+        (
+            Reason::InvalidRequest,
+            "a plan-only run cannot be urgent, because it never waits for the queue or for the hours in which applies are allowed",
+        )
     } else if caller.is_bot() && (proposer.on_behalf_of.is_none() || proposer.unknown_person) {
-        (Reason::InvalidRequest, "for an urgent run, a bot must name a person with a principal in `on_behalf_of`")
+        (Reason::InvalidRequest, "for an urgent run, a bot must set `on_behalf_of` to a person who has a principal")
     } else {
         return Ok(());
     };
@@ -119,8 +125,8 @@ pub fn require_allowed(
     require_own_state(spec)?;
     if let Some(rules) = spec.pull_requests.as_ref().filter(|rules| rules.only) {
         let message = format!(
-            "this workspace accepts applies only from pull requests of `{}`: open one, or only plan. \
-             In a pull request, `/plangate apply --urgent REASON` is urgent",
+            "this workspace accepts applies only from pull requests of `{}`: open a pull request, or propose a \
+             plan-only run. For an urgent change, comment `/plangate apply --urgent REASON` in the pull request",
             rules.repository
         );
         let steps = [Adviser::of(workspace, spec).open_pull_request()];
@@ -138,8 +144,8 @@ pub fn require_own_state(spec: &WorkspaceSpec) -> Result<(), Refusal> {
         return Ok(());
     }
     let message = format!(
-        "plangate only observes `{}`, so it cannot apply or write the state. Use `--plan-only`, or end the trial \
-         (docs/guides/side-by-side.md#end-the-trial)",
+        "`{}` is in side-by-side mode, where plangate makes only plan-only runs and cannot apply or write the state. \
+         To allow that, end the trial (docs/guides/side-by-side.md#end-the-trial)",
         spec.name
     );
     Err(Refusal::new(Reason::InvalidRequest, message))
@@ -151,7 +157,7 @@ pub fn require_own_state(spec: &WorkspaceSpec) -> Result<(), Refusal> {
 /// The bot names no person.
 pub fn require_person(spec: &WorkspaceSpec, proposer: &Proposer, is_bot: bool) -> Result<(), Refusal> {
     if is_bot && proposer.on_behalf_of.is_none() && spec.distinct_approver {
-        let message = "this workspace requires another approver, so a bot must name the person in `on_behalf_of`";
+        let message = "this workspace requires an approver other than the proposer, so a bot must set `on_behalf_of` to the person that it acts for";
         return Err(Refusal::new(Reason::InvalidRequest, message));
     }
     Ok(())
@@ -346,7 +352,7 @@ fn require_no_changes(request: &ProposeRequest, first: Option<&Run>) -> Result<(
     if matches && request.kind == Kind::Applicable && request.options.is_default() {
         return Ok(());
     }
-    let message = "only the bundle of a run that has ended as `no_changes`, without plan options, can be made current";
+    let message = "a configuration can be made current only from a run that finished with the status `no_changes` and had no plan options";
     Err(Refusal::new(Reason::InvalidRequest, message))
 }
 
@@ -553,8 +559,8 @@ async fn uploaded_bundle(
         }
         _ => {
             let message = match purged_bundle(store, workspace, &digest).await? {
-                Some(purged) => format!("the bundle `{digest}` was purged at {}", purged.at),
-                None => format!("the bundle `{digest}` was not uploaded completely, or it has expired"),
+                Some(purged) => format!("the configuration bundle `{digest}` was purged at {}", purged.at),
+                None => format!("the configuration bundle `{digest}` was not uploaded completely, or it has expired"),
             };
             Err(Refusal::new(Reason::BundleMissing, message).into())
         }

@@ -19,12 +19,12 @@ pub(super) async fn require_possible(context: &StepContext<'_>, request: &Propos
         request.bundle != Digest::of(b"") || request.make_current || request.rollback || request.undo_drift;
     let names_other_runs = request.derived_from.is_some() || !request.after.is_empty();
     if request.kind != Kind::Applicable || has_configuration || names_other_runs {
-        let message =
-            "a run that removes a lock is applicable, has the digest of no bytes as its bundle, and names no other run";
+        let message = "a run that removes a state lock must have the kind `applicable` and the digest of zero bytes as its \
+             `bundle`, and must not refer to another run";
         return Err(Refusal::new(Reason::InvalidRequest, message).into());
     }
     if is_applying(context.store, &request.workspace).await? {
-        let message = "an apply of this workspace is running, and its task may hold the lock of the state";
+        let message = "an apply is running in this workspace, and it may be holding the state lock";
         return Err(Refusal::new(Reason::StateLockInUse, message).into());
     }
     Ok(())

@@ -68,7 +68,7 @@ impl Count {
         let Self { mut earlier, mut approval, missing } = self;
         let decision = approval.decision.clone();
         let Some(person) = decision.by.person() else {
-            return Err(Error::RecordInvalid { what: "an approval", error: "nobody gave it".to_owned() });
+            return Err(Error::RecordInvalid { what: "an approval", error: "it has no approver".to_owned() });
         };
         let key = agreement_key(&row.run.id, person);
         let stored = store.get(&key).await?;
@@ -126,12 +126,12 @@ fn people<'a>(agreements: impl Iterator<Item = &'a Agreement>) -> impl Iterator<
 pub(crate) async fn are_enough(store: &dyn Store, run: &Run, now: Timestamp) -> Result<bool, Error> {
     let invalid = |error: &str| Error::RecordInvalid { what: "an approved run", error: error.to_owned() };
     for Agreement { decision, .. } in &run.agreements {
-        let Some(person) = decision.by.person() else { return Err(invalid("nobody gave an approval")) };
+        let Some(person) = decision.by.person() else { return Err(invalid("an approval has no approver")) };
         let stored: Option<DecisionRecord> =
             store.get(&agreement_key(&run.id, person)).await?.as_ref().map(rows::read).transpose()?;
         let same_projection = run.decision.as_ref().is_some_and(|last| last.projection == decision.projection);
         if stored.as_ref() != Some(decision) || !same_projection {
-            return Err(invalid("an approval was never stored, or has another projection"));
+            return Err(invalid("an approval was never stored, or is for another redacted plan"));
         }
     }
     let mut persons = Vec::new();
@@ -160,15 +160,16 @@ pub(crate) async fn refusal(
 ) -> Result<Refusal, Error> {
     let mut message = format!("your approval is recorded, and the run still needs approval by {}", in_words(missing));
     if run.proposer.has_unknown_author() {
-        message += ", because somebody behind its pull request has no principal";
+        message += ", because a contributor to its pull request is not registered as a principal";
     } else if !run.merges().is_empty() {
-        message += "; it contains several merges, and no approval counts for its author's own";
+        message += "; the run includes several merges, and an approval does not count for a merge that the approver contributed to";
     }
     let mut details = serde_json::json!({ "missing": missing });
     if caller.may(Action::Read, Some(&run.workspace)) {
         let persons = candidates::awaited(store, run, caller.identified_at()).await?;
         if persons.is_empty() {
-            message += ", and nobody else can give it: ask an administrator to change the group or the grants";
+            message +=
+                ", and nobody else can give that approval: ask an administrator to change the group or the grants";
         }
         details = serde_json::json!({ "missing": missing, "approvers": persons });
     }

@@ -156,6 +156,7 @@ pub(crate) fn shortage(run: &Run) -> PhaseFailure {
     let needed = missing(&run.required_approvals, std::iter::empty());
     let needed = if needed.is_empty() { String::new() } else { format!(" and needs {}", in_words(&needed)) };
     let right = if run.approvers().is_some() { "approve and sign" } else { "approve" };
-    let detail = format!("too few people may {right} this run, which was proposed by {}{needed}", run.proposer);
+    let detail =
+        format!("too few people are allowed to {right} this run, which was proposed by {}{needed}", run.proposer);
     failure(FailureReason::NoApprover, detail)
 }

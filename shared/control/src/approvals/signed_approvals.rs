@@ -43,15 +43,18 @@ pub(crate) fn verify(
     let expected = plan_of(run).ok_or_else(|| invalid(&"the run has no plan to approve"))?;
     let signer = approvers.verify(signed, &expected, now).map_err(|error| invalid(&error))?;
     if signer.person() != person {
-        let message =
-            format!("the key {} is that of `{}`, and you are `{person}`", signer.fingerprint(), signer.person());
+        let message = format!(
+            "the signing key {} belongs to `{}`, but you are `{person}`",
+            signer.fingerprint(),
+            signer.person()
+        );
         return Err(invalid(&message));
     }
     // An approval that ends earlier could fail the run while it waits for other people, a freeze or the hours of applies.
     let expires_at = run.plan.as_ref().map(|plan| plan.expires_at);
     let lasts = Statement::parse(&signed.statement).is_ok_and(|statement| Some(statement.expires_at) >= expires_at);
     if let (false, Some(expires_at)) = (lasts, expires_at) {
-        return Err(invalid(&format!("the approval ends before the plan, which expires at {expires_at}")));
+        return Err(invalid(&format!("the signed approval must stay valid until the plan expires at {expires_at}")));
     }
     Ok(Some(signer.fingerprint().to_owned()))
 }

@@ -44,6 +44,6 @@ impl KmsAppKey {
         });
         let answer: Result<Signed, _> = self.kms.call("Sign", &input).await;
         let answer = answer.map_err(|error| failed(kind(&error)))?;
-        STANDARD.decode(answer.signature).map_err(|_| failed("an answer without a signature".to_owned()))
+        STANDARD.decode(answer.signature).map_err(|_| failed("the response has no signature".to_owned()))
     }
 }

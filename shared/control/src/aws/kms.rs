@@ -30,7 +30,7 @@ impl Signer for KmsSigner {
     async fn sign(&self, digest: &Digest) -> Result<Signature, WorkflowError> {
         let signature = sign(&self.kms, &self.key_arn, digest).await;
         let signature = signature.map_err(|error| WorkflowError { call: "Sign", error: kind(&error) })?;
-        let missing = || WorkflowError { call: "Sign", error: "an answer without a signature".to_owned() };
+        let missing = || WorkflowError { call: "Sign", error: "the response has no signature".to_owned() };
         let signature = signature.ok_or_else(missing)?;
         Ok(Signature { key_id: self.key_arn.clone(), algorithm: SignatureAlgorithm::EcdsaSha256, signature })
     }

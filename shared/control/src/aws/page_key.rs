@@ -52,7 +52,7 @@ impl PageKey for KmsPageKey {
         let failed = |error: String| WorkflowError { call: "GenerateMac", error };
         let answer: Result<Generated, _> = self.kms.call("GenerateMac", &self.input(message)).await;
         let answer = answer.map_err(|error| failed(kind(&error)))?;
-        STANDARD.decode(answer.mac).map_err(|_| failed("an answer without a MAC".to_owned()))
+        STANDARD.decode(answer.mac).map_err(|_| failed("the response has no MAC".to_owned()))
     }
 
     async fn verify(&self, message: &str, mac: &[u8]) -> Result<bool, WorkflowError> {

@@ -84,7 +84,7 @@ async fn what_may_pass_is_sent_again_and_a_refusal_is_not() {
         (vec![refused()], Err("DisabledException"), 1),
         (vec![by_header], Err("Refused"), 1),
         (vec![Reply::new(200, "no JSON")], Err("an error without a code"), 1),
-        (vec![Reply::new(200, "{}")], Err("an answer without a signature"), 1),
+        (vec![Reply::new(200, "{}")], Err("the response has no signature"), 1),
     ];
     for (script, expected, requests) in cases {
         let server = Server::scripted(&script);

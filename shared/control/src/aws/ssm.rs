@@ -45,7 +45,7 @@ impl Parameters for SsmParameters {
 impl ModelKeys for SsmParameters {
     async fn key(&self, parameter: &str) -> Result<Key, Cause> {
         let value = self.secret(parameter).await.map_err(|error| {
-            tracing::warn!(parameter, %error, "the key of the model cannot be read");
+            tracing::warn!(parameter, %error, "the model's API key cannot be read");
             Cause::KeyUnavailable
         })?;
         value.and_then(|value| Key::new(&value)).ok_or(Cause::KeyUnavailable)

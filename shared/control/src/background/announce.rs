@@ -223,7 +223,7 @@ async fn put(bus: &dyn EventBus, announcements: &[(usize, Announcement)]) -> (u6
             Ok(answers) => answers,
             // The AWS client has retried already. Accepted announcements of this call may be announced twice.
             Err(error) => {
-                tracing::warn!(%error, "the event bus did not answer");
+                tracing::warn!(%error, "the event bus did not respond");
                 break;
             }
         };

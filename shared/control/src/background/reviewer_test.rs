@@ -44,7 +44,7 @@ pub async fn test_reviewer(
     let spec = known_workspace(store, workspace).await?;
     let made_up = if largest { largest_sample() } else { sample() };
     let Some((projection, eligible)) = made_up else {
-        return Err(Error::RecordInvalid { what: "the made-up plan", error: "it is not eligible".to_owned() });
+        return Err(Error::RecordInvalid { what: "the made-up plan", error: "it cannot be auto-approved".to_owned() });
     };
     let binding = within_a_test(spec.reviewer.clone());
     let reviewer = reviewers.of(workspace, run, &binding);

@@ -27,7 +27,10 @@ pub(crate) async fn check(
 ) -> Result<Option<PhaseFailure>, Error> {
     let (_, spec) = workspace(store, &run.workspace).await?;
     if spec.beside.is_some() {
-        return Ok(Some(failure(FailureReason::ApplyNotStarted, "the workspace now has `beside`, so it cannot apply")));
+        return Ok(Some(failure(
+            FailureReason::ApplyNotStarted,
+            "the workspace has been switched to side-by-side mode (`beside`), so plangate cannot apply",
+        )));
     }
     let current = stored_policy(store, &spec.policy).await?;
     let shown = run.guardrails.as_ref().map_or(&[][..], |outcome| &outcome.forbid);
@@ -50,5 +53,10 @@ pub(crate) async fn check(
     }
     let mut open = matches.iter().filter(|entry| entry.effect == ForbidEffect::ManualApproval);
     let unseen = open.find(|entry| !shown.iter().any(|old| old.name == entry.name && old.effect == entry.effect));
-    Ok(unseen.map(|entry| failure(FailureReason::ApprovalsLapsed, format!("no approver has seen this: {entry}"))))
+    Ok(unseen.map(|entry| {
+        failure(
+            FailureReason::ApprovalsLapsed,
+            format!("no approver has seen that the run matches this `forbid` rule: {entry}"),
+        )
+    }))
 }

@@ -133,12 +133,12 @@ impl fmt::Display for Violation {
                     write!(f, "the state of `{name}` has since been written outside plangate")
                 }
                 UpstreamState::Applied | UpstreamState::Unconfirmed => {
-                    write!(f, "`{name}` has had too many applies since to tell")
+                    write!(f, "`{name}` has had too many applies since then to confirm that it still has the change")
                 }
             },
             Self::Superseded(change) => write!(f, "the later {change} {}", describe(change.arrival)),
             Self::Reverted(Some(change)) => {
-                write!(f, "as of {change}, the branch reverts at least a part of this change")
+                write!(f, "as of {change}, the branch reverts at least part of this change")
             }
             Self::Reverted(None) | Self::UnknownHead => {
                 f.write_str("the branch's newest configuration cannot be compared with this run")

@@ -95,7 +95,7 @@ impl Folder<'_> {
         }
         let planned = digest_of(&changes)?;
         if self.request.digest.is_some_and(|seen| seen != planned) {
-            let message = "the configuration was changed, so the folder would now change it in another way";
+            let message = "the stored configuration has changed since the preview, so applying the directory would now make different changes";
             return Err(Refusal::new(Reason::ChangeMoved, message).into());
         }
         let held = match self.hold(&draft, &changes).await {
@@ -193,9 +193,9 @@ impl Folder<'_> {
             }
         }
         if left_out > 0 {
-            answer
-                .warnings
-                .push(format!("the effects of {left_out} documents are not shown, because there are too many"));
+            answer.warnings.push(format!(
+                "the effects of {left_out} configuration documents are not shown, because there are too many"
+            ));
         }
         Ok(())
     }
@@ -262,7 +262,7 @@ fn digest_of<'a>(changes: impl IntoIterator<Item = &'a DraftChange>) -> Result<D
         changes.into_iter().map(|change| (&change.write, &change.effects, change.waits)).collect();
     // A request that continues can draft them in another order.
     changes.sort_by_key(|(write, ..)| (write.kind, &write.id));
-    Ok(Digest::of(rows::write("the changes of a folder", &changes)?.as_bytes()))
+    Ok(Digest::of(rows::write("the changes of a directory", &changes)?.as_bytes()))
 }
 
 fn result(change: &DraftChange) -> DocumentResult {

@@ -55,7 +55,8 @@ pub async fn put(
     let (rules, wanted) = (ConfigurationRules::default(), DocumentWrite::put(kind, id, request));
     let by = Writer::Caller(caller);
     let outcome = write(context, &rules, by, &wanted, request.validate_only, Some(&idempotent)).await?;
-    let document = outcome.document.ok_or_else(|| Refusal::new(Reason::Internal, "the document is missing"))?;
+    let document =
+        outcome.document.ok_or_else(|| Refusal::new(Reason::Internal, "the configuration document is missing"))?;
     Ok((document, outcome.committed))
 }
 
@@ -128,9 +129,11 @@ async fn attempt(
     if let (Some(seen), Some(after)) = (&wanted.whole_spec, &change.after)
         && after.content().spec != *seen
     {
-        return Err(
-            Refusal::new(Reason::ChangeMoved, "its profile has changed, and would make another workspace").into()
-        );
+        return Err(Refusal::new(
+            Reason::ChangeMoved,
+            "the workspace's profile has changed, so the workspace would now get different settings",
+        )
+        .into());
     }
     let waits = right == WriteRight::WithSecondPerson
         || rules.second_person && !effects.is_empty() && matches!(writer, Writer::Caller(_));
@@ -169,9 +172,10 @@ async fn attempt(
 /// Requires that a document makes nothing possible that was not accepted.
 fn require_accepted(accepted: &[Effect], effects: &[Effect]) -> Result<(), Refusal> {
     match effects.iter().find(|effect| !accepted.contains(effect)) {
-        Some(effect) => {
-            Err(Refusal::new(Reason::ChangeMoved, format!("it would now have another effect: {}", effect.text)))
-        }
+        Some(effect) => Err(Refusal::new(
+            Reason::ChangeMoved,
+            format!("the change would now have an effect that was not accepted: {}", effect.text),
+        )),
         None => Ok(()),
     }
 }

@@ -119,7 +119,7 @@ fn within_limits<'c>(
     let namespace = &document.namespace;
     let problem = match (problem, limits(caller).next()) {
         (Some(problem), _) => problem,
-        (None, Some(_)) => format!("it does not name the namespace `{namespace}`"),
+        (None, Some(_)) => format!("the grant does not include the namespace `{namespace}`"),
         (None, None) => return Err(not_permitted()),
     };
     let kind = document.kind.as_str();
@@ -130,7 +130,10 @@ fn within_limits<'c>(
 /// The limit that the document exceeds, if there is one.
 fn outside(limits: &ConfigureLimits, document: &StoredDocument) -> Option<String> {
     if !limits.kinds.contains(&document.kind) {
-        return Some(format!("it is not for documents of the kind `{}`", document.kind.as_str()));
+        return Some(format!(
+            "the grant does not cover configuration documents of the kind `{}`",
+            document.kind.as_str()
+        ));
     }
     let name = match document.kind {
         DocumentKind::Workspace => document.spec.get("name").and_then(|name| name.as_str()).unwrap_or_default(),
@@ -144,7 +147,7 @@ fn outside(limits: &ConfigureLimits, document: &StoredDocument) -> Option<String
     let profile = document.profile.as_ref().map(|made| &made.profile);
     if needs_profile && profile.is_none_or(|profile| !limits.profiles.contains(profile)) {
         let profiles: Vec<&str> = limits.profiles.iter().map(|profile| profile.as_str()).collect();
-        return Some(format!("its workspaces need one of the profiles `{}`", profiles.join("`, `")));
+        return Some(format!("the grant requires workspaces to use one of the profiles `{}`", profiles.join("`, `")));
     }
     None
 }
@@ -167,7 +170,7 @@ async fn has_room(store: &dyn Store, grants: &[(&GrantSpec, &ConfigureLimits)]) 
         }
     }
     let most = grants.iter().map(|(_, limits)| limits.workspaces).max().unwrap_or_default();
-    let message = format!("the namespaces of your grant have {most} workspaces or more, and it allows {most}");
+    let message = format!("your grant allows at most {most} workspaces in its namespaces, and that limit is reached");
     Err(Refusal::new(Reason::LimitReached, message).into())
 }
 

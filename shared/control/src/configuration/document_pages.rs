@@ -75,7 +75,7 @@ pub async fn page(
             return Ok(DocumentPage { documents, has_next, revision: number(&now) });
         }
         if repeated == REPEATED {
-            let message = "documents are written at the moment, so a list of them would not be of one moment";
+            let message = "configuration documents are being written right now, so plangate cannot return a consistent list; try again";
             return Err(Refusal::new(Reason::Unavailable, message).into());
         }
         before = now;

@@ -46,7 +46,7 @@ pub async fn warnings(store: &dyn Store, document: &Document, now: Timestamp) ->
 
 async fn of_grant(store: &dyn Store, grant: &GrantSpec, now: Timestamp) -> Result<Vec<String>, Error> {
     if let Some(until) = grant.until.filter(|_| grant.has_ended(now)) {
-        return Ok(vec![format!("the grant has ended at {until} and gives no rights")]);
+        return Ok(vec![format!("the grant expired at {until} and gives no permissions")]);
     }
     let mut warnings = Vec::new();
     if let Some(person) = &grant.person
@@ -58,7 +58,8 @@ async fn of_grant(store: &dyn Store, grant: &GrantSpec, now: Timestamp) -> Resul
     match &grant.limits {
         Some(limits) if limits.profiles.is_empty() && limits.kinds.contains(&DocumentKind::Workspace) => {
             warnings.push(format!(
-                "{} can choose the policy, the approvers and the roles of its workspaces; name `profiles` in `limits` to fix them",
+                "{} can choose any policy, approvers and roles for the workspaces under this grant; to restrict \
+                 that, list `profiles` in `limits`",
                 grant.holder()
             ));
         }
@@ -78,7 +79,8 @@ fn shared_roles(principal: &PrincipalSpec) -> Vec<String> {
     let shared = principal.iam.iter().filter(|iam| iam.role.starts_with(SINGLE_SIGN_ON) && iam.session.is_none());
     let warning = |IamMatch { role, .. }: &IamMatch| {
         format!(
-            "every user of the role `{role}` without a principal acts and is recorded as `{}`; add the person's user name as `session`",
+            "anyone who uses the role `{role}` and has no principal of their own acts as `{}`, also in the audit \
+             log; add the person's user name as `session`",
             principal.person
         )
     };
@@ -119,7 +121,8 @@ impl KnownPeople {
             DocumentKind::Group => spec_of::<GroupSpec>(document.spec.clone())?.members,
             _ => return None,
         };
-        self.unknown(people).map(|names| format!("no principal is {names}; check the spelling, or add the principal"))
+        self.unknown(people)
+            .map(|names| format!("no principal exists for {names}; check the spelling, or add the principal"))
     }
 
     /// Those of `people` that have no principal, in words.
@@ -132,7 +135,7 @@ impl KnownPeople {
 
 fn bot_administers(person: &Person) -> String {
     format!(
-        "`{person}` is a bot and can change who approves; give it `configure` with `limits` in place of `administer`"
+        "`{person}` is a bot, and `administer` lets it change who can approve; grant it `configure` with `limits` instead"
     )
 }
 

@@ -68,7 +68,7 @@ pub async fn hold(
         }
         if open.len() >= MOST_WAITING {
             let message =
-                format!("{MOST_WAITING} changes of the configuration wait already; accept or reject some of them");
+                format!("{MOST_WAITING} configuration changes are already waiting for a second administrator; accept or reject some of them");
             return Err(Refusal::new(Reason::LimitReached, message).into());
         }
         let former = ChangeRow::find(store, &id).await?;
@@ -97,7 +97,7 @@ pub async fn hold(
                 return Ok(Attempt::WriteAndRepeat(replacements));
             }
             if replaced.is_replaced_by(store, caller.person(), &documents).await? {
-                let reason = format!("the same author has replaced it by {id}");
+                let reason = format!("its author replaced the change with {id}");
                 chain.append(now, caller.actor(), replaced.change.dropped(&reason))?;
                 (replaced.change.status, replaced.change.reason) = (ChangeStatus::Lapsed, Some(reason));
                 replacements.push(replaced.put()?);
@@ -165,7 +165,7 @@ async fn present_view(
     if view.status != ChangeStatus::Waiting {
         return Ok(view);
     }
-    let late = (context.now >= view.until).then(|| "nobody has accepted it within a week".to_owned());
+    let late = (context.now >= view.until).then(|| "nobody accepted the change within a week".to_owned());
     Ok(match moved(context.store, documents).await?.or(late) {
         Some(reason) => ChangeView { status: ChangeStatus::Lapsed, reason: Some(reason), ..view },
         None => view,

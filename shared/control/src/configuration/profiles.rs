@@ -69,7 +69,8 @@ async fn without_profile(store: &dyn Store, id: &WorkspaceId, content: &Content)
         return Ok(Expanded { spec, profile: None, unchanged: Ok(None) });
     };
     let message = format!(
-        "`{id}` has the profile `{0}`: write `profile: {0}` with the fields that the workspace sets, or `profile: null` to leave the profile",
+        "`{id}` uses the profile `{0}`: specify `profile: {0}` with only the fields that the workspace sets itself, \
+         or `profile: null` to stop using the profile",
         made.profile
     );
     let unchanged = if before == spec { Ok(None) } else { Err(Refusal::new(Reason::InvalidDocument, message)) };

@@ -162,8 +162,11 @@ pub async fn warnings(
     if rules.second_person {
         let administrators = Administrators::load(after).await?;
         if administrators.of(&[None], now).len() < 2 && administrators.ever(&[None]).len() >= 2 {
-            warnings
-                .insert("no second administrator is left to accept changes, not even a new administrator".to_owned());
+            warnings.insert(
+                "no second administrator is left, so nobody can accept a change that requires one, including a \
+                     change that adds an administrator"
+                    .to_owned(),
+            );
         }
     }
     Ok(warnings.into_iter().collect())
@@ -183,7 +186,9 @@ pub async fn leftovers(store: &dyn Store, caller: &Caller) -> Result<Vec<String>
     for document in documents::all(store, DocumentKind::Group).await? {
         let (id, group) = (document.id, serde_json::from_value::<GroupSpec>(document.spec));
         if let Some(names) = group.ok().and_then(|group| known.unknown(group.members)) {
-            warnings.push(format!("remove {names} from the group `{id}`, or a newcomer with such a name is a member"));
+            warnings.push(format!(
+                "remove {names} from the group `{id}`; otherwise a new principal with the same name becomes a member"
+            ));
         }
     }
     Ok(warnings)
@@ -215,7 +220,8 @@ async fn remaining_keys(store: &dyn Store, caller: &Caller, known: &KnownPeople)
     }
     let warning = |((person, key), names): (_, Vec<String>)| {
         format!(
-            "the key {key} of `{person}` is in the list of approvers of {}, as of the last plan; remove it with `plangate approvers change`",
+            "as of the last plan, the signing key {key} of `{person}` is still in the list of approvers of {}; \
+             remove it with `plangate approvers change`",
             names.join(", ")
         )
     };

@@ -89,7 +89,7 @@ impl Basis {
         if is_usable {
             return Ok(Self::of(run));
         }
-        let message = format!("`{}` is no finished plan-only run: it is `{}`", run.id, run.status);
+        let message = format!("`{}` is not a finished plan-only run: its status is `{}`", run.id, run.status);
         Err(Refusal::new(Reason::InvalidRequest, message))
     }
 }
@@ -151,12 +151,12 @@ async fn propose_bundle_of(
 ) -> Result<Run, Error> {
     permit(caller, &basis.workspace, &basis.options)?;
     if caller.is_bot() && !caller.proposes_own_merge(&basis.workspace) {
-        let message = format!("`{}` is a bot, and only people propose runs in a pull request", caller.person());
+        let message = format!("`{}` is a bot, and only people can propose runs in a pull request", caller.person());
         return Err(Refusal::new(Reason::InvalidRequest, message).into());
     }
     let workspace = known_workspace(context.store, &basis.workspace).await?;
     if workspace.pull_requests.is_none() {
-        let message = format!("the workspace `{}` has no `pull_requests` in its document any more", workspace.name);
+        let message = format!("the workspace `{}` no longer has `pull_requests` in its settings", workspace.name);
         return Err(Refusal::new(Reason::InvalidRequest, message).into());
     }
     require_engine(&workspace, &basis.options)?;
@@ -173,10 +173,10 @@ async fn propose_bundle_of(
         if lacks_approver {
             let commands_only = people.contains(caller.person()) && !proposer.changed_by.contains(caller.person());
             let way_out = match commands_only {
-                true => "Somebody else has to give the command, such as an author",
-                false => "It takes a further approver, unless an earlier merge can be applied first",
+                true => "Someone else has to post the command, such as an author of the pull request",
+                false => "Add another approver, unless an earlier merge can be applied first",
             };
-            let message = format!("nobody could approve an apply by {proposer}. {way_out}");
+            let message = format!("nobody would be allowed to approve an apply proposed by {proposer}. {way_out}");
             return Err(Refusal::new(Reason::DistinctApproverRequired, message).into());
         }
     }

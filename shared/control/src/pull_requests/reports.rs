@@ -50,7 +50,7 @@ pub async fn put_report(context: &StepContext<'_>, caller: &Caller, report: &Pul
         context.format.require(Feature::Uploads)?;
         // Without a run, nothing records who has made the bundle, so that person could approve it.
         if report.push.is_none() || !caller.is_bot() {
-            return Err(invalid("only a bot reports a workspace as `uploaded`, and only for a push").into());
+            return Err(invalid("only a bot can report a workspace as `uploaded`, and only for a push").into());
         }
     }
     if !context.format.allows(Feature::TeamRules) {
@@ -231,7 +231,7 @@ async fn require_workspaces(store: &dyn Store, caller: &Caller, report: &PullReq
     let denied: Vec<&str> =
         ids.iter().filter(|id| !caller.may(Action::Propose, Some(id))).map(WorkspaceId::as_str).collect();
     if !denied.is_empty() {
-        let message = format!("you may not propose runs in {}", in_words(denied.iter().copied()));
+        let message = format!("you are not allowed to propose runs in {}", in_words(denied.iter().copied()));
         let details = serde_json::json!({ "workspaces": denied });
         return Err(Refusal::new(Reason::NotPermitted, message).with(details).into());
     }
@@ -244,7 +244,7 @@ async fn require_workspaces(store: &dyn Store, caller: &Caller, report: &PullReq
         // A person could report any folder as the reviewed commit.
         if !caller.is_bot() && spec.pull_requests.as_ref().is_some_and(|rules| rules.only) {
             let message =
-                format!("`{}` accepts applies only from pull requests, so only a bot reports plans", spec.name);
+                format!("`{}` accepts applies only from pull requests, so only a bot can report its plans", spec.name);
             return Err(Refusal::new(Reason::NotPermitted, message).into());
         }
         if spec.pull_requests.is_some_and(|rules| rules.repository.is_same(repository)) {
@@ -280,7 +280,7 @@ async fn require_runs(store: &dyn Store, report: &PullRequestReport) -> Result<(
     for planned in planned.chunks(MOST_KEYS) {
         let keys: Vec<_> = planned.iter().map(|(_, run)| run_key(run)).collect();
         if keys.iter().collect::<BTreeSet<_>>().len() < keys.len() {
-            return Err(invalid("a run is reported for two workspaces").into());
+            return Err(invalid("the report lists the same run for two workspaces").into());
         }
         for ((workspace, run), item) in planned.iter().zip(store.get_all(&keys).await?) {
             let record = item.as_ref().map(RunRow::from_item).transpose()?.map(|row| row.run);
@@ -289,7 +289,7 @@ async fn require_runs(store: &dyn Store, report: &PullRequestReport) -> Result<(
                 return Err(invalid(format!("`{run}` is not a plan-only run of the workspace `{workspace}`")).into());
             };
             if record.options.is_partial() {
-                return Err(invalid(format!("`{run}` is partial, and a report needs a full plan")).into());
+                return Err(invalid(format!("`{run}` is a partial plan, and a report requires a full plan")).into());
             }
         }
     }
@@ -311,5 +311,5 @@ fn fitted(report: &mut PullRequestReport) -> Result<String, Error> {
             return Ok(body);
         }
     }
-    Err(invalid("the names of the folders are too long").into())
+    Err(invalid("the report is too large, because its directory names are too long").into())
 }

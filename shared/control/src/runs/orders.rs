@@ -158,15 +158,15 @@ pub(crate) async fn put(
     bytes: &[u8],
 ) -> Result<(), Error> {
     let what = match phase {
-        Phase::Plan => "a plan order",
-        Phase::Apply => "an apply order",
+        Phase::Plan => "a work order for a plan",
+        Phase::Apply => "a work order for an apply",
     };
     let invalid = |error: &str| Err(Error::RecordInvalid { what, error: error.to_owned() });
     if Digest::of(bytes) != *recorded {
         return invalid("its digest is not the recorded one");
     }
     if !put_same(objects, &order_key(&run.workspace, &run.id, phase), bytes).await? {
-        return invalid("the bucket has a different order under its key");
+        return invalid("the bucket has a different work order under its key");
     }
     Ok(())
 }

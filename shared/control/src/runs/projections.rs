@@ -9,7 +9,7 @@ use crate::ports::objects::Objects;
 /// The error for a projection that cannot be shown.
 #[must_use]
 pub fn invalid(error: impl ToString) -> Error {
-    Error::RecordInvalid { what: "a projection", error: error.to_string() }
+    Error::RecordInvalid { what: "a redacted plan", error: error.to_string() }
 }
 
 /// The bytes of a projection, if they are the recorded ones.

@@ -46,17 +46,23 @@ pub(crate) fn verify_receipt(
     let wrong_identity =
         receipt.failure.as_ref().is_some_and(|failure| failure.reason == FailureReason::IdentityMismatch);
     let checks = [
-        (receipt.run == run.id && receipt.workspace == run.workspace, "the receipt is for another run"),
-        (receipt.phase == phase, "the receipt is for another phase"),
-        (rejected || receipt.kind == run.kind, "the receipt is for another kind of run"),
-        (rejected || receipt.fence == run.fence, "the receipt has another fence"),
-        (rejected || Some(receipt.order) == order, "the receipt is for another order"),
-        (rejected || roles, "the receipt has other roles"),
-        (rejected || receipt.bundle == run.bundle.digest, "the receipt has another bundle"),
-        (receipt.failure.is_some() || receipt.engine == pinned.spec.engine, "the receipt has another engine"),
+        (receipt.run == run.id && receipt.workspace == run.workspace, "the runner's receipt is for another run"),
+        (receipt.phase == phase, "the runner's receipt is for another phase"),
+        (rejected || receipt.kind == run.kind, "the runner's receipt is for another kind of run"),
+        (
+            rejected || receipt.fence == run.fence,
+            "the runner's receipt has a different fencing token (`fence`) than the run",
+        ),
+        (rejected || Some(receipt.order) == order, "the runner's receipt is for another work order"),
+        (rejected || roles, "the runner's receipt lists other IAM roles than the workspace's settings"),
+        (rejected || receipt.bundle == run.bundle.digest, "the runner's receipt is for another configuration bundle"),
+        (
+            receipt.failure.is_some() || receipt.engine == pinned.spec.engine,
+            "the runner's receipt shows another engine version than the workspace's settings",
+        ),
         // A runner under a wrong identity reports that itself.
         (wrong_identity || is_session_of(&receipt.caller, role), "the runner did not run as the workspace's role"),
-        (rejected || estate, "the engine had another identity in the target account"),
+        (rejected || estate, "OpenTofu/Terraform ran under an unexpected identity in the target account"),
     ];
     checks.iter().find(|(holds, _)| !holds).map_or(Ok(()), |(_, problem)| Err(problem))
 }

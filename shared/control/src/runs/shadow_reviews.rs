@@ -23,7 +23,7 @@ pub(crate) async fn is_done(store: &dyn Store, run: &Run) -> Result<bool, Error>
 
 /// Records the review of `run`, unless an earlier call has recorded one.
 pub(crate) async fn record(store: &dyn Store, run: &Run, review: ReviewRecord) -> Result<(), Error> {
-    let invalid = || Error::RecordInvalid { what: "an eligible run", error: "it was not prepared".to_owned() };
+    let invalid = || Error::RecordInvalid { what: "an auto-approvable run", error: "it was not prepared".to_owned() };
     let spec = &run.pinned.as_ref().ok_or_else(invalid)?.spec;
     let review = write("a review", &ShadowReview::new(run.id.clone(), spec, review))?;
     let key = shadow_review_key(&run.id);

@@ -93,11 +93,11 @@ pub async fn after_heartbeat(
     let reason = if run.status == Status::Applying {
         return Ok(None);
     } else if run.status.is_terminal() || run.cancel.is_some() || run.plan_expired(now) {
-        "the run has ended"
+        "the run has finished"
     } else if run_must_wait(store, &run, now).await? {
-        "a freeze or the hours of applies"
+        "the run must wait for a freeze or for the hours in which applies are allowed"
     } else if has_shortage(store, now).await? {
-        "Fargate has no room"
+        "Fargate has no capacity"
     } else if objects.get(key, None, RECEIPT_LIMIT as u64).await?.is_none_or(|beat| beat.bytes != definition.as_bytes())
     {
         "plangate was updated"

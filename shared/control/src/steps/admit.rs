@@ -49,7 +49,7 @@ pub async fn admit(context: &StepContext<'_>, run: &RunId, token: &str) -> Resul
         urgent = (row.run.cancels_waiting() || row.run.unlocks()).then(|| row.run.clone());
         match row.run.status {
             Status::Proposed if !row.run.unlocks() && !bundle_is_intact(objects, &row.run).await? => {
-                let detail = format!("the bundle `{}` is missing or incomplete", row.run.bundle.digest);
+                let detail = format!("the configuration bundle `{}` is missing or incomplete", row.run.bundle.digest);
                 let failure = failure(FailureReason::BundleInvalid, detail);
                 let ended = terminate(&store, row, Termination::failed(failure, Actor::gate("admit")), context).await?;
                 // An ended run waits for nothing: the next step reads its status.

@@ -202,7 +202,7 @@ async fn check_decision(store: &dyn Store, run: &Run) -> Result<(), Error> {
     if decision.by == Actor::Automatic || decision.surface == Surface::Automatic {
         let (_, workspace) = documents::workspace(store, &run.workspace).await?;
         if !run.automatically_approved() || !workspace.approves_automatically() {
-            return Err(invalid("it does not meet the conditions of an automatic approval"));
+            return Err(invalid("it does not meet the conditions for auto-approval"));
         }
     }
     Ok(())
@@ -217,7 +217,7 @@ async fn lapsed(
 ) -> Result<Option<PhaseFailure>, Error> {
     let now = context.now;
     if !agreements::are_enough(store, run, now).await? {
-        let detail = "an approver has lost a right, an identity or a group, and the other approvals are not enough";
+        let detail = "an approver has lost a permission, an identity or a group membership, and the remaining approvals are not enough";
         return Ok(Some(failure(lapse_reason(context), detail)));
     }
     let problem = signed_approvals::problem(run, signed.unwrap_or_default(), now);
@@ -229,7 +229,7 @@ async fn broken_condition(context: &StepContext<'_>, run: &Run) -> Result<Option
     let unshown = ShownReasons::load(context.store, &run.id).await?.unshown(context, run).await?;
     let Some(first) = unshown.first() else { return Ok(None) };
 
-    let failure = failure(lapse_reason(context), format!("a person has to decide, because {first}"));
+    let failure = failure(lapse_reason(context), format!("the run requires a new manual approval, because {first}"));
     let rolled_back_in = unshown.iter().find_map(Violation::rolled_back_in).map(str::to_owned);
     Ok(Some(Termination { rolled_back_in, ..Termination::failed(failure, Actor::gate("authorize")) }))
 }
@@ -245,7 +245,10 @@ fn lapse_reason(context: &StepContext<'_>) -> FailureReason {
 /// The end of an automatically approved run that has the finding of a newer stop.
 fn stopped_meanwhile(finding: &Finding) -> PhaseFailure {
     let stop = finding.path.as_deref().unwrap_or_default();
-    failure(FailureReason::ApprovalsLapsed, format!("a person has to decide, because the run may bring back {stop}"))
+    failure(
+        FailureReason::ApprovalsLapsed,
+        format!("the run requires manual approval, because it may bring back {stop}"),
+    )
 }
 
 fn invalid(error: &str) -> Error {
@@ -255,10 +258,10 @@ fn invalid(error: &str) -> Error {
 /// The digests of the plan and the projection, if the recorded decision approves that projection.
 fn approved_digests(run: &Run) -> Result<(Digest, Digest), Error> {
     let plan = run.plan.as_ref().ok_or_else(|| invalid("it has no plan"))?;
-    let projection = run.projection.as_ref().ok_or_else(|| invalid("it has no projection"))?.object.digest;
+    let projection = run.projection.as_ref().ok_or_else(|| invalid("it has no redacted plan"))?.object.digest;
     let decision = run.decision.as_ref().ok_or_else(|| invalid("it has no decision"))?;
     if decision.choice != Choice::Approve || decision.projection != projection {
-        return Err(invalid("its decision does not approve its projection"));
+        return Err(invalid("its decision does not approve its redacted plan"));
     }
     Ok((plan.artifact.digest, projection))
 }
@@ -298,8 +301,8 @@ async fn put_signed(
     files: &ApplyFiles,
     may_be_signed: bool,
 ) -> Result<TaskParameters, Error> {
-    let invalid = |error: &str| Error::RecordInvalid { what: "an apply order", error: error.to_owned() };
-    let apply = run.apply.as_ref().ok_or_else(|| invalid("the run has no apply order"))?;
+    let invalid = |error: &str| Error::RecordInvalid { what: "a work order for an apply", error: error.to_owned() };
+    let apply = run.apply.as_ref().ok_or_else(|| invalid("the run has no work order for its apply"))?;
     if let Some(approvals) = &files.approvals {
         let bytes = write("signed approvals", approvals)?.into_bytes();
         if !put_same(objects, &approvals_key(&run.workspace, &run.id), &bytes).await? {

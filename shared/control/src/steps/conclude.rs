@@ -82,8 +82,13 @@ pub async fn conclude(
 /// Why a run failed while no task was running.
 fn failed_execution(status: Status, caught: Option<&str>) -> PhaseFailure {
     match caught {
-        Some(name) => failure(FailureReason::GateError, format!("a step failed while the run was `{status}`: {name}")),
-        None => failure(FailureReason::ExecutionAborted, format!("the run's execution ended while it was `{status}`")),
+        Some(name) => {
+            failure(FailureReason::GateError, format!("a workflow step failed while the run was `{status}`: {name}"))
+        }
+        None => failure(
+            FailureReason::ExecutionAborted,
+            format!("the run's Step Functions execution ended while the run was `{status}`"),
+        ),
     }
 }
 
@@ -115,10 +120,10 @@ async fn failed_plan(tasks: &dyn Tasks, run: &Run, caught: Option<&str>, actor: 
         failure(FailureReason::PlanTaskFailed, format!("{detail}{advice}"))
     };
     let failure = match caught {
-        Some("NoReceipt") => task_failed("the plan task ended without a receipt"),
+        Some("NoReceipt") => task_failed("the plan task exited without reporting a result"),
         Some("States.Timeout") => failure(FailureReason::PlanTimedOut, "the plan task exceeded its time limit"),
-        Some(name) => task_failed(&format!("no receipt of the plan was recorded: {name}")),
-        None => failure(FailureReason::ExecutionAborted, "the run's execution ended during the plan"),
+        Some(name) => task_failed(&format!("the plan task's result was not recorded: {name}")),
+        None => failure(FailureReason::ExecutionAborted, "the run's Step Functions execution ended during the plan"),
     };
     Termination::failed(failure, actor.clone())
 }
@@ -148,12 +153,13 @@ async fn apply_result(
         return Ok(match reported {
             Some(failure) if failure.reason != FailureReason::ClaimTaken => termination_of(run, Some(failure), actor),
             _ if caught == Some(Error::ApprovalsLapsed.name()) => {
-                let detail = "an approval lapsed, or the policy changed, before the apply task could be started";
+                let detail =
+                    "an approval became invalid, or the policy changed, before the apply task could be started";
                 Termination::failed(failure(FailureReason::ApplyNotStarted, detail), actor.clone())
             }
             _ => {
                 let detail = reason_of_ecs(tasks, run, Phase::Apply).await;
-                let detail = detail.as_deref().unwrap_or("the apply task ended before it started the engine");
+                let detail = detail.as_deref().unwrap_or("the apply task exited before it started OpenTofu/Terraform");
                 Termination::failed(failure(FailureReason::ApplyNotStarted, detail), actor.clone())
             }
         });
@@ -236,9 +242,10 @@ fn record_receipt(run: &mut Run, receipt: Receipt) -> Option<PhaseFailure> {
     }
     match receipt.failure {
         Some(failure) if unknown => Some(PhaseFailure { reason: FailureReason::ApplyOutcomeUnknown, ..failure }),
-        None if unknown => {
-            Some(failure(FailureReason::ApplyOutcomeUnknown, "the state does not show which changes the engine made"))
-        }
+        None if unknown => Some(failure(
+            FailureReason::ApplyOutcomeUnknown,
+            "the state does not show which changes OpenTofu/Terraform made",
+        )),
         failure => failure,
     }
 }
@@ -264,7 +271,7 @@ async fn result_without_receipt(
         (_, false) => Some(FailureReason::ApplyOutcomeUnknown),
     };
     record_applied(run, result.applied);
-    let failure = reason.map(|reason| failure(reason, format!("the engine's apply ended with exit code {code}")));
+    let failure = reason.map(|reason| failure(reason, format!("the OpenTofu/Terraform apply exited with code {code}")));
     Ok(Some(termination_of(run, failure, actor)))
 }
 

@@ -184,7 +184,10 @@ async fn refusal(
         && let Some(holder) = history.reserved_for(&pinned.spec)
         && run.pull_request().is_none_or(|source| !source.id.is_same(holder))
     {
-        return Ok(Some(failure(FailureReason::WorkspaceReserved, format!("{holder} was applied, and is not merged"))));
+        return Ok(Some(failure(
+            FailureReason::WorkspaceReserved,
+            format!("the workspace is reserved for {holder}, which was applied but is not merged"),
+        )));
     }
     let person = &run.proposer.person;
     let destroys = outcome.findings.iter().any(|finding| finding.reason == Reason::DestroyRequested.code());
@@ -194,7 +197,9 @@ async fn refusal(
         && history.is_new()
         && !person_may(store, person, Action::Destroy, &run.workspace, now).await?
     {
-        let detail = format!("the plan destroys every resource of the workspace, which `{person}` may not propose");
+        let detail = format!(
+            "the plan destroys every resource of the workspace, and `{person}` does not have the `destroy` permission"
+        );
         return Ok(Some(failure(FailureReason::DestroyNotPermitted, detail)));
     }
     Ok(None)

@@ -85,8 +85,12 @@ fn plan_of(run: &Run, object: &Object, longest_expiry: u32, now: Timestamp) -> R
         expires_at = token.expires_at.max(now);
         expires_with = Some(ShortLivedToken::new(&token.data_source, expires_at).data_source);
     }
-    let not_offered =
-        || failure(FailureReason::ReceiptInvalid, "the plan has read outputs that its order does not have");
+    let not_offered = || {
+        failure(
+            FailureReason::ReceiptInvalid,
+            "the plan read outputs of another workspace that its work order does not list",
+        )
+    };
     let reads = outputs::recorded(run, &planned.reads).ok_or_else(not_offered)?;
     Ok(PlanRecord {
         receipt: Digest::of(&object.bytes),
@@ -131,13 +135,14 @@ fn verify_plan(run: &Run, receipt: Receipt) -> Result<(Receipt, Planned), PhaseF
     if let Some(failure) = receipt.failure {
         return Err(failure.explained());
     }
-    let planned = receipt.planned.clone().ok_or_else(|| invalid("the receipt has neither a plan nor a failure"))?;
+    let planned =
+        receipt.planned.clone().ok_or_else(|| invalid("the runner's receipt reports neither a plan nor a failure"))?;
     let sealed = run.pinned.as_ref().map(|pinned| pinned.spec.sealed_bucket.as_str());
     if Some(planned.artifact.bucket.as_str()) != sealed || planned.artifact.key != artifact_key(&run.id) {
-        return Err(invalid("the plan file has another bucket or key than expected"));
+        return Err(invalid("the plan file is not at the expected S3 bucket and key"));
     }
     if planned.document.bucket != run.bundle.bucket || planned.document.key != document_key(&run.workspace, &run.id) {
-        return Err(invalid("the plan document has another bucket or key than expected"));
+        return Err(invalid("the plan JSON is not at the expected S3 bucket and key"));
     }
     if let Some(Err(error)) = planned.approvers.as_ref().map(Approvers::of_summary) {
         return Err(invalid(&error.to_string()));

@@ -88,9 +88,9 @@ pub async fn prepare(context: &StepContext<'_>, run: &RunId) -> Result<TaskParam
 
 /// Writes the plan order of a run. A repeated call writes the same bytes.
 async fn put_plan_order(objects: &dyn Objects, run: &Run) -> Result<TaskParameters, Error> {
-    let invalid = |error: &str| Error::RecordInvalid { what: "a plan order", error: error.to_owned() };
+    let invalid = |error: &str| Error::RecordInvalid { what: "a work order for a plan", error: error.to_owned() };
     let (Some(pinned), Some(digest), Some(at)) = (&run.pinned, run.plan_order, run.plan_ordered_at) else {
-        return Err(invalid("the run's record lacks a part of it"));
+        return Err(invalid("part of it is missing from the run's record"));
     };
     orders::put(objects, run, Phase::Plan, &digest, &plan_order(objects, run, pinned, at).await?).await?;
     Ok(TaskParameters::of(run, &pinned.spec, Phase::Plan))

@@ -39,8 +39,9 @@ pub const DOCUMENT_LIMIT: u64 = 256 * 1024 * 1024;
 /// The record of a run is written many times, so it explains only this many redacted changes.
 const MAX_REDACTION_NOTES: usize = 10;
 
-const RUNNER_TOO_OLD: &str = "the runner's image is too old: it cannot confirm this change with the masking and the rule sets of release 0.5; \
-    propose again, and if this recurs, ask an administrator to deploy the image of 0.5 (parameter RunnerImage)";
+const RUNNER_TOO_OLD: &str = "the runner image is too old: it cannot confirm this change with the redaction rules and the rule sets of \
+     release 0.5; propose again, and if this recurs, ask an administrator to deploy the image of 0.5 (parameter \
+     RunnerImage)";
 
 /// The result of this step.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -172,7 +173,8 @@ async fn has_to_be_applied(context: &StepContext<'_>, run: &Run) -> Result<bool,
 
 /// The end of a run that was to make a configuration current.
 fn moved(what: &str) -> Rendered {
-    let detail = format!("{what} since the run without changes, so its configuration does not become current");
+    let detail =
+        format!("{what} since the run that showed no changes, so that run's configuration was not made current");
     Rendered::Failed(failure(FailureReason::StateIdentityMismatch, detail), None)
 }
 
@@ -245,7 +247,7 @@ async fn render(
         }
     };
     let view = ProjectionView::parse(projection.bytes())
-        .map_err(|error| Error::RecordInvalid { what: "a projection", error: error.to_string() })?;
+        .map_err(|error| Error::RecordInvalid { what: "a redacted plan", error: error.to_string() })?;
     let notes = match &parsed {
         Ok(document) if explains => redaction_notes(&projection, document, &withhold, MAX_REDACTION_NOTES),
         _ => Vec::new(),
@@ -279,8 +281,8 @@ async fn store_projection(
     projection: &[u8],
 ) -> Result<StoredObject, Error> {
     if !put_same(objects, &key, projection).await? {
-        let error = "the bucket has a different projection under its key".to_owned();
-        return Err(Error::RecordInvalid { what: "a projection", error });
+        let error = "the bucket has a different redacted plan under its key".to_owned();
+        return Err(Error::RecordInvalid { what: "a redacted plan", error });
     }
     let (bucket, bytes) = (run.bundle.bucket.clone(), projection.len() as u64);
     Ok(StoredObject { bucket, key, version_id: None, digest: Digest::of(projection), bytes })
@@ -306,11 +308,11 @@ pub(crate) async fn read_document(
     let stored = &plan.document;
     let limit = DOCUMENT_LIMIT.min(stored.bytes);
     let replaced = |detail: &str| {
-        Ok(StoredDocument::Replaced(failure(FailureReason::ObjectReplaced, format!("the plan document {detail}"))))
+        Ok(StoredDocument::Replaced(failure(FailureReason::ObjectReplaced, format!("the plan JSON {detail}"))))
     };
     match objects.get(&stored.key, stored.version_id.as_deref(), limit).await {
         Ok(Some(object)) if Digest::of(&object.bytes) == stored.digest => Ok(StoredDocument::Intact(object.bytes)),
-        Ok(Some(_)) | Err(ObjectError::TooLarge { .. }) => replaced("has another digest than the recorded one"),
+        Ok(Some(_)) | Err(ObjectError::TooLarge { .. }) => replaced("does not match its recorded digest"),
         Ok(None) => {
             tracing::error!(run = %run.id, "the plan document is missing");
             replaced("is missing")

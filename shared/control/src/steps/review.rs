@@ -64,15 +64,15 @@ pub async fn review(
     if let Some(route) = route {
         return Ok(Guarded::by(route, &row.run, now));
     }
-    let invalid = |error: &str| Error::RecordInvalid { what: "an eligible run", error: error.to_owned() };
+    let invalid = |error: &str| Error::RecordInvalid { what: "an auto-approvable run", error: error.to_owned() };
     let eligible = row.run.guardrails.as_ref().and_then(Eligible::recorded);
-    let eligible = eligible.ok_or_else(|| invalid("its record is not eligible"))?;
+    let eligible = eligible.ok_or_else(|| invalid("its policy checks do not allow auto-approval"))?;
     let pinned = row.run.pinned.as_ref().ok_or_else(|| invalid("it was not prepared"))?;
-    let recorded = row.run.projection.as_ref().ok_or_else(|| invalid("it has no projection"))?;
+    let recorded = row.run.projection.as_ref().ok_or_else(|| invalid("it has no redacted plan"))?;
     let object = objects.get(&recorded.object.key, None, PROJECTION_LIMIT).await?;
-    let projection = object.ok_or_else(|| invalid("its projection is missing"))?.bytes;
+    let projection = object.ok_or_else(|| invalid("its redacted plan is missing"))?.bytes;
     if Digest::of(&projection) != recorded.object.digest {
-        return Err(invalid("its projection has another digest than the recorded one"));
+        return Err(invalid("its redacted plan does not match the recorded digest"));
     }
 
     let started = Instant::now();

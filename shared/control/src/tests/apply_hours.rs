@@ -110,7 +110,7 @@ async fn a_plan_that_expires_before_the_next_hours_is_not_approved_any_more() {
             (refusal.reason, refusal.message.as_str()),
             (
                 Reason::OutsideHours,
-                "this workspace allows no apply before 2026-12-01T04:00:00Z, and the plan expires earlier"
+                "this workspace allows no apply before 2026-12-01T04:00:00Z, and the plan expires before then"
             )
         ),
         other => panic!("expected a refusal, got {other:?}"),

@@ -119,7 +119,7 @@ async fn an_apply_that_has_waited_is_not_started_if_its_approver_has_lost_the_ri
     world.put(DocumentKind::Grant, "bob", grant).await;
     let refused = world.authorize(&run, at(140)).await.err().unwrap();
     let ended = world.conclude(&run, Some(refused.name())).await.unwrap();
-    assert!(ended.failure.unwrap().detail.starts_with("an approval lapsed"));
+    assert!(ended.failure.unwrap().detail.starts_with("an approval became invalid"));
 }
 
 #[tokio::test]

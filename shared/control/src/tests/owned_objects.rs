@@ -178,7 +178,7 @@ async fn the_plan_role_of_one_workspace_cannot_become_the_apply_role_of_another(
         written.map(drop).map_err(|error| error.to_string())
     };
     put(1, "read", "write").await.unwrap();
-    assert!(put(2, "team/Write", "other").await.unwrap_err().contains("is the `apply_role` of another workspace"));
-    assert!(put(2, "other", "read").await.unwrap_err().contains("is the `plan_role` of another workspace"));
+    assert!(put(2, "team/Write", "other").await.unwrap_err().contains("is also the `apply_role` of another workspace"));
+    assert!(put(2, "other", "read").await.unwrap_err().contains("is also the `plan_role` of another workspace"));
     put(2, "read", "write").await.unwrap();
 }

@@ -153,7 +153,7 @@ async fn a_renewal_keeps_the_addresses_and_needs_the_right_of_the_proposer() {
     world.authorize(&first, at(4_000)).await.unwrap_err();
     let (context, bob) = (world.context(at(4_001)), world.caller("bob").await);
     let refusal = renew(&context, &bob, &first).await.map(drop).unwrap_err().to_string();
-    assert!(refusal.contains("may not do that any more"), "{refusal}");
+    assert!(refusal.contains("no longer has permission"), "{refusal}");
     world
         .put(DocumentKind::Grant, "more", json!({ "person": "ana", "workspaces": ["*"], "actions": ["target"] }))
         .await;

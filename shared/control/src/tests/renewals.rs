@@ -150,7 +150,7 @@ async fn a_newer_proposal_ends_the_time_for_a_renewal_and_a_plan_only_run_does_n
     world.propose(Kind::PlanOnly, 2).await;
     assert_eq!(steps(&world, &first).await, [format!("plangate renew {first}")]);
     let newer = world.propose(Kind::Applicable, 3).await;
-    assert_eq!(refusal(&world, &first).await, format!("{newer} was proposed after {first}"));
+    assert_eq!(refusal(&world, &first).await, format!("the newer run {newer} was proposed after {first}"));
     assert_eq!(steps(&world, &first).await, [format!("plangate show {newer}")]);
 }
 
@@ -175,7 +175,7 @@ async fn a_renewal_passes_the_checks_of_a_proposal() {
     assert!(renew(&world.context_at_format(3, at(LATE)), &world.caller("bob").await, &run).await.is_err());
 
     grant(&world, "ana", json!(["read"])).await;
-    assert!(refusal(&world, &run).await.contains("may not do that any more"));
+    assert!(refusal(&world, &run).await.contains("no longer has permission"));
     grant(&world, "ana", json!(["read", "propose"])).await;
 
     let mut spec = get(&world, DocumentKind::Workspace, world.workspace.as_str()).await.unwrap().unwrap().spec;

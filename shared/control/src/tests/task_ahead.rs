@@ -116,11 +116,11 @@ async fn the_run_ends_if_the_task_dies_with_the_order() {
 async fn the_task_is_dismissed_at_a_rejection_expiry_freeze_or_update_and_when_fargate_is_full() {
     for (event, seconds, reason) in [
         ("nothing", 20, None),
-        ("rejection", 20, Some("the run has ended")),
-        ("expiry", 30 * 24 * 3600, Some("the run has ended")),
-        ("freeze", 20, Some("a freeze or the hours of applies")),
+        ("rejection", 20, Some("the run has finished")),
+        ("expiry", 30 * 24 * 3600, Some("the run has finished")),
+        ("freeze", 20, Some("the run must wait for a freeze or for the hours in which applies are allowed")),
         ("update", 20, Some("plangate was updated")),
-        ("refusal", 20, Some("Fargate has no room")),
+        ("refusal", 20, Some("Fargate has no capacity")),
         ("refusal", 200, None),
     ] {
         let (world, run) = asked().await;

@@ -192,7 +192,7 @@ async fn with_the_option_an_urgent_run_takes_the_lock_of_a_run_that_only_waits()
         let fix = canceling(&world, 3).await;
         assert_eq!((world.lock().await, world.line().await), (LockState::Held { run: fix.clone() }, vec![queued]));
         let reason = world.check_ended(&holder).await.cancel.unwrap().reason.unwrap();
-        assert_eq!(reason, format!("the urgent run {fix} by ana has taken its place"));
+        assert_eq!(reason, format!("the urgent run {fix} by ana has replaced this run"));
     }
 }
 

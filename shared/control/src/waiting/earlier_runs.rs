@@ -65,10 +65,14 @@ pub(crate) async fn named(
         let Some(run) =
             row.map(|row| row.run).filter(|run| run.kind == Kind::Applicable && !run.unlocks() && is_known(run))
         else {
-            return Err(invalid(format!("`{id}` in `after` is no applicable run that you may read")));
+            return Err(invalid(format!(
+                "`{id}` in `after` must be a run that can be applied and that you are allowed to read"
+            )));
         };
         if run.options.is_partial() {
-            return Err(invalid(format!("`{id}` in `after` is partial, and a later workspace needs the whole change")));
+            return Err(invalid(format!(
+                "`{id}` in `after` is a partial plan, and a dependent workspace needs the whole change"
+            )));
         }
         let name = find_workspace(store, &run.workspace).await?.map_or(run.workspace.to_string(), |spec| spec.name);
         named.push(EarlierRun { run: run.id, name });
@@ -86,7 +90,7 @@ pub(crate) async fn of(store: &dyn Store, run: &Run) -> Result<Earlier, Error> {
         } else if !found.has_succeeded() {
             let EarlierRun { run, name } = earlier;
             let detail = format!(
-                "it was not planned, because it comes after `{name}`, where {run} has ended as `{}`",
+                "the run was not planned, because it depends on `{name}`, where {run} finished with the status `{}`",
                 found.status
             );
             return Ok(Earlier::Failed(failure(FailureReason::EarlierRunFailed, detail)));

@@ -73,7 +73,7 @@ pub(crate) async fn impact(
         return Ok(Impact::default());
     }
     let view = ProjectionView::parse(projection.bytes())
-        .map_err(|error| Error::RecordInvalid { what: "a projection", error: error.to_string() })?;
+        .map_err(|error| Error::RecordInvalid { what: "a redacted plan", error: error.to_string() })?;
     let ended = view.outputs.iter().filter(|output| ends(output)).map(|output| output.name.to_string());
     // No record tells which outputs a reader uses, so each published one counts.
     let mut removed = BTreeSet::from_iter(ended);

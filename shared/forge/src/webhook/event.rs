@@ -50,15 +50,15 @@ pub struct Press {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum WebhookError {
     /// It is longer than any message of interest.
-    #[error("the message has more than {BODY_LIMIT} bytes")]
+    #[error("the webhook payload has more than {BODY_LIMIT} bytes")]
     TooLarge,
     /// The forge did not send it, or the webhook has another secret.
-    #[error("the signature or the token of the message does not match the secret of the webhook")]
+    #[error("the signature or token of the request does not match the webhook secret")]
     NotVerified,
     /// The webhook is set up to send forms.
-    #[error("the message is a form: the webhook must have the content type `application/json`")]
+    #[error("the payload is form-encoded: the webhook must have the content type `application/json`")]
     Form,
     /// It is not what the forge documents.
-    #[error("the message does not have the documented form")]
+    #[error("the webhook payload does not have the documented format")]
     Invalid,
 }

@@ -80,7 +80,11 @@ impl<'a> Folder<'a> {
         let mut documents = BTreeMap::new();
         for document in &request.documents {
             if documents.insert((document.kind, document.id.clone()), document).is_some() {
-                return Err(invalid(format!("the folder has the {} `{}` twice", document.kind.as_str(), document.id)));
+                return Err(invalid(format!(
+                    "the directory defines the {} `{}` twice",
+                    document.kind.as_str(),
+                    document.id
+                )));
             }
         }
         Ok(Self { context, rules, caller, request, source, documents })

@@ -180,7 +180,7 @@ impl<'a> Comparison<'a> {
         let mut effects = weaker_workspace(&id, Some(old), new);
         if former.namespace != document.namespace {
             let text = format!(
-                "`{}`: people with rights in the namespace `{}` lose them in this workspace",
+                "`{}`: people with permissions in the namespace `{}` lose them in this workspace",
                 before.name, former.namespace
             );
             effects.push(Effect { kind: EffectKind::EndedRight, workspace: Some(id), text });

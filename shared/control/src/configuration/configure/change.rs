@@ -93,7 +93,7 @@ impl Change {
         let (kind, id, current) = (self.kind.as_str(), &self.id, self.etag_before());
         let message = match (current.as_deref(), read) {
             (current, read) if current == read => return Ok(()),
-            (Some(_), None) => format!("the {kind} `{id}` exists already"),
+            (Some(_), None) => format!("the {kind} `{id}` already exists"),
             (None, Some(_)) => format!("there is no {kind} `{id}` yet; create it without an etag"),
             _ => format!("the {kind} `{id}` was changed since it was read"),
         };
@@ -117,7 +117,7 @@ impl Change {
 
     /// The write that stores or deletes the document, and its new version, or the last one if it is deleted.
     pub(super) fn write(&self) -> Result<(Write, Document), Error> {
-        let missing = || Refusal::new(Reason::NotFound, "the document does not exist");
+        let missing = || Refusal::new(Reason::NotFound, "the configuration document does not exist");
         let version = self.current.as_ref().map_or(0, |item| item.version);
         let Some(kept) = self.kept() else {
             let current = self.current.as_ref().ok_or_else(missing)?;

@@ -44,7 +44,8 @@ pub(super) async fn check(store: &dyn Store, id: &str, old: &[AwsRole], new: &Wo
 
 fn refusal(role: &str, own: &str, other: &str) -> Error {
     let message = format!(
-        "`aws_roles`: the `{own}` `{role}` is the `{other}` of another workspace, so unreviewed plans could use the rights of applies"
+        "`aws_roles`: the `{own}` `{role}` is also the `{other}` of another workspace, so unreviewed plans could use \
+         permissions that are meant for applies"
     );
     Refusal::new(Reason::NotUnique, message).into()
 }

@@ -43,7 +43,8 @@ pub async fn transfer(
         change.after = change.before().map(|before| StoredDocument { source: source.clone(), ..before.clone() });
         if change.authorize(store, Writer::Caller(caller)).await? != WriteRight::Direct {
             let message =
-                "your changes of this document wait for a person, so only that person can give it another source";
+                "your changes to this configuration document must be accepted by an administrator, so only an \
+                 administrator can transfer it to another source";
             return Err(Refusal::new(Reason::InvalidRequest, message).into());
         }
         change.check_etag(Some(&request.etag))?;
@@ -67,7 +68,7 @@ fn checked(source: &Source) -> Result<Source, Refusal> {
     match source.channel {
         Channel::Single if source.is_default() => Ok(source.clone()),
         Channel::Single => {
-            let message = "documents that are written one by one have the source `default`";
+            let message = "a configuration document that is written on its own must have the source `default`";
             Err(Refusal::new(Reason::InvalidRequest, message))
         }
         Channel::Folder => {

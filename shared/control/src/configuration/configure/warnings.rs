@@ -15,7 +15,7 @@ pub fn engine_warning(document: &Document, engines: &str) -> Option<String> {
     let engine = spec.engine.to_string();
     let missing = !engines.is_empty() && engines.split(',').all(|known| known.trim() != engine);
     let known = engines.split(',').map(str::trim).collect::<Vec<_>>().join(", ");
-    missing.then(|| format!("the runner's image has no {engine}, so runs will fail; it has {known}"))
+    missing.then(|| format!("the runner image does not include {engine}, so runs will fail; it includes {known}"))
 }
 
 /// Warns of a workspace that allows automatic approval and has a reviewer that never approves.
@@ -38,7 +38,7 @@ pub fn account_warning(document: &Document, administrator: &str) -> Option<Strin
     let own = administrator.split(':').nth(4)?;
     let other = spec.iam.iter().find(|identity| identity.account.as_str() != own)?;
     Some(format!(
-        "API Gateway refuses roles of the account {}; name a role of the account {own} that the person can assume",
+        "API Gateway rejects roles from the account {}; specify a role in the account {own} that the person can assume",
         other.account
     ))
 }

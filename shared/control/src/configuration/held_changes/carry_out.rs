@@ -145,7 +145,7 @@ impl Transition {
         }
         let Some(ChangeDecision { by, reason, .. }) = decision else {
             if now >= change.until {
-                return Ok(lapsed("nobody has accepted it within a week".to_owned()));
+                return Ok(lapsed("nobody accepted the change within a week".to_owned()));
             }
             // A pipeline's change always needs a person.
             let is_due = !change.bot && change.alone_at.is_some_and(|alone_at| alone_at <= now);
@@ -154,7 +154,9 @@ impl Transition {
         };
         let accepts_alone = rules.second_person && by.person().is_some_and(|person| change.includes(person));
         if accepts_alone && !is_alone(store, change, documents, now).await? {
-            return Ok(lapsed("another administrator can accept it now: ask for it again".to_owned()));
+            return Ok(lapsed(
+                "a second administrator is now available to accept the change, so submit it again".to_owned(),
+            ));
         }
         Ok(Some(Self { status: ChangeStatus::Accepted, by, reason }))
     }

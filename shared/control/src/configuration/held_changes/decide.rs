@@ -58,19 +58,29 @@ pub async fn decide(
             return Err(already_decided(decided).into());
         }
         if change.status != ChangeStatus::Waiting || now >= change.until {
-            return Err(Refusal::new(Reason::ChangeMoved, format!("`{id}` does not wait any more")).into());
+            return Err(Refusal::new(
+                Reason::ChangeMoved,
+                format!("the change `{id}` is no longer waiting for a decision"),
+            )
+            .into());
         }
         if change.digest != *digest {
-            return Err(
-                Refusal::new(Reason::ChangeMoved, format!("`{id}` is not the change that you have seen")).into()
-            );
+            return Err(Refusal::new(
+                Reason::ChangeMoved,
+                format!("the digest does not match the change `{id}`, so it is not the change that you reviewed"),
+            )
+            .into());
         }
         if *choice == ChangeChoice::Accept {
             if !may_administer(caller, &documents) {
                 return Err(not_permitted().into());
             }
             if let Some(moved) = moved(store, &documents).await? {
-                return Err(Refusal::new(Reason::ChangeMoved, format!("{moved}, so `{id}` has lapsed")).into());
+                return Err(Refusal::new(
+                    Reason::ChangeMoved,
+                    format!("{moved}, so the change `{id}` has lapsed and can no longer be accepted"),
+                )
+                .into());
             }
             require_second_person(context, rules, caller, change, &documents).await?;
         }

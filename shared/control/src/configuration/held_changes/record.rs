@@ -212,7 +212,8 @@ fn packed(documents: &[HeldDocument]) -> Result<Vec<String>, Error> {
     }
     parts.push(format!("[{part}]"));
     if parts.len() > PARTS || parts.iter().any(|part| part.len() > ITEM) {
-        let message = "a change that waits for a second person has at most 2 MB; make it in several steps";
+        let message =
+            "a change that requires a second administrator can be at most 2 MB; split it into several changes";
         return Err(Refusal::new(Reason::LimitReached, message).into());
     }
     Ok(parts)

@@ -27,16 +27,18 @@ pub(super) async fn person_behind(
 ) -> Result<Option<Person>, Error> {
     match named {
         Some(_) if !caller.is_bot() => {
-            let message = "only a bot may name the person for whom a change is made: leave out `--on-behalf-of`, or give the principal of the pipeline `\"bot\": true`";
+            let message = "only a bot can make a change on behalf of a person: leave out `--on-behalf-of`, or set `\"bot\": \
+                 true` on the pipeline's principal";
             Err(Refusal::new(Reason::InvalidRequest, message).into())
         }
         Some(name) => {
             let person = person_named(store, name).await?;
-            let message = format!("`{name}`, for whom the change is made, is no person with a principal");
+            let message = format!("the change is made on behalf of `{name}`, who is not a person with a principal");
             Ok(Some(person.ok_or_else(|| Refusal::new(Reason::InvalidRequest, message))?))
         }
         None if caller.is_bot() && rules.second_person => {
-            let message = "this change needs a second person, so a pipeline must name the first one: use `plangate config apply --on-behalf-of PERSON`";
+            let message = "this change requires a second administrator, so a pipeline must specify the person that it acts \
+                 for: use `plangate config apply --on-behalf-of PERSON`";
             Err(Refusal::new(Reason::InvalidRequest, message).into())
         }
         None => Ok(None),
@@ -61,7 +63,8 @@ pub(super) async fn alone_at(
         && !administrators.knows(caller.person())
         && let Some(person) = administrators.any()
     {
-        let message = "your role has no principal, so nobody can tell whether another person accepts this change";
+        let message =
+            "your role has no principal, so plangate cannot verify that a different person accepts this change";
         return refuse(format!("{message}; act as an administrator with a principal, such as `{person}`"));
     }
     let is_other = |person: &&Person| *person != caller.person() && Some(*person) != on_behalf_of;
@@ -72,14 +75,15 @@ pub(super) async fn alone_at(
     let part = |subject| administrators.of(std::slice::from_ref(subject), now).into_iter().find(is_other);
     if let Some(person) = subjects.iter().find_map(part) {
         return refuse(format!(
-            "nobody else may accept all of this change. `{person}` may accept a part of it: change the documents one after the other, or make \
-             `{person}` an administrator of the rest"
+            "no other administrator is allowed to accept all of this change. `{person}` can accept part of it: \
+             change the configuration documents one at a time, or make `{person}` an administrator of the rest"
         ));
     }
     if let Some(person) = administrators.ever(&subjects).into_iter().find(is_other) {
         return refuse(format!(
-            "nobody else can accept this change any more. `{person}` could, so one person is not enough: set the template's parameter \
-             `ConfigurationReview` to `DISABLED`, add an administrator, and enable it again"
+            "no other administrator is left to accept this change. Because `{person}` once could, you cannot make it \
+             alone: set the CloudFormation parameter `ConfigurationReview` to `DISABLED`, add an administrator, and \
+             enable the parameter again"
         ));
     }
     // Such an author, for example a pipeline whose principal is no bot, always needs somebody who administers.
@@ -113,7 +117,7 @@ pub(super) async fn require_second_person(
     let person = caller.person();
     let refuse = |message: String| Err(Refusal::new(Reason::DistinctApproverRequired, message).into());
     if caller.is_bot() {
-        return refuse(format!("`{person}` is a bot, and only a person may accept a change"));
+        return refuse(format!("`{person}` is a bot, and only a person can accept a configuration change"));
     }
     if !rules.second_person {
         return Ok(());
@@ -123,10 +127,10 @@ pub(super) async fn require_second_person(
         let alone = change.alone_at.filter(|_| change.bot);
         return match alone {
             Some(alone_at) if alone_at <= context.now => Ok(()),
-            Some(alone_at) => {
-                refuse(format!("`{person}` has asked for this change, and can accept it alone from {alone_at}"))
-            }
-            None => refuse(format!("`{person}` has asked for this change, so another administrator must accept it")),
+            Some(alone_at) => refuse(format!(
+                "`{person}` requested this change, and can accept it without a second administrator only from {alone_at}"
+            )),
+            None => refuse(format!("`{person}` requested this change, so another administrator must accept it")),
         };
     }
     if !caller.is_first_administrator() {
@@ -137,7 +141,8 @@ pub(super) async fn require_second_person(
     if administrators.of(&subjects(documents), context.now).contains(person) {
         return Ok(());
     }
-    let message = "your role administers without a grant, so nobody can tell whether you are another person";
+    let message =
+        "your role is an administrator without a grant, so plangate cannot verify that you are not the change's author";
     refuse(format!("{message}: accept the change as a person with a principal and a grant for `administer`"))
 }
 

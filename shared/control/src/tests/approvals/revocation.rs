@@ -107,7 +107,7 @@ async fn a_group_without_grants_that_keeps_a_leaver_is_named() {
     delete(&world, DocumentKind::Principal, "bob").await;
     assert_eq!(
         revocation::leftovers(&world, &caller).await.unwrap(),
-        ["remove `bob` from the group `security`, or a newcomer with such a name is a member"]
+        ["remove `bob` from the group `security`; otherwise a new principal with the same name becomes a member"]
     );
 }
 

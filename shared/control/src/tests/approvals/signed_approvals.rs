@@ -117,8 +117,8 @@ async fn a_signature_for_anything_else_does_not_count() {
         ("another projection", BOB, |statement| statement.projection = Digest::of(b"other")),
         ("in the future", BOB, |statement| statement.signed_at = at(2000)),
         ("expired at", BOB, |statement| (statement.signed_at, statement.expires_at) = (at(1), at(6))),
-        ("ends before the plan", BOB, |statement| statement.expires_at = at(60)),
-        ("is that of `cleo`, and you are `bob`", CLEO, |_| {}),
+        ("must stay valid until the plan expires", BOB, |statement| statement.expires_at = at(60)),
+        ("belongs to `cleo`, but you are `bob`", CLEO, |_| {}),
         ("does not contain the key", UNKNOWN, |_| {}),
     ];
     for (why, key, change) in changes {

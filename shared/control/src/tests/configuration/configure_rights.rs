@@ -181,7 +181,7 @@ async fn a_pipeline_creates_workspaces_within_its_limits() {
     for (problem, expected) in [
         (json!({ "name": "orders-1" }), "the name `orders-1` does not match `payments-*`"),
         (json!({ "name": null }), "the name `` does not match"),
-        (World::spec(id(2).as_str(), "payments-2", "sealed-2"), "need one of the profiles `small`, `other`"),
+        (World::spec(id(2).as_str(), "payments-2", "sealed-2"), "to use one of the profiles `small`, `other`"),
     ] {
         let mut wanted = workspace(2);
         match problem.get("state") {
@@ -194,7 +194,7 @@ async fn a_pipeline_creates_workspaces_within_its_limits() {
     }
     let mut elsewhere = workspace(2);
     change(&mut elsewhere).namespace = "orders".to_owned();
-    assert!(refused(&world, "ci", &elsewhere).await.1.contains("does not name the namespace `orders`"));
+    assert!(refused(&world, "ci", &elsewhere).await.1.contains("does not include the namespace `orders`"));
     let mut weaker = workspace(2);
     change(&mut weaker).spec["distinct_approver"] = false.into();
     let (reason, message) = refused(&world, "ci", &weaker).await;
@@ -218,7 +218,7 @@ async fn a_workspace_leaves_its_profile_only_on_purpose() {
     change(&mut whole).spec["policy"] = "other".into();
     let (reason, message) = refused(&world, "administrator", &whole).await;
     assert_eq!(reason, Reason::InvalidDocument);
-    assert!(message.contains("write `profile: small` with the fields"), "{message}");
+    assert!(message.contains("specify `profile: small` with only the fields"), "{message}");
     change(&mut whole).spec = read().await.spec;
     change(&mut whole).spec["drift_hours"] = 1.into();
     change(&mut whole).spec["profile"] = Value::Null;
@@ -287,7 +287,7 @@ async fn what_decides_about_rights_waits_for_a_person() {
     // Its own profile is not written, so no workspace can be made from it.
     let mut own = workspace(1);
     change(&mut own).spec["profile"] = "payments-x".into();
-    assert!(refused(&world, "ci", &own).await.1.contains("need one of the profiles"));
+    assert!(refused(&world, "ci", &own).await.1.contains("to use one of the profiles"));
 }
 
 #[tokio::test]
@@ -359,16 +359,16 @@ async fn grants_that_give_too_much_or_nothing_have_a_warning() {
     };
     let of = async |spec| warned(DocumentKind::Grant, "x", spec).await;
     let administer = |person: &str| json!({ "person": person, "workspaces": ["*"], "actions": ["administer"] });
-    assert!(of(administer("ci")).await.starts_with("`ci` is a bot and can change who approves"));
+    assert!(of(administer("ci")).await.starts_with("`ci` is a bot, and `administer` lets it change who can approve"));
     assert_eq!(of(administer("ana")).await, "");
     let ended = json!({ "person": "ana", "workspaces": ["*"], "actions": ["read"], "until": "2026-11-01" });
-    assert_eq!(of(ended).await, "the grant has ended at 2026-11-02T00:00:00Z and gives no rights");
+    assert_eq!(of(ended).await, "the grant expired at 2026-11-02T00:00:00Z and gives no permissions");
     let typo = json!({ "person": "ana", "namespaces": ["paymnets"], "actions": ["read"] });
     assert_eq!(of(typo).await, "no workspace is in the namespace `paymnets` yet");
     let mut free = get(&world, DocumentKind::Grant, "ci").await.unwrap().unwrap().spec;
     assert_eq!(of(free.clone()).await, "");
     free["limits"]["profiles"] = json!([]);
-    assert!(of(free).await.contains("can choose the policy"));
+    assert!(of(free).await.contains("can choose any policy"));
 
     world.put(DocumentKind::Grant, "ci-too", administer("ci")).await;
     let principal = get(&world, DocumentKind::Principal, "ci").await.unwrap().unwrap();

@@ -220,7 +220,7 @@ async fn a_change_lapses_after_a_week_or_with_its_document_and_its_author_can_wi
     let told = events(&world).await;
     assert_eq!(
         told.iter().map(String::as_str).filter(|told| !told.starts_with("held")).collect::<Vec<_>>(),
-        ["nobody has accepted it within a week", "the policy `default` has changed", "too many changes"]
+        ["nobody accepted the change within a week", "the policy `default` has changed", "too many changes"]
     );
 }
 
@@ -535,7 +535,7 @@ async fn nobody_gets_more_than_the_second_person_has_accepted() {
     decide_at(&world, at(11), "bob", &change, &accept(&change)).await.unwrap();
     let done = carry_out(&world.context(at(11)), &RULES, &change.id).await.unwrap();
     assert_eq!(done.status, ChangeStatus::Lapsed, "{:?}", done.reason);
-    assert!(done.reason.unwrap().contains("it would now have another effect"));
+    assert!(done.reason.unwrap().contains("would now have an effect that was not accepted"));
     assert!(max_changes(&world).await.is_null());
 }
 
@@ -580,7 +580,7 @@ async fn a_workspace_with_a_profile_becomes_what_the_second_person_has_seen() {
     put(&world, "ana", &RULES, (DocumentKind::Profile, "standard", "default"), mirror(&mut fixed, "two")).await;
     let done = carry_out(&world.context(at(12)), &RULES, &change.id).await.unwrap();
     assert_eq!(done.status, ChangeStatus::Lapsed);
-    assert!(done.reason.unwrap().contains("its profile has changed"));
+    assert!(done.reason.unwrap().contains("profile has changed"));
 
     put(&world, "ana", &RULES, (DocumentKind::Profile, "standard", "default"), mirror(&mut fixed, "one")).await;
     let change = ask(20).await;

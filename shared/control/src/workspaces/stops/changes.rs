@@ -68,7 +68,7 @@ pub async fn end_absent(context: &StepContext<'_>, plan: &Run, candidates: &[&St
     if absent.is_empty() {
         return Ok(());
     }
-    let note = format!("{}, the plan of the target branch, does not have the stopped change", plan.id);
+    let note = format!("{}, the plan of the target branch, no longer contains the stopped change", plan.id);
     end(context, &plan.workspace, &Actor::gate("pull-requests"), &note, Recurs::Never, |_| Ok(absent.clone()))
         .await
         .map(drop)
@@ -86,7 +86,7 @@ pub(crate) async fn end_overruled(
         .copied()
         .filter(|stop| overrules(run) && *shown_overlap(run, compared, stop) != Overlap::Nothing);
     let shown: Vec<Stop> = shown.cloned().collect();
-    let note = format!("people approved {}, which has the newest configuration of the target branch", run.id);
+    let note = format!("{} was approved manually, and has the newest configuration of the target branch", run.id);
     end(context, &run.workspace, &Actor::gate("pull-requests"), &note, Recurs::Never, |_| Ok(shown.clone()))
         .await
         .map(drop)

@@ -201,12 +201,14 @@ impl Stop {
         let who = if self.proposers.contains(&Some(caller.person().clone())) {
             format!("`{}`", caller.person())
         } else if self.proposers.contains(&None) {
-            "somebody without a principal".to_owned()
+            "someone without a principal".to_owned()
         } else {
             return Ok(());
         };
-        let message =
-            format!("{who} is behind this stop or its change; it also ends when people approve a run that shows it");
+        let message = format!(
+            "{who} is a proposer or author of the stopped change, or of the run that undid it, so you cannot dismiss it; \
+             a stopped change is also cleared when a run that shows it is approved manually"
+        );
         Err(Refusal::new(Reason::DistinctApproverRequired, message))
     }
 

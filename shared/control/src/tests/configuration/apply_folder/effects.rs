@@ -96,7 +96,7 @@ async fn a_plan_shows_rights_that_end_unless_another_grant_gives_them() {
     assert_eq!(
         planned(&world, documents).await,
         [
-            "`app-2`: people with rights in the namespace `team-2` lose them in this workspace",
+            "`app-2`: people with permissions in the namespace `team-2` lose them in this workspace",
             "`app-2`: people with rights in the namespace `team-3` get them in this workspace",
             "`eve` can approve runs in the namespace `team-1`",
             "`eve` can no longer propose runs and approve runs in `app-2`",
