@@ -20,9 +20,12 @@ use crate::events::api_gateway::HttpRequest;
 pub(super) async fn act(visit: &Visit<'_>, request: &HttpRequest) -> Result<Answer, Error> {
     let Visit { api, caller, .. } = *visit;
     if !visit.enabled.actions {
-        return Ok(
-            Page::notice(403, "This console takes no actions", "its parameter ConsoleActions is DISABLED").into()
-        );
+        return Ok(Page::notice(
+            403,
+            "Actions are disabled in this console",
+            "the installation's parameter ConsoleActions is DISABLED",
+        )
+        .into());
     }
     api.format.require(Feature::Console)?;
 

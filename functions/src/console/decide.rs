@@ -53,9 +53,12 @@ fn invalid(message: impl Into<String>) -> Refusal {
 
 pub(super) async fn decide(console: &Console<'_>, visit: &Visit<'_>, request: &HttpRequest) -> Result<Answer, Error> {
     if !visit.enabled.decisions {
-        return Ok(
-            Page::notice(403, "This console takes no decisions", "its parameter ConsoleDecisions is DISABLED").into()
-        );
+        return Ok(Page::notice(
+            403,
+            "Approving and rejecting are disabled in this console",
+            "the installation's parameter ConsoleDecisions is DISABLED",
+        )
+        .into());
     }
     visit.api.format.require(Feature::Console)?;
     let form = request.form_fields();
@@ -63,7 +66,7 @@ pub(super) async fn decide(console: &Console<'_>, visit: &Visit<'_>, request: &H
         "approve" => Button::Decide(Choice::Approve),
         "reject" => Button::Decide(Choice::Reject),
         "renew" => Button::Renew,
-        _ => return Err(invalid("the form names no action").into()),
+        _ => return Err(invalid("the form does not specify an action").into()),
     };
     let reason = Some(form.get("reason")).filter(|reason| !reason.is_empty());
     if button == Button::Decide(Choice::Reject) && reason.is_none() {
@@ -104,7 +107,9 @@ async fn act(visit: &Visit<'_>, token: &Token, button: Button, reason: Option<&s
     let Button::Decide(choice) = button else {
         return Ok(renewals::renew(&api.step(), caller, &token.run).await?.run);
     };
-    let projection = token.projection.ok_or_else(|| invalid("the page has shown no change"))?;
+    let projection = token
+        .projection
+        .ok_or_else(|| invalid("the page did not show the run's changes, so you cannot decide from it"))?;
     let run = readable(api, caller, token.run.as_str(), Action::Approve).await?;
     // Such a workspace does not trust the control plane with its decisions, and the console is a part of that.
     if run.approvers().is_some() {
@@ -124,7 +129,7 @@ async fn outcome(visit: &Visit<'_>, asked: RunId, button: Button, done: Result<R
     let words = match button {
         Button::Decide(Choice::Approve) => "Approved.",
         Button::Decide(Choice::Reject) => "Rejected.",
-        Button::Renew => "Renewed. It is planned again.",
+        Button::Renew => "Renewed. The run is being planned again.",
     };
     match done {
         Ok(run) => Outcome { run: run.id, name, result: Ok(words.to_owned()), status: 200 },
@@ -147,7 +152,7 @@ fn answer(visit: &Visit<'_>, outcomes: Vec<Outcome>) -> Result<Answer, Error> {
     let heading = match refused {
         0 => "Done",
         _ if refused == outcomes.len() => "Nothing was done",
-        _ => "Done in part",
+        _ => "Partly done",
     };
     let status = outcomes.iter().map(|outcome| outcome.status).min().unwrap_or(200);
     let mut page = Page::of(heading, Area::Waiting, &Outcomes { heading, outcomes })?;

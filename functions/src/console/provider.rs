@@ -54,7 +54,7 @@ impl Attempt {
     }
 
     fn callback(&self) -> Result<RedirectUrl, ProviderError> {
-        RedirectUrl::new(self.callback.clone()).map_err(|_| ProviderError::new("the address of the console is invalid"))
+        RedirectUrl::new(self.callback.clone()).map_err(|_| ProviderError::new("the console's URL is invalid"))
     }
 }
 
@@ -110,12 +110,12 @@ impl OpenIdProvider<'_> {
 
     async fn discover(&self) -> Result<CoreProviderMetadata, ProviderError> {
         let read = async || {
-            let issuer =
-                IssuerUrl::new(self.issuer.clone()).map_err(|_| ProviderError::new("ConsoleIssuer is no address"))?;
+            let issuer = IssuerUrl::new(self.issuer.clone())
+                .map_err(|_| ProviderError::new("ConsoleIssuer is not a valid URL"))?;
             CoreProviderMetadata::discover(&issuer, &send).map_err(|error| match error {
                 DiscoveryError::Request(error) => error,
                 DiscoveryError::Validation(_) => {
-                    ProviderError::new("ConsoleIssuer differs from the `issuer` of the provider")
+                    ProviderError::new("ConsoleIssuer differs from the `issuer` of the identity provider")
                 }
                 _ => ProviderError::new("ConsoleIssuer has no valid /.well-known/openid-configuration, or no keys"),
             })
@@ -164,18 +164,18 @@ impl Provider for OpenIdProvider<'_> {
                 .set_auth_type(if takes_header { AuthType::BasicAuth } else { AuthType::RequestBody })
                 .set_redirect_uri(attempt.callback()?);
         let exchange = client.exchange_code(AuthorizationCode::new(code.to_owned()));
-        let exchange = exchange.map_err(|_| ProviderError::new("the provider has no token endpoint"))?;
+        let exchange = exchange.map_err(|_| ProviderError::new("the identity provider has no token endpoint"))?;
         let tokens = exchange.set_pkce_verifier(PkceCodeVerifier::new(attempt.verifier.clone())).request(&send);
         let tokens = tokens.map_err(|error| match error {
             RequestTokenError::Request(error) => error,
             RequestTokenError::ServerResponse(answer) => ProviderError::new(format!(
-                "the provider has answered {}",
+                "the identity provider responded with {}",
                 ProviderError::code(answer.error().as_ref())
             )),
-            _ => ProviderError::new("the answer of the provider has no valid token"),
+            _ => ProviderError::new("the identity provider's response has no valid token"),
         })?;
         let token =
-            tokens.id_token().ok_or_else(|| ProviderError::new("the answer of the provider has no ID token"))?;
+            tokens.id_token().ok_or_else(|| ProviderError::new("the identity provider's response has no ID token"))?;
         let now = UNIX_EPOCH + Duration::from_secs(now.unix_seconds().unsigned_abs());
         let verifier = client.id_token_verifier().set_allowed_algs(ALGORITHMS).set_time_fn(move || now.into());
         match token.claims(&verifier, &Nonce::new(attempt.nonce.clone())) {
@@ -192,11 +192,11 @@ impl Provider for OpenIdProvider<'_> {
 const fn fault(error: &ClaimsVerificationError) -> &'static str {
     match error {
         ClaimsVerificationError::Expired(_) => "expired",
-        ClaimsVerificationError::InvalidAudience(_) => "another audience than ConsoleClientId",
-        ClaimsVerificationError::InvalidIssuer(_) => "another issuer than ConsoleIssuer",
+        ClaimsVerificationError::InvalidAudience(_) => "an audience other than ConsoleClientId",
+        ClaimsVerificationError::InvalidIssuer(_) => "an issuer other than ConsoleIssuer",
         ClaimsVerificationError::InvalidNonce(_) => "the nonce of another sign-in",
         ClaimsVerificationError::SignatureVerification(_) => "no valid signature",
-        _ => "a form that is not accepted",
+        _ => "a format that plangate does not accept",
     }
 }
 
@@ -204,19 +204,19 @@ const fn fault(error: &ClaimsVerificationError) -> &'static str {
 fn send(request: http::Request<Vec<u8>>) -> Result<http::Response<Vec<u8>>, ProviderError> {
     let (head, body) = request.into_parts();
     if !is_protected(&head.uri) {
-        return Err(ProviderError::new("an address of the provider has no TLS"));
+        return Err(ProviderError::new("a URL of the identity provider does not use HTTPS"));
     }
     let mut copy = http::Request::builder().method(&head.method).uri(head.uri);
     for (name, value) in &head.headers {
         copy = copy.header(name, value);
     }
     let client = Client::new(PATIENCE);
-    let silent = |_| ProviderError::new("the provider does not answer");
+    let silent = |_| ProviderError::new("the identity provider does not respond");
     let answer = if body.is_empty() { client.send(copy, ()) } else { client.send(copy, body) }.map_err(silent)?;
     let mut response = http::Response::builder().status(answer.status());
     for (name, value) in answer.headers() {
         response = response.header(name, value);
     }
     let body = answer.read(ANSWER_LIMIT).map_err(silent)?;
-    response.body(body).map_err(|_| ProviderError::new("the answer of the provider is invalid"))
+    response.body(body).map_err(|_| ProviderError::new("the identity provider's response is invalid"))
 }

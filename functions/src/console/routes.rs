@@ -26,7 +26,7 @@ pub(super) async fn answer(console: &Console<'_>, request: &HttpRequest) -> Brow
     if answer.fits() {
         return answer;
     }
-    let text = "the command line has no such limit: use `plangate show`, `plangate output` or `plangate audit report`";
+    let text = "the CLI has no size limit: use `plangate show`, `plangate output` or `plangate audit report`";
     Answer::from(Page::notice(413, "This is too large for a page", text)).for_browser(person)
 }
 
@@ -37,8 +37,8 @@ async fn route(console: &Console<'_>, request: &HttpRequest, identified: &mut Op
     if method != "GET" && request.header("origin") != Some(console.api.console) {
         return Ok(Page::notice(
             403,
-            "This form is not the console's",
-            "it was sent by another site, so nothing was done",
+            "This form did not come from the console",
+            "the form was sent by another site, so nothing was done",
         )
         .into());
     }
@@ -92,9 +92,13 @@ async fn refuse(console: &Console<'_>, request: &HttpRequest, caller: Option<&Ca
     let (heading, text) = match reason {
         Reason::NotPermitted => ("Not available to you", not_permitted().message),
         Reason::NotFound | Reason::NoSuchRoute => ("Not found", message),
-        Reason::Internal => {
-            ("Something has failed", format!("{message}. Its log has the request {}", request.request_id()))
-        }
+        Reason::Internal => (
+            "Something went wrong",
+            format!(
+                "{message}. To find the error in plangate's log, search for the request id {}",
+                request.request_id()
+            ),
+        ),
         Reason::Unavailable => ("Try again", message),
         _ => ("This is not possible", message),
     };

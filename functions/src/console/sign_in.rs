@@ -138,9 +138,9 @@ pub(super) async fn with_link(console: &Console<'_>, request: &HttpRequest) -> R
         // One of the two browsers may be a thief's, and it is unknown which.
         Opened::Used(first) => {
             sessions::end(api.store, &first).await?;
-            "This link was used before, so its session has ended too."
+            "This sign-in link was already used. As a precaution, the session that it started has been signed out."
         }
-        Opened::Invalid => "This link has ended, or is not complete. A link works for one minute.",
+        Opened::Invalid => "This sign-in link has expired or is incomplete. A link works for one minute.",
     };
     SignIn::new(console, Some(problem), "/").answer(401)
 }
@@ -170,11 +170,12 @@ pub(super) async fn return_from_provider(console: &Console<'_>, request: &HttpRe
     let (api, query) = (&console.api, request.query_fields());
     let begun = attempt_of(request).filter(|(secret, _)| Attempt::is_state_of(secret, query.get("state")));
     let (Some(provider), Some((secret, place))) = (console.provider, begun) else {
-        return SignIn::new(console, Some("This sign-in has taken too long, or has begun in another browser."), "/")
+        return SignIn::new(console, Some("This sign-in took too long, or was started in another browser."), "/")
             .answer(401);
     };
     if query.get("code").is_empty() {
-        let problem = format!("The provider has not signed you in: {}.", ProviderError::code(query.get("error")));
+        let problem =
+            format!("The identity provider did not sign you in: {}.", ProviderError::code(query.get("error")));
         return SignIn::new(console, Some(&problem), &place).answer(401);
     }
     let subject = match provider.subject(&Attempt::of(&secret, api.console), query.get("code"), api.now).await {
@@ -190,8 +191,11 @@ pub(super) async fn return_from_provider(console: &Console<'_>, request: &HttpRe
         Err(Error::Refused(_)) => {
             console.record_refusal(&format!("{}@{}", user.subject, user.issuer), request).await;
             let identity = Some(inert(&format!("\"oidc\": [{}]", serde_json::json!(user))));
-            SignIn { identity, ..SignIn::new(console, Some("You have no principal in plangate yet."), &place) }
-                .answer(403)
+            SignIn {
+                identity,
+                ..SignIn::new(console, Some("Your account is not registered as a principal in plangate yet."), &place)
+            }
+            .answer(403)
         }
         Err(error) => Err(error),
     }
@@ -199,7 +203,7 @@ pub(super) async fn return_from_provider(console: &Console<'_>, request: &HttpRe
 
 fn failed(console: &Console<'_>, error: &ProviderError, place: &str) -> Result<Answer, Error> {
     tracing::warn!(%error, "a sign-in has failed");
-    SignIn::new(console, Some(&format!("The sign-in has failed: {error}.")), place).answer(502)
+    SignIn::new(console, Some(&format!("Sign-in failed: {error}.")), place).answer(502)
 }
 
 /// `POST /sign-out`.

@@ -74,7 +74,10 @@ impl Visit<'_> {
         if sessions::use_once(self.api.store, token, &Secret::random()?.digest(), self.api.now).await? {
             return Ok(());
         }
-        Err(Refusal::new(Reason::InvalidRequest, "this form was sent before, and works only once. Open the page again")
-            .into())
+        Err(Refusal::new(
+            Reason::InvalidRequest,
+            "this form was already submitted, and works only once. Open the page again",
+        )
+        .into())
     }
 }

@@ -79,11 +79,11 @@ pub(crate) async fn answer(sources: &Sources<'_>, request: &HttpRequest) -> Resu
     let console = sources.console.zip(run.as_ref()).map(|(urls, run)| urls.run(run));
     let console = console.as_deref();
     let (status, html) = match row {
-        None => (404, notice("This link is not valid", "Check that it is complete.", None)),
+        None => (404, notice("This link is not valid", "Check that you copied the whole link.", None)),
         Some(RunRow { run, .. }) if !has_page(&run, sources.now) => {
             let next =
-                format!("The plan of this link has ended. The command `plangate show {}` still shows it.", run.id);
-            (410, notice("This link has ended", &next, console))
+                format!("This link no longer shows the plan. You can still read it with `plangate show {}`.", run.id);
+            (410, notice("This link has expired", &next, console))
         }
         Some(RunRow { run, .. }) => match page(sources, &run, console).await? {
             Some(html) => (200, html),
@@ -100,7 +100,7 @@ pub(crate) async fn answer(sources: &Sources<'_>, request: &HttpRequest) -> Resu
 }
 
 fn too_large(run: &str, console: Option<&str>) -> (u16, String) {
-    let next = format!("The command `plangate show {run} --html FILE` writes it to a file.");
+    let next = format!("To write the change to a file, run `plangate show {run} --html FILE`.");
     (413, notice("This change is too large for a link", &next, console))
 }
 

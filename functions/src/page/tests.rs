@@ -106,7 +106,7 @@ async fn a_link_ends_with_the_plan_or_with_the_run() {
         async move {
             assert_eq!(link(&run, now).await, None);
             let (answer, text) = opened(&run, &link_of, now, "").await;
-            assert!(text.contains("This link has ended") && !text.contains("terraform_data"), "{text}");
+            assert!(text.contains("This link has expired") && !text.contains("terraform_data"), "{text}");
             assert!(text.contains(&format!("href=\"https://console.example/runs/{}\"", run.id)), "{text}");
             answer.status_code
         }

@@ -15,7 +15,7 @@ use plangate_wire::Reason;
 const NAMED: usize = 10;
 
 /// The reply if the result of a decision is unknown.
-pub(crate) const UNAVAILABLE: &str = "plangate did not answer in time. If the message still has buttons, try again.";
+pub(crate) const UNAVAILABLE: &str = "plangate did not respond in time. If the message still has buttons, try again.";
 
 /// The reply if the runs behind a button are no longer stored.
 pub(crate) const UNKNOWN_BATCH: &str =
@@ -27,7 +27,7 @@ pub(crate) const NEW_FINDING: &str = "The run has a new finding. Read the update
 /// The reply to a user without a principal. It reveals nothing about the run.
 pub(crate) fn unknown(sender: &Sender) -> String {
     format!(
-        "plangate does not know you: no principal has the Slack user {} of team {}. Ask an administrator of plangate.",
+        "plangate does not know you: no principal has the Slack user {} of team {}. Ask a plangate administrator to add you.",
         sender.user, sender.team
     )
 }
@@ -44,7 +44,7 @@ pub(crate) fn no_modal(target: &Target) -> String {
 
 /// The reply to a refused renewal.
 pub(crate) fn not_renewed(refusal: &Refusal) -> String {
-    format!("It is not planned again: {}. {}.", refusal.message, capital(refusal.reason.next_step()))
+    format!("The run was not planned again: {}. {}.", refusal.message, capital(refusal.reason.next_step()))
 }
 
 /// The reply to a refused decision, with a next step. It names other approvers only if the caller may read the workspace.
@@ -59,7 +59,7 @@ pub(crate) async fn refused(
         Target::Change(_) => "change",
     };
     let mut text = match refusal.reason {
-        Reason::NotPermitted => format!("You may not decide on this {what}, or it does not exist"),
+        Reason::NotPermitted => format!("You are not allowed to decide on this {what}, or it does not exist"),
         _ => capital(&refusal.message),
     };
     let who = match (refusal.reason, target) {
@@ -78,7 +78,7 @@ pub(crate) async fn refused(
 fn missing_approvers(refusal: &Refusal) -> Option<String> {
     let persons = refusal.details.get("approvers")?.as_array()?;
     let names: Vec<&str> = persons.iter().filter_map(|name| name.as_str()).take(NAMED).collect();
-    (!names.is_empty()).then(|| format!("They can give it: {}.", names.join(", ")))
+    (!names.is_empty()).then(|| format!("The missing approval can come from: {}.", names.join(", ")))
 }
 
 /// The other people who may approve the run, if the caller may read its workspace.
@@ -89,7 +89,7 @@ async fn other_approvers(store: &dyn Store, caller: &Caller, run: &RunId) -> Res
     }
     let found = awaited(store, &run, caller.identified_at()).await?;
     Ok(Some(if found.is_empty() {
-        "No other person may approve in this workspace. Ask an administrator for a grant.".to_owned()
+        "Nobody else is allowed to approve in this workspace. Ask an administrator to grant someone the `approve` permission.".to_owned()
     } else {
         format!("Approvers: {}.", list_some(found.iter().map(Person::as_str), NAMED))
     }))

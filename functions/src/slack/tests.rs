@@ -280,7 +280,7 @@ async fn a_refusal_is_told_to_whoever_acted_in_words() {
     let world = World::new().await;
     for (person, press, part) in [
         ("ana", "1.1", "Approvers: bob, cleo."),
-        ("eve", "1.2", "You may not decide on this run, or it does not exist. Ask an administrator"),
+        ("eve", "1.2", "You are not allowed to decide on this run, or it does not exist. Ask an administrator"),
         ("dora", "1.3", "plangate does not know you: no principal has the Slack user U0DORA of team T0AAAAAAA."),
     ] {
         assert_eq!(world.press("approve", person, press).await, HttpAnswer::status(200));
@@ -298,9 +298,9 @@ async fn a_refusal_is_told_to_whoever_acted_in_words() {
 async fn a_press_for_another_projection_an_unknown_run_or_an_ended_one_decides_nothing() {
     let (other, nowhere) = (Digest::of(b"another"), RunId::new(now(), [2; 10]));
     for (status, id, projection, part) in [
-        (Status::AwaitingApproval, run(), other, "projection is not"),
+        (Status::AwaitingApproval, run(), other, "does not match the run's redacted plan"),
         (Status::AwaitingApproval, nowhere, digest(), "or it does not exist"),
-        (Status::Canceled, run(), digest(), "has ended as `canceled`"),
+        (Status::Canceled, run(), digest(), "finished with the status `canceled`"),
     ] {
         let world = World::new().await;
         edit_run(&world.store, &run(), |run| run.status = status).await;
@@ -338,7 +338,7 @@ async fn an_approval_that_is_not_enough_is_recorded_and_its_sender_learns_who_ca
 
     assert_eq!(world.press("approve", "bob", "1.1").await, HttpAnswer::status(200));
     let told = world.told();
-    let expected = "Your approval is recorded, and the run still needs approval by one person. They can give it: cleo.";
+    let expected = "Your approval is recorded, and the run still needs approval by one person. The missing approval can come from: cleo.";
     assert_eq!(told, [("U0BOB".to_owned(), expected.to_owned())]);
     assert_eq!(world.run().await.status, Status::AwaitingApproval, "the message keeps its buttons");
     // Slack delivers the same action again.

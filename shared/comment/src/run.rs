@@ -80,7 +80,7 @@ fn commands(view: &RunView) -> String {
     let run = &view.run;
     match view.projection_digest() {
         Some(digest) if run.status == Status::AwaitingApproval => format!(
-            "\nTo decide after reading all of it (usually not the proposer):\n\n{}",
+            "\nRead the whole change, then approve or reject it (usually someone other than the proposer does):\n\n{}",
             fenced(
                 "text",
                 &format!(

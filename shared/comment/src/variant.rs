@@ -21,7 +21,7 @@ pub struct SuggestedChange<'a> {
 #[must_use]
 pub fn of_variant(workspace: &str, run: &RunId, changes: &[SuggestedChange<'_>]) -> String {
     let mut text = format!(
-        "**A variant of this change for {} needs no person.** {} has planned it with:\n",
+        "**A variant of this change for {} can be auto-approved.** {} planned the variant with:\n",
         code(workspace),
         code(run.as_str())
     );

@@ -71,7 +71,11 @@ impl RunPart<'_> {
         let mut facts = self.summary.facts.clone();
         if let Some(decision) = &run.decision {
             let choice = if decision.choice == Choice::Approve { "approved" } else { "rejected" };
-            facts.push(timed("decided", &format!("{choice} by {},", decision.by.name()), decision.at));
+            let text = match decision.by.person() {
+                Some(_) => format!("{choice} by {},", decision.by.name()),
+                None => "auto-approved,".to_owned(),
+            };
+            facts.push(timed("decided", &text, decision.at));
         }
         facts.extend(run.ended_at.map(|at| timed("ended", "", at)));
         facts

@@ -113,7 +113,7 @@ fn sections(overview: &Overview) -> Vec<Section<'_>> {
         SectionContent::Texts(&overview.redactions),
     );
     let count = overview.deferred.len();
-    add("later", count, format!("{count} left to a later run"), SectionContent::Texts(&overview.deferred));
+    add("later", count, format!("{count} deferred to a later run"), SectionContent::Texts(&overview.deferred));
     let count = overview.variables.len();
     add("variables", count, counted(count, "variable"), SectionContent::Lines(&overview.variables));
     sections

@@ -261,14 +261,16 @@ impl CommandInterpreter<'_> {
             };
         }
         if verb != Verb::Plan && self.situation.is_beside(workspace) {
-            return Err(nothing_to_do("plangate only observes this workspace. Apply with your usual tool."));
+            return Err(nothing_to_do(
+                "This workspace is in side-by-side mode, so plangate only plans it. Apply with your usual tool.",
+            ));
         }
         if let Some(by) = self.situation.survey.reverted.get(workspace).filter(|_| verb != Verb::Plan) {
             return Err(nothing_to_do(&format!("This change was reverted by {by}.")));
         }
         if let Some(other) = self.situation.survey.applied_with.get(workspace).filter(|_| verb != Verb::Plan) {
             return Err(nothing_to_do(&format!(
-                "This change was applied with {}, and this older commit would undo that.",
+                "This change is already live, because the apply of {} included it. Applying this older commit would undo that apply.",
                 other.short_name()
             )));
         }
@@ -384,7 +386,7 @@ impl CommandInterpreter<'_> {
 fn unknown(host: &str, account: &Account) -> String {
     let (login, entry) = (listed(&[&account.login]), json!({ "host": host, "user": account.id }));
     format!(
-        "plangate does not know {login}. An administrator can add the account to `forge` of a principal: `{entry}`."
+        "plangate does not know {login}. An administrator can add the account to the `forge` field of a principal: `{entry}`."
     )
 }
 

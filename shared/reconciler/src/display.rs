@@ -183,8 +183,11 @@ impl<'a> PullRequestView<'a> {
             Summary::new(State::Running, "Waiting for the pipeline")
         };
         let only_observes = !rows.is_empty() && rows.iter().all(|row| row.is_beside);
-        let overall =
-            if only_observes { Summary::new(State::Passed, "Only observing: never blocks a merge") } else { overall };
+        let overall = if only_observes {
+            Summary::new(State::Passed, "Side-by-side mode: never blocks a merge")
+        } else {
+            overall
+        };
         let observed = Vec::from_iter(rows.iter().filter(|row| row.is_beside && row.is_affected()).map(|row| row.name));
         let notice =
             observing_notice(&observed).into_iter().chain(notice).reduce(|first, second| first + " " + &second);

@@ -68,7 +68,10 @@ impl Situation {
             return vec![format!("This change was reverted by {by}.")];
         }
         if let Some(other) = self.survey.applied_with.get(workspace) {
-            return vec![format!("This change was applied with {}.", other.short_name())];
+            return vec![format!(
+                "This change is already live, because the apply of {} included it.",
+                other.short_name()
+            )];
         }
         // Slack and the command line renew a run without the forge, so the checks of a proposal come here.
         let is_renewal = self.newest_run(workspace).is_some_and(|run| run.renewal().is_some());
@@ -152,7 +155,8 @@ impl Situation {
                     "The applied change is still live, but is not on the target branch. Reopen and merge the pull request, or comment \
                      `/plangate unlock`: the next apply then undoes it."
                 }
-                (_, Outcome::Expected) => "The workspace runs an earlier commit of this pull request, so pipelines on release 0.3 plan it again. If the job has finished, rerun it or comment `/plangate unlock`.",
+                (_, Outcome::Expected) => "An earlier commit of this pull request is applied in the workspace, so pipelines on release 0.3 \
+                     plan the workspace again. If the job has finished, rerun it or comment `/plangate unlock`.",
                 _ if !self.enforces_reservation(workspace) => "Until the merge, another apply can undo this change.",
                 _ => "The workspace is reserved for this pull request until the merge or `/plangate unlock`.",
             }));

@@ -200,7 +200,7 @@ impl Situation {
         if has_new_target(record, &self.facts)
             || recorded.clone().filter(waits).any(|run| is_for_other_target(run, &self.facts))
         {
-            return named(recorded.filter(waits).collect(), "the pull request has another target");
+            return named(recorded.filter(waits).collect(), "the pull request's target branch has changed");
         }
         if !self.has_new_commit(record) {
             return BTreeMap::new();

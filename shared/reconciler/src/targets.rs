@@ -40,7 +40,7 @@ impl ReportMismatch {
     pub(crate) const fn summary(&self) -> &'static str {
         match self {
             Self::Target(_) => "The target branch changed. Push a commit to plan again",
-            Self::Commit => "The merged commit is not known. The next merge applies it",
+            Self::Commit => "The merge commit is not known. The next merge applies this change",
         }
     }
 

@@ -20,7 +20,7 @@ pub fn bot_token(value: &str) -> Option<Token> {
 
 /// Why there is no client.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("`{0}` is not a valid API address: expected `https://HOST/PATH`")]
+#[error("`{0}` is not a valid Slack API URL: expected `https://HOST/PATH`")]
 pub struct ClientError(String);
 
 /// Whether Slack does not take the token: it may have been replaced.

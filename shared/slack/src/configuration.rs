@@ -36,7 +36,7 @@ impl Message {
         if let Some(pieces) = pieces(&effects.join("\n")).filter(|pieces| !pieces.is_empty()) {
             let more = change.effects.len().saturating_sub(OUTLINE);
             let more = if more > 0 { format!(" ({more} more are not shown)") } else { String::new() };
-            message.blocks.push(section(&format!("Makes possible{more}:")));
+            message.blocks.push(section(&format!("What this change allows{more}:")));
             message.blocks.extend(pieces.iter().map(|piece| preformatted(piece)));
         }
         let id = &change.id;
@@ -73,7 +73,7 @@ impl Message {
 
 const fn headline(status: ChangeStatus) -> &'static str {
     match status {
-        ChangeStatus::Waiting => "a change waits for a second person",
+        ChangeStatus::Waiting => "a change needs a second administrator",
         ChangeStatus::Accepted => "a change was accepted",
         ChangeStatus::Written => "a change is in effect",
         ChangeStatus::Rejected => "a change was rejected",
@@ -86,15 +86,19 @@ fn standing(change: &ChangeView) -> Vec<Value> {
     let decided_by = change.decided_by.as_ref();
     match change.status {
         ChangeStatus::Waiting => {
-            let alone =
-                change.alone_at.map(|at| timed("There is no second administrator, so one person is enough from", at));
-            [Some(timed("Without a decision, it lapses on", change.until)), alone].into_iter().flatten().collect()
+            let alone = change.alone_at.map(|at| {
+                timed("There is no second administrator, so the change can take effect without one from", at)
+            });
+            [Some(timed("If nobody decides, the change lapses on", change.until)), alone]
+                .into_iter()
+                .flatten()
+                .collect()
         }
         ChangeStatus::Accepted | ChangeStatus::Written => vec![match decided_by {
             Some(by) => section(&format!("Accepted by {}.", by.name())),
-            None => {
-                section("It took effect without a second person, because there was no other administrator for a day.")
-            }
+            None => section(
+                "The change took effect without a second administrator, because there was no other administrator for a day.",
+            ),
         }],
         ChangeStatus::Rejected => {
             let is_own = decided_by.is_some_and(|by| by.person().is_some() && by.person() == change.by.person());
@@ -114,7 +118,7 @@ fn details(change: &ChangeView) -> Option<Vec<Value>> {
     let effects: Vec<String> = change.effects.iter().map(|effect| inert(&effect.text)).collect();
     let documents: Vec<String> = change.documents.iter().flat_map(document).collect();
     let mut blocks = Vec::new();
-    for (title, lines) in [("Makes possible:", effects), ("Changes:", documents)] {
+    for (title, lines) in [("What this change allows:", effects), ("Changes:", documents)] {
         let pieces = pieces(&lines.join("\n"))?;
         if !pieces.is_empty() {
             blocks.push(section(title));

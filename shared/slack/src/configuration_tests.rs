@@ -36,7 +36,7 @@ fn a_change_that_waits_shows_its_effect_and_all_that_it_changes() {
     within_limits(&message);
     let text = all(&message);
     for part in [
-        "Configuration: a change waits for a second person",
+        "Configuration: a change needs a second administrator",
         "Author\nana",
         "Source\ngithub.com/acme/gate",
         "`ben` can approve runs of `payments`",
@@ -74,7 +74,7 @@ fn a_decided_change_names_who_has_decided_and_has_no_buttons() {
     assert!(all(&Message::of_change(&own)).contains("Withdrawn by ana"));
     own.status = ChangeStatus::Written;
     own.decided_by = None;
-    assert!(all(&Message::of_change(&own)).contains("without a second person"));
+    assert!(all(&Message::of_change(&own)).contains("without a second administrator"));
 }
 
 #[test]

@@ -206,6 +206,7 @@ fn decided(run: &Run) -> Vec<Value> {
     let by = |word: &str| timed(&format!("{word} by {}", decision.by.name()), decision.at);
     match run.status {
         Status::Rejected => vec![by("Rejected"), section(&format!("`plangate show {}` shows the reason.", run.id))],
+        _ if decision.by.person().is_none() => vec![timed("Auto-approved", decision.at)],
         _ => vec![by("Approved")],
     }
 }

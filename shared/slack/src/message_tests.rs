@@ -402,9 +402,7 @@ fn a_change_outside_of_the_gate_is_told_with_both_identities_and_nothing_of_a_pl
     let message = outside(&run).unwrap();
     within_limits(&message);
     let text = all(&message);
-    for part in
-        ["serial 4", "serial 9", run.id.as_str(), "not written by an apply of plangate", "plangate workspace get"]
-    {
+    for part in ["serial 4", "serial 9", run.id.as_str(), "not written by a plangate apply", "plangate workspace get"] {
         assert!(text.contains(part), "{part}: {text}");
     }
     assert!(!text.contains('\u{202e}') && !text.contains("terraform_data.x"), "{text}");

@@ -28,7 +28,7 @@ impl Message {
             field("Current state seen at", &after.to.to_string()),
         ];
         let text = format!(
-            "This state was not written by an apply of plangate. That does not show whether resources have drifted. \
+            "This state was not written by a plangate apply. That alone does not mean that resources have drifted. \
              `plangate workspace get {}` prints CloudTrail queries that find the author of the change.",
             run.workspace
         );
@@ -54,8 +54,8 @@ impl Message {
             field("Locked since", &lock.created),
             field("Lock", &lock.id),
         ];
-        let text = "The apply has ended, and the state is still locked. Further applies fail until the lock is removed. If no process uses \
-                    the state any more, remove it:";
+        let text = "The apply has finished, but the state is still locked. Further applies fail until the lock is removed. \
+             If no process uses the state any more, remove the lock:";
         let headline = "State still locked after an apply";
         let mut blocks = vec![header(headline), json!({ "type": "section", "fields": fields }), section(text)];
         blocks.extend(run.remove_lock_command(lock).map(|command| preformatted(&command)));
@@ -75,7 +75,7 @@ impl Message {
         let headline = "An urgent change needs an approver soon";
         let mut blocks = vec![header(headline), reason, json!({ "type": "section", "fields": fields })];
         if !subject.next.is_empty() {
-            blocks.push(section("Another run holds the lock, and keeps it until its end."));
+            blocks.push(section("Another run holds the workspace's lock until that run finishes."));
         }
         blocks.extend(next_steps(subject));
         Some(Self { text: format!("{headline}: {}, {}", run.workspace, run.id), blocks })
@@ -106,7 +106,7 @@ impl Message {
             DriftStatus::Found { previous: None } => "Drift: the infrastructure differs from the last apply",
             DriftStatus::Found { previous: Some(_) } => "Drift: the differences from the last apply have changed",
             DriftStatus::Gone { .. } => "Drift resolved: the infrastructure matches the last apply",
-            DriftStatus::Failing => "Drift checks fail",
+            DriftStatus::Failing => "Drift checks are failing",
             DriftStatus::Nothing
             | DriftStatus::Standing { .. }
             | DriftStatus::StillFailing { .. }
@@ -139,8 +139,8 @@ impl Message {
             });
             let whole = listed.is_some();
             blocks = listed.unwrap_or_else(|| [blocks.clone(), vec![footer(run, &[])]].concat());
-            let see = if whole { "" } else { "It is too large for a message. " };
-            let what = if changed.is_empty() { "drift. The next message follows when it changes." } else { "plan." };
+            let see = if whole { "" } else { "The plan is too large for a message. " };
+            let what = if changed.is_empty() { "drift. plangate posts again when the drift changes." } else { "plan." };
             blocks.push(section(&format!("{see}`plangate show {}` shows the whole {what}", run.id)));
             blocks.extend(next_steps(subject));
         }

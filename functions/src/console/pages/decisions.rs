@@ -108,21 +108,21 @@ impl Wanted {
             text => format!("{text}T00:00:00Z")
                 .parse::<Timestamp>()
                 .map(Some)
-                .map_err(|_| invalid("Write a day like 2026-11-30.")),
+                .map_err(|_| invalid("Enter a date such as 2026-11-30.")),
         };
         let workspace = match visit.query.get("workspace") {
             "" => None,
             text => {
                 let id = workspace_named(visit.api.store, text).await?.or_else(|| text.parse().ok());
                 let readable = id.filter(|id| visit.caller.may(Action::Read, Some(id)));
-                Some(readable.ok_or_else(|| invalid("You can read no workspace with exactly this name."))?)
+                Some(readable.ok_or_else(|| invalid("No workspace that you can read has exactly this name."))?)
             }
         };
         let choice = match visit.query.get("choice") {
             "" => None,
             "approve" => Some(Choice::Approve),
             "reject" => Some(Choice::Reject),
-            _ => return Err(invalid("A decision is approve or reject.")),
+            _ => return Err(invalid("The decision must be approve or reject.")),
         };
         Ok(Self {
             runs: Filter { workspace, statuses: DECIDED.to_vec(), ..Filter::default() },
@@ -208,7 +208,7 @@ pub(in crate::console) async fn file(visit: &Visit<'_>) -> Result<Answer, Error>
     if last.is_some() {
         let most = PAGES_OF_FILE * MOST_RUNS_OF_A_PAGE;
         return Err(invalid(&format!(
-            "a file covers up to {most} runs. Choose fewer days or one workspace, or use `plangate audit report`"
+            "a CSV file can cover at most {most} runs. Choose fewer days or one workspace, or use `plangate audit report`"
         )));
     }
     rows.sort_by(|[one, ..], [other, ..]| other.cmp(one));

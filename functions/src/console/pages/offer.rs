@@ -52,16 +52,16 @@ impl Offer {
         }
         if !caller.may(Action::Approve, Some(&run.workspace)) {
             return Ok(Self::Elsewhere {
-                why: "You have no grant to approve in this workspace.",
+                why: "You do not have permission to approve runs in this workspace.",
                 commands: Vec::new(),
             });
         }
         let why = match shown {
             _ if run.approvers().is_some() => {
-                "This workspace requires signed approvals, so decide on the command line:"
+                "This workspace requires signed approvals, so approve or reject with the CLI:"
             }
-            _ if !takes_decisions => "This console takes no decisions. On the command line:",
-            None => "The change is not on this page, so decide on the command line:",
+            _ if !takes_decisions => "Approving and rejecting are disabled in this console. Use the CLI:",
+            None => "This page does not show the change, so approve or reject with the CLI:",
             Some(_) => {
                 let critical = summary.severities().critical.max(run.severities.map_or(0, |stored| stored.critical));
                 let token = Token::issue(visit.session, run, shown, critical)?;
@@ -79,7 +79,7 @@ impl Offer {
 async fn obstacle(visit: &Visit<'_>, view: &RunView) -> Result<Option<String>, Error> {
     let (run, person) = (&view.run, visit.caller.person());
     if run.agreed().any(|name| name == person.as_str()) {
-        return Ok(Some("You have approved this run. It waits for further people.".to_owned()));
+        return Ok(Some("You have approved this run. It still needs approval from other people.".to_owned()));
     }
     if !view.frozen.is_empty() {
         return Ok(Some("No run can be approved during the freeze.".to_owned()));

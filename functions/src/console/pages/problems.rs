@@ -90,7 +90,9 @@ fn join_stops(problems: &mut Vec<Problem>) {
     let stops = problems.iter().filter(|problem| problem.state == "stop").count();
     if stops > 1 {
         problems.retain(|problem| problem.state != "stop");
-        let text = format!("a person decides on each run that may bring back one of {stops} stopped changes");
+        let text = format!(
+            "{stops} changes were stopped (for example, rejected or rolled back), and a run that may bring one back requires manual approval"
+        );
         problems.push(Problem { state: "stop", run: None, text, steps: Vec::new() });
     }
 }

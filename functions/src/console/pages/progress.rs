@@ -43,14 +43,14 @@ impl Progress {
         }
         let without_list = |remark| Self { remark: Some(remark), rows: Vec::new(), done: 0, total: 0 };
         let Some(log) = log else {
-            return Some(without_list("The progress of each resource needs the read-logs permission."));
+            return Some(without_list("To see the progress of each resource, you need the read-logs permission."));
         };
         if !log.is_whole {
-            return Some(without_list("The log is too long for this page. The command plangate log has it."));
+            return Some(without_list("The log is too long for this page. Read it with the command plangate log."));
         }
         let mut resources = log.progress.resources(planned, has_ended);
         if has_ended && resources.iter().all(|one| one.outcome == Outcome::NotBegun) {
-            return Some(without_list("The log names no resource."));
+            return Some(without_list("The log does not mention any resource."));
         }
         // What is wrong comes first, then what is happening.
         resources.sort_by_key(|one| match one.outcome {

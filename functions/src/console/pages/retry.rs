@@ -37,7 +37,7 @@ pub(in crate::console) async fn page(visit: &Visit<'_>, run: &str, request: &str
 
     let is_answered = record.seen_presses.contains(&request.id) && record.accepted.is_none();
     let answer = record.answers.iter().rfind(|answer| answer.at == request.at && answer.by == caller.person().as_str());
-    let text = answer.map_or("The comment in the pull request has the reason.", |answer| &answer.text);
+    let text = answer.map_or("See plangate's comment in the pull request for the reason.", |answer| &answer.text);
 
     let content = RetryPage { run: run.id, refusal: is_answered.then(|| Prose::new(&inert(text))) };
     let mut page = Page::of("Retry", Area::Runs, &content)?;

@@ -100,7 +100,8 @@ fn related(view: &RunView) -> Vec<Link> {
     let link = |run: &RunId, text: &str| Link { path: ConsoleUrls::RELATIVE.run(run), text: inert(text) };
     let holder = view.queue.as_ref().and_then(|queue| queue.holder.as_ref());
 
-    let mut related = Vec::from_iter(view.run.renewed_as.as_ref().map(|renewal| link(renewal, "Its renewal")));
+    let mut related =
+        Vec::from_iter(view.run.renewed_as.as_ref().map(|renewal| link(renewal, "The run that renews this one")));
     related.extend(holder.map(|holder| link(&holder.run, "The run that holds the lock")));
     related
         .extend(view.run.awaited().iter().map(|earlier| link(&earlier.run, &format!("The run of {}", earlier.name))));

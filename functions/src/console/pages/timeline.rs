@@ -28,7 +28,7 @@ pub(super) async fn of(visit: &Visit<'_>, run: &Run) -> Result<Vec<Moment>, Erro
         let event: AuditEvent = serde_json::from_str(&one.bytes)
             .map_err(|error| Error::RecordInvalid { what: "an event", error: error.to_string() })?;
         let words = if number == EVENTS {
-            Some((format!("The command plangate audit {} has the later events", run.id), None))
+            Some((format!("For later events, run plangate audit {}", run.id), None))
         } else {
             words(&event)
         };
@@ -51,11 +51,13 @@ fn words(event: &AuditEvent) -> Option<(String, Option<&String>)> {
         EventKind::RunQueued { .. } => plain("Queued"),
         EventKind::PlanOrdered { .. } => plain("Plan started"),
         EventKind::GuardrailsEvaluated { outcome, .. } if outcome.findings_total == 0 => {
-            plain("Planned, without a finding")
+            plain("Planned, with no findings")
         }
         EventKind::GuardrailsEvaluated { .. } => plain("Planned, with findings"),
-        EventKind::Reviewed { review } if review.decision == Judgement::Approve => plain("The reviewer agreed"),
-        EventKind::Reviewed { .. } => plain("The reviewer asked for a person"),
+        EventKind::Reviewed { review } if review.decision == Judgement::Approve => {
+            plain("The automated reviewer agreed")
+        }
+        EventKind::Reviewed { .. } => plain("The automated reviewer required manual approval"),
         EventKind::ApprovalRequested { .. } => plain("Approval requested"),
         EventKind::Agreed { decision, .. } | EventKind::Decided { decision } => {
             (decided(decision), decision.reason.as_ref())

@@ -186,24 +186,25 @@ async fn outputs(visit: &Visit<'_>, id: &str) -> Result<Answer, Error> {
     let published = if visit.caller.may(Action::ReadOutputs, Some(&workspace)) {
         match outputs::read(visit.api, visit.caller, id).await {
             Ok(answer) => Ok(published(visit, &workspace, answer).await?),
-            Err(Error::Refused(Refusal { reason: Reason::NotThereYet, .. })) => {
-                Err("The workspace has published nothing yet. Each apply of its whole configuration does that.")
-            }
+            Err(Error::Refused(Refusal { reason: Reason::NotThereYet, .. })) => Err(
+                "The workspace has not published its outputs and resources yet. Each apply of the whole configuration publishes them.",
+            ),
             Err(error) => return Err(error),
         }
     } else {
-        Err("Outputs and resources need the action read-outputs.")
+        Err("To see outputs and resources, you need the read-outputs permission.")
     };
     let content = Outputs { head, published };
     Ok(Page::of(&format!("{}: outputs", content.head.link.text), Area::Workspaces, &content)?.into())
 }
 
 async fn published(visit: &Visit<'_>, workspace: &WorkspaceId, answer: OutputsAnswer) -> Result<Published, Error> {
-    let invalid = |error: &str| Error::RecordInvalid { what: "the addresses of a workspace", error: error.to_owned() };
+    let invalid =
+        |error: &str| Error::RecordInvalid { what: "the resource addresses of a workspace", error: error.to_owned() };
     let object = visit.api.objects.get(&resources_key(workspace, &answer.run), None, PROJECTION_LIMIT).await?;
     let object = object.filter(|object| Digest::of(&object.bytes) == answer.resources.digest);
     let bytes = object.ok_or_else(|| invalid("they are missing, or have another digest"))?.bytes;
-    let mut addresses: Vec<String> = serde_json::from_slice(&bytes).map_err(|_| invalid("they are no list"))?;
+    let mut addresses: Vec<String> = serde_json::from_slice(&bytes).map_err(|_| invalid("they are not a list"))?;
     let search = visit.query.get("search");
     let wanted = search.to_lowercase();
     addresses.retain(|address| address.to_lowercase().contains(&wanted));

@@ -31,7 +31,7 @@ const FILTERS: [(&str, &str, Condition); 6] = [
     ("drifted", "Drifted", |status| status.drift.is_some()),
     ("locked", "Locked", |status| status.lock != "free"),
     ("frozen", "Frozen", |status| !status.frozen.is_empty()),
-    ("stops", "With stops", |status| !status.stops.is_empty()),
+    ("stops", "With stopped changes", |status| !status.stops.is_empty()),
 ];
 
 /// The search, and the choice between the two views.
@@ -132,7 +132,12 @@ pub(in crate::console) async fn list(visit: &Visit<'_>) -> Result<Answer, Error>
 pub(in crate::console) async fn order(visit: &Visit<'_>) -> Result<Answer, Error> {
     let all = all(visit).await?;
     let (search, found) = search(visit, &all, true);
-    Ok(Page::of("Order of workspaces", Area::Workspaces, &Order { search, drawing: Drawing::of(&all, &found) })?.into())
+    Ok(Page::of(
+        "Dependency order of workspaces",
+        Area::Workspaces,
+        &Order { search, drawing: Drawing::of(&all, &found) },
+    )?
+    .into())
 }
 
 fn row(workspace: &Document, last_apply: Option<&Run>, now: Timestamp) -> Row {
@@ -158,6 +163,6 @@ fn row(workspace: &Document, last_apply: Option<&Run>, now: Timestamp) -> Row {
         drift_checked: status.and_then(|status| status.drift_checked_at).map(|at| Time::from_now(at, now)),
         lock: status.and_then(lock),
         is_frozen: status.is_some_and(|status| !status.frozen.is_empty()),
-        stops: (stops > 0).then(|| Badge::new(State::Waiting, count(stops, "stop"))),
+        stops: (stops > 0).then(|| Badge::new(State::Waiting, count(stops, "stopped change"))),
     }
 }

@@ -67,7 +67,7 @@ async fn each_button_works_once_and_leaves_an_event_with_its_person() {
             name == "interrupt"
         );
 
-        assert!(content(&world.send(request).await).contains("sent before"), "{name}");
+        assert!(content(&world.send(request).await).contains("already submitted"), "{name}");
         assert_eq!(world.events(&run).await, after);
     }
 }

@@ -42,7 +42,7 @@ async fn an_approval_names_the_shown_digest_and_the_surface_and_its_form_works_o
     let (content_of_token, signature) = token.rsplit_once('.').unwrap();
     for replayed in [token.clone(), format!("{content_of_token}.{}", signature.to_uppercase())] {
         let answer = world.send(approval(&session, &replayed)).await;
-        assert!(answer.status_code == 400 && content(&answer).contains("sent before"), "{}", content(&answer));
+        assert!(answer.status_code == 400 && content(&answer).contains("already submitted"), "{}", content(&answer));
     }
     assert_eq!(world.store.events(&Chain::Run(run), 1, 100).await.unwrap(), events);
 }
@@ -137,7 +137,7 @@ async fn an_approval_that_needs_further_people_is_recorded_and_shown() {
     assert_eq!(world.decide_as("bob", &run, "approve", "").await.status_code, 303);
     let session = world.sign_in("bob").await;
     assert!(world.page(&session, &format!("/runs/{run}")).await.contains("You have approved this run"));
-    assert!(world.page(&session, "/").await.contains("Nothing waits for you"));
+    assert!(world.page(&session, "/").await.contains("Nothing needs your decision"));
     world.decide_as("cleo", &run, "approve", "").await;
     assert_eq!(world.record(&run).await.status, Status::Approved);
     assert_eq!(world.send(Request::get(&session, "/decisions.csv")).await.body.matches("\"approve\"").count(), 2);
@@ -169,7 +169,7 @@ async fn the_runs_of_a_pull_request_are_decided_together_and_each_by_its_own_dig
 
     edit_run(&world.store, &runs[1], |run| run.projection.as_mut().unwrap().object.digest = Digest::of(b"other")).await;
     let form = [("action", "approve"), ("token", &token_of(&runs[0])), ("token", &token_of(&runs[1]))];
-    assert!(content(&world.send(Request::post(&session, "/decide", &form)).await).contains("Done in part"));
+    assert!(content(&world.send(Request::post(&session, "/decide", &form)).await).contains("Partly done"));
     for (place, run) in runs.iter().enumerate() {
         assert_eq!(world.record(run).await.decision.is_some(), place == 0, "{place}");
     }
@@ -185,7 +185,7 @@ async fn an_approver_renews_an_expired_run_and_its_token_approves_nothing() {
     let run = world
         .waiting(1, &workspace(), |run| (run.status, run.ended_at) = (Status::Expired, Some(run.proposed_at)))
         .await;
-    assert!(content(&world.decide_as("bob", &run, "approve", "").await).contains("has shown no change"));
+    assert!(content(&world.decide_as("bob", &run, "approve", "").await).contains("page did not show the run"));
     world.wait(1);
     let answer = world.decide_as("bob", &run, "renew", "").await;
     assert_eq!(answer.status_code, 303, "{}", content(&answer));

@@ -56,7 +56,10 @@ async fn a_failed_apply_shows_what_was_applied_also_from_a_log_in_parts() {
     for is_enabled in [true, false] {
         world.enabled.errors = is_enabled;
         let page = world.page(&session, &format!("/runs/{run}")).await;
-        assert!(page.contains("1 of 3 done") && page.contains("not begun") && !page.contains("other output"), "{page}");
+        assert!(
+            page.contains("1 of 3 done") && page.contains("not started") && !page.contains("other output"),
+            "{page}"
+        );
         assert_eq!(page.contains("got 45"), is_enabled);
     }
 }

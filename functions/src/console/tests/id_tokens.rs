@@ -122,9 +122,9 @@ async fn a_token_that_is_not_for_this_sign_in_gives_no_session() {
             .to_vec()
     };
     let cases: [(&str, Signer<'_>); 8] = [
-        ("another issuer", Box::new(edited("iss", json!(ISSUER)))),
-        ("another audience", Box::new(edited("aud", json!("other")))),
-        ("another audience", Box::new(edited("aud", json!(["console", "other"])))),
+        ("an issuer other than", Box::new(edited("iss", json!(ISSUER)))),
+        ("an audience other than", Box::new(edited("aud", json!("other")))),
+        ("an audience other than", Box::new(edited("aud", json!(["console", "other"])))),
         ("nonce", Box::new(edited("nonce", json!("other")))),
         ("expired", Box::new(edited("exp", json!(login.world.now().unix_seconds())))),
         (

@@ -54,7 +54,7 @@ async fn a_page_is_refused_exactly_where_the_api_refuses() {
                 || world
                     .page(&session, &format!("/workspaces/{id}/outputs"))
                     .await
-                    .contains("need the action read-outputs")
+                    .contains("you need the read-outputs permission")
         );
     }
 }
@@ -138,7 +138,7 @@ async fn progress_has_addresses_of_the_projection_and_no_text_of_the_log() {
     );
     assert!(!answer.body.contains("leaked"));
     let without_logs = world.page(&world.sign_in("bob").await, &place).await;
-    assert!(without_logs.contains("needs the read-logs permission") && !without_logs.contains("70 s"));
+    assert!(without_logs.contains("you need the read-logs permission") && !without_logs.contains("70 s"));
 
     let archived = format!("{}\nterraform_data.run1: Creation complete after 1m15s [id=leaked]\n", log.join("\n"));
     world.objects.replace(&log_part_key(&workspace(), &run, Phase::Apply, 1), archived.as_bytes());
@@ -227,7 +227,7 @@ async fn decisions_are_filtered_and_paged_and_the_file_has_them_all() {
     let second = world.page(&session, &older).await;
     assert_eq!([&first, &second].map(|page| page.matches("href=\"/runs/").count()), [50, 10]);
     assert!(!second.contains("Older runs"));
-    assert!(world.page(&session, "/decisions?from=30.11.2026").await.contains("Write a day like"));
+    assert!(world.page(&session, "/decisions?from=30.11.2026").await.contains("Enter a date such as"));
 }
 
 #[tokio::test]

@@ -29,7 +29,7 @@ async fn a_change_of_the_configuration_is_shown_once_and_followed_to_its_end() {
     world.wall.calls();
     shown("two", 2).await.unwrap();
     shown("three", 3).await.unwrap();
-    assert_eq!(world.wall.calls(), ["post C0CONFIG: Configuration: a change waits for a second person"]);
+    assert_eq!(world.wall.calls(), ["post C0CONFIG: Configuration: a change needs a second administrator"]);
     assert!(*world.wall.buttons.lock().unwrap() && world.wall.text().contains("`ben` can approve runs"));
 
     decides(&context, &change, ChangeChoice::Accept).await;

@@ -18,8 +18,8 @@ async fn a_change_of_the_configuration_is_accepted_by_another_administrator() {
     let change = held_change(&world.context()).await;
     let status = async || held_changes::find(&world.context(), &change.id).await.unwrap().unwrap().status;
     for (person, part) in [
-        ("bob", "You may not decide on this change, or it does not exist. Ask an administrator"),
-        ("olga", "has asked for this change"),
+        ("bob", "You are not allowed to decide on this change, or it does not exist. Ask an administrator"),
+        ("olga", "requested this change"),
     ] {
         assert_eq!(world.send(signed(&about(&change, &pressed("approve", person, "1.1")), 0)).await.status_code, 200);
         let told = world.told();

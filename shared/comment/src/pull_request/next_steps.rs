@@ -96,7 +96,7 @@ fn step(section: &Section<'_>, applies_all: bool) -> String {
             _ => "To apply",
         };
         texts.push(format!("{aim}: {}.", code(&inert(command))));
-        texts.extend(by.as_ref().map(|by| format!("It has to come from {}.", sentences(by))));
+        texts.extend(by.as_ref().map(|by| format!("The command must come from {}.", sentences(by))));
     }
     texts.join(" ")
 }

@@ -93,7 +93,7 @@ pub(super) fn status(section: &Section<'_>) -> (State, String) {
         }
         SectionContent::Reverted(by) => (State::Passed, format!("not applied: reverted by {}", inert(by))),
         SectionContent::Undone(run) => {
-            (State::Waiting, format!("replaced by {}, which lacks this commit", run.short_name()))
+            (State::Waiting, format!("replaced by {}, which does not include this commit", run.short_name()))
         }
         SectionContent::Run { view, .. } => match view.run.forbidden_by() {
             Some(entry) => (State::Failed, format!("forbidden by policy rule {}", code(&inert(&entry.name)))),

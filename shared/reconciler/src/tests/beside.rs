@@ -59,7 +59,7 @@ async fn a_migrated_workspace_still_blocks_and_is_the_only_one_applied() {
     world.wait(60);
     world.forge.says(BOB, "/plangate apply test", world.now());
     world.reconcile().await.unwrap();
-    assert!(world.answer().await.1.contains("only observes") && world.applies().is_empty());
+    assert!(world.answer().await.1.contains("side-by-side mode") && world.applies().is_empty());
 
     world.wait(60);
     world.forge.says(BOB, "/plangate apply", world.now());

@@ -140,7 +140,7 @@ async fn people_decide_in_comments_only_where_the_workspace_and_the_installation
     world.forge.says(BOB, &format!("/plangate approve production {other}"), world.now());
     world.reconcile().await.unwrap();
     let (done, text) = world.answer().await;
-    assert!(!done && text.contains("projection"), "{text}");
+    assert!(!done && text.contains("does not match the run's redacted plan"), "{text}");
     world.forge.says(BOB, "/plangate reject production too late for a Friday", world.now());
     world.reconcile().await.unwrap();
     let run = world.applies().pop().unwrap();

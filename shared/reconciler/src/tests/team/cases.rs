@@ -215,7 +215,7 @@ async fn a_team_of_two_is_warned_before_the_merge_and_gets_no_run_that_nobody_ca
     team.reviews(1, BOB).await;
     team.merges(&[1], BOB, Method::Merge).await;
     team.says(1, ANA, "apply").await;
-    shows(&team, 1, "Nobody could approve an apply");
+    shows(&team, 1, "Nobody would be allowed to approve an apply");
     assert!(team.world.applies().is_empty());
 }
 

@@ -76,7 +76,7 @@ async fn a_partial_apply_needs_the_right_the_format_and_the_review() {
     team.says(1, ANA, &format!("apply {TARGET}")).await;
     team.reviews(1, BOB).await;
     team.says(1, CLEO, &format!("apply {TARGET}")).await;
-    shows(&team, 1, "needs the action `target` in a grant");
+    shows(&team, 1, "requires the `target` permission");
     team.world.fixture.format = RecordFormat::V3;
     team.says(1, ANA, &format!("apply {TARGET}")).await;
     shows(&team, 1, "A partial plan needs records that release `0.3` cannot read");
@@ -153,7 +153,7 @@ async fn a_pipeline_cannot_report_a_partial_plan() {
         unknown_folders: Vec::new(),
     };
     let refusal = put_report(&team.world.context(), &team.world.pipeline().await, &report).await.unwrap_err();
-    has(&refusal.to_string(), "is partial");
+    has(&refusal.to_string(), "is a partial plan");
 }
 
 #[tokio::test]

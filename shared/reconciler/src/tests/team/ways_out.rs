@@ -93,7 +93,7 @@ async fn a_later_environment_is_not_renewed_before_the_earlier_one_or_after_its_
         team.waits(61).await;
         let production = team.world.applies().into_iter().find(|run| run.workspace == workspace(1)).unwrap();
         let refusal = renew(&team.world.context(), &team.caller(BOB).await, &production.id).await.unwrap_err();
-        has(&refusal.to_string(), "comes after `production`");
+        has(&refusal.to_string(), "depends on the workspace `production`");
     }
 }
 
@@ -123,7 +123,7 @@ async fn the_run_of_an_older_commit_is_not_renewed() {
 async fn renewing_in_a_comment_needs_a_right_and_the_newest_format() {
     let (mut team, _) = expired(on_merge()).await;
     team.says(1, EVE, "renew").await;
-    shows(&team, 1, "You may not do this");
+    shows(&team, 1, "You do not have permission to do this");
     team.world.fixture.format = RecordFormat::V3;
     team.says(1, BOB, "renew").await;
     assert!(team.waiting().await.is_none());
@@ -221,7 +221,7 @@ async fn an_urgent_comment_needs_the_right_and_a_second_person_and_can_cancel_th
     let holder = team.waiting().await.unwrap();
     team.lands(BOB, DAN).await;
     team.says(2, BOB, "apply --urgent the shop is down").await;
-    shows(&team, 2, "needs the action `urgent`");
+    shows(&team, 2, "requires the `urgent` permission");
 
     team.may_approve("bob", true).await;
     team.says(2, BOB, "apply test --urgent the shop is down --cancel-waiting").await;
