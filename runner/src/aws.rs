@@ -272,7 +272,7 @@ fn failed<E: ProvideErrorMetadata>(call: &str, of: &dyn std::fmt::Display, error
     let code = error.as_service_error().and_then(ProvideErrorMetadata::code).unwrap_or(match error {
         SdkError::TimeoutError(_) => "timeout",
         SdkError::DispatchFailure(_) => "no connection or no credentials",
-        _ => "no usable answer",
+        _ => "no usable response",
     });
     let status = status(error).map(|status| format!(" ({status})")).unwrap_or_default();
     RunnerError::gate(format!("{call} of `{of}`: {code}{status}"))
@@ -315,7 +315,7 @@ impl Cloud for Aws {
             config = config.credentials_provider(SharedCredentialsProvider::new(keys));
         }
         let iam = role.split(':').nth(1).and_then(|partition| Iam::new(&config.build(), partition));
-        let iam = iam.ok_or_else(|| RunnerError::gate("IAM's endpoint in this partition is not known"))?;
+        let iam = iam.ok_or_else(|| RunnerError::gate("the IAM endpoint of this AWS partition is unknown"))?;
 
         let name = role.rsplit('/').next().unwrap_or_default();
         let read =
@@ -343,8 +343,10 @@ impl Cloud for Aws {
             // The documentation has these codes with and without `Exception`.
             let code = error.code().unwrap_or_default();
             if code.starts_with("OutboundWebIdentityFederationDisabled") {
-                let advice = "run `aws iam enable-outbound-web-identity-federation` once in the account of plangate";
-                return Err(RunnerError::gate(format!("identity tokens are switched off: {advice}")));
+                let advice = "run `aws iam enable-outbound-web-identity-federation` once in plangate's AWS account";
+                return Err(RunnerError::gate(format!(
+                    "outbound web identity federation is disabled, so AWS issues no identity tokens: {advice}"
+                )));
             }
             if !code.starts_with("SessionDurationEscalation") {
                 break;
@@ -359,8 +361,9 @@ impl Cloud for Aws {
             let named = some.join(", ");
             let answer = self.wait(get_parameters(&self.ssm, some, true));
             let found = answer.map_err(|error| failed("GetParameters", &named, &error))?;
-            let found = found
-                .ok_or_else(|| RunnerError::gate(format!("GetParameters of `{named}` has an incomplete answer")))?;
+            let found = found.ok_or_else(|| {
+                RunnerError::gate(format!("GetParameters of `{named}` returned an incomplete response"))
+            })?;
             values
                 .extend(found.into_iter().filter_map(|parameter| parameter.name.zip(parameter.value.map(Secret::new))));
         }

@@ -285,7 +285,7 @@ pub fn store_receipt(
 /// The file cannot be written, or the service fails.
 pub fn overwrite(cloud: &dyn Cloud, place: Place<'_>, bytes: &[u8], scratch: &Path) -> Result<()> {
     let file = OpenOptions::new().write(true).create(true).truncate(true).mode(0o600).open(scratch);
-    file.and_then(|mut file| file.write_all(bytes)).map_err(io("write a file for an upload"))?;
+    file.and_then(|mut file| file.write_all(bytes)).map_err(io("write a temporary file for an upload"))?;
     let file = LocalFile { path: scratch, digest: Digest::of(bytes), bytes: bytes.len() as u64 };
     cloud.replace(place, file, &Stop::default())
 }
@@ -302,12 +302,12 @@ fn verify(cloud: &dyn Cloud, place: Place<'_>, bytes: &[u8], put: Put) -> Result
 /// # Errors
 /// The object cannot be read.
 fn compare(cloud: &dyn Cloud, place: Place<'_>, bytes: &[u8]) -> Result<Result<Option<String>>> {
-    let foreign = || RunnerError::gate(format!("`{place}` exists already with other content"));
+    let foreign = || RunnerError::gate(format!("the S3 object `{place}` already exists with different content"));
     match cloud.fetch(place, bytes.len() as u64) {
         Ok(Some(there)) if there.bytes == bytes => Ok(Ok(there.version_id)),
         Ok(_) | Err(RunnerError::TooLarge { .. }) => Ok(Err(foreign())),
         Err(error) => {
-            let detail = format!("`{place}` exists already, and its content cannot be compared: {error}");
+            let detail = format!("the S3 object `{place}` already exists, and its content cannot be compared: {error}");
             Err(RunnerError::gate(detail))
         }
     }

@@ -163,7 +163,7 @@ impl Config {
             if holds {
                 Ok(())
             } else {
-                Err(RunnerError::unusable(format!("the runner configuration's `{field}` is not {expected}")))
+                Err(RunnerError::unusable(format!("`{field}` in the runner's configuration must be {expected}")))
             }
         };
         require("region", !self.region.is_empty(), "a region")?;

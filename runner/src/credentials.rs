@@ -159,8 +159,10 @@ impl Credentials {
                     (Some(environment::with_paths(text, &order.environment, order.phase, path)), None)
                 }
                 Origin::Parameter(parameter) => {
-                    let detail =
-                        format!("the parameter `{parameter}` for `{name}` does not exist, or the role may not read it");
+                    let detail = format!(
+                        "the Parameter Store parameter `{parameter}` for the environment variable `{name}` does not exist, or the \
+                         workspace's role is not allowed to read it"
+                    );
                     let value = parameters
                         .get(parameter)
                         .ok_or_else(|| RunnerError::failed(FailureReason::SecretUnavailable, detail))?;
@@ -232,7 +234,7 @@ fn assume(cloud: &dyn Cloud, order: &WorkOrder, role: &str) -> Result<Session> {
     let session = session.map_err(|error| error.because(FailureReason::EstateUnavailable))?;
     if !is_session_of(&session.caller, role) {
         let detail =
-            format!("the session has the role `{}`, and the role in the target account is `{role}`", session.caller);
+            format!("the assumed session is `{}`, but the role in the target account is `{role}`", session.caller);
         return Err(RunnerError::failed(FailureReason::EstateUnavailable, detail));
     }
     Ok(session)

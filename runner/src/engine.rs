@@ -163,7 +163,7 @@ impl Engine {
             // Becoming another user also drops the runner's supplementary groups.
             command.uid(user.uid).gid(user.gid);
         }
-        let mut child = command.spawn().map_err(io("start the engine"))?;
+        let mut child = command.spawn().map_err(io("start OpenTofu/Terraform"))?;
         let (send, receive) = sync_channel(64);
         if let Some(out) = child.stdout.take() {
             let send = send.clone();
@@ -224,7 +224,7 @@ impl Engine {
                 };
                 if stopped.is_some() {
                     // To the engine's pid alone: its group holds the providers that it needs to save what it did.
-                    log.text("plangate: asked the engine to stop; it saves its state first");
+                    log.text("plangate: asked OpenTofu/Terraform to stop; it saves its state first");
                     let _ = kill_process(pid, Signal::TERM);
                 }
             }
@@ -232,14 +232,14 @@ impl Engine {
                 kill_at = Some(now + self.grace);
             }
             if !killed && kill_at.is_some_and(|at| now >= at) {
-                log.text("plangate: the engine did not stop in time; killing it");
+                log.text("plangate: OpenTofu/Terraform did not stop in time; killing it");
                 let _ = kill_process_group(pid, Signal::KILL);
                 killed = true;
             }
         }
         // The engine is dead and not yet reaped: its pid, and with it its group, is certain to be its own still.
         let _ = kill_process_group(pid, Signal::KILL);
-        let status = child.wait().map_err(io("wait for the engine"))?;
+        let status = child.wait().map_err(io("wait for OpenTofu/Terraform"))?;
         if self.end_leftovers {
             leftovers::end_all();
         }
@@ -293,7 +293,7 @@ fn kill_before_first_resource(
         let _ = kill_process_group(pid, Signal::CONT);
         return false;
     }
-    log.text("plangate: ended the engine before its first resource");
+    log.text("plangate: stopped OpenTofu/Terraform before it changed any resource");
     let _ = kill_process_group(pid, Signal::KILL);
     true
 }
@@ -338,7 +338,7 @@ fn has_ended(pid: Pid) -> Result<bool> {
     match waitid(WaitId::Pid(pid), options) {
         Ok(status) => Ok(status.is_some()),
         Err(rustix::io::Errno::INTR) => Ok(false),
-        Err(error) => Err(RunnerError::gate(format!("cannot read the output of the engine: {error}"))),
+        Err(error) => Err(RunnerError::gate(format!("cannot check whether OpenTofu/Terraform has exited: {error}"))),
     }
 }
 

@@ -68,14 +68,18 @@ impl Invocation {
         let credentials: BTreeMap<_, _> =
             CREDENTIALS.iter().filter_map(|name| Some((*name, variables.get(*name)?.clone()))).collect();
         if credentials.contains_key("AWS_ACCESS_KEY_ID") && !credentials.contains_key("AWS_SESSION_TOKEN") {
-            return Err(RunnerError::unusable("the credentials are long-lived: a task needs those of a role session"));
+            return Err(RunnerError::unusable(
+                "the runner task has long-lived AWS access keys, but requires the temporary credentials of an IAM role",
+            ));
         }
         if SOURCES.iter().filter(|name| credentials.contains_key(*name)).count() > 1 {
-            return Err(RunnerError::unusable("the task has other credentials besides those of its role"));
+            return Err(RunnerError::unusable(
+                "the runner task has AWS credentials from more than one source, but must have only those of its IAM role",
+            ));
         }
         if let Some(name) = CERTIFICATES.into_iter().find(|name| variables.contains_key(*name)) {
             return Err(RunnerError::unusable(format!(
-                "the task has the variable `{name}`, and only its image chooses certificates"
+                "the runner task must not have the environment variable `{name}`, because it trusts only the CA certificates in its image"
             )));
         }
         let ahead = if variables.get("PLANGATE_PHASE").is_some_and(|phase| phase == AHEAD) {
@@ -106,8 +110,11 @@ impl Invocation {
 }
 
 fn read<T: std::str::FromStr<Err: std::fmt::Display>>(variables: &BTreeMap<String, String>, name: &str) -> Result<T> {
-    let text = variables.get(name).ok_or_else(|| RunnerError::unusable(format!("the variable `{name}` is missing")))?;
-    text.parse().map_err(|error| RunnerError::unusable(format!("the variable `{name}` is {error}")))
+    let text = variables
+        .get(name)
+        .ok_or_else(|| RunnerError::unusable(format!("the runner's environment variable `{name}` is missing")))?;
+    text.parse()
+        .map_err(|error| RunnerError::unusable(format!("the runner's environment variable `{name}` is {error}")))
 }
 
 #[cfg(test)]

@@ -19,7 +19,7 @@ pub enum RunnerError {
         detail: String,
     },
     /// An object has more bytes than it may.
-    #[error("`{place}` has more than {limit} bytes")]
+    #[error("`{place}` exceeds the size limit of {limit} bytes")]
     TooLarge {
         /// Where it stands.
         place: String,

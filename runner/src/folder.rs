@@ -26,31 +26,31 @@ impl Folder {
     /// # Errors
     /// It cannot be made, or is there already: then another task is at work.
     pub(crate) fn create(work_root: &Path, name: &str, user: Option<EngineUser>) -> Result<Self> {
-        DirBuilder::new().recursive(true).mode(0o700).create(work_root).map_err(io("create the work folder"))?;
+        DirBuilder::new().recursive(true).mode(0o700).create(work_root).map_err(io("create the work directory"))?;
         if user.is_some() {
             // The engine's user passes through; it can list nothing.
             fs::set_permissions(work_root, fs::Permissions::from_mode(0o711))
-                .map_err(io("set the permissions of the work folder"))?;
+                .map_err(io("set the permissions of the work directory"))?;
         }
         let root = work_root.join(name);
         DirBuilder::new().mode(0o700).create(&root).map_err(|error| match error.kind() {
-            std::io::ErrorKind::AlreadyExists => {
-                RunnerError::gate("the run's folder exists already: another task of the run may be active")
-            }
-            _ => io("create the run's folder")(error),
+            std::io::ErrorKind::AlreadyExists => RunnerError::gate(
+                "the run's working directory already exists: another task may be working on the same run",
+            ),
+            _ => io("create the run's working directory")(error),
         })?;
         let folder = Self { root, user };
         for owned in [folder.data(), folder.home(), folder.tmpdir(), folder.out()] {
-            DirBuilder::new().mode(0o700).create(&owned).map_err(io("create a folder of the run"))?;
+            DirBuilder::new().mode(0o700).create(&owned).map_err(io("create a directory for the run"))?;
             folder.hand_over(&owned)?;
         }
-        DirBuilder::new().mode(0o700).create(folder.given()).map_err(io("create a folder of the run"))?;
+        DirBuilder::new().mode(0o700).create(folder.given()).map_err(io("create a directory for the run"))?;
         if let Some(user) = user {
             // The engine's group may pass through, and read what it is given; nothing here is the engine's to replace.
             for shared in [&folder.root, &folder.given()] {
                 chown(shared, None, user.gid)?;
                 fs::set_permissions(shared, fs::Permissions::from_mode(0o710))
-                    .map_err(io("set the permissions of a folder"))?;
+                    .map_err(io("set the permissions of a directory"))?;
             }
         }
         Ok(folder)
@@ -107,8 +107,8 @@ impl Folder {
         chown(path, None, user.gid)?;
         fs::set_permissions(path, fs::Permissions::from_mode(0o750)).map_err(io("set the permissions of a file"))?;
         if fs::symlink_metadata(path).map_err(io("read the type of a file"))?.is_dir() {
-            for entry in fs::read_dir(path).map_err(io("list a folder"))? {
-                self.lend(&entry.map_err(io("list a folder"))?.path())?;
+            for entry in fs::read_dir(path).map_err(io("list a directory"))? {
+                self.lend(&entry.map_err(io("list a directory"))?.path())?;
             }
         }
         Ok(())
@@ -126,7 +126,7 @@ impl Folder {
     pub(crate) fn give(&self, name: &str, bytes: &[u8]) -> Result<PathBuf> {
         let path = self.given().join(name);
         let mut file = create_new(&path, Mode::RUSR | Mode::WUSR)?;
-        file.write_all(bytes).map_err(io("write a file for the engine"))?;
+        file.write_all(bytes).map_err(io("write a file for OpenTofu/Terraform"))?;
         if let Some(user) = self.user {
             chown(&path, None, user.gid)?;
             fs::set_permissions(&path, fs::Permissions::from_mode(0o440))
@@ -142,7 +142,7 @@ impl Folder {
     pub(crate) fn give_anew(&self, name: &str, bytes: &[u8]) -> Result<PathBuf> {
         let fresh = self.give(&format!("{name}.new"), bytes)?;
         let path = self.given().join(name);
-        fs::rename(fresh, &path).map_err(io("replace a file of the engine"))?;
+        fs::rename(fresh, &path).map_err(io("replace a file for OpenTofu/Terraform"))?;
         Ok(path)
     }
 
@@ -162,8 +162,8 @@ impl Folder {
         let Some(user) = self.user else { return Ok(()) };
         chown(path, Some(user.uid), user.gid)?;
         if fs::symlink_metadata(path).map_err(io("read the type of a file"))?.is_dir() {
-            for entry in fs::read_dir(path).map_err(io("list a folder"))? {
-                self.hand_over(&entry.map_err(io("list a folder"))?.path())?;
+            for entry in fs::read_dir(path).map_err(io("list a directory"))? {
+                self.hand_over(&entry.map_err(io("list a directory"))?.path())?;
             }
         }
         Ok(())
@@ -216,15 +216,19 @@ pub(crate) fn read_plain(path: &Path, limit: u64) -> Result<Option<Vec<u8>>> {
     let file = match open(path, flags, Mode::empty()) {
         Ok(file) => File::from(file),
         Err(rustix::io::Errno::NOENT) => return Ok(None),
-        Err(error) => return Err(io("open a file of the engine")(error.into())),
+        Err(error) => return Err(io("open a file that OpenTofu/Terraform wrote")(error.into())),
     };
-    if !file.metadata().map_err(io("read the type of a file of the engine"))?.is_file() {
-        return Err(RunnerError::gate("a file of the engine is not a regular file"));
+    if !file.metadata().map_err(io("read the type of a file that OpenTofu/Terraform wrote"))?.is_file() {
+        return Err(RunnerError::gate("a file that OpenTofu/Terraform wrote is not a regular file"));
     }
     let mut bytes = Vec::new();
-    file.take(limit.saturating_add(1)).read_to_end(&mut bytes).map_err(io("read a file of the engine"))?;
+    file.take(limit.saturating_add(1))
+        .read_to_end(&mut bytes)
+        .map_err(io("read a file that OpenTofu/Terraform wrote"))?;
     if bytes.len() as u64 > limit {
-        return Err(RunnerError::gate(format!("a file of the engine has more than {limit} bytes")));
+        return Err(RunnerError::gate(format!(
+            "a file that OpenTofu/Terraform wrote exceeds the size limit of {limit} bytes"
+        )));
     }
     Ok(Some(bytes))
 }

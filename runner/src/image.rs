@@ -25,14 +25,14 @@ pub(crate) fn check(config: &Config, root: &Path, expected: &str) -> Result<Stri
     told.sort_unstable();
     if told != wanted {
         return Err(RunnerError::unusable(format!(
-            "the image has the engines {told:?}, and ENGINES requires {wanted:?}"
+            "the runner image has the OpenTofu/Terraform versions {told:?}, but ENGINES requires {wanted:?}"
         )));
     }
     for engine in &config.engines {
         let found = file_digest(&under(&engine.path)).map_err(RunnerError::unusable)?;
         if found.hex() != engine.sha256 {
             return Err(RunnerError::unusable(format!(
-                "{} has another digest than its entry in runner.json",
+                "the digest of {} does not match its entry in runner.json",
                 engine.path.display()
             )));
         }
@@ -45,12 +45,14 @@ pub(crate) fn check(config: &Config, root: &Path, expected: &str) -> Result<Stri
         let found = file_digest(&under(&program.path)).map_err(RunnerError::unusable)?;
         if found.hex() != program.sha256 {
             let path = program.path.display();
-            return Err(RunnerError::unusable(format!("{path} has another digest than its entry in runner.json")));
+            return Err(RunnerError::unusable(format!("the digest of {path} does not match its entry in runner.json")));
         }
     }
     let named = |shell: &str| config.programs.iter().any(|program| program.path == Path::new("/").join(shell));
     if let Some(shell) = SHELLS.iter().find(|shell| root.join(shell).exists() && !named(shell)) {
-        return Err(RunnerError::unusable(format!("the image must not have a shell: /{shell}")));
+        return Err(RunnerError::unusable(format!(
+            "the runner image has the shell /{shell}, which `programs` in runner.json does not list"
+        )));
     }
     let work = under(&config.work_root);
     tempfolder(&work).map_err(|error| RunnerError::unusable(format!("{}: {error}", work.display())))?;
@@ -64,8 +66,8 @@ fn name(engine: &EngineBinary) -> String {
 /// Makes a folder where runs will have theirs, and removes it.
 fn tempfolder(work: &Path) -> Result<()> {
     let folder = work.join(".check");
-    std::fs::create_dir(&folder).map_err(io("create a folder"))?;
-    std::fs::remove_dir(&folder).map_err(io("remove a folder"))
+    std::fs::create_dir(&folder).map_err(io("create a directory"))?;
+    std::fs::remove_dir(&folder).map_err(io("remove a directory"))
 }
 
 #[cfg(test)]
@@ -104,7 +106,7 @@ mod tests {
     fn an_image_with_other_engines_a_shell_or_no_certificates_is_refused() {
         type Spoilt = (&'static str, fn(&Path));
         let spoilt: [Spoilt; 5] = [
-            ("another digest", |root| std::fs::write(root.join("opt/engines/tofu"), b"other").unwrap()),
+            ("does not match", |root| std::fs::write(root.join("opt/engines/tofu"), b"other").unwrap()),
             ("cannot be read", |root| std::fs::remove_file(root.join(CERTIFICATES)).unwrap()),
             ("cannot be read", |root| std::fs::write(root.join(CERTIFICATES), b"").unwrap()),
             ("shell", |root| {

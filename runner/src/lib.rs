@@ -50,7 +50,8 @@ pub fn main() -> ExitCode {
     match done {
         Ok(code) => code,
         Err(error) => {
-            let _ = writeln!(printed(), "plangate: no receipt was written: {error}");
+            let _ =
+                writeln!(printed(), "plangate: the runner exits without a receipt (its report of the phase): {error}");
             ExitCode::FAILURE
         }
     }
@@ -58,8 +59,9 @@ pub fn main() -> ExitCode {
 
 /// The settings that stand beside the program.
 fn settings() -> Result<Config> {
-    let own = std::env::current_exe()
-        .map_err(|error| RunnerError::unusable(format!("the path of the runner is unknown: {}", error.kind())))?;
+    let own = std::env::current_exe().map_err(|error| {
+        RunnerError::unusable(format!("cannot determine the path of the runner binary: {}", error.kind()))
+    })?;
     Config::load(&own.with_file_name("runner.json"))
 }
 

@@ -54,7 +54,7 @@ fn check_signed(bytes: &[u8], cloud: &dyn Cloud, config: &Config, invocation: &I
     let place = Place { bucket: &config.exchange_bucket, key: &key };
     // The role may not list objects, so a missing object looks like one that it may not read.
     let fetched = cloud.fetch(place, ORDER_LIMIT as u64).map_err(|error| error.because(FailureReason::OrderInvalid))?;
-    let missing = || RunnerError::failed(FailureReason::OrderInvalid, "the order has no signature");
+    let missing = || RunnerError::failed(FailureReason::OrderInvalid, "the runner's work order is not signed");
     check_signature(bytes, &Signatures::parse_untrusted(&fetched.ok_or_else(missing)?.bytes)?, &config.order_keys)
 }
 
@@ -65,19 +65,22 @@ fn check_signed(bytes: &[u8], cloud: &dyn Cloud, config: &Config, invocation: &I
 pub(crate) fn check(order: &WorkOrder, config: &Config, invocation: &Invocation, now: Timestamp) -> Result<()> {
     let invalid = |detail: &str| Err(RunnerError::failed(FailureReason::OrderInvalid, detail));
     if order.phase != invocation.phase {
-        return invalid("the order is for another phase");
+        return invalid("the runner's work order is for a different phase than this task was started for");
     }
     if order.run != invocation.run || order.workspace != invocation.workspace {
-        return invalid("the order is for another run or workspace");
+        return invalid("the runner's work order is for a different run or workspace than this task was started for");
     }
     if order.bundle.bucket != config.exchange_bucket {
-        return invalid("the order has another bucket for the bundle than the control plane");
+        return invalid(
+            "the runner's work order specifies a configuration bundle outside this installation's S3 bucket",
+        );
     }
     check_expiry(order, now)?;
     if now > order.issued_at.plus_seconds(START_SECONDS) || order.issued_at > now.plus_seconds(CLOCK_TOLERANCE) {
         let issued = order.issued_at;
         return invalid(&format!(
-            "a phase begins within an hour of its order; it was issued at {issued}, and it is {now}"
+            "the runner must start within an hour after its work order is issued; the work order was issued at \
+             {issued}, and the current time is {now}"
         ));
     }
     Ok(())
@@ -97,7 +100,7 @@ pub(crate) fn check_expiry(order: &WorkOrder, now: Timestamp) -> Result<()> {
     };
     Err(RunnerError::failed(
         reason,
-        format!("the order expired at {}, and the current time is {now}", order.expires_at),
+        format!("the runner's work order expired at {}, and the current time is {now}", order.expires_at),
     ))
 }
 
@@ -118,15 +121,22 @@ fn check_signature(bytes: &[u8], signatures: &Signatures, keys: &[OrderKey]) -> 
         }
     }
     if let Some(key) = retired {
-        let detail = format!("the order was signed with the retired key `{}`", key.key_id);
+        let detail = format!("the runner's work order was signed with the retired key `{}`", key.key_id);
         return Err(RunnerError::failed(FailureReason::OrderKeyRetired, detail));
     }
-    Err(RunnerError::failed(FailureReason::OrderInvalid, "the order has no signature of a known key"))
+    Err(RunnerError::failed(
+        FailureReason::OrderInvalid,
+        "the runner's work order is not signed with a key that the runner trusts",
+    ))
 }
 
 /// The uncompressed point of a P-256 key in PEM.
 fn public_point(pem: &str) -> Result<Vec<u8>> {
-    let malformed = || RunnerError::gate("an order key of the runner's configuration is not a P-256 public key in PEM");
+    let malformed = || {
+        RunnerError::gate(
+            "an entry of `order_keys` in the runner's configuration is not a P-256 public key in PEM format",
+        )
+    };
     let body: String = pem
         .trim()
         .strip_prefix("-----BEGIN PUBLIC KEY-----")

@@ -56,7 +56,7 @@ impl Schemas {
                 Ok(None) => schemas.missing.push((package.clone(), key)),
                 Err(error) => {
                     // A role that may not read may not write either, so nothing is recorded.
-                    context.log.text(&format!("plangate: recorded schemas are out of reach: {error}"));
+                    context.log.text(&format!("plangate: cannot read the recorded provider schemas: {error}"));
                     break;
                 }
             }

@@ -64,11 +64,12 @@ pub(crate) fn fetch_foreign(cloud: &dyn Cloud, place: Place<'_>, limit: u64) -> 
 fn identify(place: Place<'_>, found: Option<Fetched>) -> Result<(StateIdentity, Vec<u8>)> {
     let Some(found) = found else { return Ok((StateIdentity::None, Vec::new())) };
     let parsed = State::parse(&found.bytes);
-    let (lineage, serial) = parsed
-        .identity()
-        .ok_or_else(|| RunnerError::gate(format!("`{place}` is not a state: it has no lineage and serial")))?;
-    let version_id =
-        found.version_id.ok_or_else(|| RunnerError::gate(format!("the bucket of `{place}` has no versioning")))?;
+    let (lineage, serial) = parsed.identity().ok_or_else(|| {
+        RunnerError::gate(format!("`{place}` is not a valid state file: it has no lineage and serial"))
+    })?;
+    let version_id = found
+        .version_id
+        .ok_or_else(|| RunnerError::gate(format!("the S3 bucket of `{place}` does not have versioning enabled")))?;
     let digest = Digest::of(&found.bytes);
     Ok((StateIdentity::Present { lineage: lineage.to_owned(), serial, version_id, digest }, found.bytes))
 }
@@ -109,7 +110,9 @@ pub(crate) fn check_artifact(artifact: &[u8], state: &StateIdentity, limit: u64)
     if same {
         return Ok(());
     }
-    let detail = format!("the plan was made from state serial {serial}, and the state in the bucket is: {state}");
+    let detail = format!(
+        "the state changed during the plan: the plan was made from state serial {serial}, and the state in the bucket is: {state}"
+    );
     Err(RunnerError::failed(FailureReason::StateMovedDuringPlan, detail))
 }
 

@@ -298,9 +298,10 @@ fn write(
     signing_key: Option<&str>,
     log: &mut Log,
 ) -> Result<()> {
-    let bytes = serde_json::to_vec(receipt).map_err(|_| RunnerError::unusable("the receipt cannot be serialized"))?;
+    let bytes = serde_json::to_vec(receipt)
+        .map_err(|_| RunnerError::unusable("cannot serialize the runner's receipt (its report of the phase)"))?;
     if bytes.len() > RECEIPT_LIMIT {
-        return Err(RunnerError::unusable("the receipt is too large"));
+        return Err(RunnerError::unusable("the runner's receipt (its report of the phase) is too large"));
     }
     let key = receipt_key(&invocation.workspace, &invocation.run, invocation.phase);
     let place = Place { bucket: &config.exchange_bucket, key: &key };

@@ -58,8 +58,9 @@ impl LargeObjects for Aws {
         let checksum = base64::engine::general_purpose::STANDARD.encode(file.digest.raw());
         self.wait(async {
             let body = ByteStream::read_from().path(file.path).buffer_size(UPLOAD_BUFFER).build().await;
-            let body =
-                body.map_err(|error| RunnerError::gate(format!("cannot read the file for `{place}`: {error}")))?;
+            let body = body.map_err(|error| {
+                RunnerError::gate(format!("cannot read the local file to upload to `{place}`: {error}"))
+            })?;
             let request = self.s3.put_object().bucket(place.bucket).key(place.key).checksum_sha256(checksum);
             let request = request.content_length(i64::try_from(file.bytes).unwrap_or(i64::MAX)).body(body);
             tokio::select! {

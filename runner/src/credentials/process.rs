@@ -30,16 +30,16 @@ pub(super) fn command(number: usize) -> String {
 
 /// Gives the engine this program under both names, and returns their folder.
 pub(super) fn install(folder: &Folder, is_another_user: bool) -> Result<PathBuf> {
-    let mut own = std::env::current_exe().map_err(io("find the runner's program"))?;
+    let mut own = std::env::current_exe().map_err(io("find the runner binary"))?;
     // Another user may have no way to the runner's own folder.
     if is_another_user {
         let copy = folder.given().join("runner");
-        std::fs::copy(&own, &copy).map_err(io("copy the runner's program"))?;
+        std::fs::copy(&own, &copy).map_err(io("copy the runner binary"))?;
         folder.lend(&copy)?;
         own = copy;
     }
     for name in [NAME, SHELL] {
-        std::os::unix::fs::symlink(&own, folder.given().join(name)).map_err(io("link the runner's program"))?;
+        std::os::unix::fs::symlink(&own, folder.given().join(name)).map_err(io("link the runner binary"))?;
     }
     Ok(folder.given())
 }
@@ -70,7 +70,7 @@ pub(crate) fn serve(arguments: &[OsString]) -> Option<ExitCode> {
     let printed = match number.zip(std::env::var_os("AWS_CONFIG_FILE")) {
         Some((number, configuration)) => std::fs::read(Path::new(&configuration).with_file_name(session_file(number)))
             .and_then(|session| std::io::stdout().write_all(&session))
-            .map_err(|error| format!("the session cannot be read: {}", error.kind())),
+            .map_err(|error| format!("cannot read the AWS session credentials: {}", error.kind())),
         None => Err("the runner's image has no shell (docs/guides/repositories.md#programs)".to_owned()),
     };
     Some(printed.map_or_else(

@@ -15,8 +15,11 @@ const ROUNDS: usize = 100;
 /// # Errors
 /// The platform refuses.
 pub(crate) fn inherit() -> Result<()> {
-    set_child_subreaper(Some(getpid()))
-        .map_err(|error| RunnerError::unusable(format!("cannot become a subreaper: {error}")))
+    set_child_subreaper(Some(getpid())).map_err(|error| {
+        RunnerError::unusable(format!(
+            "the runner cannot register as a subreaper, which it needs to clean up child processes: {error}"
+        ))
+    })
 }
 
 /// Kills and reaps every child of this process, until there is none.

@@ -9,7 +9,7 @@ const FIELDS: usize = 100;
 
 /// At the memory limit, the kernel kills the largest process: a provider or the engine, and not the runner.
 pub(super) const OUT_OF_MEMORY: &str =
-    "a process crashed or was killed, often for lack of memory: raise `task_size` of the workspace";
+    "a process crashed or was killed, often for lack of memory: raise the workspace's `task_size`";
 const NO_REGION: &str =
     "an AWS provider has no region: set `region` in its block, or `default_region` on the workspace";
 

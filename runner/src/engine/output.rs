@@ -151,7 +151,7 @@ impl Renderer {
             Piece::PartsEnd => {
                 if long.json {
                     // Cut JSON cannot be read, and unread JSON may hold values.
-                    log.text(&format!("(a machine-readable line of {} bytes was omitted)", long.bytes));
+                    log.text(&format!("(a JSON log line of {} bytes was omitted, because it is too long)", long.bytes));
                 } else {
                     let safe = long.seam.finish(log.masker());
                     long.print(&safe, true, log);
@@ -184,7 +184,7 @@ pub(crate) fn print_held(log: &mut Log, knows_values: bool) {
         } else {
             let place = place_of_error(&line, log.masker()).unwrap_or_else(|| "no file".to_owned());
             format!(
-                "Error or warning in {place} (its text was omitted, because it may repeat a value that the state hides)"
+                "Error or warning in {place} (its text was omitted, because it may repeat a sensitive value from the state)"
             )
         };
         log.text(&shown);
@@ -289,7 +289,7 @@ fn render(line: &str, masker: &Masker) -> String {
             Some(diagnostic) => render_diagnostic(diagnostic, masker),
             None => plain(&masker.mask(&redact_new_id(&message))),
         },
-        Ok(Value::Object(_)) => "(a machine-readable line of an unknown form was omitted)".to_owned(),
+        Ok(Value::Object(_)) => "(a JSON log line in an unknown format was omitted)".to_owned(),
         _ => plain(&masker.mask(line)),
     }
 }
@@ -363,7 +363,7 @@ mod tests {
         let shown = rendered(vec![line(progress), line(outputs), line(diagnostic), line(odd)], "hunter2<&");
         assert_eq!(
             shown,
-            "x: (local-exec): token (secret)\nOutputs: 1\nError: Bad\n  with a.b\n  in main.tf line 3\n  It is\n  (secret)\n(a machine-readable line of an unknown form was omitted)\n"
+            "x: (local-exec): token (secret)\nOutputs: 1\nError: Bad\n  with a.b\n  in main.tf line 3\n  It is\n  (secret)\n(a JSON log line in an unknown format was omitted)\n"
         );
     }
 
@@ -417,7 +417,7 @@ mod tests {
             (Stream::Out, Piece::Part(b"more".to_vec())),
             (Stream::Out, Piece::PartsEnd),
         ];
-        assert_eq!(rendered(parts, "hunter2"), "(a machine-readable line of 21 bytes was omitted)\n");
+        assert_eq!(rendered(parts, "hunter2"), "(a JSON log line of 21 bytes was omitted, because it is too long)\n");
     }
 
     #[test]

@@ -69,14 +69,18 @@ struct Ready {
 /// Everything before the claim. A failure here ends the run without any change.
 fn ready(context: &mut PhaseContext<'_>) -> Result<Ready> {
     let Some(approved) = context.order.approved.clone() else {
-        return Err(RunnerError::failed(FailureReason::OrderInvalid, "the apply order has no approved plan"));
+        return Err(RunnerError::failed(
+            FailureReason::OrderInvalid,
+            "the work order for the apply does not specify an approved plan",
+        ));
     };
     let is_signed = approvers::check_signed(context, &approved)?;
     let secrets = secrets::resolve(context.cloud, &context.order.secrets, context.log)?;
     let mut prepared = Prepared::unpack(context, &secrets)?;
     let artifact = fetch_artifact(context, &approved)?;
     if prepared.lock_file != approved.lock_file {
-        let detail = "the lock file of the bundle differs from the lock file of the plan";
+        let detail =
+            "the lock file in the uploaded configuration differs from the lock file that the plan was made with";
         return Err(RunnerError::failed(FailureReason::LockFileInvalid, detail));
     }
     partial::check_plan_file(&artifact, context)?;
@@ -130,7 +134,10 @@ fn ready(context: &mut PhaseContext<'_>) -> Result<Ready> {
 pub(super) fn check_state(context: &PhaseContext<'_>, approved: &ApprovedPlan) -> Result<StateIdentity> {
     let now = state::identity(context.cloud, &context.order.state, context.config.limits.document_bytes)?;
     if now != approved.state {
-        let detail = format!("the plan was made from {}, and the current state is {now}", approved.state);
+        let detail = format!(
+            "the state has changed since the plan: the plan was made from {}, and the current state is {now}",
+            approved.state
+        );
         return Err(RunnerError::failed(FailureReason::StateIdentityMismatch, detail));
     }
     Ok(now)
@@ -144,7 +151,7 @@ fn fetch_artifact(context: &PhaseContext<'_>, approved: &ApprovedPlan) -> Result
         Err(RunnerError::failed(FailureReason::ObjectReplaced, detail))
     };
     if recorded.bucket != context.order.sealed.bucket || recorded.key != artifact_key(&context.order.run) {
-        return replaced("has another bucket or key than expected");
+        return replaced("is not in the expected S3 bucket or at the expected key");
     }
     let place = Place { bucket: &recorded.bucket, key: &recorded.key };
     let Some(Fetched { bytes, version_id, .. }) = context.cloud.fetch(place, context.config.limits.artifact_bytes)?
@@ -152,10 +159,10 @@ fn fetch_artifact(context: &PhaseContext<'_>, approved: &ApprovedPlan) -> Result
         return replaced("is missing");
     };
     if recorded.version_id.is_some() && version_id != recorded.version_id {
-        return replaced("was overwritten: it has another version");
+        return replaced("was overwritten after the plan: its S3 version differs");
     }
     if Digest::of(&bytes) != recorded.digest {
-        return replaced("has another digest");
+        return replaced("does not match the digest that was recorded for the plan");
     }
     Ok(bytes)
 }
@@ -173,7 +180,10 @@ pub(super) fn check_projection(document: &[u8], approved: &ApprovedPlan, is_sign
         return Ok(withhold);
     }
     let digest = Projection::from_plan(&document, &withhold).digest();
-    Err(mismatch(format!("the projection of the plan file is {digest}, and {} was approved", approved.projection)))
+    Err(mismatch(format!(
+        "the plan file does not match the approved plan: its redacted plan has the digest {digest}, but {} was approved",
+        approved.projection
+    )))
 }
 
 /// Writes the claim and applies.
@@ -254,10 +264,10 @@ fn start(context: &mut PhaseContext<'_>, order_digest: Digest, ready: Ready) -> 
     let unknown = failure.as_ref().is_some_and(|failure| failure.is(FailureReason::ApplyOutcomeUnknown));
     if unknown && applied.outcome_is_known() {
         // The result alone would look like a known outcome. If the receipt is lost too, a missing result means unknown.
-        context.log.text("plangate: the outcome is unknown, so no result is stored");
+        context.log.text("plangate: the outcome of the apply is unknown, so no result is stored");
     } else if let Err(error) = store_result(context, order_digest, &applied) {
         // The receipt follows and contains the result too.
-        context.log.text(&format!("plangate: the result was not stored: {error}"));
+        context.log.text(&format!("plangate: the result of the apply was not stored: {error}"));
     }
     Outcome { applied: Some(applied), failure }
 }
@@ -267,7 +277,8 @@ fn remember_providers(context: &mut PhaseContext<'_>, prepared: &Prepared) {
     let kept = retry(context, "cannot store the lock file", |context| prepared.pinned.keep(context, &prepared.folder));
     if let Err(error) = kept {
         context.log.text(&format!(
-            "plangate: warning: keep each provider in `required_providers` until its last resource is gone: {error}"
+            "plangate: warning: the lock file was not saved for later runs, so keep each provider in \
+             `required_providers` until its last resource is gone: {error}"
         ));
     }
 }
@@ -275,15 +286,17 @@ fn remember_providers(context: &mut PhaseContext<'_>, prepared: &Prepared) {
 /// Leaves later plans the secrets of the environment that `state` has. `former` are those of the plan.
 fn remember_copies(context: &mut PhaseContext<'_>, prepared: &Prepared, former: &Copies, state: &[u8]) {
     let copies = former.found_in(&prepared.credentials.secrets(), state);
-    let kept =
-        retry(context, "cannot store the copied secrets", |context| copies.keep(former, context, &prepared.folder));
+    let kept = retry(context, "cannot store the list of secrets that were copied into the state", |context| {
+        copies.keep(former, context, &prepared.folder)
+    });
     match kept.map(|()| copies.is_empty()) {
         Ok(true) => {}
         Ok(false) => context
             .log
-            .text("plangate: warning: the state has a secret of the environment, and every plan can read it there"),
+            .text("plangate: warning: the state contains a secret from the workspace's `environment`, and every plan can read it there"),
         Err(error) => context.log.text(&format!(
-            "plangate: warning: LATER CHANGES CAN SHOW A SECRET OF THE ENVIRONMENT, so replace it: {error}"
+            "plangate: warning: LATER PLANS CAN REVEAL A SECRET FROM THE WORKSPACE'S `environment`, so rotate it. The \
+             list of secrets to redact was not saved: {error}"
         )),
     }
 }
@@ -295,12 +308,13 @@ fn remember_places(
     places: &HiddenPlaces,
     computed: &ComputedPlaces,
 ) {
-    let kept = retry(context, "cannot store the hidden places", |context| {
+    let kept = retry(context, "cannot store the list of redacted attributes", |context| {
         hidden_places::keep(places, computed, context, &prepared.folder)
     });
     if let Err(error) = kept {
         context.log.text(&format!(
-            "plangate: warning: a change that removes a new secret's variable can show its value: {error}"
+            "plangate: warning: the list of redacted attributes was not saved, so a later change that removes a new \
+             secret's variable can reveal its value: {error}"
         ));
     }
 }
@@ -318,14 +332,15 @@ pub(super) fn claim(context: &mut PhaseContext<'_>) -> Result<()> {
         fence: context.order.fence,
         at: (context.clock)(),
     };
-    let bytes = serde_json::to_vec(&claim).map_err(|_| RunnerError::gate("the claim cannot be written"))?;
+    let bytes =
+        serde_json::to_vec(&claim).map_err(|_| RunnerError::gate("cannot serialize the one-time apply claim"))?;
     let key = claim_key(&context.order.workspace, &context.order.run);
     let place = Place { bucket: &context.config.exchange_bucket, key: &key };
     match context.cloud.claim(place, &bytes) {
         Ok(Put::Written { .. }) => Ok(()),
         Ok(Put::Exists | Put::Perhaps) => Err(RunnerError::failed(
             FailureReason::ClaimTaken,
-            format!("the claim `{place}` exists already: another process may apply this run"),
+            format!("the one-time apply claim `{place}` already exists: another process may be applying this run"),
         )),
         Err(error) => Err(error.because(FailureReason::ApplyNotStarted)),
     }
@@ -353,7 +368,7 @@ fn keep_errored_state(context: &mut PhaseContext<'_>, prepared: &Prepared) -> Un
     redaction::learn_state(context, &prepared.modules, &mut state);
     let is_readable = state.is_complete() && !state.is_encrypted();
     let key = errored_state_key(&context.order.run);
-    let kept = retry(context, "cannot store the state that the engine could not save", |context| {
+    let kept = retry(context, "cannot store the state that OpenTofu/Terraform could not save", |context| {
         let sealed = &context.order.sealed;
         let place = Place { bucket: &sealed.bucket, key: &key };
         store(context.cloud, place, &bytes, Protection::Key(&sealed.key_arn))
@@ -389,7 +404,8 @@ pub(super) fn store_result(context: &PhaseContext<'_>, order: Digest, applied: &
         applied: applied.clone(),
         at: (context.clock)(),
     };
-    let bytes = serde_json::to_vec(&result).map_err(|_| RunnerError::gate("the result cannot be written"))?;
+    let bytes =
+        serde_json::to_vec(&result).map_err(|_| RunnerError::gate("cannot serialize the result of the apply"))?;
     let key = result_key(&context.order.workspace, &context.order.run);
     let place = Place { bucket: &context.config.exchange_bucket, key: &key };
     store_verified(context.cloud, place, &bytes)
@@ -403,26 +419,25 @@ fn failure(ended: &Result<Ended>, unsaved: &UnsavedState) -> Option<RunnerError>
         UnsavedState::Nothing => {}
         UnsavedState::Kept { object, .. } => {
             unknown.push(format!(
-                "the engine could not save its state; plangate stored it as `s3://{}/{}`",
+                "OpenTofu/Terraform could not save its state; plangate stored it as `s3://{}/{}`",
                 object.bucket, object.key
             ));
         }
         UnsavedState::Lost(error) => {
             unknown.push(format!(
-                "THE STATE THAT THE ENGINE COULD NOT SAVE IS LOST, because plangate could not store it: {error}"
+                "THE NEW STATE IS LOST: OpenTofu/Terraform could not save it, and plangate could not store a copy: {error}"
             ));
         }
     }
     if ended.as_ref().is_ok_and(|ended| ended.state_dumped) {
         unknown.push(
-            "THE STATE THAT THE ENGINE COULD NOT SAVE IS LOST, because the engine could not write a file either"
-                .to_owned(),
+            "THE NEW STATE IS LOST: OpenTofu/Terraform could neither save it nor write it to a local file".to_owned(),
         );
     }
     match ended {
-        Err(error) => unknown.push(format!("the exit code of the engine is unknown: {error}")),
+        Err(error) => unknown.push(format!("the exit code of OpenTofu/Terraform is unknown: {error}")),
         Ok(ended) if !matches!(ended.code, 0 | 1) => unknown.push(format!(
-            "`apply` was killed or crashed with exit code {}: its last changes may be missing in the state",
+            "`apply` was killed or crashed with exit code {}: its last changes may be missing from the state",
             ended.code
         )),
         Ok(_) => {}

@@ -59,7 +59,7 @@ pub(crate) fn check_signed(context: &mut PhaseContext<'_>, approved: &ApprovedPl
     let stored = context.cloud.fetch(place, APPROVALS_LIMIT as u64);
     let stored = stored.map_err(|error| match error {
         RunnerError::Failed { detail, .. } => {
-            unsigned(format!("nobody has signed, or the runner has no access: {detail}"))
+            unsigned(format!("nobody has signed an approval of this run, or the runner is not allowed to read the signed approvals: {detail}"))
         }
         other => other.because(FailureReason::ApprovalNotSigned),
     })?;

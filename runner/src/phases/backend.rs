@@ -30,10 +30,10 @@ pub(crate) fn check(initialised: Option<&[u8]>, order: &WorkOrder) -> Result<()>
     let mismatch = |detail: String| Err(RunnerError::failed(FailureReason::BackendMismatch, detail));
     let record = initialised.and_then(|bytes| serde_json::from_slice::<Initialised>(bytes).ok());
     let Some(backend) = record.and_then(|record| record.backend) else {
-        return mismatch("the engine initialised no backend".to_owned());
+        return mismatch("`init` did not initialize a backend".to_owned());
     };
     if backend.kind != "s3" {
-        return mismatch("the engine initialised another backend type than `s3`".to_owned());
+        return mismatch("`init` initialized a backend other than the workspace's `s3` backend".to_owned());
     }
     let mut expected = order.backend_settings();
     expected.extend(profile(order).map(|profile| ("profile", Value::from(profile))));
@@ -59,7 +59,7 @@ pub(crate) fn check(initialised: Option<&[u8]>, order: &WorkOrder) -> Result<()>
         return Ok(());
     }
     wrong.sort_unstable();
-    mismatch(format!("these backend settings differ from those of the workspace: {}", wrong.join(", ")))
+    mismatch(format!("`init` used backend settings that differ from the workspace's: {}", wrong.join(", ")))
 }
 
 /// The arguments of `init` that set the backend.

@@ -25,10 +25,12 @@ pub(crate) fn tokens(
     let values = secrets::read(cloud, credentials.iter().map(|each| &each.parameter), log)?;
     let token = |host: &str, parameter: &str| {
         let unusable = |problem: &str| {
-            let detail = format!("the parameter `{parameter}` with the token for `{host}` {problem}");
+            let detail = format!("the Parameter Store parameter `{parameter}` with the token for `{host}` {problem}");
             RunnerError::failed(FailureReason::SecretUnavailable, detail)
         };
-        let value = values.get(parameter).ok_or_else(|| unusable("does not exist, or the role may not read it"))?;
+        let value = values
+            .get(parameter)
+            .ok_or_else(|| unusable("does not exist, or the workspace's role is not allowed to read it"))?;
         // People store tokens with the line feed at the end of a file.
         let token = value.expose().trim();
         let is_token = !token.is_empty() && token.bytes().all(|b| b.is_ascii_graphic() && !b"\"\\$".contains(&b));

@@ -94,7 +94,9 @@ impl Copies {
 
 /// The cause is left out, because it can repeat a secret.
 fn damaged<E>(_: E) -> RunnerError {
-    RunnerError::gate("the list of the secrets that the configuration has copied cannot be read or written")
+    RunnerError::gate(
+        "cannot read or write the list of `environment` secrets that the configuration copied into its plan or state",
+    )
 }
 
 #[cfg(test)]

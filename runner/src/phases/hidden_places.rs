@@ -79,6 +79,6 @@ pub(crate) fn keep(
 /// The cause is left out, because it can repeat a secret.
 fn damaged<E>(_: E) -> RunnerError {
     RunnerError::gate(format!(
-        "the places that were hidden at the last apply (`{HIDDEN_PLACES_KEY}`) cannot be read or written"
+        "cannot read or write the list of attributes that were redacted at the last apply (`{HIDDEN_PLACES_KEY}`)"
     ))
 }

@@ -16,7 +16,10 @@ pub(crate) fn bind(
 ) -> Result<Vec<String>> {
     let inputs = bundle.bind_inputs(configuration, context.order)?;
     for name in &inputs.mocked {
-        context.log.text(&format!("plangate: this plan has mock outputs of the dependency {}", name.escape_debug()));
+        context.log.text(&format!(
+            "plangate: this plan uses mock outputs of the Terragrunt dependency {}",
+            name.escape_debug()
+        ));
     }
     reads.used.extend(inputs.sources);
     Ok(inputs.values.into_keys().collect())

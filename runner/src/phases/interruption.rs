@@ -82,6 +82,6 @@ pub(super) fn release_own_lock(context: &mut PhaseContext<'_>, began_at: Timesta
     }
     let key = location.lock_key();
     if let Ok(true) = context.cloud.delete_same(Place { bucket: &location.bucket, key: &key }, &object) {
-        context.log.text("plangate: released the lock of that engine on the state");
+        context.log.text("plangate: released the state lock that the stopped apply left behind");
     }
 }

@@ -31,7 +31,7 @@ pub(super) fn add_to_order<'p>(context: &mut PhaseContext<'p>) -> Result<Cow<'p,
         let Some(found) = fetch_foreign(context.cloud, place, context.config.limits.document_bytes)? else { continue };
         let outputs = publishable_outputs(&found.bytes, live).ok_or_else(|| {
             let detail = format!(
-                "the outputs of `{}` cannot be read: `{place}` is encrypted, or not a current state",
+                "the outputs of workspace `{}` cannot be read: `{place}` is encrypted, or is not in the current state format",
                 source.name
             );
             RunnerError::failed(FailureReason::OutputWithheld, detail)
@@ -64,7 +64,8 @@ pub(super) fn secrets_of_plan(context: &mut PhaseContext<'_>, reads: &Reads, doc
     // The plan role's own policies can allow a state that no entry of `reads` maps. Its sensitive marks are lost.
     for (address, outputs) in unmapped_outputs(document, &reads.replaced)? {
         context.log.text(&format!(
-            "plangate: the outputs of {address} are redacted, because it fits no entry of `reads` (docs/guides/side-by-side.md#outputs)"
+            "plangate: the outputs of {address} are redacted, because the state that it reads matches no entry in the \
+             workspace's `reads` (docs/guides/side-by-side.md#outputs)"
         ));
         secrets.extend(texts(vec![&outputs]));
     }

@@ -11,7 +11,8 @@ use crate::engine::PATH;
 use crate::error::{Result, RunnerError};
 use crate::phases::plan_document::{self, ResourceChanges};
 
-const REMEDY: &str = "use the tools image, or add it to the image's `programs` (docs/guides/repositories.md#programs)";
+const REMEDY: &str =
+    "use the tools image, or add the program to the image's `programs` (docs/guides/repositories.md#programs)";
 
 /// Checks that the image has the programs that the apply of the plan in `document` would start.
 ///

@@ -30,5 +30,5 @@ pub(crate) fn added_to(plan: Vec<u8>, new: &NewAttributes) -> Result<Vec<u8>> {
 }
 
 fn damaged<E>(_: E) -> RunnerError {
-    RunnerError::gate(format!("`{MEMBER}` of the plan file cannot be read or written"))
+    RunnerError::gate(format!("cannot read or write `{MEMBER}` inside the plan file"))
 }

@@ -24,7 +24,7 @@ pub(crate) fn check_plan_file(plan: &[u8], context: &PhaseContext<'_>) -> Result
     if planned == content(&context.order.options)? {
         return Ok(());
     }
-    let detail = "the plan file was made with other targets or exclusions than the approved projection shows";
+    let detail = "the plan file was made with different `-target` or `-exclude` options than the approved plan shows";
     Err(RunnerError::failed(FailureReason::ProjectionMismatch, detail))
 }
 
@@ -33,5 +33,5 @@ fn content(options: &PlanOptions) -> Result<Option<Vec<u8>>> {
 }
 
 fn damaged<E>(_: E) -> RunnerError {
-    RunnerError::gate(format!("`{MEMBER}` of the plan file cannot be read or written"))
+    RunnerError::gate(format!("cannot read or write `{MEMBER}` inside the plan file"))
 }

@@ -142,7 +142,7 @@ impl PinnedProviders {
             return Ok(());
         }
         Err(invalid(
-            "the plan had other providers for the state than the last apply has recorded: plan again".to_owned(),
+            "the providers that only the state still needs differ between the plan and the record of the last apply: plan again".to_owned(),
         ))
     }
 
@@ -163,7 +163,7 @@ fn not_pinned(source: &str, configuration: &CheckedConfiguration, dialect: Diale
     if configuration.providers().contains(source) {
         let (program, command) = (dialect.program(), dialect.lock_command());
         return invalid(format!(
-            "the lock file lacks the provider `{source}`: run `{program} init`, then `{command}`, and commit the file"
+            "the lock file is missing the provider `{source}`: run `{program} init`, then `{command}`, and commit the file"
         ));
     }
     let name = source.rsplit('/').next().unwrap_or(source);

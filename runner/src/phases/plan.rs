@@ -40,12 +40,13 @@ use crate::schemas::{Recordings, Schemas};
 use crate::state;
 
 /// What to do if the configuration reads the state of another workspace without permission.
-const REMOTE_STATE_DENIED: &str = "; S3 refused the state of `terraform_remote_state`: name its workspace under `reads` \
-     (docs/guides/layers.md#readers), read the value from Parameter Store, or open the whole state with the parameter StateReaderArns";
+const REMOTE_STATE_DENIED: &str = "; S3 denied access to the state that `terraform_remote_state` reads: list its workspace under `reads` \
+    (docs/guides/layers.md#readers), read the value from Parameter Store, or allow reading the whole state \
+    with the parameter StateReaderArns";
 
 /// What to do if the plan role lacks a permission.
-const PROVIDER_DENIED: &str = "if plans should be able to make it, add a policy that allows it to the parameter \
-     PlanPolicyArns (docs/guides/workspaces.md#rights-of-the-plan-role)";
+const PROVIDER_DENIED: &str = "if plans should be able to make this call, add an IAM policy that allows it to the parameter \
+    PlanPolicyArns (docs/guides/workspaces.md#rights-of-the-plan-role)";
 
 const SECRET_DENIED: &str = "if plans should read this secret, add it to the parameter PlanSecretArns, or a policy to PlanPolicyArns \
      (docs/guides/workspaces.md#rights-of-the-plan-role)";
@@ -96,7 +97,8 @@ fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared, pac
         None => state::identity(context.cloud, &context.order.state, limits.document_bytes)?,
     };
     if after != before {
-        let detail = format!("the state was {before} before the plan, and {after} after it");
+        let detail =
+            format!("the state changed during the plan: it was {before} before the plan, and {after} after it");
         return Err(RunnerError::failed(FailureReason::StateMovedDuringPlan, detail));
     }
     state::check_artifact(&artifact, &before, limits.document_bytes)?;
@@ -128,7 +130,10 @@ fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared, pac
     let artifact = new_attributes::added_to(artifact, &new)?;
     let artifact = partial::added_to(artifact, &context.order.options)?;
     if artifact.len() as u64 > limits.artifact_bytes {
-        let detail = format!("the plan file with what the plan wrote exceeds {} bytes", limits.artifact_bytes);
+        let detail = format!(
+            "the plan file, together with the files that the plan wrote, exceeds the size limit of {} bytes",
+            limits.artifact_bytes
+        );
         return Err(RunnerError::failed(FailureReason::PlanErrored, detail));
     }
     let document = sections::add(document, context, prepared, &copies, &former, &new)?;
@@ -141,7 +146,7 @@ fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared, pac
     let artifact = store(context.cloud, artifact_place, &artifact, Protection::Key(&sealed.key_arn))?;
     state_key::check(context, artifact_place)?;
     let document = store(context.cloud, document_place, &document, Protection::Key(&context.config.document_key))?;
-    context.log.text(&format!("plangate: planned; plan file {}, plan document {}", artifact.digest, document.digest));
+    context.log.text(&format!("plangate: planned; plan file {}, plan JSON {}", artifact.digest, document.digest));
     let lock_file = prepared.lock_file.clone();
     let reads = prepared.reads.used.iter().filter(|id| !live_outputs::is_live(context.order, id)).cloned().collect();
     Ok(Planned { exit_code, artifact, document, plan_format, lock_file, state: before, approvers: None, reads, token })
@@ -156,7 +161,7 @@ fn short_lived_token(
     let Some(token) = tokens::first_to_expire(document, started)? else { return Ok(None) };
     context
         .log
-        .text(&format!("plangate: the token of `{}` in this plan lasts until {}", token.data_source, token.expires_at));
+        .text(&format!("plangate: the token of `{}` in this plan expires at {}", token.data_source, token.expires_at));
     Ok(if context.invocation.record_format.allows(Feature::TokenExpiry) { Some(token) } else { None })
 }
 
@@ -218,10 +223,10 @@ fn run(context: &mut PhaseContext<'_>, prepared: &mut Prepared, file: &std::path
         let hint = if ended.remote_state_denied {
             REMOTE_STATE_DENIED.to_owned()
         } else if ended.missing.state && !context.order.sources.is_empty() {
-            "; a `terraform_remote_state` block fits no entry of `reads` (docs/guides/layers.md#readers)".to_owned()
+            "; a `terraform_remote_state` block matches no entry in the workspace's `reads` (docs/guides/layers.md#readers)".to_owned()
         } else if ended.missing.identity {
-            "; the workspace lacks a profile or a role that the configuration names: map it in `aws_roles`, or for a \
-             `terraform_remote_state` in `reads` (docs/guides/credentials.md)"
+            "; the configuration uses an AWS profile or role that the workspace does not have: map it in the \
+             workspace's `aws_roles`, or for a `terraform_remote_state` in `reads` (docs/guides/credentials.md)"
                 .to_owned()
         } else if ended.provider_denied {
             // The secrets of the state are known only now.
@@ -237,7 +242,7 @@ fn run(context: &mut PhaseContext<'_>, prepared: &mut Prepared, file: &std::path
         };
         RunnerError::failed(FailureReason::PlanErrored, format!("`plan` ended with {}{hint}", ended.describe()))
     })?;
-    let missing = || RunnerError::failed(FailureReason::PlanErrored, "the engine wrote no plan file");
+    let missing = || RunnerError::failed(FailureReason::PlanErrored, "OpenTofu/Terraform did not write a plan file");
     Ok((exit_code, artifact?.ok_or_else(missing)?))
 }
 
@@ -250,7 +255,8 @@ fn check_engine_workspace(context: &PhaseContext<'_>) -> Result<()> {
         return Ok(());
     }
     let detail = format!(
-        "the engine workspace `{name}` has no state yet, and a plan cannot create one: bring its state in first (docs/guides/migrating.md)"
+        "the OpenTofu/Terraform workspace `{name}` (`engine_workspace`) has no state yet, and a plan cannot create \
+         one: migrate its state first (docs/guides/migrating.md)"
     );
     Err(RunnerError::failed(FailureReason::InitFailed, detail))
 }
@@ -278,9 +284,10 @@ fn check_replaced(document: &[u8], options: &PlanOptions) -> Result<()> {
     };
     match addresses.iter().find(|address| !changes(address)) {
         Some(address) => {
-            let among = if options.is_partial() { " in the part that is planned" } else { "" };
+            let among = if options.is_partial() { " in the planned part of the configuration" } else { "" };
             let detail = format!(
-                "the plan does not replace `{address}`: no resource{among} has this address; one of several has a key, such as `a.b[0]`"
+                "the plan does not replace `{address}`: no resource{among} has this address; with `count` or `for_each`, \
+                 include the instance key, as in `a.b[0]`"
             );
             Err(RunnerError::failed(FailureReason::PlanErrored, detail))
         }
@@ -298,5 +305,5 @@ fn plan_format(document: &[u8]) -> Result<String> {
         .ok()
         .map(|format| format.format_version)
         .filter(|version| version.len() <= 16 && version.bytes().all(|b| b.is_ascii_digit() || b == b'.'))
-        .ok_or_else(|| RunnerError::failed(FailureReason::PlanUnparseable, "the plan document has no format version"))
+        .ok_or_else(|| RunnerError::failed(FailureReason::PlanUnparseable, "the plan JSON has no format version"))
 }

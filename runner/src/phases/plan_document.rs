@@ -36,5 +36,5 @@ impl ResourceChange {
 /// `plan-unparseable`.
 pub(crate) fn read<'d, T: Deserialize<'d>>(document: &'d [u8]) -> Result<T> {
     serde_json::from_slice(document)
-        .map_err(|_| RunnerError::failed(FailureReason::PlanUnparseable, "the plan document cannot be read"))
+        .map_err(|_| RunnerError::failed(FailureReason::PlanUnparseable, "the plan JSON cannot be read"))
 }

@@ -45,12 +45,12 @@ fn read(context: &PhaseContext<'_>, role: &str, timeout: Duration) -> Result<Rol
     let (order, cloud) = (context.order, context.cloud);
     let is_in_account = |other: &&str| account_of(other) == account_of(role);
     if timeout.is_zero() {
-        return Err(RunnerError::gate("the other roles took too long"));
+        return Err(RunnerError::gate("reading the policies of the other roles used up the time limit"));
     }
 
     let as_task = match is_in_account(&order.roles.plan.as_str()) {
         true => cloud.role_policies(role, None, timeout),
-        false => Err(RunnerError::gate("the workspace has no plan role in that account")),
+        false => Err(RunnerError::gate("the workspace has no plan role in this role's AWS account")),
     };
     match order.aws_profiles().into_values().flatten().find(is_in_account) {
         Some(plan_role) if as_task.is_err() => {

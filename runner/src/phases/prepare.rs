@@ -77,11 +77,18 @@ impl Prepared {
         let bundle = &context.order.bundle;
         let place = Place { bucket: &bundle.bucket, key: &bundle.key };
         if bundle.bytes > limits.bundle_bytes {
-            let detail = format!("the bundle has {} bytes; at most {} are allowed", bundle.bytes, limits.bundle_bytes);
+            let detail = format!(
+                "the configuration bundle has {} bytes; at most {} are allowed",
+                bundle.bytes, limits.bundle_bytes
+            );
             return Err(RunnerError::failed(FailureReason::BundleRefused, detail));
         }
-        let missing =
-            || RunnerError::failed(FailureReason::BundleInvalid, format!("the bundle `{place}` does not exist"));
+        let missing = || {
+            RunnerError::failed(
+                FailureReason::BundleInvalid,
+                format!("the configuration bundle `{place}` does not exist"),
+            )
+        };
         let archive = context.cloud.fetch(place, limits.bundle_bytes)?.ok_or_else(missing)?;
 
         let order = context.order;
@@ -171,17 +178,17 @@ impl Prepared {
         let version: Version = (ended.code == 0)
             .then(|| serde_json::from_slice(&ended.kept).ok())
             .flatten()
-            .ok_or_else(|| mismatch("the engine did not report its version".to_owned()))?;
+            .ok_or_else(|| mismatch("OpenTofu/Terraform did not report its version".to_owned()))?;
         if version.terraform_version != binary.version {
             let detail = format!(
-                "the engine has version {}, and the workspace requires {}",
+                "the runner's OpenTofu/Terraform binary has version {}, but the workspace requires {}",
                 version.terraform_version, binary.version
             );
             return Err(mismatch(detail));
         }
         let plain = |b: u8| b.is_ascii_alphanumeric() || b == b'_';
         if version.platform.is_empty() || !version.platform.bytes().all(plain) {
-            return Err(mismatch("the engine did not report its platform".to_owned()));
+            return Err(mismatch("OpenTofu/Terraform did not report its platform".to_owned()));
         }
         context.log.text(&format!("plangate: {} on {}", context.order.engine, version.platform));
         Ok(version.platform)
@@ -215,7 +222,9 @@ impl Prepared {
         self.pinned.settle(&self.configuration, self.dialect, &self.folder)?;
         for entry in self.pinned.of_last_apply().providers() {
             let label = label(&entry.source, &entry.version);
-            context.log.text(&format!("{label}: only the state needs it; pinned by the last apply"));
+            context.log.text(&format!(
+                "{label}: only the state still needs this provider; using the version of the last apply"
+            ));
         }
         let lock = self.pinned.lock();
         self.kept.link(lock, &self.platform, &self.folder)?;
@@ -336,7 +345,7 @@ fn find_engine<'p>(context: &PhaseContext<'p>) -> Result<&'p EngineBinary> {
         Ok(binary)
     } else {
         Err(mismatch(format!(
-            "the binary of {} has another digest than recorded in the runner's configuration",
+            "the digest of the {} binary does not match the digest in the runner's configuration",
             context.order.engine
         )))
     }

@@ -34,7 +34,9 @@ impl Publisher {
             && let Some(head) = head(context)
             && let Err(error) = mark_changing(context, folder, head)
         {
-            context.log.text(&format!("plangate: readers were not told that outputs change: {error}"));
+            context.log.text(&format!(
+                "plangate: cannot mark this workspace's outputs as changing for the workspaces that read them: {error}"
+            ));
         }
     }
 
@@ -86,10 +88,12 @@ impl Publisher {
         if let Some((state, secrets)) = searched.filter(|_| context.invocation.record_format.allows(Feature::Objects))
             && let Err(error) = self.publish_objects(context, folder, state, secrets)
         {
-            context.log.text(&format!("plangate: the objects of the workspace were not published: {error}"));
+            context.log.text(&format!(
+                "plangate: the list of AWS objects that this workspace manages was not published: {error}"
+            ));
         }
         let said = attempt(context, folder, searched).unwrap_or_else(|error| {
-            format!("the outputs were not published (`plangate-install` updates the roles of a workspace): {error}")
+            format!("the outputs were not published for other workspaces (if the role is missing a permission, run `plangate-install`): {error}")
         });
         context.log.text(&format!("plangate: {said}"));
     }
@@ -106,7 +110,7 @@ impl Publisher {
         let identity = context.evidence.estate_caller.as_ref().unwrap_or(&context.order.roles.apply);
         let owned = objects::owned(&document, &self.redactions, account_of(identity), state, secrets);
         if owned.len() > MOST_OBJECTS {
-            return Err(RunnerError::gate(format!("they are more than {MOST_OBJECTS}")));
+            return Err(RunnerError::gate(format!("the workspace manages more than {MOST_OBJECTS} objects")));
         }
         write(context, folder, &objects_key(&context.order.workspace, &context.order.run), &owned)
     }
@@ -156,6 +160,6 @@ fn is_enabled(context: &PhaseContext<'_>) -> bool {
 }
 
 fn write(context: &PhaseContext<'_>, folder: &Folder, key: &str, content: &impl Serialize) -> Result<()> {
-    let bytes = serde_json::to_vec(content).map_err(|_| RunnerError::gate("the outputs cannot be written"))?;
+    let bytes = serde_json::to_vec(content).map_err(|_| RunnerError::gate("cannot serialize the outputs"))?;
     overwrite(context.cloud, Place { bucket: &context.config.exchange_bucket, key }, &bytes, &folder.scratch())
 }

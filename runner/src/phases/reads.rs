@@ -96,7 +96,7 @@ impl Reads {
                 for path in
                     instances.iter().filter_map(|one| one.local_path()).filter(|path| path.starts_with(&self.folder))
                 {
-                    let detail = format!("`{address}` has read other outputs than the order has");
+                    let detail = format!("`{address}` read outputs that plangate did not provide to this run");
                     sources.push(
                         *files.get(&path).ok_or_else(|| RunnerError::failed(FailureReason::OutputsChanged, detail))?,
                     );
@@ -131,7 +131,8 @@ impl Reads {
         match ended.missing.fields.iter().find_map(|name| Some((name, missed(name)?))) {
             Some((name, place)) => {
                 let sources = Vec::from_iter(mapped().take(5).map(|source| format!("`{}`", source.name))).join(" or ");
-                let detail = format!("{place} uses the output `{name}`, which is not among those of {sources}");
+                let detail =
+                    format!("{place} uses the output `{name}`, which is not among the published outputs of {sources}");
                 Err(RunnerError::failed(FailureReason::OutputsUnavailable, detail))
             }
             None => Ok(()),
@@ -153,23 +154,24 @@ impl Reads {
             let found =
                 context.cloud.fetch(Place { bucket: &context.config.exchange_bucket, key: &key }, HEAD_LIMIT as u64)?;
             let head = found.and_then(|found| untrusted::parse::<Head>("head", &found.bytes, HEAD_LIMIT).ok());
-            let Head { current, changing } =
-                head.ok_or_else(|| changed(format!("`{name}` has not published these outputs")))?;
+            let Head { current, changing } = head.ok_or_else(|| {
+                changed(format!("workspace `{name}` has not published the outputs that this run uses"))
+            })?;
             if current.digest != outputs_of(source)?.digest() {
                 return Err(changed(format!(
-                    "the outputs of `{name}` have changed since the plan began, by {}",
+                    "the outputs of workspace `{name}` have changed since the plan started: {} published new ones",
                     current.run
                 )));
             }
             if let Some(run) = changing.filter(|_| order.kind == Kind::Applicable) {
                 return Err(changed(format!(
-                    "{run} changes the outputs of `{name}`, and has not published the new ones; if it has ended, the next \
-                     approved full run there publishes them, also one without changes: a correction, `plangate rollback {}`, or \
-                     `/plangate accept` in a pull request",
+                    "{run} changes the outputs of workspace `{name}` and has not published the new ones. If that run has \
+                     finished, approve a full run in `{name}` to publish them, even one without changes: a fix, `plangate \
+                     rollback {}`, or `/plangate accept` in a pull request",
                     source.workspace
                 )));
             }
-            context.log.text(&format!("plangate: outputs of {name}: as {} has published them", current.run));
+            context.log.text(&format!("plangate: outputs of {name}: as published by {}", current.run));
         }
         Ok(())
     }
@@ -194,10 +196,16 @@ fn refuse_withheld<'p>(source: &Source, place_of: impl Fn(&str) -> Option<&'p st
     let (withheld, workspace) =
         (|| source.outputs.get().into_iter().flat_map(|outputs| &outputs.withheld), &source.name);
     let named = withheld().find_map(|(name, why)| {
-        Some(format!("{} uses the output `{name}` of `{workspace}`, which is withheld because {why}", place_of(name)?))
+        Some(format!(
+            "{} uses the output `{name}` of `{workspace}`, which is not shared with other workspaces because {why}",
+            place_of(name)?
+        ))
     });
     let any = all.zip(withheld().next()).map(|(place, (name, why))| {
-        format!("{place} can use any output of `{workspace}`, and `{name}` is withheld because {why}: name those that it needs")
+        format!(
+            "{place} can use any output of `{workspace}`, but `{name}` is not shared with other workspaces because \
+             {why}: refer to each output that you need by name"
+        )
     });
     named.or(any).map_or(Ok(()), |detail| Err(RunnerError::failed(FailureReason::OutputWithheld, detail)))
 }

@@ -24,7 +24,7 @@ pub(crate) fn resolve(cloud: &dyn Cloud, references: &[SecretReference], log: &m
             Some(value) => Ok((reference.variable.clone(), value.clone())),
             None => {
                 let detail =
-                    format!("the parameter `{}` does not exist, or the role may not read it", reference.parameter);
+                    format!("the Parameter Store parameter `{}` does not exist, or the workspace's role is not allowed to read it", reference.parameter);
                 Err(RunnerError::failed(FailureReason::SecretUnavailable, detail))
             }
         })

@@ -64,7 +64,7 @@ pub(crate) fn add(
     };
 
     let Some(fields) = document.trim_ascii_start().strip_prefix(b"{") else {
-        return Err(RunnerError::failed(FailureReason::PlanUnparseable, "the plan document is not a JSON object"));
+        return Err(RunnerError::failed(FailureReason::PlanUnparseable, "the plan JSON is not a JSON object"));
     };
 
     // Plan JSON has other fields, so a comma may follow each section.
@@ -103,6 +103,6 @@ pub(crate) fn add(
 
 fn section<T: Serialize + ?Sized>(name: &str, content: &T) -> Result<Vec<u8>> {
     let json = serde_json::to_string(content)
-        .map_err(|_| RunnerError::gate(format!("the section `{name}` cannot be serialized")))?;
+        .map_err(|_| RunnerError::gate(format!("cannot serialize the section `{name}` of the plan JSON")))?;
     Ok(format!("\"{name}\":{json},").into_bytes())
 }

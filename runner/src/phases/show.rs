@@ -42,7 +42,9 @@ pub(super) fn document(
     if !recordings.is_empty() {
         ended = replayed(context, prepared, plan, recordings);
         if ended.is_none() {
-            context.log.text("plangate: the recorded schemas do not suffice, so `show` starts the providers");
+            context
+                .log
+                .text("plangate: the recorded provider schemas are not sufficient, so `show` starts the providers");
         }
     }
     let ended = match ended {
@@ -51,7 +53,10 @@ pub(super) fn document(
     };
     let failed = |detail: String| Err(RunnerError::failed(FailureReason::PlanErrored, detail));
     if ended.stopped == Some(Stopped::Output) {
-        return failed(format!("the plan document exceeds {} bytes", context.config.limits.document_bytes));
+        return failed(format!(
+            "the plan JSON exceeds the size limit of {} bytes",
+            context.config.limits.document_bytes
+        ));
     }
     check_stopped(&ended, context)?;
     if ended.code == 0 { Ok(ended.kept) } else { failed(format!("`show` ended with exit code {}", ended.code)) }
@@ -73,7 +78,7 @@ pub(super) fn store_schemas(
     if replayed(context, prepared, plan, &all).is_some_and(|ended| ended.stopped.is_none() && ended.kept == document) {
         schemas.store_fresh(context, &prepared.folder);
     } else {
-        context.log.text("plangate: the recorded schemas give another document than the providers, and are not kept");
+        context.log.text("plangate: the recorded provider schemas produce different plan JSON than the providers do, so they are not cached");
     }
 }
 

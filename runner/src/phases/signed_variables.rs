@@ -28,7 +28,7 @@ impl GivenValues {
         let main = json!({ "variable": declared }).to_string();
         std::fs::create_dir(&directory)
             .and_then(|()| std::fs::write(directory.join("main.tf.json"), main))
-            .map_err(io("write the configuration for the check of variables"))?;
+            .map_err(io("write the temporary configuration that checks the variable values"))?;
         prepared.folder.hand_over(&directory)?;
         let mut engine = Engine { directory, ..prepared.engine.clone() };
         engine
@@ -44,7 +44,9 @@ impl GivenValues {
             let ended = engine.run(&arguments, Output::Keep(context.config.limits.document_bytes), context.log)?;
             check_stopped(&ended, context)?;
             if ended.code != 0 {
-                return Err(not_signed("the engine cannot read the variable files of the signed bundle".to_owned()));
+                return Err(not_signed(
+                    "OpenTofu/Terraform cannot read the variable files of the approved configuration bundle".to_owned(),
+                ));
             }
             printed = ended.kept;
         }
@@ -64,10 +66,11 @@ impl GivenValues {
         match expected.iter().find(differs) {
             None => Ok(()),
             Some((name, _)) if prepared.variables.is_secret(name) => Err(not_signed(format!(
-                "the secret of the variable `{name}` is not the one that the plan was made with"
+                "the secret for the variable `{name}` differs from the value that the plan was made with"
             ))),
             Some((name, _)) => Err(not_signed(format!(
-                "the plan file has a value for the variable `{name}` that neither the signed bundle nor the workspace gives it"
+                "the plan file has a value for the variable `{name}` that comes from neither the approved configuration \
+                 bundle nor the workspace settings"
             ))),
         }
     }

@@ -30,12 +30,15 @@ pub(super) fn check(context: &mut PhaseContext<'_>, sealed_object: Place<'_>) ->
         return Ok(());
     }
 
-    let problem =
-        format!("an apply would re-encrypt `{place}` under the workspace's KMS key, and lock its other users out");
+    let problem = format!(
+        "an apply would re-encrypt the state `{place}` under the workspace's KMS key, which would lock out \
+         everyone else who uses that state"
+    );
     if publish::head(context).is_some() {
         context.log.text(&format!("plangate: warning: {problem}"));
         return Ok(());
     }
-    let remedy = "To plan against it, use `beside` instead of `state`. To take it over, see docs/guides/migrating.md";
+    let remedy = "To only plan against that state, set `beside` (side-by-side mode) instead of `state` on the workspace. To \
+        migrate it, see docs/guides/migrating.md";
     Err(RunnerError::failed(FailureReason::PlanErrored, format!("{problem}. {remedy}")))
 }

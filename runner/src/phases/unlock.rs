@@ -66,7 +66,9 @@ pub(crate) fn apply(context: &mut PhaseContext<'_>, id: &str, order_digest: Dige
     let key = location.lock_key();
     let failure = match context.cloud.delete_same(Place { bucket: &location.bucket, key: &key }, &claimed.lock) {
         Ok(true) => None,
-        Ok(false) => Some(changed(format!("the lock {id} was replaced or released just before its removal"))),
+        Ok(false) => {
+            Some(changed(format!("the state lock {id} was replaced or released just before plangate could remove it")))
+        }
         Err(error) => Some(error),
     };
     if failure.is_none() {
@@ -80,7 +82,7 @@ pub(crate) fn apply(context: &mut PhaseContext<'_>, id: &str, order_digest: Dige
         errored_state: None,
     };
     if let Err(error) = store_result(context, order_digest, &applied) {
-        context.log.text(&format!("plangate: the result was not stored: {error}"));
+        context.log.text(&format!("plangate: the result of the apply was not stored: {error}"));
     }
     Outcome { applied: Some(applied), failure }
 }
@@ -95,13 +97,16 @@ struct Claimed {
 fn check_and_claim(context: &mut PhaseContext<'_>, id: &str) -> Result<Claimed> {
     let order = context.order;
     let Some(approved) = &order.approved else {
-        return Err(RunnerError::failed(FailureReason::OrderInvalid, "the apply order has no approved plan"));
+        return Err(RunnerError::failed(
+            FailureReason::OrderInvalid,
+            "the work order for the apply does not specify an approved plan",
+        ));
     };
     let is_signed = approvers::check_signed(context, approved)?;
     check_projection(&document(order), approved, is_signed)?;
     let lock = find_lock(context, id)?;
     if Digest::of(&lock) != approved.artifact.digest {
-        return Err(changed(format!("the lock {id} was written again since it was shown")));
+        return Err(changed(format!("the state lock {id} has been rewritten since it was shown for approval")));
     }
     // A state that has changed under this lock shows that its holder is running.
     let state = check_state(context, approved)?;
@@ -119,7 +124,10 @@ fn find_lock(context: &PhaseContext<'_>, id: &str) -> Result<Vec<u8>> {
     };
     let found = state::lock_of(&object);
     if found.id != id {
-        return Err(changed(format!("the state has the lock `{}` since {}, and not {id}", found.id, found.created)));
+        return Err(changed(format!(
+            "the state has had the lock `{}` since {}, but this run was to remove the lock {id}",
+            found.id, found.created
+        )));
     }
     Ok(object)
 }

@@ -104,7 +104,8 @@ impl Variables {
         }
         if let Some(name) = fixed.iter().find(|name| configuration.is_secret(name)) {
             let detail = format!(
-                "the variable `{name}` is a secret, and the workspace has its value in `variables` or `var_files`: set it in `secrets`"
+                "the variable `{name}` is sensitive or ephemeral, but the workspace sets it in `variables` or `var_files`, \
+                 which are not kept secret: set it in `secrets`"
             );
             return Err(RunnerError::failed(FailureReason::BundleRefused, detail));
         }

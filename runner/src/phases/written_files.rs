@@ -71,8 +71,9 @@ impl Snapshots {
             written.extend(snapshot.written().map_err(errored)?);
         }
         if written.len() > MOST_ENTRIES {
-            let detail =
-                format!("the plan wrote more than {MOST_ENTRIES} files and folders; pack them into an archive");
+            let detail = format!(
+                "the plan wrote more than {MOST_ENTRIES} files and directories, too many to carry over to the apply; pack them into an archive"
+            );
             return Err(RunnerError::failed(FailureReason::PlanErrored, detail));
         }
         let travelling = select(context, prepared, written, document)?;
@@ -107,19 +108,20 @@ fn select(
         }
         let shown = entry.area.shown(&entry.path);
         let reason = if is_private(&entry.disk)? && !is_named(&entry) {
-            "only its owner can read it, and the plan does not name it"
+            "only its owner can read it, and the plan does not refer to it"
         } else if entry.is_folder || !has_match(&entry, &credentials, context.config.limits.artifact_bytes)? {
             travelling.push(entry);
             continue;
         } else if is_named(&entry) {
             let detail = format!(
-                "the plan wrote a credential to `{shown}`, which cannot reach the apply: let each phase use its own environment"
+                "the plan wrote a credential to `{shown}`, and plangate does not carry credentials over to the apply: let \
+                 the plan and the apply each read credentials from their own environment"
             );
             return Err(RunnerError::failed(FailureReason::PlanErrored, detail));
         } else {
             "it contains a credential"
         };
-        context.log.text(&format!("plangate: the apply will not have {shown}: {reason}"));
+        context.log.text(&format!("plangate: the plan wrote {shown}, but the apply will not have it: {reason}"));
         left_behind.insert(entry.disk);
     }
     Ok(travelling)
@@ -138,7 +140,8 @@ fn credential_search(context: &PhaseContext<'_>, prepared: &Prepared) -> Result<
         texts.extend(context.invocation.credentials().get(name).map(String::as_str));
     }
     texts.retain(|text| text.len() >= SHORTEST_CREDENTIAL);
-    AhoCorasick::new(texts).map_err(|_| RunnerError::gate("the credentials are too many to search for"))
+    AhoCorasick::new(texts)
+        .map_err(|_| RunnerError::gate("there are too many credentials to search the plan's files for them"))
 }
 
 /// Searches the first `limit` bytes. A longer file is refused anyway.
@@ -164,7 +167,10 @@ pub(super) fn restore(context: &mut PhaseContext<'_>, folder: &Folder, plan: &[u
         context.log.text(&format!("plangate: restored {shown}, which was created during the plan"));
     }
     if restored.len() > LOGGED {
-        context.log.text(&format!("plangate: restored {} further files", restored.len() - LOGGED));
+        context.log.text(&format!(
+            "plangate: restored {} more files that were created during the plan",
+            restored.len() - LOGGED
+        ));
     }
     Ok(())
 }

@@ -68,7 +68,7 @@ impl KeptPackages {
         let listed = match context.cloud.list(Place { bucket, key: &folder_key(platform) }) {
             Ok(listed) => listed,
             Err(error) => {
-                context.log.text(&format!("plangate: kept providers are out of reach: {error}"));
+                context.log.text(&format!("plangate: cannot read the provider cache: {error}"));
                 return Ok(kept);
             }
         };
@@ -106,7 +106,7 @@ impl KeptPackages {
             let version = Path::new(&provider.source).join(&provider.version);
             let link = installed.join(&version).join(platform);
             if !link.exists() {
-                fs::create_dir_all(installed.join(&version)).map_err(io("create a folder for a provider"))?;
+                fs::create_dir_all(installed.join(&version)).map_err(io("create a directory for a provider"))?;
                 symlink(self.mirror.join(&version).join(platform), link).map_err(io("link a provider"))?;
                 folder.hand_over(&installed)?;
             }
@@ -131,12 +131,12 @@ impl KeptPackages {
         let verified = Package { source, version, path: package.clone(), digest: *digest };
         if context.early.is_some_and(|folder| move_early(&early_package(folder, platform, digest), &package).is_ok()) {
             self.providers.insert(provider.source.clone(), verified);
-            context.log.text(&format!("{label}: from the workspace's bucket, unpacked ahead"));
+            context.log.text(&format!("{label}: from the workspace's bucket, unpacked in advance"));
             return true;
         }
         if let Err(error) = get(context.cloud, place, object, digest, &package) {
             let _ = fs::remove_dir_all(&package);
-            context.log.text(&format!("{label}: the kept package is not used: {error}"));
+            context.log.text(&format!("{label}: the cached package is not used: {error}"));
             return false;
         }
         self.providers.insert(provider.source.clone(), verified);
@@ -147,7 +147,7 @@ impl KeptPackages {
             && age > RENEWED_AFTER_SECONDS
             && let Err(error) = context.cloud.renew(place)
         {
-            context.log.text(&format!("{label}: the kept package was not renewed: {error}"));
+            context.log.text(&format!("{label}: cannot extend the lifetime of the cached package: {error}"));
         }
         true
     }
@@ -229,7 +229,7 @@ fn get(cloud: &dyn Cloud, place: Place<'_>, object: &Listed, digest: &Digest, pa
         return Err(RunnerError::TooLarge { place: place.to_string(), limit: PACKED_BYTES });
     }
     let content = cloud.open(place)?.ok_or_else(|| RunnerError::gate(format!("`{place}` was deleted")))?;
-    fs::create_dir_all(package).map_err(io("create a folder for a provider"))?;
+    fs::create_dir_all(package).map_err(io("create a directory for a provider"))?;
     match unpack(content.take(PACKED_BYTES), package) {
         Ok(found) if found == *digest && is_native(package)? => Ok(()),
         Ok(found) if found == *digest => Err(RunnerError::gate(format!("`{place}` is for another platform"))),

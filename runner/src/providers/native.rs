@@ -14,7 +14,7 @@ const HEADER: u64 = 20;
 /// # Errors
 /// They cannot be read.
 pub(crate) fn is_native(folder: &Path) -> Result<bool> {
-    let own = header(&std::env::current_exe().map_err(io("find the runner's program"))?)?;
+    let own = header(&std::env::current_exe().map_err(io("find the runner binary"))?)?;
     for entry in fs::read_dir(folder).map_err(io("list a provider's package"))? {
         let entry = entry.map_err(io("list a provider's package"))?;
         let is_program = entry.file_name().to_string_lossy().starts_with("terraform-provider-");
@@ -27,8 +27,8 @@ pub(crate) fn is_native(folder: &Path) -> Result<bool> {
 
 fn header(program: &Path) -> Result<Vec<u8>> {
     let mut header = Vec::new();
-    let file = File::open(program).map_err(io("open a program"))?;
-    file.take(HEADER).read_to_end(&mut header).map_err(io("read a program"))?;
+    let file = File::open(program).map_err(io("open a binary"))?;
+    file.take(HEADER).read_to_end(&mut header).map_err(io("read a binary"))?;
     Ok(header)
 }
 

@@ -18,7 +18,7 @@ use crate::stop::Stop;
 /// The most files that are open at once.
 const OPEN_FILES: usize = 200;
 
-const NOT_KEPT: &str = "not kept for later runs";
+const NOT_KEPT: &str = "not cached for later runs";
 
 /// Packages that the bucket of the workspace lacks.
 pub(crate) struct NewPackages {
@@ -47,7 +47,7 @@ impl NewPackages {
         let mut files = 0;
         for installed in installed {
             let opened = if installed.bytes > UNPACKED_BYTES {
-                Err(std::io::Error::other("it is too large"))
+                Err(std::io::Error::other("the package is too large"))
             } else {
                 OpenPackage::open(&installed.package.path)
             };
@@ -108,7 +108,7 @@ impl NewPackages {
             lines.push(match stored {
                 Ok(bytes) => {
                     self.room = self.room.saturating_sub(bytes);
-                    format!("{label}: kept for later runs, {bytes} bytes in {} ms", began.elapsed().as_millis())
+                    format!("{label}: cached for later runs, {bytes} bytes in {} ms", began.elapsed().as_millis())
                 }
                 Err(error) => format!("{label}: {NOT_KEPT}: {error}"),
             });
@@ -125,7 +125,9 @@ impl NewPackages {
             .pack(file)
             .map_err(|error| RunnerError::gate(format!("the package cannot be compressed: {error}")))?;
         if bytes > self.room.min(PACKED_BYTES) {
-            return Err(RunnerError::gate(format!("{bytes} bytes are too many for the workspace's bucket")));
+            return Err(RunnerError::gate(format!(
+                "the package ({bytes} bytes) does not fit into the provider cache in the workspace's bucket"
+            )));
         }
         cloud.replace(place, LocalFile { path: &self.scratch, digest, bytes }, stop)?;
         Ok(bytes)

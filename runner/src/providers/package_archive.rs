@@ -49,7 +49,7 @@ impl OpenPackage {
                 let flags = OFlags::RDONLY | OFlags::NOFOLLOW | OFlags::NONBLOCK | OFlags::CLOEXEC;
                 let file = File::from(open(entry.path(), flags, Mode::empty())?);
                 if !file.metadata()?.is_file() || files.len() == FILES {
-                    return Err(io::Error::other("it has special files, or too many"));
+                    return Err(io::Error::other("the package has special files, or too many files"));
                 }
                 files.push((name.to_string_lossy().into_owned(), file));
             }
@@ -79,7 +79,7 @@ impl OpenPackage {
             let mut content = file.take(size);
             builder.append(&header, &mut content)?;
             if content.limit() > 0 {
-                return Err(io::Error::other("a file became shorter"));
+                return Err(io::Error::other("a file of the package became shorter while it was read"));
             }
         }
         let written = builder.into_inner()?.finish()?;
@@ -104,10 +104,10 @@ pub(crate) fn unpack(archive: impl Read, folder: &Path) -> io::Result<Digest> {
         let name = String::from_utf8_lossy(&entry.path_bytes()).into_owned();
         let is_inside = Path::new(&name).components().all(|part| matches!(part, Component::Normal(_)));
         if entry.header().entry_type() != EntryType::Regular || name.is_empty() || !is_inside {
-            return refused("it has something else than the files of a package");
+            return refused("the archive has an entry that is not a regular file inside the package");
         }
         if files.len() == FILES {
-            return refused("it has too many files");
+            return refused("the archive has too many files");
         }
         let path = folder.join(&name);
         fs::create_dir_all(path.parent().unwrap_or(folder))?;

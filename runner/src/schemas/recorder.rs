@@ -40,8 +40,8 @@ const TICK: Duration = Duration::from_millis(100);
 pub(crate) fn record(package: &Package, engine: &Engine, folder: &Folder) -> Result<Recording> {
     let program = program(package)?;
     let home = folder.out().join(package.digest.hex());
-    fs::create_dir(&home).map_err(io("create a folder for a provider"))?;
-    let opened = File::open(&home).map_err(io("open the folder of a provider"))?;
+    fs::create_dir(&home).map_err(io("create a directory for a provider"))?;
+    let opened = File::open(&home).map_err(io("open the directory of a provider"))?;
     folder.hand_over(&home)?;
 
     let mut command = Command::new(program);
@@ -58,7 +58,7 @@ pub(crate) fn record(package: &Package, engine: &Engine, folder: &Folder) -> Res
     let recorded = runtime.block_on(async {
         tokio::select! {
             recorded = converse(provider.stdout.take(), &short_home) => recorded,
-            () = tokio::time::sleep(PATIENCE) => Err(RunnerError::gate("the provider did not answer in time")),
+            () = tokio::time::sleep(PATIENCE) => Err(RunnerError::gate("the provider did not respond in time")),
             () = stopped(engine) => Err(RunnerError::gate("the task was stopped")),
         }
     });
@@ -87,8 +87,9 @@ fn program(package: &Package) -> Result<PathBuf> {
             programs.push(entry.path());
         }
     }
-    let [program] = <[PathBuf; 1]>::try_from(programs)
-        .map_err(|_| RunnerError::gate("its package does not have exactly one program"))?;
+    let [program] = <[PathBuf; 1]>::try_from(programs).map_err(|_| {
+        RunnerError::gate("the provider's package does not have exactly one `terraform-provider-*` binary")
+    })?;
     Ok(program)
 }
 
@@ -163,7 +164,7 @@ async fn call(client: SendRequest<Bytes>, path: &str) -> Result<Option<Bytes>> {
             body.flow_control().release_capacity(piece.len()).map_err(broken)?;
             answer.extend_from_slice(&piece);
             if answer.len() as u64 > BYTES {
-                return Err(RunnerError::gate(format!("its schema has more than {BYTES} bytes")));
+                return Err(RunnerError::gate(format!("the provider's schema exceeds {BYTES} bytes")));
             }
         }
         status = body.trailers().await.map_err(broken)?.as_ref().and_then(grpc_status);
@@ -171,7 +172,7 @@ async fn call(client: SendRequest<Bytes>, path: &str) -> Result<Option<Bytes>> {
     match status {
         Some(0) => Ok(Some(answer.into())),
         Some(12) => Ok(None), // UNIMPLEMENTED
-        _ => Err(RunnerError::gate(format!("the provider answered `{path}` with an error"))),
+        _ => Err(RunnerError::gate(format!("the provider returned an error for `{path}`"))),
     }
 }
 
@@ -181,7 +182,7 @@ fn grpc_status(headers: &HeaderMap) -> Option<u8> {
 
 /// The error itself can have a text of the provider.
 fn broken(_: h2::Error) -> RunnerError {
-    RunnerError::gate("the connection to the provider broke")
+    RunnerError::gate("the connection to the provider was lost")
 }
 
 #[cfg(test)]

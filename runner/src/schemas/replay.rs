@@ -58,7 +58,9 @@ pub(crate) fn during<T>(recordings: &Recordings, work: impl FnOnce((OsString, Os
 /// A socket in Linux's abstract namespace, and its name. It has no file that could be replaced, and no path that could be too long.
 fn listen() -> Result<(String, tokio::net::UnixListener)> {
     let mut random = [0; 32];
-    SystemRandom::new().fill(&mut random).map_err(|_| RunnerError::gate("there are no random numbers"))?;
+    SystemRandom::new()
+        .fill(&mut random)
+        .map_err(|_| RunnerError::gate("the system's random number generator failed"))?;
     let name = format!("plangate-{}", Digest::from_raw(random).hex());
     let listener = SocketAddr::from_abstract_name(&name).and_then(|address| {
         let listener = UnixListener::bind_addr(&address)?;

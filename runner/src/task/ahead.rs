@@ -42,7 +42,10 @@ impl Waiting<'_> {
     /// # Errors
     /// It is not known whether it has.
     pub(super) fn wait(self, ahead: &Ahead, early: Option<&Folder>, log: &mut Log) -> Result<bool> {
-        log.text(&format!("plangate: started ahead; waits up to {} s for the signed order", ahead.wait.as_secs()));
+        log.text(&format!(
+            "plangate: the apply task started early, and waits up to {} s for its signed work order",
+            ahead.wait.as_secs()
+        ));
         let handover = self.handover();
         std::thread::scope(|scope| {
             let fetching = early.map(|folder| scope.spawn(move || self.fetch_providers(folder)));
@@ -58,9 +61,13 @@ impl Waiting<'_> {
                     false
                 }
             };
-            log.text(if is_taken { "plangate: took the order" } else { "plangate: ends without an order" });
+            log.text(if is_taken {
+                "plangate: received the work order"
+            } else {
+                "plangate: exiting without a work order"
+            });
             if let Some(Ok(Err(error))) = fetching.map(|fetching| fetching.join()) {
-                log.text(&format!("plangate: providers wait for the order: {error}"));
+                log.text(&format!("plangate: cannot prefetch the providers, so they are installed after the work order arrives: {error}"));
             }
             Ok(is_taken)
         })
@@ -74,7 +81,7 @@ impl Waiting<'_> {
         let until = Instant::now() + ahead.wait;
         for look in 0.. {
             if look % HANDOVER_EVERY == 0 && exists(&self.handover()) {
-                return Err("this task is not needed any more".to_owned());
+                return Err("this task is no longer needed".to_owned());
             }
             if look % HEARTBEAT_EVERY == 0 {
                 // Without heartbeats, the sweeper could not dismiss this task.
@@ -98,7 +105,7 @@ impl Waiting<'_> {
             }
             std::thread::sleep(PAUSE);
         }
-        Err("no order came in time".to_owned())
+        Err("no work order arrived in time".to_owned())
     }
 
     /// Unpacks the providers of the plan's lock file. The order of a plan has no signature, so the apply uses a package only if the approved lock

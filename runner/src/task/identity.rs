@@ -19,11 +19,11 @@ use crate::error::{Result, RunnerError};
 pub(crate) fn check(caller: &str, role: &str, workspace: &WorkspaceId, phase: Phase) -> Result<()> {
     let name = role_of_session(caller).unwrap_or_default();
     let detail = if !is_session_of(caller, role) {
-        format!("the task runs as `{caller}`, and the order requires `{role}`")
+        format!("the runner task runs as `{caller}`, but its work order requires the role `{role}`")
     } else if workspaces(name).next().is_some() && workspaces(name).all(|named| named != *workspace) {
         format!("the role `{role}` does not belong to the workspace {workspace}")
     } else if phase == Phase::Plan && name.ends_with(&format!("{workspace}-{}", Phase::Apply)) {
-        format!("the role `{role}` is for applies")
+        format!("the role `{role}` is an apply role, and cannot be used for a plan")
     } else {
         return Ok(());
     };

@@ -21,7 +21,9 @@ pub(crate) fn find_key(
     let value = parameter.map_or_else(|| read(cloud, invocation), Ok);
     let key = value.and_then(|value| value.map(|value| key_of(&value, invocation.phase)).transpose());
     key.unwrap_or_else(|error| {
-        log.text(&format!("plangate: it is unknown which key signs the receipt: {error}"));
+        log.text(&format!(
+            "plangate: cannot determine the KMS key that signs the runner's receipt (its report of the phase): {error}"
+        ));
         None
     })
 }
@@ -36,7 +38,9 @@ fn read(cloud: &dyn Cloud, invocation: &Invocation) -> Result<Option<String>> {
 fn key_of(value: &str, phase: Phase) -> Result<String> {
     let keys = serde_json::from_str::<ReceiptKeys>(value).ok();
     let last = keys.and_then(|keys| keys.of(phase).next_back().map(|key| key.arn.clone()));
-    last.ok_or_else(|| RunnerError::gate(format!("the workspace's `receipt-keys` have no key for the {phase}")))
+    last.ok_or_else(|| {
+        RunnerError::gate(format!("the workspace's `receipt-keys` parameter has no key for the {phase} phase"))
+    })
 }
 
 /// Signs the bytes of a receipt. Without KMS, the receipt has no signature, because the control plane needs it anyway.
@@ -44,7 +48,7 @@ pub(crate) fn sign(cloud: &dyn Cloud, key: &str, receipt: &[u8], log: &mut Log) 
     match cloud.sign(key, &Digest::of(receipt)) {
         Ok(signature) => Some(signature),
         Err(error) => {
-            log.text(&format!("plangate: the receipt is not signed: {error}"));
+            log.text(&format!("plangate: cannot sign the runner's receipt (its report of the phase): {error}"));
             None
         }
     }

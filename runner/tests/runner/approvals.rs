@@ -284,7 +284,7 @@ fn a_plan_of_something_else_than_the_signed_configuration_is_not_applied() {
                 let other = MODULE.replace("command = var.command", "command = \"echo mine\"");
                 bundle(stage, &other, VALUES);
             },
-            "another configuration: `shop/main.tf` differs",
+            "a different configuration: `shop/main.tf` differs",
         ),
         (
             |stage| stage.order["variables"] = json!({"announce": {"command": "echo mine"}}),
@@ -296,7 +296,7 @@ fn a_plan_of_something_else_than_the_signed_configuration_is_not_applied() {
                 stage.memory.parameters.lock().unwrap().insert(format!("/plangate/{WS}/other"), "another".to_owned());
                 stage.order["secrets"][0]["parameter"] = json!(format!("/plangate/{WS}/other"));
             },
-            "the secret of the variable `password`",
+            "the secret for the variable `password`",
         ),
     ];
     for (forge, expected) in cases {

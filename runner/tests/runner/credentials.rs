@@ -209,7 +209,11 @@ fn a_secret_that_an_apply_copies_into_the_state_is_hidden_in_later_plans() {
         });
         assert_eq!(applying.run().failure, None);
     });
-    assert!(applying.printed().contains("the state has a secret of the environment"), "{}", applying.printed());
+    assert!(
+        applying.printed().contains("the state contains a secret from the workspace's `environment`"),
+        "{}",
+        applying.printed()
+    );
     let kept = applying.memory.get(SEALED, COPIES_KEY).unwrap().bytes;
     assert_eq!(kept, br#"["token-of-apply"]"#, "plans get no secret that the state lacks");
 

@@ -100,12 +100,12 @@ fn a_provider_is_downloaded_once() {
         log.contains("provider registry.terraform.io/acme/sample 1.0.0: from its registry, 9 bytes unpacked"),
         "{log}"
     );
-    assert!(log.contains("provider registry.terraform.io/acme/sample 1.0.0: kept for later runs, "), "{log}");
+    assert!(log.contains("provider registry.terraform.io/acme/sample 1.0.0: cached for later runs, "), "{log}");
     plan_again(&stage);
     assert_eq!(asked(&stage), 1);
     let log = stage.printed().split_off(log.len());
     assert!(log.contains("provider registry.terraform.io/acme/sample 1.0.0: from the workspace's bucket, "), "{log}");
-    assert!(!log.contains("kept for later runs"), "{log}");
+    assert!(!log.contains("cached for later runs"), "{log}");
 }
 
 #[test]
@@ -157,7 +157,7 @@ fn a_waiting_task_unpacks_providers_and_uses_only_those_of_the_approved_lock_fil
         stage.engine("version.json", json!({"terraform_version": "9.9.9", "platform": platform}).to_string());
         stage.send_order();
         assert_eq!(stage.run_ahead("600").unwrap().failure, None);
-        assert_eq!((stage.printed().contains("unpacked ahead"), asked(&stage)), (is_used, usize::from(!is_used)));
+        assert_eq!((stage.printed().contains("unpacked in advance"), asked(&stage)), (is_used, usize::from(!is_used)));
     }
 }
 
@@ -173,7 +173,7 @@ fn a_wrong_package_is_never_used_and_the_next_plan_replaces_it() {
         assert_eq!(asked(&stage), number + 2);
         assert_eq!(stage.memory.get(SEALED, &key()).unwrap().bytes, good);
     }
-    assert!(stage.printed().contains("the kept package is not used: "), "{}", stage.printed());
+    assert!(stage.printed().contains("the cached package is not used: "), "{}", stage.printed());
 }
 
 #[test]
@@ -197,9 +197,9 @@ fn a_provider_that_the_lock_file_does_not_name_is_refused_and_not_kept() {
 #[test]
 fn without_rights_or_with_a_broken_bucket_runs_go_on_with_the_registry() {
     for (call, told) in [
-        ("list", "kept providers are out of reach: "),
-        ("open", "providers are not kept for later runs: "),
-        ("replace", "not kept for later runs: "),
+        ("list", "cannot read the provider cache: "),
+        ("open", "providers are not cached for later runs: "),
+        ("replace", "not cached for later runs: "),
     ] {
         let stage = planning();
         stage.memory.break_after(call, "providers/", 0);
@@ -231,7 +231,7 @@ fn a_full_bucket_takes_no_more_packages() {
     }
     assert_eq!(stage.run().failure, None);
     assert_eq!(stage.memory.get(SEALED, &key()).map(|version| version.id), None);
-    assert!(stage.printed().contains("too many for the workspace's bucket"), "{}", stage.printed());
+    assert!(stage.printed().contains("does not fit into the provider cache"), "{}", stage.printed());
 }
 
 #[test]

@@ -78,14 +78,17 @@ fn only_the_stored_lock_file_pins_a_provider_of_the_state() {
 
     program.stage.bundle(&[WITHOUT, ("required.tf", REQUIRED), (LOCK_FILE_NAME, "")]);
     program.another_run("run-00000000000000000000000002");
-    assert!(refusal(program.plan()).contains("the lock file lacks"), "the configuration's providers need the bundle's");
+    assert!(
+        refusal(program.plan()).contains("the lock file is missing the provider"),
+        "the configuration's providers need the bundle's"
+    );
 
     // The plan has seen another file than the apply.
     program.stage.bundle(&[WITHOUT]);
     program.memory().put(SEALED, APPLIED_LOCK_KEY, stored.replace("[\n", "[\"zh:00\",\n").as_bytes(), None);
     let planned = program.plan_run(3);
     program.memory().put(SEALED, APPLIED_LOCK_KEY, stored.as_bytes(), None);
-    assert!(refusal(program.apply(&planned)).contains("other providers"));
+    assert!(refusal(program.apply(&planned)).contains("differ between the plan and the record of the last apply"));
 
     // An entry without a hash pins nothing, although only the state needs it.
     let without_hash = format!("provider \"{PRIVATE_SOURCE}\" {{\n  version = \"0.1.0\"\n}}\n");

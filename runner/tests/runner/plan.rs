@@ -327,14 +327,20 @@ fn a_secret_variable_gets_its_value_from_nothing_but_the_secrets() {
         detail
     };
     let detail = refused(&[], |stage| stage.order["variables"] = json!({"key": "x"}));
-    assert!(detail.contains("the variable `key` is a secret") && detail.contains("set it in `secrets`"), "{detail}");
+    assert!(
+        detail.contains("the variable `key` is sensitive or ephemeral") && detail.contains("set it in `secrets`"),
+        "{detail}"
+    );
     refused(&[("a.tfvars", "key = 1\n")], |stage| stage.order["var_files"] = json!(["./a.tfvars"]));
     for path in ["../a.tfvars", "b.tfvars", "folder"] {
         let mut stage = Stage::planning();
         stage.bundle(&[("main.tf", variable), ("folder/x", "")]);
         stage.order["var_files"] = json!([path]);
         let (_, detail) = stage.fails();
-        assert!(detail.contains(&format!("reads variables from `{path}`, which is not in the bundle")), "{detail}");
+        assert!(
+            detail.contains(&format!("reads variables from `{path}`, which is not in the uploaded configuration")),
+            "{detail}"
+        );
     }
 }
 

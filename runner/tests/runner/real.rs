@@ -412,7 +412,7 @@ fn an_engine_workspace_uses_exactly_the_state_and_the_lock_of_the_order() {
         "output \"name\" {\n  value = terraform.workspace\n}\nresource \"terraform_data\" \"x\" {}\n",
     )]);
     let failure = program.plan().failure.unwrap();
-    assert!(failure.detail.contains("`test` has no state yet"), "{}", failure.detail);
+    assert!(failure.detail.contains("`test` (`engine_workspace`) has no state yet"), "{}", failure.detail);
 
     program.another_run("run-00000000000000000000000030");
     let empty = br#"{"version":4,"terraform_version":"1.0.0","serial":1,"lineage":"f","outputs":{},"resources":[]}"#;

@@ -66,13 +66,16 @@ fn a_workspace_without_keys_does_not_ask_kms() {
 fn a_receipt_without_a_signature_is_better_than_none_and_the_log_says_why() {
     type Change = fn(&Stage);
     let cases: [(&str, Change); 3] = [
-        ("the receipt is not signed: gate-error: sign of `key/plan`", |stage| {
+        ("cannot sign the runner's receipt (its report of the phase): gate-error: sign of `key/plan`", |stage| {
             stage.memory.break_after("sign", "key/plan", 0)
         }),
-        ("it is unknown which key signs the receipt: gate-error: the workspace's `receipt-keys`", |stage| {
-            stage.memory.parameters.lock().unwrap().insert(parameter(), "{}".to_owned());
-        }),
-        ("it is unknown which key signs the receipt: gate-error: parameters of", |stage| {
+        (
+            "key that signs the runner's receipt (its report of the phase): gate-error: the workspace's `receipt-keys`",
+            |stage| {
+                stage.memory.parameters.lock().unwrap().insert(parameter(), "{}".to_owned());
+            },
+        ),
+        ("key that signs the runner's receipt (its report of the phase): gate-error: parameters of", |stage| {
             stage.memory.break_after("parameters", &parameter(), 0);
         }),
     ];

@@ -181,7 +181,7 @@ fn a_schema_that_depends_on_the_environment_is_not_kept() {
     workspace.lock = script_provider(workspace.mirror.dir(), PRIVATE_SOURCE, &script);
     let planned = workspace.plan(1);
     workspace.program.apply_well(&planned);
-    assert!(workspace.program.log("apply").contains("give another document than the providers"));
+    assert!(workspace.program.log("apply").contains("produce different plan JSON than the providers"));
     assert_eq!(workspace.recordings(), Vec::<String>::new());
 }
 

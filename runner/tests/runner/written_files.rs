@@ -49,7 +49,7 @@ fn temporary_files_reach_the_apply_without_scratch_files_and_credentials() {
     let planned = program.plan_run(1);
     let expected = ["tmp/a.zip", "tmp/empty/", "tmp/named/", "tmp/named/c", "tmpdir/b"];
     assert_eq!(members(&program, &planned.artifact.key), expected);
-    assert!(program.log("plan").contains("will not have /tmp/login: it contains a credential"));
+    assert!(program.log("plan").contains("/tmp/login, but the apply will not have it: it contains a credential"));
 
     let temporary = program.stage.temporary_folder();
     program.stage.engine("apply", format!("cd {}; cat a.zip named/c $TMPDIR/b > empty/seen", temporary.display()));

@@ -46,7 +46,7 @@ fn the_initialised_backend_must_say_exactly_what_the_order_says() {
     for (setting, change) in changes {
         assert_eq!(
             detail(Some(&initialised(change))),
-            format!("these backend settings differ from those of the workspace: {setting}")
+            format!("`init` used backend settings that differ from the workspace's: {setting}")
         );
     }
     detail(Some(&initialised(|r| r["backend"]["type"] = "local".into())));
