@@ -17,9 +17,10 @@ fn lock_command(engine: Option<Dialect>) -> String {
 /// What to do about the link at `path`. `.terraformignore` has no effect on what the engine or Terragrunt has fetched.
 fn link_advice(path: &str) -> &'static str {
     if path.starts_with(".terraform/modules/") || path.split('/').any(|name| name == ".terragrunt-cache") {
-        "outside of its remote module; use a version of the module without this link, or copy the module into the repository and remove the link there"
+        "outside its remote module; use a version of the module without this link, or copy the module into the \
+         repository and remove the link there"
     } else {
-        "outside of the repository; name it in `.terraformignore`, or replace it by what it leads to"
+        "outside the repository; list the link in `.terraformignore`, or replace it with a copy of its target"
     }
 }
 
@@ -29,13 +30,15 @@ fn link_advice(path: &str) -> &'static str {
 #[non_exhaustive]
 pub enum BundleError {
     /// An absolute path, or one with `..`, in an archive.
-    #[error("the path `{path}` leaves the bundle; build the bundle with `plangate bundle`")]
+    #[error("the path `{path}` points outside the configuration bundle; build the bundle with `plangate bundle`")]
     PathEscapes {
         /// The path, escaped for printing.
         path: String,
     },
     /// A name that is not UTF-8, holds a control character, or has an empty or `.` component.
-    #[error("the name `{path}` cannot stand in a bundle; rename it to printable UTF-8 without control characters")]
+    #[error(
+        "the file name `{path}` is not allowed in a configuration bundle; rename it to printable UTF-8 without control characters"
+    )]
     NameInvalid {
         /// The name, escaped for printing.
         path: String,
@@ -49,7 +52,7 @@ pub enum BundleError {
         limit: usize,
     },
     /// The same path twice, or a file where another entry needs a folder.
-    #[error("the archive names `{path}` more than once; build the bundle with `plangate bundle`")]
+    #[error("the configuration bundle contains `{path}` more than once; build the bundle with `plangate bundle`")]
     DuplicateEntry {
         /// The path.
         path: String,
@@ -64,7 +67,8 @@ pub enum BundleError {
     },
     /// More bytes in files than allowed.
     #[error(
-        "the bundle exceeds {} MB; the largest file is `{largest}` with {} MB: name what the configuration does not need in `.terraformignore`",
+        "the configuration bundle exceeds {} MB; the largest file is `{largest}` with {} MB: list what the \
+         configuration does not need in `.terraformignore`",
         .limit >> 20, .bytes >> 20
     )]
     FilesTooLarge {
@@ -77,7 +81,8 @@ pub enum BundleError {
     },
     /// More files, links and folders than allowed.
     #[error(
-        "more than {limit} files and folders, with {largest}: name what the configuration does not need in `.terraformignore`"
+        "the configuration bundle has more than {limit} files and directories, with {largest}: list what the \
+         configuration does not need in `.terraformignore`"
     )]
     TooManyFiles {
         /// The folders with the most of them.
@@ -86,7 +91,7 @@ pub enum BundleError {
         limit: usize,
     },
     /// A link whose target is absolute or outside of the folder, or an entry below a link.
-    #[error("the link `{path}` leads to `{target}`, {}", link_advice(path))]
+    #[error("the symbolic link `{path}` points to `{target}`, {}", link_advice(path))]
     LinkEscapes {
         /// The link.
         path: String,
@@ -94,7 +99,10 @@ pub enum BundleError {
         target: String,
     },
     /// A link that leads to nothing in the bundle, or to or through another link.
-    #[error("the link `{path}` leads to `{target}`, which is not a file or folder of the bundle; correct the link")]
+    #[error(
+        "the symbolic link `{path}` points to `{target}`, which is not a file or directory in the configuration \
+         bundle; correct the link"
+    )]
     LinkUnresolved {
         /// The link.
         path: String,
@@ -102,7 +110,9 @@ pub enum BundleError {
         target: String,
     },
     /// A device, a pipe, a socket, a hard link or another kind of entry that a bundle never has.
-    #[error("`{path}` is a {kind}; a bundle holds only files, folders and symbolic links: remove it")]
+    #[error(
+        "`{path}` is a {kind}; a configuration bundle can contain only files, directories and symbolic links: remove it"
+    )]
     SpecialFile {
         /// The path.
         path: String,
@@ -110,7 +120,7 @@ pub enum BundleError {
         kind: &'static str,
     },
     /// The archive's bytes are not those that the digest names (`R4`).
-    #[error("the bundle's digest is {found} where {expected} was expected; upload and propose again")]
+    #[error("the configuration bundle's digest is {found}, but {expected} was expected; upload and propose again")]
     DigestMismatch {
         /// The digest that was asked for.
         expected: Digest,
@@ -118,7 +128,7 @@ pub enum BundleError {
         found: Digest,
     },
     /// The archive is cut short or is no zstd tar.
-    #[error("the bundle is damaged ({detail}); build and upload it again")]
+    #[error("the configuration bundle is damaged ({detail}); build and upload it again")]
     Damaged {
         /// What was found, without content.
         detail: String,
@@ -133,7 +143,8 @@ pub enum BundleError {
     },
     /// A proposal gives the value of a variable that the configuration declares as a secret.
     #[error(
-        "the variable `{variable}` is a secret, and a bundle is not kept secret: set it in the `secrets` of the workspace"
+        "the variable `{variable}` is sensitive or ephemeral, and the uploaded configuration is not kept secret: \
+         set its value in the workspace's `secrets`"
     )]
     ValueIsSecret {
         /// The variable.
@@ -141,7 +152,9 @@ pub enum BundleError {
     },
     /// A variable file that the workspace names is not there, or cannot be in a bundle.
     #[error(
-        "the workspace reads variables from `{path}`, which is not in the bundle; the path is relative to the proposed folder. Without the permission to read the workspace, name the file under `include` in `plangate.yaml`"
+        "the workspace reads variables from `{path}`, which is not in the uploaded configuration; the path is \
+         relative to the proposed directory. If you are not allowed to read the workspace's settings, list the \
+         file under `include` in `plangate.yaml`"
     )]
     VariableFileMissing {
         /// The path, as the workspace names it.
@@ -149,7 +162,8 @@ pub enum BundleError {
     },
     /// A variable file that the settings of the repository name for a folder is not there.
     #[error(
-        "`plangate.yaml` names the variable file `{path}` for the folder `{folder}`, which the repository does not have; the path is relative to the folder"
+        "`plangate.yaml` lists the variable file `{path}` for the directory `{folder}`, but the repository has no \
+         such file; the path is relative to that directory"
     )]
     AssignedFileMissing {
         /// The path, as the settings name it.
@@ -158,20 +172,25 @@ pub enum BundleError {
         folder: String,
     },
     /// The settings of the repository include what is not there, or what a bundle cannot have.
-    #[error("`plangate.yaml` includes `{path}`, which is not in the repository, or which a bundle cannot have")]
+    #[error(
+        "`plangate.yaml` lists `{path}` under `include`, but that path is not in the repository, or cannot be part \
+         of a configuration bundle"
+    )]
     IncludeMissing {
         /// The path.
         path: String,
     },
     /// No configuration file for the engine at the top of the folder.
-    #[error("the folder holds no configuration ({expected}) at its top; name the folder that does")]
+    #[error(
+        "the directory has no configuration files ({expected}) at its top level; specify the directory of the root module"
+    )]
     Empty {
         /// The file endings that were looked for.
         expected: &'static str,
     },
     /// A workspace of Terraform gets a folder for OpenTofu.
     #[error(
-        "the folder has only `.tofu` files, which Terraform does not read: rename them to `.tf`, or use a workspace with OpenTofu"
+        "the directory has only `.tofu` files, which Terraform does not read: rename them to `.tf`, or use a workspace with OpenTofu"
     )]
     OnlyTofuFiles,
     /// The environment would change the plan by hand, and the runner would not get that.
@@ -205,14 +224,17 @@ pub enum BundleError {
         what: String,
     },
     /// The plan would lack a part of the configuration.
-    #[error("the engine loads `{path}`, but `.terraformignore` excludes it: add the line `!{}` there, or take the file out of git", path.rsplit('/').next().unwrap_or(path))]
+    #[error("OpenTofu/Terraform loads `{path}`, but `.terraformignore` excludes it from the upload: add the line `!{}` \
+        there, or remove the file from git", path.rsplit('/').next().unwrap_or(path))]
     ConfigurationExcluded {
         /// The file.
         path: String,
     },
     /// With the files that it reads, the folder would lose the name that 0.2 gave it.
     #[error(
-        "the configuration reads its absolute path and files around it, but the workspace keeps the paths of 0.2, in which the folder stands alone as `source`: an administrator has to set `top_folder` (docs/guides/repositories.md#paths)"
+        "the configuration reads its own absolute path and files outside its directory, but the workspace still \
+         uses the layout of plangate 0.2, in which the directory is unpacked alone under the name `source`: an \
+         administrator must set the workspace's `top_folder` (docs/guides/repositories.md#paths)"
     )]
     PathWouldChange,
     /// The configuration needs a part of the repository that this clone lacks.
@@ -225,7 +247,8 @@ pub enum BundleError {
     },
     /// A file that the configuration can read is only a pointer of Git LFS.
     #[error(
-        "`{path}` is a pointer of Git LFS, and not the file: run `git lfs install` and `git lfs pull`, or set `lfs: true` in the step with `actions/checkout`"
+        "`{path}` is a Git LFS pointer instead of the real file: run `git lfs install` and `git lfs pull`, or set \
+         `lfs: true` in the step with `actions/checkout`"
     )]
     LfsPointer {
         /// The file.
@@ -233,7 +256,8 @@ pub enum BundleError {
     },
     /// A file that the configuration can read is encrypted.
     #[error(
-        "`{path}` is locked by git-crypt: run `git-crypt unlock`, which puts its plain text into bundles, or move its values to `secrets` of the workspace"
+        "`{path}` is locked by git-crypt: run `git-crypt unlock`, after which its plain text is uploaded with the \
+         configuration, or move its values to the workspace's `secrets`"
     )]
     LockedByGitCrypt {
         /// The file.
@@ -241,7 +265,8 @@ pub enum BundleError {
     },
     /// The folder of a local module does not exist, and git ignores it.
     #[error(
-        "module `{module}` needs the folder `{folder}`, which does not exist and which git ignores: run the step that fetches it, such as `make`, before plangate"
+        "module `{module}` needs the directory `{folder}`, which does not exist and which git ignores: run the \
+         step that fetches it, such as `make`, before plangate"
     )]
     ModuleNotFetched {
         /// The module's path in the configuration.
@@ -258,7 +283,7 @@ pub enum BundleError {
         similar: Option<String>,
     },
     /// The engine could not complete the lock file.
-    #[error("the lock file cannot be completed: {detail}")]
+    #[error("cannot add the missing providers or hashes to the lock file: {detail}")]
     LockFailed {
         /// The engine's error.
         detail: String,
@@ -275,7 +300,7 @@ pub enum BundleError {
     },
     /// An override file carries a `backend`, `cloud` or `state_store` block.
     #[error(
-        "the override file `{path}` carries a `{block}` block; the state's place belongs to the workspace: remove the block"
+        "the override file `{path}` has a `{block}` block, but the workspace determines where the state is stored: remove the block"
     )]
     BackendInOverride {
         /// The file.
@@ -284,21 +309,27 @@ pub enum BundleError {
         block: &'static str,
     },
     /// An override file that an engine would read after the one that sets the backend, or in its place.
-    #[error("the override file `{path}` sorts behind the gate's own: rename it")]
+    #[error(
+        "the override file `{path}` sorts after the override file in which plangate sets the backend: rename it so \
+         that it sorts earlier"
+    )]
     OverrideBehind {
         /// The file.
         path: String,
     },
     /// OpenTofu would encrypt its plan files, which the gate has to read.
     #[error(
-        "`{path}` encrypts plan files: remove the block `plan` of `encryption`; the gate encrypts them by the workspace's key"
+        "`{path}` encrypts plan files, which plangate must be able to read: remove the `plan` block from \
+         `encryption`; plangate encrypts plan files with the workspace's KMS key"
     )]
     PlanEncrypted {
         /// The file.
         path: String,
     },
     /// A configuration or lock file does not parse.
-    #[error("`{path}` cannot be read as configuration: {detail}; correct it (`validate` of your engine shows more)")]
+    #[error(
+        "`{path}` cannot be read as configuration: {detail}; correct it (`tofu validate` or `terraform validate` shows more)"
+    )]
     ConfigurationUnparseable {
         /// The file.
         path: String,
@@ -317,7 +348,8 @@ pub enum BundleError {
     },
     /// A module's source is absolute or lies outside of the folder or of its package.
     #[error(
-        "module `{module}` in `{path}` has a source outside of the repository; its top is the nearest folder above with `.git` or `plangate.yaml`, otherwise the current folder"
+        "module `{module}` in `{path}` has a source outside the repository; the repository root is the nearest \
+         parent directory with `.git` or `plangate.yaml`, or else the current directory"
     )]
     ModulePathEscapes {
         /// The module's path in the configuration.
@@ -326,7 +358,7 @@ pub enum BundleError {
         path: String,
     },
     /// More module calls than allowed, or modules that call each other in a circle.
-    #[error("more than {limit} module calls; look for modules that call each other in a circle")]
+    #[error("the configuration has more than {limit} module calls; look for modules that call each other in a cycle")]
     TooManyModules {
         /// The most that is allowed.
         limit: usize,

@@ -164,7 +164,7 @@ impl<'a> Parser<'a> {
     /// Runs `read` one nesting level deeper.
     fn descend<T>(&mut self, ignores_newlines: bool, read: impl FnOnce(&mut Self) -> ParseResult<T>) -> ParseResult<T> {
         if self.depth >= MAX_NESTING_LEVELS {
-            return self.fail("at most 128 levels inside each other");
+            return self.fail("at most 128 levels of nesting");
         }
 
         let outer = *self;
@@ -512,7 +512,7 @@ impl Parser<'_> {
     fn assemble_template(&self, tokens: Vec<TemplateToken>) -> ParseResult<Expression> {
         match assemble(&mut tokens.into_iter()) {
             Some((whole, None)) => Ok(whole),
-            _ => self.fail("one end for each `%{ if }` and `%{ for }`"),
+            _ => self.fail("a matching `%{ endif }` or `%{ endfor }` for each `%{ if }` and `%{ for }`"),
         }
     }
 
@@ -629,6 +629,6 @@ impl Parser<'_> {
         };
 
         let character = u32::from_str_radix(self.decode_utf8(digits)?, 16).ok().and_then(char::from_u32);
-        character.map_or_else(|| self.fail("a known escape behind `\\`"), Ok)
+        character.map_or_else(|| self.fail("a valid escape sequence after `\\`"), Ok)
     }
 }

@@ -98,7 +98,8 @@ pub(crate) fn remove_env_settings(
         let Some(setting) = name.strip_prefix("TG_").or_else(|| name.strip_prefix("TERRAGRUNT_")) else { continue };
         if FORBIDDEN_SETTINGS.contains(&setting) && environment.get(&name) != EnvValue::Inherited(String::new()) {
             return Err(BundleError::unit(format!(
-                "`{name}` changes the unit, and a bundle has only what the repository says: unset it"
+                "the environment variable `{name}` changes the Terragrunt unit, but the uploaded configuration must come \
+                 from the repository alone: unset it"
             )));
         }
         // Other settings could create the old backend, or run more units.
@@ -112,7 +113,7 @@ pub(crate) fn remove_env_settings(
 pub(crate) fn run(command: &mut Command) -> Result<Output, BundleError> {
     command.output().map_err(|error| match error.kind() {
         io::ErrorKind::NotFound => BundleError::unit(
-            "the folder is a Terragrunt unit, and `terragrunt` was not found: install 1.0 or later, or set PLANGATE_TERRAGRUNT",
+            "the directory is a Terragrunt unit, but `terragrunt` was not found: install 1.0 or later, or set PLANGATE_TERRAGRUNT",
         ),
         _ => BundleError::io("start", command.get_program())(error),
     })
@@ -122,7 +123,8 @@ pub(crate) fn run(command: &mut Command) -> Result<Output, BundleError> {
 pub(crate) fn render_error(unit: &TerragruntUnit, output: &Output, name: &str) -> BundleError {
     let cause = safe_error_summary(unit, &String::from_utf8_lossy(&output.stderr)).map(|cause| format!(" ({cause})"));
     BundleError::unit(format!(
-        "Terragrunt has not rendered the unit{}. Its error can quote secrets, so it is not shown: run `terragrunt {name}` in `{}` to see it",
+        "Terragrunt could not render the unit{}. Its error can quote secrets, so it is not shown: run `terragrunt \
+         {name}` in `{}` to see it",
         cause.unwrap_or_default(),
         if unit.directory().is_empty() { "." } else { unit.directory() }
     ))
@@ -148,9 +150,9 @@ fn safe_error_summary(unit: &TerragruntUnit, printed: &str) -> Option<String> {
 
     let known = [
         ("downloading source url", "it cannot download the `source`"),
-        ("not compatible with the version constraint", "its version does not fit `terragrunt_version_constraint`"),
+        ("not compatible with the version constraint", "its version does not satisfy `terragrunt_version_constraint`"),
         ("flag provided but not defined", "plangate needs Terragrunt 1.0 or later"),
-        ("executable file not found", "a program is missing"),
+        ("executable file not found", "a program that it runs was not found"),
     ];
     let known = known.into_iter().find(|(text, _)| printed.contains(text)).map(|(_, cause)| cause.to_owned());
 

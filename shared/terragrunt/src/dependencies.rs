@@ -90,7 +90,7 @@ impl TerragruntUnit {
                 if other.is_some_and(|other| fs::read(other.join(OUTPUTS_FILE)).ok().as_ref() != Some(&outputs)) {
                     let name = &dependency.name;
                     return Err(BundleError::unit(format!(
-                        "the unit gets the block of the dependency `{name}` in two ways: keep one"
+                        "the Terragrunt unit reads the same `dependency` block `{name}` twice, with different outputs: keep only one of the two uses"
                     )));
                 }
             }
@@ -111,11 +111,14 @@ impl TerragruntUnit {
         let names = (!dependency.computes_all).then(|| dependency.computed.clone());
         let description = self.describe_dependency(dependency, names.as_ref())?;
         let output_error = |reason: &str| {
-            BundleError::unit(format!("the unit computes with outputs of the dependency `{name}`, {reason}"))
+            BundleError::unit(format!(
+                "the Terragrunt unit uses outputs of the dependency `{name}` in an expression, {reason}"
+            ))
         };
 
         let real = description.workspace.as_deref().map(fetch_outputs).transpose();
-        let real = real.map_err(|reason| output_error(&format!("which cannot be read: {reason}")))?.unwrap_or_default();
+        let real =
+            real.map_err(|reason| output_error(&format!("but they cannot be read: {reason}")))?.unwrap_or_default();
         let used = |mut all: BTreeMap<String, Output>| {
             all.retain(|name, _| is_among(name, names.as_ref()));
             all
@@ -127,19 +130,20 @@ impl TerragruntUnit {
         match &description.workspace {
             Some(workspace) => {
                 if let Some(detail) = withheld(workspace, &real, names.as_ref()) {
-                    let advice = "pass it to an input as it is, and give that variable a secret of the workspace";
+                    let advice =
+                        "pass the output unchanged to an input, and set that variable under the workspace's `secrets`";
                     return Err(BundleError::unit(format!("{detail}: {advice}")));
                 }
                 if real.values.is_empty() && real.withheld.is_empty() && !is_mocked {
                     return Err(output_error(&format!(
-                        "and `{workspace}` has published none: apply it, then propose this unit"
+                        "but `{workspace}` has not published any: apply `{workspace}`, then propose this unit"
                     )));
                 }
                 notes.rendered_with.push(RenderedWith::new(workspace.clone(), names, &real));
             }
             None if !is_mocked && !with_mocks.is_empty() => {
                 return Err(output_error(
-                    "which is not enabled or has `skip_outputs`. A mock is never applied: write the value in its place",
+                    "but that dependency is not enabled or has `skip_outputs`. A mock output is never applied: write the value in its place",
                 ));
             }
             None => {}

@@ -22,8 +22,9 @@ impl TerragruntUnit {
 
         let names = Vec::from_iter(self.trace.needed_from_job.iter().map(String::as_str)).join("`, `");
         Some(format!(
-            "the unit depends on `{names}`, which the CI job has and does not pass on. If that is no secret, add it to `public_env` \
-             in `plangate.yaml` of the target branch. Otherwise unset it in the job"
+            "the Terragrunt unit depends on the environment variable `{names}`, which the CI job has but does \
+             not pass on. If it is not a secret, add it to `public_env` in `plangate.yaml` of the target branch. \
+             Otherwise unset it in the job"
         ))
     }
 
@@ -44,7 +45,7 @@ impl TerragruntUnit {
         }
 
         Some(format!(
-            "the unit reads `{}`, which the CI job passes on only if `public_env` lists it",
+            "the Terragrunt unit reads the environment variable `{}`, which the CI job passes on only if `public_env` lists it",
             names.join("`, `")
         ))
     }
@@ -56,7 +57,7 @@ impl TerragruntUnit {
             return None;
         }
 
-        Some(format!("`{ACCOUNT_FUNCTION}()` gives the account of the workspace, not that of your credentials"))
+        Some(format!("`{ACCOUNT_FUNCTION}()` returns the workspace's AWS account, not the account of your credentials"))
     }
 
     /// Returns the variables in `public_env` that the unit reads and that are not set.

@@ -243,8 +243,8 @@ impl<'a> UnitEvaluator<'a> {
         self.trace.borrow_mut().read.insert(path.to_owned());
         let shown = self.display_path(path);
         if !path.starts_with(self.root) || shown.ends_with(".json") {
-            let rule = "plangate reads the files of a unit only in the repository, and not as JSON";
-            return Err(BundleError::unit(format!("the unit uses `{shown}`, but {rule}")));
+            let rule = "plangate reads only Terragrunt files that are inside the repository and are not JSON";
+            return Err(BundleError::unit(format!("the Terragrunt unit uses `{shown}`, but {rule}")));
         }
 
         let content = fs::read(path).map_err(BundleError::io("read", &shown))?;
@@ -281,7 +281,7 @@ impl<'a> UnitEvaluator<'a> {
             let resolved = arguments.get("path").to_exact_string().map(|path| normalize_path(&directory.join(path)));
             let Some(included) = resolved.filter(|path| path.is_file()) else {
                 let location = context.location(block.line);
-                return Err(BundleError::unit(format!("{location}: the file of `include` was not found")));
+                return Err(BundleError::unit(format!("{location}: the file that `include` points to was not found")));
             };
 
             let name = block.label().unwrap_or_default().to_owned();
@@ -294,9 +294,9 @@ impl<'a> UnitEvaluator<'a> {
 
             if self.find_autoinclude(&included).is_some() {
                 let location = context.location(block.line);
-                let rule = "plangate reads that file only beside a unit: move its content into the included file";
+                let rule = "plangate reads such a file only in a unit's own directory: move its content into the included file";
                 return Err(BundleError::unit(format!(
-                    "{location}: the included file has a `{AUTOINCLUDE_FILE}`, but {rule}"
+                    "{location}: there is a `{AUTOINCLUDE_FILE}` next to the included file, but {rule}"
                 )));
             }
             includes.push(IncludeBlock { name, frame: frame(self.parse(&included)?), strategy });
@@ -307,7 +307,9 @@ impl<'a> UnitEvaluator<'a> {
             let file = self.parse(&path)?;
             if file.body.blocks_of("include").next().is_some() {
                 let shown = self.display_path(&path);
-                return Err(BundleError::unit(format!("`{shown}` has an `include`: move that into `{UNIT_FILE}`")));
+                return Err(BundleError::unit(format!(
+                    "`{shown}` has an `include` block, which plangate does not support there: move the block into `{UNIT_FILE}`"
+                )));
             }
             autoinclude = Some(Box::new(frame(file)));
         }

@@ -130,7 +130,8 @@ impl<'u> UnitInputs<'u> {
                 name => {
                     let shown = shown(name);
                     return Err(BundleError::unit(format!(
-                        "`extra_arguments` gives {shown} to `plan`, which the runner would not: remove it (docs/guides/repositories.md#plan-options)"
+                        "`extra_arguments` passes {shown} to `plan`, but the runner would not get that argument: remove it \
+                         (docs/guides/repositories.md#plan-options)"
                     )));
                 }
             }
@@ -146,7 +147,7 @@ impl<'u> UnitInputs<'u> {
         limits: &Limits,
     ) -> Result<(), BundleError> {
         let (file, original) = staging.find(path);
-        let missing = |_| BundleError::unit("a variable file of `extra_arguments` cannot be read: check its path");
+        let missing = |_| BundleError::unit("a variable file in `extra_arguments` cannot be read: check its path");
         let content = fs::read(&file).map_err(missing)?;
 
         let mut shown = file.file_name().unwrap_or_default().to_string_lossy().into_owned();

@@ -73,16 +73,17 @@ impl TerragruntUnit {
         notes.extend(self.account_note());
         if self.configuration.get("iam_role").can_be_present() {
             notes.push(
-                "the providers get the role of the workspace, not `iam_role` (docs/operate/accounts.md)".to_owned(),
+                "the providers use the workspace's role, not Terragrunt's `iam_role` (docs/operate/accounts.md)"
+                    .to_owned(),
             );
         }
 
         let names = self.extra_env_vars().into_keys().filter(|name| !name.starts_with("TF_VAR_"));
-        notes.extend(names.map(|name| format!("the runner does not get `{name}` of `env_vars`")));
+        notes.extend(names.map(|name| format!("the runner does not get `{name}` from Terragrunt's `env_vars`")));
         notes.extend(self.trace.dependencies.iter().filter(|dependency| dependency.is_computed() && dependency.has_outputs()).map(|dependency| {
             format!(
-                "the unit computes with outputs of `{}`, so it can only be proposed once they exist, and again when they change. \
-                 To avoid that, pass them to inputs as they are",
+                "the Terragrunt unit uses outputs of `{}` in an expression, so it can only be proposed once they exist, \
+                 and must be proposed again when they change. To avoid that, pass the outputs unchanged to inputs",
                 dependency.name
             )
         }));
@@ -93,18 +94,22 @@ impl TerragruntUnit {
     /// Describes the environment variables that the unit requires and that are not set.
     pub(crate) fn unset_env_note(&self) -> Option<String> {
         let names = Vec::from_iter(self.trace.unset.iter().map(String::as_str)).join("`, `");
-        (!names.is_empty()).then(|| format!("the unit reads `{names}` from the environment, where that is not set"))
+        (!names.is_empty())
+            .then(|| format!("the Terragrunt unit reads the environment variable `{names}`, which is not set"))
     }
 
     fn setting_errors(&self) -> Vec<String> {
         let mut errors = Vec::new();
         let unknown_error = |subject: &str| {
-            format!("plangate cannot tell {subject}: make it of texts, local values, files and `get_env`")
+            format!(
+                "plangate cannot determine {subject} of the Terragrunt unit: build the value only from string literals, \
+                 locals, files and `get_env`"
+            )
         };
         match self.module_source() {
             ModuleSource::Unknown => errors.push(unknown_error("the `source`")),
             ModuleSource::Local(copied, _) if self.to_repository_path(&copied).is_none() => {
-                errors.push("`source` leads out of the repository, from where nothing gets into a bundle".to_owned());
+                errors.push("the Terragrunt unit's `source` points outside the repository, and files outside the repository are not uploaded".to_owned());
             }
             ModuleSource::Local(..) | ModuleSource::Remote => {}
         }
@@ -119,7 +124,7 @@ impl TerragruntUnit {
             && can_be("no_run")
             && exclude.get("actions").to_exact_strings().is_none_or(|all| all.iter().any(is_meant))
         {
-            errors.push("`exclude` with `no_run` keeps the unit from running: give its folder no workspace".to_owned());
+            errors.push("`exclude` with `no_run` keeps the Terragrunt unit from running: do not assign a workspace to its directory".to_owned());
         }
 
         errors
@@ -152,8 +157,8 @@ impl TerragruntUnit {
                 ["apply", "destroy", "plan"].into_iter().filter(|command| (kind, *command) != ("before_hook", "plan"));
             if let Some(command) = missed.find(|command| applies_to(&hook, command)) {
                 let message = format!(
-                    "the hook `{name}` would not run for `{command}`, because the runner does not start Terragrunt: take `{command}` \
-                     out of its `commands`, and do its work in the pipeline"
+                    "the hook `{name}` would not run for `{command}`, because the runner does not start Terragrunt: remove \
+                     `{command}` from the hook's `commands`, and do the hook's work in the pipeline"
                 );
                 return Some((Remedy::Edit, message));
             }
@@ -163,8 +168,8 @@ impl TerragruntUnit {
                 return None;
             }
             let message = format!(
-                "the hook `{name}` runs where the unit is proposed, and what it writes gets into the bundle. If that is no secret, \
-                 add `{name}` to `terragrunt.public_hooks` in `plangate.yaml`"
+                "the hook `{name}` runs on the machine that proposes the Terragrunt unit, and the files that it writes are \
+                 uploaded. If they contain no secrets, add `{name}` to `terragrunt.public_hooks` in `plangate.yaml`"
             );
             Some((Remedy::Setting, message))
         };
@@ -203,7 +208,7 @@ impl TerragruntUnit {
     pub(crate) fn generated_file_error(&self, name: &str, contents: &AbstractValue) -> Option<String> {
         let reason = secret_reason(&contents.all_origins(), None, self.source.settings())?;
         Some(format!(
-            "the file that `{name}` generates {reason}. A secret needs a variable, and `secrets` of the workspace"
+            "the file that `{name}` generates {reason}. To pass a secret, declare a variable and set it under the workspace's `secrets`"
         ))
     }
 
@@ -211,7 +216,9 @@ impl TerragruntUnit {
         let check = |(name, path, contents): (String, Option<String>, AbstractValue)| match path {
             None => Some((
                 Remedy::Edit,
-                format!("the file that `{name}` generates needs a known `path` below the module's folder"),
+                format!(
+                    "the `generate` block `{name}` needs a `path` that plangate can determine and that is inside the module's directory"
+                ),
             )),
             // Staging leaves it out, or rejects it.
             Some(path)
@@ -233,7 +240,7 @@ impl TerragruntUnit {
         if self.configuration.get("generate").has_unknown_fields() {
             errors.push((
                 Remedy::Edit,
-                "plangate cannot tell which files `generate` names: write it as blocks".to_owned(),
+                "plangate cannot determine which files Terragrunt's `generate` attribute writes: write it as `generate` blocks".to_owned(),
             ));
         }
         errors
@@ -255,7 +262,8 @@ impl TerragruntUnit {
             |name: &String| name.starts_with("AWS_") || name.starts_with("TF_CLI_ARGS") || name == "TF_WORKSPACE";
         let steering = self.extra_env_vars().into_keys().filter(affects_engine);
         let mut errors = Vec::from_iter(steering.map(|name| {
-            format!("the plan would lack `{name}` of `env_vars`: set this in the provider's block or in the workspace")
+            format!("the runner does not get `{name}` from Terragrunt's `env_vars`, so the plan would differ: configure this \
+                in the provider block or in the workspace")
         }));
 
         for (name, block) in self.configuration.get("terraform").get("extra_arguments").fields() {
@@ -268,7 +276,8 @@ impl TerragruntUnit {
                     .iter()
                     .any(|name| block.get(name).can_be_present());
             if has_effect && applies_to(&block, "apply") && !applies_to(&block, "plan") {
-                errors.push(format!("`extra_arguments` `{name}` is only for `apply`, which gets a saved plan: add `plan` to its `commands`"));
+                errors.push(format!("the `extra_arguments` block `{name}` is only for `apply`, but the runner applies a saved plan: add `plan` \
+                    to the block's `commands`"));
             }
         }
 
@@ -295,7 +304,8 @@ impl TerragruntUnit {
             unclear.or((dependency.is_enabled() && dependency.directory.is_none()).then_some("config_path"))
         {
             let message = format!(
-                "plangate cannot tell `{argument}` of the dependency `{name}`: make it of texts, local values, files and `get_env`"
+                "plangate cannot determine `{argument}` of the dependency `{name}`: build the value only from string \
+                 literals, locals, files and `get_env`"
             );
             return Some((Remedy::Edit, message));
         }
@@ -319,6 +329,7 @@ fn can_be_declared_public(origin: &ValueOrigin) -> bool {
 /// Returns the error message for a dependency without a workspace.
 pub(crate) fn missing_workspace_message(name: &str) -> String {
     format!(
-        "the dependency `{name}` needs exactly one workspace: name it for its folder under `folders` in `plangate.yaml`"
+        "the Terragrunt dependency `{name}` must map to exactly one workspace: specify the workspace for its \
+         directory under `folders` in `plangate.yaml`"
     )
 }

@@ -19,8 +19,7 @@ pub(crate) fn from_arguments(arguments: &[String]) -> Result<Option<NonZeroU16>,
             argument.split_once('=').map_or((argument, None), |(option, value)| (option, Some(value)));
         if option.starts_with('-') && option.trim_start_matches('-') == OPTION {
             let value = attached.or_else(|| arguments.next()).and_then(|value| value.parse().ok());
-            let invalid =
-                || BundleError::unit("`-parallelism` in `extra_arguments` is no number from 1 to 65535: correct it");
+            let invalid = || BundleError::unit("`-parallelism` in `extra_arguments` must be a number from 1 to 65535");
             found = Some(value.ok_or_else(invalid)?);
         }
     }
@@ -45,7 +44,8 @@ pub(crate) fn for_apply(
             values.extend(plan_parallelism);
         } else if arguments.nested_strings().iter().any(|text| text.fill_gaps("?").contains(OPTION)) {
             return Err(BundleError::unit(format!(
-                "`-parallelism` in `extra_arguments` `{name}` is computed and only for `apply`: write a number, or add `plan` to its `commands`"
+                "`-parallelism` in the `extra_arguments` block `{name}` is computed and only for `apply`, so plangate \
+                 cannot read its value: write a number, or add `plan` to the block's `commands`"
             )));
         }
     }

@@ -89,7 +89,8 @@ impl TerragruntUnit {
             scratch_path.ancestors().flat_map(|directory| self.trace.not_found.iter().map(|name| directory.join(name)));
         if let Some(file) = above.find(|file| file.exists()) {
             return Err(BundleError::unit(format!(
-                "`find_in_parent_folders` would find `{}`: set TMPDIR to another folder",
+                "`find_in_parent_folders` would find `{}`, above the temporary directory in which plangate renders the \
+                 unit: set TMPDIR to another directory",
                 file.display()
             )));
         }
@@ -109,7 +110,8 @@ impl TerragruntUnit {
         {
             None => Ok(()),
             Some(file) => Err(BundleError::unit(format!(
-                "a command of `run_cmd` or a hook has written `{}`. If that is no secret, add the command to `terragrunt.public_commands` in `plangate.yaml`",
+                "a `run_cmd` command or a hook wrote the file `{}`. If the file contains no secrets, add the command to \
+                 `terragrunt.public_commands` in `plangate.yaml`",
                 self.to_repository_path(&file).unwrap_or_default()
             ))),
         }

@@ -40,8 +40,9 @@ pub fn generate_stack(binary: &Path, stack: &Path, is_interactive: bool) -> Resu
         return Ok(());
     }
     Err(BundleError::unit(format!(
-        "Terragrunt has not generated the stack. Its error can quote secrets, so it is not shown: run `terragrunt stack generate` in `{}` \
-         to see it. In a CI job, a stack gets only the variables that `public_env` lists",
+        "Terragrunt could not generate the stack. Its error can quote secrets, so it is not shown: run `terragrunt \
+         stack generate` in `{}` to see it. In a CI job, a stack gets only the environment variables that \
+         `public_env` lists",
         stack.display()
     )))
 }

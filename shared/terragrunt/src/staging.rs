@@ -51,7 +51,7 @@ impl<'u> StagingArea<'u> {
             planned.strip_prefix(cache).ok().and_then(Path::to_str).map(|inside| Vec::from_iter(inside.split('/')));
         let Some([clone, source, module @ ..]) = names.as_deref() else {
             return Err(BundleError::unit(
-                "Terragrunt has not copied the unit into its cache: install Terragrunt 1.0 or later",
+                "Terragrunt did not copy the unit into its cache: install Terragrunt 1.0 or later",
             ));
         };
 
@@ -144,7 +144,10 @@ impl<'u> StagingArea<'u> {
             }
             self.excluded.insert(path.clone());
         } else if is_found(name) && file.parent() == Some(&self.planned()) {
-            self.reject_private(&real, "the engine would load a variable file, and so the unit")?;
+            self.reject_private(
+                &real,
+                "OpenTofu/Terraform would load a variable file automatically, so the Terragrunt unit",
+            )?;
         }
 
         self.originals.insert(path, real);
@@ -158,7 +161,7 @@ impl<'u> StagingArea<'u> {
     }
 
     fn reject_private(&self, real: &Path, subject: &str) -> Result<(), BundleError> {
-        let advice = "A secret needs a variable, and `secrets` of the workspace";
+        let advice = "To pass a secret, declare a variable and set it under the workspace's `secrets`";
         self.secret_reason(real)
             .map_or(Ok(()), |reason| Err(BundleError::unit(format!("{subject} {reason}. {advice}"))))
     }
@@ -199,7 +202,7 @@ impl<'u> StagingArea<'u> {
         let scratch = self.root.ancestors().nth(2).unwrap_or(&self.root);
         if text.contains(&*scratch.file_name().unwrap_or_default().to_string_lossy()) {
             return Err(BundleError::unit(format!(
-                "{subject} has a path outside of the repository, which the runner lacks"
+                "{subject} contains a path outside the repository, which does not exist on the runner"
             )));
         }
         Ok(text)

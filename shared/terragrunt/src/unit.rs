@@ -48,9 +48,9 @@ impl TerragruntUnit {
         };
         if *name != UNIT_FILE {
             let next = if name.ends_with(".json") {
-                "plangate reads no unit in JSON: write it as `terragrunt.hcl`"
+                "plangate does not read Terragrunt units in JSON: write the unit as `terragrunt.hcl`"
             } else {
-                "a stack is no unit: propose each of its units, as `.terragrunt-stack/PATH` in this folder"
+                "a Terragrunt stack cannot be proposed as a whole: propose each of its units, as `.terragrunt-stack/PATH` in this directory"
             };
             return Err(BundleError::unit(format!("`{}`: {next}", source.in_folder(name))));
         }

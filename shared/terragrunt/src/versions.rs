@@ -93,7 +93,8 @@ impl TerragruntUnit {
             return Err(BundleError::unit(format!("`{AUTOINCLUDE_FILE}` needs Terragrunt {TESTED_VERSION} or later")));
         }
         if !unknown.is_empty() && version.is_none_or(|version| version > TESTED_VERSION) {
-            let yours = version.map_or("yours, which states no version,".to_owned(), |version| version.to_string());
+            let yours =
+                version.map_or("your Terragrunt, which reports no version,".to_owned(), |version| version.to_string());
             return Err(BundleError::unit(format!(
                 "plangate is tested with Terragrunt {TESTED_VERSION}, and does not know what {yours} does with {}: remove or rename that",
                 unknown.join(", ")

@@ -180,9 +180,9 @@ fn installed(
     scan(&modules, &format!("{MODULES}/"), &mut tree.layout, &Rules::new(&unlimited, &[], None))?;
     tree.place(MODULES, modules);
     let walked = walk(&tree, dialect, limits, &mut |key, _, _| {
-        let module = installed.get(key).ok_or("the engine did not install it")?;
+        let module = installed.get(key).ok_or("OpenTofu/Terraform did not install this module")?;
         let dir = join_installed(&tree.planned, &module.dir);
-        let dir = dir.ok_or("the engine installed it somewhere else than in its own folder")?;
+        let dir = dir.ok_or("OpenTofu/Terraform installed this module outside `.terraform/modules`")?;
         Ok(Some(ModuleLocation { source: module.source.clone(), version: module.version.clone(), dir }))
     })?;
     let calls = walked

@@ -93,7 +93,9 @@ impl Collector<'_> {
             if is_configuration(link) {
                 return Err(BundleError::LinkUnresolved { path: link.to_owned(), target });
             }
-            self.remarks.insert(format!("the link `{link}` leads to nothing (`{target}`) and is left out"));
+            self.remarks.insert(format!(
+                "the symbolic link `{link}` is not uploaded, because its target `{target}` does not exist"
+            ));
             return Ok(());
         };
         let Ok(inside) = real.strip_prefix(&area) else {
@@ -102,7 +104,7 @@ impl Collector<'_> {
                 && !self.included.contains(link)
             {
                 self.remarks
-                    .insert(format!("the link `{link}`, which git ignores, leaves the repository and is left out"));
+                    .insert(format!("the symbolic link `{link}` is not uploaded, because git ignores it and it points outside the repository"));
                 return Ok(());
             }
             return Err(BundleError::LinkEscapes { path: link.to_owned(), target });
@@ -114,7 +116,7 @@ impl Collector<'_> {
             || is_withheld
             || self.rules.leaves_out(&check_path(inside.as_os_str().as_encoded_bytes(), self.rules.limits)?)?
         {
-            self.remarks.insert(format!("the link `{link}` is left out, because a bundle cannot have `{target}`"));
+            self.remarks.insert(format!("the symbolic link `{link}` is not uploaded, because its target `{target}` cannot be part of a configuration bundle"));
             return Ok(());
         }
         let metadata = fs::metadata(&real).map_err(BundleError::io("read", &real))?;

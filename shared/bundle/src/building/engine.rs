@@ -23,7 +23,7 @@ pub(super) fn engine_command(program: &Path) -> Command {
 
 /// Runs it to its end, or gives its error.
 pub(super) fn run(command: &mut Command) -> Result<(), String> {
-    let output = command.output().map_err(|error| format!("the engine cannot be started: {error}"))?;
+    let output = command.output().map_err(|error| format!("cannot start OpenTofu/Terraform: {error}"))?;
     if output.status.success() {
         Ok(())
     } else {
@@ -45,5 +45,5 @@ fn error_text(message: &str) -> String {
     let text = words.collect::<Vec<_>>().join(" ");
     let text: String =
         text.chars().map(|character| if character.is_control() { ' ' } else { character }).take(SHOWN).collect();
-    if text.is_empty() { "it gave no reason".to_owned() } else { text }
+    if text.is_empty() { "the command failed without an error message".to_owned() } else { text }
 }

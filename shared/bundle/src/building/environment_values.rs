@@ -118,7 +118,7 @@ impl Reader<'_> {
         match text {
             Some(text) if self.source.is_public_env(&name) && !is_secret => {
                 if declaration.is_text == Some(false) && constant_in(&text).is_none() {
-                    self.found.refusals.push(format!("`{name}` is no constant of the type of `{variable}`"));
+                    self.found.refusals.push(format!("the environment variable `{name}` is not a valid constant for the type of the variable `{variable}`"));
                 } else {
                     self.found.values.push(Value::Variable { name: variable.to_owned(), value: text });
                 }
@@ -138,12 +138,17 @@ impl Reader<'_> {
             }
             EnvValue::Assigned(text) | EnvValue::Inherited(text) => shlex::split(&text),
             EnvValue::Withheld => {
-                return self.found.refusals.push(format!("the CI job does not pass on `{name}`: unset it"));
+                return self
+                    .found
+                    .refusals
+                    .push(format!("the CI job does not pass on the environment variable `{name}`: unset it"));
             }
             EnvValue::NotUnicode => None,
         };
         let Some(words) = words else {
-            return self.found.refusals.push(format!("`{name}` cannot be read: correct its quotes, or unset it"));
+            return self.found.refusals.push(format!(
+                "the environment variable `{name}` cannot be split into arguments: correct its quotes, or unset it"
+            ));
         };
         // The arguments of a unit's `extra_arguments` would win, which values of a proposal cannot express.
         let is_taken = is_for_plan && self.source.is_public_env(name) && self.source.rendered().is_none();
@@ -168,7 +173,7 @@ impl Reader<'_> {
                 option => {
                     let shown = shown(option);
                     return self.found.refusals.push(format!(
-                        "`{name}` gives {shown} to the engine, which the runner would not: remove it \
+                        "`{name}` passes {shown} to OpenTofu/Terraform, but the runner would not get that argument: remove it \
                          (docs/guides/repositories.md#plan-options)"
                     ));
                 }
@@ -200,7 +205,7 @@ impl Reader<'_> {
         let variables = content.as_ref().and_then(|content| names_in_file(path, content, self.limits).ok());
         let (Some(file), Some(content), Some(mut variables)) = (file, content, variables) else {
             return self.found.refusals.push(format!(
-                "`{name}` names a variable file that cannot be read from the proposed folder: use `--var-file`, or unset it"
+                "`{name}` specifies a variable file that cannot be read from the proposed directory: use `--var-file`, or unset `{name}`"
             ));
         };
         variables.retain(|variable| self.declared.contains_key(variable) && !self.set.contains(variable));
@@ -217,22 +222,26 @@ impl Reader<'_> {
             return self.of_arguments.push(Value::File { name: path.to_owned(), content });
         }
         self.found.refusals.push(format!(
-            "`{name}` names a file that sets `{}`, which the runner would not get: use `--var-file`, or `var_files` in `plangate.yaml`",
+            "`{name}` specifies a variable file that sets `{}`, but the runner would not get that file: use \
+             `--var-file`, or `var_files` in `plangate.yaml`",
             variables.join("`, `")
         ));
     }
 
     fn refuse(&mut self, name: &str, variable: &str, is_secret: bool) {
         let next = if is_secret || is_credential_name(variable) {
-            format!("name `{variable}` under `secrets` of the workspace")
+            format!("list `{variable}` under the workspace's `secrets`")
         } else if name.starts_with(VARIABLE) {
             format!(
-                "use `--var {variable}=...`, or add `{name}` to `public_env` in `plangate.yaml`. A secret belongs under `secrets` of the workspace"
+                "use `--var {variable}=...`, or add `{name}` to `public_env` in `plangate.yaml`. A secret belongs under \
+                 the workspace's `secrets`"
             )
         } else {
-            format!("use `--var {variable}=...`. A secret belongs under `secrets` of the workspace")
+            format!("use `--var {variable}=...`. A secret belongs under the workspace's `secrets`")
         };
-        self.found.refusals.push(format!("`{name}` sets `{variable}`, which the runner would not get: {next}"));
+        self.found
+            .refusals
+            .push(format!("`{name}` sets the variable `{variable}`, but the runner would not get that value: {next}"));
     }
 }
 

@@ -18,7 +18,8 @@ use crate::configuration::values;
 use crate::content::tree::Layout;
 use crate::{BundleError, CapturedModules, Dialect, LOCK_FILE_NAME, Limits, Source, Value};
 
-const NO_LOCK_FILE: &str = "there is no lock file: `propose` makes one, and a person decides on each new provider version. Commit one to avoid that";
+const NO_LOCK_FILE: &str = "there is no lock file: `plangate propose` generates one, and each new provider version then requires \
+    manual approval. To avoid that, commit `.terraform.lock.hcl`";
 
 /// The results of evaluating a Terragrunt unit that are needed to examine its module.
 pub struct UnitSummary<'a> {
@@ -116,7 +117,7 @@ pub fn examine_unit(unit: UnitSummary<'_>, source: &Source, limits: &Limits) -> 
             "terragrunt",
             Remedy::Edit,
             place(source),
-            "the folder of `source` does not exist",
+            "the directory that the Terragrunt unit's `source` points to does not exist",
         ));
     }
     let inputs = values::expressions(&[unit.known_inputs], &BTreeMap::new());
@@ -187,7 +188,7 @@ fn secret_inputs(
     }
     let note = |(cause, names): (String, BTreeSet<&str>)| {
         let names = Vec::from_iter(names).join("`, `");
-        let message = format!("the workspace needs `secrets` for `{names}`, because the input {cause}");
+        let message = format!("the workspace must set `{names}` under `secrets`, because the Terragrunt input {cause}");
         Obstacle::note("values", place(source), message)
     };
     by_cause.into_iter().map(note).collect()
@@ -207,7 +208,8 @@ fn unset_variables(source: &Source, blocks: &[&Block], given: &BTreeSet<String>)
     }
     let names = Vec::from_iter(unset).join("`, `");
     let message = format!(
-        "no file gives a value to `{names}`: use `var_files` or `secrets` (docs/guides/repositories.md#variables-and-secrets)"
+        "no variable file sets `{names}`: use the workspace's `var_files` or `secrets` \
+         (docs/guides/repositories.md#variables-and-secrets)"
     );
     Some(Obstacle::note("values", place(source), message))
 }

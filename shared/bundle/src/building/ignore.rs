@@ -50,7 +50,7 @@ impl IgnoreFile {
                 |line: &str| line.contains('\0') || line.contains('\u{fffd}') && !line.trim().starts_with('#');
             if text.split(['\n', '\r']).any(is_misread) {
                 return Err(BundleError::io("read", path)(io::Error::other(
-                    "its encoding is unknown; save it as UTF-8",
+                    "the file's encoding is not recognized; save it as UTF-8",
                 )));
             }
             files.push(Self::read(folder, &text).map_err(BundleError::io("read", &path))?);

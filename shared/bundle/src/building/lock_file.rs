@@ -89,7 +89,10 @@ impl Locker<'_> {
             };
             if entry(&new.source).is_some_and(is_other) {
                 return Err(BundleError::LockFailed {
-                    detail: format!("a package of `{}` is not among its hashes", new.source),
+                    detail: format!(
+                        "a package of the provider `{}` does not match the hashes in the lock file",
+                        new.source
+                    ),
                 });
             }
         }

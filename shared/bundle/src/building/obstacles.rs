@@ -89,56 +89,69 @@ const fn error(code: &'static str, message: &'static str) -> Kind {
 
 const PROFILE: Kind = setting(
     "aws-profile",
-    "map this profile in `aws_roles` of the workspace (docs/guides/credentials.md#aws-profiles-and-roles)",
+    "map this AWS profile in the workspace's `aws_roles` (docs/guides/credentials.md#aws-profiles-and-roles)",
 );
 const ROLE: Kind = setting(
     "assume-role",
-    "map this role in `aws_roles` of the workspace, so that plans only read (docs/guides/credentials.md#aws-profiles-and-roles)",
+    "map this IAM role in the workspace's `aws_roles`, so that plans use a read-only role \
+     (docs/guides/credentials.md#aws-profiles-and-roles)",
 );
 const NO_REGION: Kind = setting(
     "aws-region",
-    "the AWS provider has no region, and gets none from your pipeline or profile: set `region`, or `default_region` on the workspace (docs/guides/credentials.md#default-region)",
+    "the AWS provider has no region, and the runner does not inherit one from your pipeline or profile: set \
+     `region`, or `default_region` on the workspace (docs/guides/credentials.md#default-region)",
 );
 const TFE_OUTPUTS: Kind = edit(
     "tfe-outputs",
-    "`tfe_outputs` would keep reading HCP Terraform, where the outputs stop changing: use `terraform_remote_state`, which `repo init` maps",
+    "`tfe_outputs` would keep reading HCP Terraform, where the outputs are not updated after a migration: use \
+     `terraform_remote_state`, which `plangate repo init` maps to the new workspace",
 );
 const ACCESS_KEY: Kind = edit(
     "aws-credentials",
-    "`aws_roles` cannot replace keys, and plans would get them too: remove `access_key`, `secret_key` and `token`. By hand, export them",
+    "the provider has static access keys, which `aws_roles` cannot replace and which plans would get too: \
+     remove `access_key`, `secret_key` and `token`. For manual runs, export them as environment variables",
 );
 const CONFIG_FILES: Kind = edit(
     "aws-credentials",
-    "this hides the profiles of `aws_roles`: remove `shared_config_files`. By hand, set `AWS_CONFIG_FILE`",
+    "`shared_config_files` hides the AWS profiles that the workspace's `aws_roles` provides: remove it. For \
+     manual runs, set `AWS_CONFIG_FILE`",
 );
 const WEB_IDENTITY: Kind = edit(
     "aws-credentials",
-    "`aws_roles` cannot map this role: replace `assume_role_with_web_identity` by `assume_role` with the same `role_arn`",
+    "the workspace's `aws_roles` cannot map a role in `assume_role_with_web_identity`: replace that block with \
+     `assume_role` and the same `role_arn`",
 );
 const REMOTE_STATE: Kind = setting(
     "remote-state",
-    "it gets the outputs of a workspace if `reads` maps its location. Otherwise it reads the whole state (docs/guides/layers.md#readers)",
+    "this `terraform_remote_state` gets only the published outputs of a workspace if `reads` maps its state \
+     location to that workspace. Otherwise it reads the whole state (docs/guides/layers.md#readers)",
 );
-const PROGRAM: Kind =
-    setting("program", "the runner's default image lacks this program (docs/guides/repositories.md#programs)");
-pub(super) const PROGRAM_FILES: &str = "scripts get the repository's tracked files, but no git history. To plan a pull request that \
-    changes only a file that they read, list it under `include` in `plangate.yaml`";
+const PROGRAM: Kind = setting(
+    "program",
+    "the configuration runs a program that is not in the runner's default image (docs/guides/repositories.md#programs)",
+);
+pub(super) const PROGRAM_FILES: &str = "scripts on the runner get the repository's tracked files, but no git history. To plan a pull request that \
+    changes only a file that a script reads, list that file under `include` in `plangate.yaml`";
 const SCRIPTS: Kind = setting("files", PROGRAM_FILES);
 const EKS_TOKEN: Kind = setting(
     "eks-token",
-    "plans expire with this token, which lasts 15 minutes. For more time to approve, use the ephemeral resource `aws_eks_cluster_auth`",
+    "a plan expires together with its `aws_eks_cluster_auth` token, which lasts 15 minutes. For more time to \
+     approve, use the ephemeral resource `aws_eks_cluster_auth` instead of the data source",
 );
 const CREDENTIALS: Kind = setting(
     "provider-credentials",
-    "if this provider needs credentials, give them in `environment` of the workspace (docs/guides/credentials.md#environment-variables)",
+    "if this provider needs credentials, set them in the workspace's `environment` \
+     (docs/guides/credentials.md#environment-variables)",
 );
 const LAMBDA_SOURCE: Kind = setting(
     "program",
-    "with `source_path`, this module starts `python3`: add it to the runner's image, with the tools of its builds (docs/guides/repositories.md#programs)",
+    "with `source_path`, this module runs `python3`: add Python and the module's build tools to the runner's \
+     image (docs/guides/repositories.md#programs)",
 );
 const DOCKER: Kind = edit(
     "docker",
-    "this needs a Docker daemon, which the runner lacks: build the image or the package in the pipeline, and pass its name as a variable",
+    "this needs a Docker daemon, which the runner does not have: build the image or the package in the \
+     pipeline, and pass its name as a variable",
 );
 const LOCAL_FILE: Kind = edit(
     "local-file",
@@ -146,21 +159,27 @@ const LOCAL_FILE: Kind = edit(
 );
 const CALLER: Kind = setting(
     "assume-role",
-    "this provider depends on the caller's ARN, which is that of the plan role, also in the apply: map the role that it chooses then (docs/guides/credentials.md#aws-profiles-and-roles)",
+    "this provider depends on the ARN from `aws_caller_identity`, which is the plan role's ARN even during the \
+     apply: in `aws_roles`, map the role that the provider chooses for that ARN \
+     (docs/guides/credentials.md#aws-profiles-and-roles)",
 );
 const OUTPUT_PATH: Kind =
-    error("output-path", "the runner cannot write there: use a path below `path.module` or `/tmp`");
-const PLAN_ENCRYPTION: Kind =
-    error("plan-encrypted", "plangate has to read the plan, and encrypts it itself: remove `plan` from `encryption`");
+    error("output-path", "the runner cannot write to this path: use a path under `path.module` or `/tmp`");
+const PLAN_ENCRYPTION: Kind = error(
+    "plan-encrypted",
+    "plangate must be able to read the plan file, and encrypts it itself: remove the `plan` block from `encryption`",
+);
 const OLD_ENGINE: Kind =
-    error("old-engine", "plangate needs an engine of version 1.10 or later: raise `required_version`");
+    error("old-engine", "plangate requires OpenTofu or Terraform 1.10 or later: raise `required_version`");
 const WORKSPACE: Kind = setting(
     "engine-workspace",
-    "`terraform.workspace` is `default`, also under a `cloud` block, unless the workspace sets `engine_workspace` (docs/guides/repositories.md#engine-workspaces)",
+    "`terraform.workspace` is `default` on the runner, even with a `cloud` block, unless the workspace sets \
+     `engine_workspace` (docs/guides/repositories.md#engine-workspaces)",
 );
 const OWN_PATH: Kind = setting(
     "own-path",
-    "this reads an absolute path, of which only the part from the repository's name on is as in your checkout (docs/guides/repositories.md#paths)",
+    "this expression reads an absolute path, which on the runner matches your checkout only from the \
+     repository's directory name onward (docs/guides/repositories.md#paths)",
 );
 
 /// Providers that need no credentials but those of AWS.

@@ -228,7 +228,7 @@ fn append(tar: &mut tar::Builder<impl Write>, tree: &Tree, path: &str, node: &No
             let file = fs::File::open(&disk).map_err(BundleError::io("read", &disk))?;
             file.take(bytes.saturating_add(1)).read_to_end(&mut content).map_err(BundleError::io("read", &disk))?;
             if content.len() as u64 != *bytes {
-                let changed = std::io::Error::other("it changed while it was read; try again");
+                let changed = std::io::Error::other("the file changed while it was being read; try again");
                 return Err(BundleError::io("pack", disk)(changed));
             }
             header.set_entry_type(EntryType::Regular);

@@ -57,8 +57,8 @@ pub(crate) fn advice(error: &str) -> Option<&'static str> {
     ADVICE.into_iter().find_map(|(found, advice)| error.contains(found).then_some(advice))
 }
 
-const LOG_IN: &str = "Store a token for the host in a credential helper of git, or run the command in a terminal. \
-    In the CI job, name the variables of the helper in `module-env`.";
+const LOG_IN: &str = "Store a token for the host in a git credential helper, or run the command in a terminal. In the CI job, \
+    list the helper's environment variables in `module-env`.";
 
 #[cfg(test)]
 mod tests {

@@ -31,7 +31,8 @@ pub(super) fn include(
             Access::Mentioned | Access::Passed => mention(collector, listings, pattern, place)?,
             Access::Optional | Access::Required => read(collector, listings, pattern, *access, place).map_err(|error| match error {
                 BundleError::TooManyFiles { .. } | BundleError::FilesTooLarge { .. } if pattern.is_guess() => {
-                    refusal(place, "a path that plangate cannot work out, and all that it can mean is too much for a bundle: write out its folder")
+                    refusal(place, "a path that plangate cannot determine in advance, and the files that could match are too many or too \
+                        large to upload: write the directory part of the path as a literal")
                 }
                 other => other,
             })?,
@@ -44,7 +45,10 @@ pub(super) fn include(
         let exists = home.unwrap_or_else(|| collector.source.planned().join(path)).exists();
         let error = refusal(
             place,
-            &format!("`{}`, which is outside of the repository: move it there", printable(path.as_bytes())),
+            &format!(
+                "`{}`, which is outside the repository: move the file into the repository",
+                printable(path.as_bytes())
+            ),
         );
         match access {
             // The runner's image can have a file with an absolute path.
@@ -120,7 +124,9 @@ fn read(
         && !collector.tree.disk(&pattern.base).exists()
     {
         let path = printable(pattern.base.as_bytes());
-        collector.remarks.insert(format!("`{file}` reads `{path}` in line {line}, which is not in the bundle"));
+        collector
+            .remarks
+            .insert(format!("`{file}` line {line} reads `{path}`, which is not in the uploaded configuration"));
     }
     for path in files {
         if collector.tree.layout.resolve(&path).is_some() {
@@ -134,13 +140,14 @@ fn read(
         let doubt = if collector.rules.leaves_out(&path).unwrap_or(true) {
             None
         } else if is_unnamed && (is_private(&path) || is_private(&real)) {
-            Some("may have values or credentials")
+            Some("may contain variable values or credentials")
         } else if is_wide && !checkout.tracked.contains(&real) {
             Some("git does not track")
         } else if collector.include(&path)? {
             let remark = || {
                 format!(
-                    "the path in `{file}` line {line} cannot be worked out, so the bundle has all tracked files that it can mean"
+                    "the path in `{file}` line {line} cannot be determined in advance, so the uploaded configuration includes \
+                     every tracked file that could match"
                 )
             };
             collector.remarks.extend(is_wide.then(remark));
@@ -157,7 +164,8 @@ fn read(
                 if is_needed || access == Access::Required && !is_wide && !is_above(&collector.tree.planned, &path) =>
             {
                 format!(
-                    "`{path}`, which {doubt}: if it does, write `include: [{path}]` in `plangate.yaml`; if not, name the file in `.terraformignore`"
+                    "`{path}`, which {doubt}: to upload that file, write `include: [{path}]` in `plangate.yaml`; if the \
+                     configuration does not read it, list it in `.terraformignore`"
                 )
             }
             None if is_needed && (!pattern.is_guess() || is_data) => {
@@ -165,12 +173,13 @@ fn read(
                     format!("`{path}`, which `.terraformignore` excludes: change the path or that rule")
                 } else {
                     format!(
-                        "`{path}`, but no bundle has states, plans or native tests: change the path, or move the file"
+                        "`{path}`, but state files, plan files and test files are never uploaded: change the path, or move the file"
                     )
                 }
             }
             _ => {
-                collector.remarks.insert(format!("the path in `{file}` line {line} can mean files that stay out of the bundle: `include` in `plangate.yaml` adds one"));
+                collector.remarks.insert(format!("the path in `{file}` line {line} could match files that are not uploaded: to upload such a file, list it \
+                    under `include` in `plangate.yaml`"));
                 continue;
             }
         };

@@ -72,7 +72,7 @@ pub(crate) fn gather_with(
     if let Some(name) = TERRAGRUNT_FILES.iter().find(|name| source.planned().join(name).is_file()) {
         let path = source.tree().in_planned(name);
         return Err(BundleError::unit(format!(
-            "`{path}` makes the folder a Terragrunt unit, which this command does not render: use `plangate propose`"
+            "`{path}` makes the directory a Terragrunt unit, which this command does not render: use `plangate propose`"
         )));
     }
     // Runners before 0.3 cannot copy packages, so with their paths this is the last resort.
@@ -289,7 +289,7 @@ pub(super) fn missing_module(source: &Source, folder: &str, key: &str, caller: &
         return BundleError::ModuleNotFetched { module: key.to_owned(), folder: folder.to_owned() };
     }
     let path = if caller.is_empty() { "." } else { caller };
-    let why = format!("the folder `{folder}` does not exist");
+    let why = format!("the directory `{folder}` does not exist");
     BundleError::ModuleNotCaptured { module: key.to_owned(), path: path.to_owned(), why }
 }
 
@@ -315,11 +315,17 @@ fn name_ignored_files(collector: &mut Collector<'_>) {
     let untracked = untracked.filter(|path| collector.source.has_credentials(path)).collect();
     let withheld = withheld.iter().map(String::as_str).filter(|path| !layout.has_entry(path)).collect();
     for (paths, what) in [
-        (ignored, "the bundle has files that git ignores (to leave them out, name them in `.terraformignore`)"),
-        (withheld, "ignored files that look like credentials stay out (`include` in `plangate.yaml` adds them)"),
+        (
+            ignored,
+            "the uploaded configuration includes files that git ignores (to leave them out, list them in `.terraformignore`)",
+        ),
+        (
+            withheld,
+            "git-ignored files that look like credentials are not uploaded (to upload them, list them under `include` in `plangate.yaml`)",
+        ),
         (
             untracked,
-            "the bundle has untracked files that look like credentials (to leave them out, name them in `.gitignore`)",
+            "the uploaded configuration includes untracked files that look like credentials (to leave them out, list them in `.gitignore`)",
         ),
     ] {
         collector
@@ -338,7 +344,9 @@ fn name_excluded_files(collector: &mut Collector<'_>, analyses: &[Analysis]) -> 
             .into_iter()
             .filter(|name| is_configuration_file(name) || folder == source.folder() && values::is_found(name));
         for path in loaded.filter_map(|name| join(folder, &name)).filter(|path| collector.rules.excludes(path)) {
-            collector.remarks.insert(format!("the plan lacks `{path}`, which `.terraformignore` excludes"));
+            collector
+                .remarks
+                .insert(format!("the plan is made without `{path}`, because `.terraformignore` excludes it"));
             tracked = tracked.or(source.checkout().tracked.get(&path));
         }
     }

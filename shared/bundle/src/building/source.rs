@@ -108,7 +108,7 @@ impl Source {
     pub fn find(folder: &Path, current: &Path, limits: &Limits) -> Result<Self, BundleError> {
         let real = fs::canonicalize(folder).map_err(BundleError::io("read", folder))?;
         if real.is_file() {
-            let source = io::Error::new(io::ErrorKind::NotADirectory, "this is a file; name its folder");
+            let source = io::Error::new(io::ErrorKind::NotADirectory, "this is a file; specify its directory instead");
             return Err(BundleError::io("read", folder)(source));
         }
         let is_top = |folder: &&Path| SETTINGS_FILE_NAMES.iter().chain([&GIT]).any(|name| folder.join(name).exists());

@@ -78,7 +78,7 @@ fn decrypted_files(source: &Source) -> Result<BTreeSet<String>, BundleError> {
     for prefix in &checkout.repositories {
         let arguments = ["ls-files", "-z", "--", ":(exclude,attr:!filter)", ":(exclude,attr:filter=lfs)"];
         let list = Git::new(&source.top().join(prefix)).ask(&arguments).filter(|_| !checkout.is_silent);
-        let list = list.ok_or_else(|| BundleError::damaged("git did not list the files"))?;
+        let list = list.ok_or_else(|| BundleError::damaged("git could not list the tracked files"))?;
         files.extend(String::from_utf8_lossy(&list).split_terminator('\0').map(|path| format!("{prefix}{path}")));
     }
     Ok(files)

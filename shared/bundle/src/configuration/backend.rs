@@ -30,7 +30,7 @@ impl std::fmt::Debug for Backend {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Unlocated {
     /// A setting has no known value.
-    #[error("its `{0}` is not known")]
+    #[error("the backend setting `{0}` is not known")]
     Setting(String),
     /// The address of such a state can contain credentials, or plangate does not know the type.
     #[error("plangate cannot compare states of the backend `{0}`")]

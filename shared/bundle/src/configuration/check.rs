@@ -303,10 +303,12 @@ pub(crate) fn walk_captured(tree: &Tree, dialect: Dialect, limits: &Limits) -> R
     let captured = captured(tree, limits)?;
     walk(tree, dialect, limits, &mut |key, source, version| {
         let module = captured.get(key).ok_or(
-            "its remote source is not in the bundle; propose with the plangate CLI, which fetches remote modules",
+            "its remote source is not in the uploaded configuration; propose with the plangate CLI, which fetches remote modules",
         )?;
         if module.written != source || module.written_version.as_deref() != version {
-            return Err("another source or version was captured than the configuration names");
+            return Err(
+                "the uploaded copy of the module has a different source or version than the configuration specifies",
+            );
         }
         let source = dialect.registry_source(source, &module.source);
         Ok(Some(ModuleLocation { source, version: module.version.clone(), dir: module.dir.clone() }))
@@ -486,7 +488,8 @@ fn locate(
     let escapes = || BundleError::ModulePathEscapes { module: key.to_owned(), path: place() };
     let unknown = |what: &str| {
         missing(&format!(
-            "its {what} has to be made of constants and of variables with known values, because the bundle contains the module"
+            "its {what} must consist of constants and variables with known values, because the module is fetched and \
+             uploaded before the plan"
         ))
     };
     let source = &with_slashes(match &call.source {
@@ -514,7 +517,7 @@ fn locate(
         },
     };
     if !tree.layout.resolve(&found.dir).is_some_and(|folder| tree.layout.is_folder(&folder)) {
-        return Err(missing("its folder is not in the bundle"));
+        return Err(missing("its directory is not in the uploaded configuration"));
     }
     let installed = Installed { key: key.to_owned(), source: found.source, version: found.version, dir: found.dir };
     Ok(Some(VisitedModule { installed, written }))
@@ -650,7 +653,7 @@ impl Module {
             }
             for call in modules {
                 if call.name.is_empty() || call.name.contains(['.', '/']) {
-                    let detail = "a module's name is not an identifier".to_owned();
+                    let detail = "a module name is not a valid identifier".to_owned();
                     return Err(BundleError::ConfigurationUnparseable { path, detail });
                 }
                 let merged = module.calls.entry(call.name).or_default();

@@ -75,7 +75,7 @@ pub(crate) fn captured(tree: &Tree, limits: &Limits) -> Result<BTreeMap<String, 
     for module in manifest.modules {
         let dir = check_path(module.dir.as_bytes(), limits)?;
         if package(&dir).is_none() {
-            return Err(refused("a folder outside of the captured modules".to_owned()));
+            return Err(refused("a module's directory is outside `.terraform/modules`".to_owned()));
         }
         if let Some(twice) = modules.insert(module.key.clone(), module) {
             return Err(refused(format!("module `{}` twice", twice.key.escape_debug())));

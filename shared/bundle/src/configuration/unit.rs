@@ -106,7 +106,9 @@ pub fn is_among(name: &str, names: Option<&BTreeSet<String>>) -> bool {
 /// The refusal of the first withheld output among `names`.
 pub fn withheld(workspace: &str, outputs: &Outputs, names: Option<&BTreeSet<String>>) -> Option<String> {
     let (name, cause) = outputs.withheld.iter().find(|(name, _)| is_among(name, names))?;
-    Some(format!("the unit uses the output `{name}` of `{workspace}`, which is withheld because {cause}"))
+    Some(format!(
+        "the Terragrunt unit uses the output `{name}` of `{workspace}`, which is not shared with other workspaces because {cause}"
+    ))
 }
 
 impl Dependency {
@@ -159,7 +161,7 @@ pub fn input_value(name: &str, text: &str, variable: &Variable) -> Result<Value,
     }
     constant_in(text).ok_or_else(|| {
         BundleError::unit(format!(
-            "the input `{name}` is no constant of its variable's type; for a text, declare `type = string`"
+            "the Terragrunt input `{name}` is not a valid constant for its variable's type; for a string, declare `type = string`"
         ))
     })
 }

@@ -49,7 +49,7 @@ pub(crate) fn read_archive(
         if matches!(kind, EntryType::GNULongName | EntryType::GNULongLink) {
             let slot = if kind == EntryType::GNULongName { &mut long_path } else { &mut long_target };
             if slot.is_some() {
-                return Err(BundleError::Damaged { detail: "two long names for one entry".to_owned() });
+                return Err(BundleError::Damaged { detail: "an archive entry has two long names".to_owned() });
             }
             if entry.size() > limits.path_bytes as u64 + 1 {
                 let path = printable(&entry.path_bytes());
@@ -83,7 +83,7 @@ pub(crate) fn read_archive(
         };
         let is_folder = matches!(node, Node::Folder { .. });
         if entry.size() > 0 && !matches!(node, Node::File { .. }) {
-            return Err(BundleError::Damaged { detail: "content where there can be none".to_owned() });
+            return Err(BundleError::Damaged { detail: "an archive entry that is not a file has content".to_owned() });
         }
         let name = if is_folder { raw.strip_suffix(b"/").unwrap_or(&raw) } else { &raw };
         let path = check_path(name, limits)?;
@@ -92,7 +92,7 @@ pub(crate) fn read_archive(
         sink(&path, &node, &mut entry)?;
     }
     if long_path.is_some() || long_target.is_some() {
-        return Err(BundleError::Damaged { detail: "a long name without its entry".to_owned() });
+        return Err(BundleError::Damaged { detail: "the archive ends with a long name that has no entry".to_owned() });
     }
     end(archive.into_inner(), &fault)?;
     layout.check_links()?;
@@ -104,7 +104,7 @@ fn end<R: Read>(
     mut rest: Bounded<'_, zstd::Decoder<'_, BufReader<R>>>,
     fault: &impl Fn(io::Error) -> BundleError,
 ) -> Result<(), BundleError> {
-    let surplus = || BundleError::Damaged { detail: "data after its end".to_owned() };
+    let surplus = || BundleError::Damaged { detail: "there is data after the end of the archive".to_owned() };
     let mut buffer = vec![0; 64 * 1024];
     loop {
         let count = rest.read(&mut buffer).map_err(fault)?;

@@ -63,14 +63,14 @@ pub(crate) fn fate(path: &str) -> Disposition {
     let mut fate = Disposition::Keep;
     for name in path.split('/') {
         fate = match name {
-            ".terraform" => Disposition::LeaveOut("it is the engine's working data"),
-            ".git" => Disposition::LeaveOut("it is version control's own data"),
-            ".terraform.tfstate.lock.info" => Disposition::LeaveOut("it is a lock of a local state"),
+            ".terraform" => Disposition::LeaveOut("it is OpenTofu's or Terraform's working data"),
+            ".git" => Disposition::LeaveOut("it is git's own data"),
+            ".terraform.tfstate.lock.info" => Disposition::LeaveOut("it is the lock of a local state"),
             _ if name.starts_with("terraform.tfstate")
                 || name.ends_with(".tfstate")
                 || name.ends_with(".tfstate.backup") =>
             {
-                Disposition::LeaveOut("it holds state, which holds secrets")
+                Disposition::LeaveOut("it is a state file, which can contain secrets")
             }
             _ if (name.contains(".tfstate.") || name.contains(".tfplan."))
                 && COPIES.iter().any(|ending| name.ends_with(ending)) =>
@@ -79,15 +79,15 @@ pub(crate) fn fate(path: &str) -> Disposition {
             }
             // `init` would require the modules of their `run` blocks.
             _ if !captured && TESTS.iter().any(|ending| name.ends_with(ending)) => Disposition::Needless,
-            _ if name.ends_with(".tfplan") => Disposition::LeaveOut("it is a plan file, which holds secrets"),
+            _ if name.ends_with(".tfplan") => Disposition::LeaveOut("it is a plan file, which can contain secrets"),
             "terraform.d" if captured => Disposition::LeaveOut("plugins in it would be run"),
-            "terraform.d" => Disposition::Refuse("the engine would run plugins from it"),
+            "terraform.d" => Disposition::Refuse("OpenTofu/Terraform would run plugins from it"),
             // In somebody else's package these are of no use, and no reason to refuse it.
             ".terraformrc" | "terraform.rc" | ".tofurc" | "tofu.rc" if captured => {
-                Disposition::LeaveOut("it configures the engine and may hold credentials")
+                Disposition::LeaveOut("it configures the OpenTofu/Terraform CLI and may contain credentials")
             }
             ".terraformrc" | "terraform.rc" | ".tofurc" | "tofu.rc" => {
-                Disposition::Refuse("it configures the engine and may hold credentials")
+                Disposition::Refuse("it configures the OpenTofu/Terraform CLI and may contain credentials")
             }
             _ => continue,
         };

@@ -48,7 +48,7 @@ impl Layout {
         if engine_folder && !matches!(node, Node::Folder { .. }) {
             return Err(BundleError::ForbiddenFile {
                 path: path.to_owned(),
-                why: "it stands where the engine's folder would",
+                why: "OpenTofu/Terraform needs a directory at this path",
             });
         }
         for (at, _) in path.match_indices('/') {

@@ -52,7 +52,9 @@ impl VerifiedBundle {
     pub fn bind_inputs(&self, configuration: &CheckedConfiguration, order: &WorkOrder) -> Result<Inputs, BundleError> {
         let Some(notes) = UnitNotes::read(&self.tree, &self.limits)? else { return Ok(Inputs::default()) };
         if notes.prevent_destroy && order.options.destroy {
-            return Err(BundleError::unit("the unit has `prevent_destroy`: remove that before you destroy it"));
+            return Err(BundleError::unit(
+                "the Terragrunt unit has `prevent_destroy`: remove that setting before you destroy the unit",
+            ));
         }
         let mut replaced = BTreeSet::from_iter(order.variables.keys().cloned());
         replaced.extend(order.secrets.iter().map(|secret| secret.variable.clone()));
@@ -69,8 +71,9 @@ impl VerifiedBundle {
         binder.check_rendering()?;
         let mut bound = BTreeMap::new();
         for (name, pieces) in notes.inputs.iter().filter(|(name, _)| !replaced.contains(*name)) {
-            let variable =
-                configuration.variable(name).ok_or_else(|| BundleError::damaged("an input has no variable"))?;
+            let variable = configuration
+                .variable(name)
+                .ok_or_else(|| BundleError::damaged("a Terragrunt input has no matching variable"))?;
             let value =
                 binder.text(name, pieces)?.map_or(Ok(Value::Null), |text| input_value(name, &text, variable))?;
             bound.insert(name.clone(), value);
@@ -102,7 +105,8 @@ impl<'a> Binder<'a> {
         let is_it = |source: &&Source| source.name == workspace || source.workspace.as_str() == workspace;
         let Some(source) = self.order.sources.iter().find(is_it) else {
             let detail = format!(
-                "the unit depends on `{workspace}`: name that workspace under `reads` of this one, and this one under its `output_readers`"
+                "the Terragrunt unit depends on workspace `{workspace}`: list `{workspace}` under this workspace's \
+                 `reads`, and list this workspace under the `output_readers` of `{workspace}`"
             );
             return Err(failed(FailureReason::OutputWithheld, detail));
         };
@@ -119,10 +123,15 @@ impl<'a> Binder<'a> {
     /// Checks what the proposer's Terragrunt has computed with.
     fn check_rendering(&mut self) -> Result<(), BundleError> {
         let again = |what: String| {
-            failed(FailureReason::OutputsChanged, format!("{what}: propose the folder, to render it again"))
+            failed(
+                FailureReason::OutputsChanged,
+                format!("{what}: propose the directory again, which renders the unit again"),
+            )
         };
         if let Some(name) = self.notes.mocked.first().filter(|_| !self.allows_mocks()) {
-            return Err(again(format!("the unit was rendered with mock outputs of `{name}`, which are never applied")));
+            return Err(again(format!(
+                "the Terragrunt unit was rendered with mock outputs of `{name}`, which are never applied"
+            )));
         }
         self.inputs.mocked.clone_from(&self.notes.mocked);
         for rendered @ RenderedWith { workspace, names, .. } in &self.notes.rendered_with {
@@ -131,7 +140,9 @@ impl<'a> Binder<'a> {
                 return Err(failed(FailureReason::OutputWithheld, detail));
             }
             if RenderedWith::new(workspace.clone(), names.clone(), &outputs) != *rendered {
-                return Err(again(format!("the unit was rendered with other outputs than `{workspace}` has now")));
+                return Err(again(format!(
+                    "the outputs of `{workspace}` have changed since the Terragrunt unit was rendered"
+                )));
             }
         }
         Ok(())
@@ -139,7 +150,7 @@ impl<'a> Binder<'a> {
 
     /// The value at `path` in the outputs of a dependency.
     fn value(&mut self, input: &str, name: &str, path: &[String]) -> Result<Value, BundleError> {
-        let invalid = || BundleError::damaged("an input has no dependency");
+        let invalid = || BundleError::damaged("a Terragrunt input refers to an unknown dependency");
         let (dependency, (output, keys)) =
             self.notes.dependencies.get(name).zip(path.split_first()).ok_or_else(invalid)?;
         let published =
@@ -148,7 +159,7 @@ impl<'a> Binder<'a> {
         if let Some(detail) = withheld(workspace, &published, Some(&[output.clone()].into())) {
             return Err(failed(
                 FailureReason::OutputWithheld,
-                format!("{detail}: give `{input}` a secret of the workspace"),
+                format!("{detail}: set `{input}` under the workspace's `secrets`"),
             ));
         }
         let real = published.values.get(output).and_then(|output| part(&output.value, keys));
@@ -158,11 +169,11 @@ impl<'a> Binder<'a> {
         value.cloned().ok_or_else(|| match &dependency.workspace {
             Some(_) => failed(
                 FailureReason::OutputsUnavailable,
-                format!("the input `{input}` needs the output `{}`, which `{workspace}` has not published", path.join(".")),
+                format!("the Terragrunt input `{input}` needs the output `{}`, which `{workspace}` has not published", path.join(".")),
             ),
             None => BundleError::unit(format!(
-                "the input `{input}` can only get a mock, because the dependency `{name}` is not enabled or has `skip_outputs`. \
-                 A mock is never applied: write the value under `inputs`"
+                "the Terragrunt input `{input}` can only get a mock output, because the dependency `{name}` is not enabled \
+                 or has `skip_outputs`. A mock is never applied: write the value under `inputs`"
             )),
         })
     }
@@ -182,7 +193,7 @@ impl<'a> Binder<'a> {
                 Value::Null if !is_nested && !is_in_template => return Ok(None),
                 Value::Null | Value::Array(_) | Value::Object(_) if is_in_template => {
                     return Err(BundleError::unit(format!(
-                        "the input `{input}` has an output in a text that is null, a list or a map"
+                        "the Terragrunt input `{input}` interpolates an output into a string, but that output is null, a list or a map"
                     )));
                 }
                 Value::String(_) if is_in_template => {

@@ -27,14 +27,14 @@ const MANIFEST_LIMIT: u64 = 16 * 1024 * 1024;
 #[derive(Debug, thiserror::Error)]
 pub enum PlanFileError {
     /// It has another configuration.
-    #[error("the plan file was made of another configuration: `{path}` differs from the bundle")]
+    #[error("the plan file was made from a different configuration: `{path}` differs from the uploaded configuration")]
     OtherConfiguration {
         /// A file or module that differs.
         path: String,
     },
     /// The plan has changed a file of the bundle.
     #[error(
-        "the plan has replaced `{path}`, which is in the bundle; name files that a plan writes in `.terraformignore`"
+        "the plan overwrote `{path}`, which is part of the uploaded configuration; list files that a plan writes in `.terraformignore`"
     )]
     FileReplaced {
         /// The file.
@@ -262,7 +262,7 @@ mod tests {
             (MANIFEST, Some(r#"[{"Key":"","Dir":"."}]"#), "`m/main.tf` differs"),
             (MANIFEST, Some("[]"), "`/main.tf` differs"),
             (MANIFEST, None, "damaged"),
-            ("plangate/written/old.zip", Some("other code"), "the plan has replaced `old.zip`"),
+            ("plangate/written/old.zip", Some("other code"), "the plan overwrote `old.zip`"),
         ] {
             let mut members = honest();
             match content {

@@ -60,7 +60,7 @@ fn override_backend(source: &Path) -> Result<(), BundleError> {
 /// engine must not meet them even if one did.
 fn refuse_files(source: &Path) -> Result<(), BundleError> {
     let refused = |name: &[u8]| {
-        let why = "the engine would read it besides the configuration";
+        let why = "OpenTofu/Terraform would read it in addition to the configuration";
         Err(BundleError::ForbiddenFile { path: printable(name), why })
     };
     for entry in fs::read_dir(source).map_err(BundleError::io("list", source))? {

@@ -119,7 +119,8 @@ impl VerifiedBundle {
         let is_new = |key: &(Pattern, Access)| key.1 == Access::Optional && !after.paths.contains_key(key);
         if let Some((_, (file, line))) = by_secrets.find(|(key, _)| is_new(key) && (key.0.is_guess() || can_miss(key)))
         {
-            let what = "files that a secret of the workspace names: declare its variable `sensitive`, so that the bundle gets all that it can mean";
+            let what = "files whose path depends on one of the workspace's `secrets`: declare that variable `sensitive`, so that \
+                every file that could match is uploaded";
             return Err(BundleError::FileNotBundled { file, line, what: what.to_owned() });
         }
         let searched = Notes::read(tree, limits)?.searched;
@@ -137,7 +138,8 @@ impl VerifiedBundle {
         else {
             return Ok(());
         };
-        let what = "files that a value of the workspace names and the bundle lacks: propose again with the permission to read the workspace, or name them under `include` in `plangate.yaml`";
+        let what = "files whose path depends on a variable that the workspace sets, and those files were not uploaded: \
+            propose again with the permission to read the workspace, or list them under `include` in `plangate.yaml`";
         Err(BundleError::FileNotBundled { file, line, what: what.to_owned() })
     }
 
@@ -150,7 +152,7 @@ impl VerifiedBundle {
                 let (disk, bytes) =
                     (self.tree.disk(&copy), if let Node::File { bytes, .. } = node { *bytes } else { 0 });
                 let too_large = || BundleError::TooLarge {
-                    what: "total of the copies of remote modules".to_owned(),
+                    what: "total size of the copies of remote modules".to_owned(),
                     limit: COPIED_BYTES,
                 };
                 left = left.checked_sub(bytes.max(4096)).ok_or_else(too_large)?;
@@ -331,7 +333,7 @@ fn write_file(disk: &Path, executable: bool, bytes: u64, content: &mut dyn Read)
         .map_err(BundleError::io("create", disk))?;
     let written = io::copy(content, &mut file).map_err(BundleError::io("write", disk))?;
     if written != bytes {
-        return Err(BundleError::Damaged { detail: "it ends early".to_owned() });
+        return Err(BundleError::Damaged { detail: "a file in the archive is truncated".to_owned() });
     }
     file.set_permissions(Permissions::from_mode(mode)).map_err(BundleError::io("write", disk))?;
     file.set_modified(unpacked_time()).map_err(BundleError::io("write", disk))

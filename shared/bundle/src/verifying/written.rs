@@ -153,7 +153,10 @@ pub fn seal_written(plan: Vec<u8>, written: &[Written], limit: u64, limits: &Lim
         let copied = std::io::copy(&mut file.take(left.saturating_add(1)), &mut archive);
         let copied = copied.map_err(BundleError::io("read", &entry.disk))?;
         left = left.checked_sub(copied).ok_or_else(|| BundleError::TooLarge {
-            what: format!("total of the files that the plan wrote, with `{}`,", entry.area.shown(&entry.path)),
+            what: format!(
+                "total size of the files that the plan wrote, including `{}`,",
+                entry.area.shown(&entry.path)
+            ),
             limit,
         })?;
     }
@@ -192,7 +195,7 @@ pub fn restore_written(
             let executable = member.unix_mode().unwrap_or_default() & 0o100 != 0;
             let copied = replace_file(&disk, executable, &mut (&mut member).take(left.saturating_add(1)))?;
             left = left.checked_sub(copied).ok_or_else(|| BundleError::TooLarge {
-                what: "total of the files that the plan wrote".to_owned(),
+                what: "total size of the files that the plan wrote".to_owned(),
                 limit,
             })?;
         }

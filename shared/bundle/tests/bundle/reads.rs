@@ -336,16 +336,16 @@ fn profiles_and_roles_are_named_and_need_an_edit_only_where_they_cannot_be_mappe
     let variables =
         "variable \"team\" { default = \"shop\" }\nvariable \"hidden\" {\n default = \"sesame\"\n sensitive = true\n}";
     for (arguments, said, needs_edit) in [
-        ("profile = \"${var.team}-prod\"", "`shop-prod`: map this profile", false),
-        ("assume_role {\n role_arn = \"role/${var.team}\"\n}", "`role/shop`: map this role", false),
-        ("assume_role {\n role_arn = \"role/${var.hidden}\"\n}", "map this role", false),
-        ("assume_role {\n role_arn = data.a.b.arn\n}", "map this role", false),
-        ("assume_role = { role_arn = \"role/a\" }", "`role/a`: map this role", false),
-        ("dynamic \"assume_role\" {}", "map this role", false),
+        ("profile = \"${var.team}-prod\"", "`shop-prod`: map this AWS profile", false),
+        ("assume_role {\n role_arn = \"role/${var.team}\"\n}", "`role/shop`: map this IAM role", false),
+        ("assume_role {\n role_arn = \"role/${var.hidden}\"\n}", "map this IAM role", false),
+        ("assume_role {\n role_arn = data.a.b.arn\n}", "map this IAM role", false),
+        ("assume_role = { role_arn = \"role/a\" }", "`role/a`: map this IAM role", false),
+        ("dynamic \"assume_role\" {}", "map this IAM role", false),
         ("profile = null\nassume_role {\n role_arn = null\n}", "there is no lock file", false),
-        ("shared_config_files = [\"a\"]", "this hides the profiles of `aws_roles`: remove `shared_config_files`", true),
-        ("access_key = var.hidden", "`aws_roles` cannot replace keys", true),
-        ("assume_role_with_web_identity {}", "`aws_roles` cannot map this role", true),
+        ("shared_config_files = [\"a\"]", "`shared_config_files` hides the AWS profiles", true),
+        ("access_key = var.hidden", "the provider has static access keys", true),
+        ("assume_role_with_web_identity {}", "the workspace's `aws_roles` cannot map a role", true),
     ] {
         let text = format!("{variables}\nprovider \"aws\" {{\n region = \"r\"\n{arguments}\n}}");
         let found = examine_plain(&Source::alone(folder(&[("main.tf", &text)]).path()), &Limits::default());
@@ -391,7 +391,7 @@ fn an_excluded_file_that_the_engine_loads_is_named_and_refused_if_git_tracks_it(
     ] {
         write(top.path(), ".terraformignore", rule);
         let bundle = reading(top.path(), "1").unwrap();
-        assert!(bundle.remarks().concat().contains(&format!("the plan lacks `{path}`")));
+        assert!(bundle.remarks().concat().contains(&format!("the plan is made without `{path}`")));
         assert_eq!(bundle.refusal_by_new_workspaces().is_some(), is_refused);
         assert_eq!(examine_plain(&source(top.path()), &Limits::default())[0].blocks, is_refused);
     }

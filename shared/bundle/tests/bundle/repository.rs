@@ -140,7 +140,10 @@ fn links_bring_what_they_lead_to() {
 
     let dead = propose(top.path(), "dead").unwrap();
     assert_eq!(content(&dead), ["main.tf", "site/readme.txt"]);
-    assert_eq!(dead.remarks(), ["the link `dead/site/pages` leads to nothing (`../build/pages`) and is left out"]);
+    assert_eq!(
+        dead.remarks(),
+        ["the symbolic link `dead/site/pages` is not uploaded, because its target `../build/pages` does not exist"]
+    );
     link("gone.tf", "dead/more.tf");
     let error = propose(top.path(), "dead").unwrap_err();
     assert!(error.reason() == "bundle-link-unresolved" && error.to_string().contains("gone.tf"), "{error}");
@@ -185,7 +188,7 @@ fn a_misspelled_source_of_a_local_module_is_named() {
         ("web/main.tf", "module \"tags\" {\n  source = \"../modules/tagz\"\n}\n"),
     ]);
     let error = propose(top.path(), "web").unwrap_err();
-    assert_eq!(error.to_string(), "module `tags` in `web`: the folder `modules/tagz` does not exist");
+    assert_eq!(error.to_string(), "module `tags` in `web`: the directory `modules/tagz` does not exist");
     assert_eq!(error.reason(), "module-not-captured");
 }
 
@@ -198,7 +201,7 @@ fn a_file_that_the_configuration_reads_and_the_bundle_lacks_is_reported() {
     let bundle = propose(top.path(), "teams/web").unwrap();
     assert_eq!(
         bundle.remarks(),
-        ["`teams/web/main.tf` reads `shared/regions.json` in line 2, which is not in the bundle"]
+        ["`teams/web/main.tf` line 2 reads `shared/regions.json`, which is not in the uploaded configuration"]
     );
 }
 

@@ -151,7 +151,8 @@ impl FileContext<'_> {
     ) -> AbstractValue {
         let Some(mut file) = self.locate(&self.frame.directory, path) else {
             if path.can_be_present() {
-                let reason = "plangate cannot tell which file `read_terragrunt_config` reads: make its path of texts, local values and `get_env`";
+                let reason = "plangate cannot determine which file `read_terragrunt_config` reads: build its path only from string \
+                    literals, locals and `get_env`";
                 self.evaluation.trace.borrow_mut().errors.insert((self.location(line), reason.to_owned()));
             }
             return AbstractValue::failure();

@@ -74,8 +74,9 @@ impl EvalContext for FileContext<'_> {
 
     fn record_depth_exceeded(&self) {
         let location = self.evaluation.display_path(&self.frame.file.path);
-        let reason =
-            format!("it has more than {MAX_NESTING_LEVELS} expressions and files inside each other: simplify it");
+        let reason = format!(
+            "the Terragrunt file nests expressions and files more than {MAX_NESTING_LEVELS} levels deep: simplify it"
+        );
         self.evaluation.trace.borrow_mut().errors.insert((location, reason));
     }
 }

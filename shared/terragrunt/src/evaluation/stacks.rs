@@ -106,8 +106,10 @@ impl UnitEvaluator<'_> {
             }
 
             if is_left_over {
-                let reason =
-                    format!("the stack no longer generates `{}`: delete that folder", self.display_path(directory));
+                let reason = format!(
+                    "the Terragrunt stack no longer generates `{}`: delete that directory",
+                    self.display_path(directory)
+                );
                 self.trace.borrow_mut().errors.insert((self.display_path(&file), reason));
             }
             None
@@ -117,7 +119,8 @@ impl UnitEvaluator<'_> {
         for name in &trace.environment {
             if matches!(self.source.environment().get(name), EnvValue::Assigned(_)) {
                 let reason = format!(
-                    "the stack reads `{name}`, and is generated once for all of its workspaces: take `{name}` out of `env`, and list it under `public_env`"
+                    "the Terragrunt stack reads the environment variable `{name}`, but is generated only once for all of its \
+                     workspaces: in `plangate.yaml`, remove `{name}` from `env`, and list it under `public_env`"
                 );
                 trace.errors.insert((self.display_path(&file), reason));
             }

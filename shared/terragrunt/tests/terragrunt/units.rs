@@ -143,7 +143,7 @@ fn a_value_from_outside_is_followed_into_the_input_that_gets_it() {
         let note = diagnostics(checkout.path(), &json!({"public_commands": ["git status"], "public_env": ["HOME"]}));
         let list = declared.as_object().unwrap().keys().next().unwrap();
         assert!(
-            note.starts_with(&format!("note the workspace needs `secrets` for `{expected}`, because")),
+            note.starts_with(&format!("note the workspace must set `{expected}` under `secrets`, because")),
             "{inputs}: {note}"
         );
         assert!(note.contains(list) && note.lines().count() == 1 && !note.contains("hidden"), "{inputs}: {note}");
@@ -169,20 +169,32 @@ fn what_would_not_work_as_with_terragrunt_is_refused_by_name() {
         ),
         (generate("a.tf", "terraform {\n backend \"s3\" { key = \"${run_cmd(\"x\")}\" }\n}"), ""),
         (generate("a.tf", "# ${get_terraform_command()}"), "`get_terraform_command()` in unit/terragrunt.hcl:4"),
-        (generate("../a.tf", ""), "error the file that `g` generates needs a known `path`"),
+        (generate("../a.tf", ""), "error the `generate` block `g` needs a `path`"),
         (
             extra("commands = [\"apply\"]\n arguments = [\"-var=a=1\"]"),
-            "error `extra_arguments` `e` is only for `apply`",
+            "error the `extra_arguments` block `e` is only for `apply`",
         ),
         (extra("commands = [\"apply\"]\n arguments = [\"-lock-timeout=5m\"]"), ""),
-        (extra("commands = [\"plan\"]\n env_vars = { AWS_REGION = \"x\" }"), "error the plan would lack `AWS_REGION`"),
-        ("terraform { source = \"../..//x\" }".to_owned(), "error `source` leads out of the repository"),
-        ("dependency \"d\" { config_path = run_cmd(\"x\") }".to_owned(), "error plangate cannot tell `config_path`"),
+        (
+            extra("commands = [\"plan\"]\n env_vars = { AWS_REGION = \"x\" }"),
+            "error the runner does not get `AWS_REGION`",
+        ),
+        (
+            "terraform { source = \"../..//x\" }".to_owned(),
+            "error the Terragrunt unit's `source` points outside the repository",
+        ),
+        (
+            "dependency \"d\" { config_path = run_cmd(\"x\") }".to_owned(),
+            "error plangate cannot determine `config_path`",
+        ),
         (
             "include { path = \"../none.hcl\" }".to_owned(),
-            "error unit/terragrunt.hcl:1: the file of `include` was not found",
+            "error unit/terragrunt.hcl:1: the file that `include` points to was not found",
         ),
-        ("locals { a = read_terragrunt_config(\".\") }".to_owned(), "error it has more than 100 expressions"),
+        (
+            "locals { a = read_terragrunt_config(\".\") }".to_owned(),
+            "error the Terragrunt file nests expressions and files more than 100 levels",
+        ),
     ] {
         write(checkout.path(), "unit/terragrunt.hcl", &unit);
         let diagnostics = diagnostics(checkout.path(), &json!(null));
@@ -199,7 +211,7 @@ fn an_autoinclude_is_read_like_the_unit_and_wins_over_it() {
         create_directory(&[("unit/main.tf", "variable \"a\" {}"), ("unit/terragrunt.hcl", "inputs = { a = 1 }")]);
     let hook = "terraform {\n before_hook \"h\" {\n execute = [\"true\"]\n commands = [\"apply\"]\n }\n}";
     for (text, expected) in [
-        ("inputs = { a = get_env(\"PATH\") }", "the workspace needs `secrets` for `a`"),
+        ("inputs = { a = get_env(\"PATH\") }", "the workspace must set `a` under `secrets`"),
         (hook, "error the hook `h` would not run for `apply`"),
         ("include { path = \"terragrunt.hcl\" }", "error `unit/terragrunt.autoinclude.hcl` has an `include`"),
     ] {
@@ -214,7 +226,7 @@ fn an_autoinclude_is_read_like_the_unit_and_wins_over_it() {
     write(checkout.path(), "root.hcl", "");
     write(checkout.path(), "terragrunt.autoinclude.hcl", "");
     assert!(
-        diagnostics(checkout.path(), &json!(null)).contains("the included file has a `terragrunt.autoinclude.hcl`")
+        diagnostics(checkout.path(), &json!(null)).contains("a `terragrunt.autoinclude.hcl` next to the included file")
     );
 }
 
@@ -225,9 +237,9 @@ fn each_identity_function_that_reaches_the_plan_is_named() {
     for (unit, expected) in [
         (
             "inputs = { a = \"x-${get_aws_account_id()}\" }".to_owned(),
-            "note `get_aws_account_id()` gives the account of the workspace",
+            "note `get_aws_account_id()` returns the workspace's AWS account",
         ),
-        (generate("get_aws_account_id()"), "note `get_aws_account_id()` gives"),
+        (generate("get_aws_account_id()"), "note `get_aws_account_id()` returns"),
         (
             "inputs = { a = get_aws_caller_identity_arn() }".to_owned(),
             "`get_aws_caller_identity_arn()`, which would give the proposer's",
@@ -268,8 +280,16 @@ fn a_generated_value_has_the_origins_that_it_has_in_its_stacks() {
     let limits = Limits::default();
     let source = Source::of_repository(checkout.path(), generated, &limits).unwrap();
     let notes = String::from_iter(examine(&source, &limits).into_iter().map(|obstacle| obstacle.message + "\n"));
-    assert!(notes.contains("`token`, because the input depends on the environment variable `PATH`"), "{notes}");
-    assert!(notes.contains("`account`, because the input depends on `get_aws_account_id()`"), "{notes}");
+    assert!(
+        notes.contains(
+            "`token` under `secrets`, because the Terragrunt input depends on the environment variable `PATH`"
+        ),
+        "{notes}"
+    );
+    assert!(
+        notes.contains("`account` under `secrets`, because the Terragrunt input depends on `get_aws_account_id()`"),
+        "{notes}"
+    );
     assert!(!notes.contains("`size`"), "{notes}");
 
     let usage = read_usage(&mut UsageReader::new(checkout.path(), &limits).unwrap(), &source).unwrap();
@@ -288,7 +308,7 @@ fn a_generated_value_has_the_origins_that_it_has_in_its_stacks() {
         write(checkout.path(), "live/terragrunt.stack.hcl", &stack);
         let notes = String::from_iter(examine(&source, &limits).into_iter().map(|obstacle| obstacle.message + "\n"));
         assert!(
-            notes.contains("token`, because the input depends on `live/.terragrunt-stack/eu/terragrunt.values.hcl`"),
+            notes.contains("token` under `secrets`, because the Terragrunt input depends on `live/.terragrunt-stack/eu/terragrunt.values.hcl`"),
             "{notes}"
         );
         assert!(!notes.contains("`size`"), "{notes}");
