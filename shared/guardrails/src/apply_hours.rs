@@ -22,47 +22,48 @@ const DAY: u16 = 24 * 60;
 const MOST_WINDOWS: usize = 20;
 const MOST_EXCEPTIONS: usize = 100;
 
-/// The hours in which applies may begin.
+/// The hours in which an apply is allowed to start.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ApplyHours {
-    /// The name of the time zone in the IANA database, such as `Europe/Berlin`.
+    /// The IANA time zone of the apply windows and excepted dates, such as `Europe/Berlin`.
     pub time_zone: String,
-    /// The windows of a week, each of at least 30 minutes.
+    /// The weekly windows in which an apply can start. Each window must last at least 30 minutes.
     #[schemars(length(min = 1, max = MOST_WINDOWS))]
     pub windows: Vec<ApplyWindow>,
-    /// Dates on which no apply begins. Some hours remain in any 92 days in a row.
+    /// Dates on which no apply can start, such as a holiday freeze. They must leave some hours for applies in any 92
+    /// consecutive days.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = MOST_EXCEPTIONS))]
     pub except: Vec<ExceptedDates>,
 }
 
-/// A window that opens on some days of the week.
+/// A weekly window in which an apply can start.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ApplyWindow {
-    /// The days on which it opens, such as `mon` or `Monday`.
+    /// The days of the week on which the apply window opens, such as `mon` or `Monday`.
     #[schemars(length(min = 1))]
     #[schemars(inner(pattern(
         "^([Mm]on(day)?|[Tt]ue(sday)?|[Ww]ed(nesday)?|[Tt]hu(rsday)?|[Ff]ri(day)?|[Ss]at(urday)?|[Ss]un(day)?)$"
     )))]
     pub days: Vec<String>,
-    /// The time at which it opens, such as `09:00`.
+    /// The time at which the apply window opens, such as `09:00`.
     #[schemars(pattern("^([01]?[0-9]|2[0-3]):[0-5][0-9]$"))]
     pub from: String,
-    /// The time at which it closes. If it is before `from`, that is on the next day.
+    /// The time at which the apply window closes, such as `17:00`. A time before `from` means the next day.
     #[schemars(pattern("^(([01]?[0-9]|2[0-3]):[0-5][0-9]|24:00)$"))]
     pub to: String,
 }
 
-/// Dates without applies.
+/// A date or a range of dates on which no apply can start.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ExceptedDates {
-    /// The first date, such as `2026-12-24`.
+    /// The first date on which no apply can start, such as `2026-12-24`.
     #[schemars(with = "DateText")]
     pub from: String,
-    /// The last date, if there are several.
+    /// The last date on which no apply can start. Omit it for a single day.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(with = "Option<DateText>")]
     pub to: Option<String>,
@@ -79,19 +80,18 @@ impl ApplyHours {
     pub fn calendar(&self) -> Result<Calendar, Problem> {
         let zone = TimeZoneDatabase::bundled().get(&self.time_zone);
         let zone = zone.ok().filter(|zone| !zone.is_unknown());
-        let zone =
-            zone.ok_or(("apply_hours.time_zone", "is a time zone of the IANA database, such as `Europe/Berlin`"))?;
+        let zone = zone.ok_or(("apply_hours.time_zone", "must be an IANA time zone, such as `Europe/Berlin`"))?;
         if !(1..=MOST_WINDOWS).contains(&self.windows.len()) {
-            return Err(("apply_hours.windows", "has 1 to 20 windows"));
+            return Err(("apply_hours.windows", "must have 1 to 20 windows"));
         }
         let windows = self.windows.iter().map(Window::read).collect::<Result<_, _>>()?;
         if self.except.len() > MOST_EXCEPTIONS {
-            return Err(("apply_hours.except", "has at most 100 entries"));
+            return Err(("apply_hours.except", "can have at most 100 entries"));
         }
         let excepted = self.except.iter().map(excepted).collect::<Result<_, _>>()?;
         let calendar = Calendar { zone, windows, excepted };
         if calendar.excepted.iter().any(|(first, _)| calendar.is_closed_too_long(*first)) {
-            return Err(("apply_hours.except", "leaves some hours in any 92 days in a row"));
+            return Err(("apply_hours.except", "must leave some hours for applies in any 92 consecutive days"));
         }
         Ok(calendar)
     }
@@ -110,14 +110,14 @@ impl Window {
     fn read(window: &ApplyWindow) -> Result<Self, Problem> {
         let days = window.days.iter().try_fold(0, |days, name| Some(days | 1 << weekday(name)?));
         let days = days.filter(|days| *days != 0);
-        let days = days.ok_or(("apply_hours.windows.days", "has days of the week, such as `mon` or `Monday`"))?;
+        let days = days.ok_or(("apply_hours.windows.days", "must list days of the week, such as `mon` or `Monday`"))?;
         let from = minute(&window.from).filter(|minute| *minute < DAY);
-        let from = from.ok_or(("apply_hours.windows.from", "is a time from `00:00` to `23:59`"))?;
+        let from = from.ok_or(("apply_hours.windows.from", "must be a time from `00:00` to `23:59`"))?;
         let to = minute(&window.to);
-        let to = to.ok_or(("apply_hours.windows.to", "is a time from `00:00` to `24:00`"))?;
+        let to = to.ok_or(("apply_hours.windows.to", "must be a time from `00:00` to `24:00`"))?;
         let length = if to > from { to - from } else { to + DAY - from };
         if from == to || length < SHORTEST_WINDOW {
-            let problem = "is at least 30 minutes after `from`; for a whole day, write `00:00` and `24:00`";
+            let problem = "must be at least 30 minutes after `from`; for a whole day, write `00:00` and `24:00`";
             return Err(("apply_hours.windows.to", problem));
         }
         Ok(Self { days, from, to })
@@ -155,11 +155,11 @@ fn date(text: &str) -> Option<Date> {
 
 /// The first and the last date.
 fn excepted(dates: &ExceptedDates) -> Result<(Date, Date), Problem> {
-    let from = date(&dates.from).ok_or(("apply_hours.except.from", "is a date such as `2026-12-24`"))?;
+    let from = date(&dates.from).ok_or(("apply_hours.except.from", "must be a date such as `2026-12-24`"))?;
     let to = dates.to.as_deref().map_or(Some(from), date);
-    let to = to.ok_or(("apply_hours.except.to", "is a date such as `2026-12-24`"))?;
+    let to = to.ok_or(("apply_hours.except.to", "must be a date such as `2026-12-24`"))?;
     if to < from {
-        return Err(("apply_hours.except.to", "is not before `from`"));
+        return Err(("apply_hours.except.to", "must not be before `from`"));
     }
     Ok((from, to))
 }

@@ -15,8 +15,8 @@ const MAX_RULES: usize = 20;
 /// The most people that a rule can ask for.
 const MAX_PEOPLE: u8 = 20;
 
-/// Who must approve a plan with certain findings. A finding is meant if its reason is one of `reasons`, its resource has one of
-/// `types`, and an address that matches one of `addresses`. A missing list means every finding.
+/// Who must approve a plan with certain findings. A finding matches if its code is one of `reasons`, its resource type
+/// matches one of `types`, and its address matches one of `addresses`. An omitted list matches every finding.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(extend("anyOf" = [
@@ -24,23 +24,24 @@ const MAX_PEOPLE: u8 = 20;
     { "required": ["people"], "properties": { "people": { "minimum": 2 } } },
 ]))]
 pub struct ApprovalRule {
-    /// The reasons of the findings. Left out: every reason.
+    /// The finding codes that require these approvers. If `reasons` and `grades` are both omitted, every code does.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(with = "Vec<schema::FindingCode>")]
     pub reasons: Vec<String>,
-    /// Limits `access-widened` to these grades, and adds this reason to `reasons`. See docs/guides/findings.md#grades.
+    /// Requires these approvers for `access-widened` findings of these grades (kinds of wider access). `reasons` does
+    /// not need to list that code. See docs/guides/findings.md#grades.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub grades: Vec<Grade>,
-    /// Patterns of resource types.
+    /// Limits the entry to findings on resource types that match these patterns. Default: all types.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub types: Vec<Pattern>,
-    /// Patterns of addresses.
+    /// Limits the entry to findings on resource addresses that match these patterns. Default: all addresses.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub addresses: Vec<Pattern>,
-    /// The group of which people must approve. Default: everybody who may approve.
+    /// The id of the group that the required approvers must belong to. Default: anyone who is allowed to approve.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub group: Option<DocumentId>,
-    /// How many people.
+    /// The number of people who must approve a plan with a matching finding. Without `group`, it must be at least 2.
     #[serde(default = "one")]
     #[schemars(range(min = 1, max = MAX_PEOPLE))]
     pub people: u8,
@@ -75,12 +76,14 @@ pub(super) fn unknown_reason<'a>(codes: impl IntoIterator<Item = &'a str>) -> Op
 pub(super) fn problem_of(rules: &[ApprovalRule]) -> Option<&'static str> {
     let problem = |rule: &ApprovalRule| {
         if !(1..=MAX_PEOPLE).contains(&rule.people) {
-            Some("asks for 1 to 20 people")
+            Some("must have `people` between 1 and 20 in each entry")
         } else if rule.group.is_none() && rule.people == 1 {
-            Some("names a group, or asks for more than one of `people`, because one person always decides")
+            Some(
+                "must have a `group`, or `people` of 2 or more, in each entry, because a finding already requires one approver",
+            )
         } else {
             None
         }
     };
-    if rules.len() > MAX_RULES { Some("has at most 20 entries") } else { rules.iter().find_map(problem) }
+    if rules.len() > MAX_RULES { Some("can have at most 20 entries") } else { rules.iter().find_map(problem) }
 }

@@ -25,21 +25,23 @@ fn missing_rule(policy: &Policy, selector: Selector<'_>) -> Option<String> {
         modules.any(|text| ['"', '`'].iter().any(|quote| text.contains(&format!("{quote}{id}{quote}"))))
     };
     let id = selector.rules.iter().find(|id| *id != UNNAMED_RULE && !(is_written(id) && is_written("id")))?;
-    Some(format!("names the custom rule `{id}`, and no module of `own_rules` has this `id`"))
+    Some(format!("lists the custom rule `{id}`, but no module in `own_rules` has a rule with this `id`"))
 }
 
 fn missing_reason(policy: &Policy, selector: Selector<'_>, reason: Reason) -> Option<String> {
     let name = reason.code();
     if fails_the_run(reason) {
-        return Some(format!("names `{name}`, and a run with this reason fails before a decision"));
+        return Some(format!(
+            "lists `{name}`, which can never match, because a run with this finding fails before anyone can approve it"
+        ));
     }
     if selector.is_about_resources() && is_about_the_plan(reason) {
         return Some(format!(
-            "has `types` or `addresses` for `{name}`, which is about the whole plan: give it an entry of its own"
+            "has `types` or `addresses` for `{name}`, but that finding is about the whole plan: give it an entry of its own"
         ));
     }
     let setting = reason.setting().filter(|_| !is_reported(policy, selector, reason))?;
-    Some(format!("names `{name}`, and `{setting}` is set so that no plan has such a finding"))
+    Some(format!("lists `{name}`, which can never match, because the policy's `{setting}` turns that finding off"))
 }
 
 const fn fails_the_run(reason: Reason) -> bool {

@@ -15,15 +15,15 @@ pub(super) const OBJECT: &str = "\u{1}";
 const UNSEEN_VALUE: &str = "An unknown or redacted value";
 
 coded_enum! {
-    /// How far a change widens access, the gravest first. See docs/guides/findings.md#grades.
+    /// The kind of access that a change adds, from most to least severe. See docs/guides/findings.md#grades.
     #[derive(JsonSchema)]
     #[schemars(inline)]
     pub enum Grade {
-        /// Everybody gets access, or the internet.
+        /// Anyone, or the internet, gains access.
         Public = "public",
-        /// Somebody may do everything in a service, or give rights.
+        /// A principal can do everything in a service, or can grant permissions.
         Administrative = "administrative",
-        /// Somebody outside the account gets access.
+        /// A principal or network outside the account gains access.
         OtherAccount = "other-account",
         /// Any other new action, resource, principal or port.
         FurtherActions = "further-actions",

@@ -10,115 +10,133 @@ use schemars::JsonSchema;
 use crate::record::FindingRecord;
 
 coded_enum! {
-    /// A reason why a run is not eligible for automatic approval. The codes are stable, and they are part of the digest of
-    /// the rule set, in this order.
+    /// The code of a finding: a reason why a run cannot be auto-approved. The codes are stable, and they are part of
+    /// the digest of the built-in checks, in this order.
     #[derive(JsonSchema)]
     #[schemars(rename = "common.v1.finding_reason")]
     pub enum Reason => Option<&'static str> {
-        /// The plan document cannot be read.
+        /// The plan JSON cannot be read, so nothing was checked.
         PlanUnparseable = "plan-unparseable" => None,
-        /// The format of the plan document is not supported.
+        /// The plan JSON has a format version that plangate does not support, so nothing was checked.
         PlanFormatUnsupported = "plan-format-unsupported" => None,
-        /// The engine reports that planning failed.
+        /// OpenTofu or Terraform reports that planning failed.
         PlanErrored = "plan-errored" => None,
-        /// The plan document and the exit code of the engine disagree.
+        /// The plan JSON and the exit code of `plan` disagree on whether there are changes.
         PlanInconsistent = "plan-inconsistent" => None,
-        /// The engine reports that the plan does not cover everything.
+        /// OpenTofu or Terraform reports that the plan is incomplete, so another run has to follow.
         PlanIncomplete = "plan-incomplete" => None,
-        /// A rule could not be evaluated.
+        /// A built-in policy check could not be evaluated, so findings may be missing.
         GuardrailError = "guardrail-error" => None,
         /// The workspace manages plangate itself.
         ManagesGate = "manages-gate" => None,
-        /// The plan changes a resource of plangate or of a workspace, or one with such a name.
+        /// The plan changes a resource that belongs to plangate, such as a workspace's role or state bucket, or a
+        /// resource that is named like one or refers to one.
         TouchesGate = "touches-gate" => None,
-        /// The plan role gets rights, which plans have before anybody reviews them. See
+        /// The workspace's plan role gains permissions, which every plan can use before anyone has reviewed it. See
         /// docs/guides/findings.md#rights-for-the-plan-role.
         PlanRoleGranted = "plan-role-granted" => None,
-        /// A provider has another account, role or region than in the last applied run, or its default region is not where its resources are.
+        /// An AWS provider uses a different account, role or region than in the last applied run, or new resources
+        /// would go to the default region although the provider's other resources are elsewhere.
         ProviderChanged = "provider-changed" => None,
-        /// A provider has a role that is unknown, or that the last applied run has not recorded.
+        /// An AWS provider assumes a role that plangate cannot determine, or that is new since the last applied run.
         ProviderRoleUnconfirmed = "provider-role-unconfirmed" => None,
-        /// No committed lock file chose the version of a provider, and the last applied run has not recorded it.
+        /// A provider's version is not pinned by a committed lock file, and is new since the last applied run. Commit
+        /// `.terraform.lock.hcl`.
         ProviderVersionUnlocked = "provider-version-unlocked" => None,
-        /// A credential is written in plain text, so write the ARN or path of a secret instead, or use a sensitive variable. See
+        /// A credential is written in plain text. Use the ARN or path of a secret instead, or a sensitive variable. See
         /// docs/guides/masking.md#credentials-without-a-mark.
         CredentialInPlainText = "credential-in-plain-text" => None,
-        /// The policy has a pattern that no resource type can match, so an administrator has to correct it.
+        /// The policy has a pattern that no resource type can match. An administrator must correct the policy.
         PolicyPatternUseless = "policy-pattern-useless" => None,
-        /// The plan has an action that plangate does not know.
+        /// The plan has a kind of resource action (other than create, update, delete and so on) that plangate does not
+        /// know.
         UnknownAction = "unknown-action" => None,
-        /// A protected resource would be destroyed.
+        /// The plan destroys a resource that the policy protects.
         ProtectedDeleted = "protected-resource-deleted" => Some("protect"),
-        /// A protected resource would be replaced.
+        /// The plan replaces a resource that the policy protects.
         ProtectedReplaced = "protected-resource-replaced" => Some("protect"),
-        /// A protected resource would leave the state.
+        /// The plan removes a resource that the policy protects from the state, without destroying it.
         ProtectedForgotten = "protected-resource-forgotten" => Some("protect"),
-        /// A resource that is protected from every change would change.
+        /// The plan changes a resource that the policy protects from any change.
         ProtectedChanged = "protected-resource-changed" => Some("protect"),
-        /// There are more changes than the policy allows.
+        /// The plan changes more resources than the policy allows for auto-approval.
         ChangeCountExceeded = "change-count-exceeded" => Some("max_changes"),
-        /// The projection is larger than the budget of the policy.
+        /// The redacted plan is larger than the policy's size limit for auto-approval.
         ProjectionOverBudget = "projection-over-budget" => Some("projection_budget_bytes"),
-        /// The policy does not list the type of a changed resource.
+        /// The plan changes a resource whose type is not in the policy's `allowed_types`.
         TypeNotAllowed = "type-not-allowed" => Some("allowed_types"),
-        /// The policy does not list the provider, or the plan does not name one.
+        /// A resource's provider is not in the policy's `allowed_providers`, or the plan does not say which provider it
+        /// is.
         ProviderNotAllowed = "provider-not-allowed" => Some("allowed_providers"),
-        /// An output changes.
+        /// The plan changes an output of the root module.
         OutputChanged = "output-changed" => Some("deny_output_changes"),
-        /// An output that other workspaces can read goes away. See docs/guides/layers.md#changing-outputs.
+        /// The plan removes an output that other workspaces can read. See docs/guides/layers.md#changing-outputs.
         OutputRemoved = "output-removed" => None,
-        /// An object was changed outside the configuration.
+        /// A resource has drifted: it was changed outside the configuration.
         DriftPresent = "drift-present" => Some("deny_drift"),
-        /// A resource is moved or imported.
+        /// The plan moves or imports a resource.
         MovedOrImported = "moved-or-imported" => Some("deny_moves_and_imports"),
-        /// A provisioner, a data source or an action of a provider runs a program.
+        /// A provisioner, a data source or a provider action runs a program, whose effects the plan does not show.
         ProgramExecution = "program-execution" => Some("deny_program_execution"),
-        /// The plan destroys everything.
+        /// The plan destroys every resource of the workspace.
         DestroyRequested = "destroy-requested" => None,
-        /// This is a rollback, which can undo what was applied. The configuration is older than that of the last apply, or lacks its commit.
+        /// The run can undo an applied change, because its configuration is older than the last applied one, or is
+        /// missing the last applied commit.
         Rollback = "rollback" => None,
-        /// This may bring back what was stopped. See docs/guides/stops.md.
+        /// The run may bring back a stopped change: one that was rejected, canceled or rolled back. See
+        /// docs/guides/stops.md.
         StoppedChange = "stopped-change" => None,
-        /// The state was written outside plangate, and this run may undo that. See docs/guides/merges.md.
+        /// The state was written outside plangate, for example by an emergency fix, and this run may undo that change.
+        /// See docs/guides/merges.md.
         StateWrittenOutside = "state-written-outside" => None,
-        /// An upstream workspace may no longer have this change. See docs/guides/merges.md.
+        /// A workspace that had to apply this change first, such as staging, may no longer have it, for example after a
+        /// rollback there. See docs/guides/merges.md.
         UpstreamChanged = "upstream-changed" => None,
-        /// The target branch has changed since this merge. See docs/guides/merges.md.
+        /// Since the merge that this run applies, the target branch has received a revert or an unreviewed change for
+        /// this workspace, or plangate cannot rule that out. See docs/guides/merges.md.
         MergeOutdated = "merge-outdated" => None,
-        /// This run may contain commits that did not meet the pull request requirements. See docs/guides/merges.md.
+        /// The run may contain commits that did not meet the workspace's pull request requirements, such as a direct
+        /// push. See docs/guides/merges.md.
         CommitUnreviewed = "commit-unreviewed" => None,
-        /// A bot opened and merged a pull request in this run. See docs/guides/merges.md.
+        /// The run contains a pull request that was both opened and merged by a bot. See docs/guides/merges.md.
         MergedByBot = "merged-by-bot" => None,
-        /// Nothing changes, and this configuration becomes the current one. Drift checks and break-glass then use it.
+        /// No resource changes, but applying the run makes its configuration the workspace's current one, which drift
+        /// checks and emergency (break-glass) applies then use.
         MadeCurrent = "made-current" => None,
-        /// The proposal asks to replace a resource.
+        /// The proposer requested the replacement of a resource with `--replace`.
         ReplacementRequested = "replacement-requested" => None,
-        /// The apply writes to the state what was changed outside the configuration.
+        /// The run is refresh-only: its apply updates the state to accept changes that were made outside the
+        /// configuration.
         RefreshOnly = "refresh-only" => None,
-        /// The plan targets or excludes addresses, so it covers only a part of the configuration. See docs/guides/partial-plans.md.
+        /// The plan uses `--target` or `--exclude`, so it covers only a part of the configuration. See
+        /// docs/guides/partial-plans.md.
         PartialPlan = "partial-plan" => None,
-        /// The run removes the lock of the state. See docs/operate/recovery.md#remove-a-stale-state-lock.
+        /// The run removes a state lock, like `force-unlock`. See docs/operate/recovery.md#remove-a-stale-state-lock.
         UnlockRequested = "unlock-requested" => None,
-        /// A check of the configuration failed.
+        /// A check in the configuration, such as an assertion in a `check` block, failed.
         CheckFailed = "check-failed" => None,
-        /// The change widens access.
+        /// The change widens access, for example with a new IAM permission, an open port or a public resource.
         AccessWidened = "access-widened" => Some("access_widening"),
-        /// The change seems to affect access, and the rules cannot determine whether it widens it.
+        /// The change seems to affect access, but plangate cannot determine whether access becomes wider.
         AccessNotUnderstood = "access-not-understood" => Some("access_widening"),
-        /// A safeguard is removed or weakened. Examples are backups, deletion protection, versioning, retention and encryption.
+        /// The change removes or weakens a safeguard, such as backups, deletion protection, versioning, retention or
+        /// encryption.
         SafeguardRemoved = "safeguard-removed" => Some("deny_harm"),
-        /// A service is stopped or interrupted.
+        /// The change stops or interrupts a service, for example by scaling it to zero.
         ServiceStopped = "service-stopped" => Some("deny_harm"),
-        /// Monitoring is reduced. Examples are logs, alarms, audit trails and the detection of threats.
+        /// The change reduces monitoring, such as logs, alarms, audit trails or threat detection.
         MonitoringReduced = "monitoring-reduced" => Some("deny_harm"),
-        /// Two addresses name one object, in this workspace or in two. See docs/guides/objects.md#one-object-two-addresses.
+        /// Two resource addresses, in this workspace or in two workspaces, manage the same real object. See
+        /// docs/guides/objects.md#one-object-two-addresses.
         SameObject = "same-object" => None,
-        /// The provider or AWS may refuse a change, so that the apply stops halfway. See docs/guides/objects.md#applies-that-fail.
+        /// The provider or AWS may reject one of the changes, so the apply may fail halfway. See
+        /// docs/guides/objects.md#applies-that-fail.
         ApplyMayFail = "apply-may-fail" => None,
-        /// A custom rule denies the plan. The path is the id of the rule.
+        /// One of the policy's custom Rego rules denies the plan. The finding's `path` is the id of that rule.
         CustomRuleDenied = "own-rule-denied" => Some("own_rules"),
-        /// The custom rules returned no result: an error, an undefined value, or an exceeded limit. With a path, a
-        /// rule can never match, because no input has this field.
+        /// The policy's custom Rego rules returned no result, because of an error, an undefined value or an exceeded
+        /// limit. If the finding has a `path`, a rule reads that field, which no input has, so the rule can never
+        /// match.
         CustomRuleError = "own-rule-error" => Some("own_rules"),
     }
 }

@@ -15,7 +15,8 @@ const MAX_ENTRIES: usize = 50;
 /// With the name, a message fits into the detail of a failure.
 const MAX_MESSAGE_CHARS: usize = 300;
 
-/// Changes that no approval lets through. With only `types` or `addresses`, every change of those resources.
+/// Changes that are blocked, whoever approves them. An entry with only `types` or `addresses` blocks every change to
+/// those resources.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(extend("anyOf" = [
@@ -26,38 +27,43 @@ const MAX_MESSAGE_CHARS: usize = 300;
     schema::has_items("addresses"),
 ]))]
 pub struct ForbidEntry {
-    /// What messages call the entry.
+    /// The name under which messages refer to this `forbid` entry. It must be unique in the policy.
     #[schemars(pattern("^[A-Za-z0-9._-]{1,64}$"))]
     pub name: String,
-    /// Why the change is forbidden, and what to do instead. Pull requests and Slack show it.
+    /// Why the change is forbidden, and what to do instead. This message is shown in pull requests and in Slack.
     #[schemars(length(min = 1, max = MAX_MESSAGE_CHARS))]
     pub message: String,
-    /// The reasons of the findings.
+    /// The finding codes that this entry forbids, such as `protected-resource-deleted`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(with = "Vec<schema::FindingCode>")]
     pub reasons: Vec<String>,
-    /// Limits `access-widened` to these grades, and adds this reason to `reasons`. See docs/guides/findings.md#grades.
+    /// Forbids `access-widened` findings of these grades (kinds of wider access). `reasons` does not need to list that
+    /// code. See docs/guides/findings.md#grades.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub grades: Vec<Grade>,
-    /// Limits `own-rule-denied` to the custom rules with these ids, and adds this reason to `reasons`.
+    /// Forbids the denials (`own-rule-denied`) of the custom rules with these ids. `reasons` does not need to list that
+    /// code.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(inner(pattern("^[A-Za-z0-9._-]{1,64}$")))]
     pub rules: Vec<String>,
-    /// Patterns of resource types.
+    /// Limits the entry to resource types that match these patterns. Without `reasons`, `grades` or `rules`, every
+    /// change to those resources is forbidden.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub types: Vec<Pattern>,
-    /// Patterns of addresses. One without `*` includes its instances, and the resources of a module.
+    /// Limits the entry to resource addresses that match these patterns. An address without `*` works like `-target`:
+    /// it includes all instances of a resource, or all resources of a module.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub addresses: Vec<Pattern>,
-    /// Whether the run also fails if the plan leaves the match open. Otherwise it requires manual approval.
+    /// What happens when the plan does not show whether the entry matches, for example because a value is unknown. If
+    /// true, the run fails. If false, the run requires manual approval.
     #[serde(default)]
     pub strict: bool,
-    /// What a match does.
+    /// What happens when the entry matches: `enforce` fails the run, and `warn` only shows a warning.
     #[serde(default)]
     pub mode: ForbidMode,
 }
 
-/// What a match of a `forbid` entry does.
+/// What happens when a `forbid` entry matches.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum ForbidMode {

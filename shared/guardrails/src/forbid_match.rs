@@ -6,14 +6,14 @@ use plangate_base::display::{and_more, inert};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// An entry of `forbid` that matches a plan, or may.
+/// An entry of the policy's `forbid` that matches a plan, or may match it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "run.v1.forbid_match")]
 pub struct ForbidMatch {
-    /// The name of the entry.
+    /// The name of the `forbid` entry.
     pub name: String,
-    /// Its author's explanation.
+    /// The entry's `message`: why the change is forbidden, and what to do instead.
     pub message: String,
     /// What the match does to the run.
     pub effect: ForbidEffect,
@@ -26,16 +26,16 @@ pub struct ForbidMatch {
     pub resources: u64,
 }
 
-/// What a match does to a run, the gravest first.
+/// What a match of a `forbid` entry does to a run, with the most severe effect first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 #[schemars(inline)]
 pub enum ForbidEffect {
     /// The plan cannot be applied.
     Forbidden,
-    /// A person decides.
+    /// The run requires manual approval.
     ManualApproval,
-    /// None: the entry has `mode: warn`.
+    /// The run only shows a warning, because the entry has `mode: warn`.
     Warning,
 }
 

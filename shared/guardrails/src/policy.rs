@@ -32,22 +32,22 @@ pub const CUSTOM_RULES_LIMIT: usize = 32 * 1024;
 
 schema_tag!(pub PolicySchema = "plangate.policy.v1");
 
-/// A kind of change from which a resource can be protected.
+/// A kind of change that raises a finding for a protected resource.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum ProtectedFrom {
-    /// The resource is destroyed, alone or in a replacement.
+    /// The resource is destroyed, including as part of a replacement.
     Delete,
     /// A new object replaces the resource.
     Replace,
-    /// The resource leaves the state without being destroyed.
+    /// The resource is removed from the state without being destroyed.
     Forget,
     /// Any change, including moves and imports.
     Any,
 }
 
-/// A class of protected resources. A resource belongs to it if its type matches one of `types` and its address matches
-/// one of `addresses`. A missing list matches everything; at least one of the two must be present.
+/// A set of protected resources. A resource belongs to the set if its type matches one of `types` and its address
+/// matches one of `addresses`. An omitted list matches everything, but at least one of the two lists is required.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(extend("anyOf" = [
@@ -55,14 +55,15 @@ pub enum ProtectedFrom {
     schema::has_items("addresses"),
 ]))]
 pub struct Protect {
-    /// Patterns of resource types.
+    /// The resource types to protect, as patterns in which `*` matches any characters. Default: all types. Each entry
+    /// needs `types` or `addresses`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub types: Vec<Pattern>,
-    /// Patterns of addresses.
+    /// The resource addresses to protect, as patterns in which `*` matches any characters. Default: all addresses.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub addresses: Vec<Pattern>,
-    /// The kinds of change from which they are protected. `delete` covers replacements that destroy; `any` covers moves
-    /// and imports too.
+    /// The kinds of change that raise a finding for these resources. `delete` includes a replacement that destroys the
+    /// old object, `forget` is removal from the state, and `any` includes moves and imports.
     #[schemars(length(min = 1))]
     pub on: Vec<ProtectedFrom>,
 }
@@ -77,55 +78,58 @@ impl Protect {
     }
 }
 
-/// The largest numbers of changed resources in a plan. A missing field sets no limit.
+/// The maximum numbers of changed resources in a plan. A plan that exceeds one raises a finding that requires manual
+/// approval. An omitted field sets no limit.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "policy.v1.max_changes")]
 pub struct MaxChanges {
-    /// All entries except no-ops, so reads and forgets count too. A replacement is one change.
+    /// The maximum number of resource changes of all kinds, including data source reads during the apply and removals
+    /// from the state. A replacement counts as one change.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub total: Option<u64>,
-    /// Created resources, also by a replacement that forgets the old one.
+    /// The maximum number of created resources. A replacement that keeps the old object (`destroy = false`) also
+    /// counts.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub create: Option<u64>,
-    /// Resources that are changed in place.
+    /// The maximum number of resources that are updated in place.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub update: Option<u64>,
-    /// Destroyed resources.
+    /// The maximum number of destroyed resources, not counting replacements.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub delete: Option<u64>,
-    /// Replaced resources.
+    /// The maximum number of replaced resources.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub replace: Option<u64>,
 }
 
-/// The limits of a policy that are numbers.
+/// The numeric limits of a policy.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Limits {
-    /// The largest numbers of changed resources.
+    /// The maximum numbers of changed resources in a plan that can be auto-approved.
     pub max_changes: MaxChanges,
-    /// The largest projection, in bytes.
+    /// The maximum size in bytes of a redacted plan that can be auto-approved.
     #[schemars(range(min = 1, max = LARGEST_BUDGET))]
     pub projection_budget_bytes: u64,
 }
 
-/// How the guardrails treat changes that may widen access.
+/// Whether a change that may widen access raises a finding.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum AccessWidening {
-    /// They make the run ineligible.
+    /// A change that may widen access raises a finding that requires manual approval. It can still be approved.
     #[default]
     Deny,
-    /// They are not checked.
+    /// Changes are not checked for wider access.
     Allow,
 }
 
-/// Custom rules of a workspace, in Rego. Each element of the set `deny` in `package main` is a denial. The rules are part
-/// of the policy, which the control plane stores. They never come from the proposed configuration.
+/// Custom rules in Rego. Each element of the set `deny` in `package main` raises a finding that requires manual
+/// approval. The rules are stored with the policy, and never come from the proposed configuration.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct CustomRules {
-    /// The Rego modules, by file name.
+    /// The source of each Rego module, keyed by a file name that ends in `.rego`.
     #[schemars(with = "schema::RegoModules", extend("minProperties" = 1))]
     pub modules: BTreeMap<String, String>,
 }
@@ -149,99 +153,115 @@ impl CustomRules {
     }
 }
 
-/// The `spec` of a policy document: the limits that the guardrails compare a plan with; at most 65536 bytes.
+/// The `spec` of a policy: which changes raise a finding, who must approve them, and when applies can start. A finding
+/// only requires manual approval, including one from a `deny_*` setting; use `forbid` to block a change. A policy can
+/// have at most 65536 bytes.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "policy.v1", title = "A policy")]
 pub struct Policy {
-    /// The schema of the document.
+    /// The format and version of the policy.
     pub schema: PolicySchema,
-    /// Protected resources. `[]` protects nothing. See docs/guides/policies.md#write-a-policy.
+    /// Protected resources: changing one in a way that its entry lists under `on` raises a finding that requires manual
+    /// approval. `[]` protects nothing. See docs/guides/policies.md#write-a-policy.
     #[serde(default = "default_protect")]
     pub protect: Vec<Protect>,
-    /// Whether a new revision, such as that of a task definition, counts as an update for `protect`. See
-    /// docs/guides/policies.md#revisions.
+    /// If true, `protect` treats a replacement that only creates a new revision, such as that of an ECS task
+    /// definition, as an update. See docs/guides/policies.md#revisions.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schemars(!skip_serializing_if)]
     pub allow_revisions: bool,
-    /// Whether the resources that a release replaces by design, such as the permissions of a Lambda version, are judged like
-    /// updates. See docs/guides/policies.md#revisions.
+    /// If true, resources that each application release replaces by design, such as the permissions of a Lambda
+    /// version, are checked as updates instead of replacements. See docs/guides/policies.md#revisions.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schemars(!skip_serializing_if)]
     pub allow_release_replacements: bool,
-    /// Whether all updates that change only tags count as one change for `max_changes`.
+    /// If true, all updates that change only tags together count as one change for `max_changes`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schemars(!skip_serializing_if)]
     pub count_tag_updates_once: bool,
-    /// The most changes in a plan. `{}` sets no limit. See docs/guides/policies.md#write-a-policy.
+    /// Limits on the number of changed resources. A plan that exceeds a limit raises a finding that requires manual
+    /// approval. An omitted field sets no limit, so `{}` sets none at all. See docs/guides/policies.md#write-a-policy.
     #[serde(default = "default_max_changes")]
     pub max_changes: MaxChanges,
-    /// The largest projection, in canonical bytes (`R27`).
+    /// The maximum size of the redacted plan, in bytes of canonical JSON. A larger plan raises a finding that requires
+    /// manual approval (`R27`).
     #[serde(default = "default_projection_budget")]
     #[schemars(range(min = 1, max = LARGEST_BUDGET))]
     pub projection_budget_bytes: u64,
-    /// Patterns of the resource types that may change. Default: all.
+    /// Patterns for the resource types that can change without a finding. A change to any other type requires manual
+    /// approval. Default: all types.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub allowed_types: Option<Vec<Pattern>>,
-    /// Patterns of the providers that a plan may use, by whole address: `registry.opentofu.org/hashicorp/*`. Built-in
-    /// resources belong to `terraform.io/builtin/terraform`. Default: all.
+    /// Patterns for the providers that a plan can use without a finding, by full source address, such as
+    /// `registry.opentofu.org/hashicorp/*`. Any other provider requires manual approval. Built-in resources belong to
+    /// `terraform.io/builtin/terraform`. Default: all providers.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub allowed_providers: Option<Vec<Pattern>>,
-    /// Whether a changed output makes the run ineligible.
+    /// If true, a changed output raises a finding that requires manual approval. It does not block the change.
     #[serde(default)]
     pub deny_output_changes: bool,
-    /// Whether drift makes the run ineligible: objects that were changed outside the configuration.
+    /// If true, drift (a resource that was changed outside the configuration) raises a finding that requires manual
+    /// approval. It does not block the run.
     #[serde(default = "default_true")]
     pub deny_drift: bool,
-    /// Whether a move or an import makes the run ineligible.
+    /// If true, moving or importing a resource raises a finding that requires manual approval. It does not block the
+    /// change.
     #[serde(default = "default_true")]
     pub deny_moves_and_imports: bool,
-    /// Whether a provisioner, a data source or an action of a provider that runs a program makes the run ineligible.
-    /// See docs/guides/repositories.md#programs.
+    /// If true, a provisioner, a data source or a provider action that runs a program raises a finding that requires
+    /// manual approval. It does not keep the program from running. See docs/guides/repositories.md#programs.
     #[serde(default = "default_true")]
     pub deny_program_execution: bool,
-    /// Whether a change that may widen access is a finding. See docs/guides/findings.md#access.
+    /// With `deny`, a change that may widen access, such as a new IAM permission or an open port, raises a finding that
+    /// requires manual approval. It does not block the change. `allow` turns this check off. See
+    /// docs/guides/findings.md#access.
     #[serde(default)]
     pub access_widening: AccessWidening,
-    /// Whether it is a finding if a change removes a safeguard, stops a service or reduces monitoring. See
-    /// docs/guides/findings.md#harm.
+    /// If true, a change that removes a safeguard (such as backups), stops a service or reduces monitoring raises a
+    /// finding that requires manual approval. It does not block the change. See docs/guides/findings.md#harm.
     #[serde(default = "default_true", skip_serializing_if = "Clone::clone")]
     #[schemars(!skip_serializing_if)]
     pub deny_harm: bool,
-    /// Test cases, which must hold when the policy is written. They do not affect any run. See
-    /// docs/guides/policies.md#test-cases.
+    /// Test cases for the policy: sample changes and their expected findings. A policy with a failing case cannot be
+    /// stored. The cases do not affect any run. See docs/guides/policies.md#test-cases.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub tests: Vec<TestCase>,
-    /// Attributes that are always hidden. See docs/guides/policies.md#write-a-policy.
+    /// Attributes that are always redacted in plans, even if they are not marked as sensitive. See
+    /// docs/guides/policies.md#write-a-policy.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub withhold: Vec<RedactionRule>,
-    /// Values that are no secrets although a plan marks them. Their copies stay readable; the marked places do not.
-    /// Each has at most 256 bytes. See docs/guides/masking.md#exceptions.
+    /// Values that are not secrets although a plan marks them as sensitive. The marked attribute stays redacted, but
+    /// other attributes that contain such a value stay readable. Each value can have at most 256 bytes. See
+    /// docs/guides/masking.md#exceptions.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 100), inner(length(min = 1, max = 256)))]
     pub public_values: Vec<String>,
-    /// Patterns for resources of plangate and for this workspace's own roles, state and keys: names, ARNs, addresses. A
-    /// change of a resource that contains a match makes the run ineligible. The finding is `touches-gate`.
+    /// Patterns for the names, ARNs or addresses of plangate's own resources, and of the workspace's roles, state and
+    /// keys. Changing a resource that contains a match raises the finding `touches-gate`, which requires manual
+    /// approval.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub gate_resources: Vec<Pattern>,
-    /// Custom rules in Rego, at most 32768 bytes in all. See docs/guides/custom-rules.md.
+    /// Custom rules in Rego, at most 32768 bytes in total. Each denial raises a finding that requires manual approval.
+    /// See docs/guides/custom-rules.md.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub own_rules: Option<CustomRules>,
-    /// The hours in which applies may begin. Default: at any time. The guardrails do not use them. See
-    /// docs/guides/policies.md#hours-of-applies.
+    /// The hours in which an apply is allowed to start (a maintenance window). They do not affect findings. Default:
+    /// any time. See docs/guides/policies.md#hours-of-applies.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub apply_hours: Option<ApplyHours>,
-    /// Who must approve a plan with certain findings. Each person counts for every entry that they fit. Left out: one
-    /// person. See docs/guides/policies.md#approvers.
+    /// Requires several approvers, or approvers from a group, for plans with certain findings. One person's approval
+    /// counts for every entry that the person qualifies for. Default: one approver. See
+    /// docs/guides/policies.md#approvers.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 20))]
     pub approvals: Vec<ApprovalRule>,
-    /// Changes that no approval lets through. See docs/guides/forbid.md.
+    /// Changes that are blocked: a matching run fails, and no approval can override that. See docs/guides/forbid.md.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 50))]
     pub forbid: Vec<ForbidEntry>,
-    /// Variables that avoid findings, for `plangate reassemble`. They do not affect any run. See
-    /// docs/guides/variants.md.
+    /// Alternative variable values that `plangate reassemble` tries in order to find a plan without findings. Other
+    /// runs are not affected. See docs/guides/variants.md.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reassembly: Option<ReassemblyRules>,
 }
@@ -303,7 +323,7 @@ pub enum PolicyError {
     Schema(#[from] UntrustedError),
     /// A rule names a reason that no finding has.
     #[error(
-        "the policy's `{field}` names `{code}`, and no finding has this reason; docs/reference/reasons.md lists them"
+        "the policy's `{field}` lists `{code}`, which is not a finding code; docs/reference/reasons.md lists the codes"
     )]
     UnknownReason {
         /// The field.
@@ -343,12 +363,16 @@ impl Policy {
         require(
             self.protect.iter().all(complete),
             "protect",
-            "names types or addresses, and what they are protected from",
+            "must have `on`, and `types` or `addresses`, in each entry",
         )?;
         let budget = (1..=LARGEST_BUDGET).contains(&self.projection_budget_bytes);
-        require(budget, "projection_budget_bytes", "is between 1 and 196608")?;
+        require(budget, "projection_budget_bytes", "must be between 1 and 196608")?;
         let rules = self.own_rules.as_ref().is_none_or(CustomRules::is_valid);
-        require(rules, "own_rules", "has modules with names that end in `.rego`, and at most 32768 bytes of text")?;
+        require(
+            rules,
+            "own_rules",
+            "must have at least one module, with file names that end in `.rego` and at most 32768 bytes of text",
+        )?;
         self.calendar()?;
         if let Some(code) =
             approval_rules::unknown_reason(self.approvals.iter().flat_map(|rule| &rule.reasons).map(String::as_str))
@@ -376,10 +400,10 @@ impl Policy {
         }
         let fit =
             self.public_values.len() <= 100 && self.public_values.iter().all(|value| (1..=256).contains(&value.len()));
-        require(fit, "public_values", "has at most 100 values of 1 to 256 bytes")?;
+        require(fit, "public_values", "can have at most 100 values, each of 1 to 256 bytes")?;
         let complete = |rule: &RedactionRule| !rule.types.is_empty() && !rule.paths.is_empty();
         let patterns = self.withhold.iter().all(complete) && RedactionPolicy::from_rules(&self.withhold).is_ok();
-        require(patterns, "withhold", "names types and paths by patterns of 1 to 512 bytes")
+        require(patterns, "withhold", "must have `types` and `paths` in each entry, with patterns of 1 to 512 bytes")
     }
 
     /// The hours in which applies may begin, if the policy limits them.
@@ -399,7 +423,7 @@ impl Policy {
         RedactionPolicy::from_rules(&self.withhold).map(|hidden| hidden.with_public(&self.public_values)).map_err(
             |_| PolicyError::Field {
                 field: "withhold",
-                problem: "names types and paths by patterns of 1 to 512 bytes",
+                problem: "must have `types` and `paths` in each entry, with patterns of 1 to 512 bytes",
             },
         )
     }

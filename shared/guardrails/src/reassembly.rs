@@ -77,19 +77,32 @@ pub enum Stop {
 impl fmt::Display for Stop {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::NoToggle(findings) if findings.len() == 1 => f.write_str("the policy has no toggle for a finding"),
-            Self::NoToggle(findings) => write!(f, "the policy has no toggle for {} findings", findings.len()),
-            Self::TooManyFindings => f.write_str("the plan has more findings than its run records"),
-            Self::WithoutEffect(_) => f.write_str("a toggle is set, and its finding is still there"),
-            Self::MoreFindings { before, now } => {
-                write!(f, "the plan has {now} findings, and the one before had {before}")
+            Self::NoToggle(findings) if findings.len() == 1 => {
+                f.write_str("the policy has no toggle (a set of variable values to try) for one of the findings")
             }
-            Self::Contradiction(variable) => write!(f, "two toggles set `{variable}` to different values"),
+            Self::NoToggle(findings) => {
+                write!(f, "the policy has no toggle (a set of variable values to try) for {} findings", findings.len())
+            }
+            Self::TooManyFindings => f.write_str("the plan has more findings than a run can record"),
+            Self::WithoutEffect(_) => {
+                f.write_str("a toggle's variable values were tried, but the finding is still there")
+            }
+            Self::MoreFindings { before, now } => {
+                write!(
+                    f,
+                    "the last attempt made the plan worse: it has {now} findings, and the previous plan had {before}"
+                )
+            }
+            Self::Contradiction(variable) => {
+                write!(f, "two of the policy's toggles set `{variable}` to different values")
+            }
             Self::TooManyVariables { needed, allowed } => {
                 write!(f, "{needed} variables would have to change, and the policy allows {allowed}")
             }
             Self::TooManyPlans => write!(f, "the plan still has findings after {MOST_PLANS} attempts"),
-            Self::Asks(_) => f.write_str("the policy wants a person to agree first"),
+            Self::Asks(_) => {
+                f.write_str("the policy requires your confirmation before these variable values are tried")
+            }
         }
     }
 }

@@ -63,18 +63,18 @@ impl Severity {
     }
 }
 
-/// The number of findings of each severity. Findings about one cause count once.
+/// The number of findings of each severity. Findings with the same cause count once.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "run.v1.severities")]
 pub struct SeverityCounts {
-    /// Irreversible, or exposes the account.
+    /// The number of critical findings: changes that are irreversible, or expose the account.
     pub critical: u64,
-    /// A likely outage, or access that matters.
+    /// The number of high-severity findings, such as a likely outage or significant new access.
     pub high: u64,
-    /// Needs a look.
+    /// The number of medium-severity findings: other changes that need a look.
     pub medium: u64,
-    /// Housekeeping.
+    /// The number of low-severity findings: housekeeping, such as an unpinned provider.
     pub low: u64,
 }
 

@@ -7,18 +7,19 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-/// A test case.
+/// A test case of a policy: sample changes, and the findings that the policy must raise for them.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct TestCase {
-    /// What the case shows.
+    /// The name of the test case, which is shown with its result.
     pub name: String,
-    /// The changes of the plan.
+    /// The resource changes that make up the test case's plan.
     pub changes: Vec<TestChange>,
-    /// The reasons of all findings, each once. An empty list means that the plan is eligible. `REASON:PATH` also names the path of the
-    /// finding: for a custom rule, its id.
+    /// The codes of all expected findings, each listed once. An empty list expects a plan without findings. `CODE:PATH`
+    /// also checks the finding's attribute path, or for a custom rule its id.
     pub findings: Vec<String>,
-    /// The names of all `forbid` entries that fail the plan. Left out: not checked.
+    /// The names of all `forbid` entries that are expected to block the test case's plan. If omitted, `forbid` is not
+    /// checked.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub forbidden_by: Option<Vec<String>>,
 }
@@ -28,22 +29,24 @@ pub struct TestCase {
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "policy.v1.change")]
 pub struct TestChange {
-    /// The address. It contains the type.
+    /// The address of the changed resource, such as `aws_db_instance.main`. The resource type is taken from the
+    /// address.
     pub address: String,
-    /// What happens to the resource. By default, this follows from the attributes: without `before` the resource is created,
-    /// without `after` it is deleted, otherwise it is updated.
+    /// The planned action for the resource. Default: `create` if only `after` is set, `delete` if only `before` is set,
+    /// and `update` if both are set.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub action: Option<TestAction>,
-    /// The full name of the provider. By default, HashiCorp's provider with the first word of the type.
+    /// The full source address of the resource's provider. Default: `registry.opentofu.org/hashicorp/` followed by the
+    /// first word of the resource type, or the built-in provider for `terraform_*` types.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub provider: Option<String>,
-    /// The attributes before the change.
+    /// The resource's attributes before the change.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub before: Option<BTreeMap<String, Value>>,
-    /// The attributes after the change.
+    /// The resource's attributes after the change.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub after: Option<BTreeMap<String, Value>>,
-    /// The attributes whose values are not known before the apply.
+    /// The names of the attributes whose values are only known after apply.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub unknown: Vec<String>,
 }
@@ -52,15 +55,15 @@ pub struct TestChange {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum TestAction {
-    /// It is created.
+    /// The resource is created.
     Create,
-    /// It is changed in place.
+    /// The resource is updated in place.
     Update,
-    /// It is destroyed.
+    /// The resource is destroyed.
     Delete,
-    /// It is destroyed and created again.
+    /// The resource is destroyed and created again.
     Replace,
-    /// It leaves the state and continues to exist.
+    /// The resource is removed from the state, but not destroyed.
     Forget,
 }
 
@@ -95,7 +98,9 @@ impl TestChange {
         };
         if !is_there && self.before.is_some() || !remains && self.after.is_some() {
             let side = if remains { "before" } else { "after" };
-            return Err(format!("`{address}` has no attributes {side} its `action`: leave out `{side}`"));
+            return Err(format!(
+                "the test change `{address}` cannot have attributes {side} its `action`: remove `{side}`"
+            ));
         }
         let side =
             |exists: bool, given: &Option<BTreeMap<String, Value>>| exists.then(|| given.clone().unwrap_or_default());

@@ -19,15 +19,16 @@ const MOST_VARIABLES: usize = 20;
 /// The longest `note`, in characters.
 const LONGEST_NOTE: usize = 200;
 
-/// What a policy says about reassembly.
+/// The alternative variable values that `plangate reassemble` can try in order to avoid findings.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "policy.v1.reassembly")]
 pub struct ReassemblyRules {
-    /// The toggles. The first one that is about a finding is tried.
+    /// Each toggle is a set of variable values that may avoid certain findings. For each finding, `plangate reassemble`
+    /// tries the first toggle that matches.
     #[schemars(length(min = 1, max = MOST_TOGGLES))]
     pub toggles: Vec<Toggle>,
-    /// How many variables may be changed in all.
+    /// The maximum number of variables that `plangate reassemble` can change, across all toggles.
     #[serde(default = "five")]
     #[schemars(range(min = 1))]
     pub max_variables: u8,
@@ -37,8 +38,8 @@ const fn five() -> u8 {
     5
 }
 
-/// Variables that avoid findings. A finding is meant if its reason is one of `reasons`, its resource has one of `types`, and its address
-/// matches one of `addresses`. A missing list means every finding.
+/// Variable values that may avoid certain findings. A finding matches if its code is one of `reasons`, its resource
+/// type matches one of `types`, and its address matches one of `addresses`. An omitted list matches every finding.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(extend("anyOf" = [
@@ -47,26 +48,28 @@ const fn five() -> u8 {
     schema::has_items("addresses"),
 ]))]
 pub struct Toggle {
-    /// The reasons of the findings. `own-rule-denied:ID` names a custom rule. Left out: every reason.
+    /// The finding codes for which these variable values are tried. `own-rule-denied:ID` selects one custom rule.
+    /// Default: all codes.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(extend("items" = { "anyOf": [schema::reference("common.v1.finding_reason"), { "type": "string", "pattern": "^own-rule-denied:." }] }))]
     pub reasons: Vec<String>,
-    /// Patterns of resource types.
+    /// Limits the toggle to findings on resource types that match these patterns. Default: all types.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub types: Vec<Pattern>,
-    /// Patterns of addresses.
+    /// Limits the toggle to findings on resource addresses that match these patterns. Default: all addresses.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub addresses: Vec<Pattern>,
-    /// The variables and their values. It is about configurations that declare all of them.
+    /// The variable values to try, by variable name. They are only tried if the configuration declares all of these
+    /// variables.
     #[schemars(extend("minProperties" = 1))]
     #[schemars(extend("maxProperties" = 20))]
     #[schemars(extend("propertyNames" = { "pattern": "^[A-Za-z_][A-Za-z0-9_-]*$" }))]
     pub set: BTreeMap<String, Value>,
-    /// Whether it is tried without asking the proposer.
+    /// If true, `plangate reassemble` tries these variable values without asking the proposer for confirmation.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schemars(!skip_serializing_if)]
     pub automatic: bool,
-    /// What it does, for people.
+    /// A one-line explanation that is shown when these variable values are tried.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = LONGEST_NOTE), pattern(schema::LINE_OR_EMPTY))]
     pub note: Option<String>,
@@ -104,11 +107,11 @@ impl Toggle {
         };
         let is_plain = |note: &String| note.chars().count() <= LONGEST_NOTE && !note.chars().any(char::is_control);
         if self.reasons.is_empty() && self.types.is_empty() && self.addresses.is_empty() {
-            Some("has a toggle that names no reasons, types or addresses")
+            Some("has a toggle without `reasons`, `types` or `addresses`; each toggle needs at least one of them")
         } else if !(1..=MOST_VARIABLES).contains(&self.set.len()) || !self.set.keys().all(is_name) {
-            Some("has a toggle whose `set` does not name 1 to 20 variables")
+            Some("must have 1 to 20 valid variable names in the `set` of each toggle")
         } else if !self.note.as_ref().is_none_or(is_plain) {
-            Some("has a `note` over 200 characters or one line")
+            Some("has a toggle whose `note` is not a single line of at most 200 characters")
         } else {
             None
         }
@@ -119,10 +122,10 @@ impl ReassemblyRules {
     /// What the types do not express, and is wrong.
     pub(super) fn problem(&self) -> Option<&'static str> {
         if !(1..=MOST_TOGGLES).contains(&self.toggles.len()) {
-            return Some("has 1 to 100 toggles");
+            return Some("must have 1 to 100 `toggles`");
         }
         if self.max_variables == 0 {
-            return Some("allows at least one variable in `max_variables`");
+            return Some("must have a `max_variables` of at least 1");
         }
         self.toggles.iter().find_map(Toggle::problem)
     }

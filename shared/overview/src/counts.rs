@@ -109,7 +109,7 @@ pub fn summary(view: &ProjectionView<'_>) -> String {
     for (count, what) in [
         (count(|r| r.actions.forgets()), "to forget"),
         (count(|r| r.details.previous_address.is_some()), "to move"),
-        (count(|r| matches!(r.actions, Actions::Unknown(_))), "with actions that are not known here"),
+        (count(|r| matches!(r.actions, Actions::Unknown(_))), "with unknown actions"),
         (invocations, if invocations == 1 { "provider action to run" } else { "provider actions to run" }),
         (plan.deferred.len(), "left to a later run"),
     ] {

@@ -151,13 +151,13 @@ fn provenance(run: &Run, overview: Option<&Overview>) -> Vec<Fact> {
         facts.push(Fact::new("renewed", format!("by {}{comparison}", renewal.by), weight));
     }
     if let Some(by) = run.pull_request().and_then(|source| source.partly_reverted_by.as_ref()) {
-        facts.push(Fact::new("reverted", format!("{} takes a part of this change back", inert(by)), Weight::Danger));
+        facts.push(Fact::new("reverted", format!("{} reverts a part of this change", inert(by)), Weight::Danger));
     }
     let has_pull_requests = run.pinned.as_ref().is_some_and(|pinned| pinned.spec.pull_requests.is_some());
     if let Some(source) = run.pull_request().filter(|_| run.projection.is_some()) {
         let place = format!("#{} into {}", source.id.number, inert(&source.branch));
         let (text, weight) = match &source.difference {
-            None => (format!("{place} has no plan of its pipeline to compare this one with"), Weight::Notice),
+            None => (format!("{place} has no plan from its pipeline to compare this plan with"), Weight::Notice),
             Some(difference) if difference.total == 0 => same_plan(&format!("in {place}"), overview),
             Some(difference) => {
                 let reviewed = source.reviewed.as_ref().map(|run| format!("; compare {run}")).unwrap_or_default();
@@ -245,7 +245,7 @@ fn people(run: &Run) -> Vec<Fact> {
 fn merges(run: &Run) -> Option<Fact> {
     let texts = run.merges().iter().filter(|merge| !merge.people.is_empty()).map(|merge| {
         let people = Vec::from_iter(merge.people.iter().map(|person| person.as_str())).join(" and ");
-        format!("{} needs approval by others than {people}", inert(&merge.name))
+        format!("{} needs approval from someone other than {people}", inert(&merge.name))
     });
     let text = Vec::from_iter(texts).join("; ");
     let matters = run.status == Status::AwaitingApproval && ApprovalRights::recorded(run).excludes_proposers();
@@ -378,7 +378,8 @@ fn why_without_findings(run: &Run) -> Option<String> {
     }
     if run.proposer.has_unknown_author() {
         return Some(
-            "none. Somebody without a principal is behind this change, so it requires manual approval.".to_owned(),
+            "none. An author of this change is not a known plangate user (principal), so it requires manual approval."
+                .to_owned(),
         );
     }
     if run.approvers().is_some() {

@@ -18,16 +18,18 @@ pub(super) fn action(actions: &Actions) -> (Effect, &'static str, String) {
         Actions::Delete => (Effect::Destroy, "-", "will be destroyed"),
         Actions::DeleteThenCreate => (Effect::Replace, "-/+", "will be destroyed and created again"),
         Actions::CreateThenDelete => (Effect::Replace, "+/-", "will be created again, then the old one destroyed"),
-        Actions::Forget => (Effect::Forget, ".", "will leave the state and go on existing"),
+        Actions::Forget => (Effect::Forget, ".", "will be removed from the state, but not destroyed"),
         Actions::ForgetThenCreate => {
-            (Effect::Forget, "./+", "will leave the state and go on existing, and another be created")
+            (Effect::Forget, "./+", "will be removed from the state without being destroyed, and a new one created")
         }
-        Actions::CreateThenForget => {
-            (Effect::Forget, "+/.", "will be created again, and the old one leave the state and go on existing")
-        }
+        Actions::CreateThenForget => (
+            Effect::Forget,
+            "+/.",
+            "will be created again, and the old one removed from the state without being destroyed",
+        ),
         Actions::Open => (Effect::Read, ">>", "will be opened during the apply"),
         Actions::Unknown(names) => {
-            let phrase = format!("has actions that are not known here: {}", inert(&names.join(", ")));
+            let phrase = format!("has actions that plangate does not know: {}", inert(&names.join(", ")));
             return (Effect::Unknown, "?", phrase);
         }
     };

@@ -12,8 +12,8 @@ use crate::heading::because;
 use crate::model::{Invocation, Line, Mark};
 
 /// The warning about a lock. The name of its holder is not verified, so every lock counts as one from outside.
-pub(super) const HOLDER_UNKNOWN: &str = "No task of plangate holds this lock. plangate cannot know whether its holder is still running: \
-     ask first, because two processes at once can damage the state.";
+pub(super) const HOLDER_UNKNOWN: &str = "No plangate task holds this lock, and plangate cannot tell whether the process that holds it is still \
+    running. Ask its owner first, because two processes that write at once can damage the state.";
 
 /// What a reader must know before the changes.
 pub(super) fn before(plan: &PlanWide<'_, Value<'_>>) -> Vec<String> {

@@ -8,9 +8,9 @@ pub(super) fn in_words(readers: &Readers) -> String {
     let more = readers.total.saturating_sub(readers.names.len() as u64);
     let names = and_more(&inert(&readers.names.join(", ")), more);
     let effect = match readers.effect {
-        ReaderEffect::Removed => "A plan there fails if it uses an output that goes away",
-        ReaderEffect::Changed => "The outputs change",
-        ReaderEffect::Published => "The apply publishes the outputs of the present state",
+        ReaderEffect::Removed => "Their plans will fail if they use an output that this run removes",
+        ReaderEffect::Changed => "This run changes outputs that they can read",
+        ReaderEffect::Published => "The apply publishes the outputs of the current state for them",
     };
     format!("{names}. {effect}")
 }

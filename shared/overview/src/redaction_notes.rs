@@ -51,6 +51,6 @@ impl Overview {
     #[must_use]
     pub fn redactions_heading(&self) -> String {
         let count = self.unreadable.len();
-        format!("{count} {} cannot be read", if count == 1 { "change" } else { "changes" })
+        format!("{count} {} redacted", if count == 1 { "change is" } else { "changes are" })
     }
 }

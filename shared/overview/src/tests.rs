@@ -37,7 +37,7 @@ fn a_plan_is_rendered_in_the_style_of_the_engine() {
 -/+ random_password.pw will be destroyed and created again
       ~ length = 16 -> (known after apply)
 
-  . null_resource.let_go will leave the state and go on existing
+  . null_resource.let_go will be removed from the state, but not destroyed
       - id = "8"
 
   ~ module.a.aws_instance.web will be updated in place

@@ -45,7 +45,7 @@ pub(super) fn rank(changes: &[RedactedChanges]) -> impl Iterator<Item = Unreadab
 }
 
 impl Overview {
-    /// `2 changes cannot be read: a.b (c), output d`, if there are any.
+    /// `2 changes are redacted: a.b (c), output d`, if there are any.
     #[must_use]
     pub fn unreadable_changes(&self) -> Option<String> {
         (!self.unreadable.is_empty()).then(|| format!("{}: {}", self.redactions_heading(), places(&self.unreadable)))
@@ -56,7 +56,7 @@ impl Overview {
     pub fn unreadable_access(&self) -> Option<String> {
         let about_access = self.unreadable.partition_point(|one| one.is_access);
         let about_access = self.unreadable.get(..about_access).filter(|all| !all.is_empty())?;
-        Some(format!("a change of access cannot be read: {}", places(about_access)))
+        Some(format!("an access change is redacted and cannot be reviewed: {}", places(about_access)))
     }
 }
 

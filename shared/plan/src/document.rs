@@ -52,7 +52,7 @@ pub use sources::{Sources, StoredObject};
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum DocumentError {
     /// The bytes are not a plan document (V12).
-    #[error("the plan document cannot be read: {problem} at byte {offset}{}", in_path(.path))]
+    #[error("the plan JSON cannot be read: {problem} at byte {offset}{}", in_path(.path))]
     Unparseable {
         /// What is wrong.
         problem: &'static str,
@@ -62,13 +62,13 @@ pub enum DocumentError {
         path: String,
     },
     /// The format version is missing, or is not 1.
-    #[error("the plan document's format version is not 1")]
+    #[error("the plan JSON's `format_version` is missing or is not 1.x, the only format that plangate supports")]
     FormatUnsupported,
     /// The engine recorded in the document that planning failed.
-    #[error("the plan document says that planning failed")]
+    #[error("the plan JSON says that planning failed")]
     Errored,
     /// The exit code of the engine and the document disagree on whether there are changes (`R14`).
-    #[error("the engine's exit code and its plan document disagree on whether there are changes")]
+    #[error("the exit code of `plan` and the plan JSON disagree on whether there are changes")]
     Inconsistent,
 }
 
@@ -107,7 +107,7 @@ pub struct Program {
     pub path: String,
 }
 
-const UNSUPPORTED_FORMAT: &str = "a format version that is not supported";
+const UNSUPPORTED_FORMAT: &str = "an unsupported format version";
 
 /// Whether a plan changes anything, as the document and the exit code of the engine agree.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -193,19 +193,19 @@ impl<'a> PlanDocument<'a> {
                     Ok(())
                 }
                 FORMER_SECTION => {
-                    former_secrets = Some(r.typed("former secrets in a form that is not known")?);
+                    former_secrets = Some(r.typed("a list of former secrets in an unknown format")?);
                     Ok(())
                 }
                 REFERENCES_SECTION => {
-                    sole_references = Some(r.typed("references in a form that is not known")?);
+                    sole_references = Some(r.typed("a list of references in an unknown format")?);
                     Ok(())
                 }
                 PROOFS_SECTION => {
-                    proofs = Some(r.typed("proofs in a form that is not known")?);
+                    proofs = Some(r.typed("a list of reference proofs in an unknown format")?);
                     Ok(())
                 }
                 NEW_ATTRIBUTES_SECTION => {
-                    new_attributes = Some(r.typed("new attributes in a form that is not known")?);
+                    new_attributes = Some(r.typed("a list of new attributes in an unknown format")?);
                     Ok(())
                 }
                 other => match ADDITIONS.into_iter().find(|section| *section == other) {
@@ -223,7 +223,7 @@ impl<'a> PlanDocument<'a> {
         reader.end()?;
         let not_a_plan = |problem| Err(DocumentError::Unparseable { problem, offset: 0, path: String::new() });
         if is_state {
-            return not_a_plan("a state and not a plan");
+            return not_a_plan("a state instead of a plan");
         }
         if !has_format {
             return Err(DocumentError::FormatUnsupported);

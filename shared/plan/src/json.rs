@@ -184,7 +184,7 @@ impl<'a> Reader<'a> {
     /// Checks that only white space is left.
     pub fn end(&mut self) -> ReadResult<()> {
         self.skip_whitespace();
-        if self.at == self.text.len() { Ok(()) } else { Err(self.error("something follows the JSON value")) }
+        if self.at == self.text.len() { Ok(()) } else { Err(self.error("unexpected text after the JSON value")) }
     }
 
     #[inline(always)]
@@ -199,7 +199,7 @@ impl<'a> Reader<'a> {
 
     #[inline(always)]
     fn slice(&self, from: usize, to: usize) -> ReadResult<&'a str> {
-        self.text.get(from..to).ok_or_else(|| ReadError::new(from, "a broken character"))
+        self.text.get(from..to).ok_or_else(|| ReadError::new(from, "an invalid character"))
     }
 
     #[inline(always)]
@@ -239,7 +239,7 @@ impl<'a> Reader<'a> {
             Some(b'[') => Ok(JsonKind::Array),
             Some(b'{') => Ok(JsonKind::Object),
             Some(_) => Err(self.error("not a JSON value")),
-            None => Err(self.error("the text ends too early")),
+            None => Err(self.error("unexpected end of input")),
         }
     }
 
@@ -308,7 +308,7 @@ impl<'a> Reader<'a> {
 
     #[cold]
     fn error_in_string(&self) -> Box<ReadError> {
-        self.error(if self.peek().is_some() { "a control character in a string" } else { "a string without an end" })
+        self.error(if self.peek().is_some() { "a control character in a string" } else { "an unterminated string" })
     }
 
     /// Reads a string. A string without escapes is borrowed.
@@ -351,7 +351,7 @@ impl<'a> Reader<'a> {
 
     #[inline(always)]
     fn escape(&mut self) -> ReadResult<char> {
-        let byte = self.peek().ok_or_else(|| self.error("a string without an end"))?;
+        let byte = self.peek().ok_or_else(|| self.error("an unterminated string"))?;
         let plain = match byte {
             b'"' | b'\\' | b'/' => char::from(byte),
             b'b' => '\u{8}',
@@ -363,7 +363,7 @@ impl<'a> Reader<'a> {
                 self.at += 1;
                 return self.unicode();
             }
-            _ => return Err(self.error("an unknown escape")),
+            _ => return Err(self.error("an unknown escape sequence")),
         };
         self.at += 1;
         Ok(plain)
@@ -387,10 +387,10 @@ impl<'a> Reader<'a> {
     }
 
     fn hex4(&mut self) -> ReadResult<u32> {
-        let digits = self.rest().first_chunk::<4>().ok_or_else(|| self.error("a string without an end"))?;
+        let digits = self.rest().first_chunk::<4>().ok_or_else(|| self.error("an unterminated string"))?;
         let mut code = 0;
         for digit in digits {
-            let value = char::from(*digit).to_digit(16).ok_or_else(|| self.error("an unknown escape"))?;
+            let value = char::from(*digit).to_digit(16).ok_or_else(|| self.error("an unknown escape sequence"))?;
             code = code * 16 + value;
         }
         self.at += 4;
@@ -490,7 +490,7 @@ impl<'a> Reader<'a> {
                     }
                     Some(b'}') if is_object => self.at += 1,
                     Some(b']') if !is_object => self.at += 1,
-                    _ => return Err(self.error("a comma or an end is missing")),
+                    _ => return Err(self.error("a comma or a closing bracket is missing")),
                 }
                 open >>= 1;
             }
@@ -545,7 +545,7 @@ impl<'a> Reader<'a> {
                         self.at += 1;
                         break;
                     }
-                    _ => return Err(self.error("a comma or an end is missing")),
+                    _ => return Err(self.error("a comma or a closing bracket is missing")),
                 }
             }
         }
@@ -554,7 +554,7 @@ impl<'a> Reader<'a> {
         }
         let is_twice = has_duplicate(self.keys.get_mut(first..).unwrap_or_default());
         self.keys.truncate(first);
-        if is_twice { Err(ReadError::new(start, "a key stands twice in this object")) } else { Ok(()) }
+        if is_twice { Err(ReadError::new(start, "a duplicate key in an object")) } else { Ok(()) }
     }
 
     /// Reads a list. `read_element` is called with each position and must read or skip the element.
@@ -577,7 +577,7 @@ impl<'a> Reader<'a> {
                 break;
             }
             if !self.eat(b',') {
-                return Err(self.error("a comma or an end is missing"));
+                return Err(self.error("a comma or a closing bracket is missing"));
             }
         }
         Ok(())

@@ -56,13 +56,13 @@ impl<'a> Mask<'a> {
     fn read_at(reader: &mut Reader<'a>, depth: usize) -> ReadResult<Self> {
         let kind = reader.kind()?;
         if depth > MAX_DEPTH {
-            return Err(reader.error("containers inside each other too deep"));
+            return Err(reader.error("lists or objects nested too deeply"));
         }
         match kind {
             JsonKind::Null => reader.null().map(|()| Self::Clear),
             JsonKind::Bool => reader.bool().map(|whole| if whole { Self::Whole } else { Self::Clear }),
             JsonKind::Number | JsonKind::String => {
-                Err(reader.error("a mask that is neither true, false nor a container"))
+                Err(reader.error("a sensitive or unknown marker that is not a boolean, a list or an object"))
             }
             JsonKind::Array => {
                 let mut items = Vec::new();
@@ -108,7 +108,11 @@ impl<'a> Mask<'a> {
                     length += 1;
                     self.element(position).read_marked(r, depth + 1, found)
                 })?;
-                if length == masks.len() { Ok(()) } else { Err(reader.error("a mask of another length")) }
+                if length == masks.len() {
+                    Ok(())
+                } else {
+                    Err(reader.error("a list of sensitive or unknown markers whose length differs from the value's"))
+                }
             }
         }
     }
@@ -278,7 +282,7 @@ mod tests {
         for text in ["1", "\"true\"", "{\"a\":0}", "[\"\"]"] {
             assert_eq!(
                 mask(text).unwrap_err().problem,
-                "a mask that is neither true, false nor a container",
+                "a sensitive or unknown marker that is not a boolean, a list or an object",
                 "`{text}`"
             );
         }

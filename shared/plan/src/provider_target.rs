@@ -19,16 +19,16 @@ pub enum Setting {
     Known(String),
 }
 
-/// Where one configuration of a provider acts during the apply.
-/// A value is `workspace` if the configuration sets none, and `unknown` if it cannot be read or is a secret.
+/// The account, role and region that one AWS provider configuration uses during the apply. A value is `workspace` if
+/// the provider configuration does not set it, and `unknown` if it cannot be determined or is a secret.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ProviderTarget {
-    /// The configuration as the engine names it: `aws`, `aws.replica`, `module.dns:aws`.
+    /// The name of the provider configuration in the plan JSON, such as `aws`, `aws.replica` or `module.dns:aws`.
     pub provider: String,
     #[schemars(with = "String")]
     pub account: Setting,
-    /// The last role that it assumes.
+    /// The role that the provider assumes, or the last role of a chain.
     #[schemars(with = "String")]
     pub role: Setting,
     #[schemars(with = "String")]

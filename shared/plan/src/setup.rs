@@ -32,24 +32,26 @@ pub struct PlanSetup {
     pub repository_files: Option<RepositoryFiles>,
 }
 
-/// Whether a bundle has the repository's tracked files, which programs and providers can read.
+/// Whether the uploaded configuration includes all of the repository's tracked files, for scripts and providers to
+/// read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase", deny_unknown_fields)]
 #[schemars(inline)]
 pub enum RepositoryFiles {
-    /// It has them.
+    /// The repository's tracked files are included.
     Included {
-        /// The digest of all other files, by which configurations are compared.
+        /// The digest of the configuration without these additional files. plangate compares configurations by this
+        /// digest.
         configuration: Digest,
     },
-    /// They did not fit.
+    /// The repository's tracked files are not included, because they exceed the upload limits.
     Omitted,
 }
 
 impl RepositoryFiles {
     /// What proposer and approver are told about [`Self::Omitted`].
-    pub const OMITTED: &str = "Scripts and providers may miss files, because the whole repository does not fit into this bundle. \
-        List what they read under `include` in `plangate.yaml`";
+    pub const OMITTED: &str = "Scripts and providers may be missing files, because the whole repository is too large to upload. List the \
+        files that they read under `include` in `plangate.yaml`";
 
     /// Returns the digest by which configurations are compared, unless it is that of the bundle.
     #[must_use]
@@ -66,34 +68,35 @@ impl RepositoryFiles {
 #[serde(deny_unknown_fields)]
 #[schemars(inline)]
 pub struct ProviderVersion {
-    /// The full address of the provider.
+    /// The full source address of the provider.
     pub provider: String,
-    /// Its version.
+    /// The provider version that this run uses.
     pub version: String,
-    /// Whether a committed lock file chose the version, as the bundle says.
+    /// Whether a committed lock file pins this version, as reported by the uploaded configuration.
     pub committed: bool,
-    /// Its version in the last applied run, if that has recorded one.
+    /// The provider's version in the last applied run, if that run recorded one.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub applied: Option<String>,
 }
 
-/// The engine's warnings. Their texts can repeat values, so only the log has them.
+/// The warnings that OpenTofu or Terraform printed for the plan. Their text can contain values, so only the log has it.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(inline)]
 pub struct EngineWarnings {
-    /// How many there are.
+    /// The number of warnings.
     pub count: u32,
-    /// The first ten places, each a file and a line.
+    /// The first ten locations of warnings, each a file and a line.
     pub places: Vec<String>,
 }
 
-/// The folders of a workspace have the paths that they have in a checkout.
+/// Present if the runner gives the workspace's directories the same paths as in a checkout of the repository.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(inline)]
 pub struct CheckoutPaths {
-    /// The name of the repository's top. It is open until a run that reads it is applied.
+    /// The name of the repository's root directory on the runner. It is absent until a run that reads an absolute path
+    /// is applied.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub top_folder: Option<String>,
 }
@@ -148,6 +151,6 @@ impl EngineWarnings {
 impl std::fmt::Display for EngineWarnings {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let before = if self.places.is_empty() { "" } else { ", in " };
-        write!(f, "{} of the engine{before}{} (see `plangate log`)", self.count, self.places.join(", "))
+        write!(f, "{} from OpenTofu/Terraform{before}{} (see `plangate log`)", self.count, self.places.join(", "))
     }
 }

@@ -61,7 +61,7 @@ impl<'a> Value<'a> {
     fn read_at(reader: &mut Reader<'a>, depth: usize, parts: &mut Parts<'a>) -> ReadResult<Self> {
         let kind = reader.kind()?;
         if depth > MAX_DEPTH {
-            return Err(reader.error("containers inside each other too deep"));
+            return Err(reader.error("lists or objects nested too deeply"));
         }
         match kind {
             JsonKind::Null => reader.null().map(|()| Self::Null),
@@ -99,7 +99,7 @@ impl<'a> Value<'a> {
     pub(super) fn check_at(reader: &mut Reader<'a>, depth: usize) -> ReadResult<()> {
         let kind = reader.kind()?;
         if depth > MAX_DEPTH {
-            return Err(reader.error("containers inside each other too deep"));
+            return Err(reader.error("lists or objects nested too deeply"));
         }
         match kind {
             JsonKind::Array => Self::check_list(reader, depth),

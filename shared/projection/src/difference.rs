@@ -12,13 +12,13 @@ use crate::view::ProjectionView;
 const MAX_NAMED_DIFFERENCES: usize = 10;
 const MAX_DESCRIPTION_CHARS: usize = 300;
 
-/// The differences between two plans. Hidden values are not compared.
+/// The differences between two plans. Redacted values are not compared.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct PlanDifference {
     /// The number of resources and outputs that differ.
     pub total: u64,
-    /// The first ten in words, what is destroyed first.
+    /// Descriptions of the first ten differences, starting with additional deletions.
     pub named: Vec<String>,
 }
 

@@ -17,7 +17,7 @@ use crate::{origins, users, write};
 
 /// The bytes are not a projection.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("not a projection: {problem} at byte {offset}")]
+#[error("not a valid redacted plan: {problem} at byte {offset}")]
 pub struct ViewError {
     /// A description of the error.
     pub problem: &'static str,
@@ -66,7 +66,7 @@ impl<'a> ProjectionView<'a> {
             return Ok(view);
         }
         let offset = written.iter().zip(bytes).take_while(|(one, other)| one == other).count();
-        Err(ViewError { problem: "bytes that are not canonical", offset })
+        Err(ViewError { problem: "JSON that is not canonical", offset })
     }
 
     pub(crate) fn read(bytes: &'a [u8]) -> Result<Self, ViewError> {
@@ -81,7 +81,7 @@ impl<'a> ProjectionView<'a> {
             }
             "format" => {
                 view.format = r.number()?.parse().unwrap_or_default();
-                if (1..=FORMAT).contains(&view.format) { Ok(()) } else { Err(r.error("a format that is not known")) }
+                if (1..=FORMAT).contains(&view.format) { Ok(()) } else { Err(r.error("an unknown format version")) }
             }
             "outputs" => read_list(r, &mut view.outputs, read_output),
             "resources" => read_list(r, &mut view.resources, read_resource),
@@ -185,7 +185,7 @@ fn read_plan_wide<'a>(reader: &mut Reader<'a>, name: &str, plan: &mut PlanWide<'
         }
         "invocations" => read_list(reader, &mut plan.invocations, read_invocation),
         "options" => {
-            plan.options = reader.typed("options that are not known")?;
+            plan.options = reader.typed("unknown plan options")?;
             Ok(())
         }
         "variables" => read_list(reader, &mut plan.variables, read_variable),
@@ -203,7 +203,7 @@ fn read_counts(reader: &mut Reader<'_>) -> ReadResult<Counts> {
             "replace" => &mut counts.replace,
             _ => return Err(r.error("an unknown field")),
         };
-        *slot = r.number()?.parse().map_err(|_| r.error("a count that is no natural number"))?;
+        *slot = r.number()?.parse().map_err(|_| r.error("a count that is not a non-negative integer"))?;
         Ok(())
     })?;
     Ok(counts)
@@ -237,7 +237,7 @@ fn read_resource<'a>(reader: &mut Reader<'a>) -> ReadResult<ResourceChange<'a, V
             Some(Shown::Known(value)) => users::parse_entry(&value),
             _ => None,
         };
-        details.users = Some(users.ok_or_else(|| reader.error("users without addresses"))?);
+        details.users = Some(users.ok_or_else(|| reader.error("a list of dependent resources without addresses"))?);
     }
 
     match (address, kind, actions) {
@@ -296,7 +296,7 @@ fn read_variable<'a>(reader: &mut Reader<'a>) -> ReadResult<VariableValue<'a, Va
     reader.object(|r, key| {
         match key.as_ref() {
             "name" => name = Some(r.string()?),
-            "source" => source = Some(r.typed("a source that is not known")?),
+            "source" => source = Some(r.typed("an unknown source of a variable")?),
             "value" => value = Some(read_shown(r)?),
             _ => return Err(r.error("an unknown field")),
         }
@@ -320,7 +320,7 @@ fn read_attributes<'a>(reader: &mut Reader<'a>) -> ReadResult<Vec<Attribute<Valu
             };
             let referred = referred.ok_or_else(|| r.error("an origin without a reference"))?;
             let unknown = attributes.last_mut().filter(|last| last.after == Some(Shown::Unknown));
-            unknown.ok_or_else(|| r.error("an origin of no unknown value"))?.origin =
+            unknown.ok_or_else(|| r.error("an origin for a value that is not unknown"))?.origin =
                 Some(Box::new(Origin { referred, proof }));
             return Ok(());
         }
@@ -336,7 +336,7 @@ fn read_attributes<'a>(reader: &mut Reader<'a>) -> ReadResult<Vec<Attribute<Valu
         let redacted = attributes
             .last_mut()
             .filter(|last| last.before.iter().chain(&last.after).all(|side| *side == Shown::Sensitive));
-        redacted.ok_or_else(|| r.error("an outline of no hidden value"))?.outline =
+        redacted.ok_or_else(|| r.error("an outline for a value that is not redacted"))?.outline =
             Some(Box::new(Outline { before, after }));
         Ok(())
     })?;

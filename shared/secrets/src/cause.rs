@@ -3,30 +3,31 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// The reason why a text is a secret.
+/// Why a string is treated as a secret.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 #[schemars(inline)]
 pub enum SecretCause {
-    /// The policy withholds it, or it is a workspace secret. Only the minimum length applies as an exception.
+    /// The policy's `withhold` lists the value, or it is a workspace secret. Its copies are redacted unless it is too
+    /// short to search for.
     Withheld,
-    /// It is marked as sensitive.
+    /// The value is marked as sensitive.
     Marked,
-    /// It is part of a set, an object or a document that is marked as a whole.
+    /// The value is part of a set, an object or a JSON string that is marked as sensitive as a whole.
     Contained,
-    /// It was redacted at the last apply, or a secret replaces it.
+    /// The value was redacted at the last apply, or a secret replaces it.
     Former,
-    /// It has the form or the name of a credential.
+    /// The value has the format or the name of a credential.
     Credential,
-    /// It has a name such as `DB_SECRET`, which can also mean where a secret is stored.
+    /// The value has a name such as `DB_SECRET`, which can mean a secret or the place where a secret is stored.
     CredentialOrName,
-    /// It belongs to a `random_*` resource that generates a secret.
+    /// The value belongs to a `random_*` resource that generates a secret.
     Random,
-    /// A provider computes it from a secret.
+    /// A provider computes the value from a secret.
     Computed,
-    /// It exceeds the limits of decoding.
+    /// The value is too large or too deeply encoded to be checked for secrets.
     Undecodable,
-    /// It may have been redacted at the last apply, of which there is no record.
+    /// The value may have been redacted at the last apply, but plangate has no record of that apply.
     Unrecorded,
 }
 

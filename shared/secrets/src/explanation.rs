@@ -19,14 +19,14 @@ use crate::sources::marks::MarkVisitor;
 /// A longer source is left out, so that a run's record stays small.
 const MAX_SOURCE_BYTES: usize = 200;
 
-/// The reason why a changed value is redacted, with its place.
+/// A changed value that is redacted, and the reason.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(inline)]
 pub struct RedactionNote {
-    /// The attribute or output, such as `aws_db_instance.main (password)`.
+    /// The redacted attribute or output, such as `aws_db_instance.main (password)`.
     pub place: String,
-    /// Why it is redacted.
+    /// Why the value is redacted.
     pub reason: RedactionReason,
 }
 
@@ -35,9 +35,10 @@ pub struct RedactionNote {
 #[serde(deny_unknown_fields)]
 #[schemars(inline)]
 pub struct RedactionReason {
-    /// Why the secret is one.
+    /// Why plangate treats the value, or a part of it, as a secret.
     pub cause: SecretCause,
-    /// Where the secret comes from, if the value has a copy of it. It is empty if that place cannot be shown.
+    /// Where the secret comes from, if the value contains an unmarked copy of it. The string is empty if that location
+    /// cannot be shown.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub source: Option<String>,
 }
@@ -48,22 +49,24 @@ impl RedactionReason {
     pub fn describe(&self) -> String {
         let source = inert(self.source.as_deref().filter(|source| !source.is_empty()).unwrap_or("another value"));
         match (self.cause, self.source.is_some()) {
-            (SecretCause::Withheld, false) => "is withheld by the policy".to_owned(),
+            (SecretCause::Withheld, false) => "is redacted by the policy's `withhold`".to_owned(),
             // The runner passes on what it finds without a place.
             (SecretCause::Withheld, true) if self.source.as_deref() == Some("") => {
-                "contains a secret, a field of one, or a value that is computed from one".to_owned()
+                "contains a secret, a field of a secret, or a value computed from a secret".to_owned()
             }
-            (SecretCause::Withheld, true) => format!("contains {source}, which is withheld or a workspace secret"),
+            (SecretCause::Withheld, true) => {
+                format!("contains {source}, which is a workspace secret or is redacted by the policy's `withhold`")
+            }
             (SecretCause::Marked, false) => "is marked as sensitive".to_owned(),
             (SecretCause::Marked, true) => format!("contains {source}, which is marked as sensitive"),
             (SecretCause::Contained, _) => format!("contains a part of {source}, which is marked as sensitive"),
             (SecretCause::Former, _) => "contains a value that was a secret before this change".to_owned(),
             (SecretCause::Random, _) => format!("contains a value of {source}, which also generates a secret"),
             (SecretCause::Computed, _) => format!("contains a value that {source} may compute from a secret"),
-            (SecretCause::Undecodable, _) => "is compressed or nested beyond the limits of decoding".to_owned(),
+            (SecretCause::Undecodable, _) => "is too large or too deeply encoded to be checked for secrets".to_owned(),
             (SecretCause::Unrecorded, _) => "loses a line that may have held a secret".to_owned(),
-            (_, false) => "has the form or the name of a credential".to_owned(),
-            (_, true) => format!("contains {source}, which has the form or the name of a credential"),
+            (_, false) => "has the format or the name of a credential".to_owned(),
+            (_, true) => format!("contains {source}, which has the format or the name of a credential"),
         }
     }
 
@@ -73,12 +76,13 @@ impl RedactionReason {
         match (self.cause, self.source.is_some()) {
             (SecretCause::Withheld, false) => "Change the policy's `withhold`.",
             (SecretCause::Marked, false) => {
-                "One sensitive part marks a whole text or set. To keep the rest readable, pass the secret by its ARN or path."
+                "OpenTofu and Terraform mark a whole string or set as sensitive if any part of it is. To keep the rest \
+                 readable, pass the secret by its ARN or path."
             }
             (SecretCause::Marked | SecretCause::Contained | SecretCause::Former, _) => {
-                "Pass the secret by its ARN or path. If it is no secret, list it in the policy's `public_values`."
+                "Pass the secret by its ARN or path. If the value is not a secret, list it in the policy's `public_values`."
             }
-            (SecretCause::Random, _) => "Give the secret a random resource of its own.",
+            (SecretCause::Random, _) => "Generate the secret with a separate `random_*` resource.",
             (SecretCause::Undecodable, _) => "Put large content into a file.",
             (SecretCause::Unrecorded, _) => {
                 "Such lines are shown once plangate has applied the workspace and recorded its secrets."

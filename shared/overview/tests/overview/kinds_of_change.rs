@@ -42,11 +42,15 @@ fn every_action_set_has_its_own_words() {
             "will be created again, then the old one destroyed",
             "1 to add, 0 to change, 1 to destroy",
         ),
-        (r#""forget""#, "will leave the state and go on existing", "1 to forget"),
-        (r#""forget","create""#, "will leave the state and go on existing, and another be created", "1 to add"),
-        (r#""create","forget""#, "will be created again, and the old one leave the state", "1 to add"),
+        (r#""forget""#, "will be removed from the state, but not destroyed", "1 to forget"),
+        (
+            r#""forget","create""#,
+            "will be removed from the state without being destroyed, and a new one created",
+            "1 to add",
+        ),
+        (r#""create","forget""#, "will be created again, and the old one removed from the state", "1 to add"),
         (r#""open""#, "will be opened during the apply", "0 to add"),
-        (r#""dance""#, "has actions that are not known here: dance", "1 with actions that are not known here"),
+        (r#""dance""#, "has actions that plangate does not know: dance", "1 with unknown actions"),
     ] {
         let text = change(actions, "", "");
         assert!(text.contains(&format!("aws_x.y {heading}")), "{actions}: {text}");

@@ -393,8 +393,11 @@ fn people_are_told_which_changes_they_cannot_read_and_the_author_why() {
     let plan = plan(&[unchanged, task, row("aws_iam_role", trust("repo:*"), trust(SECRET))]);
     let overview = overview(&plan);
     let (role, task) = ("aws_iam_role.a (assume_role_policy)", "aws_ecs_task_definition.a (containers)");
-    assert_eq!(overview.unreadable_changes().unwrap(), format!("2 changes cannot be read: {role}, {task}"));
-    assert_eq!(overview.unreadable_access().unwrap(), format!("a change of access cannot be read: {role}"));
+    assert_eq!(overview.unreadable_changes().unwrap(), format!("2 changes are redacted: {role}, {task}"));
+    assert_eq!(
+        overview.unreadable_access().unwrap(),
+        format!("an access change is redacted and cannot be reviewed: {role}")
+    );
     parsed(&plan, |document| {
         let redactions = RedactionPolicy::default();
         let projection = Projection::from_plan(document, &redactions);

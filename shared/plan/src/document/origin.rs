@@ -51,9 +51,10 @@ impl<'a> ReadOrigin<'a> {
         reader.object(|r, key| {
             match key.as_ref() {
                 "projection" => {
-                    origin.projection = r.number()?.parse().map_err(|_| r.error("a format that is no number"))?;
+                    origin.projection =
+                        r.number()?.parse().map_err(|_| r.error("a format version that is not a number"))?;
                 }
-                "options" => origin.options = r.typed("options that are not known")?,
+                "options" => origin.options = r.typed("unknown plan options")?,
                 "copies" => origin.copies = Some(Value::read(r)?),
                 "variables" => r.array(|r, _| {
                     origin.variables.push(read_variable(r)?);
@@ -72,7 +73,7 @@ fn read_variable<'a>(reader: &mut Reader<'a>) -> ReadResult<Variable<'a>> {
     reader.object(|r, key| {
         match key.as_ref() {
             "name" => name = Some(r.string()?),
-            "source" => source = Some(r.typed("a source that is not known")?),
+            "source" => source = Some(r.typed("an unknown source of a variable")?),
             "value" => value = Some(Value::read(r)?),
             _ => return Err(r.error("an unknown field")),
         }

@@ -247,11 +247,11 @@ pub(super) fn read_row<'a>(
         other => details.read_field(other, r),
     })?;
     let missing = |problem| reader.error(problem);
-    let ((actions, masks, sides), json) = change.ok_or_else(|| missing("an entry without a change ends here"))?;
+    let ((actions, masks, sides), json) = change.ok_or_else(|| missing("an entry without `change`, ending"))?;
     facts.not_understood |= details.not_understood;
     let row = Row {
-        address: address.ok_or_else(|| missing("an entry without an address ends here"))?,
-        kind: kind.ok_or_else(|| missing("an entry without a type ends here"))?,
+        address: address.ok_or_else(|| missing("an entry without `address`, ending"))?,
+        kind: kind.ok_or_else(|| missing("an entry without `type`, ending"))?,
         actions,
         details: (!details.is_empty()).then(|| Box::new(details)),
         masks,
@@ -280,7 +280,7 @@ fn read_change<'a>(
         "after_unknown" => read_mask(r, recent, "after_unknown", &mut masks.after_unknown),
         other => details.read_change_field(other, r),
     })?;
-    let actions = actions.ok_or_else(|| reader.error("a change without actions ends here"))?;
+    let actions = actions.ok_or_else(|| reader.error("a change without `actions`, ending"))?;
     let clear = [&masks.before_sensitive, &masks.after_sensitive, &masks.after_unknown].iter().all(|m| m.is_clear());
     Ok((actions, (!clear).then(|| Box::new(masks)), sides))
 }
@@ -299,7 +299,7 @@ fn read_output<'a>(reader: &mut Reader<'a>, name: Cow<'a, str>) -> ReadResult<Ou
         "after_unknown" => read_mask(r, recent, "after_unknown", &mut after_unknown),
         _ => r.skip(),
     })?;
-    let actions = actions.ok_or_else(|| reader.error("a change without actions ends here"))?;
+    let actions = actions.ok_or_else(|| reader.error("a change without `actions`, ending"))?;
     Ok(OutputRow { name, actions, before, before_sensitive, after, after_sensitive, after_unknown, json: "" })
 }
 

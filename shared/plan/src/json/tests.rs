@@ -63,7 +63,7 @@ fn the_fast_scan_and_the_slow_one_agree() {
 fn a_duplicate_key_is_an_error_even_if_it_is_escaped() {
     let read = |text: &str| Reader::new(text.as_bytes()).unwrap().object(|r, _| r.skip());
     assert!(read(r#"{"a":1,"b":2}"#).is_ok());
-    assert_eq!(read(r#"{"a":1,"\u0061":2}"#).unwrap_err().problem, "a key stands twice in this object");
+    assert_eq!(read(r#"{"a":1,"\u0061":2}"#).unwrap_err().problem, "a duplicate key in an object");
 }
 
 #[test]
