@@ -7,6 +7,7 @@ pub(crate) mod config;
 mod control_plane;
 pub(crate) mod decision;
 pub(crate) mod documents;
+mod examples;
 pub(crate) mod follow;
 mod help;
 pub(crate) mod moment;
@@ -52,13 +53,14 @@ use crate::exit;
 
 /// The command line of plangate.
 #[derive(Debug, Parser)]
-#[command(name = "plangate", version = plangate_release::told(), about, after_help = exit::HELP, arg_required_else_help = true, max_term_width = 100)]
+#[command(name = "plangate", version = plangate_release::told(), about, arg_required_else_help = true, max_term_width = 100)]
+#[command(after_help = help::SHORT_FOOTER, after_long_help = exit::HELP)]
 pub(crate) struct Cli {
-    /// The address of the plangate API [env: PLANGATE_API]
+    /// URL of the plangate API [env: PLANGATE_API]
     // clap does not read the variable itself, because it would then count as an argument in usage messages.
     #[arg(long, global = true, value_name = "URL")]
     pub(crate) api: Option<String>,
-    /// Print JSON on standard output, for programs
+    /// Print machine-readable JSON on standard output
     #[arg(long, global = true)]
     pub(crate) json: bool,
     #[command(subcommand)]
@@ -83,138 +85,150 @@ impl Cli {
 /// A command.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Command {
-    /// Propose the configuration in a folder
+    /// Upload a configuration and start a run that plans it
+    #[command(after_help = examples::PROPOSE)]
     Propose(Propose),
-    /// Plan the change of a pull request, and explain `plangate.yaml`
+    /// Check, migrate and plan the root modules of a repository
     #[command(subcommand)]
+    #[command(after_help = examples::REPO)]
     Repo(RepoCommand),
-    /// Find values of variables that avoid the findings of a plan
+    /// Search for variable values that avoid a run's findings, among the values that the policy lists
     Reassemble(Reassemble),
-    /// Propose the configuration of an earlier apply again
+    /// Start a run that returns a workspace to the configuration of an earlier apply
     Rollback(Rollback),
-    /// Check for drift, undo it, or accept it
+    /// Check a workspace for drift, and undo or accept the drift
     #[command(subcommand)]
     Drift(DriftCommand),
-    /// Show what waits for you, what runs, and what needs attention
+    /// Show runs awaiting your approval, open runs and problems
+    #[command(after_help = examples::STATUS)]
     Status {
-        /// Write a page for browsers, which also has recent runs and the order between workspaces; `-` is standard output
+        /// Write the status as an HTML page, with recent runs and workspace dependencies; `-` writes to standard output
         #[arg(long, value_name = "FILE", conflicts_with = "json")]
         html: Option<PathBuf>,
     },
-    /// Open the console in a browser, and sign in
+    /// Open the web console in a browser and sign in
+    #[command(after_help = examples::CONSOLE)]
     Console {
-        /// Print the link instead, for a browser on another machine
+        /// Print the sign-in link instead of opening it, for use on another machine
         #[arg(long)]
         print: bool,
     },
     /// List runs, newest first
     #[command(alias = "list", alias = "ls")]
+    #[command(after_help = examples::RUNS)]
     Runs(Runs),
-    /// Show a run and what it would change
+    /// Show a run's status, findings and planned changes
+    #[command(after_help = examples::SHOW)]
     Show(Show),
-    /// Follow a run until it ends or waits for approval
+    /// Follow a run until it finishes or is awaiting approval
     Watch(Watch),
-    /// Approve a run after you have read its changes
+    /// Read a run's plan and approve it, so that plangate applies it
+    #[command(after_help = examples::APPROVE)]
     Approve(Approve),
-    /// Reject a run
+    /// Reject a run, so that its plan is not applied
+    #[command(after_help = examples::REJECT)]
     Reject(Reject),
     /// Cancel a run, or interrupt its apply
+    #[command(after_help = examples::CANCEL)]
     Cancel(Cancel),
-    /// Plan an expired run again, without becoming its proposer
+    /// Plan an expired run again. You do not become a proposer of the new run, so you can still approve it
     Renew(Renew),
-    /// End a stop, so that later runs no longer show it
+    /// Dismiss a stopped (rejected, canceled or rolled-back) change, so that later runs get no finding for it
     Dismiss(Dismiss),
-    /// Add a note to the audit events of a run, also after its end
+    /// Add a note to a run's audit log, even after the run has finished
     Annotate(Annotate),
-    /// Delete the configuration of an ended run that contains a secret
+    /// Delete the uploaded configuration of a finished run, for example because it contains a secret
     PurgeBundle(PurgeBundle),
-    /// Show what the engine has printed during the plan or the apply
+    /// Show the OpenTofu or Terraform output of a plan or apply
     #[command(alias = "logs")]
+    #[command(after_help = examples::LOG)]
     Log(Log),
-    /// List the events of a run; verify, export or report the audit
+    /// List a run's audit events, or verify, export and report on the whole audit log
     Audit(Audit),
-    /// Show, write and list workspaces, and lift their quarantine
+    /// Show and manage workspaces
     #[command(subcommand)]
     Workspace(WorkspaceCommand),
-    /// Show and change who can sign approvals of a workspace
+    /// Show and change who can sign a workspace's approvals with an SSH key
     #[command(subcommand)]
     Approvers(ApproversCommand),
-    /// Print the outputs of a workspace, without its secrets
+    /// Print a workspace's output values, except sensitive ones
     #[command(alias = "outputs")]
     Output(documents::OutputArguments),
-    /// List the resources of a state, adopt one, or remove its lock
+    /// List the resources in a workspace's state, migrate an existing state, or remove a stale state lock
     #[command(subcommand)]
     State(StateCommand),
-    /// Show, write and test policies: the limits for automatic approval
+    /// Manage and test policies, which decide whether a plan can be auto-approved
     #[command(subcommand)]
     Policy(PolicyCommand),
-    /// Test the reviewer of a workspace, and try its rules
+    /// Test a workspace's automated reviewer, and print or try its rules
     #[command(subcommand)]
     Reviewer(ReviewerCommand),
-    /// Show, write and list grants: the permissions of a person or a bot
+    /// Manage grants, which give permissions to a person, a group or a bot
     #[command(subcommand)]
     Grant(DocumentCommand),
-    /// Show, write and list principals: identities of people and bots
+    /// Manage principals, which map IAM roles and other accounts to a person or a bot
     #[command(subcommand)]
     Principal(DocumentCommand),
-    /// Show, write and list groups: people for grants and policies
+    /// Manage groups of people, for use in grants and policies
     #[command(subcommand)]
     Group(DocumentCommand),
-    /// Import people from IAM Identity Center, or remove a person
+    /// Import people from IAM Identity Center, or remove a person's access
     #[command(subcommand)]
     People(PeopleCommand),
-    /// Show, write and list profiles: templates for workspaces
+    /// Manage profiles, which are templates for workspace settings
     #[command(subcommand)]
     Profile(DocumentCommand),
-    /// Keep these documents in a repository, and review their changes
+    /// Manage workspaces, policies and permissions as files in a repository, and review changes to them
     #[command(subcommand)]
     Config(ConfigCommand),
-    /// Show the identity that plangate sees, and what it may do
+    /// Show who you are signed in as, and your permissions
     Whoami,
-    /// Print the JSON schema of a document, for editors
+    /// Print the JSON Schema for a kind of configuration document, for use in editors
     Schema {
-        /// The kind of the document
+        /// Kind of configuration document
         #[arg(value_parser = document_kind())]
         kind: DocumentKind,
     },
-    /// Admit, approve and start no runs; running phases end normally
+    /// Stop runs from starting or being approved. Plans and applies in progress finish normally
     Freeze(FreezeArgs),
-    /// Lift a freeze; waiting runs continue in queue order
+    /// Lift a freeze, so that waiting runs continue in queue order
     Unfreeze(FreezeArgs),
-    /// Show whether the whole control plane is frozen
+    /// Show whether the whole plangate installation is frozen
     Gate,
     /// Set up the Slack app
     #[command(subcommand)]
     Slack(SlackCommand),
-    /// Plan and apply by hand while plangate does not work
+    /// Plan and apply a workspace manually in an emergency, when plangate is unavailable
     #[command(subcommand)]
     BreakGlass(BreakGlass),
-    /// Print a page of the manual, such as one that a message names
+    /// Print a page of the manual
+    #[command(after_help = examples::DOCS)]
     Docs {
-        /// A path as a message prints it, or a name like `slack`. `#ANCHOR` after it selects a section. Default: the list of pages
+        /// Page path such as `docs/guides/slack.md`, or a name such as `slack`. Append `#ANCHOR` for one section [default: the list of pages]
         page: Option<String>,
     },
-    /// Print the completion script of a shell
+    /// Print a shell completion script
     Completions {
-        /// The shell
+        /// Shell to print the script for
         #[arg(value_enum)]
         shell: clap_complete::Shell,
     },
-    /// Write the manual pages, one for each command
+    /// Write a man page for each command
     Man {
-        /// An existing folder
+        /// Directory to write the man pages to; created if it does not exist
+        #[arg(value_name = "DIRECTORY")]
         folder: PathBuf,
     },
-    /// Show the findings and the redacted diff of your own plans
+    /// Show the findings and redacted diff of a local plan, offline
     #[command(after_help = plangate_review::HELP)]
     Review(ReviewArguments),
-    /// Show what a plan document would change
+    /// Print the changes in a plan JSON file, with secrets redacted
     Project(Project),
-    /// Evaluate a policy on a plan document
+    /// Check a plan JSON file against a policy, and show whether the plan passes or requires manual approval
     Guard(Guard),
-    /// Build the bundle of a folder
+    /// Build the configuration bundle that `propose` would upload for a directory, without uploading it
     Bundle(BundleFolder),
-    /// Run conformance cases on this program
+    /// Run the conformance test cases against this binary
     Conformance(Conformance),
     /// Print the input of `make generate`
     #[command(hide = true)]

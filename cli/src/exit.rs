@@ -32,38 +32,38 @@ pub(crate) enum Exit {
 /// The table of exit codes, as `--help` shows it.
 pub(crate) const HELP: &str = "\
 Exit codes:
-  0  success; a followed run was applied, had no changes, or was planned
-  1  error: no connection, an unreadable file, a broken audit chain, a failed
-     conformance case
+  0  success; a run that you followed was applied, had no changes, or finished
+     as a plan-only run
+  1  error, such as a network failure, an unreadable file, a broken audit hash
+     chain or a failed conformance case
   2  invalid arguments
-  3  refused by the API or by a check on this machine, or `guard` or
-     `review --fail-on` has findings
+  3  the API or a local check refused the request, or `guard` or
+     `review --fail-on` reported findings
   4  the run failed
   5  the run was rejected
   6  the run's plan expired
-  7  the run was canceled, or you have answered no to `config apply`, `delete`
-     or `approvers sign`
-  8  the run waits for approval, or with --until-queued in the queue; a change
-     of the configuration waits for a second person
+  7  the run was canceled, or you answered no at the prompt of a command such as
+     `config apply`, `delete` or `approvers sign`
+  8  the run is awaiting approval (or is queued, with --until-queued), or a
+     configuration change is waiting for a second administrator
 
 Environment:
-  PLANGATE_API        address of the API: output ApiUrl of the stack
-  PLANGATE_WORKSPACE  workspace for `propose`, if neither the arguments nor
-                      `plangate.yaml` name one
-  PLANGATE_GATE       name of the control plane, for `audit` and `break-glass`
-  PLANGATE_ARCHIVE    bucket of the audit archive: output ArchiveBucket
-  PLANGATE_WITNESSES  bucket with the copies of the audit's witnesses in another
-                      account: output Bucket of the stack there
-  PLANGATE_ENGINE     engine that downloads remote modules; by default `tofu` or
-                      `terraform` from PATH
-  PLANGATE_TERRAGRUNT
-                      Terragrunt, if it is not `terragrunt` from PATH
-  PLANGATE_SSH_KEY    file of the SSH key that signs approvals, if several can
-  AWS_*               credentials and region, as for the AWS CLI
-  TZ                  time zone of the times that are shown
-  NO_COLOR            turns colours off
+  PLANGATE_API         URL of the plangate API (stack output ApiUrl)
+  PLANGATE_WORKSPACE   workspace for `propose`, if neither --workspace nor
+                       `plangate.yaml` specifies one
+  PLANGATE_GATE        name of the installation, for `audit` and `break-glass`
+  PLANGATE_ARCHIVE     bucket of the audit archive (stack output ArchiveBucket)
+  PLANGATE_WITNESSES   bucket in another account with copies of the audit
+                       checkpoints (output Bucket of the stack in that account)
+  PLANGATE_ENGINE      OpenTofu or Terraform binary to run on this machine;
+                       default: `tofu` or `terraform` from PATH
+  PLANGATE_TERRAGRUNT  Terragrunt binary; default: `terragrunt` from PATH
+  PLANGATE_SSH_KEY     SSH key file to sign approvals with, if you have several
+  AWS_*                credentials and region, as for the AWS CLI
+  TZ                   time zone for displayed times
+  NO_COLOR             turns off colored output
 
-`plangate COMMAND --help` describes a command.";
+Run `plangate COMMAND --help` for details about a command.";
 
 impl Exit {
     /// The exit code after a run was followed until `status`.

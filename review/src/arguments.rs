@@ -14,29 +14,30 @@ Example:
 
 Exit codes:
   0  reviewed, with or without findings
-  1  a plan is errored, unreadable or over budget
+  1  a plan has errors, cannot be read, or is too large to review fully
   2  invalid arguments
-  3  --fail-on is reached, or the policy forbids the change
+  3  the --fail-on threshold is reached, or the policy forbids the change
 
-A plan file is read by `tofu` or `terraform` from PATH, or by PLANGATE_ENGINE.";
+Binary plan files are read with `tofu` or `terraform` from PATH, or with the
+binary that PLANGATE_ENGINE specifies.";
 
 // `--json` is a global flag of `plangate`, so each binary declares it.
 #[derive(Debug, Args)]
 #[command(group(ArgGroup::new("format").conflicts_with("json")))]
 pub struct ReviewArguments {
-    /// Plan files, plan JSON, or directories of them; `-` is standard input
+    /// Plan files, plan JSON files, or directories that contain them; `-` reads standard input
     #[arg(value_name = "PLAN")]
     pub(crate) plans: Vec<PathBuf>,
-    /// The configuration directory, or the top of a Terragrunt stack [default: beside each plan]
+    /// Directory with the plan's configuration, or the root of a Terragrunt stack [default: the directory of each plan]
     #[arg(long, value_name = "DIRECTORY")]
     pub(crate) configuration: Option<PathBuf>,
-    /// A policy in YAML or JSON, or a `.rego` file with custom rules
+    /// Policy file in YAML or JSON, or a `.rego` file with custom rules
     #[arg(long, value_name = "FILE")]
     pub(crate) policy: Option<PathBuf>,
-    /// Exit with 3 on a finding of this severity or higher, or on an access change that cannot be reviewed
+    /// Exit with code 3 if a finding has this severity or higher, or if an access change cannot be reviewed
     #[arg(long, value_name = "SEVERITY", ignore_case = true, value_parser = severity())]
     pub(crate) fail_on: Option<Severity>,
-    /// Judge an access change that cannot be reviewed by its severity alone
+    /// With `--fail-on`: fail on an access change that cannot be reviewed only if its severity reaches the threshold
     #[arg(long)]
     pub(crate) allow_unknown: bool,
     /// Print Markdown that fits a pull request comment
@@ -45,7 +46,7 @@ pub struct ReviewArguments {
     /// Print SARIF, for code scanning
     #[arg(long, group = "format")]
     pub(crate) sarif: bool,
-    /// Write a page for browsers; `-` is standard output
+    /// Write the review to this file as an HTML page; `-` writes to standard output
     #[arg(long, value_name = "FILE", group = "format")]
     pub(crate) html: Option<PathBuf>,
 }

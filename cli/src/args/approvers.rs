@@ -17,41 +17,41 @@ const KEYS_LIMIT: u64 = 64 * 1024;
 /// `approvers`
 #[derive(Debug, Subcommand)]
 pub(crate) enum ApproversCommand {
-    /// Show who can sign now, and check each version of the list. This uses your AWS credentials and not the API
+    /// Show who can sign a workspace's approvals, and verify each version of the approver list. Reads SSM with your AWS credentials
     Show(Show),
-    /// Write the next version of a list into its folder
+    /// Write the next version of an approver list to a local directory
     Change(Change),
-    /// Sign the next version of a list, after you have read what it changes
+    /// Review and sign the next version of an approver list
     Sign(Sign),
 }
 
 /// `approvers show`
 #[derive(Debug, Args)]
 pub(crate) struct Show {
-    /// Ids or names of workspaces
+    /// Workspace names or IDs
     #[arg(required = true)]
     pub(crate) workspace: Vec<String>,
-    /// Write the versions of the list into this folder, to change them there. Several workspaces get a subfolder each
-    #[arg(long, value_name = "FOLDER")]
+    /// Save all versions of the approver list to this directory for editing. With several workspaces, each gets a subdirectory
+    #[arg(long, value_name = "DIRECTORY")]
     pub(crate) save: Option<PathBuf>,
 }
 
 /// `approvers change`
 #[derive(Debug, Args)]
 pub(crate) struct Change {
-    /// Folders, each with the versions of a list: `1.json`, `2.json`, ...
-    #[arg(required = true)]
+    /// Directories that each contain the versions of one approver list (`1.json`, `2.json`, ...)
+    #[arg(required = true, value_name = "DIRECTORY")]
     pub(crate) folder: Vec<PathBuf>,
-    /// Add keys of a person: a file such as `id_ed25519.pub`, or the text of a key. Can be repeated
+    /// Add a person's public SSH keys, given as a file such as `id_ed25519.pub` or as the key itself. Can be repeated
     #[arg(long, value_name = "PERSON=KEY")]
     pub(crate) add: Vec<NewKeys>,
-    /// Remove a person, or one key by its fingerprint. Can be repeated
+    /// Remove a person from the approver list, or one key by its fingerprint. Can be repeated
     #[arg(long, value_name = "PERSON|SHA256:...")]
     pub(crate) remove: Vec<String>,
-    /// How many people must sign an approval. The first version has 1 by default. With 0, the workspace requires no signatures any more
+    /// Number of people who must sign an approval; 0 turns signed approvals off [default: unchanged, or 1 for a new list]
     #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u8).range(0..=16))]
     pub(crate) require: Option<u8>,
-    /// Id of the workspace, for the first version
+    /// Workspace ID; required for the first version of a list
     #[arg(long = "workspace", value_name = "ID")]
     pub(crate) id: Option<WorkspaceId>,
 }
@@ -59,13 +59,13 @@ pub(crate) struct Change {
 /// `approvers sign`
 #[derive(Debug, Args)]
 pub(crate) struct Sign {
-    /// Folders, each with the versions of a list
-    #[arg(required = true)]
+    /// Directories that each contain the versions of one approver list
+    #[arg(required = true, value_name = "DIRECTORY")]
     pub(crate) folder: Vec<PathBuf>,
-    /// File of your SSH key [env: PLANGATE_SSH_KEY]
+    /// SSH key file to sign with [env: PLANGATE_SSH_KEY]
     #[arg(long, value_name = "FILE")]
     pub(crate) key: Option<PathBuf>,
-    /// Sign without a question
+    /// Do not ask for confirmation
     #[arg(long)]
     pub(crate) yes: bool,
 }
@@ -87,7 +87,7 @@ impl FromStr for NewKeys {
         let keys = match key.trim().parse() {
             Ok(key) => vec![key],
             Err(_) if path.is_file() => read_keys(path)?,
-            Err(error) => return Err(format!("`{}` is no file, and {error}", inert(key))),
+            Err(error) => return Err(format!("`{}` is neither a file nor a valid public key: {error}", inert(key))),
         };
         Ok(Self { person, keys })
     }
@@ -98,10 +98,12 @@ fn read_keys(path: &Path) -> Result<Vec<PublicKey>, String> {
     let text = read_text(path, KEYS_LIMIT).map_err(|error| error.to_string())?;
     let text = String::from_utf8_lossy(&text);
     if text.contains("PRIVATE KEY-----") {
-        return Err("the file has a private key: name the file of its public key, which ends with .pub".to_owned());
+        return Err(
+            "the file contains a private key: pass the public key file instead, which ends with .pub".to_owned()
+        );
     }
     let lines = text.lines().map(str::trim).filter(|line| !line.is_empty() && !line.starts_with('#'));
     let keys: Result<Vec<PublicKey>, KeyError> = lines.map(str::parse).collect();
     let keys = keys.map_err(|error| error.to_string())?;
-    if keys.is_empty() { Err("the file has no key".to_owned()) } else { Ok(keys) }
+    if keys.is_empty() { Err("the file contains no public key".to_owned()) } else { Ok(keys) }
 }

@@ -19,7 +19,7 @@ pub(crate) const LAG: u32 = 900;
 #[derive(Debug, Args)]
 #[command(args_conflicts_with_subcommands = true)]
 pub(crate) struct Audit {
-    /// The run: its id, the beginning of its id, or `latest` for your newest one
+    /// Run ID, a unique prefix of the ID, or `latest` for your most recent run
     pub(crate) run: Option<RunName>,
     #[command(subcommand)]
     pub(crate) command: Option<AuditCommand>,
@@ -28,26 +28,28 @@ pub(crate) struct Audit {
 /// Commands of an auditor, which do not use the API.
 #[derive(Debug, Subcommand)]
 pub(crate) enum AuditCommand {
-    /// Compare the audit table with its archive and witnesses, and report the first mismatch of each chain
+    /// Check the audit log for tampering: compare the audit table with its S3 archive and its checkpoints, and report the first mismatch in each
+    /// hash chain
     Verify(AuditVerify),
-    /// Copy the audit table, its archive and its witnesses to a folder of text files
+    /// Export the audit table, its S3 archive and its checkpoints to a directory of text files
     Export(AuditExport),
     /// Print all approvals and rejections as CSV
     Report(AuditReport),
-    /// Print each person's rights on a day or at a time as CSV
+    /// Print the permissions that each person had on a given date or at a given time, as CSV
     Access(AuditAccess),
-    /// Write pages with the change, the people and the events of named runs or of a sample
+    /// Write an HTML evidence page with the changes, people and audit events of each given run, or of a sample of runs
     Evidence(AuditEvidence),
 }
 
 /// `audit verify`
 #[derive(Debug, Args)]
 pub(crate) struct AuditVerify {
-    /// The folder of an export. Without it, the command reads the table and the archive
+    /// Directory created by `plangate audit export` [default: read the live audit table and archive]
+    #[arg(value_name = "DIRECTORY")]
     pub(crate) folder: Option<PathBuf>,
     #[command(flatten)]
     pub(crate) stores: Stores,
-    /// Seconds that an event may take to reach the archive
+    /// Seconds that an audit event can take to reach the archive before it counts as missing
     #[arg(long, value_name = "SECONDS", default_value_t = LAG)]
     pub(crate) lag: u32,
 }
@@ -55,7 +57,8 @@ pub(crate) struct AuditVerify {
 /// `audit export`
 #[derive(Debug, Args)]
 pub(crate) struct AuditExport {
-    /// The folder to create
+    /// Directory to create for the export
+    #[arg(value_name = "DIRECTORY")]
     pub(crate) folder: PathBuf,
     #[command(flatten)]
     pub(crate) stores: Stores,
@@ -64,17 +67,18 @@ pub(crate) struct AuditExport {
 /// `audit report`
 #[derive(Debug, Args)]
 pub(crate) struct AuditReport {
-    /// The folder of an export. Without it, the command reads the table
+    /// Directory created by `plangate audit export` [default: read the live audit table]
+    #[arg(value_name = "DIRECTORY")]
     pub(crate) folder: Option<PathBuf>,
     #[command(flatten)]
     pub(crate) decisions: Decisions,
-    /// Only changes of this resource or module: its address, id, ARN or name. `*` matches any text
+    /// Include only runs that change this resource or module, given by its address, ID, ARN or name. `*` is a wildcard
     #[arg(long, value_name = "RESOURCE", value_parser = resource)]
     pub(crate) resource: Option<Pattern>,
-    /// Name of the control plane (parameter GateName); its table names begin with it [env: PLANGATE_GATE]
+    /// Name of the plangate installation (stack parameter GateName), which is the prefix of its table names [env: PLANGATE_GATE]
     #[arg(long, default_value_t = control_plane::name())]
     pub(crate) gate: String,
-    /// The bucket of the audit archive, for --resource without a folder [env: PLANGATE_ARCHIVE]
+    /// S3 bucket of the audit archive; needed for `--resource` without an export directory [env: PLANGATE_ARCHIVE]
     #[arg(long, value_name = "BUCKET")]
     pub(crate) archive: Option<String>,
 }
@@ -82,13 +86,13 @@ pub(crate) struct AuditReport {
 /// A selection of decisions.
 #[derive(Debug, Clone, Default, Args)]
 pub(crate) struct Decisions {
-    /// Only decisions since this day or time: `2026-11-01`, or `2026-11-01T08:00:00+01:00`. A day is one in UTC
+    /// Include only approvals and rejections since this date (UTC) or time, such as `2026-11-01` or `2026-11-01T08:00:00+01:00`
     #[arg(long, value_name = "TIME", value_parser = first_moment)]
     pub(crate) from: Option<Timestamp>,
-    /// Only decisions until this day or time, both included
+    /// Include only approvals and rejections up to and including this date (UTC) or time
     #[arg(long, value_name = "TIME", value_parser = last_moment)]
     pub(crate) to: Option<Timestamp>,
-    /// Only this workspace: its id, or a name that it ever had
+    /// Include only this workspace, given by its ID or by a current or former name
     #[arg(long)]
     pub(crate) workspace: Option<String>,
 }
@@ -96,18 +100,19 @@ pub(crate) struct Decisions {
 /// `audit access`
 #[derive(Debug, Args)]
 pub(crate) struct AuditAccess {
-    /// The folder of an export. Without it, the command reads the table
+    /// Directory created by `plangate audit export` [default: read the live audit table]
+    #[arg(value_name = "DIRECTORY")]
     pub(crate) folder: Option<PathBuf>,
-    /// A whole day in UTC such as `2026-11-01`, or a time such as `2026-11-01T08:00:00+01:00` [default: now, or the time of the export]
+    /// Date (UTC) or time to report on, such as `2026-11-01` or `2026-11-01T08:00:00+01:00` [default: now, or the time of the export]
     #[arg(long, value_name = "TIME", value_parser = period)]
     pub(crate) at: Option<Period>,
-    /// Only this workspace: its id, or a name that it ever had
+    /// Include only this workspace, given by its ID or by a current or former name
     #[arg(long)]
     pub(crate) workspace: Option<String>,
-    /// Only this action of grants, such as `approve`
+    /// Include only this permission, such as `approve`
     #[arg(long, value_parser = action)]
     pub(crate) action: Option<Action>,
-    /// Name of the control plane (parameter GateName); its table names begin with it [env: PLANGATE_GATE]
+    /// Name of the plangate installation (stack parameter GateName), which is the prefix of its table names [env: PLANGATE_GATE]
     #[arg(long, default_value_t = control_plane::name())]
     pub(crate) gate: String,
 }
@@ -115,16 +120,17 @@ pub(crate) struct AuditAccess {
 /// `audit evidence`
 #[derive(Debug, Args)]
 pub(crate) struct AuditEvidence {
-    /// The folder to create, or an export that gets the evidence
+    /// Directory to create, or an existing audit export to add the evidence to
+    #[arg(value_name = "DIRECTORY")]
     pub(crate) folder: PathBuf,
-    /// The ids of the runs
+    /// Full IDs of the runs to write evidence for
     #[arg(value_parser = whole_id, required_unless_present = "sample")]
     #[arg(conflicts_with_all = ["sample", "seed", "from", "to", "workspace"])]
     pub(crate) runs: Vec<RunId>,
-    /// Draw so many of the runs that began to apply
+    /// Pick a random sample of this many runs from those that started to apply
     #[arg(long, value_name = "NUMBER", requires = "seed", value_parser = clap::value_parser!(u32).range(1..))]
     pub(crate) sample: Option<u32>,
-    /// Any text. The same seed draws the same runs
+    /// Seed for `--sample`; any string. The same seed picks the same runs
     #[arg(long, value_name = "TEXT", value_parser = clap::builder::NonEmptyStringValueParser::new())]
     pub(crate) seed: Option<String>,
     #[command(flatten)]
@@ -144,23 +150,24 @@ fn action(text: &str) -> Result<Action, String> {
 fn whole_id(text: &str) -> Result<RunId, String> {
     match text.parse() {
         Ok(RunName::Id(run)) => Ok(run),
-        _ => Err("expected the whole id of a run, as `plangate audit report` prints it".to_owned()),
+        _ => Err("expected a full run ID, as printed by `plangate audit report`".to_owned()),
     }
 }
 
 /// The stores of the audit.
 #[derive(Debug, Args)]
 pub(crate) struct Stores {
-    /// Name of the control plane (parameter GateName); its table names begin with it [env: PLANGATE_GATE]
+    /// Name of the plangate installation (stack parameter GateName), which is the prefix of its table names [env: PLANGATE_GATE]
     #[arg(long, default_value_t = control_plane::name())]
     pub(crate) gate: String,
-    /// The bucket of the audit archive [env: PLANGATE_ARCHIVE]
+    /// S3 bucket of the audit archive [env: PLANGATE_ARCHIVE]
     #[arg(long, value_name = "BUCKET")]
     pub(crate) archive: Option<String>,
-    /// The bucket with the copies of the witnesses in another account [env: PLANGATE_WITNESSES]
+    /// S3 bucket in another account that holds copies of the audit checkpoints [env: PLANGATE_WITNESSES]
     #[arg(long, value_name = "BUCKET")]
     pub(crate) witnesses: Option<String>,
-    /// The folder of an earlier or interrupted export. Locked objects that it has are not downloaded again. It also has lists of approvers that were replaced since
-    #[arg(long, value_name = "FOLDER")]
+    /// Directory of an earlier or interrupted export. Archived objects found there are not downloaded again, and its approver lists are used to
+    /// verify runs whose list has since been replaced
+    #[arg(long, value_name = "DIRECTORY")]
     pub(crate) previous: Option<PathBuf>,
 }

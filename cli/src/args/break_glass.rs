@@ -7,48 +7,48 @@ use plangate_base::ids::{RunId, WorkspaceId};
 
 use super::control_plane;
 
-/// Commands to plan and apply by hand while plangate does not work. They need neither network nor API.
+/// Commands to plan and apply manually when plangate is unavailable. They work offline.
 #[derive(Debug, Subcommand)]
 pub(crate) enum BreakGlass {
-    /// Print a script that plans and applies a workspace by hand, under its break-glass role
+    /// Print a script that plans and applies a workspace manually, using the workspace's break-glass IAM role
     Print(Box<Print>),
-    /// Verify and unpack the bundle of an order for the engine (a step of the script)
+    /// Verify and unpack a run's configuration bundle (used by the break-glass script)
     Unpack(Unpack),
-    /// Print a field of an order (a step of the script)
+    /// Print one field of a run's work order (used by the break-glass script)
     Read(Read),
-    /// Print the secrets with the types of their variables (a step of the script)
+    /// Print a workspace's secrets as a variable file, converted to their variables' types (used by the break-glass script)
     Secrets(Secrets),
-    /// Print the ephemeral variables that `apply` needs again (a step of the script)
+    /// Print the ephemeral variables that must be passed to `apply` again (used by the break-glass script)
     Ephemeral(Ephemeral),
 }
 
 /// `break-glass print`
 #[derive(Debug, Args)]
 pub(crate) struct Print {
-    /// Id of the workspace, or a file with the output of `plangate workspace get --json`; `-` is standard input
+    /// Workspace ID, or a file with the output of `plangate workspace get --json`; `-` reads standard input
     pub(crate) workspace: String,
-    /// AWS account of the control plane; not needed with a file
+    /// AWS account in which plangate is installed; not needed if the workspace is given as a file
     #[arg(long, value_name = "ID")]
     pub(crate) account: Option<String>,
-    /// Region of the control plane; not needed with a file
+    /// Region in which plangate is installed; not needed if the workspace is given as a file
     #[arg(long)]
     pub(crate) region: Option<String>,
-    /// Name of the control plane (parameter GateName) [env: PLANGATE_GATE]
+    /// Name of the plangate installation (stack parameter GateName) [env: PLANGATE_GATE]
     #[arg(long, default_value_t = control_plane::name(), conflicts_with = "exchange_bucket")]
     pub(crate) gate: String,
-    /// The exchange bucket, if it is not called GATE-exchange-ACCOUNT-REGION
+    /// S3 bucket in which plangate stores configuration bundles and work orders [default: GATE-exchange-ACCOUNT-REGION]
     #[arg(long, value_name = "BUCKET")]
     pub(crate) exchange_bucket: Option<String>,
-    /// The run with the bundle to use. The default is the last run with an apply order
+    /// Run whose configuration to start from [default: the last run that applied the whole configuration successfully, or else the last apply]
     #[arg(long)]
     pub(crate) run: Option<RunId>,
-    /// Serial number (ARN) of your MFA device. Without it, the script asks
+    /// Serial number (ARN) of your MFA device. Without this flag, the script prompts for it
     #[arg(long, value_name = "SERIAL", conflicts_with = "identity_center")]
     pub(crate) mfa_serial: Option<String>,
-    /// Do not ask for an MFA code, because your sign-in to IAM Identity Center included one
+    /// Do not prompt for an MFA code, because you used MFA to sign in to IAM Identity Center
     #[arg(long)]
     pub(crate) identity_center: bool,
-    /// Name of the session in CloudTrail. The default contains your user name
+    /// Role session name that appears in CloudTrail [default: derived from your user name]
     #[arg(long, value_name = "NAME")]
     pub(crate) session_name: Option<String>,
 }
@@ -56,7 +56,7 @@ pub(crate) struct Print {
 /// The workspace of an order.
 #[derive(Debug, Args)]
 pub(crate) struct OrderOf {
-    /// The workspace for which the order must be
+    /// ID of the workspace that the work order must belong to
     #[arg(long, value_name = "ID")]
     pub(crate) workspace: WorkspaceId,
 }
@@ -64,11 +64,12 @@ pub(crate) struct OrderOf {
 /// `break-glass unpack`
 #[derive(Debug, Args)]
 pub(crate) struct Unpack {
-    /// The file with the bundle
+    /// Configuration bundle file
     pub(crate) bundle: PathBuf,
-    /// The folder to create, with the configuration in `source` and the engine's TF_DATA_DIR in `data`
+    /// Directory to create. The configuration is unpacked into `source`, and `data` serves as TF_DATA_DIR
+    #[arg(value_name = "DIRECTORY")]
     pub(crate) folder: PathBuf,
-    /// The apply order of the bundle's run
+    /// File with the work order for the run's apply
     #[arg(long, value_name = "FILE")]
     pub(crate) order: PathBuf,
     #[command(flatten)]
@@ -78,9 +79,9 @@ pub(crate) struct Unpack {
 /// `break-glass read`
 #[derive(Debug, Args)]
 pub(crate) struct Read {
-    /// The apply order
+    /// File with the work order for a run's apply
     pub(crate) order: PathBuf,
-    /// The field
+    /// Field to print
     #[arg(value_enum)]
     pub(crate) field: Field,
     #[command(flatten)]
@@ -90,57 +91,58 @@ pub(crate) struct Read {
 /// A field of an order. A tab separates the two parts of a line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
 pub(crate) enum Field {
-    /// Run, bundle, engine and state, for people
+    /// Human-readable summary of the run, bundle, engine version and state location
     Summary,
-    /// Key of the bundle in the exchange bucket
+    /// S3 key of the configuration bundle in the exchange bucket
     Bundle,
-    /// Name of the engine's program, and the first line that its `version` command prints
+    /// Name of the OpenTofu or Terraform binary, and the first line that its `version` command must print
     Engine,
     /// Break-glass role in the target account, if the infrastructure is in another account
     EstateRole,
-    /// Settings of the state's backend, each as `name=value`
+    /// Backend settings for the state, each as `name=value`
     Backend,
     /// Bucket and key of the state
     State,
-    /// Variables with secrets, each with its parameter
+    /// Secret variables, each with the SSM parameter that holds its value
     Secrets,
-    /// The engine's own workspace
+    /// OpenTofu or Terraform workspace to select with TF_WORKSPACE
     EngineWorkspace,
-    /// Variable file with the values that the workspace fixes
+    /// Variable file with the values that the workspace settings define
     Variables,
-    /// Variable files that the workspace names
+    /// Variable files that the workspace settings list
     VarFiles,
     /// AWS profiles of the providers, each with the role to assume
     AwsProfiles,
-    /// Commands of the script that set the environment of the providers
+    /// Shell commands that set the providers' environment variables
     Environment,
 }
 
 /// `break-glass secrets`
 #[derive(Debug, Args)]
 pub(crate) struct Secrets {
-    /// A variable file in JSON with the secrets as texts
+    /// JSON variable file that contains the secrets as strings
     pub(crate) variables: PathBuf,
-    /// The folder that `unpack` has created
+    /// Directory created by `plangate break-glass unpack`
+    #[arg(value_name = "DIRECTORY")]
     pub(crate) folder: PathBuf,
 }
 
 /// `break-glass ephemeral`
 #[derive(Debug, Args)]
 pub(crate) struct Ephemeral {
-    /// The plan document, as the engine's `show -json` prints it
+    /// Plan JSON from `tofu show -json` or `terraform show -json`
     pub(crate) document: PathBuf,
-    /// The variable file with which the plan was made
+    /// Variable file that the plan was created with
     pub(crate) variables: PathBuf,
 }
 
 /// How to assume break-glass roles.
 #[derive(Debug, Args)]
 pub(crate) struct BreakGlassLogin {
-    /// AWS profile that assumes the break-glass role, if your usual credentials cannot
+    /// AWS profile to assume the break-glass role with, if your usual credentials are not allowed to
     #[arg(long, value_name = "NAME")]
     pub(crate) break_glass_profile: Option<String>,
-    /// ARN of your MFA device, if an IAM user assumes the break-glass role. The command asks for one code
+    /// ARN of your MFA device, if you assume the break-glass role as an IAM user. The command prompts for one code
     #[arg(long, value_name = "SERIAL")]
     pub(crate) mfa_serial: Option<String>,
 }

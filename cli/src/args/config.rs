@@ -13,40 +13,41 @@ use super::propose::person;
 /// `config`
 #[derive(Debug, Subcommand)]
 pub(crate) enum ConfigCommand {
-    /// Show what a folder would change in the gate, and who could then do what
+    /// Show how a directory of configuration documents would change plangate's settings and people's permissions
     Plan(FolderArguments),
-    /// Make the configuration of the gate that of a folder
+    /// Update plangate's workspaces, policies and permissions to match a directory of configuration documents
     Apply(ConfigApply),
-    /// Write the documents of the gate into a folder
+    /// Export plangate's configuration documents (workspaces, policies, grants and so on) to a directory
     Export(ConfigExport),
-    /// Give documents to another source
+    /// Change the source (the repository directory or tool) that manages the given configuration documents
     Transfer(ConfigTransfer),
-    /// Show the changes that wait for a second person
+    /// List or show configuration changes that are waiting for a second administrator
     Changes {
-        /// Id of the change to show. Without it, all changes that wait are listed
+        /// ID of the configuration change to show [default: list all pending changes]
         change: Option<ChangeId>,
     },
-    /// Accept a change after you have read it
+    /// Review and accept a configuration change as the second administrator
     Accept(AcceptChange),
-    /// Reject a change, or withdraw your own
+    /// Reject a pending configuration change, or withdraw your own
     Reject(RejectChange),
 }
 
 /// A folder with documents, and how it is compared with the gate.
 #[derive(Debug, Args)]
 pub(crate) struct FolderArguments {
-    /// The folder with the documents, in YAML or JSON
+    /// Directory of configuration documents in YAML or JSON
+    #[arg(value_name = "DIRECTORY")]
     pub(crate) folder: PathBuf,
-    /// Name of the source that manages the documents. The default is the address of the repository with the path of the folder
+    /// Name of the source that manages these documents; only that source can change them [default: the Git remote plus the directory's path]
     #[arg(long, value_name = "NAME")]
     pub(crate) source: Option<String>,
-    /// Let this source manage documents of the folder that another source manages
+    /// Take over documents in the directory that another source currently manages
     #[arg(long)]
     pub(crate) take_over: bool,
-    /// Accept a folder without documents: it deletes all documents of the source
+    /// Allow an empty directory, which deletes all configuration documents that its source manages
     #[arg(long)]
     pub(crate) allow_empty: bool,
-    /// The person that a pipeline applies the folder for
+    /// For pipelines: the person on whose behalf the directory is applied
     #[arg(long, value_name = "PERSON", value_parser = person)]
     pub(crate) on_behalf_of: Option<Person>,
 }
@@ -56,7 +57,7 @@ pub(crate) struct FolderArguments {
 pub(crate) struct ConfigApply {
     #[command(flatten)]
     pub(crate) folder: FolderArguments,
-    /// Apply without a question
+    /// Do not ask for confirmation
     #[arg(long)]
     pub(crate) yes: bool,
 }
@@ -64,9 +65,10 @@ pub(crate) struct ConfigApply {
 /// `config export`
 #[derive(Debug, Args)]
 pub(crate) struct ConfigExport {
-    /// A new or empty folder
+    /// New or empty directory to export to
+    #[arg(value_name = "DIRECTORY")]
     pub(crate) folder: PathBuf,
-    /// Write the documents of this source. By default, those that no folder manages
+    /// Export the documents that this source manages [default: the documents that no directory manages]
     #[arg(long, value_name = "NAME")]
     pub(crate) source: Option<String>,
 }
@@ -74,13 +76,13 @@ pub(crate) struct ConfigExport {
 /// `config transfer`
 #[derive(Debug, Args)]
 pub(crate) struct ConfigTransfer {
-    /// The kind of the documents
+    /// Kind of the configuration documents
     #[arg(value_parser = document_kind())]
     pub(crate) kind: DocumentKind,
-    /// Ids of the documents; for workspaces also names
+    /// IDs of the configuration documents; workspaces can also be given by name
     #[arg(required = true, value_name = "ID")]
     pub(crate) documents: Vec<String>,
-    /// Name of the new source; `default` is for documents that people write one by one
+    /// Source that will manage the documents; use `default` for documents that you edit with individual commands
     #[arg(long, value_name = "NAME")]
     pub(crate) to: String,
 }
@@ -88,15 +90,15 @@ pub(crate) struct ConfigTransfer {
 /// `config accept`
 #[derive(Debug, Args)]
 pub(crate) struct AcceptChange {
-    /// Id of the change
+    /// ID of the configuration change, as listed by `plangate config changes`
     pub(crate) change: ChangeId,
-    /// Further changes. The command shows all, and asks once
+    /// More changes to accept together. The command shows every change and asks for confirmation once
     #[arg(value_name = "CHANGES", conflicts_with = "digest")]
     pub(crate) others: Vec<ChangeId>,
-    /// Digest of the change that you have read. Without it, the command shows the change and asks
+    /// Digest of the change that you reviewed. Without this flag, the command shows the change and asks for confirmation
     #[arg(long, value_name = "DIGEST", conflicts_with = "yes")]
     pub(crate) digest: Option<Digest>,
-    /// Show the change and accept it without a question
+    /// Show the change and accept it without asking for confirmation
     #[arg(long)]
     pub(crate) yes: bool,
 }
@@ -104,9 +106,9 @@ pub(crate) struct AcceptChange {
 /// `config reject`
 #[derive(Debug, Args)]
 pub(crate) struct RejectChange {
-    /// Id of the change
+    /// ID of the configuration change, as listed by `plangate config changes`
     pub(crate) change: ChangeId,
-    /// The reason; it is recorded
+    /// Reason to record in the audit log
     #[arg(long)]
     pub(crate) reason: String,
 }

@@ -11,33 +11,34 @@ use super::run::RunName;
 /// `approve`
 #[derive(Debug, Args)]
 pub(crate) struct Approve {
-    /// The run: its id, the beginning of its id, or `latest` for your newest one
+    /// Run ID, a unique prefix of the ID, or `latest` for your most recent run
     pub(crate) run: Option<RunName>,
-    /// Further runs. All are shown, and one question approves each by its own digest
+    /// More runs to approve together. The command shows every plan and asks for confirmation once
     #[arg(value_name = "RUNS", conflicts_with = "projection")]
     pub(crate) others: Vec<RunName>,
-    /// All runs of this pull request that wait for approval
+    /// Approve all runs of this pull request that are awaiting approval
     #[arg(long, value_name = "NUMBER", conflicts_with_all = ["run", "projection"])]
     pub(crate) pull_request: Option<u64>,
-    /// Digest of the projection that you have read. Without it, the command shows the projection and asks
+    /// Digest of the redacted plan that you reviewed, as printed by `plangate show`. Without this flag, the command shows the plan and asks for
+    /// confirmation
     #[arg(long, value_name = "DIGEST", conflicts_with = "yes")]
     pub(crate) projection: Option<Digest>,
-    /// Show the projection and approve it without a question
+    /// Show the plan and approve it without asking for confirmation
     #[arg(long)]
     pub(crate) yes: bool,
-    /// Has no effect: nothing is shortened before a decision
+    /// Has no effect, because `approve` always shows the plan in full
     #[arg(long)]
     pub(crate) full: bool,
-    /// The reason; it is recorded
+    /// Reason to record in the audit log
     #[arg(long)]
     pub(crate) reason: Option<String>,
-    /// File of the SSH key that signs the approval, if the workspace requires that [env: PLANGATE_SSH_KEY]
+    /// SSH key file to sign the approval with, if the workspace requires signed approvals [env: PLANGATE_SSH_KEY]
     #[arg(long, value_name = "FILE")]
     pub(crate) key: Option<PathBuf>,
-    /// Follow the run to its end
+    /// Follow the run until it finishes
     #[arg(long)]
     pub(crate) watch: bool,
-    /// Seconds between two requests
+    /// Polling interval in seconds
     #[arg(long, value_name = "SECONDS", default_value_t = 2.0, value_parser = interval)]
     pub(crate) interval: f64,
 }
@@ -45,12 +46,12 @@ pub(crate) struct Approve {
 /// `reject`
 #[derive(Debug, Args)]
 pub(crate) struct Reject {
-    /// The run: its id, the beginning of its id, or `latest` for your newest one
+    /// Run ID, a unique prefix of the ID, or `latest` for your most recent run
     pub(crate) run: Option<RunName>,
-    /// The reason; it is recorded
+    /// Reason to record in the audit log
     #[arg(long)]
     pub(crate) reason: String,
-    /// Digest of the projection that you have read. The default is that of the run
+    /// Digest of the redacted plan that you reviewed, as printed by `plangate show` [default: the digest of the run's plan]
     #[arg(long, value_name = "DIGEST")]
     pub(crate) projection: Option<Digest>,
 }

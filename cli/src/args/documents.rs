@@ -21,13 +21,13 @@ pub(super) fn document_kind() -> impl TypedValueParser<Value = DocumentKind> {
 /// `freeze` and `unfreeze`
 #[derive(Debug, Args)]
 pub(crate) struct FreezeArgs {
-    /// Id or name of the workspace
+    /// Workspace name or ID
     #[arg(required_unless_present = "gate", conflicts_with = "gate")]
     pub(crate) workspace: Option<String>,
-    /// The whole control plane
+    /// Apply to the whole plangate installation instead of one workspace
     #[arg(long)]
     pub(crate) gate: bool,
-    /// The reason; it is recorded
+    /// Reason to record in the audit log
     #[arg(long)]
     pub(crate) reason: String,
 }
@@ -35,39 +35,39 @@ pub(crate) struct FreezeArgs {
 /// Commands for configuration documents.
 #[derive(Debug, Subcommand)]
 pub(crate) enum DocumentCommand {
-    /// Show a document
+    /// Show a configuration document
     Get {
-        /// Id of the document
+        /// ID of the configuration document
         id: String,
     },
-    /// Write a document from a file in YAML or JSON
+    /// Create or update a configuration document from a YAML or JSON file
     Put(Put),
-    /// Change a document in your editor: VISUAL, EDITOR or `vi`
+    /// Edit a configuration document in your editor (VISUAL, EDITOR or `vi`)
     Edit {
-        /// Id of the document
+        /// ID of the configuration document
         id: String,
     },
-    /// Delete a document that nothing uses
+    /// Delete a configuration document that is no longer in use
     Delete {
-        /// Id of the document
+        /// ID of the configuration document
         id: String,
-        /// Delete it without a question
+        /// Do not ask for confirmation
         #[arg(long)]
         yes: bool,
     },
-    /// List the documents that you may read
+    /// List the configuration documents of this kind that you are allowed to read
     List,
 }
 
 /// `put`
 #[derive(Debug, Args)]
 pub(crate) struct Put {
-    /// A file with `id`, `namespace`, `owner` and `spec`, or the output of `get`; `-` is standard input
+    /// File with the fields `id`, `namespace`, `owner` and `spec`, such as the output of `get`; `-` reads standard input
     pub(crate) file: PathBuf,
-    /// Etag of the version to replace, or `none` for a new document. The default is the etag in the file, then that of the current version
+    /// Write only if the stored document has this ETag; `none` requires a new document [default: the ETag in the file, then the current ETag]
     #[arg(long)]
     pub(crate) etag: Option<String>,
-    /// Validate the document without writing it
+    /// Validate the document without saving it
     #[arg(long)]
     pub(crate) validate_only: bool,
 }
@@ -75,38 +75,38 @@ pub(crate) struct Put {
 /// Commands for workspaces.
 #[derive(Debug, Subcommand)]
 pub(crate) enum WorkspaceCommand {
-    /// Show a workspace with its lock, its state and its drift
+    /// Show a workspace's settings, lock, state and drift
     Get {
-        /// Id or name of the workspace
+        /// Workspace name or ID
         workspace: String,
     },
-    /// Write a workspace from a file in YAML or JSON
+    /// Create or update a workspace's settings from a YAML or JSON file
     Put(Put),
-    /// Change a workspace in your editor: VISUAL, EDITOR or `vi`
+    /// Edit a workspace's settings in your editor (VISUAL, EDITOR or `vi`)
     Edit {
-        /// Id or name of the workspace
+        /// Workspace name or ID
         workspace: String,
     },
-    /// Retire a workspace: its waiting runs end, and its infrastructure and its record stay
+    /// Delete a workspace and end its waiting runs. Its infrastructure, state and audit log are kept
     Delete {
-        /// Id or name of the workspace
+        /// Workspace name or ID
         workspace: String,
-        /// Delete it without a question
+        /// Do not ask for confirmation
         #[arg(long)]
         yes: bool,
     },
-    /// List workspaces with lock, freezes and last run
+    /// List workspaces with their lock, freeze status and last run
     List,
-    /// Create an id for a new workspace
+    /// Generate an ID for a new workspace
     NewId,
-    /// Lift a quarantine after you have checked the infrastructure
+    /// Lift the quarantine that blocks a workspace after an apply with an unknown outcome, once you have checked the infrastructure
     Acknowledge {
-        /// Id or name of the workspace
+        /// Workspace name or ID
         workspace: String,
-        /// A plan-only run made since the quarantine; it has recorded the current state
+        /// A plan-only run created after the quarantine started, which recorded the current state
         #[arg(long)]
         run: RunName,
-        /// What you found
+        /// What you found when you checked the infrastructure; recorded in the audit log
         #[arg(long)]
         note: String,
     },
@@ -115,31 +115,31 @@ pub(crate) enum WorkspaceCommand {
 /// Commands for states.
 #[derive(Debug, Subcommand)]
 pub(crate) enum StateCommand {
-    /// Make an existing state the first state of a workspace (docs/guides/migrating.md)
+    /// Migrate an existing state file into a workspace that has no state yet (docs/guides/migrating.md)
     Adopt {
-        /// Id or name of the workspace
+        /// Workspace name or ID
         workspace: String,
-        /// The state file; `-` is standard input, for the output of `tofu state pull`
+        /// State file; `-` reads standard input, such as the output of `tofu state pull` or `terraform state pull`
         file: PathBuf,
-        /// Accept a state that OpenTofu encrypted, because the configuration can decrypt it
+        /// Accept a state that OpenTofu encrypted. The configuration must be able to decrypt it
         #[arg(long)]
         encrypted: bool,
-        /// Replace an adopted state before the workspace's first apply, under the break-glass role
+        /// Replace a state that was migrated earlier, if the workspace has not applied yet. Uses the break-glass role
         #[arg(long)]
         replace: bool,
         #[command(flatten)]
         login: BreakGlassLogin,
     },
-    /// Propose to remove a stale lock from the state. People approve it as an apply (docs/operate/recovery.md#remove-a-stale-state-lock)
+    /// Start a run that removes a stale state lock. The run requires approval, like an apply (docs/operate/recovery.md#remove-a-stale-state-lock)
     Unlock {
         #[command(flatten)]
         recovery: Recovery,
-        /// The id of the lock, as `plangate show` prints it. No other lock is removed
+        /// ID of the state lock, as printed by `plangate show`. Only this lock is removed
         lock: String,
     },
-    /// List the addresses of the resources, as the last apply has published them
+    /// List the addresses of the resources in a workspace's state, as of the last apply
     List {
-        /// Id or name of the workspace
+        /// Workspace name or ID
         workspace: String,
     },
 }
@@ -147,11 +147,11 @@ pub(crate) enum StateCommand {
 /// `output`
 #[derive(Debug, clap::Args)]
 pub(crate) struct OutputArguments {
-    /// Id or name of the workspace
+    /// Workspace name or ID
     pub(crate) workspace: String,
-    /// The name of one output
+    /// Name of the output to print [default: all outputs]
     pub(crate) name: Option<String>,
-    /// Print a string, number or boolean without quotes and line break, for scripts
+    /// Print a string, number or boolean without quotes or a trailing newline, for scripts
     #[arg(long, requires = "name", conflicts_with = "json")]
     pub(crate) raw: bool,
 }
@@ -159,6 +159,6 @@ pub(crate) struct OutputArguments {
 /// Commands for Slack.
 #[derive(Debug, Clone, Copy, Subcommand)]
 pub(crate) enum SlackCommand {
-    /// Print the manifest from which Slack creates the app, with the API address of PLANGATE_API or --api
+    /// Print the manifest for creating the Slack app, filled in with the API URL from PLANGATE_API or `--api`
     Manifest,
 }

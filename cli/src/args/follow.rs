@@ -7,10 +7,10 @@ use super::run::RunName;
 /// Options of the commands that follow a run.
 #[derive(Debug, Clone, Copy, Args)]
 pub(crate) struct Follow {
-    /// Follow the run to its end, also while it waits for approval
+    /// Follow the run until it finishes, even while it is awaiting approval
     #[arg(long)]
     pub(crate) to_end: bool,
-    /// Seconds between two requests
+    /// Polling interval in seconds
     #[arg(long, value_name = "SECONDS", default_value_t = 2.0, value_parser = interval)]
     pub(crate) interval: f64,
 }
@@ -18,14 +18,14 @@ pub(crate) struct Follow {
 pub(super) fn interval(text: &str) -> Result<f64, String> {
     match text.parse::<f64>() {
         Ok(seconds) if (0.01..=3600.0).contains(&seconds) => Ok(seconds),
-        _ => Err("a number of seconds from 0.01 to 3600".to_owned()),
+        _ => Err("expected a number of seconds from 0.01 to 3600".to_owned()),
     }
 }
 
 /// `watch`
 #[derive(Debug, Args)]
 pub(crate) struct Watch {
-    /// The run: its id, the beginning of its id, or `latest` for your newest one
+    /// Run ID, a unique prefix of the ID, or `latest` for your most recent run
     pub(crate) run: Option<RunName>,
     #[command(flatten)]
     pub(crate) follow: Follow,

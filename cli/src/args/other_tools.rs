@@ -9,22 +9,28 @@ use crate::manual::citations;
 
 /// Commands of other tools.
 const COMMANDS: &[(&[&str], &str)] = &[
-    (&["plan"], "`plangate propose` plans a change; with `--plan-only` it can never be applied"),
-    (&["apply", "confirm"], "`plangate approve RUN` shows the plan of a run and applies exactly that"),
-    (&["destroy"], "`plangate propose --destroy` plans the destruction, and an approval applies it"),
+    (&["plan"], "`plangate propose` plans a change; add `--plan-only` for a plan that can never be applied"),
+    (
+        &["apply", "confirm"],
+        "`plangate approve RUN` shows a run's plan and, once you confirm, applies exactly that plan",
+    ),
+    (&["destroy"], "`plangate propose --destroy` plans to destroy everything, and approving the run applies that plan"),
     (&["discard"], "`plangate reject RUN` rejects a run, and `plangate cancel RUN` withdraws your own"),
     (
         &["unlock", "force-unlock"],
-        "`plangate state unlock NAME ID` removes a lock from the state, and `plangate workspace get NAME` shows that of a workspace; \
-         `/plangate unlock` in a pull request ends its reservation",
+        "`plangate state unlock NAME ID` removes a stale state lock, `plangate workspace get NAME` shows which run holds the workspace \
+         lock, and the comment `/plangate unlock` releases a pull request's workspace reservation",
     ),
     (
         &["login", "logout", "auth"],
-        "it uses the credentials of the AWS CLI: run `aws login` or `aws sso login`, or set AWS_PROFILE",
+        "plangate uses the same credentials as the AWS CLI: run `aws login` or `aws sso login`, or set AWS_PROFILE",
     ),
     (&["open", "diff", "view"], "`plangate show RUN` shows a run with its changes"),
-    (&["revert", "undo"], "`plangate rollback NAME` proposes the configuration before the last apply"),
-    (&["init", "get"], "`plangate propose` needs no initialization"),
+    (&["revert", "undo"], "`plangate rollback NAME` proposes the configuration from before the last apply"),
+    (
+        &["init", "get"],
+        "`plangate propose` needs no initialization, because each run initializes the configuration itself",
+    ),
     (&["validate", "test"], "`plangate propose --plan-only --watch` shows whether a configuration can be planned"),
     (&["refresh"], "`plangate propose --refresh-only` plans an update of the state"),
     (
@@ -43,7 +49,7 @@ const COMMANDS: &[(&[&str], &str)] = &[
     (&["state rm"], "propose a `removed` block with `destroy = false`, as in docs/guides/state-surgery.md"),
     (
         &["state pull", "state push", "state show", "state replace-provider"],
-        "only runs read and change a state; see docs/guides/state-surgery.md",
+        "only runs can read or change a workspace's state; see docs/guides/state-surgery.md",
     ),
     (&["version"], "`plangate --version` shows the version"),
 ];
@@ -53,14 +59,14 @@ const SAME: [&str; 7] = ["var", "var-file", "destroy", "replace", "refresh-only"
 
 /// Options of the engines that plangate does not have.
 const OPTIONS: &[(&[&str], &str)] = &[
-    (&["auto-approve"], "a person approves with `plangate approve RUN`, or the workspace allows automatic approvals"),
-    (&["out"], "plangate keeps the plan itself, and `plangate approve RUN` applies it"),
-    (&["chdir"], "name the folder: `plangate propose FOLDER`"),
-    (&["lock", "lock-timeout"], "runs of a workspace wait for each other in a queue"),
-    (&["state", "state-out", "backend-config", "backend"], "the state belongs to the workspace"),
+    (&["auto-approve"], "approve the run with `plangate approve RUN`, or turn on auto-approval for the workspace"),
+    (&["out"], "plangate keeps the plan file itself, and `plangate approve RUN` applies it"),
+    (&["chdir"], "pass the directory as an argument: `plangate propose DIRECTORY`"),
+    (&["lock", "lock-timeout"], "plangate handles locking itself, by queuing the runs of each workspace"),
+    (&["state", "state-out", "backend-config", "backend"], "plangate manages the backend and state of each workspace"),
     (&["no-color"], "set NO_COLOR=1"),
-    (&["parallelism"], "set `parallelism` with `plangate workspace edit`"),
-    (&["input", "compact-warnings"], "the runner sets this itself"),
+    (&["parallelism"], "set `parallelism` in the workspace's settings"),
+    (&["input", "compact-warnings"], "plangate sets this option itself when it runs OpenTofu or Terraform"),
 ];
 
 /// The arguments, with two dashes before the options that `propose` shares with the engines, which have one.

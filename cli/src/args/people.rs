@@ -11,16 +11,18 @@ use super::propose::person;
 /// `people`
 #[derive(Debug, Subcommand)]
 pub(crate) enum PeopleCommand {
-    /// Write groups of IAM Identity Center and their members into a configuration folder. This uses your AWS credentials and not the API
+    /// Write IAM Identity Center groups and their members to a directory for `plangate config apply`. Uses your AWS credentials, not the plangate
+    /// API
     ///
-    /// With SLACK_BOT_TOKEN, it finds Slack users by their e-mail addresses. SLACK_API_URL names another address than that of slack.com.
+    /// If SLACK_BOT_TOKEN is set, the command also looks up each person's Slack user by email address. SLACK_API_URL overrides the URL of the Slack
+    /// API.
     Import(Import),
-    /// Remove a person's grants, memberships and principals, and list open approvals and keys
+    /// Remove a person's grants, group memberships and principals, and list their pending approvals and signing keys
     Remove {
-        /// The person
+        /// Name of the person in plangate
         #[arg(value_parser = person)]
         person: Person,
-        /// Remove the person without a question
+        /// Do not ask for confirmation
         #[arg(long)]
         yes: bool,
     },
@@ -29,18 +31,19 @@ pub(crate) enum PeopleCommand {
 /// `people import`
 #[derive(Debug, Args)]
 pub(crate) struct Import {
-    /// The folder of `plangate config apply`. The command replaces the file `identity-center.yaml` in it
+    /// Directory that you pass to `plangate config apply`. The command overwrites `identity-center.yaml` there
+    #[arg(value_name = "DIRECTORY")]
     pub(crate) folder: PathBuf,
-    /// Id of the identity store, from `aws sso-admin list-instances`
+    /// Identity store ID, from `aws sso-admin list-instances`
     #[arg(long, value_name = "ID")]
     pub(crate) store: String,
-    /// Name of a group. Can be repeated
+    /// Name of an IAM Identity Center group to import. Can be repeated
     #[arg(long, value_name = "NAME", required = true)]
     pub(crate) group: Vec<String>,
-    /// ARN of a role `AWSReservedSSO_...` with which people call plangate, or of a session of it. Can be repeated
+    /// ARN of an `AWSReservedSSO_...` role that people use to call plangate, or of a session of that role. Can be repeated
     #[arg(long, value_name = "ARN", required = true, value_parser = role)]
     pub(crate) role: Vec<IamMatch>,
-    /// Namespace of the documents
+    /// Namespace to put the imported groups and principals in
     #[arg(long, value_name = "NAME", default_value = "people")]
     pub(crate) namespace: String,
 }

@@ -9,19 +9,19 @@ use crate::error::CliError;
 /// Options of the plan.
 #[derive(Debug, Clone, Default, Args)]
 pub(crate) struct PlanArguments {
-    /// Destroy everything that the workspace manages. This needs the action `destroy` in a grant
+    /// Plan to destroy all resources that the workspace manages. Requires the `destroy` permission
     #[arg(long, conflicts_with_all = ["replace", "refresh_only"])]
     destroy: bool,
-    /// Replace the resource with this address, although its configuration is the same. Can be repeated
+    /// Plan to replace this resource even if its configuration is unchanged. Can be repeated
     #[arg(long, value_name = "ADDRESS", conflicts_with = "refresh_only")]
     replace: Vec<String>,
-    /// Change only the state, so that it matches the infrastructure
+    /// Plan only to update the state to match the real infrastructure
     #[arg(long)]
     refresh_only: bool,
-    /// Plan only this module or resource, and what it depends on. Can be repeated. This needs the action `target` in a grant
+    /// Plan only this module or resource and its dependencies. Can be repeated. Requires the `target` permission
     #[arg(long, value_name = "ADDRESS", conflicts_with_all = ["destroy", "refresh_only"])]
     target: Vec<String>,
-    /// Plan everything except this module or resource, and what depends on it. Like `--target`, but only with OpenTofu
+    /// Plan everything except this module or resource and whatever depends on it. Can be repeated. Requires OpenTofu and the `target` permission
     #[arg(long, value_name = "ADDRESS", conflicts_with_all = ["destroy", "refresh_only", "target"])]
     exclude: Vec<String>,
 }

@@ -13,24 +13,24 @@ use super::moment::first_moment;
 pub(crate) enum PolicyCommand {
     #[command(flatten)]
     Document(DocumentCommand),
-    /// Run the test cases of a policy on this machine
+    /// Run the test cases in a policy file. Works offline
     Test {
-        /// The file with the policy; `-` is standard input
+        /// Policy file; `-` reads standard input
         file: PathBuf,
     },
-    /// Show which past runs a policy would have judged differently
+    /// Check past runs against a policy file, and show which would have had a different outcome
     Try(TryPolicy),
-    /// Show findings that people decide on in several workspaces, and that no toggle avoids
+    /// List findings that recur in several workspaces and that no variable toggle in the policy avoids
     Gaps(PolicyGaps),
 }
 
 /// `policy gaps`
 #[derive(Debug, Args)]
 pub(crate) struct PolicyGaps {
-    /// Only findings of at least this many workspaces
+    /// Include only findings that occur in at least this many workspaces
     #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u32).range(1..))]
     pub(crate) workspaces: u32,
-    /// Only runs since this day or time. The default is 30 days ago
+    /// Include only runs since this date or time [default: 30 days ago]
     #[arg(long, value_name = "TIME", value_parser = first_moment)]
     pub(crate) since: Option<Timestamp>,
 }
@@ -38,15 +38,15 @@ pub(crate) struct PolicyGaps {
 /// `policy try`
 #[derive(Debug, Args)]
 pub(crate) struct TryPolicy {
-    /// The file with the policy, or a `.rego` file with custom rules alone
+    /// Policy file, or a `.rego` file that contains only custom rules
     pub(crate) file: PathBuf,
-    /// Only runs of this workspace (id or name). By default, only runs that had the policy with the id in the file
+    /// Check only the runs of this workspace (name or ID) [default: runs that used the policy whose ID is in the file]
     #[arg(long, short)]
     pub(crate) workspace: Option<String>,
-    /// Number of runs, the newest first
+    /// Number of recent runs to check
     #[arg(long, default_value_t = 50, value_parser = clap::value_parser!(u32).range(1..=1_000))]
     pub(crate) runs: u32,
-    /// Only runs since this day or time: `2026-11-01`, or `2026-11-01T08:00:00+01:00`. A day is one in UTC
+    /// Check only runs since this date (UTC) or time, such as `2026-11-01` or `2026-11-01T08:00:00+01:00`
     #[arg(long, value_name = "TIME", value_parser = first_moment)]
     pub(crate) since: Option<Timestamp>,
 }

@@ -15,56 +15,58 @@ use super::values::ValueArguments;
 /// `propose`
 #[derive(Debug, Args)]
 pub(crate) struct Propose {
-    /// The folder with the configuration. Local modules may be anywhere in its repository
-    #[arg(default_value = ".")]
+    /// Directory of the root module. Its local modules can be anywhere in the same repository
+    #[arg(value_name = "DIRECTORY", default_value = ".")]
     pub(crate) folder: PathBuf,
-    /// Id or name of the workspace. The default is the folder's workspace in `plangate.yaml`, then PLANGATE_WORKSPACE
+    /// Workspace name or ID [default: the directory's workspace in `plangate.yaml`, then PLANGATE_WORKSPACE]
     #[arg(long, short)]
     pub(crate) workspace: Option<String>,
-    /// Reason for the change, for the approvers. The default is the subject of the commit or the title of the pull request
+    /// Reason for the change, shown to approvers [default: the commit subject or the pull request title]
     #[arg(long, short, value_name = "TEXT")]
     pub(crate) message: Option<String>,
-    /// Propose an ended run again, with its configuration, values, kind and plan options
+    /// Repeat a finished run with the same uploaded configuration, variable values, kind and plan options. Local files are not read
     #[arg(long, value_name = "RUN", conflicts_with_all = [
         "folder", "workspace", "var", "var_file", "destroy", "replace", "refresh_only", "target", "exclude", "plan_only",
         "derived_from",
     ])]
     pub(crate) again: Option<RunName>,
-    /// With a run that had no changes: ask for approval to make its configuration the current one, for drift checks and break-glass
+    /// With `--again` on a run that had no changes: request approval to record its configuration as the workspace's current configuration, which
+    /// drift checks and break-glass use
     #[arg(long, requires = "again")]
     pub(crate) make_current: bool,
     #[command(flatten)]
     pub(crate) values: ValueArguments,
     #[command(flatten)]
     pub(crate) plan: PlanArguments,
-    /// Only plan: the run can never be applied
+    /// Create a plan-only run, which can never be applied
     #[arg(long)]
     pub(crate) plan_only: bool,
-    /// Come first in the queue and ignore the hours of applies, for this reason. This needs the action `urgent` and another approver
+    /// Put the run first in the queue and ignore maintenance windows, for the given reason. Requires the `urgent` permission and
+    /// approval by another person
     #[arg(long, value_name = "REASON", conflicts_with = "plan_only")]
     pub(crate) urgent: Option<Message>,
-    /// With `--urgent`: cancel a run that holds the lock and only waits for a decision or for the hours
+    /// With `--urgent`: cancel the run that holds the workspace lock, if that run is only waiting for approval or a maintenance window
     #[arg(long, requires = "urgent")]
     pub(crate) cancel_waiting: bool,
-    /// The origin of the proposal
+    /// Record who or what started the run
     #[arg(long, value_enum, default_value_t = From::Person)]
     pub(crate) origin: From,
-    /// The run from which this run is derived
+    /// Record an earlier run that this run is derived from
     #[arg(long, value_name = "RUN")]
     pub(crate) derived_from: Option<RunName>,
-    /// A run of another workspace that has to succeed before this one is planned. Can be repeated
+    /// Do not plan until this run in another workspace has succeeded. Can be repeated
     #[arg(long, value_name = "RUN")]
     pub(crate) after: Vec<RunName>,
-    /// The person that a bot proposes for
+    /// For bots and pipelines: the person on whose behalf the run is proposed
     #[arg(long, value_name = "PERSON", value_parser = person)]
     pub(crate) on_behalf_of: Option<Person>,
-    /// Follow the run until it ends or waits for approval
+    /// Follow the run until it finishes or is awaiting approval
     #[arg(long)]
     pub(crate) watch: bool,
-    /// Like --watch, but end with 8 when the run waits in the queue. A pipeline need not wait for the run ahead
+    /// Like `--watch`, but exit with code 8 if the run has to wait in the queue, so that a pipeline does not wait for earlier runs
     #[arg(long, conflicts_with_all = ["watch", "to_end"])]
     pub(crate) until_queued: bool,
-    /// If the plan is not eligible, search for a variant that is, as `plangate reassemble` does
+    /// If the plan has findings, search for variable values that avoid them, as `plangate reassemble` does
     #[arg(long, requires = "watch", conflicts_with = "again")]
     pub(crate) reassemble: bool,
     #[command(flatten)]
@@ -76,9 +78,9 @@ pub(crate) struct Propose {
 pub(crate) enum From {
     /// A person at a terminal
     Person,
-    /// A pipeline
+    /// A CI pipeline
     Ci,
-    /// Another run, assembled again
+    /// A variant of another run, found by `plangate reassemble`
     Reassembly,
 }
 

@@ -11,20 +11,20 @@ use super::values::ValueArguments;
 /// `reassemble`
 #[derive(Debug, Args)]
 pub(crate) struct Reassemble {
-    /// The run with the findings
+    /// The run whose findings you want to avoid
     pub(crate) run: RunName,
-    /// The folder that it has planned, unchanged
-    #[arg(default_value = ".")]
+    /// Directory with the same configuration that the run planned
+    #[arg(value_name = "DIRECTORY", default_value = ".")]
     pub(crate) folder: PathBuf,
     #[command(flatten)]
     pub(crate) values: ValueArguments,
-    /// Agree to all changes that the policy allows only with your consent
+    /// Do not ask before trying variable values for which the policy requires your consent
     #[arg(long)]
     pub(crate) yes: bool,
-    /// Write the changes of the variant that passes into the variable files
+    /// If values are found that avoid the findings, write them to the variable files
     #[arg(long)]
     pub(crate) write: bool,
-    /// Seconds between two requests for results
+    /// Polling interval in seconds
     #[arg(long, value_name = "SECONDS", default_value_t = 2.0, value_parser = interval)]
     pub(crate) interval: f64,
 }

@@ -14,21 +14,22 @@ use super::values::ValueArguments;
 /// What these commands have in common with `propose`.
 #[derive(Debug, Args)]
 pub(crate) struct Recovery {
-    /// Id or name of the workspace
+    /// Workspace name or ID
     pub(crate) workspace: String,
-    /// Reason for the change, for the approvers
+    /// Reason for the change, shown to approvers
     #[arg(long, short, value_name = "TEXT")]
     pub(crate) message: Option<Message>,
-    /// Come first in the queue and ignore the hours of applies, for this reason. This needs the action `urgent` and another approver
+    /// Put the run first in the queue and ignore maintenance windows, for the given reason. Requires the `urgent` permission and
+    /// approval by another person
     #[arg(long, value_name = "REASON")]
     pub(crate) urgent: Option<Message>,
-    /// With `--urgent`: cancel a run that holds the lock and only waits for a decision or for the hours
+    /// With `--urgent`: cancel the run that holds the workspace lock, if that run is only waiting for approval or a maintenance window
     #[arg(long, requires = "urgent")]
     pub(crate) cancel_waiting: bool,
-    /// The person that a bot proposes for
+    /// For bots and pipelines: the person on whose behalf the run is proposed
     #[arg(long, value_name = "PERSON", value_parser = person)]
     pub(crate) on_behalf_of: Option<Person>,
-    /// Follow the run until it ends or waits for approval
+    /// Follow the run until it finishes or is awaiting approval
     #[arg(long)]
     pub(crate) watch: bool,
     #[command(flatten)]
@@ -40,7 +41,7 @@ pub(crate) struct Recovery {
 pub(crate) struct Rollback {
     #[command(flatten)]
     pub(crate) recovery: Recovery,
-    /// The applied run to return to. The default is the last successful one with another configuration than the last apply
+    /// Applied run whose configuration to restore [default: the latest successful apply whose configuration differs from that of the last apply]
     #[arg(long, value_name = "RUN")]
     pub(crate) to: Option<RunName>,
 }
@@ -48,20 +49,21 @@ pub(crate) struct Rollback {
 /// `drift`
 #[derive(Debug, Subcommand)]
 pub(crate) enum DriftCommand {
-    /// Check now whether the infrastructure still matches the current configuration
+    /// Check now whether the infrastructure still matches the workspace's last applied configuration
     Check(CheckDrift),
-    /// Propose the current configuration again, so that the infrastructure matches it
+    /// Start a run that reverts drift by applying the workspace's last applied configuration again
     Undo(Recovery),
-    /// Check that a folder matches the infrastructure, and ask for approval to make it the current configuration
+    /// Keep the drift: check that your updated configuration matches the infrastructure, and request approval to record it as the workspace's
+    /// current configuration
     Accept(AcceptDrift),
 }
 
 /// `drift check`
 #[derive(Debug, Args)]
 pub(crate) struct CheckDrift {
-    /// Id or name of the workspace
+    /// Workspace name or ID
     pub(crate) workspace: String,
-    /// Follow the check, and show its result
+    /// Wait for the drift check to finish, and show its result
     #[arg(long)]
     pub(crate) watch: bool,
     #[command(flatten)]
@@ -73,8 +75,8 @@ pub(crate) struct CheckDrift {
 pub(crate) struct AcceptDrift {
     #[command(flatten)]
     pub(crate) recovery: Recovery,
-    /// The folder with the changed configuration
-    #[arg(default_value = ".")]
+    /// Directory with the updated configuration
+    #[arg(value_name = "DIRECTORY", default_value = ".")]
     pub(crate) folder: PathBuf,
     #[command(flatten)]
     pub(crate) values: ValueArguments,

@@ -16,23 +16,23 @@ use super::propose::person;
 /// `repo`
 #[derive(Debug, Subcommand)]
 pub(crate) enum RepoCommand {
-    /// List each root module with its workspaces, what keeps it from running, and what to do. Needs no AWS
+    /// List each root module with its workspaces, anything that prevents plangate from running it, and the fix. Works offline
     Check(RepoCheck),
-    /// Write the workspaces of the root modules into `plangate.yaml`, and their settings for `plangate-install`. Needs no AWS
+    /// Assign workspaces to the root modules in `plangate.yaml`, and add their settings to `deploy.json`. Works offline
     Init(RepoInit),
     /// Summarize a side-by-side trial: plans, failures, findings, and what the rule sets would have auto-approved
     Report(RepoReport),
-    /// Copy the state of each workspace from its present backend, with your own credentials
+    /// Copy each workspace's state from its existing backend into plangate, using your own credentials
     Adopt(RepoAdopt),
     /// Finish a migration: back up each old S3 state and replace it with a marker, so that the old tool fails
     Retire(RepoRetire),
     /// Stop using plangate: freeze the workspaces, and write each state back to its S3 backend
     Leave(RepoLeave),
-    /// Plan the workspaces that a change touches. For pipelines
+    /// In a CI pipeline, plan the workspaces that a pull request or push affects
     Plan(RepoPlan),
-    /// Propose to apply the workspaces that a change touches, in their order. For changes without a pull request
+    /// Start runs that can be applied for the workspaces that a change affects, in dependency order. For changes without a pull request
     Propose(RepoPlan),
-    /// List the environment variables that a CI job may pass on: those of `public_env`. Needs no AWS
+    /// List the environment variables that `public_env` in `plangate.yaml` allows a CI job to pass to plans. Works offline
     Env(RepoEnv),
 }
 
@@ -51,51 +51,52 @@ impl RepoCommand {
 /// The form of the output.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub(crate) enum Output {
-    /// For people
+    /// Human-readable text
     Text,
-    /// For programs, as with --json
+    /// JSON, as with `--json`
     Json,
 }
 
 /// `repo check`
 #[derive(Debug, Args)]
 pub(crate) struct RepoCheck {
-    /// The form of the output
-    #[arg(long, value_enum, value_name = "FORM", default_value_t = Output::Text)]
+    /// Output format
+    #[arg(long, value_enum, value_name = "FORMAT", default_value_t = Output::Text)]
     output: Output,
 }
 
 /// `repo init`
 #[derive(Debug, Args)]
 pub(crate) struct RepoInit {
-    /// Only root modules in and below these folders get new workspaces
-    #[arg(value_name = "FOLDER")]
+    /// Create workspaces only for the root modules in and below these directories
+    #[arg(value_name = "DIRECTORY")]
     pub(crate) folders: Vec<PathBuf>,
-    /// The settings of the installation. The command adds to them, or begins them
+    /// Settings file for `plangate-install`. The command adds to the file, or creates it
     #[arg(long, value_name = "FILE", default_value = "deploy.json")]
     pub(crate) settings: PathBuf,
-    /// Make plan-only workspaces that read your S3 states where they are, while your present tool keeps applying
+    /// Start a side-by-side trial: create plan-only workspaces that read your existing S3 states while your current tool keeps applying
     #[arg(long)]
     pub(crate) beside: bool,
-    /// End that trial, so that the workspaces can adopt their states and apply
+    /// End a side-by-side trial, so that you can migrate the states and apply with plangate
     #[arg(long, conflicts_with = "beside")]
     pub(crate) end_beside: bool,
-    /// Region for the AWS providers that set none: the AWS_REGION of your pipeline
+    /// Region for AWS providers that do not set one; usually the AWS_REGION of your pipeline
     #[arg(long, value_name = "REGION", value_parser = region)]
     pub(crate) default_region: Option<String>,
-    /// IAM role or user that may adopt the states. Can be repeated
+    /// IAM role or user that is allowed to copy existing states into the workspaces. Can be repeated
     #[arg(long, value_name = "ARN", value_parser = principal)]
     pub(crate) adopter: Vec<String>,
-    /// IAM policy for the applies of the workspaces that have none. Can be repeated
+    /// IAM policy to use during applies, for workspaces that have no such policy yet. Can be repeated
     #[arg(long, value_name = "ARN", value_parser = policy)]
     pub(crate) apply_policy: Vec<String>,
-    /// An engine workspace of the root modules that use them. Each gets a workspace. Can be repeated
+    /// Name from `terraform workspace list` or `tofu workspace list`, for root modules that use such workspaces. Each name gets its own plangate
+    /// workspace. Can be repeated
     #[arg(long, value_name = "NAME", value_parser = engine_workspace)]
     pub(crate) engine_workspace: Vec<String>,
-    /// What you give to `init` of the engine as -backend-config: a file, or NAME=VALUE. Can be repeated
+    /// Value that you pass to `terraform init` or `tofu init` as `-backend-config`: a file, or NAME=VALUE. Can be repeated
     #[arg(long, value_name = "FILE")]
     pub(crate) backend_config: Vec<String>,
-    /// A variable file for the new workspaces. Can be repeated
+    /// Variable file for the new workspaces. Can be repeated
     #[arg(long, value_name = "FILE")]
     pub(crate) var_file: Vec<PathBuf>,
 }
@@ -105,7 +106,7 @@ fn region(text: &str) -> Result<String, &'static str> {
 }
 
 fn principal(text: &str) -> Result<String, String> {
-    let expected = "expected an ARN like arn:aws:iam::111122223333:role/platform, not that of a session";
+    let expected = "expected a role or user ARN like arn:aws:iam::111122223333:role/platform, not a session ARN";
     iam_arn(text, &["role/", "user/"]).ok_or_else(|| expected.to_owned())
 }
 
@@ -131,21 +132,21 @@ pub(crate) fn engine_workspace(text: &str) -> Result<String, String> {
 /// `repo adopt`
 #[derive(Debug, Args)]
 pub(crate) struct RepoAdopt {
-    /// Only the workspaces in and below these folders
-    #[arg(value_name = "FOLDER")]
+    /// Include only the workspaces in and below these directories
+    #[arg(value_name = "DIRECTORY")]
     pub(crate) folders: Vec<PathBuf>,
-    /// Also propose a verifying run for each workspace, in dependency order, and wait until people have approved them
+    /// Also start a run in each workspace to verify the copied state, in dependency order, and wait until the runs are approved
     #[arg(long)]
     pub(crate) verify: bool,
-    /// With --verify, exit with code 8 when runs need approval. Repeat the command to continue
+    /// With `--verify`: exit with code 8 instead of waiting for approvals. Run the command again to continue
     #[arg(long, requires = "verify")]
     pub(crate) no_wait: bool,
-    /// Replace copies that are out of date, before their first apply. Uses the break-glass roles
+    /// Copy a state again if plangate's copy is out of date and has not been applied yet. Uses the workspaces' break-glass roles
     #[arg(long)]
     pub(crate) replace: bool,
     #[command(flatten)]
     pub(crate) login: BreakGlassLogin,
-    /// Seconds between two requests for results
+    /// Polling interval in seconds
     #[arg(long, value_name = "SECONDS", default_value_t = 5.0, value_parser = interval)]
     pub(crate) interval: f64,
 }
@@ -153,10 +154,10 @@ pub(crate) struct RepoAdopt {
 /// `repo report`
 #[derive(Debug, Args)]
 pub(crate) struct RepoReport {
-    /// Only the workspaces in and below these directories
-    #[arg(value_name = "FOLDER")]
+    /// Include only the workspaces in and below these directories
+    #[arg(value_name = "DIRECTORY")]
     pub(crate) folders: Vec<PathBuf>,
-    /// The first day, such as 2026-11-30. The default is the whole trial
+    /// First day to include, such as 2026-11-30 [default: the whole trial]
     #[arg(long, value_name = "DAY", value_parser = first_moment)]
     pub(crate) since: Option<Timestamp>,
 }
@@ -164,8 +165,8 @@ pub(crate) struct RepoReport {
 /// `repo retire`
 #[derive(Debug, Args)]
 pub(crate) struct RepoRetire {
-    /// Only the workspaces in and below these directories
-    #[arg(value_name = "FOLDER")]
+    /// Include only the workspaces in and below these directories
+    #[arg(value_name = "DIRECTORY")]
     pub(crate) folders: Vec<PathBuf>,
     /// Do not ask for confirmation
     #[arg(long)]
@@ -175,15 +176,15 @@ pub(crate) struct RepoRetire {
 /// `repo leave`
 #[derive(Debug, Args)]
 pub(crate) struct RepoLeave {
-    /// Only the workspaces in and below these directories
-    #[arg(value_name = "FOLDER")]
+    /// Include only the workspaces in and below these directories
+    #[arg(value_name = "DIRECTORY")]
     pub(crate) folders: Vec<PathBuf>,
     /// Do not ask for confirmation
     #[arg(long)]
     pub(crate) yes: bool,
     #[command(flatten)]
     pub(crate) login: BreakGlassLogin,
-    /// Seconds between two checks of a running apply
+    /// Polling interval in seconds while waiting for a running apply
     #[arg(long, value_name = "SECONDS", default_value_t = 5.0, value_parser = interval)]
     pub(crate) interval: f64,
 }
@@ -191,37 +192,37 @@ pub(crate) struct RepoLeave {
 /// `repo env`
 #[derive(Debug, Args)]
 pub(crate) struct RepoEnv {
-    /// A folder of the repository
-    #[arg(value_name = "FOLDER", default_value = ".")]
+    /// Any directory in the repository
+    #[arg(value_name = "DIRECTORY", default_value = ".")]
     pub(crate) folder: PathBuf,
 }
 
 /// `repo plan`
 #[derive(Debug, Args)]
 pub(crate) struct RepoPlan {
-    /// The target branch of the change. The default is that of the pull request, then that of the remote repository
+    /// Branch to compare the change with [default: the pull request's target branch, then the remote's default branch]
     #[arg(long, value_name = "BRANCH")]
     pub(crate) target: Option<String>,
-    /// After a merge: the commit that the target branch had before. The default is the one that the pipeline knows
+    /// After a merge: the commit that the target branch pointed to before the merge [default: the commit that the CI system reports]
     #[arg(long, value_name = "COMMIT", conflicts_with = "target")]
     pub(crate) since: Option<String>,
-    /// The web address of the pull request, if the pipeline does not know it
+    /// URL of the pull request, if the CI system does not provide it
     #[arg(long, value_name = "URL")]
     pub(crate) pull_request: Option<PullRequest>,
-    /// The person that a bot proposes for
+    /// For bots and pipelines: the person on whose behalf the run is proposed
     #[arg(long, value_name = "PERSON", value_parser = person)]
     pub(crate) on_behalf_of: Option<Person>,
-    /// After a merge, make no plan-only run where `propose_on_merge` proposes the apply anyway, and report that run instead. Only for
-    /// `repo plan`. PLANGATE_PLAN_ONCE=true does the same
+    /// For `repo plan` after a merge: skip the plan-only run in workspaces where `propose_on_merge` starts a run anyway, and report
+    /// that run instead. PLANGATE_PLAN_ONCE=true has the same effect
     #[arg(long)]
     pub(crate) plan_once: bool,
-    /// End when all runs are proposed, without their results
+    /// Exit as soon as all runs are created, without waiting for their results
     #[arg(long)]
     pub(crate) no_wait: bool,
-    /// Seconds between two requests for results
+    /// Polling interval in seconds
     #[arg(long, value_name = "SECONDS", default_value_t = 2.0, value_parser = interval)]
     pub(crate) interval: f64,
-    /// The form of the output
-    #[arg(long, value_enum, value_name = "FORM", default_value_t = Output::Text)]
+    /// Output format
+    #[arg(long, value_enum, value_name = "FORMAT", default_value_t = Output::Text)]
     output: Output,
 }

@@ -30,7 +30,7 @@ impl FromStr for RunName {
         let digits = name.strip_prefix("run-").unwrap_or(&name);
         // An id begins with its time, and so with 0. Other texts are names of something else.
         if !digits.starts_with('0') || last_with(digits).is_none() {
-            return Err("expected the id of a run, its beginning, or `latest`".to_owned());
+            return Err("expected a run ID, a prefix of a run ID, or `latest`".to_owned());
         }
         let name = format!("run-{digits}");
         Ok(name.parse().map_or(Self::Beginning(name), Self::Id))

@@ -10,19 +10,19 @@ use super::run::RunName;
 /// `runs`
 #[derive(Debug, Args)]
 pub(crate) struct Runs {
-    /// Only runs of this workspace (id or name)
+    /// List only the runs of this workspace (name or ID)
     #[arg(long, short)]
     pub(crate) workspace: Option<String>,
-    /// Only runs that wait for approval
+    /// List only runs that are awaiting approval
     #[arg(long, conflicts_with = "status")]
     pub(crate) waiting: bool,
-    /// Only runs that you have proposed, or a bot for you
+    /// List only runs proposed by you, or by a bot on your behalf
     #[arg(long)]
     pub(crate) mine: bool,
-    /// Only runs with this status. Can be repeated
+    /// List only runs with this status. Can be repeated
     #[arg(long, value_parser = status_parser(), ignore_case = true, value_delimiter = ',')]
     pub(crate) status: Vec<String>,
-    /// Maximum number of runs
+    /// Maximum number of runs to list
     #[arg(long, default_value_t = 20, value_parser = clap::value_parser!(u32).range(1..=10_000))]
     pub(crate) limit: u32,
 }
@@ -43,12 +43,13 @@ fn status_parser() -> impl clap::builder::TypedValueParser<Value = String> {
 /// `cancel`
 #[derive(Debug, Args)]
 pub(crate) struct Cancel {
-    /// The run: its id, the beginning of its id, or `latest` for your newest one
+    /// Run ID, a unique prefix of the ID, or `latest` for your most recent run
     pub(crate) run: Option<RunName>,
-    /// The reason; it is recorded
+    /// Reason to record in the audit log
     #[arg(long)]
     pub(crate) reason: Option<String>,
-    /// Also stop a running apply, as one Ctrl-C does. For approvers and administrators (docs/operate/recovery.md#interrupt-an-apply)
+    /// Also stop a running apply gracefully, like pressing Ctrl-C once. Only for approvers and administrators
+    /// (docs/operate/recovery.md#interrupt-an-apply)
     #[arg(long, requires = "reason")]
     pub(crate) interrupt: bool,
 }
@@ -56,9 +57,9 @@ pub(crate) struct Cancel {
 /// `renew`
 #[derive(Debug, Args)]
 pub(crate) struct Renew {
-    /// The expired run: its id, or the beginning of its id
+    /// ID of the expired run, or a unique prefix of the ID
     pub(crate) run: RunName,
-    /// Follow the new run until it ends or waits for approval
+    /// Follow the new run until it finishes or is awaiting approval
     #[arg(long)]
     pub(crate) watch: bool,
     #[command(flatten)]
@@ -68,9 +69,9 @@ pub(crate) struct Renew {
 /// `dismiss`
 #[derive(Debug, Args)]
 pub(crate) struct Dismiss {
-    /// The run that names the stop, as in `plangate status`
+    /// The run whose change was stopped, as listed by `plangate status`
     pub(crate) run: RunName,
-    /// Why its change may come back; this is recorded
+    /// Why the stopped change is now acceptable; recorded in the audit log
     #[arg(long, value_name = "TEXT")]
     pub(crate) reason: String,
 }
@@ -78,12 +79,12 @@ pub(crate) struct Dismiss {
 /// `annotate`
 #[derive(Debug, Args)]
 pub(crate) struct Annotate {
-    /// The run: its id, the beginning of its id, or `latest` for your newest one
+    /// Run ID, a unique prefix of the ID, or `latest` for your most recent run
     pub(crate) run: Option<RunName>,
-    /// The note, in one line; it cannot be changed later
+    /// One-line note, which cannot be edited later
     #[arg(long, value_name = "TEXT")]
     pub(crate) note: String,
-    /// Number of the event that the note corrects, as in `plangate audit RUN`
+    /// Number of the audit event that the note corrects, as listed by `plangate audit RUN`
     #[arg(long, value_name = "EVENT", value_parser = clap::value_parser!(u64).range(1..))]
     pub(crate) corrects: Option<u64>,
 }
@@ -91,9 +92,9 @@ pub(crate) struct Annotate {
 /// `purge-bundle`
 #[derive(Debug, Args)]
 pub(crate) struct PurgeBundle {
-    /// A run with the configuration: its id, the beginning of its id, or `latest` for your newest one
+    /// A run that used the configuration: its ID, a unique prefix of the ID, or `latest` for your most recent run
     pub(crate) run: RunName,
-    /// The reason; it is recorded, so do not repeat the secret
+    /// Reason to record in the audit log. Do not include the secret
     #[arg(long)]
     pub(crate) reason: String,
 }
@@ -101,15 +102,15 @@ pub(crate) struct PurgeBundle {
 /// `log`
 #[derive(Debug, Args)]
 pub(crate) struct Log {
-    /// The run: its id, the beginning of its id, or `latest` for your newest one
+    /// Run ID, a unique prefix of the ID, or `latest` for your most recent run
     pub(crate) run: Option<RunName>,
-    /// The phase. The default is the last one that has begun
+    /// Which log to show [default: the most recent phase that has started]
     #[arg(value_enum)]
     pub(crate) phase: Option<PhaseName>,
-    /// Continue until the phase has ended
+    /// Keep printing new output until the plan or apply finishes
     #[arg(long, short)]
     pub(crate) follow: bool,
-    /// Seconds between two requests
+    /// Polling interval in seconds
     #[arg(long, value_name = "SECONDS", default_value_t = 2.0, value_parser = interval)]
     pub(crate) interval: f64,
 }
@@ -117,9 +118,9 @@ pub(crate) struct Log {
 /// A phase of a run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub(crate) enum PhaseName {
-    /// Planning
+    /// Output of the plan
     Plan,
-    /// Applying
+    /// Output of the apply
     Apply,
 }
 

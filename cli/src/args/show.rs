@@ -10,18 +10,18 @@ use super::run::RunName;
 /// `show`
 #[derive(Debug, Args)]
 pub(crate) struct Show {
-    /// The run: its id, the beginning of its id, or `latest` for your newest one
+    /// Run ID, a unique prefix of the ID, or `latest` for your most recent run
     pub(crate) run: Option<RunName>,
-    /// Show the whole record of the run, with its digests, identities and versions
+    /// Show the run's full record, including digests, identities and versions
     #[arg(long)]
     pub(crate) record: bool,
-    /// Do not show the projection
+    /// Do not show the planned changes
     #[arg(long, conflicts_with = "html")]
     pub(crate) no_projection: bool,
-    /// Print a comment for a pull or merge request: Markdown, at most 65,536 characters
+    /// Print the run as a Markdown comment for a pull or merge request, at most 65,536 characters long
     #[arg(long, conflicts_with_all = ["json", "html"])]
     pub(crate) markdown: bool,
-    /// Print the change as the engines' `show -json` does, without hidden values, for scanners and cost tools (docs/guides/scanners.md)
+    /// Print the redacted plan in the format of `terraform show -json`, for scanners and cost tools (docs/guides/scanners.md)
     #[arg(long, conflicts_with_all = ["json", "html", "markdown", "record", "no_projection", "only", "full"])]
     pub(crate) plan_json: bool,
     #[command(flatten)]
@@ -31,13 +31,13 @@ pub(crate) struct Show {
 /// How a change is shown.
 #[derive(Debug, Clone, Default, Args)]
 pub(crate) struct ChangeArguments {
-    /// Show only resources to which this happens; can be repeated. `destroy` includes replacements
+    /// Show only resources with this planned action; `destroy` includes replacements. Can be repeated
     #[arg(long, value_enum, value_name = "EFFECT", conflicts_with_all = ["json", "html"])]
     pub(crate) only: Vec<EffectName>,
-    /// Show very long values and lists in full. Only a terminal gets them shortened
+    /// Show very long values and lists in full. They are shortened only when printing to a terminal
     #[arg(long, conflicts_with = "json")]
     pub(crate) full: bool,
-    /// Write the change to a file as a page for browsers
+    /// Write the planned changes to this file as an HTML page
     #[arg(long, value_name = "FILE", conflicts_with = "json")]
     pub(crate) html: Option<PathBuf>,
 }

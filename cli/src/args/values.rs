@@ -21,10 +21,12 @@ impl Args for ValueArguments {
     fn augment_args(command: Command) -> Command {
         let variable = Arg::new("var").long("var").value_name("NAME=VALUE").action(ArgAction::Append);
         let file = Arg::new("var_file").long("var-file").value_name("FILE").action(ArgAction::Append);
-        command.arg(variable.help("Set a variable of the configuration. Secrets belong to the workspace")).arg(
-            file.value_parser(value_parser!(PathBuf))
-                .help("Set the variables in a file. The last value of a variable wins"),
-        )
+        command
+            .arg(variable.help("Set an input variable. Do not pass secrets here; configure them on the workspace"))
+            .arg(
+                file.value_parser(value_parser!(PathBuf))
+                    .help("Set input variables from a file. If a variable is set twice, the last value wins"),
+            )
     }
 
     fn augment_args_for_update(command: Command) -> Command {

@@ -50,9 +50,13 @@ fn help(words: &[&str], text: &mut String) {
     // The name of a command is indented by two spaces, the following lines of its description by more. Arguments are in
     // brackets.
     let commands = said.out.split("\nOptions:\n").next().unwrap_or_default();
+    // The top-level help continues with an example, and with lines like `Audit:  audit, annotate`.
+    let (commands, others) = commands.split_once("\nOther commands:\n").unwrap_or((commands, ""));
+    let commands = commands.split("\nExample:\n").next().unwrap_or_default();
+    let others = others.lines().filter_map(|line| line.split_once(':')).flat_map(|(_, names)| names.split(','));
     let names = commands.lines().filter_map(|line| line.strip_prefix("  "));
     let names = names.filter(|line| line.starts_with(|first: char| first.is_ascii_lowercase()));
-    for name in names.filter_map(|line| line.split_whitespace().next()).filter(|name| *name != "help") {
+    for name in names.chain(others).filter_map(|line| line.split_whitespace().next()).filter(|name| *name != "help") {
         help(&[words, &[name]].concat(), text);
     }
 }
