@@ -16,7 +16,7 @@ pub(crate) const FOR_A_CHANGE: usize = 2;
 
 /// Why a list of approvers does not count.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("version {version} of the approvers {problem}")]
+#[error("version {version} of the approver list {problem}")]
 pub struct ApproversError {
     /// The version.
     pub version: u32,
@@ -34,13 +34,13 @@ pub enum ListProblem {
     #[error("cannot be read: {0}")]
     Malformed(String),
     /// The list belongs to another workspace, or to another place in the chain.
-    #[error("has a text for another workspace or version")]
+    #[error("belongs to another workspace or has another version number")]
     Misplaced,
     /// The digest of the previous version is missing or wrong.
     #[error("does not contain the digest of the previous version")]
     Previous,
     /// A key cannot be used.
-    #[error("has an unusable key of {person}: {error}")]
+    #[error("has an unusable SSH key for {person}: {error}")]
     Key {
         /// The owner.
         person: Person,
@@ -55,17 +55,18 @@ pub enum ListProblem {
     Size,
     /// `required` does not fit the people.
     #[error(
-        "requires an impossible number of signatures: `required` is 1 to the number of people, and at most {SIGNATURES}. Only a later version can have 0"
+        "requires an impossible number of signatures: `required` must be between 1 and the number of people in the \
+         list, and at most {SIGNATURES}. It can be 0 in any version but the first"
     )]
     Required,
     /// Too few people of the previous version have signed.
-    #[error("is not signed by enough people of the previous version: {0}")]
+    #[error("is not signed by enough approvers from the previous version: {0}")]
     Signatures(Missing),
 }
 
 /// How many people have signed, and why other signatures do not count.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("{required} must sign, and {signed} did{}", first_problem(.problem.as_deref()))]
+#[error("{required} must sign, but {signed} did{}", first_problem(.problem.as_deref()))]
 pub struct Missing {
     /// How many people must sign.
     pub required: usize,
@@ -76,7 +77,7 @@ pub struct Missing {
 }
 
 fn first_problem(problem: Option<&ApprovalError>) -> String {
-    problem.map(|problem| format!("; one signature does not count: {problem}")).unwrap_or_default()
+    problem.map(|problem| format!("; one signature is not valid: {problem}")).unwrap_or_default()
 }
 
 /// Why a signed approval does not count.
@@ -89,7 +90,7 @@ pub enum ApprovalError {
     #[error(transparent)]
     Statement(#[from] StatementError),
     /// The approval is for something else.
-    #[error("the approval is for another {0}")]
+    #[error("the signed approval is for another {0}")]
     Other(&'static str),
     /// The time of the signature is in the future.
     #[error("the approval was signed at {0}, which is in the future: correct the clock of the approver's computer")]
@@ -98,9 +99,9 @@ pub enum ApprovalError {
     #[error("the approval expired at {0}")]
     Expired(Timestamp),
     /// There are more signatures than one approval can have.
-    #[error("there are more than {SIGNATURES} signatures")]
+    #[error("more than {SIGNATURES} signatures were given, which is the limit")]
     TooMany,
     /// Too few people have signed.
-    #[error("the signed approvals are not sufficient: {0}")]
+    #[error("the run does not have enough signed approvals: {0}")]
     NotEnough(Missing),
 }

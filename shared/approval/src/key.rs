@@ -23,11 +23,12 @@ pub enum KeyError {
     Malformed,
     /// The type is not supported.
     #[error(
-        "the key has an unsupported type: use Ed25519, ECDSA (256 or 384 bits), RSA, or Ed25519 or ECDSA of a security key"
+        "the SSH key has an unsupported type: use Ed25519, ECDSA (256 or 384 bits), RSA, or a hardware security key \
+         with Ed25519 or ECDSA"
     )]
     Unsupported,
     /// The RSA key is too short.
-    #[error("the RSA key has less than {RSA_BITS} bits")]
+    #[error("the RSA key is too short: it must have at least {RSA_BITS} bits")]
     Short,
 }
 

@@ -16,7 +16,7 @@ pub(crate) const LIST_LIMIT: usize = 16 * 1024;
 
 schema_tag!(pub ListSchema = "plangate.approvers.v1");
 
-/// A version of the list of the people who can sign approvals: the value of the SSM parameter
+/// One version of a workspace's approver list, which says who can sign approvals. It is the value of the SSM parameter
 /// `/plangate/WORKSPACE/approvers/VERSION`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
@@ -25,13 +25,13 @@ pub struct ApproversParameter {
     /// The exact text that was signed, at most 16384 bytes.
     #[schemars(extend("contentMediaType" = "application/json", "contentSchema" = schema::reference("approvers.v1.list")))]
     pub approvers: String,
-    /// SSH signatures by people of the previous version, with the namespace `plangate-approvers`. The first version
-    /// needs none.
+    /// SSH signatures by approvers from the previous version, with the namespace `plangate-approvers`. The first
+    /// version needs none.
     #[schemars(length(max = 16))]
     pub signatures: Vec<String>,
 }
 
-/// The content of a list. Its text is signed as it is, so this is only for reading and for new versions.
+/// The content of an approver list. Signatures cover the stored string, so do not serialize it again.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "approvers.v1.list")]
@@ -50,7 +50,7 @@ pub struct ApproversList {
     /// signatures.
     #[schemars(range(max = 16))]
     pub required: u8,
-    /// The keys.
+    /// The approvers' SSH public keys.
     #[schemars(length(min = 2, max = 64))]
     pub approvers: Vec<ApproverKey>,
 }

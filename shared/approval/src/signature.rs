@@ -23,25 +23,27 @@ const USER_PRESENT: u8 = 1;
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum SignatureError {
     /// The text is not a signature.
-    #[error("not an SSH signature: expected what `ssh-keygen -Y sign` writes")]
+    #[error("not an SSH signature: expected the output of `ssh-keygen -Y sign`")]
     Malformed,
     /// The signature was made for another purpose.
-    #[error("the signature has another namespace: sign with `ssh-keygen -Y sign -n {expected}`")]
+    #[error("the SSH signature was made for another namespace: sign with `ssh-keygen -Y sign -n {expected}`")]
     Namespace {
         /// The right one.
         expected: &'static str,
     },
     /// The key is not in the list.
-    #[error("the list of approvers does not contain the key {fingerprint}")]
+    #[error("the workspace's approver list does not contain the key {fingerprint}")]
     UnknownKey {
         /// The fingerprint of the key.
         fingerprint: String,
     },
     /// The security key was not touched.
-    #[error("the security key was not touched for the signature: use a key without the option `no-touch-required`")]
+    #[error(
+        "the hardware security key was not touched while signing: use a key without the option `no-touch-required`"
+    )]
     NotTouched,
     /// The signature is of another text, or not of this key.
-    #[error("the signature does not belong to the text and the key")]
+    #[error("the SSH signature is not valid for the signed text and the key")]
     Wrong,
 }
 

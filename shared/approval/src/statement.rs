@@ -39,10 +39,10 @@ pub enum StatementError {
     #[error(transparent)]
     Malformed(#[from] UntrustedError),
     /// The text has another form than the one that [`Statement::text`] returns.
-    #[error("the statement is not in its canonical form")]
+    #[error("the signed approval statement is not in its canonical form")]
     Form,
     /// The times are in the wrong order, or too far apart.
-    #[error("the statement does not expire within a week after it was signed")]
+    #[error("the signed approval must expire after it was signed, and within a week")]
     Lifetime,
 }
 
@@ -61,15 +61,16 @@ pub struct Statement {
     pub workspace: WorkspaceId,
     /// The run.
     pub run: RunId,
-    /// The digest of the configuration bundle. The apply needs more of it than the plan shows, such as scripts and archives.
+    /// The digest of the uploaded configuration. It is signed too, because the apply uses files that the plan does not
+    /// show, such as scripts and archives.
     pub bundle: Digest,
     /// The digest of the plan file.
     pub artifact: Digest,
-    /// The digest of the projection that the approver has seen, in format 2.
+    /// The digest of the redacted plan that the approver has seen, in format 2.
     pub projection: Digest,
     /// The time of the signature, by the clock of the approver.
     pub signed_at: Timestamp,
-    /// The approval does not count from this time on.
+    /// The time at which the approval expires.
     pub expires_at: Timestamp,
 }
 

@@ -26,17 +26,16 @@ checked_text!(
 );
 
 checked_text!(
-    /// The id of a workspace: `ws-` and 16 random characters. It is independent of the name, so it never changes
-    /// (`R1`).
+    /// The id of a workspace: `ws-` and 16 random characters. It is independent of the name, so it never changes.
     #[schemars(rename = "common.v1.workspace_id", extend("pattern" = schema::expand("^<workspace>$")))]
     WorkspaceId, "workspace id", "`ws-` and 16 characters of 0-9 a-z without i, l, o, u",
     if |text| text.strip_prefix("ws-").is_some_and(|rest| crockford(rest, 16))
 );
 
 checked_text!(
-    /// The name of a person or a bot in configuration (`R45`, `R50`).
+    /// The name of a person or a bot, as their principal defines it.
     #[schemars(rename = "common.v1.person", extend("pattern" = "^[a-z0-9][a-z0-9._@-]{0,63}$"))]
-    Person, "person", "1 to 64 characters of a-z 0-9 . _ - @, beginning with a letter or digit",
+    Person, "person", "1 to 64 characters of a-z 0-9 . _ - @, starting with a letter or digit",
     if |text| (1..=64).contains(&text.len())
         && text.bytes().next().is_some_and(|b| b.is_ascii_lowercase() || b.is_ascii_digit())
         && text.bytes().all(|b| b.is_ascii_lowercase() || b.is_ascii_digit() || b"._-@".contains(&b))
@@ -45,21 +44,22 @@ checked_text!(
 checked_text!(
     /// The id of a configuration document other than a workspace.
     #[schemars(rename = "common.v1.document_id", extend("pattern" = "^[a-z0-9][a-z0-9-]{0,63}$"))]
-    DocumentId, "document id", "1 to 64 characters of a-z 0-9 -, beginning with a letter or digit",
+    DocumentId, "document id", "1 to 64 characters of a-z 0-9 -, starting with a letter or digit",
     if |text| (1..=64).contains(&text.len())
         && text.bytes().next().is_some_and(|b| b.is_ascii_lowercase() || b.is_ascii_digit())
         && text.bytes().all(|b| b.is_ascii_lowercase() || b.is_ascii_digit() || b == b'-')
 );
 
 checked_text!(
-    /// The id of a change of the configuration that waits for a second person: `chg-` and 16 characters. It is computed from the change.
+    /// The id of a configuration change that requires a second administrator: `chg-` and 16 characters, computed from
+    /// the change.
     #[schemars(rename = "common.v1.change_id", extend("pattern" = "^chg-[0-9a-f]{16}$"))]
     ChangeId, "change id", "`chg-` and 16 characters of 0-9 a-f",
     if |text| text.strip_prefix("chg-").is_some_and(|rest| rest.len() == 16 && rest.bytes().all(|b| matches!(b, b'0'..=b'9' | b'a'..=b'f')))
 );
 
 checked_text!(
-    /// The id that a caller gives a request, so that the request can be repeated safely: 8 to 64 characters.
+    /// An idempotency key of 8 to 64 characters. The caller chooses it, so that the request can be retried safely.
     #[schemars(rename = "common.v1.request_id", extend("pattern" = "^[A-Za-z0-9_-]{8,64}$"))]
     RequestId, "request id", "8 to 64 characters of A-Z a-z 0-9 _ -",
     if |text| (8..=64).contains(&text.len()) && text.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'_' || b == b'-')

@@ -13,7 +13,7 @@ impl<K> Cycle<K> {
     /// The refusal, with the names of the workspaces.
     pub fn refusal(&self, name: impl Fn(&K) -> String) -> String {
         let names: Vec<String> = self.0.iter().chain(self.0.first()).map(|one| format!("`{}`", name(one))).collect();
-        format!("the order has a cycle: {}", names.join(" comes after "))
+        format!("the workspaces have a dependency cycle: {}", names.join(" comes after "))
     }
 }
 
@@ -89,7 +89,7 @@ mod tests {
 
     #[test]
     fn a_cycle_is_named_if_the_change_has_two_of_its_workspaces() {
-        let refusal = "the order has a cycle: `b` comes after `c` comes after `d` comes after `b`";
+        let refusal = "the workspaces have a dependency cycle: `b` comes after `c` comes after `d` comes after `b`";
         assert_eq!(order("ab bc cd db", "abcd").unwrap_err(), refusal);
         assert_eq!(order("ab bc cd db", "ab").unwrap(), "b ab");
     }

@@ -27,7 +27,7 @@ pub const HEAD_LIMIT: usize = 4096;
 pub struct Output {
     /// The value.
     pub value: Value,
-    /// The type, as engines write it.
+    /// The output's type, as OpenTofu and Terraform write it in the state.
     #[serde(rename = "type")]
     pub kind: Value,
 }
@@ -59,12 +59,12 @@ impl std::fmt::Display for Withheld {
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "common.v1.outputs")]
 pub struct Outputs {
-    /// A digest of the state's lineage. All workspaces can read the digest of the outputs, and this keeps them from
-    /// guessing the values.
+    /// A digest of the state's lineage. All workspaces can read the digest of the outputs, and this salt prevents them
+    /// from guessing the values.
     pub salt: String,
     /// The published outputs, by name.
     pub values: BTreeMap<String, Output>,
-    /// The other outputs, each with the cause.
+    /// The outputs that are not published, each with the reason.
     pub withheld: BTreeMap<String, Withheld>,
 }
 
@@ -95,9 +95,9 @@ impl Outputs {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Publication {
-    /// The run whose apply has published them.
+    /// The run whose apply published the outputs.
     pub run: RunId,
-    /// Their digest.
+    /// The digest of the outputs.
     pub digest: Digest,
 }
 
@@ -118,13 +118,13 @@ pub struct Head {
 #[serde(rename_all = "kebab-case")]
 #[schemars(inline)]
 pub enum Offered<T> {
-    /// Its outputs.
+    /// The workspace's outputs.
     Published(T),
-    /// Nothing, because it has published none.
+    /// No outputs, because the workspace has not published any.
     Unpublished,
-    /// Nothing, because it does not exist or does not name the reader.
+    /// No outputs, because the workspace does not exist or does not list the reader in `output_readers`.
     NotPermitted,
-    /// Nothing, because the outputs of the workspaces before it have reached the limit of a run.
+    /// No outputs, because those of earlier entries in `reads` already reach the run's limit of 8 MiB.
     TooLarge,
 }
 
@@ -137,8 +137,10 @@ impl<T> Offered<T> {
         match self {
             Self::Published(outputs) => Ok(outputs),
             Self::Unpublished => Err("has published no outputs yet: apply it first"),
-            Self::NotPermitted => Err("does not exist, or does not name this workspace in `output_readers`"),
-            Self::TooLarge => Err("has outputs that exceed, with the others under `reads`, the 8 MiB of a run"),
+            Self::NotPermitted => Err("does not exist, or does not list this workspace in `output_readers`"),
+            Self::TooLarge => {
+                Err("has too many outputs: together, the workspaces under `reads` exceed the limit of 8 MiB per run")
+            }
         }
     }
 
@@ -153,17 +155,18 @@ impl<T> Offered<T> {
     }
 }
 
-/// A workspace under `reads`, as it was when the plan was ordered.
+/// A workspace under `reads`, as it was when the plan started.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Offer {
     /// The workspace.
     pub workspace: WorkspaceId,
-    /// Its name, or its id if it may not be read.
+    /// The workspace's name, or its id if the run is not allowed to read it.
     pub name: String,
-    /// The version of its outputs.
+    /// The version of the workspace's outputs.
     pub outputs: Offered<Publication>,
-    /// Where the runner reads the outputs itself, if both workspaces have `beside`.
+    /// The state from which the runner reads the outputs directly, if both workspaces are in side-by-side mode
+    /// (`beside`).
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub live: Option<LiveState>,
 }
@@ -178,7 +181,7 @@ pub struct LiveState {
     pub key: String,
     /// The redaction rules of that workspace's policy.
     pub withhold: Vec<RedactionRule>,
-    /// The values that its policy declares public.
+    /// The values that that workspace's policy declares public.
     pub public_values: Vec<String>,
     /// Whether that workspace has secrets, which its state may contain without a sensitive mark.
     pub has_secrets: bool,
@@ -188,13 +191,13 @@ pub struct LiveState {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct OutputsRead {
-    /// Their workspace.
+    /// The workspace that published the outputs.
     pub workspace: WorkspaceId,
-    /// Its name.
+    /// The name of that workspace.
     pub name: String,
-    /// Their version.
+    /// The version of the outputs.
     pub outputs: Publication,
-    /// Whether the last applied run has read other outputs of that workspace.
+    /// Whether the outputs have changed since the last applied run read them.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub changed: bool,
 }
@@ -222,10 +225,10 @@ pub enum ReaderEffect {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Readers {
-    /// What the apply means for them.
+    /// The effect of the apply on the outputs that these workspaces read.
     pub effect: ReaderEffect,
-    /// The names of the first ten.
+    /// The names of the first ten workspaces.
     pub names: Vec<String>,
-    /// The number of all.
+    /// The total number of such workspaces.
     pub total: u64,
 }

@@ -25,14 +25,13 @@ pub fn check(address: &str) -> Result<(), &'static str> {
     let is_plain = address.chars().count() <= LONGEST && !address.chars().any(char::is_control);
     if !is_plain || !steps(address).is_some_and(|steps| is_module_or_resource(&steps)) {
         return Err(
-            r#"an address to target or exclude is like `aws_instance.web`, `aws_instance.web["a"]` or `module.app[0]`; in a shell, put single quotes around one with a key"#,
+            r#"an address to target or exclude must look like `aws_instance.web`, `aws_instance.web["a"]` or `module.app[0]`; in a shell, put single quotes around an address with a key"#,
         );
     }
     if address.contains(HIDDEN_KEY) || address.contains(OMITTED_KEY) {
         // The engine would find no such instance, and go on without a word.
-        return Err(
-            "a hidden instance key cannot be targeted or excluded: leave the key out, which means all instances",
-        );
+        return Err("a redacted instance key cannot be targeted or excluded: omit the key to select all instances of \
+                 the resource");
     }
     Ok(())
 }
@@ -147,9 +146,9 @@ mod tests {
             "module.app.web",
             &format!("a.{}", "b".repeat(LONGEST)),
         ] {
-            assert!(check(bad).is_err_and(|error| error.contains("is like")), "{bad}");
+            assert!(check(bad).is_err_and(|error| error.contains("must look like")), "{bad}");
         }
-        assert!(check(r#"a.b["(sensitive 1)"]"#).is_err_and(|error| error.contains("leave the key out")));
+        assert!(check(r#"a.b["(sensitive 1)"]"#).is_err_and(|error| error.contains("omit the key")));
     }
 
     #[test]

@@ -83,7 +83,7 @@ impl Pattern {
 
 /// The error for an invalid pattern.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[error("a pattern has 1 to 512 bytes and no control characters")]
+#[error("a pattern must have 1 to 512 bytes and no control characters")]
 pub struct PatternError;
 
 impl fmt::Debug for Pattern {
@@ -105,7 +105,8 @@ impl<'de> Deserialize<'de> for Pattern {
 }
 
 schema_type!(impl Pattern = "common.v1.pattern", |_| json_schema!({
-    "description": "A pattern for a whole text. `*` matches any text, and every other character matches itself.",
+    "description": "A pattern that must match the whole string. `*` matches any characters, and every other character \
+         matches itself.",
     "type": "string",
     "minLength": 1,
     "maxLength": MAX_LENGTH,

@@ -10,21 +10,21 @@ use serde::{Deserialize, Serialize};
 
 use crate::schema;
 
-/// Why a run was proposed, as the proposer's machine reported it. Nobody verifies it.
+/// Why a run was proposed, as the proposer's machine reported it. plangate does not verify it.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "common.v1.purpose", transform = schema::without_nulls)]
 pub struct Purpose {
-    /// The reason of the change: the proposer's words, the title of the pull request, or the subject of the commit.
+    /// The reason for the change: the proposer's message, the title of the pull request, or the subject of the commit.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub message: Option<Message>,
     /// The repository of the configuration.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub repository: Option<RepositoryName>,
-    /// The commit. For a pull request, it is the last commit of the request, not its merge into the target branch.
+    /// The commit. For a pull request, this is its head commit, not the merge commit.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub commit: Option<CommitId>,
-    /// Whether planned files differ from the commit, because changes are not committed.
+    /// Whether the planned files have uncommitted changes.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub uncommitted: bool,
     /// The branch.
@@ -54,14 +54,14 @@ const LABEL_LIMIT: usize = 250;
 const ADDRESS_LIMIT: usize = 1_000;
 
 checked_text!(
-    /// A plain text of one or more lines. Its lines end with `\n`, without spaces before it.
+    /// Plain text of one or more lines. Lines end with `\n` and have no trailing spaces.
     #[schemars(extend("pattern" = schema::VISIBLE, "maxLength" = MESSAGE_LIMIT))]
     Message, "message", "1 to 4,000 characters",
     |text| within(bare(&lines(text).join("\n")).to_owned(), MESSAGE_LIMIT)
 );
 
 checked_text!(
-    /// A plain text of one line: a name of a branch or of a person.
+    /// One line of plain text, such as the name of a branch or a person.
     #[schemars(rename = "common.v1.purpose_label", extend("pattern" = schema::VISIBLE, "maxLength" = LABEL_LIMIT))]
     Label, "name", "1 to 250 characters",
     |text| within(bare(&lines(text).join(" ")).to_owned(), LABEL_LIMIT)
@@ -72,7 +72,7 @@ checked_text!(
     /// remote repository. The user, the password, the port and the query are left out.
     #[schemars(extend("maxLength" = ADDRESS_LIMIT))]
     #[schemars(extend("pattern" = r"^[A-Za-z0-9][A-Za-z0-9.-]+/([A-Za-z0-9._~%+-]|[^\s\u0000-\u009f])([A-Za-z0-9/._~%+-]|[^\s\u0000-\u009f])*$"))]
-    RepositoryName, "repository", "the address of a remote repository, such as `github.com/acme/infrastructure`",
+    RepositoryName, "repository", "the URL of a remote repository, such as `github.com/acme/infrastructure`",
     |text| {
         // `https://user@host:443/path`, `user@host:path` or `host/path`.
         let (authority, path) = match text.trim().split_once("://") {
@@ -104,7 +104,7 @@ checked_text!(
     /// The web address of a pull or merge request, which ends with its number.
     #[schemars(extend("maxLength" = ADDRESS_LIMIT))]
     #[schemars(extend("pattern" = r"^https?://[A-Za-z0-9][A-Za-z0-9.-]+(:[0-9]*)?/([A-Za-z0-9._~%+-]*/)*[0-9]{1,18}$"))]
-    PullRequest, "pull request", "a web address that ends with a number, such as `https://github.com/acme/infrastructure/pull/42`",
+    PullRequest, "pull request", "a URL that ends with a number, such as `https://github.com/acme/infrastructure/pull/42`",
     |text| {
         let text = text.trim();
         let (authority, path) = text.strip_prefix("https://").or_else(|| text.strip_prefix("http://"))?.split_once('/')?;

@@ -70,52 +70,66 @@ impl Feature {
     /// The first format with the feature, and its name in messages.
     const fn row(self) -> (RecordFormat, &'static str) {
         match self {
-            Self::Purpose => (RecordFormat::V2, "the purpose of a run"),
+            Self::Purpose => (RecordFormat::V2, "recording why a run was proposed"),
             Self::PlanOptions => (RecordFormat::V2, "a plan with options"),
             Self::PartialPlans => (RecordFormat::V4, "a partial plan"),
-            Self::UnknownPerson => (RecordFormat::V2, "an unknown person behind a bot"),
-            Self::FailedPlan => (RecordFormat::V2, "the evidence of a failed plan"),
+            Self::UnknownPerson => (RecordFormat::V2, "a run that a bot proposes for an unknown person"),
+            Self::FailedPlan => (RecordFormat::V2, "recording the details of a failed plan"),
             Self::ReviewDetails => (RecordFormat::V2, "the exact cause of a failed review"),
-            Self::Projection2 => (RecordFormat::V2, "format 2 of the projection"),
+            Self::Projection2 => (RecordFormat::V2, "format 2 of the redacted plan"),
             Self::StatusLists => (RecordFormat::V2, "a list of runs by status"),
             Self::SignedApprovals => (RecordFormat::V2, "a signed approval"),
             Self::PullRequestCommands => (RecordFormat::V2, "a command in a pull request"),
-            Self::ManagedDocuments => (RecordFormat::V2, "deleting a document, or managing it by a folder or profile"),
-            Self::HeldChanges => (RecordFormat::V2, "a change that waits for a second person"),
-            Self::Adoption => (RecordFormat::V2, "adopting a state"),
-            Self::Purge => (RecordFormat::V2, "purging a bundle"),
-            Self::HarmFindings => (RecordFormat::V3, "a finding about harm or the plan role"),
-            Self::MaskingFindings => (RecordFormat::V4, "a finding about a credential or a pattern of the policy"),
-            Self::Stops => (RecordFormat::V4, "a stop"),
-            Self::WaysOut => (RecordFormat::V4, "a renewal, a revert, or the new options of an urgent run"),
-            Self::TokenExpiry => (RecordFormat::V4, "the token with which a plan expires"),
+            Self::ManagedDocuments => (
+                RecordFormat::V2,
+                "deleting a configuration document, or managing it with `plangate config apply` or a profile",
+            ),
+            Self::HeldChanges => (RecordFormat::V2, "a change that requires a second administrator"),
+            Self::Adoption => (RecordFormat::V2, "migrating a state"),
+            Self::Purge => (RecordFormat::V2, "purging an uploaded configuration"),
+            Self::HarmFindings => {
+                (RecordFormat::V3, "a finding about safeguards, services, monitoring or the plan role")
+            }
+            Self::MaskingFindings => (RecordFormat::V4, "a finding about a credential or a policy pattern"),
+            Self::Stops => (RecordFormat::V4, "recording a stopped change"),
+            Self::WaysOut => {
+                (RecordFormat::V4, "renewing a plan, recording a revert, or an additional option of an urgent run")
+            }
+            Self::TokenExpiry => (RecordFormat::V4, "a plan that expires with a short-lived token"),
             Self::Interruptions => (RecordFormat::V4, "interrupting an apply"),
-            Self::StateUnlock => (RecordFormat::V4, "removing the lock of a state"),
+            Self::StateUnlock => (RecordFormat::V4, "removing a state lock"),
             Self::CutPrompts => (RecordFormat::V4, "the cause `prompt-cut` of a review"),
-            Self::Objects => (RecordFormat::V4, "the objects of a workspace, or a finding about them"),
+            Self::Objects => {
+                (RecordFormat::V4, "recording the AWS objects that a workspace manages, or a finding about them")
+            }
             Self::Console => (RecordFormat::V4, "a decision in the console"),
             Self::Uploads => (RecordFormat::V4, "a merge without a plan-only run"),
-            Self::CleanMerges => (RecordFormat::V5, "approvals for each merge, or the history and checks of a branch"),
-            Self::RedactionNotes => (RecordFormat::V5, "the reasons why values are redacted"),
+            Self::CleanMerges => {
+                (RecordFormat::V5, "counting approvals per merge, or verifying the history and checks of a branch")
+            }
+            Self::RedactionNotes => (RecordFormat::V5, "recording why values are redacted"),
             Self::Summaries => {
-                (RecordFormat::V5, "the severities of findings, or a comparison with an upstream workspace")
+                (RecordFormat::V5, "recording finding severities, or a comparison with an upstream workspace")
             }
             Self::ConsoleRetries => (RecordFormat::V5, "retrying the run of a pull request in the console"),
-            Self::RepositoryFiles => (RecordFormat::V5, "whether a bundle has the files of its repository"),
-            Self::Readers => (RecordFormat::V4, "the readers of outputs that change"),
-            Self::Layers => (RecordFormat::V3, "outputs of workspaces, or an order between them"),
-            Self::Targets => (RecordFormat::V4, "the target branch of a pull request's plans"),
-            Self::PlanSetup => (RecordFormat::V3, "the provider versions, paths and warnings of a plan"),
-            Self::CapacityWait => (RecordFormat::V3, "that a run waits for capacity"),
-            Self::Operations => (RecordFormat::V3, "an urgent run, or one that undoes drift"),
+            Self::RepositoryFiles => (RecordFormat::V5, "recording whether an upload includes the repository's files"),
+            Self::Readers => (RecordFormat::V4, "recording which workspaces read changed outputs"),
+            Self::Layers => (RecordFormat::V3, "sharing outputs between workspaces, or a dependency order"),
+            Self::Targets => (RecordFormat::V4, "recording the target branch of a pull request's plans"),
+            Self::PlanSetup => (RecordFormat::V3, "recording the provider versions, paths and warnings of a plan"),
+            Self::CapacityWait => (RecordFormat::V3, "recording that a run is waiting for Fargate capacity"),
+            Self::Operations => (RecordFormat::V3, "an urgent run, or a run that undoes drift"),
             Self::SlackOnly => (RecordFormat::V3, "a principal without `iam`"),
             Self::LapsedApprovals => (RecordFormat::V2, "the failure `approvals-lapsed`"),
             Self::Provenance => (RecordFormat::V3, "recording where a run comes from"),
-            Self::AuditDetails => (RecordFormat::V3, "a namespace, a person or a source run in an event"),
-            Self::TeamRules => {
-                (RecordFormat::V3, "a rollback, a missing approver or right, or a folder without a workspace")
+            Self::AuditDetails => {
+                (RecordFormat::V3, "recording a namespace, a person or a source run in an audit event")
             }
-            Self::ProviderTargets => (RecordFormat::V3, "the accounts, roles and regions of providers"),
+            Self::TeamRules => (
+                RecordFormat::V3,
+                "a rollback, or recording a missing approver, a missing permission or a directory without a workspace",
+            ),
+            Self::ProviderTargets => (RecordFormat::V3, "recording the accounts, roles and regions of providers"),
         }
     }
 }
@@ -123,7 +137,8 @@ impl Feature {
 /// What was asked for cannot be stored until the format is raised.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error(
-    "{what} needs records that release {} cannot read: an administrator has to run `plangate-install --raise-format`",
+    "{what} is not available while this installation keeps its records readable by release {}: an administrator has \
+     to run `plangate-install --raise-format`",
     format.release()
 )]
 pub struct FormatTooOld {

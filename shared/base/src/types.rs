@@ -7,7 +7,7 @@ use crate::digest::Digest;
 use crate::untrusted::UntrustedError;
 use crate::{part_address, schema};
 
-/// Whether a run may be applied. Fixed when the run is proposed (`R7`).
+/// Whether a run can be applied (`applicable`) or is plan-only. It is fixed when the run is proposed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 #[schemars(rename = "common.v1.kind")]
@@ -27,7 +27,7 @@ impl std::fmt::Display for Kind {
     }
 }
 
-/// The phases of a run that a runner executes with a role of the workspace.
+/// A phase of a run: `plan` or `apply`. The runner executes each phase with its own IAM role.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 #[schemars(rename = "common.v1.phase")]
@@ -145,7 +145,7 @@ impl TryFrom<u8> for PlanExit {
     }
 }
 
-/// How a plan is made, apart from its configuration and its values.
+/// The options of a plan.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "common.v1.plan_options", extend("anyOf" = [
@@ -154,15 +154,15 @@ impl TryFrom<u8> for PlanExit {
     { "maxProperties": 2, "required": ["replace", "exclude"] },
 ]))]
 pub struct PlanOptions {
-    /// Whether everything is destroyed (`-destroy`).
+    /// Whether the plan destroys all resources (`-destroy`).
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     #[schemars(!skip_serializing_if)]
     pub destroy: bool,
-    /// Whether only the state changes, so that it matches the infrastructure (`-refresh-only`).
+    /// Whether the plan only updates the state to match the infrastructure (`-refresh-only`).
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     #[schemars(!skip_serializing_if)]
     pub refresh_only: bool,
-    /// The addresses of the resources that are replaced in any case (`-replace`).
+    /// The addresses of resources to replace even if they are unchanged (`-replace`).
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[schemars(length(max = 100))]
     #[schemars(inner(length(max = 1024), pattern(schema::expand(r"^([A-Za-z_]|[^\u0000-\u009f])<text>\.<text>$"))))]
@@ -171,11 +171,12 @@ pub struct PlanOptions {
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[schemars(length(max = 100), inner(length(max = 1024), pattern(part_address::pattern())))]
     pub target: Vec<String>,
-    /// The modules and resources that the plan leaves out, with what depends on them (`-exclude` of OpenTofu).
+    /// The modules and resources that the plan skips, together with what depends on them (OpenTofu's `-exclude`).
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[schemars(length(max = 100), inner(length(max = 1024), pattern(part_address::pattern())))]
     pub exclude: Vec<String>,
-    /// The id of the state's lock that the run removes. Such a run has no bundle, starts no engine, and does nothing else.
+    /// The id of the state lock to remove. Such a run has no configuration, does not start OpenTofu or Terraform, and
+    /// does nothing else.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(with = "String", pattern("^[A-Za-z0-9][A-Za-z0-9-]{0,63}$"))]
     pub unlock: Option<String>,
@@ -226,10 +227,10 @@ impl PlanOptions {
     pub fn check(&self) -> Result<(), &'static str> {
         if let Some(id) = &self.unlock {
             if !is_lock_id(id) {
-                return Err("the id of a lock has at most 64 letters, digits and hyphens");
+                return Err("a state lock id must consist of at most 64 letters, digits and hyphens");
             }
             if *self != Self::unlocking(id) {
-                return Err("a run that removes a lock has no other option");
+                return Err("a run that removes a state lock cannot have other plan options");
             }
         }
         let is_address = |address: &String| {
@@ -240,11 +241,12 @@ impl PlanOptions {
                 && address.starts_with(|first: char| first.is_ascii_alphabetic() || first == '_' || !first.is_ascii())
         };
         if usize::from(self.destroy) + usize::from(self.refresh_only) + usize::from(!self.replace.is_empty()) > 1 {
-            Err("a plan can destroy everything, replace resources or only refresh the state, not several of these")
+            Err("`--destroy`, `--replace` and `--refresh-only` cannot be combined in one plan")
         } else if self.replace.len() > 100 {
-            Err("a plan can replace at most 100 resources by their addresses")
+            Err("a plan can have at most 100 addresses to replace")
         } else if !self.replace.iter().all(is_address) {
-            Err("the address of a resource to replace is like `aws_instance.web` or `module.app.aws_instance.web[0]`")
+            Err("the address of a resource to replace must look like `aws_instance.web` or \
+                 `module.app.aws_instance.web[0]`")
         } else {
             self.check_parts()
         }
@@ -254,9 +256,8 @@ impl PlanOptions {
         if !self.target.is_empty() && !self.exclude.is_empty() {
             Err("a plan can target or exclude addresses, not both")
         } else if self.is_partial() && (self.destroy || self.refresh_only) {
-            Err(
-                "a partial plan cannot destroy everything or only refresh; to destroy a resource, remove it from the configuration and target it",
-            )
+            Err("a plan with `--target` or `--exclude` cannot destroy everything or only refresh; to destroy \
+                     a resource, remove it from the configuration and target it")
         } else if self.parts().count() > 100 {
             Err("a plan can target or exclude at most 100 addresses")
         } else {
@@ -311,45 +312,45 @@ pub struct PlanVariable {
     pub value: Option<serde_json::Value>,
 }
 
-/// Attributes to redact in projections, in addition to those that the engine marks as sensitive. No security rule
-/// relies on it.
+/// Attributes to redact in addition to those that OpenTofu or Terraform marks as sensitive. No security guarantee
+/// depends on these rules.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "common.v1.withheld")]
 pub struct RedactionRule {
-    /// Patterns of resource types; `*` matches any text.
+    /// The resource types whose attributes are redacted, as patterns in which `*` matches any characters.
     #[schemars(length(min = 1), inner(length(min = 1, max = 512), pattern(schema::LINE_OR_EMPTY)))]
     pub types: Vec<String>,
-    /// Patterns of attribute paths.
+    /// The attribute paths to redact in those resource types, as patterns in which `*` matches any characters.
     #[schemars(length(min = 1), inner(length(min = 1, max = 512), pattern(schema::LINE_OR_EMPTY)))]
     pub paths: Vec<String>,
 }
 
-/// The number of resources that a projection creates, updates, deletes and replaces.
+/// The number of resources that a plan creates, updates, deletes and replaces.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "common.v1.counts")]
 pub struct Counts {
-    /// Created.
+    /// Resources to create.
     pub create: u64,
-    /// Changed in place.
+    /// Resources to update in place.
     pub update: u64,
-    /// Destroyed.
+    /// Resources to destroy.
     pub delete: u64,
-    /// Destroyed and created again.
+    /// Resources to destroy and create again.
     pub replace: u64,
 }
 
-/// The projection of a run's plan.
+/// The redacted plan (projection) of a run.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "run.v1.projection")]
 pub struct ProjectionRecord {
-    /// The object with the exact bytes.
+    /// The S3 object with the exact bytes.
     pub object: StoredObject,
-    /// The number of changes in it.
+    /// The number of changes in the plan.
     pub counts: Counts,
-    /// The same projection in format 1. Absent if `object` has that format.
+    /// The same redacted plan in format 1. Absent if `object` has that format.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub format_1: Option<FormerProjection>,
 }
@@ -358,9 +359,9 @@ pub struct ProjectionRecord {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct FormerProjection {
-    /// The object with the exact bytes.
+    /// The S3 object with the exact bytes.
     pub object: StoredObject,
-    /// Whether it contains everything that the apply does. Otherwise a decision cannot name its digest.
+    /// Whether format 1 shows everything that the apply does. If not, an approval cannot use its digest.
     pub whole: bool,
 }
 

@@ -78,8 +78,8 @@ fn describe(error: &serde_json::Error) -> String {
         .or_else(|| own_words(&text))
         .unwrap_or_else(|| match error.classify() {
             serde_json::error::Category::Syntax => "not valid JSON".to_owned(),
-            serde_json::error::Category::Eof => "it ends too early".to_owned(),
-            _ => "a value of the wrong type or form".to_owned(),
+            serde_json::error::Category::Eof => "unexpected end of input".to_owned(),
+            _ => "a value has the wrong type or format".to_owned(),
         });
     format!("{kind} at line {} column {}", error.line(), error.column())
 }
@@ -110,7 +110,10 @@ mod tests {
     #[test]
     fn an_error_names_the_field_and_never_the_value() {
         let error = parse::<Door>("door", br#"{"open":"hunter2-secret"}"#, 100).unwrap_err().to_string();
-        assert_eq!(error, "the door does not follow its schema: a value of the wrong type or form at line 1 column 24");
+        assert_eq!(
+            error,
+            "the door does not follow its schema: a value has the wrong type or format at line 1 column 24"
+        );
         let error = parse::<Door>("door", br#"{"open":true,"lock":1}"#, 100).unwrap_err().to_string();
         assert!(error.contains("unknown field `lock`"), "{error}");
     }
@@ -182,7 +185,7 @@ mod tests {
             let other = house.replace(object, list);
             assert_ne!(other, house);
             let error = parse::<House>("house", other.as_bytes(), 1000).unwrap_err().to_string();
-            assert!(error.contains("a value of the wrong type or form"), "{other}: {error}");
+            assert!(error.contains("a value has the wrong type or format"), "{other}: {error}");
         }
     }
 

@@ -134,7 +134,7 @@ impl CaseFiles<'_> {
         same("the document", expected.document.as_deref(), reason)?;
         let mut checks = usize::from(reason.is_some());
         let withhold = RedactionPolicy::from_rules(&case.withhold)
-            .map_err(|_| Broken::Unfit("withholds by a pattern that is none"))?;
+            .map_err(|_| Broken::Unfit("has an invalid pattern in `withhold`"))?;
         let projection = document.as_ref().ok().map(|document| Projection::from_plan(document, &withhold));
         let mut failed = None;
         if let (Some(code), Ok(document)) = (case.exit_code, &document) {
@@ -152,7 +152,7 @@ impl CaseFiles<'_> {
         }
         checks += self.projection(projection.as_ref(), expected)?;
         if let Some(bytes) = self.policy {
-            let policy = Policy::parse_untrusted(bytes).map_err(|_| Broken::Unfit("has a policy that is none"))?;
+            let policy = Policy::parse_untrusted(bytes).map_err(|_| Broken::Unfit("has an invalid policy"))?;
             let installation = case.installation.as_deref().map(|name| Installation::new(name, &[]));
             let mut provider_findings = match (&document, &case.applied_providers) {
                 (Ok(document), Some(applied)) => {
@@ -200,7 +200,7 @@ impl CaseFiles<'_> {
         same("the projection's digest", expected.projection, given.as_deref().map(Digest::of))?;
         let shown = String::from_utf8_lossy(bytes);
         if expected.absent.iter().any(|text| shown.contains(text)) {
-            return Err(Broken::Unfit("shows in its projection what may not stand there"));
+            return Err(Broken::Unfit("has a projection that contains a string listed in `absent`"));
         }
         Ok(1)
     }

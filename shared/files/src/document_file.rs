@@ -55,10 +55,12 @@ impl DocumentFile {
     /// The text is not such a document.
     pub fn parse(text: &str, kind: DocumentKind) -> Result<Self, YamlError> {
         let mut documents = documents(text)?;
-        let Some(written) = documents.pop() else { return Err(YamlError::new(None, "there is no document")) };
+        let Some(written) = documents.pop() else {
+            return Err(YamlError::new(None, "the file contains no configuration document"));
+        };
         if !documents.is_empty() {
-            let problem =
-                "there are several documents, and this command writes one; `plangate config apply` writes many";
+            let problem = "the file contains several documents, but this command writes only one; use `plangate config \
+                     apply` to write several";
             return Err(YamlError::new(None, problem));
         }
         Self::of(written, kind)
@@ -104,7 +106,7 @@ impl DocumentFile {
         let Value::Object(mut fields) = written.value.take() else {
             return Err(error(
                 None,
-                "this is not a document: it needs `id`, `namespace`, `owner` and `spec`".to_owned(),
+                "this is not a configuration document: it needs `id`, `namespace`, `owner` and `spec`".to_owned(),
             ));
         };
         // Only the objects that `get` prints are ignored. A text such as `profile: standard` is a mistake.
@@ -115,19 +117,20 @@ impl DocumentFile {
             // YAML reads an unquoted 2026 as a number.
             Some(_) => match written.texts.get(&format!("/{name}")) {
                 Some(text) => Ok(Some(text.clone())),
-                None => Err(error(written.lines.get(&format!("/{name}")), format!("`{name}` must be a text"))),
+                None => Err(error(written.lines.get(&format!("/{name}")), format!("`{name}` must be a string"))),
             },
         };
         let (named, etag) = (text("kind")?, text("etag")?);
         let (id, namespace, owner) = (text("id")?, text("namespace")?, text("owner")?);
         if let Some(named) = named.filter(|named| !is_named(kind, named)) {
-            let problem = format!("this is a `{}`, and not a `{}`", inert(&named), kind.as_str());
+            let problem =
+                format!("the document is a `{}`, but this command expects a `{}`", inert(&named), kind.as_str());
             return Err(error(written.lines.get("/kind"), problem));
         }
         let spec = fields.remove("spec");
         if let Some(name) = fields.keys().next() {
             let next = if published_schema::has_field(kind, name) {
-                "write it in `spec`"
+                "move it under `spec`"
             } else {
                 "a document has `id`, `namespace`, `owner` and `spec`"
             };
@@ -322,9 +325,9 @@ fn foreign_line(text: &str) -> Option<YamlError> {
     let is_conflict =
         |line: &str| ["<<<<<<< ", ">>>>>>> "].iter().any(|mark| line.starts_with(mark)) || line == "=======";
     let (line, problem) = (1..).zip(text.lines()).find_map(|(number, line)| match line.trim_start() {
-        _ if is_conflict(line) => Some((number, "resolve the merge conflict")),
-        line if line.starts_with("//") => Some((number, "comments begin with `#`, and not with `//`")),
-        line if line.starts_with("```") => Some((number, "delete this line, which is no part of the document")),
+        _ if is_conflict(line) => Some((number, "the file contains a Git merge conflict; resolve it")),
+        line if line.starts_with("//") => Some((number, "comments start with `#`, not with `//`")),
+        line if line.starts_with("```") => Some((number, "this line is a Markdown code fence; delete it")),
         _ => None,
     })?;
     Some(YamlError::new(Some(line), problem))
@@ -445,7 +448,9 @@ mod tests {
             let refused = error(DocumentKind::Workspace, &document(&format!("  variables:\n    tag: {number}")));
             assert_eq!(
                 refused,
-                format!("line 6: write `{number}` in quotes, because a number does not keep this form")
+                format!(
+                    "line 6: write `{number}` in quotes, because YAML would read it as a number and change its form"
+                )
             );
         }
         let exact = r#"{"id":"w","namespace":"n","owner":"o","spec":{"variables":{"port":1.10}}}"#;
@@ -458,8 +463,8 @@ mod tests {
         let printed = "lock: {state: free}\nsource: {channel: folder, name: a}\nprofile: {profile: a, set: {}}";
         assert_eq!(read(DocumentKind::Workspace, &document(printed)).spec, json!({}));
         for (more, next) in [
-            ("etag: e\nprofile: standard", "write it in `spec`"),
-            ("profile: null", "write it in `spec`"),
+            ("etag: e\nprofile: standard", "move it under `spec`"),
+            ("profile: null", "move it under `spec`"),
             ("status: frozen", "a document has `id`, `namespace`, `owner` and `spec`"),
         ] {
             let refused = error(DocumentKind::Workspace, &document(more));
@@ -508,34 +513,37 @@ mod tests {
             ("id: a\nnamespace: n\nspec: {}\n", "`owner` is missing"),
             (
                 "kind: policy\nid: a\nnamespace: n\nowner: o\nspec: {}\n",
-                "line 1: this is a `policy`, and not a `group`",
+                "line 1: the document is a `policy`, but this command expects a `group`",
             ),
-            ("", "there is no document"),
+            ("", "the file contains no configuration document"),
             (
                 "id: a\n---\nid: b\n",
-                "there are several documents, and this command writes one; `plangate config apply` writes many",
+                "the file contains several documents, but this command writes only one; use `plangate config apply`",
             ),
             ("members: [\n", "line 1: "),
-            ("// the team\n{\"id\": \"a\"}\n", "line 1: comments begin with `#`"),
-            ("```yaml\nid: a\n```\n", "line 1: delete this line"),
+            ("// the team\n{\"id\": \"a\"}\n", "line 1: comments start with `#`"),
+            ("```yaml\nid: a\n```\n", "line 1: this line is a Markdown code fence"),
             ("{\"id\": \"a\",\n \"spec\": ] }", "line 2: this is not valid JSON"),
-            ("id: [a]\nnamespace: n\nowner: o\nspec: {}\n", "line 1: `id` must be a text"),
-            ("- a\n", "this is not a document: it needs `id`, `namespace`, `owner` and `spec`"),
-            ("id: a\n<<<<<<< HEAD\nowner: a\n=======\nowner: b\n>>>>>>> b\n", "line 2: resolve the merge conflict"),
-            ("id: a\nowner: b\n=======\n", "line 3: resolve the merge conflict"),
-            ("id:\u{a0}a\n", "line 1: there is a no-break space"),
+            ("id: [a]\nnamespace: n\nowner: o\nspec: {}\n", "line 1: `id` must be a string"),
+            ("- a\n", "this is not a configuration document: it needs `id`, `namespace`, `owner` and `spec`"),
+            (
+                "id: a\n<<<<<<< HEAD\nowner: a\n=======\nowner: b\n>>>>>>> b\n",
+                "line 2: the file contains a Git merge conflict",
+            ),
+            ("id: a\nowner: b\n=======\n", "line 3: the file contains a Git merge conflict"),
+            ("id:\u{a0}a\n", "line 1: this line has a no-break space"),
         ] {
             assert!(error(kind, text).starts_with(expected), "{}", error(kind, text));
         }
         let twice = "{\"id\": \"a\",\n\"id\": \"b\"}";
-        assert_eq!(error(kind, twice), "line 2: `id` is there twice");
+        assert_eq!(error(kind, twice), "line 2: the key `id` appears twice");
         // Neither character hides the field in JSON, where texts can have it.
         for text in ["a:\u{a0}b", "\u{7f}"] {
             let twice = format!("{{\"id\":\"a\",\"owner\":\"{text}\",\"spec\":{{\"members\":[],\n\"members\":[]}}}}");
-            assert_eq!(error(kind, &twice), "line 2: `members` is there twice");
+            assert_eq!(error(kind, &twice), "line 2: the key `members` appears twice");
         }
         let latin = yaml::utf8(b"id: a\nowner: J\xf6rg\n".to_vec()).unwrap_err().to_string();
-        assert_eq!(latin, "line 2: this is not a text in UTF-8: save it as UTF-8");
+        assert_eq!(latin, "line 2: the file is not valid UTF-8: save it as UTF-8");
     }
 
     #[test]
@@ -557,19 +565,19 @@ mod tests {
         for (file, message, expected) in [
             (
                 &own,
-                "`engine.version` is an exact version; correct it".to_owned(),
-                "line 8: `engine.version` is an exact version; correct it",
+                "`engine.version` must be an exact version; correct it".to_owned(),
+                "line 8: `engine.version` must be an exact version; correct it",
             ),
             (
                 &own,
-                "`secrets.variable` is the name of a variable".to_owned(),
-                "line 11: `secrets.variable` is the name of a variable",
+                "`secrets.variable` must be a valid input variable name".to_owned(),
+                "line 11: `secrets.variable` must be a valid input variable name",
             ),
             (&own, "`owner` must be shorter".to_owned(), "line 3: `owner` must be shorter"),
             (
                 &own,
-                format!("a value of the wrong type or form at line 1 column {}; correct it", column("\"maybe\"")),
-                "line 9: a value of the wrong type or form (`manages_gate`); correct it",
+                format!("a value has the wrong type or format at line 1 column {}; correct it", column("\"maybe\"")),
+                "line 9: a value has the wrong type or format (`manages_gate`); correct it",
             ),
             (
                 &own,
@@ -586,13 +594,14 @@ mod tests {
             ),
             (
                 &with_profile,
-                "a value of the wrong type or form at line 1 column 15".to_owned(),
-                "a value of the wrong type or form",
+                "a value has the wrong type or format at line 1 column 15".to_owned(),
+                "a value has the wrong type or format",
             ),
             (
                 &with_profile,
-                "`spec` has `engine.version`, which the profile fixes; it leaves open: name".to_owned(),
-                "line 8: `spec` has `engine.version`, which the profile fixes; it leaves open: name",
+                "`spec` sets `engine.version`, which the profile does not allow; a workspace can set only: name"
+                    .to_owned(),
+                "line 8: `spec` sets `engine.version`, which the profile does not allow; a workspace can set only: name",
             ),
         ] {
             assert_eq!(file.locate(&message), expected);

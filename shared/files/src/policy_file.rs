@@ -72,7 +72,7 @@ pub fn read_rules(paths: &[PathBuf]) -> Result<CustomRules, FileError> {
     for path in paths {
         let (name, text) = module(path, read_text(path, CUSTOM_RULES_LIMIT as u64 * 2)?)?;
         if modules.insert(name, text).is_some() {
-            return Err(FileError::invalid(path, "another file has the same name"));
+            return Err(FileError::invalid(path, "another Rego file has the same name; rename one of them"));
         }
     }
     let rules = CustomRules { modules };

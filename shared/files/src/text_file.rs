@@ -45,7 +45,7 @@ fn read_beginning(path: &Path, length: u64) -> Result<Vec<u8>, FileError> {
 }
 
 fn too_large(path: &Path, limit: u64) -> FileError {
-    FileError::invalid(path, format!("more than {limit} bytes"))
+    FileError::invalid(path, format!("the file has more than {limit} bytes"))
 }
 
 #[cfg(test)]
@@ -79,7 +79,10 @@ mod tests {
                 match read_text(file.path(), 100) {
                     Ok(text) => assert_eq!((text.len(), length), (100, 100), "{name}"),
                     Err(error) => {
-                        assert!(length > 100 && error.to_string().ends_with(": more than 100 bytes"), "{name}: {error}")
+                        assert!(
+                            length > 100 && error.to_string().ends_with(": the file has more than 100 bytes"),
+                            "{name}: {error}"
+                        )
                     }
                 }
             }

@@ -58,7 +58,7 @@ pub fn utf8(bytes: Vec<u8>) -> Result<String, YamlError> {
     String::from_utf8(bytes).map_err(|error| {
         let valid = error.as_bytes().iter().take(error.utf8_error().valid_up_to());
         let line = 1 + valid.filter(|byte| **byte == b'\n').count() as u64;
-        YamlError::new(Some(line), "this is not a text in UTF-8: save it as UTF-8")
+        YamlError::new(Some(line), "the file is not valid UTF-8: save it as UTF-8")
     })
 }
 
@@ -106,7 +106,8 @@ pub fn check_spaces(text: &str) -> Result<(), YamlError> {
         }
         let value = content.split_once(':').map_or("", |(_, value)| value);
         if [content, value].iter().any(|part| part.starts_with('\u{a0}')) {
-            let problem = "there is a no-break space, which copied text can contain; YAML does not read it as a space, so replace it";
+            let problem = "this line has a no-break space, probably from copied text; YAML does not read it as a space, so \
+                 replace it with one";
             return Err(YamlError::new(Some(number), problem));
         }
         let last = content.split(" #").next().and_then(|content| content.split_whitespace().next_back());
@@ -127,14 +128,18 @@ fn explained(text: &str, error: &serde_saphyr::Error) -> YamlError {
             let written = line.and_then(|line| text.lines().nth(line.saturating_sub(1) as usize)).unwrap_or_default();
             let begins_document = ["kind", "id"].contains(&key.as_str()) && written.starts_with(key);
             let next = if begins_document { "; separate documents with `---`" } else { "" };
-            format!("`{}` is there twice{next}", inert(key))
+            format!("the key `{}` appears twice{next}", inert(key))
         }
-        serde_saphyr::Error::MultipleDocuments { .. } => "a second document begins; remove the `---`".to_owned(),
+        serde_saphyr::Error::MultipleDocuments { .. } => {
+            "a second YAML document starts here, but only one is allowed; remove the `---`".to_owned()
+        }
         serde_saphyr::Error::UnknownAnchor { .. } => {
-            "`*` begins an alias without an anchor; write a pattern in quotes".to_owned()
+            "YAML reads a leading `*` as an alias; put the pattern in quotes".to_owned()
         }
         // Such as the digest `4512e789`.
-        serde_saphyr::Error::NonFiniteFloat { value, .. } => format!("write `{}` in quotes", inert(value)),
+        serde_saphyr::Error::NonFiniteFloat { value, .. } => {
+            format!("YAML reads this value as an invalid number; write `{}` in quotes", inert(value))
+        }
         serde_saphyr::Error::Budget { breach: BudgetBreach::Documents { .. }, .. } => {
             format!("more than {MOST_DOCUMENTS} documents: split the file")
         }
@@ -221,7 +226,7 @@ impl<'de> Deserialize<'de> for Node {
 }
 
 fn number<E: serde::de::Error>(text: &str) -> Result<Node, E> {
-    let number: Number = text.parse().map_err(|_| E::custom("this number is not possible in JSON"))?;
+    let number: Number = text.parse().map_err(|_| E::custom("this number cannot be represented in JSON"))?;
     Ok(Node::Scalar(Value::Number(number)))
 }
 
@@ -240,7 +245,10 @@ impl Written {
     pub fn require_exact_numbers<'v>(&self, value_at: impl Fn(&str) -> Option<&'v Value>) -> Result<(), YamlError> {
         for (pointer, text) in &self.texts {
             if value_at(pointer).and_then(Value::as_number).is_some_and(|number| number.as_str() != text) {
-                let problem = format!("write `{}` in quotes, because a number does not keep this form", inert(text));
+                let problem = format!(
+                    "write `{}` in quotes, because YAML would read it as a number and change its form",
+                    inert(text)
+                );
                 return Err(YamlError::new(self.lines.get(pointer).copied(), problem));
             }
         }
@@ -416,13 +424,13 @@ mod tests {
     #[test]
     fn errors_have_a_line() {
         for (text, line, part) in [
-            ("a: 1\nb: 2\na: 3\n", 3, "`a` is there twice"),
-            ("id: a\nspec:\n  id: b\n  id: c\n", 4, "`id` is there twice"),
-            ("kind: a\nid: b\nkind: a\nid: c\n", 3, "`kind` is there twice; separate documents with `---`"),
+            ("a: 1\nb: 2\na: 3\n", 3, "the key `a` appears twice"),
+            ("id: a\nspec:\n  id: b\n  id: c\n", 4, "the key `id` appears twice"),
+            ("kind: a\nid: b\nkind: a\nid: c\n", 3, "the key `kind` appears twice; separate documents with `---`"),
             ("a: 1\nb: 4512e789\n", 2, "write `4512e789` in quotes"),
             (&"1\n---\n".repeat(100_001), 200_000, "more than 100000 documents: split the file"),
             ("a: 1\nb: [2\n", 2, "unclosed bracket '['"),
-            ("a:\n- *_bucket\n", 2, "write a pattern in quotes"),
+            ("a:\n- *_bucket\n", 2, "put the pattern in quotes"),
             ("a: &x [*x]\n", 1, ""),
         ] {
             let error = read(text).unwrap_err();

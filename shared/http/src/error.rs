@@ -70,7 +70,7 @@ impl From<Error> for SendError {
             }
             Error::Protocol(_) => "the connection was closed during the response".to_owned(),
             // The message does not quote the address, because a presigned address is a credential.
-            Error::BadUri(_) => "the address is invalid".to_owned(),
+            Error::BadUri(_) => "the URL is invalid".to_owned(),
             Error::BodyExceedsLimit(limit) => format!("the response has more than {limit} bytes"),
             other => other.to_string(),
         };

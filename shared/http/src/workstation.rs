@@ -35,7 +35,7 @@ impl WorkstationClient {
     pub fn send(&self, head: Builder, body: impl AsSendBody, within: Duration) -> Result<Response, SendError> {
         let request = head.body(body).map_err(|error| SendError::unsent(SendErrorKind::InvalidRequest, error))?;
         if !is_protected(request.uri()) {
-            return Err(SendError::unsent(SendErrorKind::Forbidden, "the address is not protected by TLS"));
+            return Err(SendError::unsent(SendErrorKind::Forbidden, "the URL does not use HTTPS"));
         }
         self.send_to_any(request, None, within)
     }
@@ -82,7 +82,7 @@ fn root_certificates() -> Result<RootCerts, String> {
         let named = load_certs_from_paths(Some(Path::new(&file)), None).certs;
         if named.is_empty() {
             return Err(format!(
-                "AWS_CA_BUNDLE names `{}`, which is not a readable PEM file with certificates",
+                "AWS_CA_BUNDLE is set to `{}`, which is not a readable PEM file with certificates",
                 file.display()
             ));
         }
@@ -95,8 +95,8 @@ fn explain(error: SendError) -> SendError {
     if !error.detail.contains("UnknownIssuer") {
         return error;
     }
-    let detail = "the server's certificate is from an unknown authority (behind a proxy that inspects TLS, add its authority to the \
-        system, or name its PEM file in AWS_CA_BUNDLE)";
+    let detail = "the server's certificate is from an unknown authority (behind a proxy that inspects TLS, add the proxy's \
+         certificate authority to the system, or set AWS_CA_BUNDLE to its PEM file)";
     SendError::unsent(SendErrorKind::Forbidden, detail)
 }
 

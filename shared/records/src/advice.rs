@@ -56,23 +56,23 @@ pub enum StepKind {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "api.NextStep")]
 pub struct NextStep {
-    /// What it does.
+    /// The kind of step.
     pub action: StepKind,
     /// The workspace.
     pub workspace: WorkspaceId,
     /// The run, if the step is about one.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub run: Option<RunId>,
-    /// The pull request that gets the comment.
+    /// The pull request on which to comment.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub pull_request: Option<PullRequestId>,
-    /// The command for a shell or for the comment. A person replaces `TEXT` and `FOLDER` in it.
+    /// The shell command or pull request comment. `TEXT` and `FOLDER` are placeholders to fill in.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub command: Option<String>,
-    /// Who has to take the step, in words, if the reader may be unable to.
+    /// Who has to take the step, if the caller might not be allowed to.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub by: Option<String>,
-    /// Whether it continues the step before it. Otherwise it is an alternative.
+    /// Whether this step follows the previous step. If `false`, it is an alternative to the previous step.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub follows: bool,
 }

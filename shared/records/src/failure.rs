@@ -8,98 +8,118 @@ use schemars::JsonSchema;
 pub const TASK_STOPPED: &str = "the task was stopped";
 
 coded_enum! {
-    /// Why a run failed. The record, the API and notifications contain the code (`R2`, `R52`).
+    /// Why a run failed. The run's record, the API and notifications contain the code.
     #[derive(JsonSchema)]
     #[schemars(rename = "common.v1.failure_reason")]
     pub enum FailureReason => &'static str {
-        /// The bundle is missing, or its bytes do not match its digest (`R4`).
+        /// The uploaded configuration is missing, or does not match its digest.
         BundleInvalid = "bundle-invalid" => "propose again, because the upload was incomplete or was altered",
-        /// The bundle was refused while it was unpacked or checked: an invalid path, a link, its size, or a forbidden file.
+        /// The runner refused the uploaded configuration, because of an invalid path, a link, its size, or a forbidden
+        /// file.
         BundleRefused = "bundle-refused" => "fix the reported problem in the directory, then propose again",
-        /// The dependency lock file is missing or incomplete, or differs from that of the plan (`R11`).
+        /// `.terraform.lock.hcl` is missing or incomplete, or differs from the lock file that the plan was made with.
         LockFileInvalid = "lock-file-invalid" => "run the command in the error message, then commit the lock file",
-        /// The bundle does not contain the source of a module.
-        ModuleNotCaptured = "module-not-captured" => "propose with the CLI, which captures remote modules",
-        /// The runner does not have the pinned version of the engine (`R10`).
-        EngineVersionMismatch = "engine-version-mismatch" => "set the workspace's engine version to one that the runner has",
-        /// The configuration initialises another backend than the workspace's.
+        /// The uploaded configuration does not contain the source of a module that it calls.
+        ModuleNotCaptured = "module-not-captured" => "propose with the CLI, which includes remote modules in the upload",
+        /// The runner does not have the OpenTofu or Terraform version that the workspace specifies.
+        EngineVersionMismatch = "engine-version-mismatch" => "set the workspace's `engine.version` to a version that the runner image has",
+        /// The configuration initializes a different backend from the workspace's.
         BackendMismatch = "backend-mismatch" => "remove the backend override from the configuration",
-        /// The runner has another identity than its order names (`R16`).
+        /// The runner task was started with a different IAM identity from the workspace's role for that phase.
         IdentityMismatch = "identity-mismatch" => "check the workspace's roles, and whether a task was started by hand",
-        /// The work order is missing, expired, meant for another task, or not signed with a known key.
+        /// The runner's instructions (its work order) are missing, expired, meant for another task, or not signed with
+        /// a known key.
         OrderInvalid = "order-invalid" => "propose again; if it recurs, compare the runner's verification key with the signing key of the control plane",
-        /// The work order was signed with a key of plangate that has been retired since.
+        /// The runner's instructions (its work order) were signed with a key that has since been retired.
         OrderKeyRetired = "order-key-retired" => "propose again, because the signing key for work orders was rotated",
-        /// The workspace's role cannot read a secret parameter (`R21`), or gets no identity token.
+        /// The workspace's role cannot read a secret from Parameter Store, or cannot get an OIDC identity token.
         SecretUnavailable = "secret-unavailable" => "update the workspace's roles with `plangate-install`, and check that the parameter exists",
-        /// The workspace's role cannot assume the role of the same phase in the target account (`R16`).
-        EstateUnavailable = "estate-unavailable" => "check `estate` and `aws_roles` in the workspace document, run `plangate-install`, and let each role trust the workspace, as infra/estate.yaml does",
-        /// `init` failed.
-        InitFailed = "init-failed" => "read the plan log",
-        /// The engine failed to plan, or the plan document reports an error.
-        PlanErrored = "plan-errored" => "read the plan log",
-        /// The plan phase exceeded its time limit.
-        PlanTimedOut = "plan-timed-out" => "make the plan smaller, or set a higher `plan_minutes` in the workspace document",
-        /// The state changed while the plan was made.
+        /// The workspace's plan or apply role cannot assume the corresponding role in the target account.
+        EstateUnavailable = "estate-unavailable" =>
+            "check `estate` and `aws_roles` in the workspace settings, run `plangate-install`, and make each target \
+             role trust the workspace's role, as infra/estate.yaml does",
+        /// `tofu init` or `terraform init` failed.
+        InitFailed = "init-failed" =>
+            "read the plan log. If the error is in the configuration, fix it and propose the corrected files. Retry \
+             with the same files only if the cause was temporary or has been fixed elsewhere",
+        /// `tofu plan` or `terraform plan` failed, or the plan JSON reports an error.
+        PlanErrored = "plan-errored" =>
+            "read the plan log. If the error is in the configuration, fix it and propose the corrected files. Retry \
+             with the same files only if the cause was temporary or has been fixed elsewhere",
+        /// The plan exceeded its time limit.
+        PlanTimedOut = "plan-timed-out" => "make the plan smaller, or raise `plan_minutes` in the workspace settings",
+        /// The state changed while the plan was running.
         StateMovedDuringPlan = "state-moved-during-plan" => "propose again when nothing else is writing to this state",
         /// The configuration reads outputs that another workspace has not published.
         OutputsUnavailable = "outputs-unavailable" => "fix the output name or apply the other workspace, then propose again",
-        /// The configuration uses an output that is withheld, or of a workspace that it may not read.
-        OutputWithheld = "output-withheld" => "see the error message; the other workspace must list this one as a reader, and secrets belong in Parameter Store",
-        /// The outputs of another workspace differ from those that the plan got, or an apply is changing them.
+        /// The configuration uses another workspace's output that is not shared (for example, a sensitive output), or
+        /// reads a workspace that it is not allowed to read.
+        OutputWithheld = "output-withheld" =>
+            "see the error message; the other workspace must list this workspace in `output_readers`, and secrets \
+             must be passed through Parameter Store",
+        /// Another workspace's outputs have changed since the plan read them, or an apply is changing them now.
         OutputsChanged = "outputs-changed" => "see the error message, and propose again when the other workspace has published its outputs",
-        /// A run that had to be applied before this one has ended otherwise.
+        /// A run in an upstream workspace had to be applied before this run, and it was not.
         EarlierRunFailed = "earlier-run-failed" => "apply the change in the upstream workspace first",
-        /// The plan task ended without a receipt.
+        /// The plan task stopped without reporting a result.
         PlanTaskFailed = "plan-task-failed" => "read the plan log; propose again",
-        /// The receipt is invalid.
+        /// The runner's report of a plan or apply (its receipt) is invalid.
         ReceiptInvalid = "receipt-invalid" => "report this to your plangate operators: the receipt is not from the runner, or the runner and control plane versions differ",
-        /// The plan document cannot be read.
-        PlanUnparseable = "plan-unparseable" => "report this to your plangate operators: the engine wrote unreadable plan JSON",
-        /// The format of the plan document is not supported.
-        PlanFormatUnsupported = "plan-format-unsupported" => "use an engine version whose plan format is 1.x",
-        /// The plan document and the exit code contradict each other.
+        /// plangate cannot parse the plan JSON.
+        PlanUnparseable = "plan-unparseable" => "report this to your plangate operators: OpenTofu/Terraform wrote unreadable plan JSON",
+        /// plangate does not support the `format_version` of the plan JSON.
+        PlanFormatUnsupported = "plan-format-unsupported" => "use an OpenTofu or Terraform version whose plan JSON has format 1.x",
+        /// The plan JSON contradicts the exit code of `plan`.
         PlanInconsistent = "plan-inconsistent" => "report this to your plangate operators: the plan JSON does not belong to this plan",
-        /// A stored object differs from the recorded one.
-        ObjectReplaced = "object-replaced" => "find out which identity wrote to the bucket, and propose again",
-        /// The state has changed since the plan was made (`R12`).
+        /// One of the run's files in S3 differs from the version that plangate recorded.
+        ObjectReplaced = "object-replaced" => "find out which identity wrote to the run's files in S3, and propose again",
+        /// The state has changed since the plan was made.
         StateIdentityMismatch = "state-identity-mismatch" => "propose again: the state has changed since this plan was made",
-        /// The state has no lock, or another one than the run was to remove.
-        StateLockChanged = "state-lock-changed" => "nothing was removed; if the state is locked again, find out whether its new holder is still running",
-        /// The projection of the artifact at apply differs from the approved one.
+        /// The state lock that the run was to remove is gone, or a different lock has replaced it.
+        StateLockChanged = "state-lock-changed" =>
+            "no lock was removed; if the state is locked again, find out whether the process that holds the new lock \
+             is still running",
+        /// Before applying, the runner redacted the plan file again, and the result differs from the plan that was
+        /// approved.
         ProjectionMismatch = "projection-mismatch" => "find out which identity replaced the plan JSON, and propose again",
-        /// The plan expired after it was approved (`R13`).
+        /// The plan was approved, but expired before the apply started.
         PlanExpired = "plan-expired" => "propose again",
-        /// An approver has lost the right to approve, the identity, or the required group.
+        /// Before the apply started, an approver lost the `approve` permission, the identity that they approved with,
+        /// or membership in a required group.
         ApprovalsLapsed = "approvals-lapsed" => "propose again, and ask the approvers that `plangate show` lists",
-        /// Too few people may approve the run.
-        NoApprover = "no-approver" => "let another person propose, or ask an administrator to change the grants, the group or the signers; then propose again",
-        /// The plan destroys every resource, and its proposer lacks the right `destroy`.
+        /// Too few people are allowed to approve the run.
+        NoApprover = "no-approver" =>
+            "have someone else propose the run, or ask an administrator to change the grants, the required group or \
+             the list of signers; then propose again",
+        /// The plan destroys every resource, and its proposer does not have the `destroy` permission.
         DestroyNotPermitted = "destroy-not-permitted" => "check that this is the right directory; if so, someone with the `destroy` permission must propose it",
-        /// An entry of the policy's `forbid` matches the plan. No approval overrides it.
+        /// The plan matches a `forbid` entry in the policy. No approval can override that.
         PolicyForbidden = "policy-forbidden" => "change the configuration, or ask the policy's owner to change the rule",
-        /// A pull request was applied in the workspace, and is not merged yet.
+        /// The workspace is reserved for a pull request that was applied but is not merged yet.
         WorkspaceReserved = "workspace-reserved" => "merge that pull request or comment `/plangate unlock` on it, then propose again",
-        /// The workspace's list of approvers is invalid or cannot be read.
+        /// The workspace's list of people who can sign approvals is invalid or cannot be read.
         ApproversInvalid = "approvers-invalid" => "run `plangate approvers show`, and fix the version of the approver list named in the error; if Parameter Store did not respond, propose again",
-        /// The workspace requires signed approvals. The run has too few of them, or its plan file was not made from the signed
-        /// configuration.
+        /// The workspace requires signed approvals, and the run has too few, or its plan file was not made from the
+        /// configuration that was signed.
         ApprovalNotSigned = "approval-not-signed" => "propose again, and approve with `plangate approve`, which signs with your SSH key",
-        /// The kind of the run does not allow an apply (`R7`).
-        KindMismatch = "kind-mismatch" => "find out which identity changed the record",
-        /// The run does not hold the lock of its workspace, or holds it with another fence (`R3`).
+        /// An apply was about to start for a run that is recorded as plan-only.
+        KindMismatch = "kind-mismatch" => "find out which identity changed the run's record in DynamoDB",
+        /// The run no longer holds its workspace's lock, or the lock has been granted again since the run took it.
         LockLost = "lock-lost" => "propose again",
-        /// Another process holds the claim, so it has applied this plan or will apply it, or has excluded an apply.
-        ClaimTaken = "claim-taken" => "check the other task of this run",
-        /// The engine started to apply the plan and failed.
+        /// A plan can be applied only once, and another process has already claimed this apply: another task, or
+        /// plangate itself to prevent the apply.
+        ClaimTaken = "claim-taken" => "check whether another task of this run has applied the plan",
+        /// `tofu apply` or `terraform apply` started and failed.
         ApplyErrored = "apply-errored" => "read the apply log, and propose the remaining changes or the previous configuration; the plan may be partially applied",
-        /// The apply task ended before it took the claim, so nothing was applied.
+        /// The apply task stopped before it started applying, so nothing was changed.
         ApplyNotStarted = "apply-not-started" => "read the apply log, and propose again; nothing was changed",
-        /// The apply task took the claim and left no result, so it is unknown what was applied.
-        ApplyOutcomeUnknown = "apply-outcome-unknown" => "the workspace is quarantined; `plangate workspace get` shows the evidence, and the steps that lift the quarantine",
-        /// The execution of the run was stopped from outside.
+        /// The apply task was cleared to apply and then reported no result, so it is unknown what was applied.
+        ApplyOutcomeUnknown = "apply-outcome-unknown" =>
+            "the workspace is quarantined, which blocks further applies; `plangate workspace get` shows the evidence, \
+             and the steps that lift the quarantine",
+        /// The run's Step Functions execution was stopped outside plangate.
         ExecutionAborted = "execution-aborted" => "propose again",
-        /// The control plane failed.
+        /// plangate had an internal error.
         GateError = "gate-error" => "report the run ID to your plangate operators, who can find it in the function's log",
     }
 }

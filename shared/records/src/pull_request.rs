@@ -68,13 +68,13 @@ mod tests {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(tag = "state", rename_all = "kebab-case", deny_unknown_fields)]
 pub enum Unapplied {
-    /// Its run has not ended.
+    /// The pull request's run has not finished.
     InProgress {},
-    /// `/plangate apply` proposes it.
+    /// The pull request can be applied with `/plangate apply`.
     Ready {
-        /// Whether another workspace has to apply it first.
+        /// Whether another workspace has to apply the pull request first.
         is_later: bool,
-        /// The only person who could approve it, if there is just one.
+        /// The only person who could approve the run, if there is just one.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         last_approver: Option<plangate_base::ids::Person>,
     },
@@ -83,8 +83,8 @@ pub enum Unapplied {
         /// The number of that pull request.
         number: u64,
     },
-    /// It misses a review or a check. The apply of a later merge includes it.
+    /// A required review or check is missing. The apply of a later merge includes the pull request.
     MissesRequirement {},
-    /// Something else is in the way, such as a reservation. Its comment has the reason.
+    /// Something else blocks the apply, such as a reservation. plangate's pull request comment gives the reason.
     HeldBack {},
 }

@@ -25,11 +25,11 @@ pub const LONGEST_PROVIDER_MESSAGE: usize = 600;
 const LONGEST_NAME: usize = 256;
 
 coded_enum! {
-    /// Why an eligible run still needs a person's decision. The codes are stable.
+    /// Why a run without findings still requires manual approval. The codes are stable.
     #[derive(JsonSchema)]
     #[schemars(rename = "common.v1.review_cause")]
     pub enum Cause {
-        /// The workspace always requires manual approval.
+        /// The workspace has no automated reviewer, so every run requires manual approval.
         AlwaysEscalate = "always-escalate",
         /// The automated reviewer asked for manual approval.
         Escalated = "escalated",
@@ -43,9 +43,10 @@ coded_enum! {
         RequestRefused = "request-refused",
         /// The model's API key cannot be read, or is not valid.
         KeyUnavailable = "key-unavailable",
-        /// The review would need, or has used, more tokens than its budget.
+        /// The automated review would need, or has used, more tokens than `reviewer.budgets.tokens` allows.
         TokenBudget = "token-budget",
-        /// The prompt needs a random delimiter that does not occur in the plan, and none could be made.
+        /// The automated review was skipped, because plangate could not generate a random prompt delimiter that does
+        /// not occur in the plan.
         BoundaryInContent = "boundary-in-content",
         /// The redacted plan is not valid text, so it was not sent to the model.
         SubmissionMalformed = "submission-malformed",
@@ -65,23 +66,24 @@ coded_enum! {
         OtherCall = "other-call",
         /// The model wrote text in addition to its verdict.
         TextBesideCall = "text-beside-call",
-        /// The verdict has an unknown decision, an unknown field or a missing field.
+        /// The automated reviewer's verdict has an unknown decision, an unknown field or a missing field.
         VerdictMalformed = "verdict-malformed",
-        /// A text or a list in the verdict exceeds its limit.
+        /// A string or a list in the automated reviewer's verdict is too long.
         VerdictTooLong = "verdict-too-long",
-        /// The verdict names a resource that is not in the redacted plan.
+        /// The automated reviewer's verdict refers to a resource that is not in the redacted plan.
         VerdictUnknownAddress = "verdict-unknown-address",
-        /// The verdict approves the plan but reports a critical finding.
+        /// The automated reviewer's verdict approves the plan but reports a critical finding.
         VerdictContradictory = "verdict-contradictory",
-        /// The workspace's review function cannot be called.
+        /// The Lambda function that runs this workspace's automated reviewer cannot be invoked.
         FunctionUnavailable = "function-unavailable",
-        /// The workspace's review function failed.
+        /// The Lambda function that runs this workspace's automated reviewer failed.
         FunctionFailed = "function-failed",
-        /// The workspace's review function returned an invalid response.
+        /// The Lambda function that runs this workspace's automated reviewer returned an invalid response.
         FunctionMalformed = "function-malformed",
-        /// The workspace's review function belongs to another release, and uses a different prompt.
+        /// The Lambda function that runs this workspace's automated reviewer is from another plangate release, and uses
+        /// a different prompt.
         PromptDiffers = "prompt-differs",
-        /// The workspace's review function reviewed a different redacted plan.
+        /// The Lambda function that runs this workspace's automated reviewer reviewed a different redacted plan.
         ProjectionDiffers = "projection-differs",
         /// The automated reviewer had no objection, but a freeze blocks all approvals until it is lifted.
         Frozen = "frozen",
@@ -94,13 +96,15 @@ coded_enum! {
         /// The automated reviewer had no objection, but today's (UTC) auto-approval budget is used up: the workspace's, or the
         /// installation's `AutomaticApprovalsPerDay`.
         BudgetUsed = "budget-used",
-        /// The review was interrupted after the request was sent, and plangate does not send it twice.
+        /// The automated review was interrupted after the request was sent to the model, and plangate does not send it
+        /// twice.
         Interrupted = "interrupted",
         /// The automated reviewer's rules could not be evaluated.
         RulesFailed = "rules-failed",
         /// plangate is not allowed to connect to the model's URL.
         AddressForbidden = "address-forbidden",
-        /// The server's token count is missing, or shows that the prompt was truncated.
+        /// The model may not have read the whole plan: the server's token count is missing, or shows that the prompt
+        /// was truncated.
         PromptCut = "prompt-cut",
     }
 }
@@ -140,9 +144,9 @@ impl From<&VerdictError> for Cause {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ModelRecord {
-    /// The name in the workspace's configuration.
+    /// The model id in the workspace settings.
     pub requested: String,
-    /// The name in the answer, if there is one.
+    /// The model id in the response, if there is one.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub answered: Option<String>,
 }
@@ -156,7 +160,7 @@ impl ModelRecord {
     }
 }
 
-/// The fixed prompt.
+/// The built-in prompt that the model received.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct PromptRecord {
@@ -191,34 +195,34 @@ impl Tokens {
     }
 }
 
-/// The result of a review (`R42`).
+/// The result of an automated review.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "run.v1.review")]
 pub struct ReviewRecord {
-    /// The name of the binding.
+    /// The kind of automated reviewer (`reviewer.binding`).
     pub binding: String,
     /// The verdict. Every error counts as `escalate`.
     pub decision: Judgement,
-    /// Why a person is asked, if this is the case.
+    /// Why the run requires manual approval, if it does.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub cause: Option<Cause>,
-    /// What the model's provider said instead of an answer, escaped. Written only in record format 2.
+    /// The error message from the model's provider, escaped. Absent before record format 2.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(length(max = LONGEST_PROVIDER_MESSAGE))]
     pub provider_message: Option<String>,
-    /// The digest of the exact projection bytes that the reviewer got.
+    /// The digest of the exact redacted plan bytes that the automated reviewer got.
     pub projection: Digest,
-    /// The digest of the workspace's instructions to the reviewer.
+    /// The digest of the workspace's instructions to the automated reviewer.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub policy: Option<Digest>,
-    /// The digest of the rules, if they are the reviewer.
+    /// The digest of the Rego rules, if the automated reviewer is `rules`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub rules: Option<Digest>,
-    /// The model, if the binding has one.
+    /// The model, if the automated reviewer uses one.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub model: Option<ModelRecord>,
-    /// The fixed prompt.
+    /// The built-in prompt that the model received.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub prompt: Option<PromptRecord>,
     /// The number of requests.
@@ -230,11 +234,11 @@ pub struct ReviewRecord {
     /// The duration in milliseconds.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub milliseconds: Option<u64>,
-    /// The reviewer's reasons, escaped. They are advice.
+    /// The automated reviewer's reasoning, escaped. It is advisory.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(length(max = LONGEST_REASONING))]
     pub reasoning: Option<String>,
-    /// The reviewer's findings, escaped, as many as fit. They are advice.
+    /// The automated reviewer's findings, escaped, as many as fit in the record. They are advisory.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[schemars(length(max = verdict::MOST_FINDINGS))]
     pub findings: Vec<Remark>,

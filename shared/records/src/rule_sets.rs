@@ -8,7 +8,7 @@ use plangate_guardrails::policy::CustomRules;
 use schemars::JsonSchema;
 
 coded_enum! {
-    /// A rule set. See docs/guides/reviewer.md#rule-sets.
+    /// A built-in rule set for the automated reviewer. See docs/guides/reviewer.md#rule-sets.
     #[derive(JsonSchema)]
     #[schemars(inline)]
     pub enum NamedSet {

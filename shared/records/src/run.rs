@@ -53,7 +53,7 @@ use crate::run::provenance::Provenance;
 use crate::run::state_tracker::{ExternalChange, ObservedState, StateComparison};
 use crate::state::StateIdentity;
 
-/// The origin of a run.
+/// What proposed a run: a person, a CI pipeline, the drift schedule, or the search for a variant.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 #[schemars(rename = "common.v1.origin")]
@@ -76,14 +76,14 @@ pub enum Origin {
 pub enum Actor {
     /// A person or a bot.
     Person {
-        /// The name in configuration (`R50`).
+        /// The name in the actor's principal.
         person: Person,
         /// The IAM identity of the request.
         arn: String,
     },
     /// A person who acted in Slack.
     Slack {
-        /// The name in configuration (`R50`).
+        /// The name in the actor's principal.
         person: Person,
         /// The id of the Slack user's team.
         team: String,
@@ -92,16 +92,16 @@ pub enum Actor {
     },
     /// A person who acted in a pull request.
     Forge {
-        /// The name in configuration (`R50`).
+        /// The name in the actor's principal.
         person: Person,
-        /// The host of the forge, such as `github.com`.
+        /// The GitHub or GitLab host, such as `github.com`.
         host: String,
-        /// The number of the person's account there.
+        /// The numeric id of the person's account on that host.
         user: u64,
     },
     /// A person who signed in to the console with OpenID Connect.
     Oidc {
-        /// The name in configuration (`R50`).
+        /// The name in the actor's principal.
         person: Person,
         /// The provider.
         issuer: String,
@@ -113,8 +113,8 @@ pub enum Actor {
         /// The name of the function.
         function: String,
     },
-    /// Automatic approval: the run was eligible, the reviewer approved it, and the workspace allows approval without a
-    /// person (`R34`).
+    /// Auto-approval: the plan had no findings, the automated reviewer accepted it, and the workspace has auto-approval
+    /// turned on.
     #[serde(deserialize_with = "untrusted::no_fields")]
     Automatic,
 }
@@ -163,15 +163,15 @@ impl Actor {
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "common.v1.proposer")]
 pub struct Proposer {
-    /// The person or bot that proposed the run (`R5`).
+    /// The person or bot that proposed the run.
     pub person: Person,
-    /// The IAM identity that the request had, or `NUMBER@HOST` for an account of GitHub or GitLab.
+    /// The IAM identity of the request, or `NUMBER@HOST` for a GitHub or GitLab account.
     pub arn: String,
     /// The person on whose behalf a bot proposed the run. This is the bot's claim, not a verified identity.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub on_behalf_of: Option<Person>,
-    /// Whether one of the people behind the run has no principal: the one in `on_behalf_of`, or without it the author of the pull
-    /// request or who merged it. So nobody can tell whether the approver is that person.
+    /// Whether one of the people behind the run has no principal: the person in `on_behalf_of`, or otherwise the person
+    /// who wrote or merged the pull request. plangate then cannot tell whether the approver is that person.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     #[schemars(extend("const" = true))]
     pub unknown_person: bool,
@@ -194,9 +194,9 @@ impl std::fmt::Display for Proposer {
             write!(f, ", with a change by {}", others.join(" and "))?;
         }
         if self.has_unknown_author() {
-            f.write_str(", with a change by somebody who has no principal, so two people must approve")?;
+            f.write_str(", with a change by someone unknown to plangate (no principal), so two people must approve")?;
         } else if self.unknown_person {
-            f.write_str(", a name that no principal has, so the approver may be the same person")?;
+            f.write_str(", who is unknown to plangate (no principal), so the approver may be the same person")?;
         }
         Ok(())
     }
@@ -255,16 +255,16 @@ impl Proposer {
     }
 }
 
-/// The configuration of the workspace when the plan began. Both phases use it (`R10`).
+/// The workspace settings at the time the plan started. The plan and the apply both use them.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "run.v1.pinned")]
 pub struct PinnedWorkspace {
-    /// The etag of the workspace document.
+    /// The etag of the workspace settings.
     pub etag: String,
-    /// The spec.
+    /// The workspace settings.
     pub spec: WorkspaceSpec,
-    /// The digest of the guardrail policy, which is also the key under which the policy is stored (`R33`).
+    /// The digest of the policy, which is also the key under which the policy is stored.
     pub policy: Digest,
 }
 
@@ -275,28 +275,28 @@ pub struct PinnedWorkspace {
 pub struct PlanRecord {
     /// The digest of the receipt's bytes.
     pub receipt: Digest,
-    /// The identity of the runner (`R5`, `R16`).
+    /// The identity of the runner.
     pub caller: String,
-    /// The identity of the engine in the target account, if that is another account.
+    /// The identity that OpenTofu or Terraform used in the target account, if that is another account.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub estate_caller: Option<String>,
-    /// The engine.
+    /// The OpenTofu or Terraform version that ran.
     pub engine: Engine,
-    /// The dependency lock file (`R11`).
+    /// The dependency lock file.
     pub lock_file: LockFile,
-    /// The exit code of the engine.
+    /// The exit code of OpenTofu or Terraform.
     pub exit_code: PlanExit,
-    /// The plan artifact (`R8`).
+    /// The plan file.
     pub artifact: StoredObject,
-    /// The plan document.
+    /// The plan JSON.
     pub document: StoredObject,
-    /// The document's `format_version`.
+    /// The `format_version` of the plan JSON.
     pub plan_format: String,
-    /// The identity of the state that the plan read (`R12`).
+    /// The identity of the state that the plan read.
     pub state: StateIdentity,
-    /// Observations about the lock of the state.
+    /// What the runner observed about the state lock.
     pub state_lock: StateLockEvidence,
-    /// Whether the engine ran as another user than the runner.
+    /// Whether OpenTofu or Terraform ran as a different user from the runner.
     pub isolation: Isolation,
     /// The log, if the runner stored it.
     #[serde(skip_serializing_if = "Option::is_none", default)]
@@ -309,14 +309,15 @@ pub struct PlanRecord {
     pub reads: Vec<OutputsRead>,
     /// The time at which the receipt was accepted.
     pub received_at: Timestamp,
-    /// The time at which the plan expires (`R13`).
+    /// The time at which the plan expires.
     pub expires_at: Timestamp,
-    /// The type of the data source with whose token the plan expires, if that is earlier than the workspace allows.
+    /// The type of the data source whose short-lived token makes the plan expire earlier than the workspace settings
+    /// would.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub expires_with: Option<String>,
 }
 
-/// What is known of a plan phase that failed, from its receipt (`R5`).
+/// What is known of a plan phase that failed, from its receipt.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "common.v1.failed_plan")]
@@ -325,7 +326,8 @@ pub struct FailedPlan {
     pub receipt: Digest,
     /// The identity of the runner.
     pub caller: String,
-    /// The identity of the engine in the target account, if that is another account and the engine had one.
+    /// The identity that OpenTofu or Terraform used in the target account, if that is another account and the role was
+    /// assumed.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub estate_caller: Option<String>,
     /// The dependency lock file, if the runner had read it.
@@ -336,7 +338,7 @@ pub struct FailedPlan {
     pub log: Option<StoredObject>,
 }
 
-/// The two possible decisions.
+/// An approval or a rejection.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 #[schemars(rename = "common.v1.choice")]
@@ -347,7 +349,7 @@ pub enum Choice {
     Reject,
 }
 
-/// The surface on which a decision was made.
+/// Where the decision was made.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 #[schemars(rename = "common.v1.surface")]
@@ -365,18 +367,18 @@ pub enum Surface {
     Automatic,
 }
 
-/// The decision about a run. There is at most one (`R46`).
+/// The approval or rejection that decided a run. A run has at most one.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "run.v1.decision")]
 pub struct DecisionRecord {
     /// The decision.
     pub choice: Choice,
-    /// The actor (`R45`).
+    /// The actor.
     pub by: Actor,
-    /// The surface.
+    /// Where the decision was made.
     pub surface: Surface,
-    /// The digest of the projection that was approved or rejected.
+    /// The digest of the redacted plan that was approved or rejected.
     pub projection: Digest,
     /// The reason, in the person's words.
     #[serde(skip_serializing_if = "Option::is_none", default)]
@@ -390,14 +392,14 @@ pub struct DecisionRecord {
     pub at: Timestamp,
 }
 
-/// An approval that was not the decision, because the policy asks for further people.
+/// An approval that did not decide the run, because more approvals were required.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "run.v1.agreement")]
 pub struct Agreement {
     /// The approval.
     pub decision: DecisionRecord,
-    /// The groups of the person that the policy asks for. They are determined again with each approval.
+    /// The required groups that the approver belongs to. They are determined again with each approval.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub groups: Vec<DocumentId>,
 }
@@ -407,17 +409,17 @@ pub struct Agreement {
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "run.v1.apply")]
 pub struct ApplyRecord {
-    /// The digest of the order's bytes.
+    /// The digest of the work order's bytes.
     pub order: Digest,
-    /// The time of the order.
+    /// The time at which the work order was written.
     pub ordered_at: Timestamp,
-    /// The identity of the runner (`R5`, `R16`).
+    /// The identity of the runner.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub caller: Option<String>,
-    /// The identity of the engine in the target account, if that is another account.
+    /// The identity that OpenTofu or Terraform used in the target account, if that is another account.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub estate_caller: Option<String>,
-    /// The exit code of the engine.
+    /// The exit code of OpenTofu or Terraform.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub exit_code: Option<i32>,
     /// The state before the apply.
@@ -426,10 +428,10 @@ pub struct ApplyRecord {
     /// The state after the apply.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub state_after: Option<StateIdentity>,
-    /// The stored copy of a state that the engine could not save.
+    /// The stored copy of a state that OpenTofu or Terraform could not save.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub errored_state: Option<StoredObject>,
-    /// Observations about the lock of the state.
+    /// What the runner observed about the state lock.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub state_lock: Option<StateLockEvidence>,
     /// The log, if the runner stored it.
@@ -458,17 +460,17 @@ schema_tag!(pub RunSchema = "plangate.run.v1");
 pub struct Run {
     /// Always `plangate.run.v1`.
     pub schema: RunSchema,
-    /// The id, which is also the name of the execution.
+    /// The run's id, which is also the name of its Step Functions execution.
     pub id: RunId,
     /// The workspace.
     pub workspace: WorkspaceId,
-    /// Whether the run may be applied (`R7`).
+    /// Whether the run can be applied.
     pub kind: Kind,
     /// The status.
     pub status: Status,
     /// The proposer.
     pub proposer: Proposer,
-    /// The origin.
+    /// What proposed the run.
     pub origin: Origin,
     /// The run from which this one was derived.
     #[serde(skip_serializing_if = "Option::is_none", default)]
@@ -489,47 +491,48 @@ pub struct Run {
     pub proposed_at: Timestamp,
     /// The time of the last change to this record.
     pub updated_at: Timestamp,
-    /// The configuration bundle (`R4`, `R5`).
+    /// The configuration bundle.
     pub bundle: StoredObject,
-    /// The fence of the workspace's lock while the run holds it. 0 before that, and always for a plan-only run.
+    /// The fencing token of the workspace lock. It is 0 until the run takes the lock, and always for a plan-only run.
     pub fence: u64,
     /// The position in the queue, while the run waits.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub queued_as: Option<u64>,
-    /// What ECS answered, while the run waits for Fargate to take its task.
+    /// The response from ECS, while the run is waiting for Fargate capacity.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub waits_for_capacity: Option<String>,
-    /// The configuration of the workspace when the plan began.
+    /// The workspace settings at the time the plan started.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub pinned: Option<PinnedWorkspace>,
-    /// What the workspaces under `reads` offered when the plan began.
+    /// The outputs that were available from the workspaces under `reads` when the plan started.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub sources: Vec<Offer>,
-    /// The digest of the plan order.
+    /// The digest of the plan's work order.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub plan_order: Option<Digest>,
-    /// The time of the plan order.
+    /// The time at which the plan's work order was written.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub plan_ordered_at: Option<Timestamp>,
-    /// The revision of the recorded state when the plan was ordered (see [`state_tracker`]).
+    /// The revision of the recorded state (`moves` in known.v1.json) when the plan's work order was written.
     #[serde(rename = "known_moves", skip_serializing_if = "Option::is_none", default)]
     pub state_revision: Option<u64>,
     /// The plan.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub plan: Option<PlanRecord>,
-    /// The result of comparing the plan's state with the last recorded state (`R56`).
+    /// The result of comparing the plan's state with the last recorded state.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub compared: Option<StateComparison>,
-    /// The projection.
+    /// The redacted plan.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub projection: Option<ProjectionRecord>,
-    /// Where the AWS providers of the plan act.
+    /// The accounts, roles and regions of the plan's AWS providers.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub providers: Vec<ProviderTarget>,
     /// The versions of all providers.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub provider_versions: Vec<ProviderVersion>,
-    /// The paths that the workspace keeps once this run is applied. Without them, it keeps those of 0.2.
+    /// The working directory paths that the workspace uses once the run is applied. If absent, it uses the paths of
+    /// release 0.2.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub paths: Option<CheckoutPaths>,
     /// The warnings of the plan, if it has any.
@@ -538,10 +541,11 @@ pub struct Run {
     /// The workspaces that read outputs which the apply may change.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub readers: Option<Readers>,
-    /// The result of the guardrails.
+    /// The result of the policy checks.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub guardrails: Option<GuardrailRecord>,
-    /// The number of findings of each severity. Absent without findings, before record format 5, and for a projection over 16 MiB.
+    /// The number of findings of each severity. Absent without findings, before record format 5, and for a redacted
+    /// plan over 16 MiB.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub severities: Option<SeverityCounts>,
     /// The number of replacements that keep the old object (`destroy = false`), if any. `counts` leaves them out.
@@ -550,13 +554,13 @@ pub struct Run {
     /// Whether the bundle has the repository's tracked files. Present only if the configuration can read them.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub repository_files: Option<RepositoryFiles>,
-    /// The review.
+    /// The result of the automated review.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub review: Option<ReviewRecord>,
-    /// Who must approve, if the policy asks for more than one person or for a group.
+    /// Who must approve, if the policy requires several people or a specific group.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub required_approvals: Vec<RequiredApproval>,
-    /// The approvals before the decision, if the policy asks for several people.
+    /// The approvals that came before the deciding one, if several are required.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub agreements: Vec<Agreement>,
     /// The decision.
@@ -565,7 +569,7 @@ pub struct Run {
     /// Why changed values are redacted, for the first ten of them.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub redactions: Vec<RedactionNote>,
-    /// Whether the runner of this run looks for a request to interrupt its apply. Those before release 0.4 do not.
+    /// Whether this run's apply can be interrupted. Runners before release 0.4 do not support that.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub interruptible: bool,
     /// The apply.
@@ -574,13 +578,13 @@ pub struct Run {
     /// The result of the drift check, if the run is one.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub drift: Option<DriftStatus>,
-    /// The reason of a failure.
+    /// The reason for a failure.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub failure: Option<PhaseFailure>,
     /// The plan phase, if it failed and has a valid receipt.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub failed_plan: Option<Box<FailedPlan>>,
-    /// Who has canceled the run, and why. A run whose plan is being made has this before its end.
+    /// Who canceled the run, and why. If the plan was running, this is set before the run finishes.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub cancel: Option<CancelRecord>,
     /// The run that has renewed this one.
@@ -606,12 +610,12 @@ pub struct CancelRecord {
     pub at: Timestamp,
 }
 
-/// The deletion of a bundle from the exchange bucket, because it contained a secret.
+/// The deletion of an uploaded configuration because it contained a secret.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "run.v1.purge")]
 pub struct PurgeRecord {
-    /// The run that the request named. Other runs can have the same bundle. The event is in the chain of this one.
+    /// The run that the request specified, whose audit log has the event. Other runs can share the same upload.
     pub run: RunId,
     /// The administrator.
     pub by: Actor,
@@ -836,7 +840,7 @@ mod tests {
         proposer.changed_by.push("eve".parse().unwrap());
         assert_eq!(proposer.to_string(), "ana, with a change by eve");
         proposer.unknown_person = true;
-        assert!(proposer.to_string().ends_with("who has no principal, so two people must approve"), "{proposer}");
+        assert!(proposer.to_string().ends_with("(no principal), so two people must approve"), "{proposer}");
         assert!(["ana", "eve"].iter().all(|person| proposer.includes(&person.parse().unwrap())));
         assert!(!proposer.includes(&"bob".parse().unwrap()));
     }

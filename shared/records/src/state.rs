@@ -16,9 +16,9 @@ pub enum StateIdentity {
     None,
     /// There is a state object.
     Present {
-        /// The lineage that the engine gave the state.
+        /// The lineage that OpenTofu or Terraform gave the state.
         lineage: String,
-        /// The serial number that the engine increases.
+        /// The serial number that OpenTofu or Terraform increases.
         serial: u64,
         /// The S3 version id of the object.
         version_id: String,

@@ -78,14 +78,14 @@ impl Network {
         let encrypted = uri.scheme_str() == Some("https");
         let why = match Place::of(address) {
             Place::Internet if encrypted => return Ok(()),
-            Place::Internet => "which is on the internet and needs `https`",
+            Place::Internet => "which is a public address, so the URL must use `https`",
             Place::Private if self == Self::Private => return Ok(()),
-            Place::Private => "which is in a private network, to which the review function is not connected",
+            Place::Private => "which is in a private network that the review function is not connected to",
             // The configuration says it, not the name resolution.
             Place::Loopback if named => return Ok(()),
-            Place::Loopback | Place::Forbidden => "where no model may be",
+            Place::Loopback | Place::Forbidden => "which is a reserved address that plangate does not connect to",
         };
-        Err(format!("`{host}` leads to {address}, {why}"))
+        Err(format!("`{host}` resolves to {address}, {why}"))
     }
 }
 
@@ -155,7 +155,7 @@ mod tests {
         }
         assert_eq!(
             check(Network::Internet, "https://a.example/v1", "10.0.0.5").unwrap_err(),
-            "`a.example` leads to 10.0.0.5, which is in a private network, to which the review function is not connected"
+            "`a.example` resolves to 10.0.0.5, which is in a private network that the review function is not connected to"
         );
     }
 }

@@ -6,15 +6,15 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum RuleError {
     /// A module is not valid Rego v1, or calls an unknown function.
-    #[error("a module cannot be read")]
+    #[error("a Rego module cannot be parsed")]
     Module,
     /// The input is not JSON that the engine accepts.
-    #[error("the input cannot be read")]
+    #[error("the input for the Rego rules cannot be read")]
     Input,
     /// The evaluation failed or exceeded a limit.
-    #[error("the evaluation failed")]
+    #[error("the evaluation of the Rego rules failed")]
     Evaluation,
     /// The set is missing in `package main`, is undefined for this input, or is none.
-    #[error("`package main` has no such set")]
+    #[error("`package main` does not define the required set")]
     Undefined,
 }

@@ -132,7 +132,7 @@ impl Rules {
             _ => Err(Mistake {
                 error: RuleError::Undefined,
                 place: None,
-                message: format!("`{0}` is no set; write `{0} contains x if {{ ... }}`", self.set.name()),
+                message: format!("`{0}` is not a set; write `{0} contains x if {{ ... }}`", self.set.name()),
             }),
         }
     }
@@ -248,7 +248,7 @@ mod tests {
         };
         for _ in 0..2 {
             assert_eq!(products(50), Ok(0));
-            assert_eq!(products(20_000), Err("the rules need more than five million steps".to_owned()));
+            assert_eq!(products(20_000), Err("the rules exceed the limit of five million evaluation steps".to_owned()));
         }
     }
 }

@@ -33,7 +33,7 @@ impl Mistake {
                 format!("{message}: write `deny contains x if {{ ... }}`, because these rules are Rego version 1")
             }
             message if message.contains("execution exceeded time limit") => {
-                "the rules need more than five million steps".to_owned()
+                "the rules exceed the limit of five million evaluation steps".to_owned()
             }
             message => message.to_owned(),
         };

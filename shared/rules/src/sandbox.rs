@@ -125,7 +125,10 @@ impl Sandbox {
     }
 
     fn run(&self, request: &EvaluationRequest) -> io::Result<Explanation> {
-        let program = self.program.as_ref().ok_or_else(|| io::Error::other("this program cannot find itself"))?;
+        let program = self
+            .program
+            .as_ref()
+            .ok_or_else(|| io::Error::other("the path of the running binary cannot be determined"))?;
         let mut child = Command::new(program)
             .arg(ARGUMENT)
             .env_clear()
@@ -139,7 +142,9 @@ impl Sandbox {
         let status = child.wait()?;
         let bytes = response?;
         if bytes.is_empty() {
-            return Err(io::Error::other(format!("the rules' process ended without an answer ({status})")));
+            return Err(io::Error::other(format!(
+                "the process that evaluates the Rego rules exited without a result ({status})"
+            )));
         }
         Ok(serde_json::from_slice(&bytes)?)
     }
@@ -149,7 +154,7 @@ impl Sandbox {
 fn exchange(child: &mut Child, request: &EvaluationRequest) -> io::Result<Vec<u8>> {
     let bytes = serde_json::to_vec(request)?;
     let (Some(mut input), Some(output)) = (child.stdin.take(), child.stdout.take()) else {
-        return Err(io::Error::other("the rules' process has no streams"));
+        return Err(io::Error::other("the process that evaluates the Rego rules has no standard input or output"));
     };
     let (sender, receiver) = mpsc::channel();
     // A second thread reads the output while this one writes the input. It ends with the process, because the stream

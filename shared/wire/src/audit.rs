@@ -15,57 +15,57 @@ pub struct EventView {
     /// The canonical bytes.
     #[schemars(with = "plangate_records::audit::AuditEvent")]
     pub event: Box<RawValue>,
-    /// Their digest, as recorded.
+    /// The recorded digest of those bytes.
     pub digest: Digest,
 }
 
-/// A page of a run's audit chain, from its first event on.
+/// A page of a run's audit events, oldest first.
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "api.AuditAnswer")]
 pub struct AuditAnswer {
     /// The events.
     pub events: Vec<EventView>,
-    /// Where the next page begins.
+    /// The `cursor` for the next page. Absent on the last page.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(pattern("^[0-9]+$"))]
     pub cursor: Option<String>,
 }
 
-/// `POST /v1/runs/{id}/annotations`: a note to what is recorded of a run, ended or not (`R6`).
+/// `POST /v1/runs/{id}/annotations`: adds a note to a run's audit log, even after the run has finished.
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "api.AnnotateRequest")]
 pub struct AnnotateRequest {
-    /// Sent again, it is noted once.
+    /// An idempotency key. A request that is sent again adds the note only once.
     pub request_id: RequestId,
     /// The text: one line of 1 to 1,000 characters.
     #[schemars(with = "schema::Words")]
     pub note: String,
-    /// The event of the run's chain that it corrects.
+    /// The number of the audit event that the note corrects.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(range(min = 1))]
     pub corrects: Option<u64>,
 }
 
-/// A note to what is recorded of a run.
+/// A note in a run's audit log.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "api.Annotation")]
 pub struct AnnotationView {
-    /// Its place in the run's chain.
+    /// The number of the note's event in the run's audit log.
     pub seq: u64,
     /// The author.
     pub by: Actor,
-    /// When.
+    /// When the note was added.
     pub at: Timestamp,
     /// The text.
     #[schemars(with = "schema::Words")]
     pub note: String,
-    /// The event that it corrects.
+    /// The number of the audit event that the note corrects.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub corrects: Option<u64>,
 }
 
-/// The answer that holds one note.
+/// A response with one note.
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "api.AnnotationAnswer")]
 pub struct AnnotationAnswer {

@@ -10,12 +10,12 @@ use serde::{Deserialize, Serialize};
 /// The most bytes of a bundle.
 pub const BUNDLE_LIMIT: u64 = 100 * 1024 * 1024;
 
-/// `POST /v1/bundles`: where to put a bundle (`R4`).
+/// `POST /v1/bundles`: requests an upload URL for a configuration bundle.
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "api.BundleRequest")]
 pub struct BundleRequest {
-    /// The workspace that it is proposed for.
+    /// The workspace that the bundle will be proposed in.
     pub workspace: WorkspaceId,
     /// The archive's digest.
     pub digest: Digest,
@@ -24,20 +24,20 @@ pub struct BundleRequest {
     pub bytes: u64,
 }
 
-/// Where a bundle goes: one `PUT` of exactly those bytes.
+/// Where to upload a bundle, with one `PUT` of exactly the announced bytes.
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "api.BundleAnswer")]
 pub struct BundleAnswer {
-    /// Whether the very bundle is there already: nothing to upload.
+    /// Whether this bundle is already stored, so that no upload is needed.
     pub present: bool,
-    /// The presigned address, if it is not.
+    /// The presigned upload URL, unless the bundle is already stored.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub url: Option<String>,
     /// The headers that the signature covers; they must be sent as they are.
     #[serde(default)]
     #[schemars(with = "Vec<[String; 2]>")]
     pub headers: Vec<(String, String)>,
-    /// The paths that bundles of the workspace have. Without them, they have those of 0.2.
+    /// The working directory paths that the workspace's uploads must use. If absent, they use the paths of release 0.2.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub paths: Option<CheckoutPaths>,
 }
@@ -47,7 +47,7 @@ pub struct BundleAnswer {
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "api.PurgeRequest")]
 pub struct PurgeRequest {
-    /// Why. It is recorded, so it must not repeat the secret.
+    /// The reason for the purge. It is recorded, so it must not contain the secret.
     #[schemars(with = "schema::Words")]
     pub reason: String,
 }

@@ -18,7 +18,7 @@ pub const FOLDER_LIMIT: usize = 4 * 1024 * 1024;
 /// The most documents of a kind that a control plane has.
 pub const DOCUMENTS_OF_A_KIND: u64 = 10_000;
 
-/// A document as it is in a folder.
+/// A configuration document from a directory.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct FolderDocument {
@@ -28,15 +28,15 @@ pub struct FolderDocument {
     pub id: String,
     /// The namespace.
     pub namespace: String,
-    /// The owner, for people.
+    /// The team or person responsible. For information only.
     pub owner: String,
     /// The content.
     #[schemars(extend("type" = "object"))]
     pub spec: Value,
 }
 
-/// `POST /v1/configuration`: makes the documents of a source those of a folder. A request writes as many documents as it has time for, and
-/// the same request again continues, with the `digest` of the last answer if it has one.
+/// `POST /v1/configuration`: updates the documents that a source manages to match a directory. A request writes as many
+/// documents as it has time for. To continue, send it again, with the `digest` of the last response if that has one.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "api.ConfigurationRequest")]
@@ -44,19 +44,19 @@ pub struct ConfigurationRequest {
     /// The name of the source.
     #[schemars(length(max = 128), pattern(schema::LINE))]
     pub source: String,
-    /// Whether nothing is written.
+    /// Validates the request without writing anything.
     #[serde(default)]
     pub validate_only: bool,
-    /// Whether documents of other sources become documents of this one.
+    /// Transfers documents that other sources manage to this source.
     #[serde(default)]
     pub take_over: bool,
-    /// The person for whom a pipeline applies the folder.
+    /// The person for whom a pipeline applies the directory.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub on_behalf_of: Option<Person>,
-    /// The digest of the changes that a person has seen. Nothing is written if they are other ones by now.
+    /// The digest of the changes that were previewed. Nothing is written if the changes are now different.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub digest: Option<Digest>,
-    /// All documents of the folder. Other documents of the source are deleted.
+    /// All documents in the directory. Other documents that the source manages are deleted.
     pub documents: Vec<FolderDocument>,
 }
 
@@ -95,7 +95,7 @@ schema_type!(impl DocumentProgress = "DocumentProgress", |_| json_schema!({
     "properties": { "state": { "enum": ["planned", "written", "waiting"] }, "change": { "type": "string" } },
 }));
 
-/// A document that the folder changes.
+/// A document that the directory changes.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DocumentResult {
     /// The kind.
@@ -103,27 +103,28 @@ pub struct DocumentResult {
     pub kind: DocumentKind,
     /// The id.
     pub id: String,
-    /// What happens to it.
+    /// What happens to the document.
     pub action: DocumentAction,
-    /// How far it is. `waiting`: a second person must accept the change that is named.
+    /// The progress of the write. `waiting` means that a second administrator must accept the change in `change`.
     pub progress: DocumentProgress,
-    /// Whether a second person must accept it, or another document first on which it depends.
+    /// Whether a second administrator must accept this document, or a document that it depends on.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub waits: bool,
-    /// The document before, if nothing is written. Left out of an answer that would be too large.
+    /// The document before the change, if nothing is written. Omitted if the response would be too large.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(with = "OpenDocument")]
     pub before: Option<FolderDocument>,
-    /// What the change makes possible. With `validate_only`, in all workspaces, and also what it ends.
+    /// The controls that the change relaxes. With `validate_only`, the effects in all workspaces, including permissions
+    /// that end.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[schemars(with = "Vec<OpenEffect>")]
     pub effects: Vec<Effect>,
-    /// What will not work as written, though the document is valid.
+    /// Warnings about settings that are valid but will not work.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub warnings: Vec<String>,
 }
 
-/// A document that cannot be written. As long as there is one, nothing is written.
+/// A document that cannot be written. While there is any such document, nothing is written.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DocumentProblem {
     /// The kind.
@@ -131,32 +132,32 @@ pub struct DocumentProblem {
     pub kind: DocumentKind,
     /// The id.
     pub id: String,
-    /// The stable reason, as of a refusal.
+    /// The stable error code.
     #[schemars(with = "schema::RefusalCode")]
     pub reason: String,
     /// The problem in one line.
     pub message: String,
 }
 
-/// The answer to [`ConfigurationRequest`].
+/// The response to [`ConfigurationRequest`].
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "api.ConfigurationAnswer")]
 pub struct ConfigurationAnswer {
     /// The documents that change, in the order in which they are written.
     pub results: Vec<DocumentResult>,
-    /// The number of documents that are already as the folder has them.
+    /// The number of documents that already match the directory.
     #[schemars(with = "schema::Count")]
     pub unchanged: u64,
     /// The documents that cannot be written.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub problems: Vec<DocumentProblem>,
-    /// What will not work with the documents together.
+    /// Warnings about settings that will not work in combination.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub warnings: Vec<String>,
     /// The digest of the changes that are not written.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub digest: Option<Digest>,
-    /// Whether nothing remains to be written. Otherwise the same request continues.
+    /// Whether everything is written. If `false`, send the same request again to continue.
     pub complete: bool,
 }
 
@@ -176,7 +177,7 @@ pub enum ChangeStatus {
     Lapsed,
 }
 
-/// A document in a change that waits.
+/// A document in a change that requires a second administrator.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ChangedDocumentView {
     /// The kind.
@@ -184,57 +185,58 @@ pub struct ChangedDocumentView {
     pub kind: DocumentKind,
     /// The id.
     pub id: String,
-    /// What happens to it.
+    /// What happens to the document.
     pub action: DocumentAction,
-    /// The document before. A workspace with a profile has all its fields.
+    /// The document before the change. A workspace with a profile is shown with all its fields.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(with = "OpenDocument")]
     pub before: Option<FolderDocument>,
-    /// The document after, in the same way.
+    /// The document after the change. A workspace with a profile is shown with all its fields.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(with = "OpenDocument")]
     pub after: Option<FolderDocument>,
 }
 
-/// A change of the configuration that needs a second person.
+/// A configuration change that requires a second administrator.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "api.Change")]
 pub struct ChangeView {
     /// The id.
     pub id: ChangeId,
-    /// `accepted`: it is being written. `lapsed`: it ended after a week, or because one of its documents has changed.
+    /// The status of the change. `accepted` means that it is being written. `lapsed` means that it expired after a
+    /// week, or that one of its documents has changed.
     pub status: ChangeStatus,
     /// The author.
     pub by: Actor,
-    /// The person for whom a pipeline has asked for the change.
+    /// The person for whom a pipeline requested the change.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub on_behalf_of: Option<Person>,
-    /// When it was asked for.
+    /// When the change was requested.
     pub at: Timestamp,
-    /// When it lapses.
+    /// When the change expires.
     pub until: Timestamp,
     /// The source of the documents.
     #[schemars(with = "OpenSource")]
     pub source: Source,
-    /// What it makes possible.
+    /// The controls that the change relaxes.
     #[schemars(with = "Vec<OpenEffect>")]
     pub effects: Vec<Effect>,
     /// The documents.
     pub documents: Vec<ChangedDocumentView>,
-    /// The digest of documents and effects. A decision names it.
+    /// The digest of the documents and effects. A request to accept or reject the change must include it.
     pub digest: Digest,
-    /// When it takes effect without a second person, because there is none.
+    /// When the change takes effect without acceptance, because there is no second administrator.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub alone_at: Option<Timestamp>,
-    /// Who has decided.
+    /// Who accepted or rejected the change.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub decided_by: Option<Actor>,
-    /// The reason of a rejection, or why the change has lapsed.
+    /// The reason for a rejection, or why the change has lapsed.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub reason: Option<String>,
 }
 
-/// The answer that has one change.
+/// A response with one change.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "api.ChangeAnswer")]
 pub struct ChangeAnswer {
@@ -242,7 +244,7 @@ pub struct ChangeAnswer {
     pub change: ChangeView,
 }
 
-/// The changes that wait, oldest first, and those that ended in the last days.
+/// The changes that are waiting for a second administrator, oldest first, and those that finished in the last week.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "api.ChangesAnswer")]
 pub struct ChangesAnswer {
@@ -267,11 +269,11 @@ pub enum ChangeChoice {
 #[schemars(extend("if" = { "required": ["decision"], "properties": { "decision": { "const": "reject" } } }))]
 #[schemars(extend("then" = { "required": ["reason"], "properties": { "reason": { "type": "string" } } }))]
 pub struct ChangeDecisionRequest {
-    /// What.
+    /// Whether to accept or reject the change.
     pub decision: ChangeChoice,
-    /// The digest of the change that was seen.
+    /// The digest of the change that the caller reviewed.
     pub digest: Digest,
-    /// Why; needed for a rejection.
+    /// The reason for the decision. Required for a rejection.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(with = "Option<schema::Words>")]
     pub reason: Option<String>,

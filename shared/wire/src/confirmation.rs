@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 /// Whether a plan-only run has confirmed an apply.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ConfirmationView {
-    /// What is known.
+    /// The result of the confirming plan.
     pub result: ConfirmationResult,
     /// The run that checks the apply, or has checked it.
     #[serde(skip_serializing_if = "Option::is_none", default)]
@@ -17,7 +17,7 @@ pub struct ConfirmationView {
     /// The number of changes that this run still finds.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub counts: Option<Counts>,
-    /// The run that first found the same changes, if an earlier one did.
+    /// The earlier run that first found the same changes, if there is one.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub known_since: Option<RunId>,
 }

@@ -16,15 +16,15 @@ use crate::RunView;
 #[schemars(extend("if" = { "required": ["decision"], "properties": { "decision": { "const": "reject" } } }))]
 #[schemars(extend("then" = { "required": ["reason"], "properties": { "reason": { "type": "string" } } }))]
 pub struct DecisionRequest {
-    /// What.
+    /// Whether to approve or reject the run.
     pub decision: Choice,
-    /// The digest of the projection that was seen.
+    /// The digest of the redacted plan that the caller reviewed.
     pub projection: Digest,
-    /// Why; asked for with a rejection.
+    /// The reason for the decision. Required for a rejection.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(with = "Option<schema::Words>")]
     pub reason: Option<String>,
-    /// The signed approval, if the run requires one. Nothing else needs it.
+    /// The signed approval. Needed only if the run requires one.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub signed: Option<SignedApproval>,
 }

@@ -18,21 +18,21 @@ use crate::{DriftView, KnownView, LockView, WorkspaceStatus};
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct DocumentPut {
-    /// The etag of the document that was read. `None`: it is new.
+    /// The etag of the version that the caller read. Omit it to create a document.
     pub etag: Option<String>,
-    /// Repeated, the same request gets the first answer.
+    /// An idempotency key. A request that is sent again gets the first response.
     pub request_id: RequestId,
-    /// Whether nothing is written.
+    /// Validates the request without writing anything.
     #[serde(default)]
     pub validate_only: bool,
     /// The namespace.
     #[schemars(length(max = 128), pattern(schema::LINE))]
     pub namespace: String,
-    /// The owner, for people.
+    /// The team or person responsible. For information only.
     #[schemars(length(max = 128), pattern(schema::LINE))]
     pub owner: String,
-    /// The content. A workspace can instead have a `profile` and the fields that it sets. To leave a profile, send the
-    /// whole spec with null for `profile`.
+    /// The content. A workspace can instead have `profile` and the fields that the profile lets it set. To stop using a
+    /// profile, send the whole spec with `profile` set to null.
     pub spec: Value,
 }
 
@@ -42,21 +42,21 @@ pub struct DocumentPut {
 pub struct DocumentDelete {
     /// The etag of the document that was read.
     pub etag: String,
-    /// Repeated, the same request gets the first answer.
+    /// An idempotency key. A request that is sent again gets the first response.
     pub request_id: RequestId,
-    /// Whether nothing is deleted.
+    /// Validates the request without deleting anything.
     #[serde(default)]
     pub validate_only: bool,
 }
 
-/// `POST /v1/{kind}s/{id}/transfer`: gives a document another source.
+/// `POST /v1/{kind}s/{id}/transfer`: transfers a document to another source.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "api.TransferRequest")]
 pub struct TransferRequest {
     /// The etag of the document that was read.
     pub etag: String,
-    /// Repeated, the same request gets the first answer.
+    /// An idempotency key. A request that is sent again gets the first response.
     pub request_id: RequestId,
     /// The new source.
     pub source: Source,
@@ -71,7 +71,7 @@ pub struct Document {
     pub id: String,
     /// The namespace.
     pub namespace: String,
-    /// The owner, for people.
+    /// The team or person responsible. For information only.
     pub owner: String,
     /// The version.
     pub etag: String,
@@ -80,10 +80,10 @@ pub struct Document {
     /// The source that manages it, if that is not the default one.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub source: Option<Source>,
-    /// What the spec of a workspace was made from, if it has a profile.
+    /// The workspace's profile and the fields that the workspace sets itself, if it uses a profile.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub profile: Option<ProfileUse>,
-    /// The state of a workspace in a list that was asked for it.
+    /// The workspace's status, if the list was requested with `status`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub status: Option<WorkspaceStatus>,
     /// The lock of a workspace, and its queue.
@@ -95,38 +95,39 @@ pub struct Document {
     /// The drift of a workspace.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub drift: Option<DriftView>,
-    /// What a workspace has approved automatically today, if it has a budget for that.
+    /// How much of its auto-approval budget the workspace has used today, if it has a budget.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub automatic_approvals: Option<SpentBudget>,
-    /// How often the reviewer of a workspace in shadow mode and its approvers agreed.
+    /// How often the automated reviewer of a workspace in shadow mode and its approvers agreed.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub shadow_reviews: Option<ShadowComparison>,
 }
 
-/// The answer with one document.
+/// A response with one document.
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct DocumentAnswer {
     /// The document.
     pub document: Document,
     /// Whether it was written (`false`: read, or only validated).
     pub committed: bool,
-    /// The change that waits for a second person, if the document was not written because of that.
+    /// The id of the pending change, if the document was not written because a second administrator must accept it.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub change: Option<ChangeId>,
-    /// What will not work, although the document is valid.
+    /// Warnings about settings that are valid but will not work.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub warnings: Vec<String>,
-    /// Of a workspace that is read: the platform of the runner, such as `linux_arm64`. The lock file needs its hashes.
+    /// When a workspace is read: the runner's platform, such as `linux_arm64`. `.terraform.lock.hcl` needs hashes for
+    /// it.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub platform: Option<String>,
-    /// Of a workspace that is read: the variables that avoid findings, by its policy.
+    /// When a workspace is read: the variable values that its policy suggests for avoiding findings.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub reassembly: Option<ReassemblyRules>,
-    /// Of a document that is read: the spec with the values that apply because it leaves them out.
+    /// When a document is read: the spec with the defaults of omitted fields filled in.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(extend("type" = "object"))]
     pub effective: Option<Value>,
-    /// Of a workspace that is read: its permanent URL, if the console is on.
+    /// When a workspace is read: its permanent URL in the console, if the console is enabled.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(extend("format" = "uri"))]
     pub console: Option<String>,
@@ -154,7 +155,7 @@ impl DocumentAnswer {
 pub struct DocumentsAnswer {
     /// The documents.
     pub documents: Vec<Document>,
-    /// Where the next page begins.
+    /// The `cursor` for the next page. Absent on the last page.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub cursor: Option<String>,
     /// The revision of the configuration that the page shows. If it differs between two pages, a document was written meanwhile, and the

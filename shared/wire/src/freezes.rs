@@ -7,19 +7,20 @@ use serde::{Deserialize, Serialize};
 
 use crate::FreezeView;
 
-/// `POST /v1/freeze`, `/v1/unfreeze`, and the same of a workspace: `POST /v1/workspaces/{id}/freeze`, `.../unfreeze`.
+/// The request to freeze or unfreeze the installation (`POST /v1/freeze`, `/v1/unfreeze`) or a workspace (`POST
+/// /v1/workspaces/{id}/freeze`, `.../unfreeze`).
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "api.FreezeRequest")]
 pub struct FreezeRequest {
-    /// Sent again, it changes nothing more.
+    /// An idempotency key. A request that is sent again has no further effect.
     pub request_id: RequestId,
-    /// Why.
+    /// The reason for setting or lifting the freeze.
     #[schemars(with = "schema::Words")]
     pub reason: String,
 }
 
-/// The gate as a whole.
+/// The status of the whole installation.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "api.GateAnswer")]
 pub struct GateAnswer {

@@ -8,21 +8,21 @@ use serde::{Deserialize, Serialize};
 
 use crate::{ApplyHoursView, FreezeView};
 
-/// A workspace's lock, for people.
+/// The lock of a workspace.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "api.Lock")]
 pub struct LockView {
     /// `free`, `held` or `quarantined`.
     #[schemars(extend("enum" = ["free", "held", "quarantined"]))]
     pub state: String,
-    /// The run that holds it or closed it.
+    /// The run that holds the lock, or that caused the quarantine.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub run: Option<RunId>,
-    /// The fence.
+    /// The fencing token, which increases each time the lock is granted.
     pub fence: u64,
-    /// How many wait.
+    /// The number of queued runs.
     pub waiting: u64,
-    /// The active freezes of the workspace and of the gate.
+    /// The active freezes of the workspace and of the installation.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub frozen: Vec<FreezeView>,
     /// The hours in which the workspace allows applies, if its policy limits them.
@@ -31,23 +31,23 @@ pub struct LockView {
     /// The pull request that was applied, and is neither merged nor unlocked.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub reserved_for: Option<plangate_base::purpose::PullRequestId>,
-    /// Since when it is closed, or held by a run that has ended.
+    /// Since when the workspace has been quarantined, or locked by a run that has finished.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub since: Option<Timestamp>,
-    /// Why it is closed, as a stable code.
+    /// Why the workspace is blocked, as a stable code.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(extend("anyOf" = [schema::reference("common.v1.failure_reason"), { "const": "held-by-an-ended-run" }]))]
     pub reason: Option<String>,
-    /// The same in a line for people.
+    /// Why the workspace is blocked, in one line.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub detail: Option<String>,
-    /// What is known of it, with the sources.
+    /// What is known about the cause, with the sources.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub evidence: Vec<Evidence>,
-    /// What to do, where something is to be done.
+    /// What to do, if any action is needed.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub next_step: Option<String>,
-    /// The same, one by one, each with its command.
+    /// The individual steps to take, each with its command.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub steps: Vec<SuggestedCommand>,
 }
@@ -56,32 +56,34 @@ pub struct LockView {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "api.Evidence")]
 pub struct Evidence {
-    /// What it is, in words.
+    /// A description of the fact.
     pub what: String,
-    /// An object's address, a state's identity, or a line.
+    /// The location of an object, the identity of a state, or a line of text.
     pub value: String,
 }
 
-/// Something to do, or to ask.
+/// A suggested command or query.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "api.Step")]
 pub struct SuggestedCommand {
-    /// What it is for, in words.
+    /// What the command is for.
     pub what: String,
     /// The command, or the query.
     pub command: String,
 }
 
-/// `POST /v1/workspaces/{id}/acknowledge`: somebody has looked at the estate after an unknown outcome.
+/// `POST /v1/workspaces/{id}/acknowledge`: confirms that a person has checked the infrastructure after an apply with an
+/// unknown result.
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "api.AcknowledgeRequest")]
 pub struct AcknowledgeRequest {
-    /// Sent again, it changes nothing more.
+    /// An idempotency key. A request that is sent again has no further effect.
     pub request_id: RequestId,
-    /// A plan-only run that has ended `planned` or `no_changes` since, and so recorded the state's identity.
+    /// A plan-only run that finished as `planned` or `no_changes` after the quarantine started, and so recorded the
+    /// current state.
     pub run: RunId,
-    /// What was found.
+    /// What the person found.
     #[schemars(with = "schema::Words")]
     pub note: String,
 }

@@ -9,9 +9,9 @@ use serde::{Deserialize, Serialize};
 pub struct LogAnswer {
     /// The lines.
     pub lines: Vec<String>,
-    /// Where to go on; none once everything there will ever be was read.
+    /// The `cursor` for the next page. Absent once the whole log has been read.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub cursor: Option<String>,
-    /// Whether the log is whole: the phase has ended and nothing follows.
+    /// Whether the log is complete: the phase has finished and no more lines follow.
     pub complete: bool,
 }

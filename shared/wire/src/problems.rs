@@ -14,7 +14,7 @@ use serde::Deserialize;
 use crate::{Document, FreezeScope, UnappliedMerge, WorkspaceStatus};
 
 /// The text of a freeze.
-pub const FROZEN: &str = "frozen until an administrator lifts it";
+pub const FROZEN: &str = "frozen: no run can be planned or applied until an administrator lifts the freeze";
 
 /// What advice needs of the document of a workspace. A client can read this much also from a newer release.
 #[derive(Debug, Clone)]
@@ -82,13 +82,18 @@ impl WorkspaceStatus {
         let mut found = Vec::new();
         let is_quarantined = self.lock == "quarantined";
         if is_quarantined {
-            let text = "locked, because the result of an apply is unknown";
+            let text = "quarantined, because the result of an apply is unknown";
             found.push(Problem::new("quarantined", self.run.as_ref(), text, vec![adviser.inspect()]));
         }
         // An older control plane does not report whether the holder has ended.
         let has_ended = |run: &&RunId| self.holder_has_ended.unwrap_or_else(|| open.iter().all(|one| one.id != **run));
         if let Some(run) = self.run.as_ref().filter(|_| !is_quarantined).filter(has_ended) {
-            found.push(Problem::new("locked", Some(run), format!("locked by {run}"), vec![adviser.inspect()]));
+            found.push(Problem::new(
+                "locked",
+                Some(run),
+                format!("locked by {run}, which has finished"),
+                vec![adviser.inspect()],
+            ));
         }
         // A freeze keeps an emptied workspace, such as that of `make try-out`, from being used.
         let is_retired = self.destroyed && open.is_empty();
@@ -97,13 +102,13 @@ impl WorkspaceStatus {
             found.push(Problem::new("frozen", None, FROZEN, adviser.frozen()));
         }
         if let Some(run) = self.failed_apply.as_ref().filter(|_| !is_quarantined) {
-            let back = if self.cannot_roll_back { "" } else { ", or go back" };
-            let text = format!("the last apply has failed; propose a correction{back}");
+            let back = if self.cannot_roll_back { "" } else { ", or roll back" };
+            let text = format!("the last apply has failed; propose a fix{back}");
             let steps = unless_proposed(Run::is_rollback, adviser.failed_apply(!self.cannot_roll_back));
             found.push(Problem::of_run("apply-failed", run, &text, adviser, steps));
         }
         if let Some(run) = &self.partial_apply {
-            let text = "the last apply was partial; propose the whole configuration";
+            let text = "the last apply was partial (`--target` or `--exclude`); propose the whole configuration";
             found.push(Problem::of_run("partial", run, text, adviser, Vec::new()));
         }
         let is_merge = |run: &RunId| self.unapplied.iter().any(|merge| merge.run == *run);
@@ -116,11 +121,14 @@ impl WorkspaceStatus {
             found.push(Problem::of_run("failed", run, "the last run has failed", adviser, Vec::new()));
         }
         if let Some(run) = self.renewable.as_ref().filter(|run| !is_merge(run) && failed != Some(*run)) {
-            let text = "the last plan has expired without a decision";
+            let text = "the last plan expired before it was approved or rejected";
             found.push(Problem::of_run("expired", run, text, adviser, adviser.renewable(run)));
         }
         if let Some(holder) = &self.reserved_for {
-            let text = format!("reserved for #{}, which was applied; merge it, or unlock", holder.number);
+            let text = format!(
+                "reserved for #{}, which was applied but is not merged; merge it, or unlock the workspace",
+                holder.number
+            );
             found.push(Problem::new("reserved", None, text, adviser.reserved(holder)));
         }
         found.extend(self.unapplied.iter().map(|merge| self.unapplied(merge, adviser)));
@@ -129,19 +137,20 @@ impl WorkspaceStatus {
             let mut steps = unless_proposed(Run::undoes_drift, adviser.spare(self.last_approver.as_ref(), undo));
             steps.extend(adviser.accept_drift());
             steps.dedup();
-            found.push(Problem::of_run("drifted", run, "has drifted; undo that, or accept it", adviser, steps));
+            found.push(Problem::of_run("drifted", run, "has drifted; undo the drift, or accept it", adviser, steps));
         }
         if self.stops_unreadable {
-            let text = "the record of stopped changes is damaged; an administrator has to restore its item `STOPS`";
+            let text = "the record of stopped (rejected, canceled or rolled-back) changes is damaged; an administrator \
+                 has to restore the DynamoDB item `STOPS`";
             found.push(Problem::new("damaged", None, text, Vec::new()));
         }
         for stop in &self.stops {
-            let text = format!("a person decides on each run that may bring back {}", stop.text);
+            let text = format!("manual approval is required for each run that may bring back {}", stop.text);
             let dismiss = Vec::from_iter(stop.can_dismiss.then(|| adviser.dismiss(&stop.run)));
             found.push(Problem::of_run("stop", &stop.run, &text, adviser, dismiss));
         }
         if let Some(run) = &self.failed_check {
-            found.push(Problem::of_run("drift-check-failed", run, "drift checks fail", adviser, Vec::new()));
+            found.push(Problem::of_run("drift-check-failed", run, "drift checks are failing", adviser, Vec::new()));
         }
         found
     }
@@ -162,11 +171,15 @@ impl WorkspaceStatus {
             // A later merge that waits for this one would send people in a circle.
             Unapplied::MissesRequirement {} => match self.unapplied.last().filter(|last| can_be_applied(&last.why)) {
                 Some(last) => (format!("; the apply of #{} includes it", last.pull_request.number), Vec::new()),
-                None => (", because it misses a review or a check".to_owned(), vec![adviser.open_pull_request()]),
+                None => {
+                    (", because a required review or check is missing".to_owned(), vec![adviser.open_pull_request()])
+                }
             },
-            Unapplied::HeldBack {} => ("; its comment has the reason".to_owned(), Vec::new()),
+            Unapplied::HeldBack {} => {
+                ("; plangate's comment on the pull request gives the reason".to_owned(), Vec::new())
+            }
             _ if self.renewable.as_ref() == Some(run) => {
-                (", because a plan has expired".to_owned(), adviser.renewable(run))
+                (", because its plan has expired".to_owned(), adviser.renewable(run))
             }
             Unapplied::Ready { is_later, last_approver } => {
                 (String::new(), adviser.spare(last_approver.as_ref(), adviser.unapplied(pull_request, !is_later)))
@@ -174,7 +187,7 @@ impl WorkspaceStatus {
             Unapplied::Behind { number } => (format!("; #{number} has to be applied first"), Vec::new()),
             Unapplied::InProgress {} => (String::new(), Vec::new()),
         };
-        let text = format!("#{} is merged, and not applied{remark}", pull_request.number);
+        let text = format!("#{} is merged but not applied{remark}", pull_request.number);
         Problem::of_run("unapplied", run, &text, adviser, steps)
     }
 }

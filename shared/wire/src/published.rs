@@ -54,7 +54,7 @@ schema_type!(struct Line = "common.v1.line", |_| json_schema!({ "type": "string"
 // The fields have a place of their own, because an answer of the API has more beside them.
 schema_type!(struct StoredRun = "run.v1", |generator| json_schema!({
     "title": "A run",
-    "description": "The record of a run, with plan, guardrails, review, decision and apply.",
+    "description": "The record of a run: its plan, policy checks, automated review, approval and apply.",
     "$ref": generator.subschema_for::<run::Run>().get("$ref"),
     "unevaluatedProperties": false,
 }));

@@ -16,8 +16,8 @@ pub const MOST_WORKSPACES: usize = 1000;
 /// The most earlier commits of a push, and the most unknown folders.
 pub const MOST_LISTED: usize = 99;
 
-/// `PUT /v1/pull-requests`: what a commit of a pull request does to each workspace of its repository. A later report for the same commit
-/// replaces an earlier one.
+/// `PUT /v1/pull-requests`: how a commit of a pull request affects each workspace of its repository. A later report for
+/// the same commit replaces an earlier one.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "api.PullRequestPut", extend("oneOf" = [
@@ -28,20 +28,20 @@ pub struct PullRequestReport {
     /// The pull request. A report has either this or `push`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub pull_request: Option<PullRequestId>,
-    /// The push whose newest commit this is. The forge knows which pull requests it has merged.
+    /// The push that `commit` is the head of. plangate asks GitHub or GitLab which pull requests the push merged.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub push: Option<Push>,
-    /// The commit: the newest one of the pull request, or what its merge has made on the target branch.
+    /// The head commit of the pull request, or the commit that its merge created on the target branch.
     pub commit: CommitId,
-    /// The target branch of `pull_request` for which the plans were made. They count for no other. Without it, they count for the target at
-    /// the arrival of the report.
+    /// The target branch of `pull_request` that the plans were made for. They are not valid for any other branch. If
+    /// omitted, the target branch at the time of the report is used.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(length(min = 1, max = 1000), pattern(schema::LINE))]
     pub target: Option<String>,
     /// The workspaces.
     #[schemars(length(min = 1, max = MOST_WORKSPACES))]
     pub workspaces: Vec<ReportedWorkspace>,
-    /// Changed folders whose workspaces do not exist.
+    /// Changed directories whose workspaces do not exist.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[schemars(length(max = MOST_LISTED))]
     pub unknown_folders: Vec<Label>,
@@ -68,18 +68,18 @@ pub struct Push {
     pub earlier: Vec<CommitId>,
 }
 
-/// What a commit does to a workspace.
+/// How a commit affects a workspace.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ReportedWorkspace {
     /// The workspace.
     pub workspace: WorkspaceId,
-    /// The folder, relative to the top of the repository. The top is the empty path.
+    /// The directory, relative to the repository root. The root itself is the empty string.
     #[schemars(length(max = 1000), pattern(schema::LINE_OR_EMPTY))]
     pub folder: String,
     /// The result.
     pub result: ReportedResult,
-    /// The workspaces that `plangate.yaml` and Terragrunt put before it.
+    /// The workspaces that must be applied before this workspace, according to `plangate.yaml` and Terragrunt.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[schemars(length(max = MOST_WORKSPACES))]
     pub after: Vec<WorkspaceId>,
@@ -89,16 +89,17 @@ pub struct ReportedWorkspace {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(tag = "kind", rename_all = "kebab-case", deny_unknown_fields)]
 pub enum ReportedResult {
-    /// The commit changes nothing that the folder uses.
+    /// The commit changes nothing that the directory uses.
     Unaffected {},
-    /// It will be planned.
+    /// The workspace will be planned.
     Waiting {},
-    /// A plan-only run plans it.
+    /// A plan-only run was proposed for the workspace.
     Planned {
         /// The run.
         run: RunId,
     },
-    /// Its bundle is uploaded, and the merge can propose the apply from it. Only a bot reports this, and only for a push.
+    /// The workspace's bundle is uploaded, and the merge can propose the apply from it. Only a bot can report this, and
+    /// only for a push.
     Uploaded {
         /// The digest of the bundle.
         bundle: Digest,
@@ -106,21 +107,22 @@ pub enum ReportedResult {
         #[serde(skip_serializing_if = "Option::is_none", default)]
         purpose: Option<Box<Purpose>>,
     },
-    /// It cannot be planned.
+    /// The workspace cannot be planned.
     Failed {
-        /// Why, for people: at most 2,000 characters.
+        /// The reason, in at most 2,000 characters.
         #[schemars(length(max = 2000), pattern(schema::VISIBLE))]
         message: String,
     },
 }
 
-/// The answer to a report.
+/// The response to a report.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "api.PullRequestAnswer")]
 pub struct PullRequestAnswer {
     /// Whether plangate itself shows the report in the pull request. Otherwise the pipeline does.
     pub published: bool,
-    /// The workspaces that are reported as unaffected, and run an earlier commit of this pull request. The pipeline has to plan them too.
+    /// The workspaces that were reported as unaffected, but in which an earlier commit of this pull request is applied.
+    /// The pipeline has to plan them too.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub applied: Vec<WorkspaceId>,
     /// The workspaces in which the merge may propose its apply without a plan-only run. The pipeline can report them as `uploaded`, and

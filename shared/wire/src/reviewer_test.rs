@@ -4,18 +4,18 @@ use plangate_records::review::ReviewRecord;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// The answer of `POST /v1/workspaces/{id}/test-reviewer`: what the reviewer said about a made-up plan.
+/// The response of `POST /v1/workspaces/{id}/test-reviewer`: the automated reviewer's result for a sample plan.
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "api.ReviewerTest")]
 pub struct ReviewerTest {
-    /// Whether the reviewer gave a verdict.
+    /// Whether the automated reviewer gave a verdict.
     pub works: bool,
-    /// Whether the plan had the largest size.
+    /// Whether the largest sample plan was used.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub largest: bool,
     /// The review, as the record of a run would have it.
     pub review: ReviewRecord,
-    /// What to do if it does not work.
+    /// What to do if the automated reviewer gave no verdict.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub next_step: Option<String>,
 }

@@ -21,191 +21,203 @@ pub const RUNS_OF_A_PAGE: usize = 20;
 /// The most runs of a page.
 pub const MOST_RUNS_OF_A_PAGE: usize = 100;
 
-const CURSOR: &str = "The `cursor` of the previous page.";
+const CURSOR: &str = "The `cursor` from the previous page's response.";
 
 plangate_base::coded_enum! {
     /// A route. Its name is the id of its operation, and the first sentence of its comment is the summary.
     pub enum Route => fn(DocumentKind) -> Operation {
-        /// Returns a presigned `PUT` for a bundle with the given digest and size, at most 100 MiB.
-        PlaceBundle = "POST /v1/bundles" => |_| iam("runs", "propose")
+        /// Returns a presigned URL for uploading a configuration bundle with the given digest and size, at most 100
+        /// MiB.
+        PlaceBundle = "POST /v1/bundles" => |_| iam("runs", "the `propose` permission")
             .takes(of::<bundles::BundleRequest>)
             .answers(200, of::<bundles::BundleAnswer>)
             .refuses(&[NotFound, BundleTooLarge]),
-        /// Proposes a run. The same `request_id` gives the same run for a day.
-        ProposeRun = "POST /v1/runs" => |_| iam("runs", "propose; also destroy for `options.destroy`")
+        /// Proposes a run. For a day, a request with the same `request_id` returns the same run.
+        ProposeRun = "POST /v1/runs" => |_| iam("runs", "the `propose` permission, and also `destroy` for `options.destroy`")
             .takes(of::<runs::ProposeRequest>)
             .answers(201, of::<runs::RunAnswer>)
             .refuses(&[StateLockInUse, NotFound, RequestIdReused, BundleMissing, LimitReached]),
         /// Lists runs, newest first. See docs/guides/api.md#lists.
-        ListRuns = "GET /v1/runs" => |_| iam("runs", "read")
+        ListRuns = "GET /v1/runs" => |_| iam("runs", "the `read` permission")
             .query("workspace", of::<WorkspaceId>, "Only runs of this workspace.")
             .query("status", list_of::<Status>, "Only runs with one of these statuses, separated by commas.")
-            .query("proposer", of::<Person>, "Only runs that this person proposed, or a bot for this person. `me` is the caller.")
+            .query("proposer", of::<Person>, "Only runs that this person proposed, directly or through a bot. `me` is the caller.")
             .query("cursor", of::<RunId>, CURSOR)
-            .query("limit", page_size, "The most runs of a page.")
+            .query("limit", page_size, "The maximum number of runs per page.")
             .answers(200, of::<runs::RunsAnswer>),
-        /// Returns the record of a run, and what it waits for. See docs/guides/api.md#runs.
-        GetRun = "GET /v1/runs/{run}" => |_| iam("runs", "read")
+        /// Returns the record of a run, and what the run is waiting for. See docs/guides/api.md#runs.
+        GetRun = "GET /v1/runs/{run}" => |_| iam("runs", "the `read` permission")
             .answers(200, of::<runs::RunAnswer>)
             .refuses(&[NoSuchRoute]),
-        /// Returns the exact bytes of the projection and their digest. Above 3 MB, it returns a presigned address. See
-        /// docs/guides/api.md#formats-of-the-projection.
-        GetProjection = "GET /v1/runs/{run}/projection" => |_| iam("runs", "read")
-            .query("format", |_, _| json_schema!({ "enum": ["1", "2"], "default": "1" }), "2 if the run has a `whole_projection`.")
+        /// Returns the exact bytes of the run's redacted plan (projection), and their digest. Above 3 MB, it returns a
+        /// presigned URL instead. See docs/guides/api.md#formats-of-the-projection.
+        GetProjection = "GET /v1/runs/{run}/projection" => |_| iam("runs", "the `read` permission")
+            .query("format", |_, _| json_schema!({ "enum": ["1", "2"], "default": "1" }), "The format of the redacted plan. Use 2 if the run has a `whole_projection`.")
             .answers(200, of::<runs::ProjectionAnswer>)
             .refuses(&[NoSuchRoute, NotThereYet]),
-        /// Returns the log of the phase `plan` or `apply`, live or archived.
-        ReadLog = "GET /v1/runs/{run}/log/{phase}" => |_| iam("runs", "read-logs")
+        /// Returns the log of the run's `plan` or `apply` phase, while the phase runs or afterward.
+        ReadLog = "GET /v1/runs/{run}/log/{phase}" => |_| iam("runs", "the `read-logs` permission")
             .query("cursor", |_, _| json_schema!({ "type": "string", "pattern": "^(line|live):.+$" }), CURSOR)
             .answers(200, of::<logs::LogAnswer>)
             .refuses(&[NoSuchRoute]),
-        /// Returns the run's chain of audit events: exact bytes and digests.
-        ReadAudit = "GET /v1/runs/{run}/audit" => |_| iam("runs", "read")
+        /// Returns the run's audit events, with their exact bytes and digests.
+        ReadAudit = "GET /v1/runs/{run}/audit" => |_| iam("runs", "the `read` permission")
             .query("cursor", |_, _| json_schema!({ "type": "integer", "minimum": 1, "maximum": i64::MAX }), CURSOR)
             .answers(200, of::<audit::AuditAnswer>)
             .refuses(&[NoSuchRoute]),
-        /// Approves or rejects a run. The request has the digest of the projection that the approver has read, and a
-        /// rejection needs a reason. For `signed`, see docs/guides/api.md#signed-approvals.
-        Decide = "POST /v1/runs/{run}/decision" => |_| iam("runs", "approve")
+        /// Approves or rejects a run. The request must include the digest of the redacted plan that the approver read,
+        /// and a rejection needs a reason. For `signed`, see docs/guides/api.md#signed-approvals.
+        Decide = "POST /v1/runs/{run}/decision" => |_| iam("runs", "the `approve` permission")
             .takes(of::<decisions::DecisionRequest>)
             .answers(200, of::<decisions::DecisionAnswer>)
             .refuses(&[DistinctApproverRequired, NoSuchRoute, RunPlanOnly, AlreadyDecided, ApprovalsMissing])
             .refuses(&[SignatureRequired, SignatureInvalid, NotAwaitingApproval, RunEnded, PlanExpired])
             .refuses(&[ProjectionMismatch, Frozen, OutsideHours]),
-        /// Cancels a run whose apply is not ordered yet.
-        CancelRun = "POST /v1/runs/{run}/cancel" => |_| iam("runs", "propose (own runs), approve or administer")
+        /// Cancels a run whose apply has not started.
+        CancelRun = "POST /v1/runs/{run}/cancel" => |_| iam("runs", "the `approve` or `administer` permission, or `propose` for the caller's own runs")
             .takes(of::<runs::CancelRequest>)
             .answers(200, of::<runs::RunAnswer>)
             .refuses(&[NoSuchRoute, RunEnded, AlreadyApplying]),
-        /// Interrupts the apply of a run, or cancels the run if its apply is not ordered yet. See
+        /// Interrupts a running apply, or cancels the run if its apply has not started. See
         /// docs/operate/recovery.md#interrupt-an-apply.
-        InterruptRun = "POST /v1/runs/{run}/interrupt" => |_| iam("runs", "approve or administer")
+        InterruptRun = "POST /v1/runs/{run}/interrupt" => |_| iam("runs", "the `approve` or `administer` permission")
             .takes(of::<runs::InterruptRequest>)
             .answers(200, of::<runs::RunAnswer>)
             .refuses(&[NoSuchRoute, RunEnded, NotInterruptible]),
-        /// Plans an expired run again, with its first proposers. The same request again returns the same run. See
+        /// Plans an expired run again, keeping its original proposers. A repeated request returns the same new run. See
         /// docs/guides/approving.md#renew-an-expired-plan.
-        RenewRun = "POST /v1/runs/{run}/renew" => |_| iam("runs", "propose or approve")
+        RenewRun = "POST /v1/runs/{run}/renew" => |_| iam("runs", "the `propose` or `approve` permission")
             .answers(201, of::<runs::RenewAnswer>)
             .refuses(&[NoSuchRoute, NotRenewable, BundleMissing, LimitReached]),
-        /// Starts a drift check now. If one is in progress, it returns that run. See docs/guides/drift.md.
-        CheckDrift = "POST /v1/workspaces/{workspace}/drift-check" => |_| iam("runs", "read and propose")
+        /// Starts a drift check now. If a drift check is already in progress, returns that run. See
+        /// docs/guides/drift.md.
+        CheckDrift = "POST /v1/workspaces/{workspace}/drift-check" => |_| iam("runs", "the `read` and `propose` permissions")
             .answers(201, of::<runs::RunAnswer>)
             .refuses(&[InvalidRequest, NotFound, NoSuchRoute, BundleMissing, LimitReached]),
-        /// Ends the stop that a run names, so that later runs no longer show it. See docs/guides/stops.md.
-        DismissStop = "POST /v1/runs/{run}/dismiss-stop" => |_| iam("runs", "approve")
+        /// Dismisses the run's stopped (rejected, canceled or rolled-back) change, so that later runs get no finding
+        /// for bringing it back. See docs/guides/stops.md.
+        DismissStop = "POST /v1/runs/{run}/dismiss-stop" => |_| iam("runs", "the `approve` permission")
             .takes(of::<stops::DismissRequest>)
             .answers(200, of::<stops::DismissAnswer>)
             .refuses(&[NoSuchRoute, DistinctApproverRequired]),
-        /// Deletes all versions of the bundle of an ended run. The record keeps its digest, and who deleted it, when
-        /// and why. See docs/operate/recovery.md#purge-a-bundle-with-a-secret.
+        /// Deletes all versions of a finished run's uploaded configuration. The run's record keeps the digest, and who
+        /// deleted the upload, when and why. See docs/operate/recovery.md#purge-a-bundle-with-a-secret.
         PurgeBundle = "POST /v1/runs/{run}/purge-bundle" => |_|
-            iam("runs", "the role in the parameter `AdministratorRoleArn`")
+            iam("runs", "the IAM role in the stack parameter `AdministratorRoleArn`")
             .takes(of::<bundles::PurgeRequest>)
             .answers(200, of::<runs::RunAnswer>)
             .refuses(&[NotFound, NoSuchRoute, BundleInUse]),
-        /// Judges the plan of a run again, by another policy. Nothing is recorded. See
+        /// Checks the plan of a past run against a different policy. Nothing is recorded. See
         /// docs/guides/policies.md#try-a-policy-on-past-runs.
-        TryPolicy = "POST /v1/runs/{run}/trial" => |_| iam("runs", "administer on `*`")
+        TryPolicy = "POST /v1/runs/{run}/trial" => |_| iam("runs", "the `administer` permission on all workspaces (`*`)")
             .takes(of::<trial::TrialRequest>)
             .answers(200, of::<trial::TrialAnswer>)
             .refuses(&[InvalidDocument, NotFound, NoSuchRoute]),
-        /// Adds a note to the audit events of a run, also after its end. `corrects` is the number of an event.
-        AnnotateRun = "POST /v1/runs/{run}/annotations" => |_| iam("runs", "approve or administer, and no bot")
+        /// Adds a note to a run's audit log, even after the run has finished. `corrects` is the number of an audit
+        /// event that the note corrects.
+        AnnotateRun = "POST /v1/runs/{run}/annotations" => |_| iam("runs", "the `approve` or `administer` permission; not allowed for bots")
             .takes(of::<audit::AnnotateRequest>)
             .answers(201, of::<audit::AnnotationAnswer>)
             .refuses(&[NoSuchRoute, RequestIdReused, TooManyAnnotations]),
-        /// Reports what a commit of a pull request changes. A later report for the same commit replaces an earlier one.
-        /// The workspaces must name the repository in `pull_requests`. At most 4 MiB. See
-        /// docs/guides/api.md#reports.
-        ReportPullRequest = "PUT /v1/pull-requests" => |_| iam("runs", "propose in each reported workspace")
+        /// Reports which workspaces a commit of a pull request affects. A later report for the same commit replaces an
+        /// earlier one. Each workspace must specify the repository in `pull_requests`. The body can have at most 4 MiB.
+        /// See docs/guides/api.md#reports.
+        ReportPullRequest = "PUT /v1/pull-requests" => |_| iam("runs", "the `propose` permission in each reported workspace")
             .takes(of::<pull_requests::PullRequestReport>)
             .answers(200, of::<pull_requests::PullRequestAnswer>)
             .refuses(&[InvalidDocument]),
-        /// Makes the documents of a source those of a folder. If one has a problem, nothing is written. If the time
-        /// runs out, the same request continues. At most 4 MiB. See docs/guides/api.md#documents.
+        /// Creates, updates and deletes the configuration documents that a source manages, so that they match the
+        /// documents in the request. If any document has a problem, nothing is written. If time runs out, send the same
+        /// request again to continue. The body can have at most 4 MiB. See docs/guides/api.md#documents.
         ApplyConfiguration = "POST /v1/configuration" => |_|
-            iam("configuration", "administer or configure for each document")
+            iam("configuration", "the `administer` or `configure` permission for each document")
             .takes(of::<configuration::ConfigurationRequest>)
             .answers(200, of::<configuration::ConfigurationAnswer>)
             .refuses(&[ChangeMoved, LimitReached]),
-        /// Lists the changes that wait for a second person, oldest first, and those of the last week that have ended.
-        /// The content of their documents is left out. See docs/guides/administration.md#a-second-person.
+        /// Lists the configuration changes that are waiting for a second administrator, oldest first, and those that
+        /// finished in the last week. The content of their documents is omitted. See
+        /// docs/guides/administration.md#a-second-person.
         ListChanges = "GET /v1/configuration/changes" => |_|
-            iam("configuration", "administer for all that a change concerns, or its author")
+            iam("configuration", "the `administer` permission for every document in the change, or being the change's author")
             .answers(200, of::<configuration::ChangesAnswer>)
             .refuses(&[InvalidRequest]),
-        /// Returns a change with its effects, its digest, and its documents before and after.
+        /// Returns a configuration change with its effects, its digest, and its documents before and after.
         GetChange = "GET /v1/configuration/changes/{change}" => |_|
-            iam("configuration", "administer for all that it concerns, or its author")
+            iam("configuration", "the `administer` permission for every document in the change, or being the change's author")
             .answers(200, of::<configuration::ChangeAnswer>),
-        /// Accepts or rejects a change. The first decision counts, and a rejection needs a reason. If there is no time
-        /// to write an accepted change before the answer, its status is `accepted`, and the control plane continues.
+        /// Accepts or rejects a configuration change that is waiting for a second administrator. The first decision
+        /// counts, and a rejection needs a reason. If an accepted change cannot be written before the response is due,
+        /// its status is `accepted` and plangate continues in the background.
         DecideChange = "POST /v1/configuration/changes/{change}/decision" => |_|
-            iam("configuration", "administer for all that it concerns; its author can reject it")
+            iam("configuration", "the `administer` permission for every document in the change; the change's author can reject it \
+                 without that permission")
             .takes(of::<configuration::ChangeDecisionRequest>)
             .answers(200, of::<configuration::ChangeAnswer>)
             .refuses(&[DistinctApproverRequired, ChangeMoved]),
-        /// Releases a quarantined lock after a person has checked the infrastructure. The answer's `steps` are what is left to do.
-        Acknowledge = "POST /v1/workspaces/{workspace}/acknowledge" => |_| iam("configuration", "administer")
+        /// Lifts a workspace's quarantine, once a person has checked the infrastructure after an apply with an unknown
+        /// result. `steps` in the response lists what is left to do.
+        Acknowledge = "POST /v1/workspaces/{workspace}/acknowledge" => |_| iam("configuration", "the `administer` permission")
             .takes(of::<locks::AcknowledgeRequest>)
             .answers(200, of::<locks::LockView>)
             .refuses(&[NoSuchRoute, RequestIdReused, NothingToAcknowledge]),
-        /// Records that a person brings an existing state into the workspace. The answer has the role under which the
-        /// person can create the state object. See docs/guides/migrating.md.
-        Adopt = "POST /v1/workspaces/{workspace}/adopt" => |_| iam("configuration", "administer")
+        /// Starts migrating an existing state into the workspace. The response has the IAM role with which the caller
+        /// can upload the state file. See docs/guides/migrating.md.
+        Adopt = "POST /v1/workspaces/{workspace}/adopt" => |_| iam("configuration", "the `administer` permission")
             .takes(of::<state::AdoptRequest>)
             .answers(200, of::<state::AdoptAnswer>)
             .refuses(&[NotFound, NoSuchRoute, RequestIdReused, NotAdoptable]),
-        /// Returns the outputs and the addresses that the last apply has published. See docs/guides/layers.md#outputs.
-        GetOutputs = "GET /v1/workspaces/{workspace}/outputs" => |_| iam("configuration", "read-outputs")
+        /// Returns the outputs and resource addresses that the workspace's last apply published. See
+        /// docs/guides/layers.md#outputs.
+        GetOutputs = "GET /v1/workspaces/{workspace}/outputs" => |_| iam("configuration", "the `read-outputs` permission")
             .answers(200, of::<state::OutputsAnswer>)
             .refuses(&[NotFound, NoSuchRoute, NotThereYet]),
-        /// Freezes the workspace: no run is admitted, approved or started. See docs/guides/policies.md#freezes.
-        FreezeWorkspace = "POST /v1/workspaces/{workspace}/freeze" => |_| iam("freezes", "administer")
+        /// Freezes the workspace, so that no run is planned, approved or applied. See docs/guides/policies.md#freezes.
+        FreezeWorkspace = "POST /v1/workspaces/{workspace}/freeze" => |_| iam("freezes", "the `administer` permission")
             .takes(of::<freezes::FreezeRequest>)
             .answers(200, of::<locks::LockView>)
             .refuses(&[NotFound, NoSuchRoute, RequestIdReused, AlreadyFrozen]),
         /// Lifts the freeze of the workspace.
-        UnfreezeWorkspace = "POST /v1/workspaces/{workspace}/unfreeze" => |_| iam("freezes", "administer")
+        UnfreezeWorkspace = "POST /v1/workspaces/{workspace}/unfreeze" => |_| iam("freezes", "the `administer` permission")
             .takes(of::<freezes::FreezeRequest>)
             .answers(200, of::<locks::LockView>)
             .refuses(&[NoSuchRoute, RequestIdReused, NotFrozen]),
-        /// Asks the reviewer once about a made-up plan. The model gets 20 seconds. Requests are limited to one a
-        /// second. See docs/guides/reviewer.md#test-a-reviewer.
-        TestReviewer = "POST /v1/workspaces/{workspace}/test-reviewer" => |_| iam("configuration", "administer")
-            .query("size", |_, _| json_schema!({ "enum": ["small", "largest"], "default": "small" }), "`largest` is a plan of almost 128 KiB.")
+        /// Tests the workspace's automated reviewer on a sample plan. The model has 20 seconds to respond. Requests are
+        /// limited to one per second. See docs/guides/reviewer.md#test-a-reviewer.
+        TestReviewer = "POST /v1/workspaces/{workspace}/test-reviewer" => |_| iam("configuration", "the `administer` permission")
+            .query("size", |_, _| json_schema!({ "enum": ["small", "largest"], "default": "small" }), "The size of the sample plan. `largest` is almost 128 KiB.")
             .answers(200, of::<reviewer_test::ReviewerTest>)
             .refuses(&[NotFound, NoSuchRoute]),
-        /// Freezes the whole control plane.
-        FreezeGate = "POST /v1/freeze" => |_| iam("freezes", "administer on `*`")
+        /// Freezes the whole installation, so that no run is planned, approved or applied in any workspace.
+        FreezeGate = "POST /v1/freeze" => |_| iam("freezes", "the `administer` permission on all workspaces (`*`)")
             .takes(of::<freezes::FreezeRequest>)
             .answers(200, of::<freezes::GateAnswer>)
             .refuses(&[RequestIdReused, AlreadyFrozen]),
-        /// Lifts the freeze of the control plane. Workspaces keep their own.
-        UnfreezeGate = "POST /v1/unfreeze" => |_| iam("freezes", "administer on `*`")
+        /// Lifts the installation-wide freeze. Freezes of individual workspaces stay in place.
+        UnfreezeGate = "POST /v1/unfreeze" => |_| iam("freezes", "the `administer` permission on all workspaces (`*`)")
             .takes(of::<freezes::FreezeRequest>)
             .answers(200, of::<freezes::GateAnswer>)
             .refuses(&[RequestIdReused, NotFrozen]),
-        /// Returns the freeze of the whole control plane, if there is one.
-        GetGate = "GET /v1/gate" => |_| iam("freezes", "read on `*`")
+        /// Returns the installation-wide freeze, if there is one.
+        GetGate = "GET /v1/gate" => |_| iam("freezes", "the `read` permission on all workspaces (`*`)")
             .answers(200, of::<freezes::GateAnswer>),
-        /// Returns the caller's identity, principal and grants. Without a principal, `iam` has the entry that a
-        /// principal needs for this identity.
-        Whoami = "GET /v1/whoami" => |_| iam("configuration", "nothing")
+        /// Returns the caller's IAM identity, principal and grants. If the caller has no principal, `iam` shows the
+        /// entry that a principal needs to match this identity.
+        Whoami = "GET /v1/whoami" => |_| iam("configuration", "an assumed IAM role, but no permission")
             .answers(200, of::<whoami::WhoamiAnswer>),
-        /// Returns a link that signs the caller in to the console. It works once, for a minute. See docs/guides/console.md.
-        MakeSignInLink = "POST /v1/sign-in-links" => |_| iam("configuration", "a principal that is no bot")
+        /// Returns a link that signs the caller in to the console. The link works once, and expires after a minute. See
+        /// docs/guides/console.md.
+        MakeSignInLink = "POST /v1/sign-in-links" => |_| iam("configuration", "a principal that is not a bot")
             .answers(201, of::<sign_in::SignInLink>)
             .refuses(&[NotFound]),
-        /// Lists the documents that the caller may read, by id.
+        /// Lists the configuration documents of this kind that the caller is allowed to read, sorted by id.
         ListDocuments = "GET /v1/{kind}" => list_documents,
-        /// Returns a document. A workspace comes with the `platform` of the runner and with its status: see
-        /// docs/guides/api.md#workspaces.
-        GetDocument = "GET /v1/{kind}/{id}" => |kind| on_documents(kind, "get<Kind>", "read")
+        /// Returns one configuration document. For a workspace, the response also has its status and the runner's
+        /// `platform`. See docs/guides/api.md#workspaces.
+        GetDocument = "GET /v1/{kind}/{id}" => |kind| on_documents(kind, "get<Kind>", "the `read` permission")
             .answers(200, document_answer)
             .refuses(&[NotFound, NoSuchRoute]),
-        /// Writes a document. The request has the etag that was read. See docs/guides/api.md#documents.
+        /// Creates or updates a configuration document. An update must include the `etag` of the version that the
+        /// caller read. See docs/guides/api.md#documents.
         PutDocument = "PUT /v1/{kind}/{id}" => |kind| write_document(kind, "put<Kind>")
             .takes(|_, kind| reference(&with_kind("api.<Kind>Put", kind)))
             .refuses(&[InvalidDocument])
@@ -215,40 +227,42 @@ plangate_base::coded_enum! {
                 DocumentKind::Principal => &[NotUnique],
                 DocumentKind::Group => &[],
             }),
-        /// Deletes a document. The answer has its last version. See docs/guides/api.md#documents.
+        /// Deletes a configuration document, and returns its last version. See docs/guides/api.md#documents.
         DeleteDocument = "DELETE /v1/{kind}/{id}" => |kind| write_document(kind, "delete<Kind>")
-            .requires("query", "etag", of::<String>, "The etag that was read.")
-            .requires("query", "request_id", of::<RequestId>, "The same request gets the first answer for a day.")
-            .query("validate_only", |_, _| json_schema!({ "type": "boolean", "default": false }), "Whether nothing is deleted.")
+            .requires("query", "etag", of::<String>, "The etag of the version that the caller read.")
+            .requires("query", "request_id", of::<RequestId>, "An idempotency key. For a day, a request that is sent again gets the first response.")
+            .query("validate_only", |_, _| json_schema!({ "type": "boolean", "default": false }), "Validates the request without deleting anything.")
             .refuses(&[NotFound, InUse]),
-        /// Gives a document another source. Its content stays. See docs/guides/administration.md#sources.
+        /// Transfers a configuration document to another source, which then manages it. The content does not change.
+        /// See docs/guides/administration.md#sources.
         TransferDocument = "POST /v1/{kind}/{id}/transfer" => |_|
-            iam("configuration", "administer, on `*` except for workspaces")
+            iam("configuration", "the `administer` permission in the workspace, or on all workspaces (`*`) for other kinds of documents")
             .takes(of::<documents::TransferRequest>)
             .answers(200, any_document_answer)
             .refuses(&[NotFound, NoSuchRoute, RequestIdReused, EtagMismatch, LimitReached]),
-        /// Shows the change of a run as a page. The field `page` of a run has the whole link. See
+        /// Shows a run's redacted plan as a web page. The run's `page` field has the whole link. See
         /// docs/guides/approving.md#as-a-link.
-        ReadPage = "GET /page/{run}" => |_| without_iam("runs", "link", "the signature of the link instead of IAM")
+        ReadPage = "GET /page/{run}" => |_| without_iam("runs", "link", "the signature in the link, instead of IAM")
             .responds(200, HTML, "The page.")
             .responds(404, HTML, "The link is not valid.")
-            .responds(410, HTML, "The plan has expired, or the run has ended.")
-            .responds(413, HTML, "The change is too large for a link. The page names the command that writes it to a file."),
-        /// Receives clicks and forms from Slack. See docs/guides/slack.md.
+            .responds(410, HTML, "The plan has expired, or the run has finished.")
+            .responds(413, HTML, "The plan is too large for a link. The page shows the command that writes the plan to a file."),
+        /// Receives button clicks and form submissions from Slack. See docs/guides/slack.md.
         Interact = "POST /slack/interactions" => |_| without_iam("slack", "slack", "Slack's signature instead of IAM")
-            .requires("header", "X-Slack-Request-Timestamp", digits, "When Slack signed, in seconds since 1970.")
+            .requires("header", "X-Slack-Request-Timestamp", digits, "When Slack signed the request, in seconds since 1970.")
             .takes_as("application/x-www-form-urlencoded", slack_form)
-            .responds(200, Some((JSON, slack_errors)), "Received. A body has the errors of a submitted form.")
-            .responds(400, None, "The message cannot be read, or concerns nothing in this control plane.")
-            .responds(401, None, "Slack has not signed the message in the last five minutes.")
+            .responds(200, Some((JSON, slack_errors)), "Received. If there is a body, it lists the errors in a submitted form.")
+            .responds(400, None, "The message cannot be read, or refers to nothing in this installation.")
+            .responds(401, None, "The message has no valid Slack signature from the last five minutes.")
             .responds(409, None, "The message was received before.")
-            .responds(503, None, "The control plane is unavailable. Slack shows an error to the person."),
-        /// Receives GitHub's messages about pull requests. A message only says that something has changed. A pressed
-        /// button is stored with the number of the account. See docs/guides/pull-requests.md.
+            .responds(503, None, "plangate is unavailable. Slack shows an error to the user."),
+        /// Receives GitHub webhooks about pull requests. plangate treats a webhook only as a signal that something has
+        /// changed, except that it stores a button press with the numeric id of the account. See
+        /// docs/guides/pull-requests.md.
         ReceiveGitHubEvent = "POST /github/events" => |_|
             webhook("github", "GitHub's signature instead of IAM", "X-GitHub-Event"),
-        /// Receives GitLab's messages about merge requests. A message only says that something has changed. See
-        /// docs/guides/pull-requests.md.
+        /// Receives GitLab webhooks about merge requests. plangate treats a webhook only as a signal that something has
+        /// changed. See docs/guides/pull-requests.md.
         ReceiveGitLabEvent = "POST /gitlab/events" => |_|
             webhook("gitlab", "GitLab's token instead of IAM", "X-Gitlab-Event"),
     }
@@ -305,12 +319,16 @@ impl Route {
 
 /// Documents of other kinds belong to no workspace, so `for_workspaces` is not enough for them.
 fn on_documents(kind: DocumentKind, id: &'static str, for_workspaces: &'static str) -> Operation {
-    let needs = if kind == DocumentKind::Workspace { for_workspaces } else { "administer on `*`" };
+    let needs = if kind == DocumentKind::Workspace {
+        for_workspaces
+    } else {
+        "the `administer` permission on all workspaces (`*`)"
+    };
     iam("configuration", needs).for_each_kind(id)
 }
 
 fn list_documents(kind: DocumentKind) -> Operation {
-    let list = on_documents(kind, "list<Kinds>", "read")
+    let list = on_documents(kind, "list<Kinds>", "the `read` permission")
         .query("cursor", |_, kind| id_of(kind), CURSOR)
         .answers(200, |_, kind| reference(&with_kind("api.<Kinds>Answer", kind)));
     if kind != DocumentKind::Workspace {
@@ -326,22 +344,22 @@ fn list_documents(kind: DocumentKind) -> Operation {
         |_, kind| json_schema!({ "type": "array", "minItems": 1, "maxItems": 100, "items": id_of(kind) }),
         "Only workspaces with these ids, separated by commas.",
     )
-    .query("status", of::<bool>, "Whether each workspace comes with its lock, its freezes and its last run.")
+    .query("status", of::<bool>, "Includes each workspace's lock, freezes and last run.")
 }
 
 fn write_document(kind: DocumentKind, id: &'static str) -> Operation {
     let refusals = [DistinctApproverRequired, NoSuchRoute, RequestIdReused, OwnedElsewhere, EtagMismatch, LimitReached];
-    on_documents(kind, id, "administer").answers(200, document_answer).refuses(&refusals)
+    on_documents(kind, id, "the `administer` permission").answers(200, document_answer).refuses(&refusals)
 }
 
 fn webhook(scheme: &'static str, needs: &'static str, header: &'static str) -> Operation {
     without_iam("pull requests", scheme, needs)
-        .requires("header", header, of::<String>, "The kind of the message. Unknown kinds are ignored.")
+        .requires("header", header, of::<String>, "The event type. Unknown types are ignored.")
         .takes_as(JSON, |_, _| json_schema!({ "type": "object" }))
         .responds(200, None, "Received.")
         .responds(400, TEXT, "The message cannot be read.")
         .responds(401, TEXT, "The signature or the token does not match the secret of the webhook.")
-        .responds(413, TEXT, "The message has over 5 MB.")
+        .responds(413, TEXT, "The message is larger than 5 MB.")
         .responds(503, None, "The message was not stored. plangate notices the change later.")
 }
 

@@ -62,8 +62,10 @@ impl RunView {
         let confirmation = self.confirmation.as_ref()?;
         let Some(run) = &confirmation.run else {
             return Some(match confirmation.result {
-                ConfirmationResult::Pending => (State::Running, "a plan-only run will check the apply".to_owned()),
-                _ => (State::Waiting, "no run could check the apply".to_owned()),
+                ConfirmationResult::Pending => {
+                    (State::Running, "a plan-only run will confirm that no changes remain".to_owned())
+                }
+                _ => (State::Waiting, "the apply is unconfirmed, because no plan-only run could be started".to_owned()),
             });
         };
         Some(match confirmation.result {
@@ -73,13 +75,16 @@ impl RunView {
             ConfirmationResult::Changes if self.run.options.is_partial() => {
                 (State::Waiting, format!("the full plan {run} finds {} left", changes(confirmation)))
             }
-            ConfirmationResult::Pending => (State::Running, format!("{run} checks the apply")),
+            ConfirmationResult::Pending => (State::Running, format!("{run} is confirming that no changes remain")),
             ConfirmationResult::Confirmed => (State::Passed, format!("confirmed by {run}")),
             ConfirmationResult::Changes => (State::Failed, format!("{run} still finds {}", changes(confirmation))),
-            ConfirmationResult::Unclear => {
-                (State::Waiting, format!("{run} could not check the apply, because something else has changed since"))
+            ConfirmationResult::Unclear => (
+                State::Waiting,
+                format!("{run} could not confirm the apply, because the state or the workspace has changed since"),
+            ),
+            ConfirmationResult::Failed => {
+                (State::Waiting, format!("the apply is unconfirmed, because {run} failed or was canceled"))
             }
-            ConfirmationResult::Failed => (State::Waiting, format!("{run} has failed to check the apply")),
         })
     }
 }
@@ -95,7 +100,7 @@ fn changes(confirmation: &ConfirmationView) -> String {
 
 /// The workspace that has objects of the plan too.
 fn owner(owner: &OtherOwner) -> Fact {
-    let text = format!("workspace {}, of {}", owner.name, owner.addresses.join(", "));
+    let text = format!("workspace {} also manages {}", owner.name, owner.addresses.join(", "));
     Fact::new("other owner", inert(&text), Weight::Danger)
 }
 

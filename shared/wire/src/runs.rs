@@ -30,52 +30,55 @@ use crate::{ApplyHoursView, ConfirmationView, FreezeView, MOST_WORKSPACES, Queue
     "make_current": { "const": false }, "rollback": { "const": false }, "undo_drift": { "const": false }, "after": { "maxItems": 0 },
 } }))]
 pub struct ProposeRequest {
-    /// Sent again, the same request gives the same run.
+    /// An idempotency key. A request that is sent again returns the same run.
     pub request_id: RequestId,
     /// The workspace.
     pub workspace: WorkspaceId,
-    /// Whether the run may ever be applied (`R7`).
+    /// Whether the run can ever be applied.
     pub kind: Kind,
-    /// The bundle's digest; it was uploaded before. With `options.unlock`, the digest of no bytes.
+    /// The digest of the bundle, which must already be uploaded. With `options.unlock`, the digest of an empty input.
     pub bundle: Digest,
-    /// What the run came from. Only the control plane proposes runs of the origin `drift`.
+    /// What is proposing the run. Only plangate itself can use the origin `drift`.
     #[serde(default)]
     #[schemars(with = "String", extend("enum" = [Origin::Person, Origin::Ci, Origin::Reassembly]))]
     pub origin: Origin,
-    /// The run that it was derived from.
+    /// The run that this run is derived from.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub derived_from: Option<RunId>,
-    /// The person whom a bot speaks for.
+    /// The person on whose behalf a bot proposes the run.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub on_behalf_of: Option<Person>,
     /// The options of the plan.
     #[serde(skip_serializing_if = "PlanOptions::is_default", default)]
     pub options: PlanOptions,
-    /// Why the run is proposed, for people. The answer has no purpose if the gate does not record it yet.
+    /// Why the run is proposed. The response omits it if the installation's record format cannot store it.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub purpose: Option<Purpose>,
-    /// Whether the run makes the bundle of `derived_from`, which has ended without changes, the current configuration.
+    /// Makes the bundle of `derived_from`, a run that finished without changes, the workspace's current configuration.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub make_current: bool,
-    /// Whether the configuration is older than the workspace's current one. A person then decides.
+    /// Whether the configuration is older than the workspace's current one. The run then requires manual approval.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub rollback: bool,
-    /// Whether the run repeats `derived_from` to undo drift. A person then decides.
+    /// Whether the run repeats `derived_from` to undo drift. The run then requires manual approval.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub undo_drift: bool,
-    /// The reason for an urgent run. It needs the action `urgent` and another approver, comes first in the queue, and ignores the hours of applies.
+    /// Makes the run urgent, with this reason. An urgent run needs the `urgent` permission and an approver other than
+    /// the proposer. It goes to the front of the queue, and ignores the policy's `apply_hours`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub urgent: Option<Message>,
-    /// Whether the urgent run cancels a holder of the lock that only waits for a decision or for the hours, and is not urgent itself.
+    /// Lets the urgent run cancel the run that holds the workspace lock, if that run is not urgent and is only waiting
+    /// for approval or for `apply_hours`.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub cancel_waiting: bool,
-    /// Applicable runs of other workspaces that have to succeed before this one is planned. It holds no lock until then.
+    /// Runs in other workspaces that must succeed before this run is planned. They cannot be plan-only. This run holds
+    /// no lock until then.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[schemars(length(max = MOST_WORKSPACES))]
     pub after: Vec<RunId>,
 }
 
-/// A run, with what to do about a failure.
+/// A run, with its next steps and related information.
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "api.Run")]
 pub struct RunView {
@@ -83,68 +86,72 @@ pub struct RunView {
     #[serde(flatten)]
     #[schemars(with = "RunFields")]
     pub run: Run,
-    /// What to do next, where the run ended badly.
+    /// What to do next, if the run did not succeed.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub next_step: Option<String>,
-    /// What the caller can do next, if the run has ended badly or is urgent and waits. Lists do not have it.
+    /// What the caller can do next, if the run did not succeed, or is urgent and waiting. Omitted in lists.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub next_steps: Vec<NextStep>,
-    /// The name of the workspace, until the record has it in `pinned`. Lists do not have it.
+    /// The name of the workspace, until the record has it in `pinned`. Omitted in lists.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub workspace_name: Option<String>,
-    /// The freezes that the run waits behind; told of one run that is asked for, and not in lists.
+    /// The freezes that are blocking the run. Omitted in lists.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub frozen: Vec<FreezeView>,
-    /// The hours in which the workspace allows applies, if its policy limits them and the run may be applied. Lists have
-    /// them for queued runs only.
+    /// The hours in which the policy allows applies, if it limits them and the run can be applied. In lists, only
+    /// queued runs have this field.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub apply_hours: Option<ApplyHoursView>,
-    /// The queue of the workspace, if the run waits in it or if other runs wait for this one. Lists do not have it.
+    /// The queue of the workspace, if the run waits in it or if other runs wait for this one. Omitted in lists.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub queue: Option<QueueView>,
-    /// The credential that keeps plangate from checking the run's pull request before the apply. Lists do not have it.
+    /// The refused credential that prevents plangate from checking the run's pull request before the apply. Omitted in
+    /// lists.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub refused_credential: Option<RefusedCredential>,
-    /// The limits of the run's policy, for texts about findings; told of one run that is asked for, and not in lists.
+    /// The limits in the run's policy, for describing findings. Omitted in lists.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub limits: Option<Limits>,
     /// Who still has to approve, if the run waits for approval by several people or by a group.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub missing_approvals: Vec<MissingApproval>,
-    /// The projection in its newest format, if that is not the format of `projection`.
+    /// The redacted plan in its newest format, if that is not the format of `projection`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub whole_projection: Option<WholeProjection>,
-    /// When and why the run's bundle was purged, if it was. Lists do not have it.
+    /// When and why the run's bundle was purged, if it was. Omitted in lists.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub bundle_purged: Option<PurgeRecord>,
-    /// Whether a plan-only run has confirmed the apply, if the workspace asks for that.
+    /// Whether a plan-only run has confirmed the apply, if the workspace confirms applies.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub confirmation: Option<ConfirmationView>,
-    /// The other workspaces that own objects of the plan, as far as the caller may read them. Lists do not have it.
+    /// The other workspaces that manage AWS objects in this plan, if the caller is allowed to read them. Omitted in
+    /// lists.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub other_owners: Vec<OtherOwner>,
-    /// How the plan differs from what upstream workspaces have applied, as far as the caller may read them. Lists do not have it.
+    /// How the plan differs from what upstream workspaces have applied, if the caller is allowed to read them. Omitted
+    /// in lists.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub upstream: Vec<UpstreamComparison>,
-    /// A link to the change as a page for browsers, which ends with the plan. Whoever has it can read the page. Lists do not have it.
+    /// A link to the redacted plan as a web page. Anyone with the link can read the page until the plan expires or the
+    /// run finishes. Omitted in lists.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(extend("format" = "uri"))]
     pub page: Option<String>,
-    /// The permanent URL of the run, if the console is on. Lists do not have it.
+    /// The permanent URL of the run, if the console is on. Omitted in lists.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(extend("format" = "uri"))]
     pub console: Option<String>,
 }
 
-/// The workspace behind findings `same-object`.
+/// The other workspace in a `same-object` finding.
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "api.OtherOwner")]
 pub struct OtherOwner {
     /// The workspace.
     pub workspace: WorkspaceId,
-    /// Its name, or its id if it was deleted.
+    /// The workspace's name, or its id if it was deleted.
     pub name: String,
-    /// The resources of the run that name its objects.
+    /// The resources in this run that refer to objects which that workspace manages.
     pub addresses: Vec<String>,
 }
 
@@ -215,13 +222,13 @@ pub struct WholeProjection {
     /// The format.
     #[schemars(extend("const" = 2))]
     pub format: u32,
-    /// The digest of the exact bytes. A decision should name this one.
+    /// The digest of the exact bytes. An approval or rejection should use this digest.
     pub digest: Digest,
     /// The size in bytes.
     pub bytes: u64,
 }
 
-/// The answer that holds one run.
+/// A response with one run.
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "api.RunAnswer")]
 pub struct RunAnswer {
@@ -229,7 +236,7 @@ pub struct RunAnswer {
     pub run: RunView,
 }
 
-/// The answer to a renewal.
+/// The response to a renewal.
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "api.RenewAnswer")]
 pub struct RenewAnswer {
@@ -244,28 +251,29 @@ pub struct RenewAnswer {
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "api.RunsAnswer")]
 pub struct RunsAnswer {
-    /// Newest first. With filters a page can have fewer runs than `limit`, or none, although there is a next one.
+    /// The runs, newest first. With filters, a page can have fewer runs than `limit`, or none, even if more pages
+    /// follow.
     pub runs: Vec<RunView>,
-    /// Where the next page begins; none: this was the last.
+    /// The `cursor` for the next page. Absent on the last page.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(with = "Option<RunId>")]
     pub cursor: Option<String>,
 }
 
-/// A projection: its exact bytes, or where to fetch them when they are many.
+/// A redacted plan: its exact bytes, or a download URL if it is large.
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "api.ProjectionAnswer")]
 #[schemars(extend("oneOf" = [{ "required": ["projection"] }, { "required": ["url"] }]))]
 pub struct ProjectionAnswer {
-    /// The digest over the exact bytes; a decision names it.
+    /// The digest of the exact bytes. An approval or rejection must include it.
     pub digest: Digest,
-    /// How many bytes.
+    /// The size in bytes.
     pub bytes: u64,
-    /// The bytes.
+    /// The redacted plan.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(with = "AnyProjection")]
     pub projection: Option<Box<RawValue>>,
-    /// A presigned address, for more than five million bytes.
+    /// A presigned download URL, if the redacted plan is larger than 3 MB.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub url: Option<String>,
 }
@@ -275,7 +283,7 @@ pub struct ProjectionAnswer {
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "api.CancelRequest")]
 pub struct CancelRequest {
-    /// Why.
+    /// The reason for canceling the run.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(length(max = 1000), pattern(schema::LINE_OR_EMPTY))]
     pub reason: Option<String>,
@@ -286,7 +294,7 @@ pub struct CancelRequest {
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "api.InterruptRequest")]
 pub struct InterruptRequest {
-    /// Why.
+    /// The reason for interrupting the apply.
     #[schemars(with = "schema::Words")]
     pub reason: String,
 }

@@ -11,6 +11,6 @@ pub struct SignInLink {
     /// The link. The first browser that opens it gets the session.
     #[schemars(extend("format" = "uri"))]
     pub url: String,
-    /// The time at which it ends.
+    /// The time at which the link expires.
     pub expires_at: Timestamp,
 }

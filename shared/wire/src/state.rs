@@ -12,20 +12,20 @@ use serde::{Deserialize, Serialize};
 
 use crate::SuggestedCommand;
 
-/// What is known of a workspace's state, for people (`R56`).
+/// What plangate has recorded about a workspace's state.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "api.Known")]
 pub struct KnownView {
-    /// The state as it was last seen; none until a plan has read it.
+    /// The state as plangate last saw it. Absent until a plan has read it.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub seen: Option<ObservedState>,
-    /// The run of whose apply nobody knows what it did, until somebody has looked.
+    /// The run whose apply has an unknown result, until a person acknowledges it.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub unsettled: Option<RunId>,
-    /// The last change that was none of the gate's.
+    /// The last change to the state that was made outside plangate.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub outside: Option<OutsideView>,
-    /// What the workspace runs.
+    /// The workspace's current configuration.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub current: Option<CurrentView>,
 }
@@ -34,14 +34,14 @@ pub struct KnownView {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "api.Current")]
 pub struct CurrentView {
-    /// The run that has made it current.
+    /// The run that made this configuration current.
     pub run: RunId,
     /// The bundle, which includes the proposed values.
     pub bundle: Digest,
     /// The digest of the configuration alone, if the bundle also has the repository's other files.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub configuration: Option<Digest>,
-    /// The commit, if the run names one.
+    /// The commit, if the run has one.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub commit: Option<CommitId>,
     /// The pull request that has proposed the run.
@@ -49,20 +49,20 @@ pub struct CurrentView {
     pub pull_request: Option<plangate_base::purpose::PullRequestId>,
 }
 
-/// A change that was none of the gate's, and how to find who made it.
+/// A change to the state that was made outside plangate, and how to find out who made it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "api.Outside")]
 pub struct OutsideView {
-    /// What the gate knew, and when it was last seen.
+    /// The state that plangate had recorded, and when it was last seen.
     pub before: ObservedState,
-    /// What stands there instead, and the run that noticed.
+    /// The state that was found instead, and the run that found it.
     pub after: ObservedState,
-    /// What to ask CloudTrail.
+    /// CloudTrail queries that show who wrote the state.
     pub who: Vec<SuggestedCommand>,
 }
 
-/// `POST /v1/workspaces/{id}/adopt`: a person is about to write the first state of a workspace. The request has its identity, never
-/// its content.
+/// `POST /v1/workspaces/{id}/adopt`: announces that a person is about to upload the first state of a workspace. The
+/// request identifies the state, and never contains its content.
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "api.AdoptRequest")]
@@ -74,9 +74,10 @@ pub struct AdoptRequest {
     pub lineage: String,
     /// The serial number of the state.
     pub serial: u64,
-    /// The digest of its bytes.
+    /// The digest of the state file.
     pub digest: Digest,
-    /// The digest of an adopted state to replace, under the break-glass role. Refused after the first apply. Open runs are canceled.
+    /// The digest of a previously migrated state to replace, using the break-glass role. Not allowed after the first
+    /// apply. Unfinished runs are canceled.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub replaces: Option<Digest>,
 }
@@ -85,7 +86,7 @@ pub struct AdoptRequest {
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "api.AdoptAnswer")]
 pub struct AdoptAnswer {
-    /// The role that may create the state object if there is none.
+    /// The IAM role that is allowed to create the state object, if none exists.
     pub role: String,
     /// The location of the state.
     pub state: StateLocation,
@@ -108,10 +109,10 @@ pub struct OutputsAnswer {
 /// An object to fetch.
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct Download {
-    /// A presigned address.
+    /// A presigned URL.
     pub url: String,
-    /// Its size in bytes.
+    /// The size in bytes.
     pub bytes: u64,
-    /// The digest of its bytes.
+    /// The digest of the content.
     pub digest: Digest,
 }

@@ -5,15 +5,15 @@ use plangate_base::schema;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// A stop that has not ended. See docs/guides/stops.md.
+/// A stopped (rejected, canceled or rolled-back) change that plangate is still tracking. See docs/guides/stops.md.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "api.OpenStop")]
 pub struct OpenStop {
-    /// The run that names it.
+    /// The run whose change was stopped.
     pub run: RunId,
-    /// What was stopped and how, in words.
+    /// A description of the change, and of how it was stopped.
     pub text: String,
-    /// Whether the caller may dismiss it.
+    /// Whether the caller is allowed to dismiss the stopped change.
     pub can_dismiss: bool,
 }
 
@@ -22,17 +22,17 @@ pub struct OpenStop {
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "api.DismissRequest")]
 pub struct DismissRequest {
-    /// Why later runs need not show the stop.
+    /// Why later runs no longer need a finding for the stopped change.
     #[schemars(with = "schema::Words")]
     pub reason: String,
 }
 
-/// The answer to a dismissal.
+/// The response to a dismissal.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "api.DismissAnswer")]
 pub struct DismissAnswer {
-    /// The run that names the stop.
+    /// The run whose change was stopped.
     pub run: RunId,
-    /// False if it named no open stop, as when the request is repeated.
+    /// `false` if the run had no stopped change to dismiss, for example when the request is repeated.
     pub dismissed: bool,
 }

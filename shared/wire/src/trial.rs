@@ -6,7 +6,7 @@ use plangate_guardrails::record::GuardrailRecord;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// `POST /v1/runs/{id}/trial`: judges the plan of a run again, by another policy. Nothing is recorded.
+/// `POST /v1/runs/{id}/trial`: checks the plan of a past run against a different policy. Nothing is recorded.
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "api.TrialRequest")]
@@ -25,8 +25,8 @@ pub struct TrialAnswer {
     /// The result.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub result: Option<TrialResult>,
-    /// Why the run cannot be judged again: its plan document was deleted, it has no plan that was judged, the plan has
-    /// an address with a hidden instance key, or is too large.
+    /// Why the plan cannot be checked again: its plan JSON was deleted, the run has no checked plan, an address has a
+    /// redacted instance key, or the plan is too large.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub not_judged: Option<NotJudged>,
 }
@@ -34,23 +34,23 @@ pub struct TrialAnswer {
 /// What the guardrails find in the same plan by two policies. Both results are of the current rules, so only the policies differ.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct TrialResult {
-    /// By the policy that the run had.
+    /// The result with the run's original policy.
     pub before: GuardrailRecord,
-    /// By the policy that is tried.
+    /// The result with the policy that is being tried.
     pub after: GuardrailRecord,
 }
 
 coded_enum! {
-    /// Why a run cannot be judged again.
+    /// Why the plan of a run cannot be checked again.
     #[derive(JsonSchema)]
     pub enum NotJudged {
-        /// The plan document is deleted after some days (parameter `DocumentDays`).
+        /// The plan JSON was deleted, because it is older than the stack parameter `DocumentDays` allows.
         DocumentExpired = "document-expired",
-        /// The run has no plan that was judged.
+        /// The run has no plan that went through the policy checks.
         NoPlan = "no-plan",
-        /// The plan has an address with a hidden instance key, which a policy's patterns could reveal.
+        /// The plan has an address with a redacted instance key, which a policy's patterns could reveal.
         HiddenAddress = "hidden-address",
-        /// The plan is too large to be judged within a request.
+        /// The plan is too large to be checked within one request.
         TimedOut = "timed-out",
     }
 }

@@ -21,7 +21,7 @@ pub struct QueueView {
     /// The run that holds the lock, if it is another one.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub holder: Option<LockHolder>,
-    /// The quarantine, if no run can get the lock because of one.
+    /// The quarantine, if one is blocking the queue.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub quarantine: Option<QuarantineView>,
 }
@@ -32,14 +32,14 @@ pub struct QueueView {
 pub struct LockHolder {
     /// The run.
     pub run: RunId,
-    /// The person or bot that proposed it.
+    /// The person or bot that proposed the run.
     pub proposer: Person,
-    /// The person that the bot proposed it for.
+    /// The person on whose behalf the bot proposed the run.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub on_behalf_of: Option<Person>,
     /// The status of the run.
     pub status: Status,
-    /// The time since when it has this status.
+    /// The time at which the run entered this status.
     pub since: Timestamp,
 }
 
@@ -59,12 +59,12 @@ pub struct QuarantineView {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "api.ApplyHours")]
 pub struct ApplyHoursView {
-    /// Whether an apply may begin.
+    /// Whether an apply can start now.
     pub open: bool,
-    /// The time at which that changes, if it does in the next months.
+    /// The time at which `open` changes, if that is within the next months.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub until: Option<Timestamp>,
-    /// The time from which applicable runs are planned. Absent if they are planned at once.
+    /// The time from which runs that can be applied are planned. Absent if they are planned immediately.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub plans_from: Option<Timestamp>,
 }
@@ -90,7 +90,7 @@ impl ApplyHoursView {
     }
 }
 
-/// What a freeze is of.
+/// What is frozen: the whole installation (`gate`) or one workspace.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum FreezeScope {
@@ -100,19 +100,19 @@ pub enum FreezeScope {
     Workspace,
 }
 
-/// A freeze that stands, for people.
+/// An active freeze.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "api.Freeze")]
 pub struct FreezeView {
-    /// Of what.
+    /// What is frozen: the whole installation (`gate`) or one workspace.
     pub scope: FreezeScope,
-    /// Who froze.
+    /// Who set the freeze.
     pub by: String,
-    /// When.
+    /// When the freeze was set.
     pub at: Timestamp,
-    /// Why.
+    /// The reason for the freeze.
     pub reason: String,
-    /// The command that lifts it.
+    /// The command that lifts the freeze.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub lift: Option<String>,
 }

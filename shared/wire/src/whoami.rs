@@ -6,7 +6,7 @@ use plangate_records::config::principal::IamMatch;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// `GET /v1/whoami`. Callers without a principal get an answer too.
+/// `GET /v1/whoami`. Callers without a principal get a response too.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "api.WhoamiAnswer")]
 pub struct WhoamiAnswer {
@@ -18,16 +18,17 @@ pub struct WhoamiAnswer {
     /// Whether the principal is a bot.
     #[serde(default)]
     pub bot: bool,
-    /// Whether the caller has the role that administers before there are any principals.
+    /// Whether the caller has the role in `AdministratorRoleArn`, which can administer plangate before any principals
+    /// exist.
     #[serde(default)]
     pub first_administrator: bool,
-    /// The grants of the person, also those of groups.
+    /// The person's grants, including those of their groups.
     #[serde(default)]
     pub grants: Vec<GrantSpec>,
     /// The groups of the person.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub groups: Vec<DocumentId>,
-    /// The entry in `iam` with which a principal names exactly this identity. None: a principal cannot name it.
+    /// The `iam` entry that a principal needs to match exactly this identity. Absent if no entry can match it.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub iam: Option<IamMatch>,
 }

@@ -10,23 +10,24 @@ use serde::{Deserialize, Serialize};
 
 use crate::{FreezeScope, OpenStop, RefusedCredential};
 
-/// Whether runs of a workspace can begin, and the last one.
+/// Whether a workspace can start runs, and what needs attention in it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "api.WorkspaceStatus")]
 pub struct WorkspaceStatus {
     /// The lock: `free`, `held` or `quarantined`.
     #[schemars(extend("enum" = ["free", "held", "quarantined"]))]
     pub lock: String,
-    /// The run that holds the lock, or that has left the quarantine.
+    /// The run that holds the lock, or that caused the quarantine.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub run: Option<RunId>,
-    /// If the lock is held: whether its run has ended, which takes an edit of the table.
+    /// If the lock is held: whether the run that holds it has finished. That only happens if the DynamoDB table was
+    /// edited.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub holder_has_ended: Option<bool>,
     /// The freezes that apply to the workspace.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub frozen: Vec<FreezeScope>,
-    /// The last run that somebody has proposed. Drift checks do not count.
+    /// The last run that someone has proposed. Drift checks do not count.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub last_run: Option<LastRun>,
     /// The last run whose apply may have changed something.
@@ -38,22 +39,22 @@ pub struct WorkspaceStatus {
     /// The last apply, if it has succeeded with a partial plan.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub partial_apply: Option<RunId>,
-    /// The check that has found drift, unless a run was applied since the last check.
+    /// The drift check that found drift, unless a run was applied since the last check.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub drift: Option<RunId>,
-    /// When a check has last looked for drift.
+    /// When drift was last checked.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub drift_checked_at: Option<Timestamp>,
-    /// The first of the drift checks that fail now.
+    /// The first failed drift check, if checks are currently failing.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub failed_check: Option<RunId>,
-    /// What people have stopped, the oldest first.
+    /// The stopped (rejected, canceled or rolled-back) changes that are still tracked, oldest first.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub stops: Vec<OpenStop>,
-    /// Whether the record of the stops is damaged. No run can be applied until it is restored.
+    /// Whether the record of stopped changes is damaged. No run can be applied until it is restored.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub stops_unreadable: bool,
-    /// The credentials that Slack or the workspace's repository refuse.
+    /// The credentials that Slack, GitHub or GitLab is refusing.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub refused_credentials: Vec<RefusedCredential>,
     /// The last run, if it has expired and can be renewed.
@@ -79,19 +80,19 @@ pub struct WorkspaceStatus {
     pub destroyed: bool,
 }
 
-/// A merged pull request whose change a workspace lacks.
+/// A merged pull request that is not applied in a workspace.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct UnappliedMerge {
     /// The pull request.
     pub pull_request: PullRequestId,
-    /// Its newest run in the workspace.
+    /// The pull request's latest run in the workspace.
     pub run: RunId,
-    /// Why it is not applied.
+    /// Why the pull request is not applied.
     pub why: Unapplied,
     /// Whether no job has planned the merged commit. `run` is then the plan before the merge.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub is_unplanned: bool,
-    /// Whether it was applied, and then rolled back.
+    /// Whether the pull request was applied and then rolled back.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub was_rolled_back: bool,
 }
@@ -105,7 +106,8 @@ pub struct LastRun {
     pub status: Status,
     /// When it was proposed.
     pub proposed_at: Timestamp,
-    /// Whether its failure no longer matters, because its pull request is closed, reverted or applied with another one.
+    /// Whether the run's failure no longer matters, because its pull request was closed, reverted, or included in the
+    /// apply of another one.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub is_obsolete: bool,
 }

@@ -147,8 +147,8 @@ fn the_refusal_names_how_many_signed_and_what_is_wrong_with_another_signature() 
     let subject = Subject::new();
     let approvals = [subject.signed(&ana), subject.signed(&TestKey::new(3))];
     let error = approvers.enough(&approvals, &subject.expected(), at(NOW)).unwrap_err().to_string();
-    let start = "the signed approvals are not sufficient: 2 must sign, and 1 did; one signature does not count: \
-                 the list of approvers does not contain the key SHA256:";
+    let start = "the run does not have enough signed approvals: 2 must sign, but 1 did; one signature is not valid: \
+                 the workspace's approver list does not contain the key SHA256:";
     assert!(error.starts_with(start), "{error}");
 }
 

@@ -81,7 +81,7 @@ fn fewer_people_than_an_approval_needs_cannot_change_the_list() {
     two.add(1, &people, &[&ana, &ben]);
     let (version, problem) = two.problem();
     assert_eq!(version, 2);
-    assert!(problem.to_string().ends_with("3 must sign, and 2 did"), "{problem}");
+    assert!(problem.to_string().ends_with("3 must sign, but 2 did"), "{problem}");
     chain.add(1, &people, &[&ana, &ben, &eva]);
     assert_eq!(chain.last().unwrap().required(), 1);
 }
@@ -168,7 +168,7 @@ fn an_unreadable_parameter_is_an_error() {
         workspace()
     );
     let problem = |parameter: &str| Chain(BTreeMap::from([(1, parameter.to_owned())])).problem().1;
-    assert!(problem(&parameter(&list, &[])).to_string().starts_with("has an unusable key of ben: "));
+    assert!(problem(&parameter(&list, &[])).to_string().starts_with("has an unusable SSH key for ben: "));
     let previous = list.replace(r#""required""#, &format!(r#""previous":"{}","required""#, Digest::of(b"")));
     assert_eq!(problem(&parameter(&previous, &[])), ListProblem::Previous);
     for bad in ["", " ", "none", &list, &parameter(&list.replace("\"version\":1,", ""), &[])] {

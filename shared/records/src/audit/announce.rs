@@ -22,23 +22,23 @@ pub const SOURCE: &str = "plangate";
 
 schema_tag!(pub AnnouncementSchema = "plangate.run-status.v1");
 
-/// A change of a run's status: the `detail` of an event on the bus. See docs/guides/events.md.
+/// A change of a run's status: the `detail` of an EventBridge event. See docs/guides/events.md.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[schemars(rename = "run-status.v1", title = "An announcement")]
+#[schemars(rename = "run-status.v1", title = "A run status event")]
 pub struct Announcement {
     /// Always `plangate.run-status.v1`.
     pub schema: AnnouncementSchema,
-    /// `RUN:SEQ`. It is the same if the announcement is sent again.
+    /// `RUN:SEQ`. An event that is delivered again has the same id.
     #[schemars(pattern("^run-[0-9a-hjkmnp-tv-z]{26}:[1-9][0-9]*$"))]
     pub id: String,
     /// The run.
     pub run: RunId,
     /// The workspace.
     pub workspace: WorkspaceId,
-    /// Whether the run may be applied.
+    /// Whether the run can be applied.
     pub kind: Kind,
-    /// The origin.
+    /// What proposed the run.
     pub origin: Origin,
     /// The previous status. A new run has none.
     pub before: Option<Status>,
@@ -46,16 +46,16 @@ pub struct Announcement {
     pub after: Status,
     /// The time of the change.
     pub at: Timestamp,
-    /// The digest of the projection in format 1, if there is one yet.
+    /// The digest of the redacted plan in format 1, if there is one yet.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub projection: Option<Digest>,
-    /// The number of changes in the projection.
+    /// The number of changes in the redacted plan.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub counts: Option<Counts>,
-    /// The reason of a failure.
+    /// The reason for a failure.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub failure: Option<FailureReason>,
-    /// The audit event from which this announcement was made.
+    /// The audit event that this event was derived from.
     pub event: ChainHead,
 }
 

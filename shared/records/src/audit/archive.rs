@@ -79,7 +79,8 @@ pub fn parse_witness_key(key: &str) -> Option<u64> {
 
 schema_tag!(pub TamperingSchema = "plangate.tampering.v1");
 
-/// An event was overwritten or removed, differs between archive and table, is missing in the table, or is no event.
+/// The kind of tampering: an audit event was overwritten or removed, differs between the archive and the table, is
+/// missing from the table, or is invalid.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 #[schemars(rename = "tampering.v1.kind")]
@@ -96,8 +97,8 @@ pub enum TamperingKind {
     Invalid,
 }
 
-/// Tampering that the control plane itself detected. The record has no time, so that the same tampering always results
-/// in the same record.
+/// Tampering with the audit log that the control plane detected. The record has no timestamp, so the same tampering
+/// always produces the same record.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "tampering.v1", title = "A record of tampering")]
@@ -119,7 +120,7 @@ pub struct Tampering {
     /// The current content, if it is text.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub found: Option<String>,
-    /// The id of the table's stream record that showed it, if one did.
+    /// The id of the DynamoDB stream record that revealed the tampering, if there is one.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub stream_record: Option<String>,
 }

@@ -63,7 +63,7 @@ impl<'de> Deserialize<'de> for Chain {
     }
 }
 
-/// The last event of a chain.
+/// The last event of an audit hash chain.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "common.v1.chain_head")]
@@ -75,7 +75,8 @@ pub struct ChainHead {
 }
 
 schema_type!(impl Chain = "common.v1.chain", |_| json_schema!({
-    "description": "The chain of a run, of a workspace, of the control plane, or of refused callers.",
+    "description": "An audit hash chain: that of a run, a workspace, the installation (`gate`), or unauthorized callers \
+         (`strangers`).",
     "type": "string",
     "pattern": schema::expand("^(run/<run>|ws/<workspace>|gate|strangers)$"),
 }));

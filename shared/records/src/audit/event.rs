@@ -33,7 +33,8 @@ pub const EVENT_LIMIT: usize = 256 * 1024;
 
 schema_tag!(pub EventSchema = "plangate.audit-event.v1");
 
-/// An event in a chain of digests. It is canonical JSON of at most 262144 bytes. Releases add types of `what`.
+/// An audit event in a hash chain. It is canonical JSON of at most 262144 bytes. Later releases can add types of
+/// `what`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "audit-event.v1", title = "An audit event")]
@@ -55,21 +56,21 @@ pub struct AuditEvent {
     pub what: EventKind,
 }
 
-/// The kinds of events. "Ledger" means the chain of a workspace; the other events are in the chain of a run, unless
-/// their comment names another chain.
+/// The types of audit events. An event is in the hash chain of its run, unless its description starts with another
+/// audit log.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(tag = "type", rename_all = "kebab-case", deny_unknown_fields)]
 #[schemars(rename = "audit-event.v1.what")]
 pub enum EventKind {
     /// A run was proposed.
     RunProposed {
-        /// Whether the run may be applied.
+        /// Whether the run can be applied.
         kind: Kind,
         /// The digest of the configuration bundle.
         bundle: Digest,
         /// The proposer.
         proposer: Proposer,
-        /// The origin.
+        /// What proposed the run.
         origin: Origin,
         /// Why the run was proposed, if the proposal says so.
         #[serde(skip_serializing_if = "Option::is_none", default)]
@@ -77,13 +78,14 @@ pub enum EventKind {
         /// The run from which this one was derived.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         derived_from: Option<RunId>,
-        /// The pull request that has proposed the run, as its forge described it.
+        /// The pull request that proposed the run, as GitHub or GitLab described it.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         pull_request: Option<Box<PullRequestSource>>,
         /// The reason, if the run is urgent.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         urgent: Option<plangate_base::purpose::Message>,
-        /// The run that this one renews. The actor has renewed it, and `proposer` is that of the first run.
+        /// The expired run that this run renews. The actor renewed it, and `proposer` is the proposer of the original
+        /// run.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         renews: Option<RunId>,
     },
@@ -92,67 +94,67 @@ pub enum EventKind {
         /// The position in the queue.
         place: u64,
     },
-    /// The run was admitted.
+    /// The run left the queue and can be planned.
     RunAdmitted {
-        /// The fence of the lock that the run now holds; 0 if it needs no lock.
+        /// The fencing token of the workspace lock that the run now holds, or 0 if the run needs no lock.
         fence: u64,
     },
     /// The work order of the plan was written.
     PlanOrdered {
-        /// The digest of the order's bytes.
+        /// The digest of the work order's bytes.
         order: Digest,
-        /// The etag of the workspace's configuration, which is used for both phases.
+        /// The etag of the workspace settings, which are used for both phases.
         workspace_etag: String,
         /// The roles of the workspace.
         roles: Roles,
     },
-    /// The receipt of the plan was accepted.
+    /// The runner's receipt for the plan phase was accepted.
     PlanReceived {
         /// The content of the receipt.
         plan: Box<PlanRecord>,
     },
-    /// The plan document was projected.
+    /// The redacted plan was created from the plan JSON.
     PlanProjected {
-        /// The digest of the projection.
+        /// The digest of the redacted plan.
         projection: Digest,
-        /// The size of the projection in bytes.
+        /// The size of the redacted plan in bytes.
         bytes: u64,
         /// The number of changes.
         counts: Counts,
-        /// The digest of the same projection in format 1, if that is another one.
+        /// The digest of the same redacted plan in format 1, if that is another one.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         format_1: Option<Digest>,
     },
-    /// It was determined where the AWS providers of the plan act.
+    /// The accounts, roles and regions of the plan's AWS providers were recorded.
     ProvidersRecorded {
-        /// Their accounts, roles and regions.
+        /// The account, role and region of each provider configuration.
         providers: Vec<ProviderTarget>,
     },
-    /// The guardrails evaluated the plan.
+    /// The policy checks evaluated the plan.
     GuardrailsEvaluated {
         /// The result.
         outcome: GuardrailRecord,
-        /// Who must approve, if the policy asks for more than one person or for a group.
+        /// Who must approve, if the policy requires several people or a specific group.
         #[serde(skip_serializing_if = "Vec::is_empty", default)]
         approvals: Vec<RequiredApproval>,
     },
-    /// The reviewer was asked.
+    /// The automated reviewer examined the plan.
     Reviewed {
         /// The result.
         review: ReviewRecord,
     },
-    /// The run now waits for a person's decision.
+    /// The run is awaiting approval.
     ApprovalRequested {
-        /// The digest of the projection to approve or reject.
+        /// The digest of the redacted plan to approve or reject.
         projection: Digest,
         /// The time at which the plan expires.
         expires_at: Timestamp,
     },
-    /// A person approved the run, and the policy asks for further people.
+    /// A person approved the run, and the policy requires more approvals.
     Agreed {
         /// The approval.
         decision: DecisionRecord,
-        /// The people who were missing after it.
+        /// The approvals that were still missing afterward.
         missing: Vec<MissingApproval>,
     },
     /// The run was approved or rejected.
@@ -160,7 +162,7 @@ pub enum EventKind {
         /// The decision.
         decision: DecisionRecord,
     },
-    /// A decision was late or refused, and changed nothing (`R46`).
+    /// An approval or rejection came too late or was refused, and had no effect.
     DecisionWithoutEffect {
         /// The decision.
         decision: DecisionRecord,
@@ -170,11 +172,11 @@ pub enum EventKind {
     },
     /// The work order of the apply was written.
     ApplyOrdered {
-        /// The digest of the order's bytes.
+        /// The digest of the work order's bytes.
         order: Digest,
-        /// The digest of the plan artifact.
+        /// The digest of the plan file.
         artifact: Digest,
-        /// The digest of the approved projection.
+        /// The digest of the approved redacted plan.
         projection: Digest,
     },
     /// The apply ended.
@@ -182,20 +184,22 @@ pub enum EventKind {
         /// The result.
         apply: Box<ApplyRecord>,
     },
-    /// A notification about the run failed. The run continues, and other surfaces still accept a decision.
+    /// A notification about the run could not be delivered. The run continues, and can still be approved or rejected
+    /// elsewhere.
     NotificationFailed {
-        /// The surface.
+        /// Where the notification was sent.
         surface: Surface,
         /// The stable code of the problem.
         problem: String,
     },
-    /// A person canceled the run while its plan was being made, or asked to interrupt its apply. The run ends when its task has stopped.
+    /// A person canceled the run during its plan phase, or asked to interrupt its apply. The run finishes when its task
+    /// has stopped.
     CancelRequested {
         /// The reason.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         note: Option<String>,
     },
-    /// A person added a note to the run, possibly after its end (`R6`). The record and its events do not change.
+    /// A person added a note to the run, possibly after it finished. The run's record and earlier events do not change.
     RunAnnotated {
         /// The note: one line.
         #[schemars(with = "schema::Words")]
@@ -205,7 +209,7 @@ pub enum EventKind {
         #[schemars(range(min = 1))]
         corrects: Option<u64>,
     },
-    /// An administrator deleted the configuration bundle of the run, after its end (`R21`). The record keeps the digest.
+    /// An administrator deleted the uploaded configuration of a finished run. The run's record keeps the digest.
     BundlePurged {
         /// The digest of the bundle.
         bundle: Digest,
@@ -213,23 +217,23 @@ pub enum EventKind {
         #[schemars(with = "schema::Words")]
         reason: String,
     },
-    /// The run ended (`R52`).
+    /// The run finished.
     RunEnded {
         /// The final status.
         status: Status,
-        /// The reason of a failure.
+        /// The reason for a failure.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         failure: Option<PhaseFailure>,
-        /// The result of the guardrails.
+        /// The result of the policy checks.
         guardrails: GuardrailStatus,
-        /// The reason of a cancellation, in the person's words.
+        /// The reason for a cancellation, in the person's words.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         note: Option<String>,
-        /// The plan phase, if it failed and has a valid receipt (`R5`).
+        /// The plan phase, if it failed and has a valid receipt.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         failed_plan: Option<Box<FailedPlan>>,
     },
-    /// Ledger: a run was proposed.
+    /// Workspace audit log: a run was proposed.
     RunOpened {
         /// The run.
         run: RunId,
@@ -238,7 +242,7 @@ pub enum EventKind {
         #[schemars(extend("const" = true))]
         partial: bool,
     },
-    /// Ledger: a run ended. The event anchors the chain of the run.
+    /// Workspace audit log: a run finished. This event records the end of the run's hash chain.
     RunClosed {
         /// The run.
         run: RunId,
@@ -247,57 +251,59 @@ pub enum EventKind {
         /// The last event of the run's chain.
         chain: ChainHead,
     },
-    /// Ledger: the workspace was quarantined, because the result of an apply is unknown.
+    /// Workspace audit log: the workspace was quarantined, because the result of an apply is unknown.
     LockQuarantined {
         /// The run.
         run: RunId,
         /// The failure.
         reason: FailureReason,
     },
-    /// Ledger: a person checked the managed infrastructure and lifted the quarantine.
+    /// Workspace audit log: a person checked the infrastructure and lifted the quarantine.
     LockAcknowledged {
         /// The person's note.
         #[schemars(with = "schema::Words")]
         note: String,
-        /// The plan-only run that has read the state since then.
+        /// The plan-only run that read the state after the quarantine started.
         run: RunId,
         /// The identity of that state. Later changes are reported again.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         state: Option<StateIdentity>,
     },
-    /// Ledger: a person brings a state into the workspace that another tool has managed until now. The next plan compares the
-    /// state in the bucket with this one.
+    /// Workspace audit log: a person is migrating an existing state into the workspace. The next plan compares the
+    /// state in the bucket with the state described here.
     StateAdopted {
-        /// The lineage that the engine gave the state.
+        /// The lineage that OpenTofu or Terraform gave the state.
         lineage: String,
-        /// Its serial number.
+        /// The serial number of the state.
         serial: u64,
-        /// The digest of its bytes.
+        /// The digest of the state file.
         digest: Digest,
     },
-    /// Ledger: a run removed the lock of the state. It has not read the infrastructure.
+    /// Workspace audit log: a run removed the state lock. That run did not read the infrastructure.
     StateUnlocked {
         /// The run.
         run: RunId,
         /// The id of the lock.
         lock: String,
     },
-    /// Ledger: the workspace is no longer reserved for a pull request that was applied before its merge.
+    /// Workspace audit log: the workspace is no longer reserved for a pull request that was applied before its merge.
     ReservationEnded {
         /// The pull request.
         pull_request: PullRequestId,
-        /// Whether it was merged. Otherwise the actor has unlocked the workspace.
+        /// Whether the pull request was merged. If `false`, the actor unlocked the workspace.
         merged: bool,
     },
-    /// Ledger: an approver has dismissed a stop, or the target branch no longer has its change. A stop that ends by an approved apply has no
-    /// event: that run has the finding.
+    /// Workspace audit log: a stopped (rejected, canceled or rolled-back) change is no longer tracked, because an
+    /// approver dismissed it or the target branch no longer contains it. If an approved apply brings the change back,
+    /// there is no such event; that run has the finding instead.
     StopEnded {
-        /// The run that names the stop.
+        /// The run whose change was stopped.
         run: RunId,
-        /// Why.
+        /// Why the change is no longer tracked.
         note: String,
     },
-    /// Ledger: a plan read another state than the last recorded one, and no apply of plangate wrote it (`R56`).
+    /// Workspace audit log: a plan read a state that differs from the last recorded state, and that plangate did not
+    /// write.
     ChangedOutsideGate {
         /// The run whose plan read the state.
         run: RunId,
@@ -306,33 +312,33 @@ pub enum EventKind {
         /// The state that the plan read.
         after: ObservedState,
     },
-    /// Ledger: the drift check found new or different changes (`R55`).
+    /// Workspace audit log: the drift check found new or different changes.
     DriftFound {
-        /// The run that found them.
+        /// The drift check that found the changes.
         run: RunId,
-        /// The digest of its projection, which identifies the finding.
+        /// The digest of the check's redacted plan, which identifies the drift.
         projection: Digest,
         /// The number of changes.
         counts: Counts,
-        /// The previous finding, if there was one.
+        /// The digest of the previous drift, if there was any.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         previous: Option<Digest>,
     },
-    /// Ledger: the drift check found no changes any more.
+    /// Workspace audit log: the drift check no longer finds changes.
     DriftGone {
-        /// The run that found this.
+        /// The drift check that found no changes.
         run: RunId,
-        /// The previous finding.
+        /// The digest of the previous drift.
         previous: Digest,
     },
-    /// Ledger, or the control plane's chain: the workspace or the whole control plane was frozen. Until the freeze is
-    /// lifted, no run is admitted, approved or started.
+    /// Workspace or installation audit log: the workspace or the whole installation was frozen. Until the freeze is
+    /// lifted, no run is planned, approved or applied.
     Frozen {
         /// The reason.
         #[schemars(with = "schema::Words")]
         reason: String,
     },
-    /// Ledger, or the control plane's chain: the freeze was lifted.
+    /// Workspace or installation audit log: the freeze was lifted.
     FreezeLifted {
         /// The reason.
         #[schemars(with = "schema::Words")]
@@ -342,7 +348,7 @@ pub enum EventKind {
     DocumentChanged {
         /// The kind of the document.
         document: DocumentKind,
-        /// Its id.
+        /// The id of the document.
         id: String,
         /// The previous etag, if the document existed.
         #[serde(skip_serializing_if = "Option::is_none", default)]
@@ -360,7 +366,8 @@ pub enum EventKind {
         /// The new namespace. Record formats before 3 have none.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         namespace_after: Option<String>,
-        /// The person behind a pipeline, by its claim. For a change that waited, `change-held` has the person.
+        /// The person for whom a pipeline says that it acted. For a change that required a second administrator, the
+        /// `change-held` event has the person.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         on_behalf_of: Option<Person>,
     },
@@ -368,64 +375,65 @@ pub enum EventKind {
     DocumentDeleted {
         /// The kind of the document.
         document: DocumentKind,
-        /// Its id.
+        /// The id of the document.
         id: String,
-        /// Its last etag.
+        /// The last etag of the document.
         before: String,
-        /// Its last spec.
+        /// The last spec of the document.
         spec_before: serde_json::Value,
-        /// Its last namespace. Record formats before 3 have none.
+        /// The last namespace of the document. Absent before record format 3.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         namespace_before: Option<String>,
-        /// The person behind a pipeline, by its claim. For a change that waited, `change-held` has the person.
+        /// The person for whom a pipeline says that it acted. For a change that required a second administrator, the
+        /// `change-held` event has the person.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         on_behalf_of: Option<Person>,
     },
-    /// A configuration document got another source. An event about its change can follow.
+    /// A configuration document was transferred to another source. A `document-changed` event can follow.
     DocumentTransferred {
         /// The kind of the document.
         document: DocumentKind,
-        /// Its id.
+        /// The id of the document.
         id: String,
         /// The former source.
         from: Source,
         /// The new source.
         to: Source,
     },
-    /// The control plane's chain: a change of the configuration waits for a second person.
+    /// Installation audit log: a configuration change is waiting for a second administrator.
     ChangeHeld {
         /// The change.
         change: ChangeId,
         /// The documents that it changes.
         documents: Vec<ChangedDocument>,
-        /// What it makes possible: the first 300.
+        /// The controls that the change relaxes: the first 300 effects.
         effects: Vec<Effect>,
-        /// The person behind a pipeline, by its claim.
+        /// The person for whom a pipeline says that it acted.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         on_behalf_of: Option<Person>,
     },
-    /// The control plane's chain: a change of the configuration was accepted, and takes effect.
+    /// Installation audit log: a configuration change was accepted and takes effect.
     ChangeAccepted {
         /// The change.
         change: ChangeId,
-        /// Whether nobody but its author could accept it, so it took effect after a day.
+        /// Whether the change took effect after a day without acceptance, because there is no second administrator.
         #[serde(skip_serializing_if = "std::ops::Not::not", default)]
         #[schemars(extend("const" = true))]
         alone: bool,
     },
-    /// The control plane's chain: a change of the configuration ended without effect.
+    /// Installation audit log: a configuration change was dropped without taking effect.
     ChangeDropped {
         /// The change.
         change: ChangeId,
         /// The reason in words.
         reason: String,
     },
-    /// Ledger: automatic approval was enabled for the workspace (`R34`). The previous event contains the change.
+    /// Workspace audit log: auto-approval was enabled for the workspace. The previous event contains the change.
     AutomaticApprovalSwitchedOn {
-        /// The etag of the workspace document that enables it.
+        /// The etag of the workspace settings that enable it.
         after: String,
     },
-    /// Ledger: the drift check failed. Recorded once for each reason.
+    /// Workspace audit log: the drift check failed. Recorded once for each reason.
     DriftNotSeen {
         /// The run that failed.
         run: RunId,
@@ -439,20 +447,21 @@ pub enum EventKind {
         identity: Option<String>,
         /// The request, shortened and without its content.
         asked: String,
-        /// The stable code of the refusal.
+        /// The stable code of the error.
         #[schemars(with = "schema::RefusalCode")]
         reason: String,
     },
-    /// Further refusals were counted instead of recorded, so that they do not flood the chain.
+    /// Further requests from unauthorized callers were counted instead of recorded, so that they do not flood the audit
+    /// log.
     StrangersLeftOut {
-        /// The time of the first one.
+        /// The time of the first such request.
         since: Timestamp,
-        /// The minimum number of them.
+        /// A lower bound for the number of such requests.
         at_least: u64,
     },
 }
 
-/// The name of a configuration document that a change concerns.
+/// A configuration document that a change affects.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "common.v1.changed_document")]

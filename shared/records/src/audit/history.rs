@@ -35,7 +35,7 @@ pub struct TableEvent {
     pub seq: u64,
     /// The digest that is stored with the event.
     pub digest: String,
-    /// The bytes.
+    /// The exact bytes of the event.
     pub event: String,
 }
 
@@ -49,7 +49,7 @@ pub struct ArchivedEvent {
     pub seq: u64,
     /// The number of later versions and delete markers. It is 0 unless the bucket's policy was bypassed.
     pub later_versions: u64,
-    /// The bytes.
+    /// The exact bytes of the event.
     pub event: String,
 }
 
@@ -60,11 +60,11 @@ pub struct Report {
     pub chains: u64,
     /// The number of valid events.
     pub events: u64,
-    /// The number of witnesses.
+    /// The number of audit checkpoints.
     pub witnesses: u64,
-    /// The time of the last witness. Only the archive confirms later events.
+    /// The time of the last audit checkpoint. Only the archive confirms later events.
     pub witnessed_at: Option<Timestamp>,
-    /// The number of copies of witnesses in another account, if they were compared.
+    /// The number of copies of audit checkpoints in another account, if they were compared.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub witness_copies: Option<u64>,
     /// The number of events that are not in the archive yet, but too recent to count as missing.
@@ -402,7 +402,11 @@ impl Walk<'_> {
             None if seq == 0 => return None,
             None => return Some((seq, Source::End, Fault::Missing)),
             Some(Err(_)) => {
-                return Some((seq, Source::End, Fault::Unreadable { why: "it is no end of a chain".to_owned() }));
+                return Some((
+                    seq,
+                    Source::End,
+                    Fault::Unreadable { why: "it is not a valid record of a chain's last event".to_owned() },
+                ));
             }
             Some(Ok(told)) => told,
         };

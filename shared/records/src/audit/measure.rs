@@ -70,61 +70,63 @@ macro_rules! metrics {
 metrics! {
     /// Runs that were proposed.
     RunsProposed, Count, None, true;
-    /// Runs that ended, each counted once.
+    /// Runs that finished, each counted once.
     RunsEnded, Count, Some(By::Status), true;
-    /// Runs that failed. The log line has the failure's reason in `code`.
+    /// Runs that failed. The metric's log line has the failure reason in `code`.
     RunsFailed, Count, Some(By::Class), false;
-    /// Runs that the sweeper ended.
+    /// Runs that the sweeper, a scheduled cleanup function, had to finish.
     RunsReaped, Count, None, true;
-    /// The time from the proposal to the end.
+    /// The time from a run's proposal until the run finished.
     TimeOfRun, Seconds, Some(By::Status), false;
     /// The time that a run spent in a phase.
     TimeInPhase, Seconds, Some(By::Phase), false;
-    /// The time in the queue (`line`), or before a person's decision (`decision`).
+    /// The time that a run waited in its workspace's queue (`line`), or for approval or rejection (`decision`).
     TimeWaiting, Seconds, Some(By::Wait), false;
-    /// Runs that the guardrails evaluated.
+    /// Runs whose plan went through the policy checks. `eligible` means that the plan had no findings.
     GuardrailOutcomes, Count, Some(By::Eligibility), false;
-    /// Results of reviews. The log line has in `code` why a person has to decide.
+    /// Reviews by the automated reviewer. If the run requires manual approval, the metric's log line has the cause in
+    /// `code`.
     Reviews, Count, Some(By::Outcome), false;
-    /// Effective decisions, including automatic approvals.
+    /// Approvals and rejections that decided a run, including auto-approvals.
     Decisions, Count, Some(By::Choice), false;
-    /// Refused API requests. See docs/reference/reasons.md#refusals.
+    /// API requests that returned an error. See docs/reference/reasons.md#refusals.
     Refusals, Count, Some(By::Reason), true;
-    /// Refused requests of Slack, GitHub and GitLab.
+    /// Requests to the Slack, GitHub and GitLab endpoints that plangate refused.
     CallbacksRefused, Count, Some(By::Doubt), true;
     /// Messages that Slack, GitHub or GitLab did not accept.
     NotificationsFailed, Count, None, true;
-    /// Workspaces that were quarantined.
+    /// Workspaces that were quarantined, because the result of an apply is unknown.
     LocksClosed, Count, None, true;
     /// Applies after which the state was still locked.
     StatesLeftLocked, Count, None, true;
-    /// Calls that ended with an expected wait of the workflow (`Frozen`, `StillRunning`), which are no failures.
+    /// Lambda invocations that told the run's workflow to wait and retry (`Frozen`, `StillRunning`). These are not
+    /// failures.
     StepsPutOff, Count, Some(By::Function), false;
-    /// Failed calls, without crashes, which Lambda counts.
+    /// Lambda invocations that returned an error. Crashes are not included; Lambda's own metrics count them.
     FunctionFailures, Count, Some(By::Function), false;
-    /// Finished sweeps.
+    /// Completed passes of the sweeper, the scheduled function that cleans up stuck runs.
     Sweeps, Count, None, true;
-    /// Runs that a sweep could not process.
+    /// Runs that the sweeper, a scheduled cleanup function, could not process.
     RunsNotSeenTo, Count, None, true;
-    /// Runs that a sweep could not process because of a corrupt item.
+    /// Runs that the sweeper could not process because a DynamoDB item is corrupt.
     ItemsUnreadable, Count, None, true;
-    /// Runs that have not ended.
+    /// Runs that have not finished.
     RunsOpen, Count, None, true;
-    /// Queued runs.
+    /// Runs that are waiting in a workspace's queue.
     RunsInLine, Count, None, true;
-    /// The longest queue of a workspace.
+    /// The number of runs in the longest workspace queue.
     LongestLine, Count, None, true;
-    /// The longest time for which a lock has been held.
+    /// How long the oldest workspace lock has been held.
     LockHeldLongest, Seconds, None, true;
-    /// The longest time by which a run that holds a lock has exceeded its limit.
+    /// The longest time by which a run that holds a workspace lock has exceeded its time limit.
     LockOverdue, Seconds, None, true;
-    /// Changes of the configuration that wait for a second person, counted every 15 minutes.
+    /// Configuration changes that are waiting for a second administrator, counted every 15 minutes.
     ChangesWaiting, Count, None, true;
-    /// The age of the events that reach the archive.
+    /// The age of audit events when they reach the S3 archive.
     ArchiveLag, Seconds, None, true;
-    /// Events that the stream did not deliver.
+    /// Audit events that the DynamoDB stream did not deliver to the archive.
     AuditGaps, Count, None, true;
-    /// Events that were changed, replaced or removed.
+    /// Audit events that were changed, replaced or removed.
     AuditTampering, Count, None, true;
 }
 
@@ -148,7 +150,7 @@ pub enum By {
     Phase,
     /// The reason for which a run waited.
     Wait,
-    /// The result of the guardrails.
+    /// The result of the policy checks.
     Eligibility,
     /// The result of a review.
     Outcome,

@@ -74,7 +74,7 @@ pub(super) fn canonical_of<T: Serialize>(
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ChainError {
     /// The bytes are not an event.
-    #[error("event {seq} cannot be read: {error}")]
+    #[error("audit event {seq} cannot be read: {error}")]
     Unreadable {
         /// The number of the event.
         seq: u64,
@@ -82,13 +82,13 @@ pub enum ChainError {
         error: UntrustedError,
     },
     /// The bytes do not match the digest, or are not canonical.
-    #[error("event {seq} was changed")]
+    #[error("audit event {seq} was changed")]
     Changed {
         /// The number of the event.
         seq: u64,
     },
     /// The event does not follow the previous one.
-    #[error("event {seq} is missing, or another stands in its place")]
+    #[error("audit event {seq} is missing, or was replaced by another event")]
     Broken {
         /// The expected number.
         seq: u64,

@@ -24,26 +24,28 @@ schema_tag!(pub WitnessSchema = "plangate.witness.v1");
 pub struct WitnessedHead {
     /// The chain.
     pub chain: Chain,
-    /// The number of its last event.
+    /// The number of the chain's last event.
     pub seq: u64,
-    /// The digest of its last event.
+    /// The digest of the chain's last event.
     pub digest: Digest,
 }
 
-/// The ends of the chains at one time. It is canonical JSON of at most 67108864 bytes, and names the previous witness.
+/// An audit checkpoint (`witness`): the last event of each hash chain at one time. It is canonical JSON of at most
+/// 67108864 bytes, and links to the previous checkpoint.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[schemars(rename = "witness.v1", title = "A witness")]
+#[schemars(rename = "witness.v1", title = "An audit checkpoint")]
 pub struct Witness {
     /// Always `plangate.witness.v1`.
     pub schema: WitnessSchema,
-    /// The number of the witness, from 1.
+    /// The number of the audit checkpoint, from 1.
     pub seq: u64,
-    /// The digest of the previous witness. The first one has none.
+    /// The digest of the previous audit checkpoint. The first one has none.
     pub previous: Option<Digest>,
     /// The time.
     pub at: Timestamp,
-    /// The ends that changed since the previous witness, sorted by chain. The first witness contains all.
+    /// The chains whose last event changed since the previous checkpoint, sorted by chain. The first checkpoint
+    /// contains all chains.
     pub heads: Vec<WitnessedHead>,
 }
 

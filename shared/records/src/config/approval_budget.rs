@@ -8,16 +8,17 @@ use serde::{Deserialize, Serialize};
 
 use crate::config::{SpecError, require};
 
-/// The most automatic approvals, and the most changes in them, in a day. Days begin at midnight in UTC.
+/// The daily limits on auto-approved runs and on the changes in them. A day starts at midnight UTC.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(extend("minProperties" = 1))]
 pub struct ApprovalBudget {
-    /// The number of runs. Without it, only `changes` limits a day.
+    /// The maximum number of auto-approved runs per day. If omitted, only `changes` is limited.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(range(min = 1))]
     pub runs: Option<u32>,
-    /// The number of resources that these runs create, update, delete or replace. Without it, only `runs` limits a day.
+    /// The maximum number of resources that auto-approved runs can create, update, delete or replace per day. If
+    /// omitted, only `runs` is limited.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(range(min = 1))]
     pub changes: Option<u32>,
@@ -26,23 +27,27 @@ pub struct ApprovalBudget {
 impl ApprovalBudget {
     pub(super) fn validate(&self) -> Result<(), SpecError> {
         const FIELD: &str = "automatic_approval_budget";
-        require(FIELD, self.runs.is_some() || self.changes.is_some(), "has `runs`, `changes` or both")?;
+        require(FIELD, self.runs.is_some() || self.changes.is_some(), "must have `runs`, `changes` or both")?;
         let positive = self.runs != Some(0) && self.changes != Some(0);
-        require(FIELD, positive, "has numbers above 0; `automatic_approval` switches automatic approval off")
+        require(
+            FIELD,
+            positive,
+            "must have limits above 0; to turn auto-approval off, set `automatic_approval` to false",
+        )
     }
 }
 
-/// What a workspace has approved automatically on one day.
+/// How much of a workspace's auto-approval budget was used on one day.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "api.AutomaticApprovals")]
 pub struct SpentBudget {
     /// The day in UTC, such as `2026-11-30`.
     #[schemars(extend("format" = "date"))]
     pub day: String,
-    /// The number of runs.
+    /// The number of auto-approved runs.
     #[schemars(with = "schema::Count")]
     pub runs: u32,
-    /// The number of changes in them.
+    /// The number of resource changes in those runs.
     #[schemars(with = "schema::Count")]
     pub changes: u64,
 }

@@ -20,25 +20,28 @@ pub const GATE_PROFILE: &str = "plangate-gate";
 const PROFILE: &str = "^[A-Za-z0-9_.@+=,:/-]{1,128}$";
 const ROLE: &str = "^arn:aws[a-z-]*:iam::[0-9]{12}:role/[A-Za-z0-9/+=,.@_-]+$";
 
-/// What providers get for one profile, or for one role in `assume_role` blocks. Without `plan_role`, they get the same as a provider
-/// that names neither.
+/// The roles that AWS providers use in place of one profile, or of one role in an `assume_role` block. Without
+/// `plan_role`, those providers get the same credentials as a provider that sets neither.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "common.v1.aws_role")]
 pub struct AwsRole {
-    /// The `profile` in the configuration. An entry has this or `role`.
+    /// The provider's `profile` that this entry replaces. Set either `profile` or `role`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(pattern(PROFILE))]
     pub profile: Option<String>,
-    /// The `role_arn` in the configuration. Of several `assume_role` blocks, that of the last.
+    /// The `role_arn` of the provider's `assume_role` block that this entry replaces. For a chain of `assume_role`
+    /// blocks, use the last one. Set either `profile` or `role`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(length(max = 256), pattern(ROLE))]
     pub role: Option<String>,
-    /// The role during plans, which must only read.
+    /// The ARN of the read-only role that the provider uses during plans. If omitted, the provider gets the same
+    /// credentials as one without a profile or role.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(length(max = 256), pattern(ROLE))]
     pub plan_role: Option<String>,
-    /// The role during applies. Without it, they get `plan_role` and only read, too.
+    /// The ARN of the role that the provider uses during applies. If omitted, applies also use this entry's read-only
+    /// `plan_role`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(length(max = 256), pattern(ROLE))]
     pub apply_role: Option<String>,
@@ -61,15 +64,19 @@ impl AwsRole {
         require(
             "aws_roles",
             self.profile.is_some() != self.role.is_some(),
-            "has entries with either `profile` or `role`",
+            "must have either `profile` or `role` in each entry, not both",
         )?;
         if let Some(profile) = &self.profile {
             let is_name = (1..=128).contains(&profile.len())
                 && profile.bytes().all(|b| b.is_ascii_alphanumeric() || b"_.@+=,:/-".contains(&b));
-            require("aws_roles.profile", is_name, "is up to 128 letters, digits and `_.@+=,:/-`")?;
-            require("aws_roles.profile", !profile.starts_with("plangate-"), "cannot begin with `plangate-`")?;
+            require("aws_roles.profile", is_name, "must consist of at most 128 letters, digits and `_.@+=,:/-`")?;
+            require("aws_roles.profile", !profile.starts_with("plangate-"), "cannot start with `plangate-`")?;
             let is_own = profile != DEFAULT_PROFILE || self.plan_role.is_none();
-            require("aws_roles.profile", is_own, "is `default` only without roles: write those into `estate`")?;
+            require(
+                "aws_roles.profile",
+                is_own,
+                "cannot be `default` in an entry with roles: set the default roles in `estate`",
+            )?;
         }
         let roles = [
             ("aws_roles.role", &self.role, None),
@@ -78,20 +85,25 @@ impl AwsRole {
         ];
         for (field, arn, phase) in roles {
             let Some(arn) = arn else { continue };
-            require(field, is_role_arn(arn), "is the ARN of a role, such as `arn:aws:iam::444455556666:role/reader`")?;
+            require(
+                field,
+                is_role_arn(arn),
+                "must be the ARN of a role, such as `arn:aws:iam::444455556666:role/reader`",
+            )?;
             if let Some((phase, (_, rest))) = phase.zip(arn.split_once(":role/plangate/")) {
                 let is_own = rest.starts_with(&format!("estate/{phase}/")) && rest.contains(id.as_str());
                 let expected = format!(
-                    "has the path `/plangate/` only as `/plangate/estate/{phase}/`, and then names the workspace `{id}`"
+                    "is under the path `/plangate/`, so it must be under `/plangate/estate/{phase}/` and contain the \
+                     workspace id `{id}`"
                 );
                 require(field, is_own, expected)?;
             }
         }
         let trusts_plans_alone = self.plan_role.as_ref().is_some_and(|arn| arn.contains(":role/plangate/"));
-        let expected = "is set together with a `plan_role` of infra/estate.yaml, which no apply can assume";
+        let expected = "is required with a `plan_role` from infra/estate.yaml, because applies cannot assume that role";
         require("aws_roles.apply_role", self.apply_role.is_some() || !trusts_plans_alone, expected)?;
         let has_pair = self.plan_role.is_some() || self.apply_role.is_none();
-        require("aws_roles.plan_role", has_pair, "is set together with `apply_role`, because plans must only read")
+        require("aws_roles.plan_role", has_pair, "is required with `apply_role`, because plans need a read-only role")
     }
 }
 
@@ -120,15 +132,16 @@ pub fn roles_of_phase(roles: &[AwsRole], phase: Phase) -> BTreeSet<String> {
 /// # Errors
 /// The first invalid field.
 pub(crate) fn validate(roles: &[AwsRole], id: &WorkspaceId) -> Result<(), SpecError> {
-    require("aws_roles", roles.len() <= MOST_ROLES, "has at most 100 entries")?;
+    require("aws_roles", roles.len() <= MOST_ROLES, "must have at most 100 entries")?;
     roles.iter().try_for_each(|role| role.validate(id))?;
     let mut seen = BTreeSet::new();
     for entry in roles {
         let name = entry.profile.as_deref().or(entry.role.as_deref()).unwrap_or_default();
-        require("aws_roles", seen.insert(name), format!("has `{name}` twice"))?;
+        require("aws_roles", seen.insert(name), format!("lists `{name}` twice"))?;
     }
     let only_reads = roles_of_phase(roles, Phase::Plan).is_disjoint(&roles_of_phase(roles, Phase::Apply));
-    let expected = "cannot be the `apply_role` of any entry: leave `apply_role` out for a role that only reads";
+    let expected =
+        "cannot also be the `apply_role` of any entry: omit `apply_role` to use a read-only role in both phases";
     require("aws_roles.plan_role", only_reads, expected)
 }
 

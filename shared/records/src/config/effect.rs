@@ -5,29 +5,29 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 plangate_base::coded_enum! {
-    /// The kinds of effects. All but the last one loosen control.
+    /// The kinds of effects of a configuration change. All but `ended-right` relax a control.
     #[derive(JsonSchema)]
     pub enum EffectKind {
-        /// A person or a bot gets a right in a workspace, or keeps it for longer.
+        /// A person or a bot gains a permission, or keeps it for longer.
         NewRight = "new-right",
         /// Another identity can act as a person or a bot.
         NewIdentity = "new-identity",
-        /// A policy refuses less, or asks for fewer approvals.
+        /// A policy allows more, or requires fewer approvals.
         WeakerPolicy = "weaker-policy",
-        /// Runs can be approved without a person, or more of them.
+        /// Runs can be auto-approved, or more of them can.
         AutomaticApproval = "automatic-approval",
-        /// One person alone can propose and approve.
+        /// The proposer of a run can approve it.
         NoSecondPerson = "no-second-person",
-        /// A plan can be approved for longer.
+        /// Plans stay valid for longer.
         LongerPlans = "longer-plans",
         /// Another protection of a workspace is removed or replaced.
         WeakerWorkspace = "weaker-workspace",
-        /// A person or a bot loses a right. Only plans show this.
+        /// A person or a bot loses a permission. Only `plangate config plan` and other previews show this.
         EndedRight = "ended-right",
     }
 }
 
-/// Something that a change of the configuration makes possible.
+/// An effect of a configuration change, such as a control that it relaxes.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "common.v1.effect")]
@@ -37,6 +37,6 @@ pub struct Effect {
     /// The workspace, if the effect is limited to one.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub workspace: Option<WorkspaceId>,
-    /// The effect in one line for people, such as "`ana` can approve runs of `payments`".
+    /// The effect in one line, such as "`ana` can approve runs in `payments`".
     pub text: String,
 }

@@ -20,14 +20,14 @@ const AUDIENCE: &str = r"^[!-+\--~]{1,500}$";
 
 /// Names that steer something else than a provider, by what they steer. A `*` matches any beginning or end.
 const RESERVED: [(&str, &str); 6] = [
-    ("AWS providers: use `aws_roles`, or arguments of the provider", "AWS_* AMAZON_* BOTO_* ECS_*"),
-    ("the engine's variables: use `variables` or `secrets`", "TF_VAR_*"),
+    ("AWS providers: use `aws_roles`, or provider arguments", "AWS_* AMAZON_* BOTO_* ECS_*"),
+    ("input variables: use `variables` or `secrets`", "TF_VAR_*"),
     (
-        "the engine",
+        "OpenTofu/Terraform itself",
         "TF_* TOFU_* OTF_* OPENTOFU_* TERRAFORM_CONFIG* CHECKPOINT_* PLUGIN_* PLANGATE_* OTEL_* GRPC_* XDG_* GIT_* HOME TMPDIR \
          GODEBUG GOGC GOMAXPROCS GOMEMLIMIT GOTRACEBACK GOCOVERDIR GOROOT",
     ),
-    ("the loader", "LD_* DYLD_* GLIBC_* MALLOC_* GCONV_PATH LOCPATH NLSPATH PATH"),
+    ("how programs and libraries are loaded", "LD_* DYLD_* GLIBC_* MALLOC_* GCONV_PATH LOCPATH NLSPATH PATH"),
     (
         "proxies, name resolution or certificates",
         "*_PROXY SSL_* SSLKEYLOGFILE OPENSSL_* CURL_* REQUESTS_CA_BUNDLE HOSTALIASES LOCALDOMAIN RES_OPTIONS",
@@ -46,26 +46,30 @@ const SECRET_ENDINGS: [&str; 7] = ["TOKEN", "SECRET", "PASSWORD", "PASSPHRASE", 
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "common.v1.environment_variable")]
 pub struct EnvironmentVariable {
-    /// The name. Those that steer the engine, the loader, proxies or AWS credentials are refused.
+    /// The name of the environment variable. Names that control OpenTofu or Terraform, program loading, shells, proxies
+    /// or AWS credentials are not allowed.
     #[schemars(pattern("^[A-Z][A-Z0-9_]{0,127}$"))]
     pub name: String,
-    /// The only phase that gets it. Without it, both do.
+    /// Sets the environment variable in this phase only. If omitted, it is set for plans and applies.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub phase: Option<Phase>,
-    /// A text that is no secret. In it, `${NAME}` is replaced by the path in a variable with `identity_token_file`.
+    /// A literal value, which approvers can see, so it must not be a secret. `${NAME}` in it is replaced by the file
+    /// path of the `identity_token_file` variable `NAME`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(length(max = LONGEST_VALUE), pattern(r"^[^\u0000-\u0008\u000b\u000c\u000e-\u001f\u007f-\u009f]*$"))]
     pub value: Option<String>,
-    /// The SSM parameter with a secret, under `/plangate/WORKSPACE/`. For applies alone it is under `/plangate/WORKSPACE-apply/`, which
-    /// plans cannot read.
+    /// The SSM parameter that holds the variable's secret value, under `/plangate/WORKSPACE_ID/`. With `phase: apply`,
+    /// it must be under `/plangate/WORKSPACE_ID-apply/`, which plans cannot read.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(length(max = 512), pattern(schema::expand("^/plangate/<workspace>(-apply)?/<text>$")))]
     pub parameter: Option<String>,
-    /// An audience. The variable gets an OIDC token of the phase's role for it, which lasts an hour at most.
+    /// Sets the variable to an OIDC token for this audience. The token identifies the role of the current phase, and is
+    /// valid for at most an hour.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(pattern(AUDIENCE))]
     pub identity_token: Option<String>,
-    /// An audience. The variable gets the path of a file with such a token, which the runner renews.
+    /// Sets the variable to the path of a file that holds an OIDC token for this audience. The runner renews the token
+    /// in the file.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(pattern(AUDIENCE))]
     pub identity_token_file: Option<String>,
@@ -107,15 +111,19 @@ impl EnvironmentVariable {
             return require(
                 "environment.name",
                 false,
-                format!("cannot be `{}`, which steers {what}", name.escape_debug()),
+                format!("cannot be `{}`, which controls {what}", name.escape_debug()),
             );
         }
-        require("environment.name", is_name(name), "is up to 128 capital letters, digits and `_`")?;
+        require(
+            "environment.name",
+            is_name(name),
+            "must consist of at most 128 capital letters, digits and `_`, and start with a letter",
+        )?;
         match self.origin() {
             None => {
-                let expected =
-                    "has entries with one of `value`, `parameter`, `identity_token` and `identity_token_file`";
-                require("environment", false, format!("{expected}, and `{name}` is not one"))
+                let expected = "entries must have exactly one of `value`, `parameter`, `identity_token` and \
+                         `identity_token_file`";
+                require("environment", false, format!("{expected}, but `{name}` does not"))
             }
             Some(Origin::Value(text)) => {
                 let is_text = text.chars().nth(LONGEST_VALUE).is_none()
@@ -123,7 +131,7 @@ impl EnvironmentVariable {
                 require(
                     "environment.value",
                     is_text,
-                    "is at most 8192 characters, with no control characters but line breaks and tabs",
+                    "must have at most 8192 characters, and no control characters except line breaks and tabs",
                 )?;
                 let expected = format!("of `{name}` looks like a secret, and approvers would see it: use `parameter`");
                 require("environment.value", !looks_secret(name, text), expected)
@@ -135,7 +143,8 @@ impl EnvironmentVariable {
                     "environment.parameter",
                     is_inside,
                     format!(
-                        "of `{name}` begins with `{prefix}`, because `-apply/` belongs to `phase: apply` and to nothing else"
+                        "of `{name}` must start with `{prefix}`: a path with `-apply/` is required with `phase: \
+                         apply`, and not allowed otherwise"
                     ),
                 )
             }
@@ -145,7 +154,7 @@ impl EnvironmentVariable {
                 require(
                     "environment.identity_token",
                     is_audience,
-                    "is an audience of up to 500 characters, without spaces and commas",
+                    "must be an audience of at most 500 characters, without spaces or commas",
                 )
             }
         }
@@ -200,12 +209,12 @@ pub fn without_line_end(secret: &str) -> &str {
 /// # Errors
 /// The first invalid field.
 pub(crate) fn validate(all: &[EnvironmentVariable], id: &WorkspaceId) -> Result<(), SpecError> {
-    require("environment", all.len() <= MOST_VARIABLES, "has at most 100 entries")?;
+    require("environment", all.len() <= MOST_VARIABLES, "must have at most 100 entries")?;
     all.iter().try_for_each(|one| one.validate(id))?;
     for phase in [Phase::Plan, Phase::Apply] {
         let mut seen = BTreeSet::new();
         for (name, _) in of_phase(all, phase) {
-            require("environment", seen.insert(name), format!("has `{name}` twice for the phase `{phase}`"))?;
+            require("environment", seen.insert(name), format!("sets `{name}` twice for the phase `{phase}`"))?;
         }
         for (name, origin) in of_phase(all, phase) {
             let Origin::Value(text) = origin else { continue };
@@ -213,7 +222,8 @@ pub(crate) fn validate(all: &[EnvironmentVariable], id: &WorkspaceId) -> Result<
             let mut names = rest.split("${").skip(1).filter_map(|after| Some(after.split_once('}')?.0));
             if let Some(unknown) = names.find(|name| is_name(name)) {
                 let problem = format!(
-                    "of `{name}` has `${{{unknown}}}`, which is no `identity_token_file` of the phase `{phase}`"
+                    "of `{name}` uses `${{{unknown}}}`, which is not an `identity_token_file` variable in the phase \
+                     `{phase}`"
                 );
                 return require("environment.value", false, problem);
             }

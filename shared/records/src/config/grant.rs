@@ -46,13 +46,13 @@ pub enum Action {
     Configure,
 }
 
-/// The scope of a grant.
+/// Where a grant applies.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(untagged)]
 pub enum Scope {
     /// One workspace.
     Workspace(WorkspaceId),
-    /// Every workspace, and everything that belongs to no workspace.
+    /// Every workspace, and the configuration documents that belong to no workspace.
     Everywhere(Star),
 }
 
@@ -78,7 +78,7 @@ impl<T> Visitor<'_> for Text<T> {
     type Value = T;
 
     fn expecting(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        formatter.write_str("a text")
+        formatter.write_str("a string")
     }
 
     fn visit_str<E: Error>(self, text: &str) -> Result<T, E> {
@@ -94,7 +94,8 @@ pub enum Star {
     Star,
 }
 
-/// The `spec` of a grant document: what a person or the members of a group may do, and where; at most 65536 bytes.
+/// A grant gives a person or a group permissions in some workspaces. These are the fields of its `spec`, which can have
+/// at most 65536 bytes.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "grant.v1", title = "A grant")]
@@ -119,28 +120,32 @@ pub enum Star {
     } },
 ]))]
 pub struct GrantSpec {
-    /// The person, unless the grant is for a group.
+    /// The person or bot that gets the permissions. Set either `person` or `group`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub person: Option<Person>,
-    /// A group, to give the rights to all its members. It cannot have `administer` or `configure`.
+    /// The id of a group whose members get the permissions. A group cannot have `administer` or `configure`. Set either
+    /// `person` or `group`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub group: Option<DocumentId>,
-    /// The workspaces. `*` is every workspace, and the documents that belong to none.
+    /// The ids of the workspaces in which the permissions apply. `*` means every workspace, plus the configuration
+    /// documents that belong to no workspace. Can be omitted if `namespaces` is set.
     #[serde(default)]
     #[schemars(length(max = 200))]
     pub workspaces: Vec<Scope>,
-    /// The namespaces whose workspaces the grant covers too, also future ones.
+    /// Extends the grant to every workspace in these namespaces, including workspaces that are created later.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[schemars(length(max = MOST_NAMESPACES), inner(length(max = 128), pattern(schema::LINE)), extend("uniqueItems" = true))]
     pub namespaces: Vec<String>,
-    /// The actions.
+    /// The permissions to grant: `read`, `read-logs`, `read-outputs`, `propose`, `destroy`, `target`, `urgent`,
+    /// `approve`, `administer` or `configure`. `destroy`, `target` and `urgent` also require `propose`.
     #[schemars(length(min = 1, max = 10))]
     pub actions: Vec<Action>,
-    /// The last day of the grant in UTC, or the time at which it ends. Without it, the grant has no end.
+    /// When the grant expires: its last day (UTC), or an exact time. If omitted, the grant never expires.
     #[serde(skip_serializing_if = "Option::is_none", default, deserialize_with = "time_or_last_day")]
     #[schemars(with = "Option<TimeOrLastDay>")]
     pub until: Option<Timestamp>,
-    /// The documents that the action `configure` can write in the namespaces.
+    /// Limits which configuration documents the `configure` permission can write in the grant's namespaces. Required
+    /// with `configure`, and not allowed otherwise.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub limits: Option<ConfigureLimits>,
 }
@@ -155,17 +160,19 @@ pub struct GrantSpec {
 }))]
 #[schemars(extend("then" = { "required": ["workspaces"], "properties": { "workspaces": { "minimum": 1 } } }))]
 pub struct ConfigureLimits {
-    /// The kinds of documents. All but workspaces wait for a person.
+    /// The kinds of configuration documents that the grant holder can write. A change to any kind but `workspace` waits
+    /// until an administrator accepts it.
     #[schemars(length(min = 1, max = 6))]
     pub kinds: Vec<DocumentKind>,
-    /// Patterns for the names of workspaces and the ids of other documents.
+    /// Patterns, such as `payments-*`, that workspace names and the ids of other configuration documents must match.
     #[schemars(length(min = 1, max = 50))]
     pub names: Vec<Pattern>,
-    /// The profiles that its workspaces must have. If empty, they need none.
+    /// The grant holder's workspaces must use one of these profiles. If omitted or empty, they need no profile.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[schemars(length(max = MOST_PROFILES))]
     pub profiles: Vec<DocumentId>,
-    /// The maximum number of workspaces in the namespaces of the grant; 0 if it is left out. Other documents wait for a person.
+    /// The maximum number of workspaces in the grant's namespaces. Required, and at least 1, if `kinds` includes
+    /// `workspace`.
     #[serde(default)]
     #[schemars(range(max = 10_000), transform = schema::without("default"))]
     pub workspaces: u32,
@@ -177,25 +184,33 @@ impl GrantSpec {
     /// # Errors
     /// A list is empty or too long, or the limits do not fit the actions.
     pub fn validate(&self) -> Result<(), SpecError> {
-        require("person", self.person.is_some() != self.group.is_some(), "is set, or else `group`, and not both")?;
+        require("person", self.person.is_some() != self.group.is_some(), "or `group` must be set, but not both")?;
         // The rule of the second person remembers each administrator by name.
         let changes_rules = self.actions.iter().any(|action| matches!(action, Action::Administer | Action::Configure));
-        let rule = "of a group are neither `administer` nor `configure`: give these to each person";
+        let rule = "of a group cannot include `administer` or `configure`: grant these to each person individually";
         require("actions", self.group.is_none() || !changes_rules, rule)?;
         let least = usize::from(self.namespaces.is_empty());
-        require("workspaces", (least..=200).contains(&self.workspaces.len()), "has 1 to 200 entries")?;
+        require(
+            "workspaces",
+            (least..=200).contains(&self.workspaces.len()),
+            "must have 1 to 200 entries, and can be empty only if `namespaces` is set",
+        )?;
         let namespaces: BTreeSet<&String> = self.namespaces.iter().collect();
-        require("namespaces", self.namespaces.len() <= MOST_NAMESPACES, "has at most 50 entries")?;
-        require("namespaces", namespaces.len() == self.namespaces.len(), "names each namespace once")?;
+        require("namespaces", self.namespaces.len() <= MOST_NAMESPACES, "must have at most 50 entries")?;
+        require("namespaces", namespaces.len() == self.namespaces.len(), "must list each namespace only once")?;
         let is_name = |name: &&String| plain(name, 128);
-        require("namespaces", namespaces.iter().all(is_name), "has names of 1 to 128 characters")?;
-        require("actions", (1..=10).contains(&self.actions.len()), "has 1 to 10 entries")?;
+        require("namespaces", namespaces.iter().all(is_name), "must contain names of 1 to 128 characters")?;
+        require("actions", (1..=10).contains(&self.actions.len()), "must have 1 to 10 entries")?;
         let configures = self.actions.contains(&Action::Configure);
         let Some(limits) = &self.limits else {
-            return require("limits", !configures, "is needed by the action `configure`");
+            return require("limits", !configures, "is required with the action `configure`");
         };
-        require("limits", configures, "is only for the action `configure`")?;
-        require("workspaces", self.workspaces.is_empty(), "is empty if the grant has `configure`: use `namespaces`")?;
+        require("limits", configures, "is only allowed with the action `configure`")?;
+        require(
+            "workspaces",
+            self.workspaces.is_empty(),
+            "must be empty if the grant has `configure`: use `namespaces`",
+        )?;
         limits.validate()
     }
 
@@ -253,11 +268,15 @@ impl GrantSpec {
 
 impl ConfigureLimits {
     fn validate(&self) -> Result<(), SpecError> {
-        require("limits.kinds", (1..=DocumentKind::ALL.len()).contains(&self.kinds.len()), "has 1 to 6 kinds")?;
-        require("limits.names", (1..=50).contains(&self.names.len()), "has 1 to 50 patterns such as `payments-*`")?;
-        require("limits.profiles", self.profiles.len() <= MOST_PROFILES, "has at most 20 entries")?;
+        require("limits.kinds", (1..=DocumentKind::ALL.len()).contains(&self.kinds.len()), "must list 1 to 6 kinds")?;
+        require(
+            "limits.names",
+            (1..=50).contains(&self.names.len()),
+            "must have 1 to 50 patterns, such as `payments-*`",
+        )?;
+        require("limits.profiles", self.profiles.len() <= MOST_PROFILES, "must have at most 20 entries")?;
         let least = u32::from(self.kinds.contains(&DocumentKind::Workspace));
-        require("limits.workspaces", (least..=10_000).contains(&self.workspaces), "is between 1 and 10000")
+        require("limits.workspaces", (least..=10_000).contains(&self.workspaces), "must be between 1 and 10000")
     }
 }
 

@@ -17,18 +17,20 @@ pub const SINGLE_SIGN_ON: &str = "AWSReservedSSO_";
 #[schemars(extend("if" = { "required": ["session"], "properties": { "session": { "type": "string" } } }))]
 #[schemars(extend("then" = { "properties": { "role": { "pattern": "^AWSReservedSSO_" } } }))]
 pub struct IamMatch {
-    /// The account, twelve digits.
+    /// The 12-digit id of the AWS account that the role is in.
     #[schemars(pattern("^[0-9]{12}$"))]
     pub account: String,
-    /// The name of the role, without its path, because a request does not contain the path.
+    /// The name of the IAM role that the person or bot assumes, without its path.
     #[schemars(pattern("^[A-Za-z0-9_+=,.@-]{1,64}$"))]
     pub role: String,
-    /// The unique id of the role (`AROA...`). With it, a new role with the same name does not match.
+    /// The unique id of the IAM role (`AROA...`). If set, a role that is created again with the same name does not
+    /// match. If omitted, only the name is compared.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(pattern("^[A-Za-z0-9]{16,64}$"))]
     pub role_id: Option<String>,
-    /// The session name. Allowed only for roles of IAM Identity Center (`AWSReservedSSO_...`), which sets the name. For
-    /// any other role the caller chooses the session name, and could choose the name of another person.
+    /// The role session name that identifies the person. Allowed only for IAM Identity Center roles
+    /// (`AWSReservedSSO_...`), because with other roles callers choose the name and could impersonate someone. If
+    /// omitted, every session of the role matches.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(pattern("^[A-Za-z0-9_+=,.@-]{1,64}$"))]
     pub session: Option<String>,
@@ -38,34 +40,36 @@ pub struct IamMatch {
 #[derive(Debug, Clone, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct SlackMatch {
-    /// The id of the user's team, such as `T024BE7LD`.
+    /// The id of the user's Slack team, such as `T024BE7LD`.
     #[schemars(pattern("^[TE][A-Z0-9]{2,31}$"))]
     pub team: String,
-    /// The id of the user, such as `U024BE7LH`. User names and display names are ignored.
+    /// The Slack user id, such as `U024BE7LH`. User names and display names are ignored.
     #[schemars(pattern("^[UW][A-Z0-9]{2,31}$"))]
     pub user: String,
 }
 
-/// An account of GitHub or GitLab.
+/// A GitHub or GitLab account.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ForgeMatch {
-    /// The host, such as `github.com`, without a port.
+    /// The GitHub or GitLab host, such as `github.com`, without a port.
     #[schemars(length(max = 253), pattern("^[A-Za-z0-9][A-Za-z0-9.-]*$"))]
     pub host: String,
-    /// The number of the account. Its login is ignored, because it can be changed and then taken by another person.
+    /// The numeric id of the GitHub or GitLab account. The login is not used, because it can be changed and then taken
+    /// by someone else.
     #[schemars(range(min = 1))]
     pub user: u64,
 }
 
-/// A user of an OpenID Connect provider, for the console. Its mail address and its groups are ignored.
+/// A user of an OpenID Connect provider, for signing in to the console. Email addresses and groups are ignored.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct OidcMatch {
-    /// The provider, exactly as in the parameter `ConsoleIssuer`.
+    /// The URL of the OpenID Connect provider, exactly as in the stack parameter `ConsoleIssuer`.
     #[schemars(length(max = 255), pattern("^https?://[!-~]+$"))]
     pub issuer: String,
-    /// The provider's id of the user (`sub`). The console shows it to a user without a principal.
+    /// The user's id at the OpenID Connect provider (the `sub` claim). The console shows it to a user who signs in
+    /// without a principal.
     #[schemars(pattern("^[!-~]{1,255}$"))]
     pub subject: String,
 }
@@ -75,13 +79,13 @@ impl OidcMatch {
         let is_word = |text: &str| (1..=255).contains(&text.len()) && text.bytes().all(|b| b.is_ascii_graphic());
         let address = self.issuer.strip_prefix("https://").or_else(|| self.issuer.strip_prefix("http://"));
         let is_address = is_word(&self.issuer) && address.is_some_and(|rest| !rest.is_empty());
-        require("oidc.issuer", is_address, "is an address such as `https://accounts.google.com`")?;
-        require("oidc.subject", is_word(&self.subject), "has 1 to 255 ASCII characters, without spaces")
+        require("oidc.issuer", is_address, "must be a URL such as `https://accounts.google.com`")?;
+        require("oidc.subject", is_word(&self.subject), "must have 1 to 255 ASCII characters, without spaces")
     }
 }
 
-/// The `spec` of a principal document: which identities in IAM, Slack, GitHub, GitLab and OpenID Connect are one
-/// person or bot; at most 65536 bytes.
+/// A principal links the IAM, Slack, GitHub, GitLab and OpenID Connect identities of one person or bot. These are the
+/// fields of its `spec`, which can have at most 65536 bytes.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "principal.v1", title = "A principal")]
@@ -94,24 +98,26 @@ impl OidcMatch {
 #[schemars(extend("if" = schema::all_true(&["bot"])))]
 #[schemars(extend("then" = { "properties": { "slack": { "maxItems": 0 }, "oidc": { "maxItems": 0 } } }))]
 pub struct PrincipalSpec {
-    /// The name that grants and records use.
+    /// The name of the person or bot, as used in grants, groups and run records.
     pub person: Person,
-    /// Whether this is a bot. A bot may name the person on whose behalf it proposes.
+    /// Whether this principal is a bot, such as a CI job. A bot can propose runs on behalf of a person, and cannot
+    /// approve them.
     #[serde(default)]
     pub bot: bool,
-    /// The IAM identities. For Slack, pull requests or the console alone, a person needs none.
+    /// The IAM roles that identify this person or bot to the CLI and the API. A person who uses only Slack, pull
+    /// requests or the console needs none.
     #[serde(default)]
     #[schemars(length(max = 20))]
     pub iam: Vec<IamMatch>,
-    /// The Slack users. A bot has none.
+    /// The person's Slack accounts. Not allowed for a bot.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[schemars(length(max = 20))]
     pub slack: Vec<SlackMatch>,
-    /// The accounts of GitHub and GitLab.
+    /// The GitHub and GitLab accounts of this person or bot.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[schemars(length(max = 20))]
     pub forge: Vec<ForgeMatch>,
-    /// The users of an OpenID Connect provider. A bot has none.
+    /// The OpenID Connect identities with which the person signs in to the console. Not allowed for a bot.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[schemars(length(max = 20))]
     pub oidc: Vec<OidcMatch>,
@@ -123,44 +129,68 @@ impl PrincipalSpec {
     /// # Errors
     /// A list is empty or too long, or an identity is invalid.
     pub fn validate(&self) -> Result<(), SpecError> {
-        require("person", self.person != Person::gate(), "is not `plangate`, which is the gate itself")?;
-        require("iam", self.iam.len() <= 20, "has at most 20 entries")?;
+        require(
+            "person",
+            self.person != Person::gate(),
+            "cannot be `plangate`, which is reserved for plangate itself",
+        )?;
+        require("iam", self.iam.len() <= 20, "must have at most 20 entries")?;
         let is_empty = self.iam.is_empty() && self.slack.is_empty() && self.forge.is_empty() && self.oidc.is_empty();
-        require("iam", !is_empty, "has 1 to 20 entries, or `slack`, `forge` or `oidc` has one")?;
+        require("iam", !is_empty, "must have an entry, unless `slack`, `forge` or `oidc` has one")?;
         for each in &self.iam {
             let account = each.account.len() == 12 && each.account.bytes().all(|b| b.is_ascii_digit());
-            require("iam.account", account, "has twelve digits")?;
+            require("iam.account", account, "must be an AWS account id of twelve digits")?;
             let name = |text: &str| {
                 (1..=64).contains(&text.len())
                     && text.bytes().all(|b| b.is_ascii_alphanumeric() || b"_+=,.@-".contains(&b))
             };
-            require("iam.role", name(&each.role), "is a role's name without its path")?;
+            require("iam.role", name(&each.role), "must be a role name without its path")?;
             require(
                 "iam.session",
                 each.session.as_deref().is_none_or(name),
-                "is a user name of at most 64 ASCII letters, digits and `_+=,.@-`",
+                "must be a user name of at most 64 ASCII letters, digits and `_+=,.@-`",
             )?;
             let pinned = each.session.is_none() || each.role.starts_with(SINGLE_SIGN_ON);
-            require("iam.session", pinned, "is only for roles of IAM Identity Center, `AWSReservedSSO_...`")?;
+            require("iam.session", pinned, "is only allowed for IAM Identity Center roles, `AWSReservedSSO_...`")?;
             let id = |text: &str| (16..=64).contains(&text.len()) && text.bytes().all(|b| b.is_ascii_alphanumeric());
-            require("iam.role_id", each.role_id.as_deref().is_none_or(id), "is a role's unique id")?;
+            require(
+                "iam.role_id",
+                each.role_id.as_deref().is_none_or(id),
+                "must be the unique id of a role, such as `AROA...`",
+            )?;
         }
-        require("slack", self.slack.len() <= 20, "has at most 20 entries")?;
-        require("slack", !self.bot || self.slack.is_empty(), "is for people: a bot decides nothing in Slack")?;
+        require("slack", self.slack.len() <= 20, "must have at most 20 entries")?;
+        require(
+            "slack",
+            !self.bot || self.slack.is_empty(),
+            "is not allowed for a bot, because bots cannot approve or reject runs in Slack",
+        )?;
         for each in &self.slack {
-            require("slack.team", slack_id(&each.team, "TE"), "is a team's id such as `T024BE7LD`, not its name")?;
-            require("slack.user", slack_id(&each.user, "UW"), "is a user's id such as `U024BE7LH`, not a name")?;
+            require(
+                "slack.team",
+                slack_id(&each.team, "TE"),
+                "must be a Slack team id such as `T024BE7LD`, not the team's name",
+            )?;
+            require(
+                "slack.user",
+                slack_id(&each.user, "UW"),
+                "must be a Slack user id such as `U024BE7LH`, not the user's name",
+            )?;
         }
-        require("forge", self.forge.len() <= 20, "has at most 20 entries")?;
+        require("forge", self.forge.len() <= 20, "must have at most 20 entries")?;
         for each in &self.forge {
             let host = (1..=253).contains(&each.host.len())
                 && each.host.starts_with(|first: char| first.is_ascii_alphanumeric())
                 && each.host.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'.' || b == b'-');
-            require("forge.host", host, "is a host such as `github.com`, without a port")?;
-            require("forge.user", each.user > 0, "is the number of an account, not its login")?;
+            require("forge.host", host, "must be a host such as `github.com`, without a port")?;
+            require("forge.user", each.user > 0, "must be the numeric id of the account, not its login")?;
         }
-        require("oidc", self.oidc.len() <= 20, "has at most 20 entries")?;
-        require("oidc", !self.bot || self.oidc.is_empty(), "is for people: a bot cannot use the console")?;
+        require("oidc", self.oidc.len() <= 20, "must have at most 20 entries")?;
+        require(
+            "oidc",
+            !self.bot || self.oidc.is_empty(),
+            "is not allowed for a bot, because bots cannot use the console",
+        )?;
         self.oidc.iter().try_for_each(OidcMatch::validate)
     }
 }

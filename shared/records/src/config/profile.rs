@@ -18,35 +18,35 @@ const WORKSPACE_ID: &str = "${workspace_id}";
 /// The field of a workspace's spec that names its profile.
 const PROFILE: &str = "profile";
 
-/// The `spec` of a profile document: the fixed fields of workspaces, and the bounds of those that a team sets; at most
-/// 65536 bytes.
+/// A profile is a template for workspace settings: it fixes some fields, and limits the values of the fields that teams
+/// can set. These are the fields of its `spec`, which can have at most 65536 bytes.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "profile.v1", title = "A profile")]
 pub struct ProfileSpec {
-    /// The fields of each workspace of this profile. `${workspace_id}` stands for its id.
+    /// The settings of every workspace that uses this profile. `${workspace_id}` is replaced by the workspace's id.
     pub workspace: Map<String, Value>,
-    /// The fields that a workspace can set instead, such as `drift_hours`, `engine.version` or `variables.region`, with
-    /// their bounds.
+    /// The fields that a workspace can set itself, such as `drift_hours`, `engine.version` or `variables.region`, each
+    /// with its limits. `{}` allows any value. The profile fixes all other fields.
     #[serde(default)]
     pub settable: BTreeMap<String, Bounds>,
 }
 
-/// The values that a field can have. Without any bound, the field can have every value that is valid in a workspace.
+/// The values that a workspace can give a field. Without any limit, every valid value is allowed.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "profile.v1.bounds")]
 pub struct Bounds {
-    /// The possible values.
+    /// The only values that a workspace can give this field.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub one_of: Vec<Value>,
-    /// Patterns, of which a text must match one. In a list, every text must.
+    /// Patterns, of which the field's value must match at least one. If the value is a list, every item must match.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub matches: Vec<Pattern>,
-    /// The smallest number.
+    /// The smallest number that a workspace can give this field.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub min: Option<u64>,
-    /// The largest number.
+    /// The largest number that a workspace can give this field.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub max: Option<u64>,
 }
@@ -69,7 +69,8 @@ impl ProfileUse {
     pub fn in_spec(spec: &Value) -> Result<Option<Self>, SpecError> {
         let Some(profile) = spec.get(PROFILE).filter(|profile| !profile.is_null()) else { return Ok(None) };
         let id = profile.as_str().and_then(|id| id.parse().ok());
-        let profile = id.ok_or_else(|| SpecError { field: PROFILE, problem: "is the id of a profile".to_owned() })?;
+        let profile =
+            id.ok_or_else(|| SpecError { field: PROFILE, problem: "must be the id of a profile".to_owned() })?;
         let mut set = spec.as_object().cloned().unwrap_or_default();
         set.remove(PROFILE);
         Ok(Some(Self { profile, set }))
@@ -92,7 +93,11 @@ impl ProfileSpec {
     pub fn validate(&self) -> Result<(), SpecError> {
         for (path, bounds) in &self.settable {
             let allowed = can_be_settable(path);
-            require("settable", allowed, format!("has no `{path}`: plangate leaves it to nobody but the profile"))?;
+            require(
+                "settable",
+                allowed,
+                format!("cannot include `{path}`: only the profile itself can set that field"),
+            )?;
             let has_values = bounds.min.zip(bounds.max).is_none_or(|(min, max)| min <= max);
             require("settable", has_values, format!("has a `min` above `max` for `{path}`"))?;
         }
@@ -103,7 +108,11 @@ impl ProfileSpec {
             Err(error) => Some(error.to_string()),
         };
         let problem = problem.map(|problem| problem.replace(id.as_str(), WORKSPACE_ID));
-        require("workspace", problem.is_none(), format!("makes no valid workspace: {}", problem.unwrap_or_default()))
+        require(
+            "workspace",
+            problem.is_none(),
+            format!("does not produce valid workspace settings: {}", problem.unwrap_or_default()),
+        )
     }
 
     /// The spec of the workspace `id` that sets these fields.
@@ -150,7 +159,10 @@ impl ProfileSpec {
             let inner = target.entry(name.clone()).or_insert_with(|| json!({})).as_object_mut();
             let (Some(parts), Some(inner)) = (parts, inner) else {
                 let settable: Vec<&str> = self.settable.keys().map(String::as_str).collect();
-                let problem = format!("has `{path}`, which the profile fixes; it leaves open: {}", settable.join(", "));
+                let problem = format!(
+                    "sets `{path}`, which the profile does not allow; a workspace can set only: {}",
+                    settable.join(", ")
+                );
                 return Err(SpecError { field: "spec", problem });
             };
             self.set_fields(inner, &place, parts)?;
@@ -195,23 +207,23 @@ impl Bounds {
         };
         if !self.one_of.is_empty() && !self.one_of.contains(value) {
             let values: Vec<String> = self.one_of.iter().map(ToString::to_string).collect();
-            return refuse(format!("it is one of {}", values.join(", ")));
+            return refuse(format!("it must be one of {}", values.join(", ")));
         }
         let matches =
             |value: &Value| value.as_str().is_some_and(|text| self.matches.iter().any(|pattern| pattern.matches(text)));
         let all_match = value.as_array().map_or_else(|| matches(value), |values| values.iter().all(matches));
         if !self.matches.is_empty() && !all_match {
             let patterns: Vec<&str> = self.matches.iter().map(Pattern::as_str).collect();
-            return refuse(format!("it matches `{}`", patterns.join("` or `")));
+            return refuse(format!("it must match `{}`", patterns.join("` or `")));
         }
         let (min, max) = (self.min.unwrap_or(0), self.max.unwrap_or(u64::MAX));
         let is_between = value.as_u64().is_some_and(|number| (min..=max).contains(&number));
         match (self.min, self.max) {
             (None, None) => Ok(()),
             _ if is_between => Ok(()),
-            (Some(min), Some(max)) => refuse(format!("it is a number from {min} to {max}")),
-            (Some(min), None) => refuse(format!("it is a number of at least {min}")),
-            (None, Some(max)) => refuse(format!("it is a number of at most {max}")),
+            (Some(min), Some(max)) => refuse(format!("it must be a number from {min} to {max}")),
+            (Some(min), None) => refuse(format!("it must be a number of at least {min}")),
+            (None, Some(max)) => refuse(format!("it must be a number of at most {max}")),
         }
     }
 }
@@ -284,18 +296,18 @@ mod tests {
         let profile = profile(|_| {});
         let refused = |change: Value| profile.workspace(&id, &set(change)).unwrap_err().to_string();
         for (change, expected) in [
-            (json!({"policy": "weak"}), "`policy`, which the profile fixes"),
-            (json!({"automatic_approval": true}), "`automatic_approval`, which the profile fixes"),
-            (json!({"engine": {"name": "terraform"}}), "`engine.name`, which the profile fixes"),
-            (json!({"engine": "terraform"}), "`engine`, which the profile fixes"),
+            (json!({"policy": "weak"}), "`policy`, which the profile does not allow"),
+            (json!({"automatic_approval": true}), "`automatic_approval`, which the profile does not allow"),
+            (json!({"engine": {"name": "terraform"}}), "`engine.name`, which the profile does not allow"),
+            (json!({"engine": "terraform"}), "`engine`, which the profile does not allow"),
             (json!({"variables": {"environment": "live"}}), "`variables.environment`, which"),
             (json!({"pull_requests": {"decide": true}}), "`pull_requests.decide`, which"),
             (json!({"pull_requests.decide": true}), "`pull_requests.decide`, which"),
-            (json!({"name": "orders-api"}), "it matches `payments-*`"),
-            (json!({"name": ["payments-api", 7]}), "it matches `payments-*`"),
-            (json!({"engine": {"version": "1.10.0"}}), "it is one of \"1.11.6\", \"1.12.0\""),
-            (json!({"drift_hours": 1}), "it is a number from 24 to 168"),
-            (json!({"drift_hours": null}), "it is a number from 24 to 168"),
+            (json!({"name": "orders-api"}), "it must match `payments-*`"),
+            (json!({"name": ["payments-api", 7]}), "it must match `payments-*`"),
+            (json!({"engine": {"version": "1.10.0"}}), "it must be one of \"1.11.6\", \"1.12.0\""),
+            (json!({"drift_hours": 1}), "it must be a number from 24 to 168"),
+            (json!({"drift_hours": null}), "it must be a number from 24 to 168"),
         ] {
             let error = refused(change);
             assert!(error.contains(expected), "{error}");
@@ -305,8 +317,10 @@ mod tests {
     #[test]
     fn a_profile_cannot_leave_open_what_protects_the_infrastructure() {
         let refused = |change: fn(&mut Value)| profile(change).validate().unwrap_err().to_string();
-        assert!(refused(|spec| spec["settable"]["policy"] = json!({})).contains("has no `policy`"));
-        assert!(refused(|spec| spec["settable"]["pull_requests"] = json!({})).contains("has no `pull_requests`"));
+        assert!(refused(|spec| spec["settable"]["policy"] = json!({})).contains("cannot include `policy`"));
+        assert!(
+            refused(|spec| spec["settable"]["pull_requests"] = json!({})).contains("cannot include `pull_requests`")
+        );
         assert!(refused(|spec| spec["settable"]["drift_hours"]["min"] = 200.into()).contains("above `max`"));
         // One that was stored when plangate still allowed the field gives no such right.
         let former = profile(|spec| spec["settable"]["policy"] = json!({}));

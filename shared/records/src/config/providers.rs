@@ -12,13 +12,13 @@ use crate::config::{SpecError, plain, require};
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "common.v1.host_credentials")]
 pub struct HostCredentials {
-    /// The host of a registry or a mirror, such as `registry.example.com`.
+    /// The host of the provider registry or mirror, such as `registry.example.com`.
     #[schemars(length(max = 253))]
     #[schemars(pattern(
         r"^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?(\.[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?)*(:[1-9][0-9]{0,4})?$"
     ))]
     pub host: String,
-    /// The SSM parameter with the token, under `/plangate/WORKSPACE/`.
+    /// The SSM parameter that holds the token for this host, under `/plangate/WORKSPACE_ID/`.
     #[schemars(length(max = 512), pattern(schema::expand("^/plangate/<workspace>/<text>$")))]
     pub parameter: String,
 }
@@ -28,11 +28,12 @@ pub struct HostCredentials {
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "common.v1.provider_sources")]
 pub struct ProviderSources {
-    /// The credentials, one for each host.
+    /// The tokens for private provider registries and mirrors, one per host.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[schemars(length(max = 16))]
     pub credentials: Vec<HostCredentials>,
-    /// The address of a mirror from which the engine installs all providers instead of their registries.
+    /// The URL of a network mirror from which OpenTofu or Terraform installs all providers. If omitted, providers come
+    /// from their registries.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(length(max = 512), pattern("^https://[a-z0-9.:-]+/([A-Za-z0-9/._~%-]*/)?$"))]
     pub network_mirror: Option<String>,
@@ -63,18 +64,22 @@ impl ProviderSources {
     /// # Errors
     /// The first invalid field.
     pub(crate) fn validate(&self, id: &WorkspaceId) -> Result<(), SpecError> {
-        require("providers.credentials", self.credentials.len() <= 16, "has at most 16 entries")?;
+        require("providers.credentials", self.credentials.len() <= 16, "must have at most 16 entries")?;
         let mut seen = std::collections::BTreeSet::new();
         for HostCredentials { host, parameter } in &self.credentials {
-            let expected = "is a host such as `registry.example.com`, in lower case and without `https://`";
+            let expected = "must be a host such as `registry.example.com`, in lower case and without `https://`";
             require("providers.credentials.host", is_host(host), expected)?;
-            require("providers.credentials.host", seen.insert(host), "is named once")?;
+            require("providers.credentials.host", seen.insert(host), "must be different in each entry")?;
             let prefix = format!("/plangate/{id}/");
             let inside = parameter.starts_with(&prefix) && plain(parameter, 512);
-            require("providers.credentials.parameter", inside, format!("begins with `{prefix}`"))?;
+            require("providers.credentials.parameter", inside, format!("must start with `{prefix}`"))?;
         }
         let mirror = self.network_mirror.as_deref().is_none_or(is_mirror);
-        require("providers.network_mirror", mirror, "is an address such as `https://mirror.example.com/providers/`")
+        require(
+            "providers.network_mirror",
+            mirror,
+            "must be a URL such as `https://mirror.example.com/providers/`, with `https` and a final `/`",
+        )
     }
 }
 

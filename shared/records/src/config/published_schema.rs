@@ -42,7 +42,8 @@ pub fn add_specs(catalog: &mut Catalog) {
 }
 
 schema_type!(struct WorkspaceOfProfile = "profile.v1.workspace", |generator| json_schema!({
-    "description": "The spec of a workspace with a profile: `profile`, and the fields that the profile lets it set.",
+    "description": "The settings of a workspace that uses a profile: `profile`, and the fields that the profile allows the \
+         workspace to set.",
     "type": "object",
     "required": ["profile"],
     "properties": { "profile": generator.subschema_for::<Option<DocumentId>>() },
@@ -71,10 +72,11 @@ pub fn of_document(kind: DocumentKind) -> Value {
         "required": ["id", "namespace", "owner", "spec"],
         "properties": {
             "kind": { "const": name },
-            "id": text("The id, which never changes."),
-            "namespace": text("The namespace, which grants can name."),
-            "owner": text("The team or person in charge, for people."),
-            "etag": text("The version that the file replaces. Left out: the current one."),
+            "id": text("The id of the document, which never changes."),
+            "namespace": text("The namespace of the document. Grants can give permissions for a whole namespace."),
+            "owner": text("The team or person responsible for the document. For information only."),
+            "etag": text("The version of the document that this file replaces. If omitted, the file replaces the current \
+                 version."),
             "spec": spec,
         },
         "$defs": definitions,

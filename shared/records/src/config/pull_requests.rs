@@ -5,44 +5,51 @@ use serde::{Deserialize, Serialize};
 
 use plangate_base::purpose::{Label, RepositoryName};
 
-/// The pull requests of a workspace.
+/// How a workspace works with pull requests.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct PullRequestRules {
-    /// The repository whose pull requests may plan and apply in this workspace.
+    /// The repository whose pull requests can plan and apply in this workspace, such as
+    /// `github.com/acme/infrastructure`.
     pub repository: RepositoryName,
-    /// When `/plangate apply` is possible.
+    /// When a pull request can be applied with `/plangate apply`: while it is still open (`before-merge`), or only once
+    /// it is merged (`after-merge`).
     #[serde(default)]
     pub apply: ApplyTime,
-    /// What `/plangate apply` requires: that another person has approved the newest commit, that it contains the newest
-    /// commit of the target branch, and that all other checks have passed.
+    /// What a pull request needs before it can be applied. `approved-review`: someone other than its authors has
+    /// approved the latest commit. `up-to-date`: it contains the latest commit of the target branch. `checks-passed`:
+    /// all other checks have passed.
     #[serde(default = "everything")]
     pub require: Vec<Requirement>,
-    /// The checks on the merged commit that `checks-passed` requires besides those of the pull request. Default: none, but all in
-    /// workspaces created before release 0.5 (docs/guides/merges.md#checks).
+    /// The names of checks that must also pass on the merged commit when `checks-passed` is required. If omitted, none
+    /// must, except in workspaces created before release 0.5, where all must. See docs/guides/merges.md#checks.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub merge_checks: Option<Vec<Label>>,
-    /// Whether people may also approve and reject runs in a comment. Whoever controls the forge can then approve in their names.
+    /// Allows approving and rejecting runs in pull request comments. Anyone who controls your GitHub or GitLab instance
+    /// can then approve in an approver's name.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schemars(!skip_serializing_if)]
     pub decide: bool,
-    /// The target branch of the pull requests that can be applied. Default: the default branch of the repository.
+    /// Only pull requests into this branch can be applied. If omitted, the repository's default branch is used.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub branch: Option<Label>,
-    /// Whether the workspace refuses applies that come from no pull request.
+    /// Refuses every apply in this workspace that does not come from a pull request.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schemars(!skip_serializing_if)]
     pub only: bool,
-    /// Whether a merge proposes the apply, without `/plangate apply`.
+    /// Proposes the apply as soon as a pull request is merged, without a `/plangate apply` comment. The run still needs
+    /// approval.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schemars(!skip_serializing_if)]
     pub propose_on_merge: bool,
-    /// Whether other applies are refused between the apply of a pull request and its merge. Default: yes, except in some upgraded
-    /// workspaces (docs/operate/upgrade.md#teams-and-pull-requests).
+    /// Reserves the workspace for a pull request that was applied before its merge, so that other applies are refused
+    /// until it is merged or unlocked. On if omitted, except in some upgraded workspaces
+    /// (docs/operate/upgrade.md#teams-and-pull-requests).
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reserve: Option<bool>,
-    /// Whether commits that do not affect the workspace get its status too, so that a branch protection can require it. Default: no,
-    /// except in some upgraded workspaces (docs/operate/upgrade.md#teams-and-pull-requests).
+    /// Posts this workspace's commit status even on commits that do not affect the workspace, so that branch protection
+    /// can require the status. Off if omitted, except in some upgraded workspaces
+    /// (docs/operate/upgrade.md#teams-and-pull-requests).
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub always_status: Option<bool>,
 }

@@ -20,25 +20,27 @@ pub(super) const MOST_READERS: usize = 1000;
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "common.v1.read")]
 pub struct Read {
-    /// The id of that workspace. It has to name this one in `output_readers`.
+    /// The id of the workspace whose outputs are read. That workspace must list this workspace in its `output_readers`.
     pub workspace: WorkspaceId,
-    /// The location at which `terraform_remote_state` blocks look for its state. A dependency of Terragrunt needs none.
+    /// Identifies the `terraform_remote_state` blocks that get that workspace's outputs, by the state location that
+    /// they specify. Omit it for a Terragrunt `dependency`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub remote_state: Option<RemoteState>,
 }
 
-/// The arguments by which a `terraform_remote_state` block is recognised.
+/// The arguments that identify a `terraform_remote_state` block.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "common.v1.remote_state")]
 pub struct RemoteState {
-    /// The block's `backend`, such as `s3`.
+    /// The `backend` of the `terraform_remote_state` block, such as `s3`.
     #[schemars(length(max = 64), pattern(schema::LINE))]
     pub backend: String,
-    /// The fields of its `config` that name the state, such as `bucket` and `key`. The block can have further ones.
+    /// The `config` arguments of the `terraform_remote_state` block that identify the state, such as `bucket` and
+    /// `key`. The block can have more arguments.
     #[schemars(extend("minProperties" = 1, "maxProperties" = 16))]
     pub config: BTreeMap<String, Value>,
-    /// Its `workspace`, if that is not `default`.
+    /// The `workspace` argument of the `terraform_remote_state` block. If omitted, `default`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(length(max = 128), pattern(schema::LINE))]
     pub workspace: Option<String>,
@@ -60,17 +62,34 @@ impl RemoteState {
 
 /// Checks the `reads` of the workspace `id`.
 pub(super) fn validate(reads: &[Read], id: &WorkspaceId) -> Result<(), SpecError> {
-    require("reads", reads.len() <= MOST_READS, "has at most 200 entries")?;
+    require("reads", reads.len() <= MOST_READS, "must have at most 200 entries")?;
     for (position, Read { workspace, remote_state }) in reads.iter().enumerate() {
-        require("reads.workspace", workspace != id, "is another workspace than this one")?;
+        require(
+            "reads.workspace",
+            workspace != id,
+            "must be another workspace: a workspace cannot read its own outputs",
+        )?;
         let Some(state) = remote_state else { continue };
-        require("reads.remote_state.backend", plain(&state.backend, 64), "is the name of a backend, such as `s3`")?;
-        let expected = "has 1 to 16 fields, such as `bucket` and `key`";
+        require(
+            "reads.remote_state.backend",
+            plain(&state.backend, 64),
+            "must be the name of a backend, such as `s3`",
+        )?;
+        let expected = "must have 1 to 16 fields, such as `bucket` and `key`";
         require("reads.remote_state.config", (1..=16).contains(&state.config.len()), expected)?;
-        require("reads.remote_state.workspace", plain(state.engine_workspace(), 128), "is a name")?;
+        require(
+            "reads.remote_state.workspace",
+            plain(state.engine_workspace(), 128),
+            "must be a name of 1 to 128 characters",
+        )?;
         let others = reads.iter().take(position).filter(|other| other.workspace != *workspace);
         let is_clear = !others.filter_map(|other| other.remote_state.as_ref()).any(|other| other.overlaps(state));
-        require("reads.remote_state.config", is_clear, "differs in a field from that of each other workspace")?;
+        require(
+            "reads.remote_state.config",
+            is_clear,
+            "must differ in at least one field between workspaces, so that each `terraform_remote_state` block \
+             matches only one",
+        )?;
     }
     Ok(())
 }

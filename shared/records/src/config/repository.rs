@@ -10,55 +10,62 @@ use serde::de::{Error, MapAccess, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::Value;
 
-/// `plangate.yaml` or `plangate.yml` at the top of a repository. All paths are relative to the top.
+/// `plangate.yaml` (or `plangate.yml`) in the root of a repository maps its directories to workspaces. Paths are
+/// relative to the repository root unless a field says otherwise.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "repository.v1", title = "Settings of a repository", extend("type" = ["object", "null"]))]
 pub struct RepositorySettings {
-    /// Files and folders that every bundle of this repository contains. Local modules and files that the configuration
-    /// names are in the bundle without this.
+    /// Extra files and directories to upload with every configuration in this repository. Local modules, and files that
+    /// the configuration refers to, are uploaded without being listed.
     #[serde(default, deserialize_with = "or_empty")]
     #[schemars(with = "Option<Vec<String>>")]
     pub include: Vec<String>,
-    /// The workspaces of each folder. In a folder, `*` is any name or part of a name, and the same text replaces a `*`
-    /// in the workspace, its `var_files`, `after` and `backend_config`. A folder that is named itself wins over patterns, and of these the one
-    /// with the fewest `*`.
+    /// Maps each directory to its workspace, or to a list of workspaces. In a directory key, `*` matches all or part of
+    /// one path segment, and the matched text replaces `*` in `workspace`, `var_files`, `after` and `backend_config`.
+    /// An exact key takes precedence over patterns, and otherwise the pattern with the fewest `*` does.
     #[serde(default, deserialize_with = "or_empty")]
     #[schemars(with = "Option<BTreeMap<String, Workspaces>>")]
     pub folders: BTreeMap<String, Workspaces>,
-    /// Environment variables that are no secrets. The CI job passes them on. `TF_VAR_NAME` and `TF_CLI_ARGS_plan` give values to the
-    /// proposal, and a Terragrunt unit can read each with `get_env`. Tokens of the job cannot be listed.
+    /// The names of environment variables that are not secret, and that the CI job passes on. `TF_VAR_NAME` and
+    /// `TF_CLI_ARGS_plan` supply variable values to the run, and a Terragrunt unit can read any listed variable with
+    /// `get_env`. The job's own tokens cannot be listed.
     #[serde(default, deserialize_with = "public_env", skip_serializing_if = "Vec::is_empty")]
     #[schemars(with = "Option<Vec<String>>")]
     pub public_env: Vec<String>,
-    /// What Terragrunt units may put into their bundles.
+    /// Declares which values of Terragrunt units are not secret, and so can be uploaded. By default, every value from
+    /// outside the repository is treated as a secret.
     #[serde(default, deserialize_with = "or_empty", skip_serializing_if = "TerragruntSettings::is_empty")]
     #[schemars(with = "Option<TerragruntSettings>")]
     pub terragrunt: TerragruntSettings,
 }
 
-/// Terragrunt marks nothing as sensitive, so each value from outside of the repository counts as a secret. These are none.
+/// Terragrunt marks nothing as sensitive, so every value from outside the repository is treated as a secret, except
+/// those listed here.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "repository.v1.terragrunt")]
 pub struct TerragruntSettings {
-    /// The same as `public_env` at the top.
+    /// Environment variables that are not secret. Equivalent to the top-level `public_env`.
     #[serde(default, deserialize_with = "public_env")]
     #[schemars(with = "Option<Vec<String>>")]
     pub public_env: Vec<String>,
-    /// Commands of `run_cmd`, by their first words. Write an absolute path in the repository relative to its top.
+    /// The `run_cmd` commands whose output is not secret, each given by its first words. Write an absolute path inside
+    /// the repository relative to the repository root.
     #[serde(default, deserialize_with = "or_empty")]
     #[schemars(with = "Option<Vec<String>>")]
     pub public_commands: Vec<String>,
-    /// Files that sops decrypts, that git ignores, or that are outside of the repository. A folder counts for all in it.
+    /// Files whose content is not secret, although sops decrypts them, Git ignores them, or they are outside the
+    /// repository. A directory covers all files in it.
     #[serde(default, deserialize_with = "or_empty")]
     #[schemars(with = "Option<Vec<String>>")]
     pub public_files: Vec<String>,
-    /// Hooks that run before the plan and write no secret, by their names.
+    /// The names of Terragrunt hooks that run before the plan and write no secrets.
     #[serde(default, deserialize_with = "or_empty")]
     #[schemars(with = "Option<Vec<String>>")]
     pub public_hooks: Vec<String>,
-    /// Inputs, wherever their values come from. One for a sensitive variable never enters a bundle.
+    /// The names of Terragrunt inputs that are not secret, wherever their values come from. An input for a sensitive
+    /// variable is never uploaded.
     #[serde(default, deserialize_with = "or_empty")]
     #[schemars(with = "Option<Vec<String>>")]
     pub public_inputs: Vec<String>,
@@ -90,12 +97,16 @@ fn env<'de, D: Deserializer<'de>>(deserializer: D) -> Result<BTreeMap<String, St
     let mut texts = BTreeMap::new();
     for (name, value) in or_empty::<D, BTreeMap<String, Value>>(deserializer)? {
         if name.is_empty() || name.contains(['=', '\0']) {
-            return Err(D::Error::custom("a key of `env` is not the name of a variable: write `NAME: VALUE`"));
+            return Err(D::Error::custom(
+                "a key of `env` is not a valid environment variable name: write `NAME: VALUE`",
+            ));
         }
         check_public(&name).map_err(D::Error::custom)?;
         match value {
             Value::String(text) if !text.contains('\0') => texts.insert(name, text),
-            _ => return Err(D::Error::custom(format!("`{name}` in `env` needs a text: write its value in quotes"))),
+            _ => {
+                return Err(D::Error::custom(format!("`{name}` in `env` must be a string: write its value in quotes")));
+            }
         };
     }
     Ok(texts)
@@ -104,7 +115,7 @@ fn env<'de, D: Deserializer<'de>>(deserializer: D) -> Result<BTreeMap<String, St
 fn check_public(name: &str) -> Result<(), String> {
     if is_credential_of_job(name) {
         return Err(format!(
-            "`{name}` is a credential of the CI job, which can never be public: take it out of the list"
+            "`{name}` is a credential of the CI job, which can never be public: remove it from the list"
         ));
     }
     Ok(())
@@ -122,7 +133,7 @@ fn is_credential_of_job(name: &str) -> bool {
         || SOME.iter().any(|start| name.starts_with(start)) && ENDINGS.iter().any(|ending| stem.ends_with(ending))
 }
 
-/// The workspaces of a folder: one by id or name, or several with their values.
+/// The workspaces of a directory: one id or name, or one or more workspaces with their variable values.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(untagged)]
 pub enum Workspaces {
@@ -130,35 +141,38 @@ pub enum Workspaces {
     Name(String),
     /// One workspace with values.
     One(Assignment),
-    /// Several workspaces with the same configuration. None: the folder is not planned, although a pattern fits it.
+    /// Several workspaces that share the configuration. An empty list excludes the directory from planning, even if a
+    /// pattern matches it.
     Several(Vec<Assignment>),
 }
 
-/// A workspace of a folder, and the values that its proposals have.
+/// A workspace that a directory is planned in, and the variable values for its runs.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "repository.v1.assignment")]
 pub struct Assignment {
-    /// The workspace, by id or name.
+    /// The id or name of the workspace in which the directory is planned.
     #[serde(deserialize_with = "workspace")]
     pub workspace: String,
-    /// Variable files, relative to the folder.
+    /// Variable files (`-var-file`) for this workspace, relative to the directory.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub var_files: Vec<String>,
-    /// Values of variables. They win over `var_files`.
+    /// Input variable values for this workspace. They override `var_files`.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     #[schemars(with = "BTreeMap<String, VariableValue>")]
     pub variables: BTreeMap<String, Value>,
-    /// Environment variables for this workspace alone, which are no secrets. They count like those of `public_env`, and win over them.
+    /// Environment variables for this workspace only. They must not be secret. They work like the variables in
+    /// `public_env`, and override them.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty", deserialize_with = "env")]
     #[schemars(with = "Option<BTreeMap<String, String>>")]
     pub env: BTreeMap<String, String>,
-    /// Workspaces, by id or name, that are applied before this one if a change touches both. See docs/guides/layers.md#order.
+    /// The ids or names of workspaces that are applied before this workspace when one change affects both. See
+    /// docs/guides/layers.md#order.
     #[serde(default, skip_serializing_if = "Vec::is_empty", deserialize_with = "one_or_several")]
     #[schemars(with = "Option<Names>")]
     pub after: Vec<String>,
-    /// What the engine needs as `-backend-config` to find the state outside of plangate: files, relative to the folder, or
-    /// `NAME=VALUE`. Only `repo init` and `repo adopt` read it.
+    /// The `-backend-config` arguments that locate the existing state outside plangate: files relative to the
+    /// directory, or `NAME=VALUE`. Only `plangate repo init` and `plangate repo adopt` use them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub backend_config: Vec<String>,
 }
@@ -225,7 +239,7 @@ pub struct Rule<'s> {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum FolderError {
     /// Two patterns fit equally well.
-    #[error("`{folder}` fits `{first}` as well as `{second}`: name the folder itself")]
+    #[error("the directory `{folder}` matches both `{first}` and `{second}`: add an entry for that exact directory")]
     Ambiguous {
         /// The folder.
         folder: String,
@@ -323,7 +337,7 @@ fn fill(text: &str, captured: &[&str]) -> String {
 }
 
 schema_type!(struct VariableValue = "repository.v1.value", |generator| json_schema!({
-    "description": "A value. In YAML, a number that would not keep its form, such as `1.10`, needs quotes.",
+    "description": "A variable value. In YAML, put quotes around a number that would lose its form, such as `1.10`.",
     "type": ["string", "number", "boolean", "null", "array", "object"],
     "items": generator.subschema_for::<Self>(),
     "additionalProperties": generator.subschema_for::<Self>(),
@@ -368,7 +382,7 @@ mod tests {
     fn two_patterns_that_fit_equally_well_are_an_error() {
         let settings = settings(&serde_json::json!({ "a/*": "x-*", "*/b": "y-*" }));
         let error = settings.rule("a/b").unwrap_err().to_string();
-        assert_eq!(error, "`a/b` fits `*/b` as well as `a/*`: name the folder itself");
+        assert_eq!(error, "the directory `a/b` matches both `*/b` and `a/*`: add an entry for that exact directory");
         assert_eq!(names(&settings, "a/c"), ["x-c"]);
     }
 

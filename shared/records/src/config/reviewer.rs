@@ -13,18 +13,18 @@ use serde::{Deserialize, Serialize};
 use crate::config::{SpecError, require};
 use crate::rule_sets::{NamedSet, ReviewRules};
 
-/// The maximum cost of one review, over all attempts.
+/// The limits for one review, across all attempts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 #[schemars(rename = "workspace.v1.budgets")]
 pub struct Budgets {
-    /// The time in seconds, 5 to 240.
+    /// The time limit for one review in seconds, across all attempts.
     #[schemars(range(min = 5, max = 240))]
     pub seconds: u32,
-    /// The number of requests to the model, 1 to 5. An answer is never requested again.
+    /// The maximum number of requests to the model per review. Only requests that got no response are retried.
     #[schemars(range(min = 1, max = 5))]
     pub attempts: u32,
-    /// The number of tokens read and written, 1000 to 1000000.
+    /// The maximum number of input and output tokens per review, across all attempts.
     #[schemars(range(min = 1000, max = 1_000_000))]
     pub tokens: u32,
 }
@@ -35,67 +35,74 @@ impl Default for Budgets {
     }
 }
 
-/// The API of a workspace's reviewer. A binding never contains an API key: it names an SSM parameter, which only the
-/// workspace's own review function reads (`R21`).
+/// The automated reviewer of a workspace. The settings never contain an API key, only the name of an SSM parameter that
+/// only the workspace's own review function can read.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(tag = "binding", rename_all = "kebab-case", deny_unknown_fields)]
 #[schemars(rename = "workspace.v1.reviewer")]
 pub enum ReviewerBinding {
-    /// No model: every run needs a person's approval.
+    /// No automated reviewer: every run requires manual approval.
     #[default]
     #[serde(deserialize_with = "untrusted::no_fields")]
     AlwaysEscalate,
-    /// No model: Rego rules accept changes that nobody needs to read. The control plane's review function evaluates them.
+    /// Rego rules review the plan, without a model. A plan passes only if the rules accept every change in it.
     Rules {
-        /// Rule sets of plangate. They add up, also with `modules`. With neither: `basic`. See
-        /// docs/guides/reviewer.md#rule-sets.
+        /// The built-in rule sets to use. A change passes if any set or any of `modules` accepts it. If both are
+        /// omitted, `basic` is used. See docs/guides/reviewer.md#rule-sets.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         sets: Vec<NamedSet>,
-        /// The workspace's own rules, in Rego (version 1): package main, set accept. At most 32768 bytes in all.
+        /// Your own review rules, as Rego v1 modules by file name. They define the set `accept` in `package main`. At
+        /// most 32768 bytes in total.
         #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
         #[schemars(with = "schema::RegoModules")]
         modules: BTreeMap<String, String>,
     },
-    /// A model on Amazon Bedrock, called with the role of the control plane's review function.
+    /// A model on Amazon Bedrock reviews the plan. plangate calls the model with the IAM role of the installation's
+    /// review function.
     Bedrock {
-        /// The model's id, or the ARN of a model or of an inference profile.
+        /// The Bedrock model id, or the ARN of a model or an inference profile.
         #[schemars(pattern(MODEL_PATTERN))]
         model: String,
-        /// The budget of a review.
+        /// The limits on time, attempts and tokens for one review. A review that exceeds them leaves the run to manual
+        /// approval.
         #[serde(default, deserialize_with = "untrusted::by_name")]
         #[schemars(transform = schema::without("default"))]
         budgets: Budgets,
     },
-    /// A model behind Anthropic's Messages API, called by the workspace's review function.
+    /// A model reviews the plan through Anthropic's Messages API. The workspace's own review function calls the model.
     Anthropic {
-        /// The model's id.
+        /// The id of the model that reviews plans.
         #[schemars(pattern(MODEL_PATTERN))]
         model: String,
-        /// The SSM parameter with the key, under `/plangate/reviewer/WORKSPACE/`.
+        /// The SSM parameter that holds the API key, under `/plangate/reviewer/WORKSPACE_ID/`.
         #[schemars(length(max = 512), pattern(schema::expand("^/plangate/reviewer/<workspace>/[!-~]+$")))]
         key_parameter: String,
-        /// The address of the API; Anthropic's own by default.
+        /// The base URL of the API. If omitted, `https://api.anthropic.com`.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         #[schemars(length(max = 512), pattern(base_url_pattern()))]
         base_url: Option<String>,
-        /// The budget of a review.
+        /// The limits on time, attempts and tokens for one review. A review that exceeds them leaves the run to manual
+        /// approval.
         #[serde(default, deserialize_with = "untrusted::by_name")]
         #[schemars(transform = schema::without("default"))]
         budgets: Budgets,
     },
-    /// A gateway or a local model with an OpenAI-compatible chat API, called by the workspace's review function.
+    /// A model reviews the plan through an OpenAI-compatible chat API, such as a gateway or a self-hosted server. The
+    /// workspace's own review function calls the model.
     OpenaiCompatible {
-        /// The model's id.
+        /// The id of the model that reviews plans.
         #[schemars(pattern(MODEL_PATTERN))]
         model: String,
-        /// The address of the API, without `/chat/completions`.
+        /// The base URL of the API, without `/chat/completions`.
         #[schemars(length(max = 512), pattern(base_url_pattern()))]
         base_url: String,
-        /// The SSM parameter with the key, if the API requires one.
+        /// The SSM parameter that holds the API key, under `/plangate/reviewer/WORKSPACE_ID/`. Omit it if the API needs
+        /// no key.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         #[schemars(length(max = 512), pattern(schema::expand("^/plangate/reviewer/<workspace>/[!-~]+$")))]
         key_parameter: Option<String>,
-        /// The budget of a review.
+        /// The limits on time, attempts and tokens for one review. A review that exceeds them leaves the run to manual
+        /// approval.
         #[serde(default, deserialize_with = "untrusted::by_name")]
         #[schemars(transform = schema::without("default"))]
         budgets: Budgets,
@@ -144,7 +151,7 @@ impl ReviewerBinding {
         if let Self::Rules { modules, .. } = self {
             let valid = modules.is_empty() || CustomRules { modules: modules.clone() }.is_valid();
             let expected =
-                format!("has files with names like `tags.rego`, and at most {CUSTOM_RULES_LIMIT} bytes of text");
+                format!("must have file names like `tags.rego`, and at most {CUSTOM_RULES_LIMIT} bytes in total");
             require("reviewer.modules", valid, expected)?;
         }
         let Some((model, budgets)) = self.model() else { return Ok(()) };
@@ -152,13 +159,13 @@ impl ReviewerBinding {
         require(
             "reviewer.model",
             visible(model) && model.len() <= 256,
-            "is a model's id, 1 to 256 visible characters",
+            "must be a model id of 1 to 256 visible characters",
         )?;
         let seconds = (5..=240).contains(&budgets.seconds);
-        require("reviewer.budgets.seconds", seconds, "is between 5 and 240")?;
-        require("reviewer.budgets.attempts", (1..=5).contains(&budgets.attempts), "is between 1 and 5")?;
+        require("reviewer.budgets.seconds", seconds, "must be between 5 and 240")?;
+        require("reviewer.budgets.attempts", (1..=5).contains(&budgets.attempts), "must be between 1 and 5")?;
         let tokens = (1000..=1_000_000).contains(&budgets.tokens);
-        require("reviewer.budgets.tokens", tokens, "is between 1000 and 1000000")?;
+        require("reviewer.budgets.tokens", tokens, "must be between 1000 and 1000000")?;
         let (key, address) = match self {
             Self::AlwaysEscalate | Self::Rules { .. } | Self::Bedrock { .. } => (None, None),
             Self::Anthropic { key_parameter, base_url, .. } => (Some(key_parameter), base_url.as_ref()),
@@ -167,9 +174,10 @@ impl ReviewerBinding {
         if let Some(parameter) = key {
             let prefix = format!("/plangate/reviewer/{id}/");
             let inside = parameter.strip_prefix(&prefix).is_some_and(|name| !name.is_empty()) && visible(parameter);
-            require("reviewer.key_parameter", inside, format!("begins with `{prefix}`"))?;
+            require("reviewer.key_parameter", inside, format!("must start with `{prefix}`"))?;
         }
-        let expected = "is an `https` address without user, query or fragment; `http` only for private addresses and names that end in `.internal`";
+        let expected = "must be an `https` URL without user, query or fragment; `http` is allowed only for private IP \
+             addresses and names that end in `.internal`";
         require("reviewer.base_url", address.is_none_or(|text| model_address(text)), expected)
     }
 }

@@ -23,14 +23,15 @@ pub enum Channel {
     Folder,
 }
 
-/// Where a configuration document is managed. It can be changed only there.
+/// The source that manages a configuration document. Only that source can change the document.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "common.v1.source")]
 #[schemars(extend("if" = { "properties": { "channel": { "const": "single" } } }))]
 #[schemars(extend("then" = { "properties": { "name": { "const": "default" } } }))]
 pub struct Source {
-    /// How the document is written.
+    /// How the document is written: individually (`single`), or from a directory with `plangate config apply`
+    /// (`folder`).
     pub channel: Channel,
     /// The name, such as `github.com/acme/plangate-config`.
     #[schemars(length(max = 128), pattern(schema::LINE))]
@@ -43,7 +44,7 @@ impl Source {
     /// # Errors
     /// The name is empty, too long, or has control characters.
     pub fn folder(name: &str) -> Result<Self, SpecError> {
-        require("source", plain(name, 128), "has 1 to 128 characters without control characters")?;
+        require("source", plain(name, 128), "must have 1 to 128 characters, without control characters")?;
         Ok(Self { channel: Channel::Folder, name: name.to_owned() })
     }
 

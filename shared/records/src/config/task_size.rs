@@ -18,21 +18,22 @@ const OFFERED: [(u32, u32, u32, u32); 8] = [
     (16_384, 32_768, 122_880, 8192),
 ];
 
-/// The size of the tasks that plan and apply.
+/// The size of the Fargate tasks that plan and apply.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(extend("anyOf" = OFFERED.map(schema_of_row)))]
 pub struct TaskSize {
-    /// The CPU in units: 1024 are one processor.
+    /// The task's CPU in Fargate units, where 1024 is one vCPU.
     pub cpu: u32,
-    /// The memory in MiB.
+    /// The task's memory in MiB.
     pub memory: u32,
 }
 
 impl TaskSize {
     pub(super) fn validate(self) -> Result<(), SpecError> {
         let Self { cpu, memory } = self.nearest();
-        let expected = format!("is one that Fargate offers; the nearest is `{{\"cpu\": {cpu}, \"memory\": {memory}}}`");
+        let expected =
+            format!("must be a size that Fargate offers; the nearest is `{{\"cpu\": {cpu}, \"memory\": {memory}}}`");
         require("task_size", self == Self { cpu, memory }, expected)
     }
 
@@ -66,7 +67,7 @@ mod tests {
         let refused = TaskSize { cpu: 2, memory: 8 }.validate().unwrap_err().to_string();
         assert_eq!(
             refused,
-            "`task_size` is one that Fargate offers; the nearest is `{\"cpu\": 2048, \"memory\": 8192}`"
+            "`task_size` must be a size that Fargate offers; the nearest is `{\"cpu\": 2048, \"memory\": 8192}`"
         );
     }
 

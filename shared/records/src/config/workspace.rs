@@ -64,14 +64,14 @@ impl EngineName {
     }
 }
 
-/// An engine and its exact version (`R10`).
+/// OpenTofu or Terraform, and its exact version.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "common.v1.engine")]
 pub struct Engine {
-    /// The engine.
+    /// Whether runs use OpenTofu or Terraform.
     pub name: EngineName,
-    /// The exact version, as the engine prints it, without `v`.
+    /// The exact OpenTofu or Terraform version, such as `1.11.4`, without a leading `v`. Ranges are not allowed.
     #[schemars(length(max = 32), pattern(r"^[0-9][0-9A-Za-z-]*\.[0-9A-Za-z-]*\.[0-9A-Za-z-]*$"))]
     pub version: String,
 }
@@ -82,18 +82,18 @@ impl std::fmt::Display for Engine {
     }
 }
 
-/// The S3 object that contains the state of a workspace (`R1`).
+/// The S3 object that holds a state file.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "common.v1.state_location")]
 pub struct StateLocation {
-    /// The bucket.
+    /// The S3 bucket that holds the state file.
     #[schemars(length(max = 63), pattern(schema::LINE))]
     pub bucket: String,
-    /// The key.
+    /// The object key of the state file.
     #[schemars(length(max = 512), pattern(schema::LINE))]
     pub key: String,
-    /// The region of the bucket.
+    /// The AWS region of the state bucket.
     #[schemars(length(max = 32), pattern(schema::LINE))]
     pub region: String,
 }
@@ -114,15 +114,15 @@ impl StateLocation {
     }
 }
 
-/// A secret variable. The runner reads its value from an SSM parameter, with the role of the workspace (`R21`).
+/// A secret input variable. The runner reads its value from an SSM parameter, with the workspace's role.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "common.v1.secret_reference")]
 pub struct SecretReference {
-    /// The name of the variable.
+    /// The name of the input variable that gets the secret.
     #[schemars(pattern(schema::VARIABLE))]
     pub variable: String,
-    /// The name of the SSM parameter.
+    /// The SSM parameter that holds the secret, under `/plangate/WORKSPACE_ID/`.
     #[schemars(length(max = 512), pattern(schema::expand("^/plangate/<workspace>/<text>$")))]
     pub parameter: String,
 }
@@ -140,16 +140,16 @@ fn default_plan_expiry() -> u32 {
     DEFAULT_PLAN_EXPIRY
 }
 
-/// The roles in the target account, if that is another account. Only the workspace's own role of the same phase may
-/// assume each of them (`R16`, `R18`).
+/// The roles in the target account, if the infrastructure is in another account than plangate. Each can be assumed only
+/// by the workspace's own role for the same phase.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "common.v1.estate")]
 pub struct Estate {
-    /// The ARN of the role that reads the target account.
+    /// The ARN of the read-only role in the target account that plans use.
     #[schemars(length(max = 512), pattern(estate_role_pattern("plan")))]
     pub plan_role: String,
-    /// The ARN of the role that changes the target account.
+    /// The ARN of the role in the target account that applies use.
     #[schemars(length(max = 512), pattern(estate_role_pattern("apply")))]
     pub apply_role: String,
 }
@@ -170,14 +170,19 @@ impl Estate {
             [("estate.plan_role", &self.plan_role, "plan"), ("estate.apply_role", &self.apply_role, "apply")]
         {
             let path = format!("plangate/estate/{phase}/");
-            let expected = format!("is `arn:aws:iam::ACCOUNT:role/{path}NAME` and names the workspace `{id}`");
+            let expected =
+                format!("must be `arn:aws:iam::ACCOUNT:role/{path}NAME`, where NAME contains the workspace id `{id}`");
             let name = arn.split(":role/").nth(1).and_then(|rest| rest.strip_prefix(path.as_str()));
             let good = arn.starts_with("arn:aws") && plain(arn, 512) && name.is_some_and(|n| n.contains(id.as_str()));
             require(field, good, expected)?;
         }
         let (plan, apply) = (account(&self.plan_role), account(&self.apply_role));
-        require("estate.apply_role", plan.is_some() && plan == apply, "is in the account of `estate.plan_role`")?;
-        require("estate.plan_role", plan != home, "is in another account than `plan_role`")
+        require(
+            "estate.apply_role",
+            plan.is_some() && plan == apply,
+            "must be in the same account as `estate.plan_role`",
+        )?;
+        require("estate.plan_role", plan != home, "must be in a different account from `plan_role`")
     }
 }
 
@@ -186,10 +191,11 @@ fn account(arn: &str) -> Option<&str> {
     arn.split(':').nth(4).filter(|account| account.len() == 12 && account.bytes().all(|b| b.is_ascii_digit()))
 }
 
-/// The `spec` of a workspace document; at most 65536 bytes. It contains no secrets, only references to them.
+/// The settings of a workspace. These are the fields of its `spec`, which can have at most 65536 bytes. They contain
+/// references to secrets, never secret values.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[schemars(rename = "workspace.v1", title = "A workspace's configuration")]
+#[schemars(rename = "workspace.v1", title = "Workspace settings")]
 #[schemars(extend("not" = { "anyOf": [
     schema::all_true(&["automatic_approval", "manages_gate"]),
     schema::all_true(&["automatic_approval", "shadow_review"]),
@@ -201,161 +207,175 @@ fn account(arn: &str) -> Option<&str> {
     "properties": { "reviewer": { "properties": { "binding": { "not": { "const": "always-escalate" } } } } },
 }))]
 pub struct WorkspaceSpec {
-    /// The name. Unlike the id, it may change. It must not look like an id.
+    /// The workspace's name. Unlike the id, the name can be changed. It must not look like a workspace id.
     #[schemars(length(max = 128), pattern(schema::LINE), extend("not" = { "pattern": schema::expand("^<workspace>$") }))]
     pub name: String,
-    /// The engine for both phases (`R10`).
+    /// The OpenTofu or Terraform version that plans and applies.
     pub engine: Engine,
-    /// The location of the state (`R1`).
+    /// Where the workspace's state is stored in S3.
     pub state: StateLocation,
-    /// The state that another tool still applies. While this is set, the workspace plans against that state and cannot apply. See
-    /// docs/guides/side-by-side.md.
+    /// Turns on side-by-side mode: the location of a state that another tool still applies. While this is set, the
+    /// workspace plans against that state and cannot apply. See docs/guides/side-by-side.md.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub beside: Option<StateLocation>,
-    /// The region of AWS providers that set none. With `none`, they get no default. If omitted, they get plangate's own region.
+    /// The region for AWS providers that do not set one. `none` gives them no default. If omitted, they get the region
+    /// that plangate is installed in.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(length(max = 27), pattern("^(none|[a-z]+(-[a-z]+)+-[0-9]{1,2})$"))]
     pub default_region: Option<String>,
-    /// The ARN of the role of the plan phase (`R18`). Its name contains the id of the workspace.
+    /// The ARN of the IAM role that plans run with. It cannot change the infrastructure. The role's name must contain
+    /// the workspace id.
     #[schemars(length(max = 512))]
     #[schemars(pattern(schema::expand("^arn:aws<text>:role/plangate/plan/<text><workspace><text>$")))]
     pub plan_role: String,
-    /// The ARN of the role of the apply phase (`R16`). Its name contains the id of the workspace.
+    /// The ARN of the IAM role that applies run with. The role's name must contain the workspace id.
     #[schemars(length(max = 512))]
     #[schemars(pattern(schema::expand("^arn:aws<text>:role/plangate/apply/<text><workspace><text>$")))]
     pub apply_role: String,
-    /// The roles in the target account, if that is another account. Then `plan_role` and `apply_role` only assume
-    /// these. See docs/operate/accounts.md.
+    /// The roles in the target account, if the infrastructure is in another AWS account than plangate. `plan_role` and
+    /// `apply_role` then only assume these roles. See docs/operate/accounts.md.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub estate: Option<Estate>,
-    /// The roles that each phase gets in place of the profiles and `assume_role` blocks of the configuration. See
-    /// docs/guides/credentials.md#aws-profiles-and-roles.
+    /// Maps the AWS profiles and `assume_role` blocks in the configuration to the roles that plans and applies use
+    /// instead. See docs/guides/credentials.md#aws-profiles-and-roles.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[schemars(length(max = MOST_ROLES))]
     pub aws_roles: Vec<AwsRole>,
-    /// The environment variables of providers. See docs/guides/credentials.md#environment-variables.
+    /// Environment variables for providers. Each entry has exactly one of `value`, `parameter`, `identity_token` and
+    /// `identity_token_file`. See docs/guides/credentials.md#environment-variables.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[schemars(length(max = MOST_VARIABLES))]
     pub environment: Vec<EnvironmentVariable>,
-    /// The bucket of the plan artifacts, which are encrypted with the sealed key (`R15`).
+    /// The S3 bucket that stores the workspace's plan files, encrypted with `sealed_key`.
     #[schemars(length(max = 63), pattern(schema::LINE))]
     pub sealed_bucket: String,
-    /// The ARN of the sealed KMS key.
+    /// The ARN of the KMS key that encrypts the workspace's plan files and state.
     #[schemars(length(max = 512), pattern(schema::expand("^arn:aws<text>$")))]
     pub sealed_key: String,
-    /// The secret variables: references, never values (`R21`). Each variable appears once.
+    /// Input variables whose values are secret. The runner reads each value from SSM Parameter Store. Each variable can
+    /// be listed once.
     #[serde(default)]
     #[schemars(length(max = 64))]
     pub secrets: Vec<SecretReference>,
-    /// The engine's own workspace (`terraform.workspace`). The key of the state is then `PREFIX/NAME/KEY`. See
-    /// docs/guides/repositories.md#engine-workspaces.
+    /// The OpenTofu or Terraform CLI workspace (`terraform.workspace`) to select. The state key must then have the form
+    /// `PREFIX/NAME/KEY`. If omitted, `default` is used. See docs/guides/repositories.md#engine-workspaces.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(pattern("^[A-Za-z0-9_-]{1,90}$"), extend("not" = { "const": "default" }))]
     pub engine_workspace: Option<String>,
-    /// The name of the repository's top in `path.cwd`. It also gives the paths of a checkout to an upgraded workspace that has
-    /// kept its former ones. See docs/guides/repositories.md#paths.
+    /// The name of the repository's root directory as it appears in `path.cwd` and `abspath()`. If omitted, the first
+    /// applied run that reads an absolute path fixes the name. Setting it also switches an upgraded workspace from its
+    /// former paths to those of a checkout. See docs/guides/repositories.md#paths.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(pattern(r"^[ -.0-~]{1,255}$"), extend("not" = { "enum": [".", ".."] }))]
     pub top_folder: Option<String>,
-    /// Values for variables of the configuration, which are no secrets. They win over those of a proposal and of
-    /// `var_files`. See docs/guides/repositories.md#variables-and-secrets.
+    /// Values for input variables, which must not be secret. They override `var_files` and the values that a run is
+    /// proposed with. See docs/guides/repositories.md#variables-and-secrets.
     #[serde(skip_serializing_if = "BTreeMap::is_empty", default)]
     #[schemars(extend("propertyNames" = { "pattern": schema::VARIABLE }, "maxProperties" = 200))]
     pub variables: BTreeMap<String, Value>,
-    /// Variable files, relative to the proposed folder. They win over the values of a proposal, and a later file wins over an
-    /// earlier one.
+    /// Variable files for every run, relative to the configuration's directory. They override the values that a run is
+    /// proposed with, and later files override earlier ones.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[schemars(length(max = 32))]
     #[schemars(inner(length(max = 512), pattern(schema::expand(r"^[^/~\\<control>-][^\\<control>]*$"))))]
     pub var_files: Vec<String>,
-    /// The settings for private registries and mirrors of providers. See
+    /// Credentials for private provider registries, and a provider mirror. See
     /// docs/guides/repositories.md#private-registries-and-mirrors.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub providers: Option<ProviderSources>,
-    /// The workspaces whose outputs the configuration reads. In one change, they are applied first. See docs/guides/layers.md.
+    /// The other workspaces whose outputs this workspace's configuration reads. When one change affects both, the other
+    /// workspace is applied first. See docs/guides/layers.md.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[schemars(length(max = MOST_READS))]
     pub reads: Vec<Read>,
-    /// The ids of the workspaces that may read the published outputs of this one.
+    /// The ids of the workspaces that are allowed to read this workspace's outputs. If omitted, no other workspace can.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[schemars(length(max = MOST_READERS))]
     pub output_readers: Vec<WorkspaceId>,
-    /// The id of the guardrail policy.
+    /// The id of the policy that every plan in this workspace is checked against.
     pub policy: DocumentId,
-    /// How long a plan may take, in minutes. Without it, the limit of the runner's image applies: 50 minutes.
+    /// The time limit for a plan, in minutes. If omitted, the runner image's limit of 50 minutes applies.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(range(min = 1, max = LONGEST_PHASE))]
     pub plan_minutes: Option<u16>,
-    /// How long an apply may take, in minutes, with the same limits as `plan_minutes`.
+    /// The time limit for an apply, in minutes. If omitted, the runner image's limit of 50 minutes applies.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(range(min = 1, max = LONGEST_PHASE))]
     pub apply_minutes: Option<u16>,
-    /// Starts the task of the apply when a person is asked, and lets it wait this many minutes for the decision. See
+    /// Starts the apply task as soon as a run is awaiting approval, and keeps the task waiting for up to this many
+    /// minutes, so that the apply starts sooner. If omitted, the task starts after the approval. See
     /// docs/operate/costs.md#a-task-that-waits-for-the-approval.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(range(min = 1, max = LONGEST_WAIT))]
     pub apply_ahead_minutes: Option<u16>,
-    /// The size of the tasks of both phases, one of Fargate's: `{"cpu": 2048, "memory": 8192}` is 2 vCPU and 8 GiB.
-    /// Without it, the parameters `RunnerCpu` and `RunnerMemory` apply. See docs/operate/costs.md#the-size-of-a-task.
+    /// The Fargate task size for plans and applies. For example, `{"cpu": 2048, "memory": 8192}` is 2 vCPU and 8 GiB.
+    /// If omitted, the stack parameters `RunnerCpu` and `RunnerMemory` apply. See
+    /// docs/operate/costs.md#the-size-of-a-task.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub task_size: Option<TaskSize>,
-    /// How many resources the engine works on at once (`-parallelism`), in plans and applies. Without it, the engine takes 10. See
-    /// docs/operate/costs.md#parallelism.
+    /// The number of concurrent operations in plans and applies (`-parallelism`). If omitted, OpenTofu and Terraform
+    /// use 10. See docs/operate/costs.md#parallelism.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(range(min = 1, max = MOST_PARALLELISM))]
     pub parallelism: Option<u16>,
-    /// The lifetime of a plan in seconds. An older plan can be neither approved nor applied (`R13`).
+    /// How long a plan stays valid, in seconds. An expired plan cannot be approved or applied.
     #[serde(default = "default_plan_expiry")]
     #[schemars(range(min = 60, max = LONGEST_PLAN_EXPIRY))]
     pub plan_expiry_seconds: u32,
-    /// Whether eligible runs may be approved automatically (`R34`). It excludes `manages_gate`. See
-    /// docs/guides/policies.md#automatic-approval.
+    /// Turns on auto-approval: a plan without findings is approved automatically if the automated reviewer (`reviewer`)
+    /// also accepts it. Cannot be combined with `manages_gate`. See docs/guides/policies.md#automatic-approval.
     #[serde(default)]
     pub automatic_approval: bool,
-    /// The most that may be approved without a person in a day, which begins at midnight in UTC. Left out: no limit.
+    /// Limits auto-approval per day, starting at midnight UTC. Further runs require manual approval. If omitted, the
+    /// workspace has no limit of its own.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub automatic_approval_budget: Option<ApprovalBudget>,
-    /// Whether the reviewer examines eligible runs while people decide on them, without any effect. Needs a reviewer
-    /// other than `always-escalate`. Cannot be on where `automatic_approval` or `manages_gate` is. See
-    /// docs/guides/reviewer.md#shadow-mode.
+    /// Turns on shadow mode: the automated reviewer examines plans without findings, but its verdicts have no effect,
+    /// and are only compared with the approvers' decisions. Requires a `reviewer` other than `always-escalate`. Cannot
+    /// be combined with `automatic_approval` or `manages_gate`. See docs/guides/reviewer.md#shadow-mode.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     #[schemars(!skip_serializing_if)]
     pub shadow_review: bool,
-    /// Whether the workspace manages plangate itself, its rules or its policies (`R35`). Then a person decides on every
-    /// plan.
+    /// Marks a workspace that manages plangate itself, its rules or its policies. Every plan in such a workspace
+    /// requires manual approval.
     #[serde(default)]
     pub manages_gate: bool,
-    /// Whether the approver and the proposer must be different persons (`R47`).
+    /// Requires that a run is approved by someone other than the person who proposed it.
     #[serde(default = "default_true")]
     pub distinct_approver: bool,
-    /// Whether a bot may only propose for a person who is a principal (`R47`). See
-    /// docs/guides/ci.md#the-person-behind-the-change.
+    /// Allows a bot, such as a CI job, to propose a run only on behalf of a person whom plangate knows (who has a
+    /// principal). See docs/guides/ci.md#the-person-behind-the-change.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     #[schemars(!skip_serializing_if)]
     pub known_proposer: bool,
-    /// The reviewer (`R43`). See docs/guides/reviewer.md.
+    /// The automated reviewer, which examines plans without findings before they can be auto-approved. See
+    /// docs/guides/reviewer.md.
     #[serde(default)]
     pub reviewer: ReviewerBinding,
-    /// Instructions to the reviewer. Line breaks and tabs are the only control characters allowed.
+    /// Instructions for the automated reviewer, in plain text. Line breaks and tabs are the only control characters
+    /// allowed.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     #[schemars(length(max = LONGEST_REVIEW_POLICY), pattern(r"^[^\u0000-\u0008\u000b-\u001f\u007f-\u009f]*$"))]
     pub review_policy: String,
-    /// The Slack channel in which runs are shown and approved, if there is one. See docs/guides/slack.md.
+    /// The Slack channel in which this workspace's runs are posted and can be approved. If omitted, they are not
+    /// posted. See docs/guides/slack.md.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub slack: Option<SlackChannel>,
-    /// The hours between two drift checks. Without it there are none (`R55`).
+    /// The number of hours between scheduled drift checks. If omitted, no drift checks are scheduled.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(range(min = 1, max = 720))]
     pub drift_hours: Option<u16>,
-    /// Whether a plan-only run checks after each apply that nothing is left to change. With signed approvals, this is
-    /// always on. See docs/guides/drift.md#confirmed-applies.
+    /// Starts a plan-only run after each apply, to confirm that no changes remain. Always on in a workspace with signed
+    /// approvals. See docs/guides/drift.md#confirmed-applies.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     #[schemars(!skip_serializing_if)]
     pub confirm_applies: bool,
-    /// What is allowed in pull requests. Without it, the workspace ignores them. See docs/guides/pull-requests.md.
+    /// Connects the workspace to the pull requests of a repository. If omitted, the workspace ignores pull requests.
+    /// See docs/guides/pull-requests.md.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub pull_requests: Option<PullRequestRules>,
-    /// Whether the variants that `plangate reassemble` finds are only recorded, or pipelines also suggest them. See
+    /// What CI pipelines do with a variant, which is a set of variable values that `plangate reassemble` found to avoid
+    /// a plan's findings: only record it (`shadow`), or also suggest it in the pull request (`suggest`). See
     /// docs/guides/variants.md#in-pull-requests.
     #[serde(default, skip_serializing_if = "Variants::are_shadows")]
     #[schemars(!skip_serializing_if)]
@@ -383,10 +403,10 @@ impl Variants {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct SlackChannel {
-    /// The id, such as `C024BE91L`. The name of a channel can change, its id cannot.
+    /// The id of the Slack channel, such as `C024BE91L`, not its name.
     #[schemars(pattern("^[CG][A-Z0-9]{2,31}$"))]
     pub channel: String,
-    /// Whether proposers get a private message if their run is rejected, or fails before a decision.
+    /// Sends the proposer a direct message in Slack if their run is rejected, or fails before it is approved.
     #[serde(default = "default_true", skip_serializing_if = "is_true")]
     #[schemars(!skip_serializing_if)]
     pub private_messages: bool,
@@ -449,11 +469,15 @@ impl WorkspaceSpec {
         let is_literal = |text: &str, limit| plain(text, limit) && !text.contains(['*', '?', ',', '$']);
         let is_foreign = !beside.bucket.starts_with("plangate-ws-") && beside.bucket != self.state.bucket;
 
-        require("beside.bucket", is_literal(&beside.bucket, 63) && is_foreign, "is a bucket outside of plangate")?;
-        require("beside.key", is_literal(&beside.key, 512), "is an object's key without `*`, `?`, `,` and `$`")?;
-        require("beside.region", is_region(&beside.region), "is the region of the bucket")?;
+        require(
+            "beside.bucket",
+            is_literal(&beside.bucket, 63) && is_foreign,
+            "must be a bucket that plangate does not manage",
+        )?;
+        require("beside.key", is_literal(&beside.key, 512), "must be an object key without `*`, `?`, `,` or `$`")?;
+        require("beside.region", is_region(&beside.region), "must be the AWS region of the bucket")?;
         let has_name = self.engine_workspace.as_ref().is_none_or(|name| beside.in_engine_workspace(name).is_some());
-        require("beside.key", has_name, "is the full key, `env:/NAME/KEY`, because `engine_workspace` is set")
+        require("beside.key", has_name, "must be the full key, `env:/NAME/KEY`, because `engine_workspace` is set")
     }
 
     fn validate_shadow_review(&self) -> Result<(), SpecError> {
@@ -461,10 +485,14 @@ impl WorkspaceSpec {
         if !self.shadow_review {
             return Ok(());
         }
-        require(FIELD, !self.automatic_approval, "cannot be on where `automatic_approval` is")?;
-        require(FIELD, !self.manages_gate, "cannot be on where `manages_gate` is, because no run there is eligible")?;
+        require(FIELD, !self.automatic_approval, "cannot be combined with `automatic_approval`")?;
+        require(
+            FIELD,
+            !self.manages_gate,
+            "cannot be combined with `manages_gate`, because no run in such a workspace can be auto-approved",
+        )?;
         let examines = self.reviewer.can_approve();
-        require(FIELD, examines, "needs a `reviewer` other than `always-escalate`")
+        require(FIELD, examines, "requires a `reviewer` other than `always-escalate`")
     }
 
     /// Checks the spec of workspace `id`, without access to other documents or to AWS.
@@ -472,77 +500,90 @@ impl WorkspaceSpec {
     /// # Errors
     /// The first invalid field.
     pub fn validate(&self, id: &WorkspaceId) -> Result<(), SpecError> {
-        require("name", plain(&self.name, 128), "is 1 to 128 characters without control characters")?;
-        require("name", self.name.parse::<WorkspaceId>().is_err(), "may not look like a workspace id")?;
+        require("name", plain(&self.name, 128), "must have 1 to 128 characters, without control characters")?;
+        require("name", self.name.parse::<WorkspaceId>().is_err(), "must not look like a workspace id")?;
         let version = &self.engine.version;
         let exact = version.split('.').count() == 3
             && version.len() <= 32
             && version.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'.' || b == b'-')
             && version.bytes().next().is_some_and(|b| b.is_ascii_digit());
-        require("engine.version", exact, "is an exact version such as `1.11.4`, not a range")?;
-        require("state.bucket", plain(&self.state.bucket, 63), "is a bucket's name")?;
-        require("state.key", plain(&self.state.key, 512), "is an object's key")?;
-        require("state.region", plain(&self.state.region, 32), "is a region")?;
+        require("engine.version", exact, "must be an exact version such as `1.11.4`, not a range")?;
+        require("state.bucket", plain(&self.state.bucket, 63), "must be the name of an S3 bucket")?;
+        require("state.key", plain(&self.state.key, 512), "must be an S3 object key")?;
+        require("state.region", plain(&self.state.region, 32), "must be an AWS region")?;
         self.validate_beside()?;
         let has_region = self.default_region.as_deref().is_none_or(is_default_region);
-        require("default_region", has_region, "is a region such as `us-west-2`, or `none`")?;
+        require("default_region", has_region, "must be a region such as `us-west-2`, or `none`")?;
         require(
             "top_folder",
             self.top_folder.as_deref().is_none_or(|name| name.is_ascii() && is_folder_name(name)),
-            "is the name of one folder, in ASCII",
+            "must be the name of a single directory, in ASCII",
         )?;
         if let Some(name) = &self.engine_workspace {
             let is_name = name != "default"
                 && (1..=90).contains(&name.len())
                 && name.bytes().all(|b| b.is_ascii_alphanumeric() || matches!(b, b'_' | b'-'));
-            require("engine_workspace", is_name, "is up to 90 letters, digits, `-` and `_`, and not `default`")?;
+            require(
+                "engine_workspace",
+                is_name,
+                "must consist of at most 90 letters, digits, `-` and `_`, and cannot be `default`",
+            )?;
             let expected =
-                format!("is `state/{name}/terraform.tfstate` or the like, because `engine_workspace` is set");
+                format!("must look like `state/{name}/terraform.tfstate`, because `engine_workspace` is set");
             require("state.key", self.state.in_engine_workspace(name).is_some(), expected)?;
         }
         for (field, arn, path) in
             [("plan_role", &self.plan_role, "plangate/plan/"), ("apply_role", &self.apply_role, "plangate/apply/")]
         {
             // The control plane may pass only roles with these paths to a task (`R20`).
-            let expected = format!("is `arn:aws:iam::ACCOUNT:role/{path}NAME` and names the workspace `{id}`");
+            let expected =
+                format!("must be `arn:aws:iam::ACCOUNT:role/{path}NAME`, where NAME contains the workspace id `{id}`");
             let name = arn.split(":role/").nth(1).and_then(|rest| rest.strip_prefix(path));
             let good = arn.starts_with("arn:aws") && plain(arn, 512) && name.is_some_and(|n| n.contains(id.as_str()));
             require(field, good, expected)?;
         }
-        require("apply_role", self.plan_role != self.apply_role, "is another role than `plan_role`")?;
+        require("apply_role", self.plan_role != self.apply_role, "must be a different role from `plan_role`")?;
         if let Some(estate) = &self.estate {
             estate.validate(id, account(&self.plan_role))?;
         }
         aws_roles::validate(&self.aws_roles, id)?;
         environment::validate(&self.environment, id)?;
-        require("sealed_bucket", plain(&self.sealed_bucket, 63), "is a bucket's name")?;
+        require("sealed_bucket", plain(&self.sealed_bucket, 63), "must be the name of an S3 bucket")?;
         require(
             "sealed_key",
             self.sealed_key.starts_with("arn:aws") && plain(&self.sealed_key, 512),
-            "is a key's ARN",
+            "must be the ARN of a KMS key",
         )?;
-        require("secrets", self.secrets.len() <= 64, "has at most 64 entries")?;
+        require("secrets", self.secrets.len() <= 64, "must have at most 64 entries")?;
         let mut seen = std::collections::BTreeSet::new();
         for secret in &self.secrets {
-            require("secrets.variable", variable_name(&secret.variable), "is the name of a variable")?;
-            require("secrets.variable", seen.insert(&secret.variable), "is named once")?;
+            require("secrets.variable", variable_name(&secret.variable), "must be a valid input variable name")?;
+            require("secrets.variable", seen.insert(&secret.variable), "must be different in each entry")?;
             let prefix = format!("/plangate/{id}/");
             let inside = secret.parameter.starts_with(&prefix) && plain(&secret.parameter, 512);
-            require("secrets.parameter", inside, format!("begins with `{prefix}`"))?;
+            require("secrets.parameter", inside, format!("must start with `{prefix}`"))?;
         }
-        require("variables", self.variables.len() <= 200, "has at most 200 entries")?;
-        require("variables", self.variables.keys().all(|name| variable_name(name)), "has names of variables")?;
-        require("var_files", self.var_files.len() <= 32, "has at most 32 entries")?;
+        require("variables", self.variables.len() <= 200, "must have at most 200 entries")?;
+        require(
+            "variables",
+            self.variables.keys().all(|name| variable_name(name)),
+            "must have valid input variable names as keys",
+        )?;
+        require("var_files", self.var_files.len() <= 32, "must have at most 32 entries")?;
         let is_path = |path: &String| plain(path, 512) && !path.starts_with(['/', '~', '-']) && !path.contains('\\');
-        require("var_files", self.var_files.iter().all(is_path), "has paths relative to the proposed folder")?;
+        require(
+            "var_files",
+            self.var_files.iter().all(is_path),
+            "must contain paths relative to the configuration's directory",
+        )?;
         for (field, minutes) in [("plan_minutes", self.plan_minutes), ("apply_minutes", self.apply_minutes)] {
             let fits = minutes.is_none_or(|minutes| (1..=LONGEST_PHASE).contains(&minutes));
-            require(field, fits, "is between 1 and 720")?;
+            require(field, fits, "must be between 1 and 720")?;
         }
         let fits = self.apply_ahead_minutes.is_none_or(|minutes| (1..=LONGEST_WAIT).contains(&minutes));
-        require("apply_ahead_minutes", fits, "is between 1 and 60")?;
+        require("apply_ahead_minutes", fits, "must be between 1 and 60")?;
         let fits = self.parallelism.is_none_or(|most| (1..=MOST_PARALLELISM).contains(&most));
-        require("parallelism", fits, "is between 1 and 256")?;
+        require("parallelism", fits, "must be between 1 and 256")?;
         if let Some(size) = self.task_size {
             size.validate()?;
         }
@@ -550,23 +591,27 @@ impl WorkspaceSpec {
             providers.validate(id)?;
         }
         reads::validate(&self.reads, id)?;
-        require("output_readers", self.output_readers.len() <= MOST_READERS, "has at most 1000 entries")?;
+        require("output_readers", self.output_readers.len() <= MOST_READERS, "must have at most 1000 entries")?;
         let expiry = (60..=LONGEST_PLAN_EXPIRY).contains(&self.plan_expiry_seconds);
-        require("plan_expiry_seconds", expiry, "is between 60 and 604800")?;
+        require("plan_expiry_seconds", expiry, "must be between 60 and 604800")?;
         let manages = !(self.manages_gate && self.automatic_approval);
-        require("automatic_approval", manages, "cannot be on where `manages_gate` is")?;
+        require("automatic_approval", manages, "cannot be combined with `manages_gate`")?;
         if let Some(budget) = &self.automatic_approval_budget {
             budget.validate()?;
         }
         self.validate_shadow_review()?;
         let channel = self.slack.as_ref().is_none_or(|slack| slack_id(&slack.channel, "CG"));
-        require("slack.channel", channel, "is a channel's id such as `C024BE91L`, not its name")?;
+        require("slack.channel", channel, "must be a Slack channel id such as `C024BE91L`, not the channel's name")?;
         let hours = self.drift_hours.is_none_or(|hours| (1..=720).contains(&hours));
-        require("drift_hours", hours, "is between 1 and 720")?;
+        require("drift_hours", hours, "must be between 1 and 720")?;
         self.reviewer.validate(id)?;
         let prose = self.review_policy.chars().nth(LONGEST_REVIEW_POLICY).is_none()
             && !self.review_policy.chars().any(|c| c.is_control() && c != '\n' && c != '\t');
-        require("review_policy", prose, "is at most 8000 characters; of control characters only line breaks and tabs")
+        require(
+            "review_policy",
+            prose,
+            "must have at most 8000 characters, and no control characters except line breaks and tabs",
+        )
     }
 }
 

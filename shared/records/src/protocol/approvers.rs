@@ -26,7 +26,7 @@ pub struct ApproverKey {
     pub key: String,
 }
 
-/// The list of approvers that the runner read for a plan.
+/// The approver list that the runner read for a plan.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "common.v1.approvers")]
@@ -34,12 +34,12 @@ pub struct ApproversSummary {
     /// The version of the list.
     #[schemars(range(min = 1))]
     pub version: u32,
-    /// The digest of its text.
+    /// The digest of the list.
     pub digest: Digest,
     /// How many people must sign an approval.
     #[schemars(range(min = 1, max = 16))]
     pub required: u8,
-    /// The keys.
+    /// The approvers' SSH public keys.
     #[schemars(length(min = 2, max = 64))]
     pub approvers: Vec<ApproverKey>,
 }

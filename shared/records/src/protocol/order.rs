@@ -35,7 +35,7 @@ pub enum OrderAudience {
     Runner,
 }
 
-/// The two roles of a workspace (`R16`, `R18`).
+/// The two roles of a workspace.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "common.v1.roles")]
@@ -50,14 +50,14 @@ pub struct Roles {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Sealed {
-    /// The bucket for the state, the artifacts, and a state that the engine could not save.
+    /// The bucket for the state, the plan files, and any state that OpenTofu or Terraform could not save.
     pub bucket: String,
-    /// The KMS key that encrypts these objects (`R15`).
+    /// The KMS key that encrypts these objects.
     pub key_arn: String,
 }
 
-/// An order to the runner; at most 262144 bytes, and 9 MiB with `sources`. An apply has `approved` and detached signatures, and a plan has
-/// neither.
+/// The instructions for the runner, at most 262144 bytes, or 9 MiB with `sources`. The work order of an apply has
+/// `approved` and detached signatures, and that of a plan has neither.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "work-order.v1", title = "A work order")]
@@ -73,33 +73,34 @@ pub struct WorkOrder {
     pub run: RunId,
     /// The workspace.
     pub workspace: WorkspaceId,
-    /// The kind of the run. A plan-only run is never applied (`R7`).
+    /// The kind of the run. A plan-only run is never applied.
     pub kind: Kind,
     /// The phase to execute.
     pub phase: Phase,
     /// Always 1, because no phase is repeated.
     #[schemars(extend("const" = 1))]
     pub attempt: u32,
-    /// The fence with which the run holds the lock; 0 for a plan-only run.
+    /// The fencing token with which the run holds the workspace lock, or 0 for a plan-only run.
     pub fence: u64,
-    /// The time at which the order was written.
+    /// The time at which the work order was written.
     pub issued_at: Timestamp,
-    /// The order is void after this time. For an apply, this is when the plan expires (`R13`).
+    /// The time at which the work order expires. For an apply, this is when the plan expires.
     pub expires_at: Timestamp,
     /// The roles of the workspace. The runner must have the role of the phase.
     pub roles: Roles,
-    /// The roles in the target account, if that is another account. The engine gets the role of the phase.
+    /// The roles in the target account, if that is another account. OpenTofu or Terraform gets the role for the phase.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub estate: Option<Estate>,
-    /// The roles in place of the profiles and `assume_role` blocks of the configuration. Both orders of a run have the same.
+    /// The roles that replace the configuration's profiles and `assume_role` blocks. They are the same for the plan and
+    /// the apply.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub aws_roles: Vec<AwsRole>,
-    /// The environment variables of providers. Both orders of a run have the same.
+    /// The environment variables for providers. They are the same for the plan and the apply.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub environment: Vec<EnvironmentVariable>,
-    /// The configuration bundle (`R4`).
+    /// The configuration bundle.
     pub bundle: StoredObject,
-    /// The engine and its exact version (`R10`).
+    /// OpenTofu or Terraform, and its exact version.
     pub engine: Engine,
     /// The location of the state.
     pub state: StateLocation,
@@ -109,23 +110,23 @@ pub struct WorkOrder {
     /// The `default_region` of the workspace.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub default_region: Option<String>,
-    /// The secret variables, whose values the runner reads itself (`R21`).
+    /// The secret variables, whose values the runner reads itself.
     pub secrets: Vec<SecretReference>,
     /// How long the phase may take in seconds. Without it, the limit of the runner's image applies.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(range(min = 1, max = 43_200))]
     pub phase_seconds: Option<u32>,
-    /// How many resources the engine works on at once, if the workspace limits that.
+    /// The workspace's `parallelism`, if it is set.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(range(min = 1, max = 256))]
     pub parallelism: Option<u16>,
-    /// The engine's own workspace, if it is not `default`.
+    /// The OpenTofu or Terraform CLI workspace, if it is not `default`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub engine_workspace: Option<String>,
-    /// The values that the workspace fixes.
+    /// The variable values from the workspace settings.
     #[serde(skip_serializing_if = "BTreeMap::is_empty", default)]
     pub variables: BTreeMap<String, Value>,
-    /// The variable files that the workspace names, relative to the planned folder.
+    /// The variable files from the workspace settings, relative to the configuration's directory.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub var_files: Vec<String>,
     /// The options of the plan.
@@ -134,12 +135,12 @@ pub struct WorkOrder {
     /// The settings for private registries and mirrors of providers.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub providers: Option<ProviderSources>,
-    /// The workspaces whose outputs the configuration can read. Both orders of a run have the same.
+    /// The workspaces whose outputs the configuration can read. They are the same for the plan and the apply.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub sources: Vec<Source>,
-    /// The storage for the artifact.
+    /// The storage for the plan file.
     pub sealed: Sealed,
-    /// The approved plan. Present exactly if the phase is apply.
+    /// The approved plan. Present only in the work order of an apply.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub approved: Option<ApprovedPlan>,
 }
@@ -150,12 +151,12 @@ pub struct WorkOrder {
 pub struct Source {
     /// The workspace.
     pub workspace: WorkspaceId,
-    /// Its name, or its id if it may not be read.
+    /// The workspace's name, or its id if the run is not allowed to read it.
     pub name: String,
     /// The locations at which `terraform_remote_state` blocks look for its state.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub remote_states: Vec<RemoteState>,
-    /// Its outputs. The runner compares them with what the workspace itself has published.
+    /// The workspace's outputs. The runner compares them with the outputs that the workspace itself published.
     pub outputs: Offered<Outputs>,
     /// Where the runner reads the outputs itself, because another tool applies that workspace.
     #[serde(skip_serializing_if = "Option::is_none", default)]
@@ -166,18 +167,18 @@ pub struct Source {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ApprovedPlan {
-    /// The artifact (`R9`).
+    /// The plan file.
     pub artifact: StoredObject,
-    /// The digest of the approved projection.
+    /// The digest of the approved redacted plan.
     pub projection: Digest,
-    /// The redaction rules of that projection. They are needed to create the same projection again.
+    /// The redaction rules of that redacted plan. They are needed to create the same redacted plan again.
     pub withhold: Vec<RedactionRule>,
-    /// The values that the policy declares public. Runs with an older runner than 0.3 have none.
+    /// The values that the policy declares public. Absent for runners before release 0.3.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub public_values: Vec<String>,
-    /// The dependency lock file (`R11`).
+    /// The dependency lock file.
     pub lock_file: LockFile,
-    /// The state that the plan was made against (`R12`).
+    /// The state that the plan was made against.
     pub state: StateIdentity,
 }
 
@@ -263,11 +264,11 @@ impl WorkOrder {
         match (order.phase, order.kind, order.approved.is_some()) {
             (Phase::Plan, _, false) | (Phase::Apply, Kind::Applicable, true) => {}
             (Phase::Apply, Kind::PlanOnly, _) => return malformed("a plan-only run is never applied"),
-            _ => return malformed("phase and `approved` do not fit"),
+            _ => return malformed("`approved` does not match the phase"),
         }
         let only_observes = order.beside.is_some() || order.sources.iter().any(|source| source.live.is_some());
         if only_observes && order.kind != Kind::PlanOnly {
-            return malformed("a workspace with `beside` only plans");
+            return malformed("a workspace in side-by-side mode (`beside`) can only plan");
         }
         if !order.default_region.as_deref().is_none_or(is_default_region) {
             return malformed("`default_region` is not a region");
@@ -300,7 +301,7 @@ pub enum SignatureAlgorithm {
     EcdsaSha256,
 }
 
-/// A signature of the exact bytes of an order.
+/// A signature of the exact bytes of a work order.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Signature {
@@ -312,11 +313,11 @@ pub struct Signature {
     pub signature: String,
 }
 
-/// Detached signatures over the exact bytes of an apply order; at most 16384 bytes. One valid signature of a known key
-/// is enough.
+/// Detached signatures over the exact bytes of the work order of an apply; at most 16384 bytes. One valid signature of
+/// a known key is enough.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[schemars(rename = "signatures.v1", title = "The signatures of an order")]
+#[schemars(rename = "signatures.v1", title = "The signatures of a work order")]
 pub struct Signatures {
     /// One or more. One valid signature with a known key is sufficient.
     #[schemars(length(min = 1, max = 8))]

@@ -29,7 +29,7 @@ pub enum ReceiptAudience {
     Gate,
 }
 
-/// Whether the engine ran as another operating system user than the runner.
+/// Whether OpenTofu or Terraform ran as a different operating system user from the runner.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 #[schemars(rename = "common.v1.isolation")]
@@ -45,22 +45,22 @@ pub enum Isolation {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct OrphanedLock {
-    /// The id that the engine gave the lock.
+    /// The id that OpenTofu or Terraform gave the lock.
     pub id: String,
-    /// The operation of the engine, and the owner of the lock if it is known: `OperationTypeApply by ana@laptop`.
+    /// The operation that took the state lock, and the lock's owner if known: `OperationTypeApply by ana@laptop`.
     pub operation: String,
-    /// The time at which the engine took the lock, as the engine writes it.
+    /// The time at which the state lock was taken, as written in the lock.
     pub created: String,
 }
 
-/// Observations about the lock of the state.
+/// What the runner observed about the state lock.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "common.v1.state_lock")]
 pub struct StateLockEvidence {
     /// Whether the phase takes the lock. An apply does, a plan does not (`-lock=false`).
     pub locking: bool,
-    /// A lock object that still existed after the engine had ended.
+    /// A state lock that still existed after OpenTofu or Terraform had exited.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub orphan: Option<OrphanedLock>,
 }
@@ -72,7 +72,8 @@ pub struct StateLockEvidence {
 pub struct PhaseFailure {
     /// The stable code.
     pub reason: FailureReason,
-    /// One line for people, at most 500 characters. It contains names, codes and digests, never a value.
+    /// A one-line description of at most 500 characters. It contains names, codes and digests, never a value from the
+    /// plan.
     pub detail: String,
 }
 
@@ -87,7 +88,7 @@ impl PhaseFailure {
             && self.detail.contains("`.terraform/planned` may not be in a bundle")
         {
             self.detail = format!(
-                "the runner image of release 0.1 is too old for files outside the proposed folder: {NEW_IMAGE}"
+                "the runner image of release 0.1 is too old for files outside the proposed directory: {NEW_IMAGE}"
             );
         }
         self
@@ -98,17 +99,17 @@ impl PhaseFailure {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Planned {
-    /// The exit code of the engine.
+    /// The exit code of OpenTofu or Terraform.
     pub exit_code: PlanExit,
-    /// The plan artifact.
+    /// The plan file.
     pub artifact: StoredObject,
-    /// The plan document.
+    /// The plan JSON.
     pub document: StoredObject,
-    /// The document's `format_version`.
+    /// The `format_version` of the plan JSON.
     pub plan_format: String,
-    /// The dependency lock file of the bundle (`R11`).
+    /// The dependency lock file of the bundle.
     pub lock_file: LockFile,
-    /// The state that the plan was made against (`R12`).
+    /// The state that the plan was made against.
     pub state: StateIdentity,
     /// The people who can sign the approval, if the workspace requires signed approvals.
     #[serde(skip_serializing_if = "Option::is_none", default)]
@@ -116,7 +117,7 @@ pub struct Planned {
     /// The workspaces whose outputs the plan has read.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub reads: Vec<WorkspaceId>,
-    /// The token in the plan that ends first.
+    /// The short-lived token in the plan that expires first.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub token: Option<ShortLivedToken>,
 }
@@ -126,7 +127,8 @@ pub struct Planned {
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "receipt.v1.token")]
 pub struct ShortLivedToken {
-    /// The type of the data source, such as `aws_eks_cluster_auth`. Its address could have a secret as a key.
+    /// The type of the data source, such as `aws_eks_cluster_auth`. The address is omitted, because its instance key
+    /// could be a secret.
     pub data_source: String,
     /// The time until which an apply can start.
     pub expires_at: Timestamp,
@@ -146,13 +148,13 @@ impl ShortLivedToken {
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "receipt.v1.applied")]
 pub struct Applied {
-    /// The exit code of the engine.
+    /// The exit code of OpenTofu or Terraform.
     pub exit_code: i32,
     /// The state before the apply.
     pub state_before: StateIdentity,
     /// The state after the apply.
     pub state_after: StateIdentity,
-    /// The stored copy of a state that the engine could not save.
+    /// The stored copy of a state that OpenTofu or Terraform could not save.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub errored_state: Option<StoredObject>,
 }
@@ -166,11 +168,11 @@ impl Applied {
     }
 }
 
-/// The runner's report about a phase; at most 65536 bytes. A successful plan has `planned`. An apply whose engine was
-/// started has `applied`, and `failure` unless it succeeded. All others have only `failure`.
+/// The runner's report about a phase, at most 65536 bytes. A successful plan has `planned`. An apply that started
+/// OpenTofu or Terraform has `applied`, and also `failure` unless it succeeded. All other receipts have only `failure`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[schemars(rename = "receipt.v1", title = "A receipt")]
+#[schemars(rename = "receipt.v1", title = "A runner receipt")]
 #[schemars(extend("oneOf" = [
     { "properties": { "phase": { "const": "plan" }, "applied": false, "failure": false }, "required": ["planned"] },
     { "properties": { "planned": false, "applied": false }, "required": ["failure"] },
@@ -193,25 +195,25 @@ pub struct Receipt {
     /// Always 1.
     #[schemars(extend("const" = 1))]
     pub attempt: u32,
-    /// The fence of the order.
+    /// The fencing token from the work order.
     pub fence: u64,
-    /// The digest of the order's exact bytes.
+    /// The digest of the work order's exact bytes.
     pub order: Digest,
-    /// The roles of the order.
+    /// The roles of the work order.
     pub roles: Roles,
     /// The ARN of the runner, as STS returned it.
     pub caller: String,
-    /// The ARN of the engine in the target account, as STS returned it. Absent if there is no other account, or if the
-    /// engine's role was not assumed yet.
+    /// The ARN with which OpenTofu or Terraform acts in the target account, as STS returned it. Absent if there is no
+    /// other account, or if the role was not assumed yet.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub estate_caller: Option<String>,
-    /// The engine.
+    /// The OpenTofu or Terraform version that ran.
     pub engine: Engine,
     /// The digest of the bundle.
     pub bundle: Digest,
-    /// Whether the engine ran as another user.
+    /// Whether OpenTofu or Terraform ran as a different user from the runner.
     pub isolation: Isolation,
-    /// Observations about the lock of the state.
+    /// What the runner observed about the state lock.
     pub state_lock: StateLockEvidence,
     /// The time at which the runner started.
     pub started_at: Timestamp,
@@ -223,14 +225,16 @@ pub struct Receipt {
     /// The result of a successful plan phase.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub planned: Option<Planned>,
-    /// The result of an apply phase. Present if the engine was started with the artifact, even if it failed.
+    /// The result of an apply phase. Present if OpenTofu or Terraform was started with the plan file, even if it
+    /// failed.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub applied: Option<Applied>,
     /// The failure of the phase.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(extend("properties" = { "detail": { "maxLength": 500 } }))]
     pub failure: Option<PhaseFailure>,
-    /// The dependency lock file of the bundle, if the phase failed after the runner had read it. `planned` has that of a plan.
+    /// The dependency lock file, if the phase failed after the runner had read it. For a successful plan, see
+    /// `planned`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub lock_file: Option<LockFile>,
 }
@@ -259,7 +263,7 @@ impl Receipt {
         if fits && bounded && receipt.attempt == 1 {
             Ok(receipt)
         } else {
-            let detail = "phase, outcome, attempt and detail do not fit each other".to_owned();
+            let detail = "its phase, outcome, attempt and detail are inconsistent".to_owned();
             Err(UntrustedError::Malformed { what: "receipt", detail })
         }
     }
@@ -277,10 +281,10 @@ pub enum ClaimHolder {
 
 schema_tag!(pub ClaimSchema = "plangate.claim.v1");
 
-/// The exclusive right to apply the plan of a run. The first writer gets it. At most 65536 bytes.
+/// The one-time claim to apply the plan of a run. Whoever writes it first holds it. At most 65536 bytes.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[schemars(rename = "claim.v1", title = "A claim")]
+#[schemars(rename = "claim.v1", title = "An apply claim")]
 pub struct Claim {
     /// Always `plangate.claim.v1`.
     pub schema: ClaimSchema,
@@ -290,7 +294,7 @@ pub struct Claim {
     pub workspace: WorkspaceId,
     /// The holder.
     pub holder: ClaimHolder,
-    /// The fence of the order.
+    /// The fencing token from the work order.
     pub fence: u64,
     /// The time.
     pub at: Timestamp,
@@ -298,8 +302,8 @@ pub struct Claim {
 
 schema_tag!(pub ResultSchema = "plangate.result.v1");
 
-/// The result of an apply. The runner writes it at once after the engine has ended, before the receipt, so that a crash
-/// loses as little as possible. At most 65536 bytes.
+/// The result of an apply, at most 65536 bytes. The runner writes it as soon as OpenTofu or Terraform exits, before the
+/// receipt, so that a crash loses as little as possible.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "result.v1", title = "An apply's result")]
@@ -310,9 +314,9 @@ pub struct ApplyResult {
     pub run: RunId,
     /// The workspace.
     pub workspace: WorkspaceId,
-    /// The fence of the order.
+    /// The fencing token from the work order.
     pub fence: u64,
-    /// The digest of the order's exact bytes.
+    /// The digest of the work order's exact bytes.
     pub order: Digest,
     /// The result.
     pub applied: Applied,

@@ -22,7 +22,7 @@ pub struct ReceiptKeys {
     pub keys: Vec<ReceiptKey>,
 }
 
-/// A key.
+/// A key that signs receipts.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ReceiptKey {
     /// Only the role of this phase can sign with the key.
@@ -31,7 +31,7 @@ pub struct ReceiptKey {
     pub arn: String,
     /// The public key, as KMS returns it: a P-256 key in DER, encoded in Base64.
     pub public_key: String,
-    /// The time at which it was stored here. Tasks that start later use it.
+    /// The time at which the key was added. Tasks that start later use it.
     pub since: Timestamp,
 }
 

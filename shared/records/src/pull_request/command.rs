@@ -285,7 +285,7 @@ fn find<'a>(name: &str, known: &[Named<'a>]) -> Result<Option<Named<'a>>, String
         [one] => Ok(Some(**one)),
         several => {
             let names: Vec<&str> = several.iter().map(|one| one.name).collect();
-            Err(format!("{} matches {}. Use the exact name.", code(name), listed(&names)))
+            Err(format!("{} matches several workspaces: {}. Use the exact name.", code(name), listed(&names)))
         }
     }
 }
@@ -295,7 +295,7 @@ fn unknown(name: &str, known: &[Named<'_>]) -> String {
     let hint = match nearest(name, names.iter().copied()) {
         Some(nearest) => format!("Did you mean {}?", code(nearest)),
         None if names.is_empty() => "No workspace is assigned to this repository.".to_owned(),
-        None => format!("It has {}.", listed(&names)),
+        None => format!("Its workspaces are {}.", listed(&names)),
     };
     format!("This repository has no workspace {}. {hint}", code(name))
 }
@@ -341,9 +341,9 @@ mod tests {
         assert_eq!(Command::parse("/plangate apply --exclude a.b").unwrap().options.exclude, ["a.b"]);
         let long = format!("/plangate apply --target a.{0} --target a.{0}", "b".repeat(1000));
         for (line, hint) in [
-            ("/plangate apply --target", "is like"),
-            ("/plangate apply --target shop", "is like"),
-            ("/plangate apply --target --urgent it is down", "is like"),
+            ("/plangate apply --target", "must look like"),
+            ("/plangate apply --target shop", "must look like"),
+            ("/plangate apply --target --urgent it is down", "must look like"),
             ("/plangate plan --target a.b --exclude a.c", "not both"),
             (&command_line(&long).unwrap(), "fewer than 2000"),
         ] {
@@ -438,7 +438,7 @@ mod tests {
             ("/plangate xyz", "`/plangate help` lists the commands."),
             ("/plangate apply prodcution", "no workspace `prodcution`. Did you mean `production`?"),
             ("/plangate apply shop prodution", "no workspace `prodution`. Did you mean `production`?"),
-            ("/plangate apply -w", "It has `production`, `shop`"),
+            ("/plangate apply -w", "Its workspaces are `production`, `shop`"),
         ] {
             let answer = read(comment).unwrap_err();
             assert!(answer.contains(hint), "{comment}: {answer}");

@@ -37,7 +37,7 @@ pub const fn wrong_time(apply: ApplyTime, stage: Stage) -> Option<&'static str> 
     match (apply, stage) {
         (_, Stage::Merged) | (ApplyTime::BeforeMerge, Stage::Open) => None,
         (ApplyTime::AfterMerge, Stage::Open) => {
-            Some("This workspace is applied after the merge. Merge the pull request, then repeat the command.")
+            Some("This workspace can only be applied after the merge. Merge the pull request, then repeat the command.")
         }
         (_, Stage::Closed) => Some("The pull request was closed without merging. Reopen it, or open a new one."),
     }
@@ -49,7 +49,7 @@ pub fn missing(require: &[Requirement], ready: &Readiness<'_>, target_branch: &s
     let mut missing = Vec::new();
     if require.contains(&Requirement::ApprovedReview) {
         if ready.changes_requested {
-            missing.push("A review requests changes. Address them, then request another review.".to_owned());
+            missing.push("A reviewer has requested changes. Address them, then request another review.".to_owned());
         } else if !ready.is_approved {
             let text = "The latest commit needs a review from someone other than its authors.";
             missing.push(text.to_owned());
@@ -125,7 +125,7 @@ mod tests {
              Checks are pending: `build`. Wait for them to finish."
         );
         let ready = Readiness { changes_requested: true, ..READY };
-        assert!(missing(&EVERYTHING, &ready, "main").join("").starts_with("A review requests changes."));
+        assert!(missing(&EVERYTHING, &ready, "main").join("").starts_with("A reviewer has requested changes."));
     }
 
     proptest! {

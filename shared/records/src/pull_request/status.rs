@@ -67,10 +67,13 @@ pub fn of_workspace(outcome: Outcome<'_>, apply: ApplyTime, stage: Stage) -> Sum
                 if (apply, stage) == (ApplyTime::BeforeMerge, Stage::Open) { State::Waiting } else { State::Passed };
             Summary::new(state, format!("Will be planned after applying {sources}"))
         }
-        Outcome::AppliedWith(run) => Summary::new(State::Passed, format!("Applied with {}", run.short_name())),
-        Outcome::Undone(run) => {
-            Summary::new(State::Waiting, format!("Replaced by {}, which lacks this commit", run.short_name()))
+        Outcome::AppliedWith(run) => {
+            Summary::new(State::Passed, format!("Included in the apply of {}", run.short_name()))
         }
+        Outcome::Undone(run) => Summary::new(
+            State::Waiting,
+            format!("Replaced by {}, which does not include this commit", run.short_name()),
+        ),
         Outcome::Reverted(by) => Summary::new(State::Passed, format!("Reverted by {by} before it was applied")),
         Outcome::Run(run) => match run.forbidden_by() {
             Some(entry) => Summary::new(State::Failed, format!("Forbidden by `{}`: {}", entry.name, entry.message)),
@@ -83,7 +86,7 @@ pub fn of_workspace(outcome: Outcome<'_>, apply: ApplyTime, stage: Stage) -> Sum
 /// Returns the status of a workspace that another tool applies. It always passes.
 #[must_use]
 pub fn observing(summary: &Summary) -> Summary {
-    Summary::new(State::Passed, format!("Only observing. {}", summary.text))
+    Summary::new(State::Passed, format!("Side-by-side mode. {}", summary.text))
 }
 
 /// Returns the sentence of a comment about the workspaces that another tool applies, if there are any.
@@ -94,7 +97,10 @@ pub fn observing_notice(workspaces: &[&str]) -> Option<String> {
         few if few.len() <= 3 => format!("`{}`", inert(&few.join("`, `"))),
         many => count(many.len() as u64, "workspace"),
     };
-    Some(format!("plangate only observes {subject}: it does not apply or block the merge. Apply with your usual tool."))
+    Some(format!(
+        "plangate only plans {subject} (side-by-side mode): it does not apply or block the merge. Apply with your \
+         usual tool."
+    ))
 }
 
 fn of_run(run: &Run, apply: ApplyTime, stage: Stage) -> Summary {

@@ -10,20 +10,21 @@ const BEDROCK: [(&str, &str); 9] = [
     ("access to the model", SUBSCRIBE),
     (
         "on-demand throughput",
-        "set `model` to an inference profile with this model, and add both to the parameter `ReviewModelArns`",
+        "set `reviewer.model` to an inference profile for this model, and add the ARNs of both to the stack parameter \
+         `ReviewModelArns`",
     ),
     (
         "not authorized to perform",
-        "add the ARN of the model to the parameter `ReviewModelArns` of the control plane, and run `plangate-install`",
+        "add the ARN of the model to the stack parameter `ReviewModelArns`, and run `plangate-install`",
     ),
     ("identifier is invalid", WRONG_MODEL),
     ("not found", WRONG_MODEL),
     ("end of its life", WRONG_MODEL),
     ("resourcenotfound", WRONG_MODEL),
 ];
-const SUBSCRIBE: &str =
-    "call the model once in the Bedrock console, as a user who may subscribe to it (docs/guides/reviewer.md)";
-const WRONG_MODEL: &str = "set `model` to a model that exists in the region of the control plane";
+const SUBSCRIBE: &str = "call the model once in the Bedrock console, as a user who is allowed to subscribe to it \
+         (docs/guides/reviewer.md)";
+const WRONG_MODEL: &str = "set `reviewer.model` to a model that exists in the region where plangate is installed";
 
 const OTHERS: [(&str, &str); 13] = [
     ("api key", KEY),
@@ -40,48 +41,56 @@ const OTHERS: [(&str, &str); 13] = [
     ("not_found", MODEL),
     ("no such model", MODEL),
 ];
-const KEY: &str = "store a valid API key in the parameter that `key_parameter` names";
-const BALANCE: &str = "check the balance and the limits of your account at the provider";
-const MODEL: &str = "set `model` to a model that the provider has";
+const KEY: &str = "store a valid API key in the SSM parameter that `reviewer.key_parameter` specifies";
+const BALANCE: &str = "check the balance and the limits of your account with the model's provider";
+const MODEL: &str = "set `reviewer.model` to a model that the provider offers";
 
 /// The next step after a test of the reviewer that ended with `cause`. `said` is the message of the model's provider. There
 /// is none if the reviewer works.
 #[must_use]
 pub fn next_step(binding: &ReviewerBinding, cause: Cause, said: &str) -> Option<String> {
     let step = match cause {
-        Cause::AlwaysEscalate => {
-            "set `reviewer` in the workspace's document, for example to `{\"binding\": \"rules\"}`"
-        }
+        Cause::AlwaysEscalate => "set `reviewer` in the workspace settings, for example to `{\"binding\": \"rules\"}`",
         Cause::RulesFailed => "try the rules with `plangate reviewer try PLAN --rules FILE`, which shows what is wrong",
         Cause::KeyUnavailable => {
-            "store the key in the parameter that `key_parameter` names, encrypted with the key in the output `SealedKeyArn` of the workspace's stack"
+            "store the API key in the SSM parameter that `reviewer.key_parameter` specifies, encrypted with the KMS \
+             key in the output `SealedKeyArn` of the workspace's stack"
         }
         Cause::AddressForbidden => {
-            "set `base_url` to a public address, or connect the workspace's review function to your network (docs/guides/reviewer.md)"
+            "set `reviewer.base_url` to a public URL, or connect the workspace's review function to your private \
+             network (docs/guides/reviewer.md)"
         }
         Cause::Unavailable if matches!(binding, ReviewerBinding::Bedrock { .. }) => {
-            "test again; if the model remains unavailable, choose one that runs in the region of the control plane"
+            "test again; if the model remains unavailable, choose one that runs in the region where plangate is \
+             installed"
         }
         Cause::Unavailable => {
-            "check `base_url`, the certificate there, and that the workspace's review function can reach it; a model in a private network needs `ReviewerSubnetIds`"
+            "check `reviewer.base_url`, the server's certificate, and that the workspace's review function can reach \
+             the server; a model in a private network needs `ReviewerSubnetIds`"
         }
         Cause::TimedOut => {
-            "test again, because some models are loaded by the first request; a test waits for 20 seconds, a review as long as `budgets.seconds`"
+            "test again, because some servers load the model on the first request; a test waits for 20 seconds, and a \
+             real review for `reviewer.budgets.seconds`"
         }
-        Cause::Throttled => "test again later, or have the provider raise the limit of your account",
-        Cause::TokenBudget => "raise `budgets.tokens`, or shorten `review_policy`",
+        Cause::Throttled => "test again later, or ask the model's provider to raise your account's rate limit",
+        Cause::TokenBudget => "raise `reviewer.budgets.tokens`, or shorten `review_policy`",
         Cause::FunctionUnavailable => "run `plangate-install`, which creates the review function of the workspace",
         Cause::FunctionFailed | Cause::FunctionMalformed | Cause::PromptDiffers | Cause::ProjectionDiffers => {
-            "run `plangate-install`, because the workspace's review function must be of the same release"
+            "run `plangate-install`, which updates the workspace's review function to the installed release"
         }
         Cause::RequestRefused => refused(binding, said),
         Cause::PromptCut => {
-            "give the model a context of 65,536 tokens (Ollama: `OLLAMA_CONTEXT_LENGTH`), and use a server that reports `usage`"
+            "give the model a context window of 65,536 tokens (Ollama: `OLLAMA_CONTEXT_LENGTH`), and use a server \
+             that reports `usage`"
         }
         Cause::Refused => {
-            "the provider has refused the content: read its message, then reword `review_policy` or choose another model"
+            "the model's provider refused the content: read its message, then reword `review_policy` or choose \
+             another model"
         }
-        Cause::CutOff => "raise `budgets.tokens` and the model's context, or choose a model that thinks less",
+        Cause::CutOff => {
+            "raise `reviewer.budgets.tokens` and the model's context window, or choose a model that uses fewer \
+             reasoning tokens"
+        }
         Cause::AnswerTooLarge
         | Cause::AnswerMalformed
         | Cause::NoCall
@@ -92,7 +101,7 @@ pub fn next_step(binding: &ReviewerBinding, cause: Cause, said: &str) -> Option<
         | Cause::VerdictTooLong
         | Cause::VerdictUnknownAddress
         | Cause::VerdictContradictory => {
-            "choose a model that can answer by a JSON schema or call tools; small models often cannot"
+            "choose a model that supports structured output (JSON schema) or tool calls; small models often do not"
         }
         // The model works, or a test does not come to this.
         Cause::Escalated
@@ -113,7 +122,10 @@ fn refused(binding: &ReviewerBinding, said: &str) -> &'static str {
     let known: &[(&str, &'static str)] =
         if matches!(binding, ReviewerBinding::Bedrock { .. }) { &BEDROCK } else { &OTHERS };
     let found = known.iter().find(|(part, _)| said.contains(part));
-    found.map_or("read the provider's message, and correct `reviewer` in the workspace's document", |(_, step)| *step)
+    found.map_or(
+        "read the message from the model's provider, and correct `reviewer` in the workspace settings",
+        |(_, step)| *step,
+    )
 }
 
 #[cfg(test)]
@@ -148,13 +160,17 @@ mod tests {
                 "ValidationException: Invocation of model ID m with on-demand throughput isn\u{2019}t supported. Retry your request with the ID or ARN of an inference profile that contains this model.",
                 "inference profile",
             ),
-            (&bedrock, "ValidationException: The provided model identifier is invalid.", "region of the control plane"),
+            (
+                &bedrock,
+                "ValidationException: The provided model identifier is invalid.",
+                "region where plangate is installed",
+            ),
             (&openai, "Incorrect API key provided: [hidden].", "key_parameter"),
             (&openai, "invalid x-api-key", "key_parameter"),
             (&openai, "Your credit balance is too low to access the Anthropic API.", "balance"),
-            (&openai, "The model `m` does not exist or you do not have access to it.", "`model`"),
-            (&openai, "model: m", "`model`"),
-            (&openai, "Something else.", "read the provider's message"),
+            (&openai, "The model `m` does not exist or you do not have access to it.", "`reviewer.model`"),
+            (&openai, "model: m", "`reviewer.model`"),
+            (&openai, "Something else.", "read the message"),
         ] {
             let told = next_step(binding, Cause::RequestRefused, said).unwrap();
             assert!(told.contains(step), "{said}: {told}");

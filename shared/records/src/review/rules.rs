@@ -108,7 +108,10 @@ pub fn verdict(view: &ProjectionView<'_>, accepted: &[Acceptance]) -> String {
     // The apply may undo what was done in an emergency. Whether other drift matters is for the policy to say.
     let drifted: BTreeSet<_> = view.plan.drift.iter().map(|one| &one.address).collect();
     if view.resources.iter().any(|one| drifted.contains(&one.address)) {
-        tally.object(None, "Resources were changed outside the configuration.".to_owned());
+        tally.object(
+            None,
+            "The plan changes resources that were modified outside the configuration (drift).".to_owned(),
+        );
     }
     let accepted = Accepted::of(accepted);
     let documents = PolicyDocuments::of(view);
@@ -128,9 +131,9 @@ pub fn verdict(view: &ProjectionView<'_>, accepted: &[Acceptance]) -> String {
 fn plan_wide<V>(plan: &PlanWide<'_, V>) -> [(bool, &'static str); 4] {
     [
         (plan.errored || plan.incomplete, "The plan is incomplete."),
-        (!plan.deferred.is_empty(), "The apply leaves changes to a later one."),
-        (!plan.invocations.is_empty(), "The apply runs actions of providers."),
-        (!plan.options.is_default(), "The plan was made with special options."),
+        (!plan.deferred.is_empty(), "The plan defers some changes to a later apply."),
+        (!plan.invocations.is_empty(), "The apply invokes provider actions."),
+        (!plan.options.is_default(), "The plan was made with options such as `--destroy`, `--replace` or `--target`."),
     ]
 }
 
@@ -216,8 +219,10 @@ impl<'a> Tally<'a> {
         let address = &*resource.address;
         if resource.details.deposed.is_some() {
             // It has the address of the object in use, so a rule cannot tell them apart.
-            return self
-                .object(Some(address), "An object that an earlier replacement left over is changed.".to_owned());
+            return self.object(
+                Some(address),
+                "The plan changes a deposed object, which an earlier replacement left behind.".to_owned(),
+            );
         }
         if let Some(rule) = accepted.resources.get(address) {
             return self.accept(rule);

@@ -18,7 +18,8 @@ pub const LONGEST_REASONING: usize = 4000;
 /// The maximum length of a note, in characters.
 pub const LONGEST_NOTE: usize = 1000;
 
-/// The two possible verdicts. A reviewer cannot reject: `escalate` asks a person, who decides.
+/// The automated reviewer's verdict. The reviewer cannot reject a run: `escalate` means that the run requires manual
+/// approval.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Judgement {
@@ -63,13 +64,13 @@ impl Severity {
     }
 }
 
-/// A finding of a reviewer.
+/// A finding of the automated reviewer.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Remark {
     /// The severity.
     pub severity: Severity,
-    /// The address of a resource in the projection. Without it, the finding is about the whole plan.
+    /// The address of a resource in the redacted plan. Without it, the finding is about the whole plan.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub address: Option<String>,
     /// The text.
@@ -85,11 +86,11 @@ pub struct Verdict {
     findings: Vec<Remark>,
 }
 
-/// The answer of a reviewer: one JSON value of at most 65536 bytes. Any other answer escalates, and so does an approval
-/// with a critical finding.
+/// The response of an automated reviewer: one JSON value of at most 65536 bytes. Any other response, or an approval
+/// with a critical finding, means that the run requires manual approval.
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[schemars(title = "A reviewer's verdict")]
+#[schemars(title = "An automated reviewer's verdict")]
 #[schemars(extend("if" = { "required": ["decision"], "properties": { "decision": { "const": "approve" } } }))]
 #[schemars(extend("then" = {
     "properties": { "findings": { "items": { "properties": { "severity": { "not": { "const": "critical" } } } } } },
@@ -113,10 +114,10 @@ pub enum VerdictError {
     #[error("the verdict's `{0}` is too long")]
     TooLong(&'static str),
     /// A finding names a resource that is not in the projection.
-    #[error("the verdict speaks of a resource that is not in the projection")]
+    #[error("the verdict refers to a resource that is not in the redacted plan")]
     UnknownAddress,
     /// The verdict approves and has a critical finding.
-    #[error("the verdict approves in spite of a critical finding of its own")]
+    #[error("the verdict approves the plan but reports a critical finding")]
     Contradiction,
 }
 

@@ -101,9 +101,9 @@ impl<'a> ApprovalRights<'a> {
             }
             Obstacle::Proposer => {
                 let part = self.run.proposer.part_of(person);
-                format!("`{person}` {part}, and this workspace requires another approver than the proposer")
+                format!("`{person}` {part}, and this workspace requires another approver")
             }
-            Obstacle::NoSigningKey => format!("`{person}` has no SSH key in this workspace's list of approvers"),
+            Obstacle::NoSigningKey => format!("`{person}` has no SSH key in this workspace's approver list"),
         };
         Some(message)
     }

@@ -18,7 +18,7 @@ use crate::run::merges::IncludedMerge;
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "run.v1.missing_approval")]
 pub struct MissingApproval {
-    /// The group of these people. Absent: everybody who may approve.
+    /// The group that the approvers must belong to. If absent, anyone who is allowed to approve counts.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub group: Option<DocumentId>,
     /// How many people.

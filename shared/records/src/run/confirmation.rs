@@ -11,12 +11,12 @@ use crate::run::Run;
 use crate::run::lifecycle::Status;
 use crate::run::state_tracker::StateComparison;
 
-/// The runs that check an apply.
+/// The plan-only runs that confirm an apply.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "run.v1.confirmation")]
 pub struct Confirmation {
-    /// The proposed runs in their order. Each one replaces the one before, which has failed.
+    /// The runs in the order in which they were proposed. Each one replaces the previous run, which failed.
     pub runs: Vec<RunId>,
 }
 

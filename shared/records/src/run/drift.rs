@@ -20,13 +20,13 @@ schema_tag!(pub DriftSchema = "plangate.drift.v1");
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "drift.v1.finding")]
 pub struct Finding {
-    /// The digest of the projection, which identifies the finding.
+    /// The digest of the check's redacted plan, which identifies the drift.
     pub projection: Digest,
     /// The number of changes.
     pub counts: Counts,
-    /// The first run that found them. Its projection shows them.
+    /// The first drift check that found the changes. Its plan shows them.
     pub run: RunId,
-    /// The time.
+    /// The time at which the changes were first found.
     pub since: Timestamp,
 }
 
@@ -38,9 +38,9 @@ pub enum DriftStatus {
     /// No drift, as before.
     #[serde(deserialize_with = "untrusted::no_fields")]
     Nothing,
-    /// New drift, or other drift than before.
+    /// New drift, or different drift from before.
     Found {
-        /// The projection digest of the previous finding.
+        /// The digest that identified the previous drift.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         previous: Option<Digest>,
     },
@@ -51,7 +51,7 @@ pub enum DriftStatus {
     },
     /// The drift is gone.
     Gone {
-        /// The projection digest of the previous finding.
+        /// The digest that identified the previous drift.
         previous: Digest,
     },
     /// The check failed. This is the first failure, or the reason is new.
@@ -102,7 +102,7 @@ pub struct Drift {
     /// The current drift, if there is any.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub finding: Option<Finding>,
-    /// The failure, if the last checks failed. The finding of an earlier check is kept.
+    /// The failure, if the latest checks failed. Drift that an earlier check found is kept.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub failing: Option<Failing>,
 }

@@ -11,12 +11,12 @@ use crate::run::Actor;
 
 schema_tag!(pub FreezeSchema = "plangate.freeze.v1");
 
-/// A freeze that is in force.
+/// An active freeze.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "common.v1.frozen")]
 pub struct Frozen {
-    /// The person who froze.
+    /// Who set the freeze.
     pub by: Actor,
     /// The time.
     pub at: Timestamp,
@@ -25,10 +25,10 @@ pub struct Frozen {
     pub reason: String,
 }
 
-/// The freeze of the whole control plane. The freeze of a workspace is in its lock.
+/// The freeze of the whole installation. A workspace's own freeze is stored with its lock.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[schemars(rename = "freeze.v1", title = "The freeze of the control plane")]
+#[schemars(rename = "freeze.v1", title = "The freeze of the installation")]
 pub struct GateFreeze {
     /// Always `plangate.freeze.v1`.
     pub schema: FreezeSchema,

@@ -4,7 +4,7 @@ use plangate_base::types::Kind;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// The status of a run. The last seven are final: a run never leaves them (`R2`, `R6`).
+/// The status of a run. The last seven are final.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 #[schemars(rename = "common.v1.status")]
@@ -163,7 +163,7 @@ pub const TRANSITIONS: &[(Status, Status, bool)] = {
 
 /// A transition that the table does not allow.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[error("a run of kind `{kind}` does not go from `{from}` to `{to}`")]
+#[error("a run of kind `{kind}` cannot change from status `{from}` to `{to}`")]
 pub struct TransitionError {
     /// The kind of the run.
     pub kind: Kind,

@@ -24,8 +24,7 @@ pub enum LockState {
         /// The run.
         run: RunId,
     },
-    /// The result of an apply is unknown. No applicable run is admitted until a person has checked the managed
-    /// infrastructure.
+    /// The result of an apply is unknown. No run can be applied until a person has checked the infrastructure.
     Quarantined {
         /// The run.
         run: RunId,
@@ -45,13 +44,13 @@ pub struct Lock {
     pub workspace: WorkspaceId,
     /// The state of the lock.
     pub lock: LockState,
-    /// Increases each time the lock is granted. The orders of a run contain its fence, so orders of an earlier holder are
-    /// void.
+    /// The fencing token, which increases each time the lock is granted. A run's work orders contain its token, so
+    /// those of an earlier lock holder are invalid.
     pub fence: u64,
     /// The last position in the queue that was assigned.
     pub tail: u64,
-    /// The version of the control plane's freeze for which this lock was last rewritten. An interrupted freeze uses it to
-    /// skip the locks that are done.
+    /// The version of the installation-wide freeze for which this lock was last updated. An interrupted freeze uses it
+    /// to skip locks that are already done.
     #[serde(default)]
     #[schemars(skip_serializing_if = "schema::may_be_absent")]
     pub gate_freeze: u64,

@@ -20,7 +20,8 @@ pub struct Provenance {
     /// An earlier run with the same bundle.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub repeats: Option<RepeatedRun>,
-    /// Whether the run only makes its bundle the current configuration, and publishes the outputs. Its plan must be empty.
+    /// Whether the run only records its configuration as the workspace's current one, and publishes the outputs. Its
+    /// plan must have no changes.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub makes_current: bool,
     /// Whether the proposal, or a run that it repeats, is known to be older than the current configuration.
@@ -29,10 +30,11 @@ pub struct Provenance {
     /// Whether the run applies the current configuration again, to undo drift.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub undoes_drift: bool,
-    /// The reason, if the run was proposed as urgent. It then comes first in the queue, and ignores the hours of applies.
+    /// The reason, if the run was proposed as urgent. An urgent run goes to the front of the queue, and ignores the
+    /// policy's `apply_hours`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub urgent: Option<Message>,
-    /// Whether the urgent run cancels a holder of the lock that only waits.
+    /// Whether the urgent run cancels a run that holds the workspace lock but is only waiting.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub cancels_waiting: bool,
     /// The expired run that this one plans again.
@@ -46,12 +48,13 @@ pub struct Provenance {
 pub struct Renewal {
     /// The run that has expired, or that came after an expired one.
     pub of: RunId,
-    /// Who has renewed it. That person is no proposer because of this.
+    /// Who renewed the run. Renewing does not make that person a proposer.
     pub by: Person,
-    /// The reason, if the first run was urgent. The renewal has none of its privileges, and its apply is a stop all the same.
+    /// The reason, if the original run was urgent. The renewal has no urgent privileges, but once it is applied, a
+    /// later run that may undo it gets the `stopped-change` finding.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub was_urgent: Option<Message>,
-    /// The end of the time in which the run can be renewed again.
+    /// The time until which the run can be renewed again.
     pub until: Timestamp,
     /// How the plan of this run differs from the expired one.
     #[serde(skip_serializing_if = "Option::is_none", default)]
@@ -68,23 +71,25 @@ pub struct PullRequestSource {
     pub commit: CommitId,
     /// The target branch.
     pub branch: String,
-    /// Whether it was merged before the apply began.
+    /// Whether the pull request was merged before the apply started.
     pub merged: bool,
-    /// The last apply of the workspace and those in progress, as far as the commit contains theirs.
+    /// The workspace's last applied run and its applies in progress, if this commit contains their commits.
     pub includes: Vec<RunId>,
-    /// The merges in the run, if different people are behind them. Each needs the required approvals from other people than its own.
+    /// The merges that the run contains, if different people are behind them. Each merge needs the required approvals
+    /// from people other than its own authors.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub merges: Vec<IncludedMerge>,
-    /// Its runs in upstream workspaces that had succeeded before this one was proposed. They are only compared with it.
+    /// The pull request's runs in upstream workspaces that succeeded before this run was proposed. They are used only
+    /// for comparison.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub finished_upstream: Vec<EarlierRun>,
     /// The plan that the pull request showed to its reviewers.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub reviewed: Option<RunId>,
-    /// How the plan of this run differs from that one.
+    /// How this run's plan differs from the plan in `reviewed`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub difference: Option<PlanDifference>,
-    /// When the forge last confirmed, after the approval, that the pull request may be applied.
+    /// When GitHub or GitLab last confirmed, after the approval, that the pull request can be applied.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub verified_at: Option<Timestamp>,
     /// The later merge or commit that takes a part of the change back, such as `#43`.
@@ -98,21 +103,21 @@ pub struct PullRequestSource {
 pub struct RepeatedRun {
     /// The run.
     pub run: RunId,
-    /// Its status when it was repeated.
+    /// The status of that run when it was repeated.
     pub status: Status,
-    /// Who has rejected it, or a run that it repeats.
+    /// Who rejected that run, or an earlier run that it repeats.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub rejected_by: Option<Person>,
-    /// When the first of these runs was proposed.
+    /// When the original run was proposed.
     pub since: Timestamp,
 }
 
-/// A run of another workspace that comes first.
+/// A run in another workspace that must be applied first.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct EarlierRun {
     /// The run.
     pub run: RunId,
-    /// The name of its workspace.
+    /// The name of that run's workspace.
     pub name: String,
 }

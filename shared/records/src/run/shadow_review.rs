@@ -47,23 +47,23 @@ fn reviewer_digest(spec: &WorkspaceSpec) -> Digest {
     Digest::of(&canonical::to_bytes(&(&spec.reviewer, &spec.review_policy)).unwrap_or_default())
 }
 
-/// How often the reviewer and the approvers agreed, in the reviews that were compared.
+/// How often the automated reviewer and the approvers agreed in shadow mode.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "api.ShadowReviews")]
 pub struct ShadowComparison {
-    /// The runs with a verdict and a person's decision.
+    /// The number of runs that have both a verdict and a person's decision.
     #[schemars(with = "schema::Count")]
     pub compared: u64,
-    /// Those of them that both approved, or that a person rejected after the reviewer had asked for a person.
+    /// The number of compared runs that both approved, or that the automated reviewer escalated and a person rejected.
     #[schemars(with = "schema::Count")]
     pub agreed: u64,
-    /// The others. Those that a person rejected come first, then the newest.
+    /// The runs on which they disagreed. Runs that a person rejected come first, then the newest.
     #[serde(default)]
     pub differences: Vec<Difference>,
-    /// The reviews that have no verdict, because the reviewer failed.
+    /// The number of reviews without a verdict, because the automated reviewer failed.
     #[schemars(with = "schema::Count")]
     pub without_verdict: u64,
-    /// Why the last of these has none.
+    /// Why the latest such review has no verdict.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub last_cause: Option<Cause>,
     /// The time of the oldest review that was compared.
@@ -71,14 +71,14 @@ pub struct ShadowComparison {
     pub since: Option<Timestamp>,
 }
 
-/// A run on which the reviewer and a person did not agree.
+/// A run on which the automated reviewer and a person did not agree.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Difference {
     /// The run.
     pub run: RunId,
     /// The verdict.
     pub verdict: Judgement,
-    /// The reviewer's reasons, escaped.
+    /// The automated reviewer's reasons, escaped.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub reasoning: Option<String>,
     /// The decision.

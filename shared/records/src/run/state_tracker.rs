@@ -57,12 +57,12 @@ pub enum StateComparison {
     /// The state is the recorded one.
     #[serde(deserialize_with = "untrusted::no_fields")]
     AsKnown,
-    /// The state is another, and no apply of plangate has written it.
+    /// The state has changed, and plangate did not write it.
     ChangedOutside {
         /// The change.
         change: Box<ExternalChange>,
     },
-    /// The state is another, but an apply with an unknown result may have written it.
+    /// The state has changed, but an apply with an unknown result may have written it.
     #[serde(deserialize_with = "untrusted::no_fields")]
     Unsettled,
     /// The recorded state changed while the plan was made, so the plan is not compared.
@@ -70,21 +70,21 @@ pub enum StateComparison {
     Unclear,
 }
 
-/// A state that a person brings into a workspace. No plan has read it yet.
+/// A state that is being migrated into a workspace. No plan has read it yet.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "known.v1.adopted")]
 pub struct AdoptedState {
-    /// The digest of its bytes.
+    /// The digest of the state file.
     pub digest: Digest,
-    /// The time at which the person began.
+    /// The time at which the migration started.
     pub at: Timestamp,
 }
 
 /// The last recorded state of a workspace.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[schemars(rename = "known.v1", title = "What is known of a state")]
+#[schemars(rename = "known.v1", title = "The recorded state of a workspace")]
 pub struct StateTracker {
     /// Always `plangate.known.v1`.
     pub schema: KnownSchema,
@@ -105,10 +105,11 @@ pub struct StateTracker {
     /// The last change outside plangate.
     #[serde(rename = "outside", skip_serializing_if = "Option::is_none", default)]
     pub external_change: Option<ExternalChange>,
-    /// The state that the next plan should find, after a person brought one into the workspace.
+    /// The state that the next plan should find after a state migration.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub adopted: Option<AdoptedState>,
-    /// Whether a plan has read the state of another tool. The workspace then counts as one with infrastructure.
+    /// Whether a plan has read another tool's state in side-by-side mode. The workspace is then treated as having
+    /// infrastructure.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub was_beside: bool,
 }

@@ -10,11 +10,12 @@ use serde::{Deserialize, Serialize};
 pub struct UpstreamComparison {
     /// The upstream workspace.
     pub workspace: WorkspaceId,
-    /// Its name.
+    /// The name of that workspace.
     pub name: String,
-    /// Its applies that the plan was compared with, oldest first.
+    /// The upstream workspace's applied runs that the plan was compared with, oldest first.
     pub runs: Vec<RunId>,
-    /// Whether pull requests of the run's own repository have proposed, and therefore shown, all of them.
+    /// Whether all of those runs came from pull requests in this run's repository, where their plans were already
+    /// shown.
     pub from_same_repository: bool,
     /// The first differences in words. Redacted and unknown values are not compared.
     pub differences: Vec<String>,

@@ -305,6 +305,9 @@ async fn a_model_at_a_forbidden_address_is_not_called() {
     let address = format!("http://{}/v1", listener.local_addr().unwrap());
     let report = ask(&OpenAi::new("model-1", &address, None), &SUBMISSION, &BUDGETS, &Still::default()).await;
     assert_eq!((report.answer, report.attempts), (Err(Cause::AddressForbidden), 1));
-    assert_eq!(report.provider_message.unwrap(), "`127.0.0.2` leads to 127.0.0.2, where no model may be");
+    assert_eq!(
+        report.provider_message.unwrap(),
+        "`127.0.0.2` resolves to 127.0.0.2, which is a reserved address that plangate does not connect to"
+    );
     assert_eq!(listener.accept().unwrap_err().kind(), std::io::ErrorKind::WouldBlock, "nobody has connected");
 }

@@ -42,11 +42,11 @@ impl MissingField {
 impl fmt::Display for MissingField {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { file, line, name, instead } = self;
-        write!(f, "{file}:{line}: the input of rules has no field `{name}` here")?;
+        write!(f, "{file}:{line}: the rule input has no field `{name}` here")?;
         match instead.as_slice() {
             [] => f.write_str(", because this is a list; use `some x in` to get its elements"),
             [nearest] => write!(f, "; did you mean `{nearest}`?"),
-            all => write!(f, "; it has `{}`", all.join("`, `")),
+            all => write!(f, "; available: `{}`", all.join("`, `")),
         }
     }
 }

@@ -16,15 +16,15 @@ fn a_field_that_no_input_has_is_found_with_its_line_and_the_right_name() {
     for (module, message) in [
         (
             "deny contains 1 if {\n some r in input.resource_change\n r.change }",
-            "a.rego:3: the input of rules has no field `resource_change` here; did you mean `resource_changes`?",
+            "a.rego:3: the rule input has no field `resource_change` here; did you mean `resource_changes`?",
         ),
         (
             "deny contains 1 if input.planned_values.root_module",
-            "a.rego:2: the input of rules has no field `planned_values` here; it has `format_version`, `output_changes`, `resource_changes`",
+            "a.rego:2: the rule input has no field `planned_values` here; available: `format_version`, `output_changes`, `resource_changes`",
         ),
         (
             "deny contains 1 if input.resource_changes.address == \"a\"",
-            "a.rego:2: the input of rules has no field `address` here, because this is a list; use `some x in` to get its elements",
+            "a.rego:2: the rule input has no field `address` here, because this is a list; use `some x in` to get its elements",
         ),
         ("deny contains 1 if input.resource_changes[_].change.aftr.size > 1", "`aftr` here; did you mean `after`?"),
         (

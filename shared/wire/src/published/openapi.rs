@@ -17,11 +17,10 @@ type Paths = BTreeMap<String, Map<String, Value>>;
 
 /// The statuses with which API Gateway also answers itself.
 const OF_GATEWAY: [u16; 4] = [403, 429, 500, 503];
-const THROTTLED: &str =
-    "API Gateway takes no more requests for now. Next: wait a moment and send the same request again.";
+const THROTTLED: &str = "API Gateway is throttling requests. Next: wait a moment and send the same request again.";
 
 schema_type!(struct GatewayRefusal = "api.GatewayRefusal", |_| json_schema!({
-    "description": "An error of API Gateway: IAM refused the request, there are too many, or the control plane did not answer.",
+    "description": "An error from API Gateway: IAM denied the request, requests are being throttled, or plangate did not respond.",
     "type": "object",
     "properties": { "message": { "type": "string" }, "Message": { "type": "string" } },
     "minProperties": 1,
@@ -30,9 +29,10 @@ schema_type!(struct GatewayRefusal = "api.GatewayRefusal", |_| json_schema!({
 
 pub(super) fn document(paths: &Paths, schemas: Option<&Value>) -> Value {
     let description = format!(
-        "An HTTP API with IAM authorization: the assumed role of a request identifies the caller. A body is JSON of at most {} KiB, \
-         unless its route names another limit. Unknown and duplicate fields are refused. Answers can get new fields. A caller \
-         without permission gets `not-permitted`, whether or not the resource exists. See docs/guides/api.md.",
+        "An HTTP API with IAM authorization: the assumed role of a request identifies the caller. A request body is \
+         JSON of at most {} KiB, unless its route specifies another limit. Unknown and duplicate fields are errors. \
+         Later releases can add fields to responses. A caller without permission gets `not-permitted`, whether or not \
+         the resource exists. See docs/guides/api.md.",
         BODY_LIMIT / 1024
     );
     let key = |location: &str, name: &str, text: &str| json!({ "type": "apiKey", "in": location, "name": name, "description": text });
@@ -44,7 +44,7 @@ pub(super) fn document(paths: &Paths, schemas: Option<&Value>) -> Value {
         "slack": key("header", "X-Slack-Signature", "`v0=` and the HMAC-SHA256 of `v0:TIMESTAMP:BODY` under the app's signing secret."),
         "github": key("header", "X-Hub-Signature-256", "`sha256=` and the HMAC-SHA256 of the body under the App's webhook secret."),
         "gitlab": key("header", "X-Gitlab-Token", "The secret token of the webhook."),
-        "link": key("query", "signature", "The signature of a link to a page. The field `page` of a run has the whole link."),
+        "link": key("query", "signature", "The signature of a link to a plan page. A run's `page` field has the whole link."),
     });
     let throttled =
         json!({ "description": THROTTLED, "content": { JSON: { "schema": component("schemas/GatewayRefusal") } } });
@@ -53,7 +53,7 @@ pub(super) fn document(paths: &Paths, schemas: Option<&Value>) -> Value {
         "info": {
             "title": "plangate",
             "version": "1",
-            "summary": "The API of a review gate for infrastructure change.",
+            "summary": "The API of plangate, a review gate for OpenTofu and Terraform.",
             "description": description,
             "license": { "name": "Apache-2.0", "identifier": "Apache-2.0" },
         },
@@ -64,11 +64,11 @@ pub(super) fn document(paths: &Paths, schemas: Option<&Value>) -> Value {
         }],
         "security": [{ "sigv4": [] }],
         "tags": [
-            { "name": "runs", "description": "Proposals, records and decisions." },
+            { "name": "runs", "description": "Propose, read, approve and reject runs." },
             { "name": "configuration", "description": "Workspaces, policies, grants, principals, groups and profiles." },
-            { "name": "freezes", "description": "Freezes of a workspace and of the control plane." },
-            { "name": "slack", "description": "Messages of Slack." },
-            { "name": "pull requests", "description": "Messages of GitHub and GitLab." },
+            { "name": "freezes", "description": "Freeze a workspace or the whole installation." },
+            { "name": "slack", "description": "Requests from Slack." },
+            { "name": "pull requests", "description": "Webhooks from GitHub and GitLab." },
         ],
         "paths": paths,
         "components": {

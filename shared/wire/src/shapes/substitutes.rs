@@ -77,7 +77,8 @@ pub(super) fn candidates(value: &Value, has_ended: bool) -> impl Iterator<Item =
         Some(person) => json!({ "kind": "person", "person": person, "arn": code }),
         None => json!({ "kind": "gate", "function": code }),
     };
-    let note = format!("an event `{code}`, which the command line of the control plane's release shows");
+    let note =
+        format!("an event of the unknown type `{code}`; to see it, use the CLI of the installed plangate release");
     vec![actor, json!({ "type": "run-annotated", "note": note })].into_iter()
 }
 

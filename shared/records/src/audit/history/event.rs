@@ -67,7 +67,7 @@ impl From<Misfit> for Fault {
 pub(super) fn read(bytes: &str, chain: &Chain, seq: u64, previous: Option<Digest>) -> Result<Envelope, Misfit> {
     let unreadable = |why: &str| Misfit::Unreadable(why.to_owned());
     if bytes.len() > EVENT_LIMIT {
-        return Err(unreadable("it is larger than an event may be"));
+        return Err(unreadable("it exceeds the size limit for audit events"));
     }
     let value: Value = serde_json::from_str(bytes).map_err(|_| unreadable("it is not JSON"))?;
     // A `Value` is always written in canonical form: sorted, without white space, and with each key once.

@@ -40,13 +40,13 @@ pub enum Evidence {
     Archive,
     /// The item with the last event of the chain.
     End,
-    /// The witness with this number.
+    /// The audit checkpoint with this number.
     Witness(u64),
-    /// The copy of the witness with this number, in another account.
+    /// The copy of the audit checkpoint with this number, in another account.
     WitnessCopy(u64),
-    /// An event of a ledger.
+    /// An event in a workspace audit log.
     Event {
-        /// The ledger.
+        /// The workspace audit log.
         chain: String,
         /// The number of the event.
         seq: u64,
@@ -58,7 +58,7 @@ pub enum Evidence {
 #[serde(tag = "code", rename_all = "kebab-case")]
 #[schemars(rename = "audit-report.v1.fault", deny_unknown_fields)]
 pub enum Fault {
-    /// The bytes are not an event.
+    /// The stored bytes are not an audit event.
     Unreadable {
         /// The reason.
         why: String,
@@ -67,11 +67,11 @@ pub enum Fault {
     Changed,
     /// The event is missing, but the chain has later ones.
     Missing,
-    /// The event is additional: the chain already has an event with this number.
+    /// The event was inserted: the chain already has an event with this number.
     Inserted,
-    /// The bytes are a valid event of another place, or an older copy.
+    /// The stored bytes are a valid event from another position, or an older copy.
     Replaced {
-        /// The event that they are.
+        /// The event that was found instead.
         by: String,
     },
     /// The event is valid, but does not link to the previous one.
@@ -95,7 +95,7 @@ pub enum Fault {
         /// The number of versions and markers.
         later_versions: u64,
     },
-    /// No ledger contains the start of this run.
+    /// No workspace audit log records the start of this run.
     NeverOpened,
     /// The object belongs to no chain.
     Stray,
@@ -109,7 +109,7 @@ pub enum Fault {
         /// The reason.
         why: String,
     },
-    /// The workspace's list of approvers is invalid, so no signatures of its runs could be verified.
+    /// The workspace's approver list is invalid, so no signatures of its runs could be verified.
     ApproversInvalid {
         /// The reason.
         why: String,
@@ -138,7 +138,7 @@ pub struct Finding {
     pub chain: String,
     /// The number of the event, or 0.
     pub seq: u64,
-    /// The place.
+    /// Where the error was found.
     pub source: Source,
     /// The error.
     pub fault: Fault,
@@ -149,10 +149,10 @@ impl fmt::Display for Source {
         f.write_str(match self {
             Self::Table => "in the table",
             Self::Archive => "in the archive",
-            Self::Both => "in table and archive",
-            Self::End => "at the chain's end in the table",
-            Self::Witnesses => "among the witnesses",
-            Self::WitnessCopies => "among the copies of the witnesses",
+            Self::Both => "in the table and the archive",
+            Self::End => "in the table's record of the last event",
+            Self::Witnesses => "among the audit checkpoints",
+            Self::WitnessCopies => "among the copies of the audit checkpoints",
             Self::Approvals => "in the signed approvals",
             Self::Receipts => "in the receipts",
             Self::Evidence => "in the evidence",
@@ -164,9 +164,9 @@ impl fmt::Display for Evidence {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Archive => f.write_str("the archive"),
-            Self::End => f.write_str("the chain's end in the table"),
-            Self::Witness(seq) => write!(f, "witness {seq}"),
-            Self::WitnessCopy(seq) => write!(f, "the copy of witness {seq}"),
+            Self::End => f.write_str("the table's record of the last event"),
+            Self::Witness(seq) => write!(f, "audit checkpoint {seq}"),
+            Self::WitnessCopy(seq) => write!(f, "the copy of audit checkpoint {seq}"),
             Self::Event { chain, seq } => write!(f, "event {seq} of `{chain}`"),
         }
     }
@@ -178,30 +178,36 @@ impl fmt::Display for Fault {
             Self::Unreadable { why } => write!(f, "cannot be read: {why}"),
             Self::Changed => f.write_str("was changed"),
             Self::Missing => f.write_str("is missing"),
-            Self::Inserted => f.write_str("was inserted: its place was passed already"),
+            Self::Inserted => f.write_str("was inserted: an event with this number already exists"),
             Self::Replaced { by } => write!(f, "was replaced by `{by}`"),
-            Self::Unlinked => f.write_str("does not follow the event before it"),
-            Self::Rewritten { teller } => write!(f, "was rewritten: {teller} has another"),
-            Self::CutOff { teller } => write!(f, "was cut off with all after it: {teller} knows of it"),
-            Self::BeyondTheEnd => f.write_str("stands behind the end: it was inserted, or the end was set back"),
-            Self::NotArchived => f.write_str("never came there"),
-            Self::Covered { later_versions } => write!(f, "was covered by {later_versions} later versions"),
-            Self::NeverOpened => f.write_str("was inserted: no ledger opens this run"),
-            Self::Stray => f.write_str("was inserted: it belongs to no chain"),
-            Self::ApprovalNotSigned { why } => write!(f, "was applied without the necessary signatures: {why}"),
-            Self::ApproversInvalid { why } => write!(f, "has an invalid list of approvers: {why}"),
-            Self::ReceiptNotSigned { why } => write!(f, "has a receipt that its phase's role did not sign: {why}"),
-            Self::ReceiptContradicts { why } => write!(f, "differs from a receipt that was signed: {why}"),
-            Self::EvidenceInvalid { why } => write!(f, "is no valid evidence: {why}"),
+            Self::Unlinked => f.write_str("does not link to the previous event"),
+            Self::Rewritten { teller } => write!(f, "was rewritten: {teller} has a different version"),
+            Self::CutOff { teller } => write!(f, "was removed with all later events: {teller} shows that it existed"),
+            Self::BeyondTheEnd => f.write_str(
+                "comes after the recorded last event: it was inserted, or the record of the last event was set back",
+            ),
+            Self::NotArchived => f.write_str("is missing: it was never archived"),
+            Self::Covered { later_versions } => {
+                write!(f, "was overwritten or deleted: its S3 object has {later_versions} later versions")
+            }
+            Self::NeverOpened => f.write_str("was inserted: no workspace audit log records the start of this run"),
+            Self::Stray => f.write_str("was inserted: it belongs to no audit chain"),
+            Self::ApprovalNotSigned { why } => write!(f, "was applied without the required signatures: {why}"),
+            Self::ApproversInvalid { why } => write!(f, "has an invalid approver list: {why}"),
+            Self::ReceiptNotSigned { why } => {
+                write!(f, "has a runner receipt that was not signed by the role of its phase: {why}")
+            }
+            Self::ReceiptContradicts { why } => write!(f, "differs from a signed runner receipt: {why}"),
+            Self::EvidenceInvalid { why } => write!(f, "is not valid evidence: {why}"),
             Self::Noticed { kind } => {
                 let what = match kind {
-                    TamperingKind::Modified => "written over in the table",
+                    TamperingKind::Modified => "overwritten in the table",
                     TamperingKind::Removed => "removed from the table",
-                    TamperingKind::Different => "another in the archive than in the table",
-                    TamperingKind::Missing => "missing in the table",
-                    TamperingKind::Invalid => "no event, or not that of its digest",
+                    TamperingKind::Different => "different in the archive and the table",
+                    TamperingKind::Missing => "missing from the table",
+                    TamperingKind::Invalid => "invalid, or different from its digest",
                 };
-                write!(f, "was seen by the gate itself to be {what}")
+                write!(f, "was detected by plangate to be {what}")
             }
         }
     }
@@ -213,10 +219,10 @@ impl fmt::Display for Finding {
         match (source, seq) {
             (Source::Approvals | Source::Receipts | Source::Evidence, _) => write!(f, "`{chain}` {fault}"),
             (_, 0) => write!(f, "`{chain}` {source} {fault}"),
-            (Source::Witnesses, _) => write!(f, "witness {seq} {fault}"),
-            (Source::WitnessCopies, _) => write!(f, "the copy of witness {seq} {fault}"),
+            (Source::Witnesses, _) => write!(f, "audit checkpoint {seq} {fault}"),
+            (Source::WitnessCopies, _) => write!(f, "the copy of audit checkpoint {seq} {fault}"),
             (Source::End, _) if !matches!(fault, Fault::BeyondTheEnd) => {
-                write!(f, "the end of `{chain}` at event {seq} {fault}")
+                write!(f, "the record of the last event of `{chain}` (event {seq}) {fault}")
             }
             _ => write!(f, "event {seq} of `{chain}` {source} {fault}"),
         }

@@ -235,7 +235,7 @@ fn tampering_that_the_control_plane_detected_is_reported() {
     let first = stores.first();
     assert_eq!(
         first.to_string(),
-        "event 2 of `gate` in the archive was seen by the gate itself to be written over in the table"
+        "event 2 of `gate` in the archive was detected by plangate to be overwritten in the table"
     );
 }
 

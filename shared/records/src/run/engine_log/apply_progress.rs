@@ -148,13 +148,13 @@ impl ApplyProgress {
         let listed = |outcome: Outcome| outcomes.get(&outcome).map(|all| list(&Vec::from_iter(all.iter().copied())));
         let done = listed(Outcome::Done).unwrap_or_else(|| "nothing".to_owned());
         // A condition or an output fails after the change of its resource is complete.
-        let failed = listed(Outcome::Failed).unwrap_or_else(|| "no change of a resource; see the error".to_owned());
+        let failed = listed(Outcome::Failed).unwrap_or_else(|| "no resource change failed; see the error".to_owned());
         let not_begun = listed(Outcome::NotBegun).unwrap_or_else(|| "nothing".to_owned());
         let mut text = format!("done       {done}\nfailed     {failed}\nnot begun  {not_begun}\n");
         for (outcome, label) in [
-            (Outcome::OnlyDestroyed, "destroyed and not created again"),
-            (Outcome::OnlyCreated, "created, and the old object is not destroyed"),
-            (Outcome::Unclear, "some of these are done; the next plan shows which"),
+            (Outcome::OnlyDestroyed, "destroyed, but not created again"),
+            (Outcome::OnlyCreated, "created, but the old object was not destroyed"),
+            (Outcome::Unclear, "some of these were applied; the next plan shows which"),
         ] {
             text.extend(listed(outcome).map(|addresses| format!("{label}: {addresses}\n")));
         }

@@ -80,7 +80,7 @@ impl Tampering {
             }
             Self::Remove if seq == length => {
                 stores.table(chain).pop();
-                (seq, "cut off")
+                (seq, "removed with all later events")
             }
             Self::Remove => {
                 stores.table(chain).remove(index);
@@ -102,7 +102,7 @@ impl Tampering {
                 let what = EventKind::RunQueued { place: 99 };
                 let event = SealedEvent::next(chain.clone(), Some(&head), at(1), Actor::gate("x"), what).unwrap();
                 stores.table(chain).push(in_table(&event));
-                (length + 1, "never came there")
+                (length + 1, "never archived")
             }
             Self::AppendArchived => {
                 let head = stores.heads[&name].clone();
@@ -110,18 +110,18 @@ impl Tampering {
                 let event = SealedEvent::next(chain.clone(), Some(&head), at(1), Actor::gate("x"), what).unwrap();
                 stores.table(chain).push(in_table(&event));
                 stores.archive(chain).push(archived(&event));
-                (length + 1, "behind the end")
+                (length + 1, "after the recorded last event")
             }
             Self::CutOff => {
                 stores.table(chain).truncate(index);
-                (seq, "cut off")
+                (seq, "removed with all later events")
             }
             Self::CutOffWithEnd => {
                 stores.table(chain).truncate(index);
                 let last = &stores.table[&name][index - 1];
                 let end = ChainHead { seq: last.seq, digest: last.digest.parse().unwrap() };
                 stores.heads.insert(name, end);
-                (seq, "cut off")
+                (seq, "removed with all later events")
             }
             Self::PutOlder => {
                 let older = stores.table(chain)[index - 1].clone();
@@ -155,7 +155,7 @@ impl Tampering {
                 let older = &stores.table[&name][index - 1];
                 let end = ChainHead { seq: older.seq, digest: older.digest.parse().unwrap() };
                 stores.heads.insert(name, end);
-                (seq, "behind the end")
+                (seq, "after the recorded last event")
             }
             Self::ChangeEnd => {
                 stores.heads.get_mut(&name).unwrap().digest = Digest::of(b"other");
@@ -172,7 +172,7 @@ impl Tampering {
             }
             Self::RemoveArchived if seq == length => {
                 stores.archive(chain).pop();
-                (seq, "never came there")
+                (seq, "never archived")
             }
             Self::RemoveArchived => {
                 stores.archive(chain).remove(index);
@@ -180,7 +180,7 @@ impl Tampering {
             }
             Self::CutOffArchive => {
                 stores.archive(chain).truncate(index);
-                (seq, "never came there")
+                (seq, "never archived")
             }
             Self::CutOffEverywhere => {
                 stores.table(chain).truncate(index);
@@ -188,11 +188,11 @@ impl Tampering {
                 let last = &stores.table[&name][index - 1];
                 let end = ChainHead { seq: last.seq, digest: last.digest.parse().unwrap() };
                 stores.heads.insert(name, end);
-                (seq, "cut off")
+                (seq, "removed with all later events")
             }
             Self::Cover => {
                 stores.archive(chain)[index].later_versions = 1;
-                (seq, "covered")
+                (seq, "overwritten or deleted")
             }
         }
     }

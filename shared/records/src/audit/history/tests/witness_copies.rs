@@ -45,8 +45,10 @@ fn a_history_that_was_rewritten_with_its_witnesses_is_found() {
     assert_eq!(
         texts(&stores),
         [
-            "witness 1 was rewritten: the copy of witness 1 has another".to_owned(),
-            format!("event 4 of `{chain}` in table and archive was rewritten: the copy of witness 2 has another"),
+            "audit checkpoint 1 was rewritten: the copy of audit checkpoint 1 has a different version".to_owned(),
+            format!(
+                "event 4 of `{chain}` in the table and the archive was rewritten: the copy of audit checkpoint 2 has a different version"
+            ),
         ]
     );
     stores.witness_copies = None;
@@ -63,8 +65,8 @@ fn a_chain_that_was_removed_with_the_witnesses_is_found() {
     assert_eq!(
         texts(&stores),
         [
-            "witness 1 was cut off with all after it: the copy of witness 1 knows of it",
-            "event 1 of `strangers` in table and archive was cut off with all after it: the copy of witness 1 knows of it",
+            "audit checkpoint 1 was removed with all later events: the copy of audit checkpoint 1 shows that it existed",
+            "event 1 of `strangers` in the table and the archive was removed with all later events: the copy of audit checkpoint 1 shows that it existed",
         ]
     );
     stores.witness_copies = None;
@@ -78,7 +80,7 @@ fn a_missing_or_invalid_copy_is_found() {
         change(stores.witness_copies.as_mut().unwrap());
         texts(&stores)
     };
-    assert_eq!(broken(|copies| drop(copies.pop())), ["the copy of witness 2 is missing"]);
-    assert_eq!(broken(|copies| copies.swap(0, 1))[0], "the copy of witness 1 was replaced by `witnesses 2`");
-    assert!(broken(|copies| copies[1].push(' '))[0].starts_with("the copy of witness 2 cannot be read"));
+    assert_eq!(broken(|copies| drop(copies.pop())), ["the copy of audit checkpoint 2 is missing"]);
+    assert_eq!(broken(|copies| copies.swap(0, 1))[0], "the copy of audit checkpoint 1 was replaced by `witnesses 2`");
+    assert!(broken(|copies| copies[1].push(' '))[0].starts_with("the copy of audit checkpoint 2 cannot be read"));
 }

@@ -6,7 +6,7 @@ use serde_json::json;
 use super::*;
 
 const SECRET: &str = "Vq7Zk2Lw9Xp4Rt8B";
-const NO_FAILURE: &str = "failed     no change of a resource; see the error\n";
+const NO_FAILURE: &str = "failed     no resource change failed; see the error\n";
 
 fn progress(rows: &[(&str, &str)], log: &[&str]) -> String {
     read(rows, log, ApplyProgress::text)
@@ -77,8 +77,8 @@ fn reads_early_errors_and_half_replacements_are_told_as_they_are() {
     ];
     assert_eq!(
         progress(&rows, &log),
-        "done       data.a.read\nfailed     a.early, data.a.bad\nnot begun  nothing\n\
-         destroyed and not created again: a.half\ncreated, and the old object is not destroyed: a.twice\n"
+        "done       data.a.read\nfailed     a.early, data.a.bad\nnot begun  nothing\ndestroyed, but not created \
+         again: a.half\ncreated, but the old object was not destroyed: a.twice\n"
     );
 }
 
@@ -115,7 +115,7 @@ fn instances_with_hidden_keys_are_done_together_or_unclear() {
     assert_eq!(progress(&rows, &[]), format!("done       nothing\n{NO_FAILURE}not begun  {both}\n"));
     assert!(
         progress(&rows, &[one])
-            .ends_with(&format!("not begun  nothing\nsome of these are done; the next plan shows which: {both}\n"))
+            .ends_with(&format!("not begun  nothing\nsome of these were applied; the next plan shows which: {both}\n"))
     );
 }
 
