@@ -12,7 +12,7 @@ Json = dict[str, Any]
 def commands(program: Json) -> str:
     index = table(["command", "purpose"], [
         (f"[`{each['name']}`](#{each['name'].replace(' ', '-')})", each["about"].split("\n")[0]) for each in program["commands"]])
-    introduction = prose("`plangate COMMAND --help` prints the same. docs/guides/command-line.md describes what the commands have in common.")
+    introduction = prose("`plangate COMMAND --help` prints the same text as this page. docs/guides/command-line.md describes what all commands have in common.")
     return page("Commands", "cli/src/args", introduction, index, *command_blocks(program, []))
 
 
@@ -35,7 +35,8 @@ def argument_row(argument: Json) -> tuple[str, str]:
 
 
 def routes(api: Json, schemas: Json) -> str:
-    blocks = [prose("docs/guides/api.md explains requests. [openapi.json](../openapi.json) has the bodies and the refusals of each route.")]
+    blocks = [prose("docs/guides/api.md explains how to sign and send requests. "
+                    "[openapi.json](../openapi.json) has the request and response bodies, and the errors of each route.")]
     operations = [(method, path, each) for path, item in api["paths"].items() for method, each in item.items() if method != "parameters"]
     for tag in api["tags"]:
         rows = []
@@ -43,8 +44,8 @@ def routes(api: Json, schemas: Json) -> str:
             if tag["name"] in operation["tags"]:
                 more, _, needs = operation["description"].rpartition("Needs: ")
                 rows.append((f"`{method.upper()} {path}`", needs.rstrip("."), f"{operation['summary']} {more}", "<br>".join(inputs(api, schemas, operation))))
-        blocks += [f"## {tag['name'].capitalize()}", table(["route", "needs", "effect", "query or body"], rows)]
-    return page("Routes of the API", "shared/wire/src/routes.rs", *blocks)
+        blocks += [f"## {tag['name'].capitalize()}", table(["route", "requires", "description", "query parameters or body fields"], rows)]
+    return page("API routes", "shared/wire/src/routes.rs", *blocks)
 
 
 def inputs(api: Json, schemas: Json, operation: Json) -> Iterator[str]:
@@ -63,15 +64,22 @@ def reasons(code: Json) -> str:
 
     findings = [(reason, meaning, f"`{setting}`" if setting else "none") for reason, meaning, setting in coded("findings")]
     return page(
-        "Reasons", "the lists of codes in shared/records, shared/guardrails and shared/wire", "The codes are stable. A release can add new ones.",
-        "## Refusals", prose("Why the API refused a request: `error.reason`. See docs/guides/api.md#refusals."),
-        table(["reason", "status", "when", "what to do next"], coded("refusals")),
-        "## Failures", "Why a run failed: `failure.reason` in its record.",
-        table(["reason", "when", "what to do next"], coded("failures")),
-        "## Findings", prose("Why a plan cannot be approved automatically. Without a setting, a person always decides. See docs/guides/findings.md."),
-        table(["reason", "meaning", "setting that allows it"], findings),
-        "## Causes of reviews", prose("Why an eligible plan still needs a person: `review.cause` in the record of its run. See docs/guides/reviewer.md."),
-        table(["cause", "when"], coded("causes")))
+        "Reason codes", "the lists of codes in shared/records, shared/guardrails and shared/wire",
+        "plangate reports API errors, failed runs, findings and automated reviews with the codes on this page. "
+        "The codes are stable, so scripts can match on them, but a later release can add new ones.",
+        '<a name="refusals"></a>', "## API errors",
+        prose("When an API request fails, `error.reason` in the response has one of these codes. See docs/guides/api.md#refusals."),
+        table(["reason", "HTTP status", "meaning", "what to do next"], coded("refusals")),
+        "## Failures", "When a run fails, `failure.reason` in the run's record has one of these codes. `plangate show RUN` prints it with the details.",
+        table(["reason", "meaning", "what to do next"], coded("failures")),
+        "## Findings",
+        prose("Any finding prevents a plan from being auto-approved. The last column shows the policy field that controls the finding. "
+              "Where it says none, no policy setting turns the finding off. See docs/guides/findings.md."),
+        table(["reason", "meaning", "policy field"], findings),
+        '<a name="causes-of-reviews"></a>', "## Automated review results",
+        prose("When a plan without findings still requires manual approval after its automated review, `review.cause` in the run's record says why. "
+              "See docs/guides/reviewer.md."),
+        table(["cause", "meaning"], coded("causes")))
 
 
 def metrics(published: Json) -> str:
@@ -79,6 +87,6 @@ def metrics(published: Json) -> str:
         return f"`{by['dimension']}`" + (f": {codes(by['values'])}" if by["values"] else "") if by else ""
 
     rows = [(f"`{each['name']}`", each["unit"], dimension(each["by"]), each["meaning"]) for each in published["metrics"]]
-    introduction = (f"The namespace is `{published['namespace']}`, and each metric has the dimension `{published['gate']}`. "
-                    "See docs/operate/monitoring.md#metrics.")
+    introduction = (f"plangate publishes these CloudWatch metrics in the namespace `{published['namespace']}`. "
+                    f"Each metric has the dimension `{published['gate']}`, which is the name of the installation. See docs/operate/monitoring.md#metrics.")
     return page("Metrics", "shared/records/src/audit/measure.rs", prose(introduction), table(["metric", "unit", "second dimension", "meaning"], rows))

@@ -8,17 +8,19 @@ from generate.markdown import codes, page, prose, table
 
 Schema = dict[str, Any]
 KINDS = ["workspace", "policy", "grant", "principal", "group", "profile", "repository"]
-TYPES = {"string": "text", "array": "list", "integer": "number"}
+TYPES = {"array": "list", "integer": "number"}
 BOUNDS = [("minimum", "maximum", ""), ("minLength", "maxLength", " characters"), ("minItems", "maxItems", " items")]
 
 
 def fields(schemas: dict[str, Schema]) -> str:
-    blocks = ["An unknown field is an error. `[]` is each item of a list, and `*` each key of a map. A part is only required if its parent is there."]
+    blocks = ["This page lists every field of workspace settings, policies, other configuration documents and `plangate.yaml`. An unknown field is an error.",
+              "In a field's path, `[]` stands for each item of a list, and `*` for each key of a map. A nested field that is marked as required is required "
+              "only if its parent is present. A name in parentheses, such as (`bedrock`), is the `binding` that the field belongs to."]
     for kind in KINDS:
         file = f"{kind}.v1.json"
-        blocks += [f"## {kind.title()}", prose(schemas[file]["description"]) + f" [{file}](../schemas/{file}) has the patterns and the conditions."]
-        blocks.append(table(["field", "value", "default", "meaning"], dict.fromkeys(rows(schemas, file, schemas[file], ""))))
-    return page("Fields of documents", "the Rust types and their comments", *blocks)
+        blocks += [f"## {kind.title()}", prose(schemas[file]["description"]) + f" The JSON Schema [{file}](../schemas/{file}) has the exact validation rules."]
+        blocks.append(table(["field", "type", "default", "description"], dict.fromkeys(rows(schemas, file, schemas[file], ""))))
+    return page("Configuration fields", "the Rust types and their comments", *blocks)
 
 
 def alternatives(schemas: dict[str, Schema], file: str, schema: Schema) -> list[tuple[str, Schema]]:

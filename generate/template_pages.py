@@ -8,14 +8,14 @@ from generate.markdown import codes, page, prose, table
 
 Json = dict[str, Any]
 Conditions = tuple[str, ...]
-TITLES = {"gate.yaml": "Control plane", "workspace.yaml": "Workspace", "estate.yaml": "Target account", "witness-copy.yaml": "Copies of witnesses",
+TITLES = {"gate.yaml": "Control plane", "workspace.yaml": "Workspace", "estate.yaml": "Target account", "witness-copy.yaml": "Audit checkpoint copies",
           "agent.yaml": "Coding agent"}
-COLUMNS = ["statement", "actions", "on", "only if"]
+COLUMNS = ["statement", "actions", "resources", "conditions"]
 
 
 def parameters(templates: dict[str, Json]) -> str:
-    blocks = [prose("docs/operate/aws-account.md says where to set them. "
-                    "`plangate-install` fills in those that follow from the release or a stack.")]
+    blocks = [prose("This page lists the parameters of plangate's CloudFormation templates. docs/operate/aws-account.md explains where to set them. "
+                    "`plangate-install` fills in the values that it can derive from the release or from another stack.")]
     for file, template in templates.items():
         rows = []
         for name, each in template["Parameters"].items():
@@ -24,20 +24,22 @@ def parameters(templates: dict[str, Json]) -> str:
             values += [f"Values: {codes(each['AllowedValues'])}."] if "AllowedValues" in each else []
             rows.append((f"`{name}`", default, " ".join([each.get("Description", ""), *values])))
         blocks += [f"## {TITLES[file]}", f"`infra/{file}`", table(["parameter", "default", "meaning"], rows)]
-    return page("Parameters of the templates", "the templates in infra", *blocks)
+    return page("CloudFormation parameters", "the templates in infra", *blocks)
 
 
 def roles(templates: dict[str, Json]) -> str:
-    blocks = [prose("""All statements of the templates. A role has its own and those of its attached policies. The policies of keys, buckets, topics and
-        functions follow the roles, and allow or deny more. A statement "for" somebody in a role says who can assume it.
-        `${Name}` is a parameter or a resource, and "if" names a condition of the template. docs/operate/threat-model.md has the consequences.""")]
+    blocks = [prose("""This page lists every IAM policy statement in plangate's CloudFormation templates. A role has the permissions of its own statements
+        and of its attached policies. The resource policies of keys, buckets, topics and functions are listed after the roles, and can allow or deny more.
+        In a role's table, a statement "for" a principal is the trust policy, which says who can assume the role. `${Name}` refers to a parameter or a
+        resource of the template, and "if" marks something that exists only under a template condition. docs/operate/threat-model.md explains what an
+        attacker could do with each role.""")]
     for file, template in templates.items():
         resources = template["Resources"]
         blocks += [f"## {TITLES[file]}", f"`infra/{file}`"]
         for name in sorted(resources, key=lambda name: (resources[name]["Type"] != "AWS::IAM::Role", resources[name]["Type"], name)):
             if rows := list(statement_rows(policies(resources[name]))):
                 blocks += [f"### {name}", summary(name, resources), table(COLUMNS, rows)]
-    return page("Rights of each role", "the templates in infra", *blocks)
+    return page("IAM permissions of each role", "the templates in infra", *blocks)
 
 
 def policies(resource: Json) -> Json:
