@@ -84,7 +84,7 @@ impl<'a> Api<'a> {
             (CliError::Refused(mut body), ["v1", "runs", run])
                 if body.reason == Reason::NotPermitted && body.details.is_null() =>
             {
-                body.message = format!("no run that you may read has the id `{run}`");
+                body.message = format!("run `{run}` does not exist, or you are not allowed to read it");
                 CliError::Refused(body)
             }
             (error, _) => error,
@@ -181,7 +181,7 @@ impl<'a> Api<'a> {
         if found == digest {
             Ok(response.body)
         } else {
-            Err(CliError::DigestMismatch { what: "projection", expected: digest, found })
+            Err(CliError::DigestMismatch { what: "downloaded file", expected: digest, found })
         }
     }
 
@@ -197,7 +197,9 @@ impl<'a> Api<'a> {
         let mut unread = self.unread.lock().unwrap_or_else(PoisonError::into_inner);
         let first = unknown.iter().find(|unknown| unknown.code.is_some()).or(unknown.first());
         if let Some(first) = first.filter(|_| unread.is_empty()) {
-            self.console.note(&inert(&format!("the control plane is newer: update this command line to see {first}")));
+            self.console.note(&inert(&format!(
+                "your plangate installation is newer than this CLI: update the CLI to see {first}"
+            )));
         }
         unread.extend(unknown.into_iter().map(|unknown| unknown.place));
         Ok(fitted)
@@ -335,8 +337,8 @@ fn refusal(response: &Response) -> CliError {
         if response.release < Some(Release::CURRENT) && is_about_something_unknown(&error) {
             let release = response.release.map_or_else(|| "0.2 or 0.1".to_owned(), |release| release.to_string());
             error.message = format!(
-                "{}. If nothing is misspelt: the control plane has release {release}, which is too old for this, and needs an \
-                 update (docs/operate/upgrade.md)",
+                "{}. If the spelling is correct, your plangate installation (release {release}) is too old for this request and needs an \
+                 upgrade (docs/operate/upgrade.md)",
                 error.message
             );
         }
@@ -349,10 +351,12 @@ fn refusal(response: &Response) -> CliError {
     }
     let message = gateway_message(&response.body);
     let next = match status {
-        401 | 403 => "check the credentials, the permission execute-api:Invoke, the region and this machine's clock",
+        401 | 403 => {
+            "check your AWS credentials, your execute-api:Invoke permission, the region and this machine's clock"
+        }
         404 => "check PLANGATE_API",
         429 | 500..600 => "try again",
-        _ => "check PLANGATE_API and this program's version",
+        _ => "check PLANGATE_API and the version of this CLI",
     };
     CliError::RequestRefused { status, message, next }
 }
@@ -365,7 +369,7 @@ fn is_about_something_unknown(error: &ApiErrorBody) -> bool {
 }
 
 fn presigned(address: &str) -> Result<Uri, CliError> {
-    address.parse().map_err(|_| CliError::unexpected_response("an invalid address"))
+    address.parse().map_err(|_| CliError::unexpected_response("an invalid URL"))
 }
 
 /// Scheme and host of a presigned address. The rest must not be shown, because it contains a signature.

@@ -112,19 +112,19 @@ fn description(event: &EventKind, moment: fn(Timestamp) -> String) -> String {
             format!("proposed, {kind}, bundle {bundle}{source}")
         }
         EventKind::RunQueued { place } => format!("queued with number {place}"),
-        EventKind::RunAdmitted { fence: 0 } => "admitted, without the lock".to_owned(),
-        EventKind::RunAdmitted { fence } => format!("admitted, holds the lock under fence {fence}"),
-        EventKind::PlanOrdered { order, .. } => format!("plan ordered, order {order}"),
-        EventKind::PlanReceived { plan } => format!("plan received, artifact {}", plan.artifact.digest),
+        EventKind::RunAdmitted { fence: 0 } => "admitted, without the workspace lock".to_owned(),
+        EventKind::RunAdmitted { fence } => format!("admitted, holds the workspace lock (fencing token {fence})"),
+        EventKind::PlanOrdered { order, .. } => format!("plan requested, work order {order}"),
+        EventKind::PlanReceived { plan } => format!("plan received, plan file {}", plan.artifact.digest),
         EventKind::PlanProjected { projection, counts, .. } => {
-            format!("projected, {}, projection {projection}", ChangeCounts::new(*counts, 0))
+            format!("plan redacted, {}, projection {projection}", ChangeCounts::new(*counts, 0))
         }
         EventKind::ProvidersRecorded { providers } => {
             providers.iter().map(crate::format::provider).collect::<Vec<_>>().join("; ")
         }
-        EventKind::GuardrailsEvaluated { outcome, .. } if outcome.eligible => "guardrails: eligible".to_owned(),
+        EventKind::GuardrailsEvaluated { outcome, .. } if outcome.eligible => "policy checks: passed".to_owned(),
         EventKind::GuardrailsEvaluated { outcome, .. } => {
-            format!("guardrails: not eligible, {}", count(outcome.findings_total, "finding"))
+            format!("policy checks: not passed, {}", count(outcome.findings_total, "finding"))
         }
         EventKind::Agreed { decision, missing } => {
             format!("approved{}, still needs approval by {}", key(decision), in_words(missing))
@@ -140,7 +140,7 @@ fn description(event: &EventKind, moment: fn(Timestamp) -> String) -> String {
         EventKind::DecisionWithoutEffect { decision, reason } => {
             format!("{} without effect: {}", past_tense(decision.choice), inert(reason))
         }
-        EventKind::ApplyOrdered { artifact, .. } => format!("apply ordered, artifact {artifact}"),
+        EventKind::ApplyOrdered { artifact, .. } => format!("apply requested, plan file {artifact}"),
         EventKind::ApplyReceived { apply } => apply
             .exit_code
             .map_or_else(|| "apply ended".to_owned(), |code| format!("apply ended with exit code {code}")),
@@ -172,7 +172,7 @@ fn description(event: &EventKind, moment: fn(Timestamp) -> String) -> String {
             let how = if *merged { "merged" } else { "unlocked" };
             format!("no longer reserved for {}: {how}", inert(&pull_request.to_string()))
         }
-        EventKind::StopEnded { run, note } => format!("the stop of {run} ended: {}", inert(note)),
+        EventKind::StopEnded { run, note } => format!("stopped change of {run} cleared: {}", inert(note)),
         EventKind::StateUnlocked { run, lock } => format!("state lock {} removed by {run}", inert(lock)),
         EventKind::StateAdopted { lineage, serial, .. } => {
             format!("state adopted: serial {serial} of lineage {}", inert(lineage))
@@ -186,7 +186,7 @@ fn description(event: &EventKind, moment: fn(Timestamp) -> String) -> String {
         EventKind::DriftGone { run, .. } => format!("drift gone, detected by {run}"),
         EventKind::Frozen { reason } => format!("frozen: {}", inert(reason)),
         EventKind::FreezeLifted { reason } => format!("freeze lifted: {}", inert(reason)),
-        EventKind::AutomaticApprovalSwitchedOn { .. } => "automatic approval switched on".to_owned(),
+        EventKind::AutomaticApprovalSwitchedOn { .. } => "auto-approval turned on".to_owned(),
         EventKind::StrangerRefused { asked, reason, .. } => {
             format!("unauthorized caller refused: {} ({})", inert(asked), inert(reason))
         }
@@ -199,10 +199,12 @@ fn description(event: &EventKind, moment: fn(Timestamp) -> String) -> String {
             format!("{} {} is now managed by {}", document.as_str(), inert(id), inert(&to.to_string()))
         }
         EventKind::ChangeHeld { change, documents, .. } => {
-            format!("{change} waits for a second person, {}", count(documents.len() as u64, "document"))
+            format!("{change} is waiting for a second administrator, {}", count(documents.len() as u64, "document"))
         }
         EventKind::ChangeAccepted { change, alone: false } => format!("{change} accepted"),
-        EventKind::ChangeAccepted { change, alone: true } => format!("{change} took effect without a second person"),
+        EventKind::ChangeAccepted { change, alone: true } => {
+            format!("{change} took effect without a second administrator")
+        }
         EventKind::ChangeDropped { change, reason } => format!("{change} dropped: {}", inert(reason)),
     }
 }

@@ -33,7 +33,7 @@ pub(crate) enum CliError {
         message: String,
     },
     /// AWS refused the request before it reached plangate: a missing permission or an invalid signature.
-    #[error("the request was refused with status {status}{}; {next}", in_parentheses(.message))]
+    #[error("the request was refused with HTTP status {status}{}; {next}", in_parentheses(.message))]
     RequestRefused {
         /// The HTTP status.
         status: u16,
@@ -43,7 +43,7 @@ pub(crate) enum CliError {
         next: &'static str,
     },
     /// A response that is not one of plangate's API.
-    #[error("unexpected response from `{place}` ({detail}); check PLANGATE_API and the version of this program")]
+    #[error("unexpected response from `{place}` ({detail}); check PLANGATE_API and the version of this CLI")]
     UnexpectedResponse {
         /// The address.
         place: String,
@@ -59,7 +59,7 @@ pub(crate) enum CliError {
         detail: String,
     },
     /// A store of the audit does not respond, or refuses.
-    #[error("`{place}` cannot be read: {detail}; check its name, the region and your credentials (auditor role)")]
+    #[error("cannot read `{place}`: {detail}; check the name, the region, and that you are using the auditor role")]
     Store {
         /// The table or bucket.
         place: String,
@@ -71,7 +71,7 @@ pub(crate) enum CliError {
     Directory(String),
     /// The response was lost, so the request may have taken effect.
     #[error(
-        "the response was lost ({detail}), so it is not known whether this took effect; check with `plangate show`"
+        "the response was lost ({detail}), so the request may or may not have taken effect; check with `plangate show`"
     )]
     ResponseLost {
         /// How it failed.
@@ -89,7 +89,7 @@ pub(crate) enum CliError {
     #[error("{0}")]
     NotSigned(String),
     /// No region.
-    #[error("no AWS region: set AWS_REGION, or a region in the profile")]
+    #[error("no AWS region is configured: set AWS_REGION, or set a region in your AWS profile")]
     NoRegion,
     /// A request cannot be signed.
     #[error("the request cannot be signed: {0}")]
@@ -98,7 +98,7 @@ pub(crate) enum CliError {
     #[error("{}", with_reason(.0))]
     Bundle(#[from] BundleError),
     /// S3 refused the upload of the bundle.
-    #[error("the upload was refused with status {status}{}; propose again", in_parentheses(.message))]
+    #[error("S3 refused the upload of the configuration with status {status}{}; run the command again", in_parentheses(.message))]
     Upload {
         /// The HTTP status.
         status: u16,
@@ -110,7 +110,7 @@ pub(crate) enum CliError {
     StateNotWritten(String),
     /// The downloaded bytes do not have the expected digest.
     #[error(
-        "the {what} has the digest {found} instead of {expected}; do not decide on it, and report this to the operators of plangate"
+        "the {what} has the digest {found} instead of {expected}; do not approve the run, and report this to your plangate administrators"
     )]
     DigestMismatch {
         /// What was downloaded.
@@ -122,15 +122,17 @@ pub(crate) enum CliError {
     },
     /// The projection cannot be read.
     #[error(
-        "the projection cannot be read: {0}; update this command line if the control plane is newer, or else report this to the operators of plangate"
+        "the redacted plan cannot be read: {0}; update this CLI if your plangate installation is newer, and otherwise report this to \
+         your plangate administrators"
     )]
     Projection(String),
     /// The digests of the audit chain do not fit together.
-    #[error("the audit chain is broken: {0}; report this to the operators of plangate")]
+    #[error("the audit hash chain is broken: {0}; report this to your plangate administrators")]
     Chain(#[from] ChainError),
     /// The audit chain ends before the last status of the run's record.
     #[error(
-        "the audit chain is broken: no event has the status `{status}` of the run's record; report this to the operators of plangate"
+        "the audit hash chain is broken: the run has the status `{status}`, but no audit event records that status; report this to \
+         your plangate administrators"
     )]
     ChainCut {
         /// The status in the record.
@@ -223,7 +225,7 @@ impl CliError {
     {
         let detail = match error {
             SdkError::ServiceError(service) => service.err().code().unwrap_or("an error without a code"),
-            SdkError::TimeoutError(_) => "no response in time",
+            SdkError::TimeoutError(_) => "the request timed out",
             SdkError::DispatchFailure(_) => "no connection, or no credentials",
             _ => "an unreadable response",
         };

@@ -74,7 +74,7 @@ pub(crate) fn remark(remark: &Remark) -> String {
 /// A freeze in one line: its scope, author, time and reason.
 pub(crate) fn freeze(freeze: &FreezeView) -> String {
     let scope = match freeze.scope {
-        FreezeScope::Gate => "the whole control plane, ",
+        FreezeScope::Gate => "the whole installation, ",
         FreezeScope::Workspace => "",
     };
     format!("{scope}by {} since {}: {}", inert(&freeze.by), moment(freeze.at), inert(&freeze.reason))

@@ -22,7 +22,7 @@ pub(crate) fn sign_in(api: &Api<'_>, console: &Console, print: bool) -> Result<E
         api.send(&Method::POST, &["v1", "sign-in-links"], &serde_json::json!({}), RetryPolicy::Idempotent)?;
     // The system opens other addresses with other programs.
     if !link.url.parse::<Uri>().is_ok_and(|address| is_protected(&address)) {
-        return Err(CliError::unexpected_response("a link that is no web address"));
+        return Err(CliError::unexpected_response("a sign-in link that is not a secure web URL"));
     }
     if console.json {
         console.out_json(&link)?;

@@ -33,7 +33,7 @@ const RECENT: usize = 50;
 /// The most columns that names of workspaces push the texts aside.
 const NAME_WIDTH: usize = 24;
 
-const WAITING: &str = "Waits for you";
+const WAITING: &str = "Waiting for you";
 const PROBLEMS: &str = "Needs attention";
 const OPEN: &str = "In progress";
 

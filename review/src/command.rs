@@ -158,7 +158,7 @@ fn summarize<'a>(judge: &Judge, plan: &'a JudgedPlan, view: &'a ProjectionView<'
 fn why_incomplete(plan: &JudgedPlan, summary: &PlanSummary<'_>) -> Option<String> {
     if summary.findings().any(|finding| finding.is_over_budget) {
         return Some(
-            "its policies and network rules are too large to compare, so severities may be too low; split the change"
+            "the plan's access policies and network rules are too large to compare, so severities may be too low; split the change"
                 .to_owned(),
         );
     }
@@ -200,7 +200,7 @@ fn write_page(file: &Path, html: &str) -> Result<(), FileError> {
     if !is_page && file.metadata().is_ok_and(|metadata| metadata.len() > 0) {
         return Err(FileError::invalid(
             file,
-            "`--html` names the page to write, and replaces only a file that ends in `.html`",
+            "`--html` takes the file to write, and overwrites an existing file only if its name ends in `.html`",
         ));
     }
 

@@ -47,7 +47,7 @@ pub(crate) fn show_json(plan: &Path, directory: &Path) -> Result<Vec<u8>, FileEr
         ),
         ShowError::OtherVersion => {
             format!(
-                "`{engine}` is not the engine and version that wrote this plan; set PLANGATE_ENGINE to that binary, or plan again"
+                "`{engine}` is not the OpenTofu or Terraform version that wrote this plan; set PLANGATE_ENGINE to that binary, or plan again"
             )
         }
         ShowError::Other => {

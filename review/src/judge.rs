@@ -118,7 +118,7 @@ impl Judge {
             (Setting::Known(account), Setting::Known(region)) => Some(format!("{account} in {region}")),
             (Setting::Known(account), _) => Some(account.clone()),
             _ if self.has_several_plans => {
-                Some("unknown, so overwrites between plans are found only for global names".to_owned())
+                Some("unknown, so overwrites between plans are found only for globally unique names".to_owned())
             }
             _ => None,
         });
@@ -134,13 +134,12 @@ fn only_account(targets: &[ProviderTarget]) -> Option<String> {
 }
 
 fn limitations(has_other_files: bool, gap: Option<ConfigurationGap>) -> Vec<Fact> {
-    let ignored =
-        "The configuration files were ignored: they have a syntax error, or lack a block or a reference of this plan";
+    let ignored = "The configuration files were ignored: they have a syntax error, or are missing a block or a reference that this plan contains";
     let redacted = gap.map(|gap| {
         let remedy = match gap {
-            ConfigurationGap::AllFiles => "With the files that were planned, `--configuration DIRECTORY` shows more",
+            ConfigurationGap::AllFiles => "If you have the files that were planned, passing them with `--configuration DIRECTORY` shows more",
             ConfigurationGap::OutdatedFiles => {
-                "The files beside it are newer. If they are the planned ones, `--configuration DIRECTORY` shows more"
+                "The configuration files are newer than the plan. If they are the files that were planned, `--configuration DIRECTORY` shows more"
             }
             ConfigurationGap::SomeModules => {
                 "Some modules are missing or have changed. After `init`, `--configuration DIRECTORY` shows more"

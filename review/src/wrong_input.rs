@@ -61,7 +61,7 @@ pub(crate) fn diagnose(bytes: &[u8], path: &str) -> Option<String> {
 
     Some(match std::str::from_utf8(bytes) {
         _ if is_stdin && bytes.trim_ascii().is_empty() => {
-            "standard input is empty; name a plan, or pipe in the output of `show -json`".to_owned()
+            "standard input is empty; pass a plan file, or pipe in the output of `show -json`".to_owned()
         }
         _ if bytes.trim_ascii().is_empty() => {
             "the file is empty; run `show -json` again, and read its error".to_owned()

@@ -27,20 +27,23 @@ impl BaseAddress {
     /// machine.
     pub(crate) fn parse(text: &str) -> Result<Self, CliError> {
         let shown = inert(text);
-        let refuse = |problem: &str| CliError::Usage(format!("the API address `{shown}` {problem}"));
-        let uri: Uri = text.trim().parse().map_err(|_| refuse("is not an address such as `https://abc.example`"))?;
+        let refuse = |problem: &str| CliError::Usage(format!("the API URL `{shown}` {problem}"));
+        let uri: Uri = text
+            .trim()
+            .parse()
+            .map_err(|_| refuse("is not a valid URL; expected something like `https://abc.example`"))?;
         let (Some(scheme), Some(authority)) = (uri.scheme_str(), uri.authority()) else {
-            return Err(refuse("does not begin with `https://`"));
+            return Err(refuse("does not start with `https://`"));
         };
         if authority.as_str().contains('@') {
             // The message does not quote the address, because it may contain a password.
-            return Err(CliError::Usage("the API address contains a user name; leave it out".to_owned()));
+            return Err(CliError::Usage("the API URL contains a user name; remove it".to_owned()));
         }
         if uri.query().is_some() {
-            return Err(refuse("has a query; leave it out"));
+            return Err(refuse("has a query string; remove it"));
         }
         if !is_protected(&uri) {
-            return Err(refuse("is on another machine and does not begin with `https://`"));
+            return Err(refuse("must start with `https://`, because the host is not localhost"));
         }
         let prefix = uri.path().trim_end_matches('/');
         let plain = |c: char| c.is_ascii_alphanumeric() || "/-_.~$".contains(c);
@@ -81,7 +84,7 @@ impl BaseAddress {
             text.push(if number == 0 { '?' } else { '&' });
             text += &format!("{}={}", encoded(name), encoded(value));
         }
-        text.parse().map_err(|_| CliError::Usage(format!("`{}` is not an address", inert(&text))))
+        text.parse().map_err(|_| CliError::Usage(format!("`{}` is not a valid URL", inert(&text))))
     }
 }
 

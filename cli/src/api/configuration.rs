@@ -54,7 +54,7 @@ fn list(api: &Api<'_>, kind: DocumentKind, parameters: &[(&str, &str)]) -> Resul
             return Ok(documents);
         }
     }
-    let message = format!("the {} are being changed, so they could not be listed", kind.plural());
+    let message = format!("could not list the {} because they kept changing during the request", kind.plural());
     let body = ApiErrorBody { reason: Reason::Unavailable, message, details: serde_json::Value::Null };
     Err(CliError::Refused(Box::new(body)))
 }
@@ -123,7 +123,10 @@ pub(crate) fn workspace_id(api: &Api<'_>, id_or_name: &str) -> Result<WorkspaceI
                 Some(name) => format!("did you mean `{}`?", inert(&name)),
                 None => "see `plangate workspace list`".to_owned(),
             };
-            Err(CliError::Usage(format!("no workspace that you may read is called `{}`; {next}", inert(id_or_name))))
+            Err(CliError::Usage(format!(
+                "workspace `{}` does not exist, or you are not allowed to read it; {next}",
+                inert(id_or_name)
+            )))
         }
         _ => Err(CliError::Usage(format!("more than one workspace is called `{}`: use the id", inert(id_or_name)))),
     }

@@ -54,8 +54,8 @@ fn problem_of_profile(runtime: &Runtime) -> Option<String> {
     let chain = std::iter::successors(Some(selected), |profile| profiles.get_profile(profile.get("source_profile")?));
     chain.take(10).any(|profile| profile.get("mfa_serial").is_some()).then(|| {
         format!(
-            "the profile `{name}` has `mfa_serial`, and plangate cannot ask for its code. \
-             Run `eval \"$(aws configure export-credentials --format env)\"` first"
+            "the AWS profile `{name}` sets `mfa_serial`, but plangate cannot prompt for an MFA code. Run `eval \"$(aws configure \
+             export-credentials --format env)\"` first"
         )
     })
 }
@@ -63,11 +63,11 @@ fn problem_of_profile(runtime: &Runtime) -> Option<String> {
 /// The kind of failure. The error's own text is left out, because it may be the output of a credential helper.
 fn cause(error: &CredentialsError) -> String {
     match error {
-        CredentialsError::CredentialsNotLoaded(_) => "no part of the credential chain has any",
+        CredentialsError::CredentialsNotLoaded(_) => "none were found in the AWS credential chain",
         CredentialsError::ProviderTimedOut(_) => "the credential chain took too long",
         CredentialsError::InvalidConfiguration(_) => "the AWS configuration file has an error",
         CredentialsError::ProviderError(_) => {
-            "a part of the credential chain failed (an expired sign-on, a helper program, a role that you may not assume)"
+            "a credential provider failed (for example an expired SSO session, a failing `credential_process`, or a role that you cannot assume)"
         }
         _ => "the credential chain failed",
     }
@@ -90,7 +90,7 @@ pub(crate) fn load_profile(region: Option<&str>, profile: Option<&str>) -> Resul
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()
-        .map_err(|error| CliError::Machine(format!("cannot start the credential chain: {error}")))?;
+        .map_err(|error| CliError::Machine(format!("cannot load AWS credentials: {error}")))?;
     let mut loader = aws_config::defaults(BehaviorVersion::latest()).http_client(http_client());
     if let Some(region) = region {
         loader = loader.region(Region::new(region.to_owned()));

@@ -52,7 +52,7 @@ impl Bucket {
                 found => found.map_err(|error| failed(error_code(&error)))?,
             };
             Ok(Some(S3Object {
-                bytes: found.body.collect().await.map_err(|_| failed("the download is damaged".to_owned()))?.to_vec(),
+                bytes: found.body.collect().await.map_err(|_| failed("the download is corrupt".to_owned()))?.to_vec(),
                 etag: found.e_tag.ok_or_else(|| failed("it has no ETag".to_owned()))?,
                 encryption: Encryption { algorithm: found.server_side_encryption, kms_key: found.ssekms_key_id },
             }))

@@ -113,7 +113,7 @@ fn sign_named(
     }
     let found = projection::fetch(api, &view)?.digest();
     if found != projection {
-        return Err(CliError::DigestMismatch { what: "projection", expected: projection, found });
+        return Err(CliError::DigestMismatch { what: "redacted plan", expected: projection, found });
     }
     signed_approval::sign(console, run, &view, projection, key)
 }
@@ -128,7 +128,7 @@ fn confirm_projection(
 ) -> Result<Option<(Digest, RunView)>, CliError> {
     if !args.yes && !console.can_ask() {
         return Err(CliError::Usage(
-            "no terminal for a question: name the digest that you have read with --projection, or use --yes".to_owned(),
+            "cannot ask for confirmation without a terminal: pass the digest of the plan that you reviewed with --projection, or use --yes".to_owned(),
         ));
     }
     let view = api.run(run)?;
@@ -136,7 +136,10 @@ fn confirm_projection(
         // There is nothing to read or to ask about. The API names the end of the run, if it gets a digest.
         return match view.projection_digest() {
             Some(digest) => Ok(Some((digest, view))),
-            None => Err(CliError::refused(Reason::RunEnded, format!("the run has ended as `{}`", view.run.status))),
+            None => Err(CliError::refused(
+                Reason::RunEnded,
+                format!("the run has already finished with status `{}`", view.run.status),
+            )),
         };
     }
     let Shown { digest, tally } = show(api, console, &view, args)?;
@@ -157,7 +160,10 @@ fn require_no_new_finding(api: &Api<'_>, shown: &RunView, args: &Approve) -> Res
     if args.yes || api.run(&shown.run.id)?.run.findings_total() == shown.run.findings_total() {
         return Ok(());
     }
-    Err(CliError::refused(Reason::ProjectionMismatch, "the run has a new finding, so it was not approved".to_owned()))
+    Err(CliError::refused(
+        Reason::ProjectionMismatch,
+        "the run got a new finding while you were reviewing it, so it was not approved".to_owned(),
+    ))
 }
 
 /// What was shown of a run.
@@ -247,7 +253,7 @@ fn show_grouped(console: &Console, runs: &[(RunId, VerifiedProjection, RunView)]
 fn approve_several(api: &Api<'_>, console: &Console, args: &Approve) -> Result<Exit, CliError> {
     if !args.yes && !console.can_ask() {
         return Err(CliError::Usage(
-            "no terminal for a question: approve each run with --projection, or use --yes".to_owned(),
+            "cannot ask for confirmation without a terminal: approve each run separately with --projection, or use --yes".to_owned(),
         ));
     }
     let mut shown = Vec::new();
@@ -319,9 +325,11 @@ fn several(api: &Api<'_>, console: &Console, args: &Approve) -> Result<BTreeSet<
     }
     match repositories.len() {
         1 => Ok(runs),
-        0 => Err(CliError::Usage(format!("no run of #{number} waits for approval; see `plangate runs --waiting`"))),
+        0 => Err(CliError::Usage(format!(
+            "no run of pull request #{number} is awaiting approval; see `plangate runs --waiting`"
+        ))),
         _ => Err(CliError::Usage(format!(
-            "runs of #{number} wait in several repositories: name those of `plangate runs --waiting`"
+            "several repositories have a pull request #{number} with runs awaiting approval: pass the run IDs from `plangate runs --waiting` instead"
         ))),
     }
 }

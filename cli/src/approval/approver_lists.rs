@@ -114,13 +114,14 @@ impl VersionedList {
         let parameter = serde_json::from_str(first).ok();
         let list = parameter.and_then(|first: ApproversParameter| serde_json::from_str(&first.approvers).ok());
         let Some(ApproversList { workspace, .. }) = list else {
-            return Err(invalid(&file(folder, 1), "this is not a list of approvers"));
+            return Err(invalid(&file(folder, 1), "this file is not an approver list"));
         };
         Self::check(workspace, values).map(Some).map_err(|error| match error.problem {
             // After another change was stored, or after the whole list was replaced.
             ListProblem::Previous => invalid(
                 &file(folder, error.version),
-                "this version follows another list than the one in the folder. Delete its file and those of later versions, and make the change again",
+                "this version of the approver list is based on a different previous version than the one in the directory. Delete this file \
+                 and any later versions, and make the change again",
             ),
             _ => invalid(folder, error),
         })
@@ -138,7 +139,7 @@ pub(crate) fn file(folder: &Path, version: u32) -> PathBuf {
 /// No parameter can have this size, or the file cannot be written.
 pub(crate) fn write(folder: &Path, version: u32, value: &str) -> Result<PathBuf, CliError> {
     if value.len() > PARAMETER_LIMIT {
-        let message = "the list with its signatures is larger than a parameter of SSM can be (8192 bytes)";
+        let message = "the approver list and its signatures exceed the size limit of an SSM parameter (8192 bytes)";
         return Err(CliError::Usage(format!("{message}: use Ed25519 or ECDSA keys, which are shorter than RSA keys")));
     }
     let path = file(folder, version);

@@ -66,7 +66,7 @@ pub(crate) fn approvers(
 /// Runs a command for each list, until one does not succeed.
 fn each<T>(console: &Console, lists: &[T], run: impl Fn(&T) -> Result<Exit, CliError>) -> Result<Exit, CliError> {
     if console.json && lists.len() > 1 {
-        return Err(usage("`--json` prints one list: name only one"));
+        return Err(usage("`--json` can print only one approver list: pass only one workspace or directory"));
     }
     lists.iter().map(run).find(|result| !matches!(result, Ok(Exit::Success))).unwrap_or(Ok(Exit::Success))
 }
@@ -78,7 +78,7 @@ fn show(console: &Console, workspace: &WorkspaceId, save: Option<&Path>) -> Resu
     let approvers = Approvers::of(workspace, &values).map_err(|error| CliError::File {
         path: approvers_parameter(workspace, error.version),
         detail: format!(
-            "{error}. Until somebody corrects or deletes this parameter, plangate applies nothing in the workspace"
+            "{error}. plangate applies nothing in the workspace until this SSM parameter is corrected or deleted"
         ),
     })?;
     if let Some(folder) = save {
@@ -92,7 +92,7 @@ fn show(console: &Console, workspace: &WorkspaceId, save: Option<&Path>) -> Resu
     } else if let Some(approvers) = &approvers {
         console.out(&text(workspace, Some(approvers), approvers, console.paint))?;
     } else {
-        console.out(&format!("{workspace} has no list of approvers, so it requires no signed approvals\n"))?;
+        console.out(&format!("{workspace} has no approver list, so it does not require signed approvals\n"))?;
     }
     Ok(Exit::Success)
 }
@@ -102,11 +102,15 @@ fn change(console: &Console, folder: &Path, args: &Change) -> Result<Exit, CliEr
         Some(list) => (list.workspace, list.current, list.next),
         None => match args.id.clone() {
             Some(id) => (id, None, None),
-            None => return Err(usage("the folder has no list yet: name the id of the workspace with --workspace")),
+            None => {
+                return Err(usage(
+                    "the directory has no approver list yet: pass the workspace ID with --workspace to create one",
+                ));
+            }
         },
     };
     if args.id.as_ref().is_some_and(|id| *id != workspace) {
-        return Err(usage(&format!("the folder has the list of another workspace: {workspace}")));
+        return Err(usage(&format!("the directory contains the approver list of another workspace: {workspace}")));
     }
     let before = current.as_ref().map_or(&[][..], Approvers::people);
     let mut people = before.to_vec();
@@ -114,7 +118,7 @@ fn change(console: &Console, folder: &Path, args: &Change) -> Result<Exit, CliEr
         let number = people.len();
         people.retain(|approver| approver.person.as_str() != name && approver.key.fingerprint() != *name);
         if people.len() == number {
-            return Err(usage(&format!("the list has neither a person nor a key `{}`", inert(name))));
+            return Err(usage(&format!("the approver list has no person or key `{}`", inert(name))));
         }
     }
     for new in &args.add {
@@ -123,7 +127,7 @@ fn change(console: &Console, folder: &Path, args: &Change) -> Result<Exit, CliEr
     let former = current.as_ref().map(Approvers::required);
     let required = args.require.or(former).unwrap_or(1);
     if people == before && former == Some(required) {
-        return Err(usage("nothing changes: use --add, --remove or --require"));
+        return Err(usage("the approver list would not change: use --add, --remove or --require"));
     }
     let list =
         next_version(&workspace, current.as_ref(), required, &people).map_err(|error| usage(&error.to_string()))?;
@@ -137,7 +141,9 @@ fn change(console: &Console, folder: &Path, args: &Change) -> Result<Exit, CliEr
             [] => String::new(),
             people => format!(" and the signatures of {}", names(people)),
         };
-        console.note(&format!("this replaces the version {version} that was in the folder, with its changes{signed}"));
+        console.note(&format!(
+            "this overwrites the pending version {version} in the directory, discarding its changes{signed}"
+        ));
     }
     report(console, folder, &list, Vec::new())
 }
@@ -145,12 +151,16 @@ fn change(console: &Console, folder: &Path, args: &Change) -> Result<Exit, CliEr
 fn sign(console: &Console, folder: &Path, args: &Sign) -> Result<Exit, CliError> {
     let list = VersionedList::read(folder)?;
     let Some(VersionedList { workspace, current: Some(current), next: Some(next) }) = list else {
-        return Err(usage("no version in this folder needs a signature: `plangate approvers change` writes one"));
+        return Err(usage(
+            "no version of the approver list in this directory needs a signature: create a new version with `plangate approvers change`",
+        ));
     };
     console.note(text(&workspace, Some(&current), &next.approvers, console.err_paint).trim_end());
     if !args.yes {
         if !console.can_ask() {
-            return Err(usage("no terminal for a question: read the list above, and use --yes"));
+            return Err(usage(
+                "cannot ask for confirmation without a terminal: review the approver list above, and use --yes",
+            ));
         }
         if !console.ask("Sign this list?")? {
             console.note("not signed");
@@ -166,7 +176,8 @@ fn sign(console: &Console, folder: &Path, args: &Sign) -> Result<Exit, CliError>
         let names = names(&signed);
         let version = current.version();
         return Err(CliError::NotSigned(format!(
-            "your signature does not count: your key is not in version {version}, or you have signed before (signed by: {names})"
+            "your signature does not count: either your key is not in version {version} of the approver list, or you have already signed \
+             (signed by: {names})"
         )));
     }
     let list = write(folder, next.approvers.version(), &parameter)?;
@@ -181,7 +192,7 @@ fn usage(message: &str) -> CliError {
 fn write(folder: &Path, version: u32, parameter: &ApproversParameter) -> Result<VersionedList, CliError> {
     let value = serde_json::to_string(parameter).map_err(|error| CliError::Output(error.into()))?;
     approver_lists::write(folder, version, &value)?;
-    VersionedList::read(folder)?.ok_or_else(|| usage("the folder has no list"))
+    VersionedList::read(folder)?.ok_or_else(|| usage("the directory has no approver list"))
 }
 
 /// Explains what must happen until the last version in a folder counts, which these people have signed.
@@ -199,11 +210,12 @@ fn report(console: &Console, folder: &Path, list: &VersionedList, signed_by: Vec
             quoted_path(&file)
         );
         console.note(&format!(
-            "To make this list count, somebody who may write the workspace's parameters runs:\n  {command}"
+            "To activate this approver list, someone with write access to the workspace's SSM parameters must run:\n  {command}"
         ));
         if latest.version() > 1 {
             console.note(&format!(
-                "If the parameter exists already, do not overwrite it, because somebody else has changed the list. Begin again with:\n  plangate approvers show {} --save {folder}",
+                "If the parameter already exists, do not overwrite it: someone else has changed the list. Start over with:\n  plangate \
+                 approvers show {} --save {folder}",
                 list.workspace
             ));
         }
@@ -213,7 +225,10 @@ fn report(console: &Console, folder: &Path, list: &VersionedList, signed_by: Vec
         let people: Vec<Person> = people.into_iter().collect();
         let number =
             if missing_signatures == people.len() { String::new() } else { format!("{missing_signatures} of ") };
-        console.note(&format!("{number}{} must sign it:\n  plangate approvers sign {folder}", names(&people)));
+        console.note(&format!(
+            "{number}{} must sign the new approver list:\n  plangate approvers sign {folder}",
+            names(&people)
+        ));
     }
     if console.json {
         let file = file.to_string_lossy().into_owned();
@@ -261,7 +276,8 @@ fn text(workspace: &WorkspaceId, before: Option<&Approvers>, list: &Approvers, p
     }
     let persons: BTreeSet<&Person> = list.people().iter().map(|approver| &approver.person).collect();
     if persons.len() <= usize::from(list.required()) {
-        let warning = "All of them must sign an approval, so by default nobody can approve what one of them proposes";
+        let warning = "Everyone on this list must sign each approval. By default proposers cannot approve their own runs, so a run proposed by any \
+         of these people cannot be approved";
         text += &format!("{}\n", paint.tone(Tone::Wait, warning));
     }
     text

@@ -38,7 +38,9 @@ pub(crate) fn sign(
     let now = clock::now()?;
     if plan.expires_at <= now {
         let expired = moment(plan.expires_at);
-        return Err(not_signed(&format!("by the clock of this machine, the plan expired at {expired}: propose again")));
+        return Err(not_signed(&format!(
+            "the plan expired at {expired}, according to this machine's clock: propose the change again"
+        )));
     }
     // The name that was shown comes from the control plane, and the id is signed.
     let subject = format!("the signature is for {id} in the workspace {}", run.workspace);

@@ -31,7 +31,7 @@ pub(crate) fn sign(
     namespace: &str,
     text: &str,
 ) -> Result<String, CliError> {
-    let unwritten = |source| CliError::Write { path: "a temporary folder".to_owned(), source };
+    let unwritten = |source| CliError::Write { path: "a temporary directory".to_owned(), source };
     let folder = tempfile::Builder::new().prefix("plangate-").tempdir().map_err(unwritten)?;
     let variable = std::env::var_os(VARIABLE).filter(|value| !value.is_empty()).map(PathBuf::from);
     let key = match named.map(Path::to_owned).or(variable) {
@@ -50,16 +50,16 @@ pub(crate) fn sign(
     command.args(["-q", "-Y", "sign", "-n", namespace, "-f"]).arg(&key).arg(&input).stdout(Stdio::null());
     let ended = command.status().map_err(|error| match error.kind() {
         ErrorKind::NotFound => not_signed(
-            "the program `ssh-keygen` is missing: install OpenSSH 8.2 or newer (package `openssh-client` or `openssh-clients`)",
+            "`ssh-keygen` is not installed: install OpenSSH 8.2 or newer (package `openssh-client` or `openssh-clients`)",
         ),
         _ => not_signed(format!("`ssh-keygen` cannot start: {error}")),
     })?;
     if !ended.success() {
         let key = inert(&key.to_string_lossy());
-        return Err(not_signed(format!("`ssh-keygen` has not signed with `{key}`; its message is above")));
+        return Err(not_signed(format!("`ssh-keygen` failed to sign with `{key}`; see its error above")));
     }
     let signature = read_file(&folder.path().join("text.sig"), LIMIT)?;
-    String::from_utf8(signature).map_err(|_| not_signed("`ssh-keygen` has not written a signature"))
+    String::from_utf8(signature).map_err(|_| not_signed("`ssh-keygen` did not write a signature"))
 }
 
 /// The file of the only key on this machine that is one of `approvers`. If only the agent has it, its public key is written into `folder`.
@@ -77,7 +77,7 @@ fn own_key(approvers: &[Approver], folder: &Path) -> Result<PathBuf, CliError> {
         [(key, None)] => {
             let file = folder.join("key.pub");
             std::fs::write(&file, format!("{key}\n"))
-                .map_err(|source| CliError::Write { path: "a temporary folder".to_owned(), source })?;
+                .map_err(|source| CliError::Write { path: "a temporary directory".to_owned(), source })?;
             Ok(file)
         }
         [] => {
@@ -88,7 +88,8 @@ fn own_key(approvers: &[Approver], folder: &Path) -> Result<PathBuf, CliError> {
                 .collect();
             let more = if approvers.len() > NAMED { " and more" } else { "" };
             Err(not_signed(format!(
-                "no SSH key of this machine can sign. Load yours with `ssh-add`, or name its file with --key. These keys can sign: {}{more}",
+                "no SSH key on this machine is on the approver list. Load your key with `ssh-add`, or pass its file with --key. These keys can \
+                 sign: {}{more}",
                 listed.join(", ")
             )))
         }
@@ -99,7 +100,7 @@ fn own_key(approvers: &[Approver], folder: &Path) -> Result<PathBuf, CliError> {
             });
             let names: Vec<String> = names.collect();
             Err(not_signed(format!(
-                "several of your SSH keys can sign: name the file of one with --key or {VARIABLE}: {}",
+                "several of your SSH keys can sign; choose one key file with --key or {VARIABLE}: {}",
                 names.join(", ")
             )))
         }

@@ -45,7 +45,10 @@ pub(crate) fn access(console: &Console, args: &AuditAccess) -> Result<Exit, CliE
         let end = if args.folder.is_some() { folder.began()? } else { now };
         let Period { first, last } = args.at.unwrap_or(Period { first: end, last: end });
         if first > end {
-            return Err(CliError::Usage(format!("--at is later than the events, which end at {}", moment_utc(end))));
+            return Err(CliError::Usage(format!(
+                "--at is later than the end of the audit log, which is {}",
+                moment_utc(end)
+            )));
         }
         let period = Period { first, last: last.min(end) };
         let mut chains = Chains::open(folder)?;
@@ -61,11 +64,12 @@ pub(crate) fn access(console: &Console, args: &AuditAccess) -> Result<Exit, CliE
         console.out(&csv(COLUMNS, unanswered.iter().map(gap_cells).chain(rights.iter().map(cells))))?;
         let (from, to) = (moment_utc(access.from), moment_utc(access.to));
         let when = if from == to { format!("at {from}") } else { format!("from {from} to {to}") };
-        console.note(&format!("{} {when}; {ADMINISTRATOR}", count(rights.len() as u64, "right")));
+        console.note(&format!("{} {when}; {ADMINISTRATOR}", count(rights.len() as u64, "permission")));
     }
     if !unanswered.is_empty() {
         let versions = count(unanswered.len() as u64, "version");
-        console.note(&format!("warning: the events cannot answer for {versions} of documents, which the output names"));
+        console.note(&format!("warning: the audit log has incomplete data for {versions} of configuration documents, so permissions may be missing; the \
+         output lists those versions"));
     }
     Ok(warn_of_broken(console, &access.broken))
 }

@@ -31,8 +31,8 @@ pub(super) fn with_export<T>(
     if let Some(path) = path {
         return read(&ExportFolder::open(path)?);
     }
-    let temporary =
-        tempfile::tempdir().map_err(|error| CliError::Machine(format!("cannot create a temporary folder: {error}")))?;
+    let temporary = tempfile::tempdir()
+        .map_err(|error| CliError::Machine(format!("cannot create a temporary directory: {error}")))?;
     let folder = ExportFolder::create(&temporary.path().join("export"))?;
     export_table(&folder, gate, console)?;
     read(&folder)
@@ -86,7 +86,7 @@ pub(super) fn warn_of_broken(console: &Console, broken: &[Chain]) -> Exit {
     let named: Vec<String> = broken.iter().take(NAMED_CHAINS).map(ToString::to_string).collect();
     let more = if broken.len() > named.len() { " and more" } else { "" };
     console.note(&format!(
-        "events were changed or are missing in {}: {}{more}; the report may be wrong there. Run `plangate audit verify`",
+        "audit events were changed or are missing in {}: {}{more}; the report may be wrong for these hash chains. Run `plangate audit verify`",
         count(broken.len() as u64, "chain"),
         named.join(", ")
     ));

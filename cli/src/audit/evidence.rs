@@ -25,7 +25,7 @@ pub(crate) fn evidence(console: &Console, args: &AuditEvidence) -> Result<Exit, 
         if !args.folder.join("export.json").exists() {
             let name = inert(&args.folder.to_string_lossy());
             return Err(CliError::Usage(format!(
-                "`{name}` is no complete export: name a folder that does not exist yet"
+                "`{name}` exists but is not a complete audit export: pass a directory that does not exist yet"
             )));
         }
         ExportFolder::open(&args.folder)?

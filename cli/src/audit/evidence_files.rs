@@ -117,7 +117,8 @@ fn outside_fact(change: &OutsideChange) -> (String, String) {
 pub(super) fn write(folder: &ExportFolder, selection: Selection) -> Result<usize, CliError> {
     if folder.path(MANIFEST).exists() {
         return Err(CliError::Usage(
-            "the folder has evidence already: name a new one, and this one in --previous".into(),
+            "the directory already contains evidence: pass a new directory, and reuse this export with --previous"
+                .into(),
         ));
     }
     let mut chains = Chains::open(folder)?;
@@ -220,9 +221,9 @@ fn compare(folder: &ExportFolder, manifest: &Manifest, checked: &mut EvidenceChe
     let ledgers = Ledgers::read(&mut chains)?;
     let (runs, facts) = manifest.selection.resolve(&mut chains, &ledgers)?;
     checked.runs = runs.len() as u64;
-    let mut differs = "the page does not follow from the events".to_owned();
+    let mut differs = "the evidence page does not match the audit events".to_owned();
     if manifest.written_by != plangate_release::told() {
-        differs += &format!("; verify it with plangate {}, which has written it", manifest.written_by);
+        differs += &format!("; verify the page with plangate {}, the version that wrote it", manifest.written_by);
     }
     make_pages(&mut chains, &ledgers, (&runs, facts), |file, page| {
         match (page, folder.read(file)?) {
@@ -237,7 +238,9 @@ fn compare(folder: &ExportFolder, manifest: &Manifest, checked: &mut EvidenceChe
     for (file, digest) in &manifest.files {
         match found.get(file) {
             None => checked.find(file, "the file is missing".to_owned()),
-            Some(other) if other != digest => checked.find(file, format!("its digest is not the one in {MANIFEST}")),
+            Some(other) if other != digest => {
+                checked.find(file, format!("the file's digest differs from the digest in {MANIFEST}"))
+            }
             Some(_) => {}
         }
     }

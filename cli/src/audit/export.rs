@@ -77,7 +77,7 @@ fn warn_of_old_masking(folder: &ExportFolder) -> Result<Option<String>, CliError
         return Ok(None);
     }
     folder.append("warnings.jsonl", &warnings)?;
-    Ok(Some(format!("warning: warnings.jsonl names {} {}", count(warnings.len() as u64, "run"), old_masking::WARNING)))
+    Ok(Some(format!("warning: warnings.jsonl lists {} {}", count(warnings.len() as u64, "run"), old_masking::WARNING)))
 }
 
 /// Exports the stores to `folder`.
@@ -123,7 +123,7 @@ fn named(argument: Option<&str>, variable: &str) -> Option<String> {
 pub(super) fn archive_bucket(argument: Option<&str>) -> Result<String, CliError> {
     named(argument, "PLANGATE_ARCHIVE").ok_or_else(|| {
         CliError::Usage(
-            "no archive: set PLANGATE_ARCHIVE or --archive to the output ArchiveBucket of the control plane's stack"
+            "no audit archive bucket is configured: set PLANGATE_ARCHIVE or --archive to the ArchiveBucket output of the plangate stack"
                 .to_owned(),
         )
     })
@@ -161,7 +161,7 @@ type Chains = BTreeMap<(bool, String), (Chain, u64)>;
 impl<'a> Clients<'a> {
     fn new(config: &aws_config::SdkConfig, gate: &str, bucket: String, console: &'a Console) -> Self {
         if !console.json {
-            console.note(&format!("reading the audit of the control plane `{}`", inert(gate)));
+            console.note(&format!("reading the audit log of the installation `{}`", inert(gate)));
         }
         Self {
             dynamodb: aws_sdk_dynamodb::Client::new(config),

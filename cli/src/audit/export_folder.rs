@@ -50,7 +50,7 @@ pub(super) enum ExportSchema {
     V1,
 }
 
-/// What `plangate audit export` writes: `export.json` is this document; the other files have one JSON value a line,
+/// The output of `plangate audit export`. This schema describes `export.json`; the other files contain one JSON value per line,
 /// each as defined below.
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
@@ -58,20 +58,20 @@ pub(super) enum ExportSchema {
 pub(super) struct Summary {
     /// Always `plangate.audit-export.v1`.
     pub(super) schema: ExportSchema,
-    /// The time before the first store was read.
+    /// When the export started, before any data was read.
     pub(super) began_at: Timestamp,
-    /// The table of events.
+    /// The name of the audit table.
     pub(super) audit_table: String,
     pub(super) archive_bucket: String,
     /// The number of events in the table.
     pub(super) table: u64,
     /// The number of events in the archive.
     pub(super) archive: u64,
-    /// The number of witnesses.
+    /// The number of audit checkpoints (witnesses).
     pub(super) witnesses: u64,
 }
 
-/// A line of `heads.jsonl`: a chain and its head, as the table has it.
+/// A line of `heads.jsonl`: an audit hash chain and its latest event (head), as recorded in the table.
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "audit-export.v1.head")]
@@ -80,7 +80,7 @@ pub(super) struct Head {
     pub(super) head: String,
 }
 
-/// A line of `noticed.jsonl`.
+/// A line of `noticed.jsonl`: tampering that plangate detected.
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "audit-export.v1.noticed")]
@@ -89,7 +89,7 @@ pub(super) struct NoticedRecord {
     pub(super) record: String,
 }
 
-/// The store of a stray.
+/// Where an item that belongs to no hash chain was found.
 #[derive(Debug, Clone, Copy, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub(super) enum Store {
@@ -108,7 +108,7 @@ impl From<Store> for Source {
     }
 }
 
-/// A line of `strays.jsonl`: an item that belongs to no chain.
+/// A line of `strays.jsonl`: an item that belongs to no audit hash chain.
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "audit-export.v1.stray")]
@@ -117,7 +117,7 @@ pub(super) struct StrayEntry {
     pub(super) key: String,
 }
 
-/// A line of a file in `versions`: an object of the archive, and its oldest version, which the lock protects.
+/// A line of a file in `versions`: an object in the archive and its oldest version, which S3 Object Lock protects.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Version {
@@ -125,7 +125,7 @@ pub(super) struct Version {
     pub(super) version: String,
 }
 
-/// A line of `approvers.jsonl`: a version of a list, as the workspace's parameter has it.
+/// A line of `approvers.jsonl`: one version of an approver list, as stored in the workspace's SSM parameter.
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "audit-export.v1.approvers")]
@@ -159,7 +159,7 @@ pub(super) struct RunApprovals {
     pub(super) approvals: String,
 }
 
-/// A line of `receipt-keys.jsonl`: the keys that sign the receipts of a workspace, as its parameter has them.
+/// A line of `receipt-keys.jsonl`: the keys that sign the runner's receipts for a workspace, as stored in the workspace's SSM parameter.
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "audit-export.v1.receipt_keys")]
@@ -168,7 +168,7 @@ pub(super) struct WorkspaceReceiptKeys {
     pub(super) value: String,
 }
 
-/// A line of `receipts.jsonl`.
+/// A line of `receipts.jsonl`: the runner's receipt (its report of a plan or apply), with any signature.
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "audit-export.v1.receipts")]
@@ -238,7 +238,7 @@ impl ExportFolder {
     pub(super) fn summary(&self) -> Result<Summary, CliError> {
         let path = self.path.join("export.json");
         let text = fs::read(&path).map_err(|source| CliError::read(shown(&path), source))?;
-        serde_json::from_slice(&text).map_err(|_| invalid(&path, "this is not the description of an export"))
+        serde_json::from_slice(&text).map_err(|_| invalid(&path, "this file is not the summary of an audit export"))
     }
 
     /// The place of a file of the folder.
@@ -330,8 +330,9 @@ impl ExportFolder {
                     let stem = path.file_name().and_then(|name| name.to_str()).and_then(|n| n.strip_suffix(".jsonl"));
                     let stem = stem.unwrap_or_default();
                     let name = if kind.is_empty() { stem.to_owned() } else { format!("{kind}/{stem}") };
-                    let chain: Chain =
-                        name.parse().map_err(|_| invalid(&path, "this is not the file of an audit chain"))?;
+                    let chain: Chain = name
+                        .parse()
+                        .map_err(|_| invalid(&path, "this file name does not belong to an audit hash chain"))?;
                     found.insert((matches!(chain, Chain::Run(_)), name), chain);
                 }
             }

@@ -120,7 +120,7 @@ impl Ledgers {
         let named = self.versions(DocumentKind::Workspace).filter(|(id, version)| is_named(id, version));
         let ids: BTreeSet<&str> = named.map(|(id, _)| id).collect();
         if ids.is_empty() {
-            return Err(CliError::Usage(format!("no event names the workspace `{}`", inert(name))));
+            return Err(CliError::Usage(format!("no audit event mentions the workspace `{}`", inert(name))));
         }
         Ok(Some(ids))
     }

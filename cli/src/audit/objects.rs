@@ -30,7 +30,7 @@ pub(super) async fn get_with_metadata(
     let mut answer = request.bucket(bucket).send().await.map_err(|error| CliError::store(bucket, &error))?;
     let mut bytes = Vec::new();
     while let Some(piece) = answer.body.next().await {
-        let cut_off = |_| CliError::Store { place: bucket.to_owned(), detail: "the answer was cut off".to_owned() };
+        let cut_off = |_| CliError::Store { place: bucket.to_owned(), detail: "the response was truncated".to_owned() };
         bytes.extend_from_slice(&piece.map_err(cut_off)?);
         if bytes.len() as u64 > limit {
             break;
@@ -46,7 +46,7 @@ pub(super) async fn get_with_metadata(
 pub(super) fn exchange_bucket(gate: &str, archive: &str) -> Result<String, CliError> {
     let place = archive.strip_prefix(&format!("{gate}-audit-"));
     place.map(|place| format!("{gate}-exchange-{place}")).ok_or_else(|| {
-        CliError::Usage(format!("`{archive}` is not the archive of `{gate}`: name the control plane with --gate"))
+        CliError::Usage(format!("`{archive}` is not the audit archive of the installation `{gate}`: pass the installation's name with --gate"))
     })
 }
 
@@ -63,8 +63,8 @@ pub(super) fn report_missing(
 ) -> Result<(), CliError> {
     match &exported {
         Err(CliError::Store { place, detail }) if refusals.contains(&detail.as_str()) => {
-            let reason = "auditors of a control plane of release 0.1 may not read it";
-            console.note(&format!("{part} are not exported: `{place}` is refused. {reason}"));
+            let reason = "In an installation of release 0.1, the auditor role is not allowed to read it";
+            console.note(&format!("{part} are not exported: access to `{place}` was denied. {reason}"));
             Ok(())
         }
         Err(CliError::Store { .. }) => {

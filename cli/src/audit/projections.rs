@@ -42,9 +42,13 @@ impl StoredProjection {
 
     /// The bytes, if they have the recorded digest, or else what is wrong.
     pub(super) fn check(&self, bytes: Option<Vec<u8>>) -> Result<Vec<u8>, String> {
-        let bytes = bytes.ok_or("the projection is missing")?;
+        let bytes = bytes.ok_or("the redacted plan is missing")?;
         let found = Digest::of(&bytes);
-        if found == self.digest { Ok(bytes) } else { Err(format!("its digest is {found} instead of {}", self.digest)) }
+        if found == self.digest {
+            Ok(bytes)
+        } else {
+            Err(format!("the redacted plan's digest is {found} instead of {}", self.digest))
+        }
     }
 }
 

@@ -66,7 +66,7 @@ impl RunEvents {
             return (!is_recent).then(|| "the run has no events".to_owned());
         }
         let other = self.difference(receipt, digest)?;
-        Some(format!("the receipt of the {} has another {other}", receipt.phase))
+        Some(format!("the runner's receipt for the {} and the audit events disagree on the {other}", receipt.phase))
     }
 
     fn difference(&self, receipt: &Receipt, digest: Digest) -> Option<&'static str> {
@@ -123,7 +123,7 @@ impl RunEvents {
 fn difference_of_plan(receipt: &Receipt, planned: &Planned, plan: &PlanRecord, digest: Digest) -> Option<&'static str> {
     first(&[
         ("plan file", plan.artifact == planned.artifact),
-        ("plan document", plan.document == planned.document),
+        ("plan JSON", plan.document == planned.document),
         ("exit code", plan.exit_code == planned.exit_code),
         ("state", plan.state == planned.state),
         ("lock file", plan.lock_file == planned.lock_file),

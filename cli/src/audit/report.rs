@@ -100,10 +100,12 @@ pub(crate) fn report(console: &Console, args: &AuditReport) -> Result<Exit, CliE
         note_outside_changes(console, &report);
     }
     if args.resource.is_some() && report.decisions.is_empty() {
-        console.note("the id of an object is in no plan until its first change: also try its address or name");
+        console.note(
+            "no run matched. A resource's ID is not known in the plan that creates it, so also try its address or name",
+        );
     }
     for Unsearched { run, why } in &report.unsearched {
-        console.note(&format!("the change of {run} was not searched: {why}"));
+        console.note(&format!("the plan of {run} was not searched: {why}"));
     }
     let exit = warn_of_broken(console, &report.broken);
     Ok(if report.unsearched.is_empty() { exit } else { Exit::Error })
@@ -117,7 +119,7 @@ fn note_outside_changes(console: &Console, report: &Report) {
     let with_rows = BTreeSet::from_iter(report.decisions.iter().filter_map(|row| row.workspace.as_ref()));
     let mut changes = Vec::from_iter(&report.outside_changes);
     changes.sort_by_key(|change| !with_rows.contains(&change.workspace));
-    console.note("changes from outside have no row, and can concern any resource of their workspace:");
+    console.note("these changes were made outside plangate, so they have no row in the report and could affect any resource in their workspace:");
     for change in changes.iter().take(LISTED_CHANGES) {
         console.note(&format!("  {}", inert(&change.in_words())));
     }

@@ -111,7 +111,7 @@ impl Question<'_> {
                 }
             }
         }
-        let why = "the events lack its namespace, so rights by grants for namespaces may be missing";
+        let why = "the audit log does not record this workspace's namespace, so permissions granted by namespace may be missing";
         let unplaced = workspaces.by_namespace.get(&None).filter(|_| needs_namespaces).into_iter().flatten();
         found.unanswered.extend(unplaced.map(|entry| gap(DocumentKind::Workspace, *entry, why)));
         found.rights.sort();
@@ -234,7 +234,9 @@ fn specs<'a, T: DeserializeOwned>(
     for entry @ (id, version, period) in in_effect(ledgers, kind, period) {
         match T::deserialize(&version.spec) {
             Ok(spec) => specs.push((id, spec, period)),
-            Err(_) => gaps.push(gap(kind, entry, "this command line cannot read its spec, so rights may be missing")),
+            Err(_) => {
+                gaps.push(gap(kind, entry, "this CLI version cannot read the document, so permissions may be missing"))
+            }
         }
     }
     specs

@@ -244,12 +244,14 @@ fn deleted(
         } else if let Some((signed, list)) = &signed
             && needs_signatures(&run, *list)?
         {
-            return Ok(Some(format!("`{run}` was applied without one, although `{signed}` needed signatures before")));
+            return Ok(Some(format!(
+                "`{run}` was applied without an approver list, although the earlier run `{signed}` needed signatures"
+            )));
         }
     }
     Ok(signed
         .filter(|_| !is_known)
-        .map(|(run, _)| format!("it does not exist any more, although `{run}` needed signatures")))
+        .map(|(run, _)| format!("the approver list no longer exists, although `{run}` needed signatures")))
 }
 
 fn finding(chain: &Chain, fault: Fault) -> Finding {
@@ -357,7 +359,8 @@ impl List {
         };
         let approvals = SignedApproval::parse_list(approvals.as_bytes()).map_err(|error| error.to_string())?;
         let expected = Expected { workspace, run, bundle, artifact, projection };
-        let mut why = "the list of approvers that the run was planned with was replaced, and no export that `--previous` names has it".to_owned();
+        let mut why = "the approver list that was in effect when the run was planned has been replaced; pass an earlier export that contains that \
+         list with `--previous`".to_owned();
         for (_, approvers) in versions.iter().rev() {
             match approvers.enough(&approvals, &expected, *ordered_at) {
                 Ok(signers) => {

@@ -147,7 +147,7 @@ pub(super) fn check(folder: &ExportFolder) -> Result<Option<ReceiptCheck>, CliEr
             }
             let events = RunEvents::read(folder, &run)?;
             if let Some(phase) = missing.into_iter().find(|phase| events.need_receipt(*phase)) {
-                let why = format!("the receipt of the {phase} is missing");
+                let why = format!("the runner's receipt of the {phase} is missing");
                 findings.push(finding(&Chain::Run(run), Fault::ReceiptNotSigned { why }));
             }
         }
@@ -165,7 +165,7 @@ fn examine(line: &RunReceipt, keys: &ReceiptKeys, events: &RunEvents, began_at: 
     let unsigned = |what: &str| Err(Fault::ReceiptNotSigned { why: format!("{what} of the {phase}") });
     let Ok(receipt) = Receipt::parse_untrusted(line.receipt.as_bytes()) else { return unsigned("invalid receipt") };
     if (&receipt.workspace, &receipt.run, receipt.phase) != (&line.workspace, &line.run, phase) {
-        return unsigned("another receipt is in the place");
+        return unsigned("a different receipt is stored in place of the receipt");
     }
     let Some(signature) = &line.signature else {
         // A run keeps the runner that it began with, which may be of release 0.1. The unsigned receipt cannot prove its own time.

@@ -25,7 +25,7 @@ use crate::output::console::Console;
 /// How many signed runs people see. JSON has all.
 const SHOWN: usize = 20;
 
-/// The output of `plangate audit verify --json`. If the audit cannot be read, the command prints an `error` instead.
+/// The output of `plangate audit verify --json`. If the audit log cannot be read, the command prints an `error` instead.
 #[derive(Serialize, JsonSchema)]
 #[schemars(rename = "audit-report.v1", title = "A report on the audit")]
 struct Output<'a> {
@@ -34,10 +34,10 @@ struct Output<'a> {
     /// The runs that were applied with signed approvals.
     #[schemars(with = "schema::Nullable<Vec<SignedRun>>", skip_serializing_if = "Option::is_none")]
     approvals: Option<&'a [SignedRun]>,
-    /// How many receipts the role of their phase has signed.
+    /// The number of runner receipts that are signed by the IAM role of their phase (plan or apply).
     #[schemars(with = "schema::Nullable<schema::Count>", skip_serializing_if = "Option::is_none")]
     receipts: Option<u64>,
-    /// The number of runs with a page of evidence, if the folder has evidence.
+    /// The number of runs with an evidence page, if the directory contains evidence.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(with = "Option<schema::Count>")]
     evidence: Option<u64>,
@@ -59,7 +59,7 @@ pub(crate) fn verify(console: &Console, args: &AuditVerify) -> Result<Exit, CliE
         Some(path) => compare(&ExportFolder::open(path)?, args.lag, args.stores.previous.as_deref())?,
         None => {
             let temporary = tempfile::tempdir()
-                .map_err(|error| CliError::Machine(format!("cannot create a temporary folder: {error}")))?;
+                .map_err(|error| CliError::Machine(format!("cannot create a temporary directory: {error}")))?;
             let folder = ExportFolder::create(&temporary.path().join("export"))?;
             export_to(&folder, &args.stores, console)?;
             compare(&folder, args.lag, None)?
@@ -163,7 +163,9 @@ fn text(report: &Report, signed: &Signed, paint: Paint) -> String {
     let receipts = match signed.receipts {
         None => "signed receipts: not in this export\n".to_owned(),
         Some(0) => String::new(),
-        Some(number) => format!("{}, each signed by the role of its phase\n", count(number, "receipt")),
+        Some(number) => {
+            format!("{}, each signed by the IAM role that ran the plan or apply\n", count(number, "receipt"))
+        }
     };
     let evidence = signed.evidence.map_or(String::new(), |runs| format!("evidence of {}, ", count(runs, "run")));
     format!("{findings}{approvals}{receipts}{evidence}{chains}, {witnessed}{copies}: {verdict}{pending}\n")
@@ -178,7 +180,7 @@ fn signed_runs(runs: &[SignedRun]) -> String {
     });
     let more = (runs.len() - shown.len()) as u64;
     let more = if more > 0 {
-        format!("{} before them, which --json lists\n", count(more, "signed run"))
+        format!("{} not shown. Use --json to list all.\n", count(more, "signed run"))
     } else {
         String::new()
     };

@@ -38,7 +38,7 @@ pub(crate) fn add_comparison(sheet: &mut Sheet, comparison: &ShadowComparison) {
             let runs = count(*compared, "run");
             sheet.tone(tone, &format!("reviewer and approvers agreed on {agreed} of {runs} since {}", moment(*since)))
         }
-        None => "no decision to compare the reviewer with yet".to_owned(),
+        None => "no manual decisions yet to compare the automated reviewer with".to_owned(),
     };
     sheet.row("shadow", &text);
     for difference in differences.iter().take(SHOWN) {
@@ -67,7 +67,7 @@ fn add_difference(sheet: &mut Sheet, difference: &Difference) {
     sheet.row("", &format!("{run} {decided}{}", quoted(reason.as_deref())));
     let reviewed = match verdict {
         Judgement::Approve => "the reviewer would have approved it",
-        Judgement::Escalate => "the reviewer would have asked a person",
+        Judgement::Escalate => "the reviewer would have required manual approval",
     };
     sheet.row("", &format!("  {reviewed}{}", quoted(reasoning.as_deref())));
 }

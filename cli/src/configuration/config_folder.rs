@@ -88,7 +88,11 @@ impl ConfigFolder {
                 continue;
             } else if path.is_dir() && path.is_symlink() {
                 // It could lead back here.
-                self.problem(&file, None, "this is a link to a folder: put the folder here");
+                self.problem(
+                    &file,
+                    None,
+                    "symbolic links to directories are not followed: replace the link with the directory itself",
+                );
             } else if path.is_dir() {
                 match self.files(&path) {
                     Ok(inner) => files.extend(inner),
@@ -104,7 +108,7 @@ impl ConfigFolder {
                 self.problem(
                     &file,
                     None,
-                    format!("rename this file to `{name}`; delete it if its documents should go"),
+                    format!("rename this file to `{name}`, or delete the file if you want its configuration documents removed"),
                 );
             }
         }
@@ -116,7 +120,11 @@ impl ConfigFolder {
         match utf8(text).and_then(|text| Ok((documents(&text)?, has_comment(&text)))) {
             // An editor or a full disk can leave such a file behind.
             Ok((documents, false)) if documents.is_empty() => {
-                self.problem(file, None, "this file is empty; delete it if its documents should go");
+                self.problem(
+                    file,
+                    None,
+                    "this file is empty; delete the file if you want its configuration documents removed",
+                );
             }
             Ok((documents, _)) => documents.into_iter().for_each(|document| self.add(file, document)),
             Err(error) => self.problem(file, error.line, error.problem),
@@ -220,7 +228,7 @@ fn has_documents(path: &Path) -> bool {
 fn unreadable(path: &Path, error: CliError) -> String {
     match error {
         CliError::File { detail, .. } => detail,
-        CliError::Read { source, .. } if path.is_symlink() => format!("this link leads to no file: {source}"),
+        CliError::Read { source, .. } if path.is_symlink() => format!("this symbolic link is broken: {source}"),
         CliError::Read { source, .. } => format!("this cannot be read: {source}"),
         error => error.to_string(),
     }
@@ -241,7 +249,9 @@ fn kind(written: &mut Written) -> Result<DocumentKind, String> {
     };
     let text = named.as_str().unwrap_or_default().trim();
     let found = DocumentKind::ALL.into_iter().find(|kind| kind.as_str().eq_ignore_ascii_case(text));
-    let kind = found.ok_or_else(|| format!("`{}` is no kind of document; there are {}", inert(text), names()))?;
+    let kind = found.ok_or_else(|| {
+        format!("`{}` is not a kind of configuration document; expected one of {}", inert(text), names())
+    })?;
     *named = Value::from(kind.as_str());
     Ok(kind)
 }

@@ -55,9 +55,11 @@ pub(crate) fn report(console: &Console, answer: &DocumentAnswer, result: &str) -
     let what = name(document.kind, &document.id, Some(&document.spec));
     match change {
         Some(change) => {
-            console.note(&format!("{what} is unchanged until a second person accepts {change}"));
+            console.note(&format!("{what} is unchanged until a second administrator accepts {change}"));
             if matches!(document.kind.as_str(), "grant" | "group" | "principal") {
-                console.note("rights that an administrator takes away with it end at once");
+                console.note(
+                    "if an administrator's change also removes permissions, the removal takes effect immediately",
+                );
             }
             console.note(&format!("see `plangate config changes {change}`"));
         }

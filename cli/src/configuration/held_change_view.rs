@@ -51,7 +51,7 @@ pub(crate) fn details(change: &ChangeView, now: Timestamp, paint: Paint) -> Stri
         text += &format!("until   {}\n", moment(change.until));
         if let Some(alone_at) = change.alone_at {
             let when = moment(alone_at);
-            text += &format!("alone   there is no other administrator, so one person is enough from {when}\n");
+            text += &format!("alone   there is no other administrator, so one administrator is enough from {when}\n");
         }
     }
     text += &format!("digest  {}\n", change.digest);
@@ -69,7 +69,7 @@ pub(crate) fn details(change: &ChangeView, now: Timestamp, paint: Paint) -> Stri
 
 const fn status(status: ChangeStatus) -> (&'static str, Tone) {
     match status {
-        ChangeStatus::Waiting => ("waits for a second person", Tone::Wait),
+        ChangeStatus::Waiting => ("waiting for a second administrator", Tone::Wait),
         ChangeStatus::Accepted => ("accepted", Tone::Busy),
         ChangeStatus::Written => ("written", Tone::Good),
         ChangeStatus::Rejected => ("rejected", Tone::Bad),

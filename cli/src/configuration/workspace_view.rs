@@ -18,7 +18,13 @@ pub(crate) fn add_status(sheet: &mut Sheet, document: &Document) {
     if let Some(lock) = &document.lock {
         add_lock(sheet, lock);
         if let (Some(holder), Some(adviser)) = (&lock.reserved_for, &adviser) {
-            sheet.row("reserved", &format!("for #{}, which was applied; merge it, or unlock:", holder.number));
+            sheet.row(
+                "reserved",
+                &format!(
+                    "for #{}, which was applied but not merged; merge that pull request, or unlock the workspace:",
+                    holder.number
+                ),
+            );
             add_next(sheet, &adviser.reserved(holder));
         }
     }
@@ -103,7 +109,7 @@ fn add_state(sheet: &mut Sheet, known: &KnownView) {
         sheet.row("", &format!("recorded by {} at {}", seen.run, moment(seen.to)));
     }
     if let Some(run) = &known.unsettled {
-        let text = sheet.tone(Tone::Bad, &format!("unsettled: it is unknown what {run} has applied"));
+        let text = sheet.tone(Tone::Bad, &format!("unsettled: the outcome of the apply of {run} is unknown"));
         sheet.row("", &text);
     }
     let Some(change) = &known.outside else { return };
@@ -112,7 +118,7 @@ fn add_state(sheet: &mut Sheet, known: &KnownView) {
     sheet.row("", &format!("was {}", identity(&change.before)));
     sheet.row("", &format!("is  {}", identity(&change.after)));
     let (from, to) = (moment(change.before.from), moment(change.after.to));
-    sheet.row("", &format!("between {from} and {to}; to find the author:"));
+    sheet.row("", &format!("between {from} and {to}; to find out who changed the state:"));
     add_steps(sheet, &change.who);
 }
 

@@ -9,7 +9,7 @@ use plangate_plan::state::State;
 use plangate_records::config::plain;
 
 /// How to get the state of a configuration from any backend.
-const PULL: &str = "in the folder of the configuration, `tofu state pull` or `terraform state pull` prints the state";
+const PULL: &str = "to get the state, run `tofu state pull` or `terraform state pull` in the root module's directory";
 
 /// A state that can be the first one of a workspace.
 #[derive(Debug)]
@@ -33,7 +33,7 @@ impl StateFile {
     pub(crate) fn parse(bytes: Vec<u8>, encrypted: bool) -> Result<Self, String> {
         let bytes = without_mark(&bytes).unwrap_or(bytes);
         if matches!(bytes.as_slice(), [0xff, 0xfe, ..] | [0xfe, 0xff, ..]) {
-            return Err("the file is damaged UTF-16 text".to_owned());
+            return Err("the file contains invalid UTF-16 text".to_owned());
         }
         if bytes.trim_ascii().is_empty() {
             return Err(format!("the file is empty; {PULL}"));
@@ -76,7 +76,7 @@ fn count_resources(state: &State<'_>) -> Result<usize, String> {
         return Err(format!("this is the output of `show -json`, not a state; {PULL}"));
     }
     if state.has_key("backend") {
-        return Err(format!("this is the engine's record of its backend, not the state itself; {PULL}"));
+        return Err(format!("this file only records the backend settings, and is not the state itself; {PULL}"));
     }
     match state.version {
         Some(4) => {}
@@ -87,12 +87,11 @@ fn count_resources(state: &State<'_>) -> Result<usize, String> {
         Some(version) => {
             let engine = state.engine_version.as_deref().filter(|text| plain(text, 32)).unwrap_or("unknown");
             return Err(format!(
-                "this state has format {version}, which a newer engine wrote (version {engine}), and plangate supports format 4"
+                "this state has format {version}, written by a newer OpenTofu or Terraform (version {engine}), but plangate supports only format 4"
             ));
         }
         None if state.has_key("data") => {
-            return Err("this is an answer of HCP Terraform's API, not a state; download the file from its \
-                            `hosted-state-download-url`"
+            return Err("this is a response from HCP Terraform's API, not a state; download the state from the URL in `hosted-state-download-url`"
                 .to_owned());
         }
         None => return Err(format!("this is not a state: it has no `version`; {PULL}")),
@@ -129,9 +128,9 @@ mod tests {
             ("[]", "not a state"),
             (r#"{"serial":"hunter2"}"#, "error at line 1 column 20"),
             (r#"{"format_version":"1.0","values":{}}"#, "the output of `show -json`"),
-            (r#"{"version":3,"serial":1,"lineage":"l","backend":{"type":"s3"}}"#, "the engine's record of its backend"),
+            (r#"{"version":3,"serial":1,"lineage":"l","backend":{"type":"s3"}}"#, "only records the backend settings"),
             (r#"{"version":3,"serial":1,"lineage":"l","modules":[]}"#, "Terraform 0.11 or older"),
-            (r#"{"version":5,"terraform_version":"9.0.0"}"#, "a newer engine wrote (version 9.0.0)"),
+            (r#"{"version":5,"terraform_version":"9.0.0"}"#, "a newer OpenTofu or Terraform (version 9.0.0)"),
             (r#"{"data":{"type":"state-versions"}}"#, "`hosted-state-download-url`"),
             (&STATE.replace("\"lineage\":\"l-1\"", "\"lineage\":\"\""), "no lineage"),
             (r#"{"serial":1,"lineage":"l","encrypted_data":"hunter2"}"#, "OpenTofu has encrypted this state"),
@@ -140,7 +139,7 @@ mod tests {
             assert!(error.contains(kind) && !error.contains("hunter2"), "{text}: {error}");
         }
         let damaged = StateFile::parse(b"\xff\xfe\x00\xd8".to_vec(), false).unwrap_err();
-        assert!(damaged.contains("damaged UTF-16"), "{damaged}");
+        assert!(damaged.contains("invalid UTF-16"), "{damaged}");
     }
 
     #[test]

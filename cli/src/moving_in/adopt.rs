@@ -55,7 +55,7 @@ pub(crate) fn adopt(api: &Api<'_>, console: &Console, args: &RepoAdopt) -> Resul
             console,
             &outcomes,
             (Status::Complete, "verified"),
-            "If the old states are still live: plangate repo retire",
+            "To stop the old tool from using the old states, run: plangate repo retire",
         );
     }
     let next = NextSteps::of(&migration, &outcomes);
@@ -98,10 +98,12 @@ impl Copier<'_> {
 
     fn write(&self, workspace: &Workspace, from: &str, state: &StateFile) -> Result<(Status, String), String> {
         let replacer = self.replacer.as_ref().filter(|_| !workspace.is_verified());
-        let same = (Status::Present, format!("has the state of `{from}` already"));
+        let same = (Status::Present, format!("already has the state from `{from}`"));
         if let (Some(StateIdentity::Present { lineage, serial, .. }), None) = (workspace.remote.seen(), replacer) {
             if *lineage != state.lineage || *serial < state.serial {
-                return Err(format!("it has a state already, and `{from}` has another or a newer one. {OUT_OF_DATE}"));
+                return Err(format!(
+                    "the workspace already has a state, but the state at `{from}` is different or newer. {OUT_OF_DATE}"
+                ));
             }
             return Ok(if workspace.is_verified() { (Status::Complete, COMPLETE.to_owned()) } else { same });
         }
@@ -116,7 +118,10 @@ impl Copier<'_> {
             && spec.state.bucket == spec.sealed_bucket;
         if is_busy && self.verifies {
             // After an interruption, the first verifying run can still be planning. Its plan tells which state it has found.
-            return Ok((Status::Present, "has a run in progress, which is followed".to_owned()));
+            return Ok((
+                Status::Present,
+                "a run is already in progress in this workspace; waiting for that run to verify the state".to_owned(),
+            ));
         }
         let resources =
             state.resources.map_or("an encrypted state".to_owned(), |number| count(number as u64, "resource"));
@@ -125,9 +130,11 @@ impl Copier<'_> {
                 (Status::Adopted, format!("adopted {resources} from `{from}`, serial {}", state.serial))
             }
             PutOutcome::ConditionFailed if replacer.is_some() => same,
-            PutOutcome::ConditionFailed => {
-                (Status::Present, "has a state already, which its next plan compares".to_owned())
-            }
+            PutOutcome::ConditionFailed => (
+                Status::Present,
+                "the workspace already has a state, so nothing was copied; check its next plan for unexpected changes"
+                    .to_owned(),
+            ),
         })
     }
 }
@@ -177,7 +184,7 @@ impl NextSteps {
     fn text(&self, outcomes: &[Outcome]) -> String {
         let number = |statuses: &[Status]| outcomes.iter().filter(|one| statuses.contains(&one.status)).count();
         let mut text = format!(
-            "{} adopted, {} had a state, {} failed.\n",
+            "{} adopted, {} already had a state, {} failed.\n",
             number(&[Status::Adopted]),
             number(&[Status::Present, Status::Complete]),
             number(&[Status::Failed])
@@ -185,10 +192,14 @@ impl NextSteps {
         text.extend(self.cycles.iter().map(|cycle| format!("note: {}\n", inert(cycle))));
         if !self.waiting.is_empty() {
             let names = inert(&listed(self.waiting.iter().map(String::as_str)));
-            text += &format!("These read a workspace that is not adopted, so repeat the command afterwards: {names}\n");
+            text += &format!(
+                "These workspaces read the outputs of a workspace whose state is not migrated yet. Migrate that state, then run the command \
+             again: {names}\n"
+            );
         }
         if !self.layers.is_empty() {
-            text += "\nNext: `plangate repo adopt --verify`. Or verify by hand in this order; each first plan has to end with `no_changes`.\n";
+            text += "\nNext: `plangate repo adopt --verify`. Or verify manually in the order below; each workspace's first plan must finish with \
+             `no_changes`.\n";
         }
         for (number, commands) in (1..).zip(&self.layers) {
             text += &format!("\nLayer {number}:\n");

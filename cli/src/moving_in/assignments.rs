@@ -57,8 +57,11 @@ pub(super) fn added(
     if SettingsFile::parse(&file.name, text.as_bytes()).is_ok_and(|written| written.settings == expected) {
         return Ok(text);
     }
-    let next = "write `folders:` in a line of its own without braces, and each folder below it";
-    Err(CliError::Usage(format!("no folder can be added to `{}`, and nothing was written: {next}", file.name)))
+    let next = "put `folders:` on its own line without braces, with each directory on a line below it";
+    Err(CliError::Usage(format!(
+        "cannot add directories to `{}` because of its YAML layout, so nothing was written: {next}",
+        file.name
+    )))
 }
 
 /// Adds the items `further` to the entry that begins in the line `start`. A list with hyphens gets them at its end. Any other entry is

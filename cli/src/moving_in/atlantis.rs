@@ -109,11 +109,11 @@ impl Atlantis {
         }
         for (number, written) in (1..).zip(items(projects)) {
             let refused = |detail| refused(format!("project {number}: {detail}"));
-            let dir = text_of(written, "dir").ok_or_else(|| refused("it needs a `dir`".to_owned()))?;
+            let dir = text_of(written, "dir").ok_or_else(|| refused("`dir` is required".to_owned()))?;
             let dir = RelativePath::new(plain(dir)).normalize().into_string();
             let meant: Vec<&String> = folders.iter().filter(|folder| matches_glob(&dir, folder)).collect();
             if meant.is_empty() {
-                atlantis.add_unused("a `dir` without configuration", shown(&dir));
+                atlantis.add_unused("a `dir` that contains no Terraform configuration", shown(&dir));
             }
             for folder in meant {
                 let project = project(top, folder, written, workflows).map_err(refused)?;
@@ -125,7 +125,7 @@ impl Atlantis {
         }
         for name in keys(workflows) {
             if items(projects).all(|project| text_of(project, "workflow") != Some(name)) {
-                atlantis.unused.entry(format!("the workflow `{name}`, which no project names")).or_default();
+                atlantis.unused.entry(format!("the workflow `{name}`, which no project uses")).or_default();
             }
         }
         Ok(atlantis)

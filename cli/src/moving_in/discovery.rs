@@ -71,7 +71,7 @@ pub(super) fn workspaces(
     is_named: bool,
 ) -> Result<Vec<LocalWorkspace>, String> {
     if repository::plain(folder) != folder || folder.contains('*') {
-        return Err("`plangate.yaml` cannot name a folder with `*` or with a space at an end: rename it".to_owned());
+        return Err("`plangate.yaml` cannot list a directory whose name contains `*` or starts or ends with a space: rename the directory".to_owned());
     }
     let is_overruled = is_named && hints.name_states();
     if !projects.is_empty() && !is_overruled {
@@ -111,7 +111,8 @@ pub(super) fn of_projects(top: &Path, projects: &[&Project], hints: &Hints) -> R
     for project in projects {
         if project.has_unknown_backend {
             return Err(format!(
-                "the workflow of the project `{}` has a `-backend-config` that is computed, or no file of the repository: name the folder, and give it with `--backend-config`",
+                "the workflow of the Atlantis project `{}` has a `-backend-config` that is computed or is not a file in the repository: run \
+                 `plangate repo init DIRECTORY` for this project with `--backend-config`",
                 project.label()
             ));
         }
@@ -177,7 +178,9 @@ fn backends(top: &Path, default: LocalWorkspace) -> Result<Vec<Backend>, String>
             }
         }
         if let Some(cause) = missing_backend_setting(&default) {
-            return Err(format!("its backend names no state, because {cause}: give it with `--backend-config`"));
+            return Err(format!(
+                "cannot locate the root module's state, because {cause}: pass the missing backend setting with `--backend-config`"
+            ));
         }
     }
     Ok(vec![Backend { environment: environment_of_backend(&default.assignment), workspace: default }])
@@ -235,9 +238,9 @@ pub(super) fn engine_workspaces(
         return Ok(hints.engine_workspaces.clone());
     }
     if has_several && names.is_empty() {
-        let next =
-            "name each that `tofu workspace list` shows and that has a state with `--engine-workspace`, also `default`";
-        return Err(format!("it uses engine workspaces: {next}"));
+        let next = "pass `--engine-workspace NAME` for each one that has a state, including `default` (`terraform workspace list` or `tofu \
+             workspace list` shows them)";
+        return Err(format!("the root module uses OpenTofu/Terraform workspaces: {next}"));
     }
     if names.is_empty() || folder.join("terraform.tfstate").exists() {
         names.insert(0, DEFAULT_WORKSPACE.to_owned());

@@ -54,12 +54,15 @@ impl Engines {
     /// No engine is known at all.
     pub(super) fn explain_none(&self, root: &RootModule, pin: &Pin) -> Result<String, CliError> {
         if self.known.is_empty() {
-            let next = "install `tofu` or `terraform`, set PLANGATE_ENGINE, or name the settings of your installation with `--settings`";
-            return Err(CliError::Usage(format!("no engine is known for the workspaces: {next}")));
+            let next = "install `tofu` or `terraform`, set PLANGATE_ENGINE, or pass your installation's `deploy.json` with `--settings`";
+            return Err(CliError::Usage(format!(
+                "cannot choose an OpenTofu or Terraform version for the workspaces: {next}"
+            )));
         }
         let known: Vec<String> = self.known.iter().map(Engine::to_string).collect();
         Ok(format!(
-            "no engine fits: it needs {}, and there is only {}. Add one to `image.engines` in the settings, or change the folder",
+            "no available engine version fits: the root module needs {}, but the only choices are {}. Add a matching version to \
+             `image.engines` in `deploy.json`, or change the root module",
             needs(root, pin),
             listed(known.iter().map(String::as_str))
         ))
@@ -86,9 +89,9 @@ pub(super) fn needs(root: &RootModule, pin: &Pin) -> String {
     let mut text = match (pin.name, root.engine) {
         (Some(name), _) => format!("{} (by `terraform_distribution`)", name.as_str()),
         (None, Some(name)) => format!("{} (by its lock file or `.tofu` files)", name.as_str()),
-        (None, None) => "an engine".to_owned(),
+        (None, None) => "OpenTofu or Terraform".to_owned(),
     };
-    text += " from 1.10 on";
+    text += " 1.10 or later";
     if !root.required_versions.is_empty() {
         text += &format!(" with `required_version` {}", listed(root.required_versions.iter().map(String::as_str)));
     }

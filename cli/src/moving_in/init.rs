@@ -43,7 +43,7 @@ pub(crate) fn init(console: &Console, args: &RepoInit) -> Result<Exit, CliError>
     if args.end_beside && !deployment.has_workspaces() {
         let path = inert(&args.settings.to_string_lossy());
         return Err(CliError::Usage(format!(
-            "`{path}` has no workspaces: name the settings of the trial with `--settings`"
+            "`{path}` has no workspaces: pass the settings file of the side-by-side trial with `--settings`"
         )));
     }
     let repository: Option<RepositoryName> =
@@ -70,7 +70,9 @@ pub(crate) fn init(console: &Console, args: &RepoInit) -> Result<Exit, CliError>
     let graph = readers.graph();
     for (name, sources) in by_id.iter().filter_map(|workspace| graph.get_key_value(workspace.name())) {
         if !sources.is_empty() || graph.values().any(|sources| sources.contains(name)) {
-            let note = format!("`{name}` is assigned by its id: write `reads` and `output_readers` into its document");
+            let note = format!(
+                "`{name}` is assigned by its id, so `repo init` cannot update its settings: add `reads` and `output_readers` to the workspace yourself"
+            );
             readers.notes.insert((file.name.clone(), note));
         }
     }
@@ -79,7 +81,10 @@ pub(crate) fn init(console: &Console, args: &RepoInit) -> Result<Exit, CliError>
     let is_missed =
         |one: &&&LocalWorkspace| args.beside && selection.covers(&one.folder) && deployment.can_apply(one.name());
     for workspace in by_name.iter().filter(is_missed) {
-        let note = format!("`{}` is already in the settings, so `--beside` leaves it able to apply", workspace.name());
+        let note = format!(
+            "`{}` is already in the settings file, so `--beside` does not make it plan-only and it can still apply",
+            workspace.name()
+        );
         readers.notes.insert((shown(&workspace.folder).to_owned(), note));
     }
 
@@ -118,9 +123,10 @@ fn hints(top: &Path, args: &RepoInit) -> Result<Hints, CliError> {
             None => hints.backend_files.push(in_repository(top, Path::new(entry))?),
             Some((name, _)) if Backend::is_public(name) => hints.backend_settings.push(entry.clone()),
             Some((name, _)) => {
-                let next = "give it in a file, or to `repo adopt` in the environment";
+                let next =
+                    "put it in a backend configuration file, or set it in the environment when you run `repo adopt`";
                 return Err(CliError::Usage(format!(
-                    "`{}` can be a credential, and is not written: {next}",
+                    "the backend setting `{}` could be a credential, so it is not written to `plangate.yaml`: {next}",
                     inert(name)
                 )));
             }

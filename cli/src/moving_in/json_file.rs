@@ -61,7 +61,7 @@ impl JsonFile {
 
     /// The object at `path`, ready for an addition: it exists, and it and those around it have a line for each field.
     fn open(&self, path: &[&str]) -> Result<CstObject, String> {
-        let mut object = self.0.object_value_or_create().ok_or("the file is no object")?;
+        let mut object = self.0.object_value_or_create().ok_or("the file does not contain a JSON object")?;
         object.ensure_multiline();
         for step in path {
             object = object.object_value_or_create(step).ok_or_else(|| wrong_type(step))?;

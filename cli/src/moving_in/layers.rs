@@ -24,7 +24,8 @@ impl Layers {
             let (reader, source) = ((*reader).clone(), (*source).clone());
             let refusal = cycle.refusal(|name| (*name).clone());
             found.cycles.push(format!(
-                "{refusal}. No change can touch two of them, and `{reader}` cannot be planned while its `reads` has `{source}` and that has no outputs"
+                "{refusal}. One change cannot affect two workspaces in this cycle, and `{reader}` cannot be planned while its `reads` lists \
+                 `{source}`, which has no outputs yet"
             ));
             if !graph.get_mut(&reader).is_some_and(|sources| sources.remove(&source)) {
                 return found;

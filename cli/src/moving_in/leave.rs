@@ -34,7 +34,10 @@ pub(crate) fn leave(api: &Api<'_>, console: &Console, args: &RepoLeave) -> Resul
     let mut ready = Vec::new();
     for workspace in migration.chosen() {
         let result = if workspace.remote.spec.beside.is_some() {
-            (Status::Present, "plangate only observes it, so there is nothing to give back".to_owned())
+            (
+                Status::Present,
+                "this workspace is in side-by-side mode, so plangate has no state to give back".to_owned(),
+            )
         } else if let Err(cause) = S3Backend::new(&workspace.local) {
             (Status::Manual, format!("{cause}. {}", steps_by_hand(&workspace.remote)))
         } else {
@@ -79,7 +82,7 @@ fn preview(ready: &[&Workspace]) -> String {
             .iter()
             .any(|reader| ready.iter().all(|other| other.remote.id != *reader))
         {
-            text += " (warning: a workspace that stays reads its outputs, which will no longer be updated)";
+            text += " (warning: a workspace that stays in plangate reads this workspace's outputs, which will no longer be updated)";
         }
     }
     text
@@ -87,8 +90,9 @@ fn preview(ready: &[&Workspace]) -> String {
 
 fn steps_by_hand(RemoteWorkspace { id, spec, .. }: &RemoteWorkspace) -> String {
     format!(
-        "Give it back by hand: 1. run `plangate freeze {id} --reason leaving`, and wait for a running apply; 2. download `s3://{}/{}` \
-         under the break-glass role; 3. run `init` and `state push` with your backend; 4. delete the download, which contains secrets",
+        "Move the state back manually: 1. run `plangate freeze {id} --reason leaving`, and wait for any running apply; 2. download \
+         `s3://{}/{}` using the break-glass role; 3. run `init` and `state push` with your backend; 4. delete the downloaded file, \
+         which contains secrets",
         spec.state.bucket, spec.state.key
     )
 }
@@ -122,18 +126,20 @@ impl Leaver<'_> {
         let remote = self.wait_for_apply(workspace).map_err(|error| error.to_string())?;
         refuse_quarantined(&remote)?;
         if remote.lock.frozen.is_empty() {
-            return Err("somebody has unfrozen it".to_owned());
+            return Err(
+                "someone unfroze the workspace during this command, so its state was not written back".to_owned()
+            );
         }
 
         let own = self.user.open(&remote.id, &remote.spec)?;
         if own.get(&remote.spec.state.lock_key())?.is_some() {
-            return Err("its state is locked, so somebody may be applying by hand (docs/operate/recovery.md#remove-a-stale-state-lock)".to_owned());
+            return Err("the workspace's state is locked, so someone may be applying manually (docs/operate/recovery.md#remove-a-stale-state-lock)".to_owned());
         }
         let backend = S3Backend::new(&workspace.local)?;
         let Some(state) = own.get(&remote.spec.state.key)? else {
             return match workspace.is_verified() {
-                true => Err("its state is missing: restore a version of it (docs/operate/recovery.md)".to_owned()),
-                false => Ok((Status::Returned, "frozen; it has no state to give back".to_owned())),
+                true => Err("the workspace's state is missing: restore an earlier version of the state (docs/operate/recovery.md)".to_owned()),
+                false => Ok((Status::Returned, "frozen; the workspace has no state to give back".to_owned())),
             };
         };
 
@@ -161,7 +167,7 @@ impl Leaver<'_> {
 fn refuse_quarantined(workspace: &RemoteWorkspace) -> Result<(), String> {
     if workspace.lock.state == "quarantined" {
         return Err(format!(
-            "it is quarantined, so its state may lack resources: see `plangate workspace get {}`",
+            "the workspace is quarantined, so its state may be missing resources from an unfinished apply: see `plangate workspace get {}`",
             workspace.id
         ));
     }
@@ -178,8 +184,8 @@ fn replaceable_object(
         |bytes: &[u8]| RetirementMarker::parse(bytes).is_some_and(|marker| marker.plangate_workspace == workspace.id);
     match backend.read()? {
         Some(old) if old.bytes != state.bytes && !is_own_marker(&old.bytes) => Err(format!(
-            "`{}` has a state that differs from plangate's, and is not overwritten. If it was given back earlier, your tool has \
-             applied since, and nothing is left to do. If it was never retired, run `plangate repo retire` first",
+            "`{}` has a state that differs from plangate's, and was not overwritten. If you already moved this state back and your tool \
+             has applied since, there is nothing left to do. If the old state was never retired, run `plangate repo retire` first",
             backend.url()
         )),
         old => Ok(old),

@@ -67,7 +67,7 @@ impl Assignments {
         let assignments = Self { selection: Selection::new(&top, named)?, top, settings, folders, all };
         if assignments.chosen().next().is_none() {
             return Err(CliError::Usage(
-                "no folder has a workspace in `plangate.yaml`: begin with `plangate repo init`".to_owned(),
+                "no directory has a workspace in `plangate.yaml`: run `plangate repo init` first".to_owned(),
             ));
         }
         Ok(assignments)
@@ -140,7 +140,10 @@ fn conflicts(workspaces: &[Workspace]) -> Vec<Option<String>> {
         if let Some(other) =
             workspaces.iter().find(|other| other.remote.id == one.remote.id && !std::ptr::eq(*other, one))
         {
-            return Some(format!("it is also assigned to `{}`: correct `plangate.yaml`", shown(&other.local.folder)));
+            return Some(format!(
+                "this workspace is also assigned to `{}`: correct `plangate.yaml`",
+                shown(&other.local.folder)
+            ));
         }
         let location = one.local.location().ok()?;
         let names = listed(owners.get(&location).filter(|owners| owners.len() > 1)?.iter().map(|owner| owner.name()));

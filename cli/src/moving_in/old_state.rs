@@ -14,8 +14,7 @@ use crate::files::state_file::StateFile;
 use crate::files::text_file::{PLAN_DOCUMENT_LIMIT, read_file};
 use crate::proposals::engine::local_engine;
 
-const BY_HAND: &str =
-    "correct that, or adopt it with `tofu state pull | plangate state adopt WORKSPACE -` in its folder";
+const BY_HAND: &str = "fix this, or run `terraform state pull | plangate state adopt WORKSPACE -` (or with `tofu`) in the root module's directory";
 
 /// Returns the state with its location.
 pub(super) fn read(top: &Path, workspace: &Workspace) -> Result<(String, StateFile), String> {
@@ -24,16 +23,19 @@ pub(super) fn read(top: &Path, workspace: &Workspace) -> Result<(String, StateFi
         Err(Unlocated::Kind(kind)) => kind,
         Err(cause) => {
             return Err(format!(
-                "its backend names no state, because {cause}: give it under `backend_config` in `plangate.yaml`"
+                "cannot locate the root module's state, because {cause}: add the missing setting under `backend_config` in `plangate.yaml`"
             ));
         }
     };
     let bytes = read_bytes(top, workspace, &from)?.ok_or_else(|| {
-        format!("there is no state at `{from}`: correct its backend, or propose it as usual if it was never applied")
+        format!("there is no state at `{from}`: correct the backend settings, or run `plangate propose` if the root module was never applied")
     })?;
 
     if let Some(marker) = RetirementMarker::parse(&bytes) {
-        return Err(format!("`{from}` was retired, and its state is in the workspace {}", marker.plangate_workspace));
+        return Err(format!(
+            "the state at `{from}` was retired after it was migrated to the workspace {}",
+            marker.plangate_workspace
+        ));
     }
     if State::parse(&bytes).is_encrypted() && !workspace.local.root.has_encryption {
         return Err(format!(
@@ -67,13 +69,14 @@ pub(super) fn pull_with_engine(top: &Path, workspace: &Workspace) -> Result<Opti
     let backend = &local.root.backend;
     if !backend.unknown.is_empty() {
         return Err(format!(
-            "its backend has no known value for {}: {BY_HAND}",
+            "cannot determine the backend settings {}: {BY_HAND}",
             listed(backend.unknown.iter().map(String::as_str))
         ));
     }
 
-    let program = local_engine(Some(workspace.remote.spec.engine.name))
-        .ok_or("no engine found to read its backend: install `tofu` or `terraform`, or set PLANGATE_ENGINE")?;
+    let program = local_engine(Some(workspace.remote.spec.engine.name)).ok_or(
+        "OpenTofu or Terraform is needed to read this backend: install `tofu` or `terraform`, or set PLANGATE_ENGINE",
+    )?;
     pull(&program, &top.join(&local.folder), backend, local.engine_workspace())
         .map_err(|cause| format!("{cause}: {BY_HAND}"))
 }

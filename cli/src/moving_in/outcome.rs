@@ -78,7 +78,7 @@ pub(super) fn summarize(
         let next = match others.first() {
             None => next,
             Some((Status::Waiting, ..)) => "Repeat the command to continue.",
-            Some(_) => "The lines above say what to do. The command can be repeated.",
+            Some(_) => "The lines above say what to do. You can then run the command again.",
         };
         console.out(&format!("{} {}{}. {next}\n", number_with(outcomes, done.0), done.1, String::from_iter(totals)))?;
     }
@@ -89,7 +89,7 @@ pub(super) fn summarize(
 pub(super) fn confirm(console: &Console, question: &str, yes: bool) -> Result<bool, CliError> {
     if !yes && !console.can_ask() {
         return Err(CliError::Usage(
-            "nothing was changed, because there is no terminal to confirm in: use --yes".to_owned(),
+            "nothing was changed, because there is no terminal to ask for confirmation: use --yes".to_owned(),
         ));
     }
     let is_confirmed = yes || console.ask(question)?;

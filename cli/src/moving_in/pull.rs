@@ -24,7 +24,7 @@ pub(super) fn pull(
     backend: &Backend,
     workspace: &str,
 ) -> Result<Option<Vec<u8>>, String> {
-    let machine = |error: std::io::Error| format!("the engine cannot be started: {error}");
+    let machine = |error: std::io::Error| format!("cannot start OpenTofu/Terraform: {error}");
     let scratch = tempfile::Builder::new().permissions(Permissions::from_mode(0o700)).tempdir().map_err(machine)?;
     let (kind, config) = (backend.kind.as_str(), &backend.config);
     let block = if kind == "cloud" { json!({ "cloud": config }) } else { json!({ "backend": { kind: config } }) };
@@ -100,5 +100,8 @@ fn said(output: &Output, backend: &Backend) -> String {
     };
     let words = text.lines().filter(|line| !is_quote(line)).flat_map(str::split_whitespace);
     let text: String = Vec::from_iter(words).join(" ").chars().take(SHOWN).collect();
-    format!("the engine cannot read its backend ({})", if text.is_empty() { "it gave no reason" } else { &text })
+    format!(
+        "OpenTofu/Terraform cannot read the state from the backend ({})",
+        if text.is_empty() { "it gave no reason" } else { &text }
+    )
 }

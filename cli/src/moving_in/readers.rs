@@ -47,7 +47,7 @@ impl Readers {
                 let mut is_mapped = true;
                 for state in &block.states {
                     let state = state.as_ref().map_err(|cause| {
-                        format!("{cause}: give the values under `var_files` in `plangate.yaml`, or write the entry of `reads` yourself")
+                        format!("{cause}: provide the values under `var_files` in `plangate.yaml`, or add the `reads` entry to `deploy.json` yourself")
                     });
                     match state.and_then(|state| read(workspace, state, &owners)) {
                         Ok(read) => reads.extend((!reads.contains(&read)).then_some(read)),
@@ -68,7 +68,9 @@ impl Readers {
                 match Vec::from_iter(workspaces.iter().filter(|source| source.folder == *folder)).as_slice() {
                     [source] => reads.push(Read { workspace: source.name().to_owned(), remote_state: None }),
                     _ => {
-                        let note = format!("its dependency `{folder}` needs exactly one workspace in `plangate.yaml`");
+                        let note = format!(
+                            "the Terragrunt dependency `{folder}` needs exactly one workspace in `plangate.yaml`"
+                        );
                         found.notes.insert((workspace.folder.clone(), note));
                     }
                 }
@@ -92,10 +94,14 @@ fn read(
 ) -> Result<Read, String> {
     let place = location(state, &reader.folder);
     let owner = match owners.get(&place).map(Vec::as_slice).unwrap_or_default() {
-        [] => return Err(format!("no workspace here has the state `{place}`, so the block keeps reading it there")),
+        [] => {
+            return Err(format!(
+                "no workspace here has the state `{place}`, so this `terraform_remote_state` block keeps reading that location directly"
+            ));
+        }
         [owner] if owner.name() == reader.name() => {
             return Err(format!(
-                "it reads its own state `{place}`, which will become outdated: refer to the resources instead"
+                "the root module reads its own state `{place}`, which will be out of date after the migration: reference the resources directly instead"
             ));
         }
         [owner] => owner,
@@ -111,7 +117,8 @@ fn read(
     };
     if reader.root.remote_states.iter().flat_map(|block| block.states.iter().flatten()).any(is_caught) {
         return Err(
-            "another block has the same settings and further ones: write the default values of these here".to_owned()
+            "another `terraform_remote_state` block has the same settings plus additional ones, so plangate cannot tell the two apart: add \
+             those settings to this block with their default values".to_owned()
         );
     }
     Ok(Read { workspace: owner.name().to_owned(), remote_state: Some(state.clone()) })

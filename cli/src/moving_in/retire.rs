@@ -25,9 +25,9 @@ use crate::output::console::Console;
 use crate::repository::shown;
 use crate::runs::run_list::{self, RunFilter};
 
-const BY_HAND: &str = "Retire it by hand: 1. save the output of `state pull` as a backup; 2. stop every job that applies or reads it; \
-    3. overwrite it with `{\"version\": 9999}`, or in HCP Terraform lock the workspace and turn off its state sharing. \
-    Do not delete or empty it: the old tool would plan to create everything again";
+const BY_HAND: &str = "Retire the old state manually: 1. save the output of `state pull` as a backup; 2. stop every job that applies or reads the \
+ state; 3. overwrite the state with `{\"version\": 9999}`, or in HCP Terraform lock the workspace and turn off its state \
+ sharing. Do not delete or empty the state: the old tool would plan to create everything again";
 
 /// Retires the old states of the verified workspaces.
 ///
@@ -39,10 +39,11 @@ pub(crate) fn retire(api: &Api<'_>, console: &Console, args: &RepoRetire) -> Res
     let mut ready = Vec::new();
     for workspace in migration.chosen() {
         let result = if !is_migrated(workspace) {
-            Err("it has no successful verifying run: run `plangate repo adopt --verify` first".to_owned())
+            Err("the workspace's migrated state is not verified yet: run `plangate repo adopt --verify` first"
+                .to_owned())
         } else if !workspace.remote.lock.frozen.is_empty() {
             // After `repo leave`, the old backend has the live state.
-            Err("it is frozen, so nothing could apply it afterwards".to_owned())
+            Err("the workspace is frozen, so neither plangate nor the old tool could apply after the old state is retired".to_owned())
         } else if let Err(cause) = S3Backend::new(&workspace.local) {
             Ok((Status::Manual, format!("{cause}. {BY_HAND}")))
         } else {
@@ -65,7 +66,7 @@ pub(crate) fn retire(api: &Api<'_>, console: &Console, args: &RepoRetire) -> Res
         console,
         &outcomes,
         (Status::Retired, "retired"),
-        "plangate has the only live states. `plangate repo leave` gives them back.",
+        "Only plangate can use these states now. To move them back, run `plangate repo leave`.",
     )
 }
 
@@ -76,11 +77,13 @@ fn is_migrated(workspace: &Workspace) -> bool {
 fn preview(migration: &Migration, ready: &[&Workspace]) -> String {
     let readers = unmigrated_readers(migration, ready);
     let mut text = match readers.is_empty() {
-        true => "No unmigrated root in this repository reads these states.".to_owned(),
-        false => "These readers are not migrated, and will fail afterwards:".to_owned(),
+        true => "No unmigrated root module in this repository reads these states.".to_owned(),
+        false => "These root modules read the old states and are not migrated, so their plans will fail afterwards:"
+            .to_owned(),
     };
     text.extend(readers.iter().map(|reader| format!("\n  {}", inert(reader))));
-    text += "\nReaders in other repositories or in remote modules were not checked.\n\nEach state gets a backup beside it, and becomes unreadable:";
+    text += "\nOther repositories and remote modules that read these states were not checked.\n\nEach of these states will be backed up, \
+     and then made unreadable:";
     text.extend(
         ready
             .iter()
@@ -116,7 +119,10 @@ fn unmigrated_readers(migration: &Migration, ready: &[&Workspace]) -> BTreeSet<S
             lines.insert(format!("{} reads `{}`", shown(&reader.folder), source.name()));
         }
         if states().any(Result::is_err) && reader.root.backend.kind != "local" {
-            lines.insert(format!("{} may be one: it reads a state whose location is not known", shown(&reader.folder)));
+            lines.insert(format!(
+                "{} may be affected: it reads a state whose location is not known",
+                shown(&reader.folder)
+            ));
         }
     };
     migration.workspaces.iter().for_each(|workspace| add(&workspace.local, Some(workspace)));
@@ -145,7 +151,8 @@ fn retire_one(api: &Api<'_>, top: &Path, workspace: &Workspace) -> Result<(Statu
             }
             None => {
                 return Err(format!(
-                    "`{url}` has changed since it was copied (docs/guides/migrating.md#if-the-old-tool-applies-again)"
+                    "the state `{url}` has changed since it was copied to plangate, so it was not retired \
+                     (docs/guides/migrating.md#if-the-old-tool-applies-again)"
                 ));
             }
         };

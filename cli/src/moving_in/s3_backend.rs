@@ -61,17 +61,18 @@ impl S3Backend {
     /// Creates the clients, without a request. The error says why only the engine can use this backend.
     pub(super) fn new(workspace: &LocalWorkspace) -> Result<Self, String> {
         let backend = &workspace.root.backend;
-        let (name, key) =
-            workspace.s3_object().ok_or_else(|| format!("its backend `{}` names no S3 object", backend.kind))?;
+        let (name, key) = workspace.s3_object().ok_or_else(|| {
+            format!("the `{}` backend of this root module does not point to an S3 object", backend.kind)
+        })?;
         let is_known = |name: &&String| KNOWN_SETTINGS.contains(&name.as_str()) || name.starts_with("skip_");
         let others = Vec::from_iter(
             backend.config.keys().filter(|name| !is_known(name)).chain(&backend.unknown).map(String::as_str),
         );
         if !others.is_empty() {
-            return Err(format!("plangate cannot use {} of its backend", listed(others)));
+            return Err(format!("plangate does not support these backend settings: {}", listed(others)));
         }
         if std::env::var_os("AWS_SSE_CUSTOMER_KEY").is_some_and(|key| !key.is_empty()) {
-            return Err("plangate cannot use AWS_SSE_CUSTOMER_KEY".to_owned());
+            return Err("plangate does not support AWS_SSE_CUSTOMER_KEY".to_owned());
         }
 
         let settings = Settings(json!(backend.config));

@@ -34,5 +34,5 @@ impl Selection {
 /// A path of the command line, relative to the top.
 pub(super) fn in_repository(top: &Path, path: &Path) -> Result<PathBuf, CliError> {
     let real = std::fs::canonicalize(path).map_err(|error| CliError::read(path.to_string_lossy(), error))?;
-    real.strip_prefix(top).map(Path::to_owned).map_err(|_| invalid(path, "it is outside of the repository"))
+    real.strip_prefix(top).map(Path::to_owned).map_err(|_| invalid(path, "this path is outside of the repository"))
 }

@@ -81,8 +81,8 @@ pub(super) fn own_state(root: &LocalWorkspace) -> Option<String> {
 
 fn sensitive_output(place: &str, name: &str, source: &str) -> Obstacle {
     let message = format!(
-        "this reads the sensitive output `{name}` of `{}`, which plangate does not pass on: give its public parts outputs of their own, \
-         and share the secret through Secrets Manager or Parameter Store",
+        "this root module reads the sensitive output `{name}` of `{}`, but plangate does not share sensitive outputs: move the \
+         non-secret parts into separate outputs, and share the secret through Secrets Manager or Parameter Store",
         shown(source)
     );
     Obstacle::edit("sensitive-output", place, message)

@@ -31,7 +31,8 @@ use crate::runs::run_list::{self, RunFilter};
 
 /// The message of a verifying run.
 const MESSAGE: &str = "Verify the migrated state";
-pub(super) const OUT_OF_DATE: &str = "Stop the other tool. Until the first apply, `--replace` copies the state again (docs/guides/migrating.md#if-the-old-tool-applies-again)";
+pub(super) const OUT_OF_DATE: &str = "Stop the old tool from applying. Until plangate's first apply, you can copy the state again with `--replace` \
+ (docs/guides/migrating.md#if-the-old-tool-applies-again)";
 
 /// A workspace, and the identity of the state in its old backend.
 pub(super) struct CopiedState<'a> {
@@ -69,9 +70,10 @@ impl<'a> Verifier<'a> {
                     continue;
                 };
                 let status = status(source).unwrap_or(Status::Failed);
-                let outcome = copy
-                    .workspace
-                    .report(self.console, Ok((status, format!("it reads `{source}`, which is not verified yet"))));
+                let outcome = copy.workspace.report(
+                    self.console,
+                    Ok((status, format!("this workspace reads the outputs of `{source}`, which is not verified yet"))),
+                );
                 outcomes.insert(outcome.workspace.clone(), outcome);
             }
             if !ready.is_empty() {
@@ -133,7 +135,7 @@ impl<'a> Verifier<'a> {
             let message = match run.makes_current() {
                 true => "no changes; awaiting approval".to_owned(),
                 false => {
-                    format!("its plan has CHANGES, which an approval applies. Review them: plangate show {}", run.id)
+                    format!("the verification plan has CHANGES, and approving the run would apply them. Review them: plangate show {}", run.id)
                 }
             };
             self.report(copy, run, Ok((Status::Waiting, message)))
@@ -155,7 +157,7 @@ impl<'a> Verifier<'a> {
     fn start(&self, Workspace { local, remote, .. }: &Workspace) -> Result<RunView, CliError> {
         if !remote.lock.frozen.is_empty() || remote.lock.state == "quarantined" {
             return Err(CliError::Usage(format!(
-                "it is frozen or quarantined: see `plangate workspace get {}`",
+                "the workspace is frozen or quarantined: see `plangate workspace get {}`",
                 remote.id
             )));
         }
@@ -168,7 +170,10 @@ impl<'a> Verifier<'a> {
         {
             return match view.run.options.is_default() {
                 true => Ok(view),
-                false => Err(CliError::Usage(format!("{} is open: finish or cancel it first", view.run.id))),
+                false => Err(CliError::Usage(format!(
+                    "{} is still in progress in this workspace: finish or cancel that run first",
+                    view.run.id
+                ))),
             };
         }
 
@@ -206,7 +211,7 @@ fn result_of(copy: &CopiedState<'_>, run: &Run) -> Option<Result<(Status, String
     let is_copy = |state: &StateIdentity| matches!(state, StateIdentity::Present { lineage, serial, .. } if *lineage == copy.lineage && *serial >= copy.serial);
     if run.plan.as_ref().is_some_and(|plan| !is_copy(&plan.state)) {
         return Some(Err(format!(
-            "the old backend has another or a newer state than the copy, so do not approve {}. {OUT_OF_DATE}",
+            "the state in the old backend is different from or newer than plangate's copy, so do not approve {}. {OUT_OF_DATE}",
             run.id
         )));
     }
@@ -218,7 +223,7 @@ fn result_of(copy: &CopiedState<'_>, run: &Run) -> Option<Result<(Status, String
             let cause = run
                 .failure
                 .as_ref()
-                .map_or_else(|| format!("its run ended as `{status}`"), |failure| failure.detail.clone());
+                .map_or_else(|| format!("the verification run ended as `{status}`"), |failure| failure.detail.clone());
             Err(format!("{cause}. See: plangate show {}", run.id))
         }),
     }

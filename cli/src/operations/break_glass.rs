@@ -74,14 +74,16 @@ impl ApplyOrder {
         let bytes = read_file(path, ORDER_LIMIT as u64)?;
         let order = WorkOrder::parse_untrusted(&bytes).map_err(|error| invalid(error.to_string()))?;
         if order.workspace != *workspace {
-            return Err(invalid(format!("the order is for {}, not for {workspace}", order.workspace)));
+            return Err(invalid(format!("the work order is for {}, not for {workspace}", order.workspace)));
         }
         if order.phase != Phase::Apply {
-            return Err(invalid("this is not an apply order".to_owned()));
+            return Err(invalid("this file is not the work order of an apply".to_owned()));
         }
         let estate_role = order.estate.as_ref().map(|estate| estate_role(workspace, &estate.apply_role)).transpose()?;
         if order.bundle.key != bundle_key(workspace, &order.bundle.digest) {
-            return Err(invalid("the bundle's key does not match the workspace and the digest".to_owned()));
+            return Err(invalid(
+                "the bundle's S3 key in the work order does not match the workspace and the bundle's digest".to_owned(),
+            ));
         }
         let state = [&order.state.bucket, &order.state.key, &order.state.region];
         let names = state.into_iter().chain([&order.sealed.key_arn, &order.engine.version]);
@@ -93,7 +95,7 @@ impl ApplyOrder {
         if !names.chain(secrets).chain(&order.var_files).chain(&order.engine_workspace).all(|text| plain(text, 512))
             || !own_secrets
         {
-            return Err(invalid("the order contains an invalid name".to_owned()));
+            return Err(invalid("the work order contains an invalid name".to_owned()));
         }
         Ok(Self { order, estate_role })
     }
@@ -106,7 +108,7 @@ impl ApplyOrder {
         let order = &self.order;
         match field {
             Field::Summary => vec![
-                format!("run {}, ordered to be applied at {}", order.run, order.issued_at),
+                format!("run {}, apply requested at {}", order.run, order.issued_at),
                 format!("bundle {}, engine {}", order.bundle.digest, order.engine),
                 format!("state s3://{}/{} in {}", order.state.bucket, order.state.key, order.state.region),
             ],
@@ -189,7 +191,7 @@ fn unpack(console: &Console, args: &Unpack) -> Result<Exit, CliError> {
     let files = output_files(&order.order.sources, &outputs);
     if !files.is_empty() {
         bundle.redirect_remote_states(&configuration, order.dialect(), &outputs)?;
-        console.note("the configuration gets the outputs of other workspaces that this run has read");
+        console.note("the configuration will use the same outputs of other workspaces that the original run read");
     }
     for (name, bytes) in files {
         std::fs::write(outputs.join(&name), bytes).map_err(|source| CliError::Write { path: name, source })?;
@@ -227,7 +229,7 @@ struct PlanVariable<'d> {
 fn ephemeral(console: &Console, args: &Ephemeral) -> Result<Exit, CliError> {
     let document = read_file(&args.document, PLAN_DOCUMENT_LIMIT)?;
     let plan: PlanVariables<'_> =
-        serde_json::from_slice(&document).map_err(|_| invalid(&args.document, "this is not a plan document"))?;
+        serde_json::from_slice(&document).map_err(|_| invalid(&args.document, "this file is not plan JSON"))?;
     let variables = read_file(&args.variables, VARIABLES_LIMIT)?;
     let mut variables: BTreeMap<String, &RawValue> =
         serde_json::from_slice(&variables).map_err(|_| invalid(&args.variables, "this is not a variable file"))?;

@@ -20,7 +20,9 @@ pub(crate) fn freeze(api: &Api<'_>, console: &Console, args: FreezeArgs) -> Resu
     let target = args.workspace.as_deref().map_or("--gate".to_owned(), |name| inert(&shell_word(name)));
     let lift = format!("plangate unfreeze {target} --reason TEXT");
     let (target, _) = change(api, console, args, "freeze")?;
-    console.note(&format!("{target} is frozen: no run is admitted, approved or started; running phases end normally"));
+    console.note(&format!(
+        "{target} is frozen: no run can start or be approved; plans and applies in progress finish normally"
+    ));
     console.note(&console.err_paint.tone(Tone::Dim, &format!("lift the freeze with `{lift}`")));
     Ok(Exit::Success)
 }
@@ -33,7 +35,7 @@ pub(crate) fn unfreeze(api: &Api<'_>, console: &Console, args: FreezeArgs) -> Re
     let (target, still_frozen) = change(api, console, args, "unfreeze")?;
     console.note(&format!("the freeze of {target} is lifted; waiting runs continue"));
     if still_frozen {
-        console.note("the whole control plane is still frozen");
+        console.note("the whole installation is still frozen, so runs cannot start yet");
     }
     Ok(Exit::Success)
 }
@@ -46,7 +48,7 @@ fn change(api: &Api<'_>, console: &Console, args: FreezeArgs, verb: &str) -> Res
         if console.json {
             console.out_json(&answer)?;
         }
-        return Ok(("the control plane".to_owned(), answer.frozen.is_some()));
+        return Ok(("the installation".to_owned(), answer.frozen.is_some()));
     };
     let id = configuration::workspace_id(api, name)?;
     let path = ["v1", "workspaces", id.as_str(), verb];

@@ -25,7 +25,7 @@ fn read(api: &Api<'_>, console: &Console, workspace: &str) -> Result<OutputsAnsw
     let answer = published(api, &workspace_id(api, workspace)?)?;
     if answer.outdated {
         console.note(&format!(
-            "warning: {} has published this, and the state has changed since; the next apply of the whole configuration publishes again",
+            "warning: this data is from {}, and the state has changed since; the next full apply will update it",
             answer.run
         ));
     }
@@ -47,7 +47,7 @@ pub(crate) fn output(api: &Api<'_>, console: &Console, args: &OutputArguments) -
             console.out_json(&shown.chain(hidden).collect::<std::collections::BTreeMap<_, _>>())?;
         } else {
             let shown = values.iter().map(|(name, one)| format!("{} = {}\n", inert(name), text(&one.value)));
-            let hidden = withheld.iter().map(|(name, why)| format!("{} = (withheld: {why})\n", inert(name)));
+            let hidden = withheld.iter().map(|(name, why)| format!("{} = (redacted: {why})\n", inert(name)));
             let mut lines: Vec<String> = shown.chain(hidden).collect();
             lines.sort();
             console.out(&lines.concat())?;
@@ -58,8 +58,8 @@ pub(crate) fn output(api: &Api<'_>, console: &Console, args: &OutputArguments) -
     let value = &values
         .get(name)
         .ok_or_else(|| match withheld.get(name) {
-            Some(why) => refusal(format!("is withheld, because {why}")),
-            None => refusal(format!("does not exist: `plangate output {}` lists all", inert(&args.workspace))),
+            Some(why) => refusal(format!("is redacted, because {why}")),
+            None => refusal(format!("does not exist: `plangate output {}` lists all outputs", inert(&args.workspace))),
         })?
         .value;
     match value {
@@ -67,7 +67,11 @@ pub(crate) fn output(api: &Api<'_>, console: &Console, args: &OutputArguments) -
         _ if !args.raw => console.out(&format!("{}\n", text(value)))?,
         Value::String(text) => console.out_exact(text.as_bytes())?,
         Value::Number(_) | Value::Bool(_) => console.out(&value.to_string())?,
-        _ => return Err(refusal("is no string, number or boolean: use `--json`".to_owned())),
+        _ => {
+            return Err(refusal(
+                "is not a string, number or boolean, so `--raw` cannot print it: use `--json`".to_owned(),
+            ));
+        }
     }
     Ok(Exit::Success)
 }
@@ -84,7 +88,7 @@ fn text(value: &Value) -> String {
 pub(crate) fn list(api: &Api<'_>, console: &Console, workspace: &str) -> Result<Exit, CliError> {
     let list = read(api, console, workspace)?.resources;
     let addresses: Vec<String> = serde_json::from_slice(&api.download(&list.url, list.bytes, list.digest)?)
-        .map_err(|_| CliError::unexpected_response("no list of addresses"))?;
+        .map_err(|_| CliError::unexpected_response("no list of resource addresses"))?;
     if console.json {
         console.out_json(&addresses)?;
     } else {

@@ -55,9 +55,12 @@ pub(crate) fn adopt_file(
         None => adopt(api, &id, &state)?,
     };
     let PutOutcome::Written(version) = written else {
-        let remedy =
-            if replace_as.is_some() { "It is this very one" } else { "Until its first apply, `--replace` replaces it" };
-        return Err(not_written(format!("the workspace has a state already, and it was not changed. {remedy}")));
+        let remedy = if replace_as.is_some() {
+            "That state is identical to this file"
+        } else {
+            "Until the workspace's first apply, you can replace its state with `--replace`"
+        };
+        return Err(not_written(format!("the workspace already has a state, which was not changed. {remedy}")));
     };
     warning.iter().for_each(|warning| console.note(warning));
     if console.json {
@@ -69,7 +72,7 @@ pub(crate) fn adopt_file(
     let name = shell_word(&inert(workspace));
     console.note(&format!("{name} has adopted {resources}, serial {serial} of lineage {}", inert(&lineage)));
     console.note(&format!(
-        "next: `plangate propose FOLDER --workspace {name} --plan-only --watch` shows whether anything would change"
+        "next: `plangate propose DIRECTORY --workspace {name} --plan-only --watch` shows whether anything would change"
     ));
     Ok(Exit::Success)
 }
@@ -176,7 +179,7 @@ fn record(
         && proposed_workspace(api, id.as_str())?.engine_workspace.is_none()
     {
         return Err(not_written(
-            "it has no resources, so there is nothing to adopt: propose the configuration".to_owned(),
+            "the state has no resources, so there is nothing to adopt: run `plangate propose` instead".to_owned(),
         ));
     }
 

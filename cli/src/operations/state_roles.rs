@@ -50,8 +50,8 @@ impl BreakGlassUser {
                 config.into_builder().credentials_provider(SharedCredentialsProvider::new(session.clone())).build();
         }
 
-        let remedy = "the workspace must name you in BreakGlassPrincipalArns or BreakGlassPermissionSet. Choose those \
-            credentials with `--break-glass-profile`; an IAM user also needs `--mfa-serial` (docs/operate/break-glass.md#the-role)";
+        let remedy = "your identity must be listed in the workspace's BreakGlassPrincipalArns or BreakGlassPermissionSet. Select those credentials \
+         with `--break-glass-profile`; an IAM user also needs `--mfa-serial` (docs/operate/break-glass.md#the-role)";
         open_as(&role, "plangate-state-move", (runtime, config), &spec.state)
             .map_err(|cause| format!("{cause}: {remedy}"))
     }
@@ -61,7 +61,7 @@ impl BreakGlassUser {
 pub(super) fn open_to_adopt(role: &str, state: &StateLocation) -> Result<Bucket, String> {
     let caller = credentials::load(Some(&state.region)).map_err(|error| error.to_string())?;
     open_as(role, "plangate-state-adopt", caller, state).map_err(|cause| {
-        format!("{cause}: name your IAM role in the parameter AdoptPrincipalArns of the workspace's stack")
+        format!("{cause}: add your IAM role to the parameter AdoptPrincipalArns of the workspace's stack")
     })
 }
 

@@ -70,7 +70,8 @@ impl<'a> IdentityStore<'a> {
             .iter()
             .find_map(|name| std::env::var(name).ok().filter(|url| !url.is_empty()));
         let address = named.unwrap_or_else(|| format!("https://identitystore.{}.{domain}/", signer.region));
-        let address = address.parse().map_err(|_| CliError::Usage(format!("`{}` is no address", inert(&address))))?;
+        let address =
+            address.parse().map_err(|_| CliError::Usage(format!("`{}` is not a valid URL", inert(&address))))?;
         Ok(Self { id, address, signer, client: WorkstationClient::default() })
     }
 

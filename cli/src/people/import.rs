@@ -80,13 +80,13 @@ impl Known {
         let principals = kinds.filter(|kind| *kind == DocumentKind::Principal).count() as u64;
         if principals > DOCUMENTS_OF_A_KIND {
             return refuse(format!(
-                "the folder would have {principals} principals, and can have {DOCUMENTS_OF_A_KIND}"
+                "the directory would contain {principals} principals, over the limit of {DOCUMENTS_OF_A_KIND}"
             ));
         }
         let total = REQUEST_FRAME + self.bytes + imported.iter().map(size).sum::<usize>();
         if total > FOLDER_LIMIT {
             let (total, limit) = (bytes(total as u64), bytes(FOLDER_LIMIT as u64));
-            return refuse(format!("the folder would have {total}, and can have {limit}"));
+            return refuse(format!("the directory would contain {total} of documents, over the limit of {limit}"));
         }
         Ok(())
     }
@@ -169,9 +169,9 @@ pub(crate) fn import(console: &Console, args: &Import) -> Result<Exit, CliError>
         if let Some(slack) = &slack {
             spec.slack = Vec::from_iter(user.email().map(|email| slack.find(email)).transpose()?.flatten());
             warnings.extend(
-                spec.slack
-                    .is_empty()
-                    .then(|| format!("Slack has no user with the confirmed address of `{}`", spec.person)),
+                spec.slack.is_empty().then(|| {
+                    format!("Slack has no user with a confirmed email address that matches `{}`", spec.person)
+                }),
             );
         }
         people.insert(&user.user_id, spec.person.clone());
@@ -213,7 +213,7 @@ pub(crate) fn import(console: &Console, args: &Import) -> Result<Exit, CliError>
     }
     warnings.iter().for_each(|warning| console.note(&format!("warning: {}", inert(warning))));
     if slack.is_none() {
-        console.note("without SLACK_BOT_TOKEN, Slack users stay as they were");
+        console.note("SLACK_BOT_TOKEN is not set, so Slack users were not looked up or updated");
     }
     console.note(&format!("next: plangate config plan {}", shell_word(&inert(&args.folder.to_string_lossy()))));
     Ok(Exit::Success)
@@ -247,8 +247,7 @@ fn principal(user: &User, roles: &[IamMatch], known: &mut Known) -> Result<(Stri
     let (id, person, slack) = match known.imported.get(&user.user_name.to_lowercase()) {
         Some((id, before)) => (id.clone(), before.person.clone(), before.slack.clone()),
         None => {
-            let advice =
-                "another principal has this name; add the user name as `session` to the principal of this person";
+            let advice = "another principal has this name; if it is the same person, add the user name as `session` to that person's principal";
             let person = known.new_person(&user.user_name).ok_or(advice)?;
             (principal_id(&person), person, Vec::new())
         }

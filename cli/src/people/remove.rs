@@ -26,11 +26,11 @@ pub(crate) fn remove(api: &Api<'_>, console: &Console, person: &Person, yes: boo
     if !me.first_administrator && !me.grants.iter().any(|grant| grant.allows(Action::Administer, None)) {
         return Err(CliError::refused(
             Reason::NotPermitted,
-            "only administrators of all workspaces remove people".to_owned(),
+            "removing a person requires the `administer` permission on all workspaces".to_owned(),
         ));
     }
     if me.person.as_ref() == Some(person) {
-        return Err(CliError::Usage("you would lose your rights halfway: ask another administrator".to_owned()));
+        return Err(CliError::Usage("you cannot remove yourself, because you would lose your permissions partway through: ask another administrator".to_owned()));
     }
     let grants = all(api, DocumentKind::Grant)?;
     let mut documents: Vec<Document> = grants.iter().filter(|grant| names(&grant.spec, person)).cloned().collect();
@@ -40,7 +40,7 @@ pub(crate) fn remove(api: &Api<'_>, console: &Console, person: &Person, yes: boo
     }
     if documents.is_empty() {
         return Err(CliError::Usage(format!(
-            "no grant, group or principal names `{person}`; see `plangate principal list`"
+            "no grant, group or principal mentions `{person}`; see `plangate principal list`"
         )));
     }
     let name = |document: &Document| format!("{} {}", document.kind.as_str(), inert(&document.id));
@@ -71,7 +71,9 @@ pub(crate) fn remove(api: &Api<'_>, console: &Console, person: &Person, yes: boo
         }
         let answer = remove_from(api, document, person)?;
         warnings.extend(
-            answer.change.map(|change| format!("{} waits for a second person to accept {change}", name(document))),
+            answer
+                .change
+                .map(|change| format!("{} is waiting for a second administrator to accept {change}", name(document))),
         );
         warnings.extend(answer.warnings);
         if answer.committed { &mut removed } else { &mut left }.push(name(document));
@@ -94,7 +96,7 @@ pub(crate) fn remove(api: &Api<'_>, console: &Console, person: &Person, yes: boo
         return Ok(Exit::Waiting);
     }
     console.note(
-        "next: remove the person from the folder, or repeat `plangate people import`; then run `plangate config apply`",
+        "next: remove the person from the configuration directory, or repeat `plangate people import`; then run `plangate config apply`",
     );
     Ok(Exit::Refused)
 }

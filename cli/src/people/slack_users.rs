@@ -29,7 +29,7 @@ impl SlackUsers {
         let variable = |name| std::env::var(name).ok().filter(|text| !text.trim().is_empty());
         let Some(token) = variable("SLACK_BOT_TOKEN") else { return Ok(None) };
         let token = plangate_slack::bot_token(&token)
-            .ok_or_else(|| CliError::Usage("SLACK_BOT_TOKEN is no token".to_owned()))?;
+            .ok_or_else(|| CliError::Usage("SLACK_BOT_TOKEN is not a valid Slack bot token".to_owned()))?;
         let api = variable("SLACK_API_URL").unwrap_or_else(|| "https://slack.com/api".to_owned());
         address::service(&api)
             .ok_or_else(|| CliError::Usage("SLACK_API_URL must be like https://HOST/PATH".to_owned()))?;

@@ -90,7 +90,7 @@ impl Cases<'_> {
                     paths.extend(subfolders(&folder.join(&group))?.iter().map(|name| group.join(name)).filter(is_case));
                 }
                 if paths.is_empty() {
-                    return Err(invalid(folder, "it has no folder with a `case.json`"));
+                    return Err(invalid(folder, "no subdirectory contains a `case.json`"));
                 }
                 paths
             }

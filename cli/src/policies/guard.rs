@@ -81,15 +81,17 @@ pub(crate) fn guard(console: &Console, args: &Guard) -> Result<Exit, CliError> {
         let severities = (!findings.is_empty()).then(|| plangate_overview::severities(&findings));
         console.out_json(&Judgement { record: &record, approvals, severities, described: described.collect() })?;
     } else if record.eligible {
-        console.out(&format!("{}\n{warning}", console.paint.tone(Tone::Good, "eligible")))?;
+        console.out(&format!("{}\n{warning}", console.paint.tone(Tone::Good, "Can be auto-approved: no findings")))?;
     } else {
         let approvals = match outcome.approvals() {
             required if required.is_empty() || record.forbidden_by().is_some() => String::new(),
             required => format!("  needs approval by {}\n", in_words(&missing(required, std::iter::empty()))),
         };
         let outcome = match record.forbidden_by() {
-            Some(_) => console.paint.tone(Tone::Bad, "forbidden"),
-            None => console.paint.tone(Tone::Wait, "not eligible"),
+            Some(_) => console.paint.tone(Tone::Bad, "Forbidden by the policy"),
+            None => console
+                .paint
+                .tone(Tone::Wait, &format!("Requires manual approval: {}", count(record.findings_total, "finding"))),
         };
         let mut sheet = Sheet::new(console.paint, "CRITICAL ".len()).within(console.width());
         for finding in &findings {
@@ -104,11 +106,13 @@ pub(crate) fn guard(console: &Console, args: &Guard) -> Result<Exit, CliError> {
         console.out(&format!("{outcome}\n{warning}{findings}{more}{approvals}{moves}"))?;
     }
     if view.as_ref().is_some_and(|view| lacks_proof(&record.findings, view)) {
-        console.note("some unknown values refer to resources of this plan; `--configuration FOLDER` may resolve them");
+        console.note(
+            "some unknown values refer to other resources in this plan; `--configuration DIRECTORY` may resolve them",
+        );
     }
     targets.iter().for_each(|target| console.note(&provider(target)));
     if targets.iter().any(|target| matches!(target.role, Setting::Known(_))) {
-        console.note("a run also needs a person if its last applied run did not have these roles");
+        console.note("in a real run, these provider roles also require manual approval unless the workspace's last applied run used them");
     }
     engine.messages().iter().for_each(|message| console.note(&inert(message)));
     console.note(&console.err_paint.tone(Tone::Dim, &format!("policy {}", record.policy)));
@@ -168,9 +172,10 @@ impl RuleEngine for ExplainingEngine {
         let explained = Sandbox::of_this_program().explain(rules, Some(input));
         let (messages, result) = match explained {
             Ok(explanation) => (explain(&explanation), explanation.result()),
-            Err(_) => {
-                (vec!["the rules need too much memory or time, see docs/guides/custom-rules.md".to_owned()], None)
-            }
+            Err(_) => (
+                vec!["the custom rules need too much memory or time; see docs/guides/custom-rules.md".to_owned()],
+                None,
+            ),
         };
         self.0.lock().unwrap_or_else(PoisonError::into_inner).extend(messages);
         result
@@ -186,7 +191,8 @@ fn explain(explanation: &Explanation) -> Vec<String> {
     let mut messages: Vec<String> = mistakes.chain(never).chain(doubtful).chain(texts).collect();
     if explanation.has_bare_texts() {
         messages.push(
-            "findings have no texts; to name the rule and the resource, write `deny contains {\"id\": \"NAME\", \"address\": r.address} if { ... }`"
+            "findings do not include `deny` message strings; to identify the rule and the resource, write `deny contains {\"id\": \
+             \"NAME\", \"address\": r.address} if { ... }`"
                 .to_owned(),
         );
     }

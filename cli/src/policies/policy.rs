@@ -44,7 +44,7 @@ pub(crate) fn test(console: &Console, file: &Path) -> Result<Exit, CliError> {
     for case in &policy.tests {
         let failure = policy_tests::run(&engine, &policy, case).err();
         if !console.json {
-            let (tone, word) = if failure.is_none() { (Tone::Good, "holds ") } else { (Tone::Bad, "FAILED") };
+            let (tone, word) = if failure.is_none() { (Tone::Good, "passed") } else { (Tone::Bad, "FAILED") };
             let problem =
                 failure.as_ref().map_or(String::new(), |failure| format!("\n        {}", inert(&failure.problem)));
             console.out(&format!("{} {}{problem}\n", console.paint.tone(tone, word), inert(&case.name)))?;

@@ -80,7 +80,7 @@ pub(crate) fn project(console: &Console, args: &Project) -> Result<Exit, CliErro
 fn redactions_of_order(path: &Path) -> Result<RedactionPolicy, CliError> {
     let bytes = read_file(path, ORDER_LIMIT as u64)?;
     let order = WorkOrder::parse_untrusted(&bytes).map_err(|error| invalid(path, error))?;
-    let approved = order.approved.ok_or_else(|| invalid(path, "this is not an apply order"))?;
+    let approved = order.approved.ok_or_else(|| invalid(path, "this file is not the work order of an apply"))?;
     let withheld = RedactionPolicy::from_rules(&approved.withhold).map_err(|error| invalid(path, error))?;
     let secret_variables = order.secrets.into_iter().map(|secret| secret.variable).collect();
     Ok(withheld.with_public(&approved.public_values).with_secret_variables(secret_variables))

@@ -36,14 +36,14 @@ use crate::runs::{projection, run_view};
 pub(crate) fn test(api: &Api<'_>, console: &Console, workspace: &str, largest: bool) -> Result<Exit, CliError> {
     let id = workspace_id(api, workspace)?;
     let path = ["v1", "workspaces", id.as_str(), "test-reviewer"];
-    console.status("asking the reviewer about a made-up plan");
+    console.status("sending a sample plan to the automated reviewer");
     let query: &[(&str, &str)] = if largest { &[("size", "largest")] } else { &[] };
     // Each request costs money.
     let answer: ReviewerTest =
         api.send_with_query(&Method::POST, &path, query, &json!({}), RetryPolicy::OnlyIfNotReceived)?;
     console.clear_status();
     if largest && !answer.largest {
-        console.note("this control plane is older than 0.4, and has asked about a small plan");
+        console.note("this plangate installation is older than 0.4, so it ignored `--largest` and sent a small plan");
     }
     let ReviewerTest { works, review, next_step, .. } = &answer;
     if console.json {
@@ -116,7 +116,8 @@ pub(crate) fn try_rules(console: &Console, args: &Try) -> Result<Exit, CliError>
     }
     if !approves && account.is_empty() && args.sets.contains(&NamedSet::Everyday) {
         notes.push(
-            "the plan does not show its account, so every topic and key counts as foreign; name it with `--account`"
+            "the plan does not show its AWS account, so every SNS topic and KMS key is treated as belonging to another account; pass the \
+             account with `--account`"
                 .to_owned(),
         );
     }
@@ -128,8 +129,9 @@ pub(crate) fn try_rules(console: &Console, args: &Try) -> Result<Exit, CliError>
 
 /// Reports that rules have no result.
 fn without_result(console: &Console, mistake: Option<String>) -> Result<Exit, CliError> {
-    let message =
-        mistake.unwrap_or_else(|| "the rules need too much memory or time, see docs/guides/custom-rules.md".to_owned());
+    let message = mistake.unwrap_or_else(|| {
+        "the reviewer's rules need too much memory or time; see docs/guides/custom-rules.md".to_owned()
+    });
     console.note(&format!("{} {}", console.err_paint.tone(Tone::Bad, "error:"), inert(&message)));
     let (decision, cause) = (Judgement::Escalate, Cause::RulesFailed);
     if console.json {
@@ -151,7 +153,8 @@ fn doubts(explained: &Explanation) -> Vec<String> {
         .any(|accepted| accepted.address.is_none() && accepted.output.is_none() && accepted.revision.is_none());
     if names_nothing {
         doubts.push(
-            "a member of `accept` names nothing; write `accept contains {\"rule\": \"NAME\", \"address\": ADDRESS, \"path\": PATH} if { ... }`"
+            "an element of `accept` does not say which change it accepts; write `accept contains {\"rule\": \"NAME\", \"address\": \
+             ADDRESS, \"path\": PATH} if { ... }`"
                 .to_owned(),
         );
     }

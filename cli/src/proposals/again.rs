@@ -31,7 +31,9 @@ pub(super) fn request(
     let view = api.run(id)?;
     let request = repetition(api, &view, message)?;
     if let Some(later) = applied_after(api, &view.run) {
-        console.note(&format!("note: {later} was applied after {id} was proposed, so this plan can undo its changes"));
+        console.note(&format!(
+            "note: {later} was applied after {id} was proposed, so this plan may undo the changes of that later run"
+        ));
     }
     Ok(ProposeRequest {
         kind: if args.make_current { Kind::Applicable } else { request.kind },
@@ -51,12 +53,12 @@ pub(crate) fn repetition(api: &Api<'_>, view: &RunView, message: Option<Message>
     if !run.status.is_terminal() {
         let status = run.status;
         return Err(CliError::Usage(format!(
-            "{id} has not ended, it is `{status}`; see `plangate show {id}`, or withdraw it with `plangate cancel {id}`"
+            "{id} cannot be repeated because it is still `{status}`; see `plangate show {id}`, or cancel it with `plangate cancel {id}`"
         )));
     }
     if run.unlocks() {
         return Err(CliError::Usage(format!(
-            "{id} has no configuration; `plangate state unlock` removes another lock"
+            "{id} is a run for removing a state lock, and cannot be repeated; use `plangate state unlock` instead"
         )));
     }
     let bundle = BundleRequest { workspace: run.workspace.clone(), digest: run.bundle.digest, bytes: run.bundle.bytes };
@@ -64,9 +66,9 @@ pub(crate) fn repetition(api: &Api<'_>, view: &RunView, message: Option<Message>
     if !stored.present {
         let why = match &view.bundle_purged {
             Some(purged) => format!("was purged at {}: {}", moment(purged.at), inert(&purged.reason)),
-            None => "is not stored any more".to_owned(),
+            None => "is no longer stored".to_owned(),
         };
-        let next = "check out its commit and propose the folder";
+        let next = "check out the run's commit and run `plangate propose` on the directory";
         return Err(CliError::Usage(format!("the configuration of {id} {why}; {next}")));
     }
     let former = run.purpose.map(|purpose| *purpose).unwrap_or_default();

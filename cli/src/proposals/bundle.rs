@@ -31,7 +31,7 @@ pub(crate) fn bundle(console: &Console, args: &BundleFolder) -> Result<Exit, Cli
     let paths = match args.top_folder.as_deref() {
         Some("") => None,
         Some(name) if !is_folder_name(name) => {
-            return Err(CliError::Usage("`--top-folder` is the name of one folder".to_owned()));
+            return Err(CliError::Usage("`--top-folder` must be a single directory name, not a path".to_owned()));
         }
         _ => Some(CheckoutPaths { top_folder: args.top_folder.clone() }),
     };

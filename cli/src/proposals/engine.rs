@@ -83,7 +83,7 @@ pub(crate) fn build_bundle(
     if !downloads.has_engine
         && matches!(built, Err(BundleError::ModuleNotCaptured { .. } | BundleError::LockFileMissing { .. }))
     {
-        console.note("no engine found to download remote modules and lock providers: install `tofu` or `terraform`, or set PLANGATE_ENGINE");
+        console.note("OpenTofu or Terraform is needed to download remote modules and lock providers: install `tofu` or `terraform`, or set PLANGATE_ENGINE");
     }
     if downloads.lock_file.is_none() {
         explain_lock_file(&built, known, workspace.and_then(|workspace| workspace.platform.as_deref()), console);
@@ -103,8 +103,8 @@ pub(crate) fn build_bundle(
                 &limits,
             )?;
             if let Some(reader) = bundle.obstacles().iter().find(|obstacle| obstacle.code == "own-path") {
-                let how = top_folder.map_or("keeps the paths of 0.2".to_owned(), |name| {
-                    format!("calls the top of the repository `{name}`")
+                let how = top_folder.map_or("still uses the directory layout of release 0.2".to_owned(), |name| {
+                    format!("names the repository's root directory `{name}`")
                 });
                 console.note(&inert(&format!(
                     "note: {} reads an absolute path, and the workspace {how} (docs/guides/repositories.md#paths)",
@@ -134,7 +134,7 @@ fn explain_lock_file(
     match (built, platform) {
         (Err(BundleError::LockFileMissing { .. } | BundleError::LockFileWithoutH1 { .. }), Some(runner)) => {
             console.note(&format!(
-                "plangate runs the engine on {}, so the lock file needs the hashes for it",
+                "plangate runs OpenTofu/Terraform on {}, so `.terraform.lock.hcl` needs the provider hashes for that platform",
                 inert(runner)
             ));
         }
@@ -146,7 +146,7 @@ fn explain_lock_file(
                 let written_by = if is_terraform { Dialect::Terraform } else { Dialect::OpenTofu };
                 let command = engine.unwrap_or(written_by).lock_command();
                 console.note(&format!(
-                    "note: the lock file has the hash of only one platform for `{}`. If plangate runs the engine on {runner}, the run may \
+                    "note: the lock file has the hash of only one platform for `{}`. If plangate runs OpenTofu/Terraform on {runner}, the run may \
                      fail: run `{command}` and commit the file",
                     inert(provider)
                 ));
@@ -186,7 +186,10 @@ fn download(source: &Source, workspace: Option<&ProposedWorkspace>, console: &Co
         mirror,
     };
     let starts = || {
-        console.note("completing the lock file for the bundle; a committed one saves this download (docs/guides/repositories.md#lock-file)")
+        console.note(
+            "completing the lock file before the upload; commit a complete `.terraform.lock.hcl` to skip this download \
+         (docs/guides/repositories.md#lock-file)",
+        )
     };
     let lock_file = match locker.complete(source, &modules, known, &limits, &starts) {
         // The folder's own file may do. If not, the bundle or the runner refuses it.
@@ -208,7 +211,7 @@ pub(super) fn reaches_a_person(console: &Console) -> bool {
 pub(crate) fn file_count(bundle: &Bundle) -> String {
     match bundle.files() {
         1 => "1 file".to_owned(),
-        entries => format!("{entries} files and folders"),
+        entries => format!("{entries} files and directories"),
     }
 }
 

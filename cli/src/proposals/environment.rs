@@ -22,7 +22,7 @@ pub(super) fn with_values(
     note_unset(&found.unset, console);
     if found.has_parallelism {
         console
-            .note("note: the runner does not get `-parallelism` of `TF_CLI_ARGS`, but `parallelism` of the workspace");
+            .note("note: `-parallelism` in `TF_CLI_ARGS` is ignored; runs use the workspace's `parallelism` setting");
     }
     if workspace.is_none() {
         found.refusals.drain(..).for_each(|refusal| console.note(&format!("note: {}", inert(&refusal))));
@@ -31,7 +31,7 @@ pub(super) fn with_values(
         return Ok(source.with_weaker_values(found.values));
     }
     if secrets.is_none() {
-        found.refusals.push("you may not read the workspace, so unset a variable that it sets itself".to_owned());
+        found.refusals.push("you are not allowed to read the workspace's settings, so also unset any variable that the workspace sets itself".to_owned());
     }
     Err(BundleError::Environment { detail: inert(&found.refusals.join("; ")) }.into())
 }

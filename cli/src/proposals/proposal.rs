@@ -51,8 +51,10 @@ impl Proposal {
             Ok(announce(api, &workspace.id, draft)?.paths)
         })?;
         for program in bundle.obstacles().iter().filter(|one| one.code == "program" && api.is_sandbox()) {
-            let warning =
-                format!("warning: {}: {}. The sandbox borrows it from this machine", program.place, program.message);
+            let warning = format!(
+                "warning: {}: {}. The local sandbox uses the copy installed on this machine",
+                program.place, program.message
+            );
             console.note(&inert(&warning));
         }
         let dim = |text: &str| console.err_paint.tone(Tone::Dim, text);
@@ -104,8 +106,7 @@ pub(crate) fn send(api: &Api<'_>, console: &Console, mut request: ProposeRequest
         answer => answer?,
     };
     if has_purpose && answer.run.run.purpose.is_none() {
-        let note = "the message and the commit are not recorded, because plangate needs an update for that \
-                    (docs/operate/upgrade.md)";
+        let note = "the message and the commit are not recorded, because this plangate installation is too old to store them (docs/operate/upgrade.md)";
         console.note(&console.err_paint.tone(Tone::Dim, note));
     }
     Ok(answer)
@@ -123,10 +124,10 @@ fn upload(api: &Api<'_>, console: &Console, workspace: &WorkspaceId, bundle: &Bu
     let size = bundle.bytes().len() as u64;
     let answer = announce(api, workspace, bundle)?;
     if answer.present {
-        console.step("the bundle was uploaded before");
+        console.step("this configuration is already uploaded");
         return Ok(());
     }
-    let url = answer.url.ok_or_else(|| CliError::unexpected_response("no address for the upload"))?;
+    let url = answer.url.ok_or_else(|| CliError::unexpected_response("no upload URL"))?;
     let total = bytes(size);
     let mut shown = None;
     api.upload(&url, &answer.headers, bundle.bytes(), &mut |sent| {

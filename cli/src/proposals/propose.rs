@@ -117,8 +117,8 @@ fn folder_request(
     let named = args.workspace.or_else(|| repository.workspace().map(str::to_owned));
     let named = named.or_else(|| std::env::var("PLANGATE_WORKSPACE").ok());
     let named = named.ok_or_else(|| {
-        let next = "use `--workspace`, or name one for this folder under `folders` in `plangate.yaml`";
-        CliError::Usage(format!("no workspace: {next}"))
+        let next = "use `--workspace`, or assign a workspace to this directory under `folders` in `plangate.yaml`";
+        CliError::Usage(format!("no workspace is specified: {next}"))
     })?;
     let workspace = configuration::proposed_workspace(api, &named)?;
     let derived_from = args.derived_from.map(|run| find(api, console, Some(&run), Candidates::Newest)).transpose()?;

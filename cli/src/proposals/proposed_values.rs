@@ -80,6 +80,6 @@ fn explained(error: io::Error, folder: &Path, path: &Path) -> io::Error {
     }
     let current = std::env::current_dir().unwrap_or_default();
     let meant = meant.strip_prefix(current).unwrap_or(&meant).to_string_lossy().into_owned();
-    let reason = format!("the path is relative to the current folder; did you mean `{}`?", inert(&meant));
+    let reason = format!("the path is relative to the current directory; did you mean `{}`?", inert(&meant));
     io::Error::new(io::ErrorKind::NotFound, reason)
 }

@@ -49,7 +49,7 @@ pub(crate) fn reassemble(api: &Api<'_>, console: &Console, args: &Reassemble) ->
     let workspace = configuration::proposed_workspace(api, run.workspace.as_str())?;
     let Some(rules) = workspace.reassembly.clone() else {
         return Err(CliError::Usage(format!(
-            "the policy of `{}` names no variables that avoid findings; an administrator can add some (docs/guides/variants.md)",
+            "the policy of `{}` lists no variable values to try for avoiding findings; an administrator can add some (docs/guides/variants.md)",
             inert(run.workspace_name())
         )));
     };
@@ -73,7 +73,9 @@ fn findings_of(run: &Run) -> Result<GuardrailRecord, CliError> {
     match &run.guardrails {
         Some(judged) if !judged.eligible => Ok(judged.clone()),
         Some(_) => Err(CliError::Usage(format!("the plan of {id} has no findings, so there is nothing to avoid"))),
-        None => Err(CliError::Usage(format!("{id} has no judged plan; see `plangate show {id}`"))),
+        None => Err(CliError::Usage(format!(
+            "{id} has no plan that was checked against the policy; see `plangate show {id}`"
+        ))),
     }
 }
 
@@ -100,7 +102,7 @@ impl Search<'_> {
         let commit = self.run.purpose.as_ref().and_then(|purpose| purpose.commit.as_ref());
         let commit = commit.map_or("its commit".to_owned(), |commit| format!("the commit {commit}"));
         Err(CliError::Usage(format!(
-            "`{}` is not the configuration of {}: check out {commit}, name the folder, and repeat `--var` and `--var-file`",
+            "`{}` is not the configuration of {}: check out {commit}, and pass the same directory, `--var` and `--var-file` as for that run",
             inert(&self.args.folder.to_string_lossy()),
             self.run.id
         )))
@@ -139,7 +141,7 @@ impl Search<'_> {
                     plans.push(Plan { new: chosen.into_iter().map(|one| one.toggle).collect(), judged });
                 }
                 None if view.run.status == Status::NoChanges => {
-                    report.reason = Some("with these values, nothing is left of the change".to_owned());
+                    report.reason = Some("with these values, the plan has no changes at all".to_owned());
                     return Ok(report);
                 }
                 None => {

@@ -57,7 +57,7 @@ pub(crate) fn rollback(api: &Api<'_>, console: &Console, args: &Rollback) -> Res
         )));
     }
     let at = view.run.ended_at.map(moment).unwrap_or_default();
-    console.note(&format!("back to the configuration of {id}, which was applied at {at}"));
+    console.note(&format!("rolling back to the configuration of {id}, which was applied at {at}"));
     let request = request(api, &view, &args.recovery, &format!("Roll back to {id}"))?;
     send(api, console, ProposeRequest { rollback: true, ..request }, &args.recovery)
 }
@@ -68,14 +68,15 @@ fn has_set_configuration(run: &Run) -> bool {
 
 fn choose(workspace: &str) -> String {
     let workspace = shell_word(&inert(workspace));
-    format!("choose one from `plangate runs -w {workspace} --status applied`, and name it with `--to`")
+    format!("choose a run from `plangate runs -w {workspace} --status applied`, and pass it with `--to`")
 }
 
 /// The last successful apply with another configuration than the last apply, which may have failed.
 fn previous(mut runs: Vec<Run>, workspace: &str) -> Result<Run, CliError> {
     if runs.len() < SEARCHED && runs.iter().all(|run| run.status != Status::Applied) {
         return Err(CliError::Usage(
-            "no run was applied, so there is nothing to go back to; propose a folder".to_owned(),
+            "no run was applied in this workspace, so there is nothing to roll back to; use `plangate propose`"
+                .to_owned(),
         ));
     }
     // A run that failed before its engine began has changed nothing.
@@ -95,7 +96,7 @@ fn previous(mut runs: Vec<Run>, workspace: &str) -> Result<Run, CliError> {
         return Err(refuse(&format!("the last apply, {}, was a rollback itself", last.id)));
     }
     let found = runs.into_iter().rfind(|run| has_set_configuration(run) && is_other(run));
-    found.ok_or_else(|| refuse("no recent apply had another configuration"))
+    found.ok_or_else(|| refuse("no recent apply had a different configuration to roll back to"))
 }
 
 /// Proposes the current configuration again.
@@ -106,7 +107,10 @@ pub(crate) fn undo_drift(api: &Api<'_>, console: &Console, args: &Recovery) -> R
     let workspace = workspace_id(api, &args.workspace)?;
     let known = document(api, DocumentKind::Workspace, workspace.as_str())?.document.known;
     let current = known.and_then(|known| known.current).ok_or_else(|| {
-        CliError::Usage(format!("`{}` has no current configuration: propose its folder", inert(&args.workspace)))
+        CliError::Usage(format!(
+            "`{}` has no applied configuration to restore: run `plangate propose` on its directory",
+            inert(&args.workspace)
+        ))
     })?;
     let request = request(api, &api.run(&current.run)?, args, "Undo drift")?;
     send(api, console, ProposeRequest { undo_drift: true, ..request }, args)
@@ -156,7 +160,7 @@ pub(crate) fn accept_drift(api: &Api<'_>, console: &Console, args: &AcceptDrift)
         Status::Planned => {
             print_outcome(api, console, &view)?;
             console.note(
-                "not accepted: the folder still differs from the infrastructure. Change it until this plan is empty",
+                "drift not accepted: the configuration still differs from the infrastructure. Edit the configuration until the plan has no changes",
             );
             console.note(VALUES);
             Ok(Exit::Refused)

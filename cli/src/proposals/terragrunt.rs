@@ -32,14 +32,16 @@ pub(crate) fn rendered(source: Source, purpose: Option<Purpose<'_>>, console: &C
     let Some(unit) = TerragruntUnit::read(&source, &limits)? else { return Ok(source) };
     environment::note_unset(&unit.unset_public_env(), console);
     let program = local_terragrunt();
-    let stand_in =
-        std::env::current_exe().map_err(|error| CliError::Machine(format!("cannot find this program: {error}")))?;
+    let stand_in = std::env::current_exe()
+        .map_err(|error| CliError::Machine(format!("cannot find the path of the plangate binary: {error}")))?;
     let engine = workspace.and_then(|workspace| workspace.engine).map(Dialect::from);
     let terragrunt =
         TerragruntCli { binary: &program, fake_engine: &stand_in, engine, is_interactive: reaches_a_person(console) };
-    let outputs = |name: &str| match purpose {
+    let outputs = |name: &str| {
+        match purpose {
         Some((api, ..)) => outputs_of(api, name).map_err(|error| error.to_string()),
-        None => Err("this command does not use the API, so use `plangate propose`".to_owned()),
+        None => Err("this command does not use the API, so it cannot read the outputs of other workspaces; use `plangate propose`".to_owned()),
+    }
     };
     console.step("rendering the unit with Terragrunt");
     let source =

@@ -56,7 +56,7 @@ impl Changeset {
             // The checkout of a job in a container often belongs to another user.
             let trust = format!("git config --global --add safe.directory {top}");
             CliError::Usage(format!(
-                "git finds no commit in `{top}`: check out the repository first. If the folder belongs to another user, run `{trust}`"
+                "git finds no commit in `{top}`: check out the repository first. If the directory belongs to another user, run `{trust}`"
             ))
         })?;
         let job = Job::of_process().filter(|job| job.is_about(&head));
@@ -146,7 +146,8 @@ fn require_target(git: &Git<'_>, job: &Job, branch: &str, parent: &str) -> Resul
         return if job.is_retargeted { Err(missing(branch, Some(job.system), FULL)) } else { Ok(()) };
     }
     Err(CliError::Usage(format!(
-        "GitHub has merged the pull request with a commit that `{}` does not have, such as one of its former target: push a commit",
+        "GitHub built this job's merge commit on a commit that is not in `{}`, for example because the pull request's target branch \
+         changed: push a commit to the pull request",
         inert(branch)
     )))
 }
@@ -223,7 +224,7 @@ fn missing(what: &str, system: Option<System>, depth: u32) -> CliError {
     let next = match system {
         Some(System::GitHub) => format!("set `fetch-depth: {depth}` in the step with `actions/checkout`"),
         Some(System::GitLab) => "set the variable `GIT_DEPTH: \"0\"` in the job".to_owned(),
-        None => "run `git fetch --unshallow origin`, or name another one with `--target` or `--since`".to_owned(),
+        None => "run `git fetch --unshallow origin`, or choose another base with `--target` or `--since`".to_owned(),
     };
     CliError::Usage(format!("the clone has too little history to compare the change with {}: {next}", inert(what)))
 }
@@ -231,7 +232,7 @@ fn missing(what: &str, system: Option<System>, depth: u32) -> CliError {
 fn default_branch(git: &Git<'_>) -> Result<String, CliError> {
     let name = git.text(&["symbolic-ref", "--quiet", "refs/remotes/origin/HEAD"]);
     let name = name.and_then(|name| name.strip_prefix("refs/remotes/origin/").map(str::to_owned));
-    name.ok_or_else(|| CliError::Usage("git does not know the target branch: name it with `--target`".to_owned()))
+    name.ok_or_else(|| CliError::Usage("git does not know the target branch: pass it with `--target`".to_owned()))
 }
 
 /// The hash of a commit that the clone has.
@@ -270,6 +271,8 @@ fn settings_of(git: &Git<'_>, commit: &str) -> Result<Option<SettingsFile>, CliE
         ))
     })?;
     SettingsFile::parse(name, &text).map(Some).map_err(|error| {
-        CliError::Usage(format!("{error} (on the target branch, commit {commit}, whose settings count)"))
+        CliError::Usage(format!(
+            "{error} (on the target branch, commit {commit}, from which plangate reads the settings)"
+        ))
     })
 }

@@ -161,7 +161,7 @@ fn explain(top: &Path, file: &SettingsFile) -> Result<Explanation, CliError> {
     explanation.find_wrong_order(&dependencies);
     for path in &file.settings.include {
         if !top.join(plain(path)).exists() {
-            explanation.problem(file.place(path), format!("`include` names `{}`, which does not exist", inert(path)));
+            explanation.problem(file.place(path), format!("`include` lists `{}`, which does not exist", inert(path)));
         }
     }
     Ok(explanation)
@@ -192,10 +192,12 @@ impl Explanation {
             let meant = folders.iter().find(|folder| folder.eq_ignore_ascii_case(plain(&written)));
             let hint = match meant {
                 Some(folder) => format!(": write `{}`", inert(shown(folder))),
-                None if written.contains("**") => ": a `*` stands for one name, not for several folders".to_owned(),
+                None if written.contains("**") => {
+                    ": `*` matches a single directory name, and `**` does not match nested directories".to_owned()
+                }
                 None => String::new(),
             };
-            let message = format!("`{}` assigns no folder with configuration{hint}", inert(pattern));
+            let message = format!("`{}` matches no directory with Terraform configuration{hint}", inert(pattern));
             self.problem(file.place(pattern), message);
         }
     }
@@ -229,7 +231,7 @@ impl Explanation {
                     let name = inert(&workspace.workspace);
                     let (one, two) = (inert(&other), inert(&folder.folder));
                     let message = format!(
-                        "the workspace `{name}` has `{one}` and `{two}`, but a state belongs to one configuration"
+                        "the workspace `{name}` is assigned to both `{one}` and `{two}`, but a workspace can have only one root module"
                     );
                     problems.push(Problem { place: folder.place.clone(), message });
                 }
@@ -252,19 +254,19 @@ fn text(explanation: &Explanation, console: &Console) -> String {
     }
     let cell = |_: usize, _: usize, cell: &str| cell.to_owned();
     let mut text = if rows.is_empty() {
-        "No `plangate.yaml` assigns folders to workspaces yet: `plangate repo init` writes it.\n".to_owned()
+        "No directories are assigned to workspaces yet: run `plangate repo init` to write `plangate.yaml`.\n".to_owned()
     } else {
-        table(&["FOLDER", "WORKSPACE", "RULE"], &rows, cell, |name| paint.tone(Tone::Dim, name))
+        table(&["DIRECTORY", "WORKSPACE", "RULE"], &rows, cell, |name| paint.tone(Tone::Dim, name))
     };
     if explanation.modules > 0 {
-        text += &format!("\n{} of other folders\n", count(explanation.modules as u64, "module"));
+        text += &format!("\n{} called from other directories\n", count(explanation.modules as u64, "module"));
     }
     if !explanation.unassigned.is_empty() {
-        text += "\nFolders with configuration and without a workspace:\n";
+        text += "\nDirectories with configuration but no workspace:\n";
         text.extend(explanation.unassigned.iter().map(|folder| format!("  {}\n", inert(folder))));
     }
     if !explanation.libraries.is_empty() {
-        text += "\nThese look like modules or shared files, and are only examined if they get a workspace:\n";
+        text += "\nThese directories look like modules or shared files, and are checked only if you assign them a workspace:\n";
         text.extend(explanation.libraries.iter().map(|folder| format!("  {}\n", inert(folder))));
     }
     text += &obstacles_text(&explanation.roots, console);
@@ -272,7 +274,7 @@ fn text(explanation: &Explanation, console: &Console) -> String {
     let blocked = explanation.roots.iter().filter(|root| root.is_blocked()).count();
     let ready = explanation.roots.iter().filter(|root| !root.needs_edit).count();
     text += &format!(
-        "\n{}, {blocked} with errors. Settings are enough for {ready}. Remote modules were not read.\n",
+        "\n{}, {blocked} with errors. No code changes are needed for {ready}. Remote modules were not read.\n",
         count(explanation.roots.len() as u64, "root module")
     );
     if !explanation.problems.is_empty() {

@@ -85,7 +85,7 @@ fn positions(workspaces: &[RepositoryWorkspace]) -> BTreeMap<&str, usize> {
 
 fn unknown(later: &Assignment, name: &str) -> String {
     let (later, name) = (inert(&later.workspace), inert(name));
-    format!("`after` of `{later}` names `{name}`, and no folder in `plangate.yaml` has a workspace of that name")
+    format!("`after` of `{later}` lists `{name}`, but no directory in `plangate.yaml` has a workspace of that name")
 }
 
 /// The mistakes in `after` of these assignments, each with the workspace that has it.
@@ -98,7 +98,8 @@ pub(super) fn problems<'a>(assignments: impl Iterator<Item = &'a Assignment> + C
             if !graph.contains_key(name.as_str()) {
                 problems.push((later.workspace.as_str(), unknown(later, name)));
             } else if *name == later.workspace {
-                problems.push((name, format!("the order has a cycle: `{0}` comes after `{0}`", inert(name))));
+                problems
+                    .push((name, format!("the dependency order has a cycle: `{0}` comes after `{0}`", inert(name))));
             }
         }
     }

@@ -49,7 +49,7 @@ impl Checkout {
         let mut settings = SettingsFile::read(&top)?;
         if change.settings.is_none() && settings.is_none() {
             let [name, _] = SETTINGS_FILE_NAMES;
-            let next = "it assigns folders to workspaces; see docs/guides/repositories.md";
+            let next = "this file assigns directories to workspaces; see docs/guides/repositories.md";
             return Err(CliError::Usage(format!("the repository has no `{name}`: {next}")));
         }
         let assigning = change.settings.as_ref().map(|file| file.settings.clone()).unwrap_or_default();
@@ -86,7 +86,8 @@ impl Checkout {
         let id = workspace.id.as_ref().map_err(|reason| CliError::Usage(reason.clone()))?;
         if workspace.is_deleted {
             return Err(CliError::Usage(
-                "its folder is gone, and it keeps its resources. Destroy them and delete the workspace, or assign the renamed folder to it in `plangate.yaml`".to_owned(),
+                "the workspace's directory was deleted, but its resources still exist. Destroy them and delete the workspace, or, if the \
+                 directory was renamed, assign the new directory to the workspace in `plangate.yaml`".to_owned(),
             ));
         }
         let include = self.settings.iter().flat_map(|file| included(&file.settings));
@@ -156,7 +157,7 @@ pub(crate) fn plan(api: &Api<'_>, console: &Console, args: &RepoPlan) -> Result<
             Progress::Uploaded(request) => match uploads::apply_of(api, &applies, &request)? {
                 Some(apply) => {
                     console.note(&format!(
-                        "{}: the merge has proposed its apply, {}",
+                        "{}: the merge already started a run that can be applied, {}",
                         inert(workspace.name()),
                         apply.run.id
                     ));
@@ -233,14 +234,15 @@ fn notices(
     let mut notices = Vec::from_iter(observing_notice(&Vec::from_iter(observed)));
     if !change.is_merged && checked_out.is_some_and(|file| file.settings.folders != assigning.folders) {
         let name = checked_out.map_or("plangate.yaml", |file| &file.name);
-        notices
-            .push(format!("`folders` in `{name}` differs from the target branch, and counts as soon as it is merged."));
+        notices.push(format!(
+            "`folders` in `{name}` differs from the target branch. The new assignments take effect after the merge."
+        ));
     }
     for workspace in workspaces {
         if let Some(former) = &workspace.former_folder {
             let (name, former, folder) = (inert(workspace.name()), inert(former), inert(&workspace.folder));
             notices.push(format!(
-                "The change moves the workspace `{name}` from `{former}` to `{folder}`, which is planned."
+                "The change moves the workspace `{name}` from `{former}` to `{folder}`. The plan uses the new directory."
             ));
         }
     }
@@ -249,7 +251,9 @@ fn notices(
         let (folder, name) = (inert(&workspace.folder), inert(workspace.name()));
         let doubt = if workspace.id.is_ok() { "" } else { ", if it still exists" };
         format!(
-            "The folder `{folder}` does not exist, and its workspace `{name}` keeps its resources{doubt}. To destroy them, check out a commit with the folder and use `plangate propose --destroy`. A renamed folder keeps the workspace with `NEW-FOLDER: {name}` under `folders` in `plangate.yaml`."
+            "The directory `{folder}` does not exist, and its workspace `{name}` keeps its resources{doubt}. To destroy them, check out a \
+             commit with the directory and use `plangate propose --destroy`. If the directory was renamed, add `NEW-DIRECTORY: {name}` \
+             under `folders` in `plangate.yaml`."
         )
     }));
     notices

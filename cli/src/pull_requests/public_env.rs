@@ -33,7 +33,7 @@ pub(crate) fn list(console: &Console, args: &RepoEnv) -> Result<Exit, CliError> 
     match change::target_settings(&top) {
         Some(Ok(target)) => restrict(console, &mut settings, &settings_in(target), |_| true),
         Some(Err(error)) if settings.public_env().next().is_some() => {
-            console.note(&format!("note: nothing of `public_env` is passed on, because {error}"));
+            console.note(&format!("note: no variable in `public_env` is passed to the plan, because {error}"));
             settings = RepositorySettings::default();
         }
         Some(Err(_)) | None => {}
@@ -63,7 +63,9 @@ pub(super) fn restrict(
     let new: BTreeSet<String> = settings.public_env().filter(is_new).map(str::to_owned).collect();
     for name in &new {
         let name = inert(name);
-        console.note(&format!("note: `{name}` of `public_env` is passed on as soon as the target branch lists it"));
+        console.note(&format!(
+            "note: `{name}` is not passed to the plan until `public_env` on the target branch lists it"
+        ));
     }
     settings.public_env.retain(|name| !new.contains(name));
     settings.terragrunt.public_env.retain(|name| !new.contains(name));

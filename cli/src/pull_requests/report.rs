@@ -51,7 +51,9 @@ pub(super) fn send(
         return Ok(None);
     }
     if workspaces.len() > MOST_WORKSPACES {
-        console.note(&format!("the pull request shows only {MOST_WORKSPACES} workspaces, those with a change first"));
+        console.note(&format!(
+            "the pull request shows only {MOST_WORKSPACES} workspaces, starting with the affected ones"
+        ));
         workspaces.truncate(MOST_WORKSPACES);
     }
     let unknown = affected.iter().filter(|workspace| workspace.id.is_err());

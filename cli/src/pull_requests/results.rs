@@ -67,8 +67,12 @@ impl<'a> PlannedWorkspace<'a> {
 
     /// The run that a later workspace waits for.
     pub(super) fn awaitable(&self) -> Result<RunId, CliError> {
-        let missing =
-            |_| CliError::Usage(format!("it comes after `{}`, which was not proposed", inert(self.workspace.name())));
+        let missing = |_| {
+            CliError::Usage(format!(
+                "this workspace depends on `{}`, which was not proposed",
+                inert(self.workspace.name())
+            ))
+        };
         self.run.as_ref().map(|view| view.run.id.clone()).map_err(missing)
     }
 

@@ -189,10 +189,10 @@ fn named(documents: &[Document], folder: String, assignment: Assignment) -> Repo
     let has_name = |document: &&Document| document.spec.get("name").and_then(|name| name.as_str()) == Some(name);
     let document = documents.iter().find(|document| document.id == name).or_else(|| documents.iter().find(has_name));
     let id = match document {
-        Some(document) => document.id.parse().map_err(|_| "its id is invalid".to_owned()),
+        Some(document) => document.id.parse().map_err(|_| "the workspace's ID is invalid".to_owned()),
         None => name.parse().map_err(|_| {
             format!(
-                "no workspace that the pipeline may read is called `{}`; see `plangate workspace list`",
+                "workspace `{}` does not exist, or the pipeline is not allowed to read it; see `plangate workspace list`",
                 inert(name)
             )
         }),

@@ -30,13 +30,15 @@ impl Blindspot {
     pub(crate) const fn message(self) -> &'static str {
         match self {
             Self::Steps => {
-                "this starts the engine. plangate does not see its other steps, options and variables: run the steps in the pipeline, and move the values to `plangate.yaml`"
+                "this script runs OpenTofu or Terraform, but plangate does not use the script's other steps, options or variables: run those \
+                 steps in your pipeline, and move the values to `plangate.yaml`"
             }
             Self::Targets => {
-                "`-target` and `-exclude` belong to single runs: give them to `plangate propose` or `/plangate apply` (docs/guides/partial-plans.md)"
+                "`-target` and `-exclude` are set per run: pass them to `plangate propose` or `/plangate apply` (docs/guides/partial-plans.md)"
             }
             Self::ShortLivedWorkspaces => {
-                "this creates or deletes engine workspaces. In plangate, each needs a workspace that is installed beforehand (docs/guides/repositories.md#engine-workspaces)"
+                "this script creates or deletes OpenTofu/Terraform workspaces. Each of them needs its own plangate workspace, installed in \
+                 advance (docs/guides/repositories.md#engine-workspaces)"
             }
         }
     }

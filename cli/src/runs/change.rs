@@ -36,7 +36,8 @@ pub(crate) fn print(console: &Console, overview: &Overview, how: &ChangeArgument
 /// # Errors
 /// The projection has no such form, or the output cannot be written.
 pub(crate) fn print_plan_json(console: &Console, change: &ProjectionView<'_>) -> Result<(), CliError> {
-    let document = plan_json(change).ok_or_else(|| CliError::Projection("its paths do not fit together".to_owned()))?;
+    let document =
+        plan_json(change).ok_or_else(|| CliError::Projection("its attribute paths are inconsistent".to_owned()))?;
     console.out_exact(&document)
 }
 

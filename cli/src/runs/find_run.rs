@@ -76,8 +76,10 @@ pub(crate) fn find_to_decide(
     asks: bool,
 ) -> Result<RunId, CliError> {
     if !asks && name == Some(&RunName::Latest) {
-        let reason = "`latest` can be another run than the one that you have seen";
-        return Err(CliError::Usage(format!("{reason}; without a question, name the run by its id")));
+        let reason = "`latest` might refer to a different run than the one you reviewed";
+        return Err(CliError::Usage(format!(
+            "{reason}; pass the run ID when the command does not ask for confirmation"
+        )));
     }
     if !asks && name.is_none() {
         return Err(unnamed(Candidates::Waiting));
@@ -87,7 +89,7 @@ pub(crate) fn find_to_decide(
 
 fn unnamed(offer: Candidates) -> CliError {
     let list = if offer == Candidates::Waiting { "plangate runs --waiting" } else { "plangate runs" };
-    CliError::Usage(format!("no run is named: give its id, as `{list}` shows it"))
+    CliError::Usage(format!("no run is specified: pass a run ID from `{list}`"))
 }
 
 /// The only run with this beginning of its id. Ids sort by age, so all candidates are next to each other.
@@ -100,10 +102,13 @@ fn with_beginning(api: &Api<'_>, beginning: &str) -> Result<RunView, CliError> {
         let names = run_list::workspace_names(api, &runs);
         let lines: Result<Vec<String>, CliError> =
             runs.iter().take(CHOICE).map(|view| Ok(format!("\n  {}", summary(view, &names)?))).collect();
-        return Err(CliError::Usage(format!("more than one run begins with `{beginning}`:{}{more}", lines?.concat())));
+        return Err(CliError::Usage(format!(
+            "more than one run ID starts with `{beginning}`:{}{more}",
+            lines?.concat()
+        )));
     }
     runs.pop().ok_or_else(|| {
-        CliError::Usage(format!("no run that you may read begins with `{beginning}`; see `plangate runs`"))
+        CliError::Usage(format!("no run that you can read has an ID starting with `{beginning}`; see `plangate runs`"))
     })
 }
 
@@ -112,8 +117,7 @@ fn latest(api: &Api<'_>) -> Result<RunView, CliError> {
     let newest = run_list::list(api, &RunFilter { mine: true, ..RunFilter::default() }, 1)?.runs.pop();
     newest.ok_or_else(|| {
         CliError::Usage(
-            "you have not proposed a run, so there is no `latest`; `plangate runs` lists those of all people"
-                .to_owned(),
+            "you have not proposed a run, so there is no `latest`; `plangate runs` lists everyone's runs".to_owned(),
         )
     })
 }
@@ -126,11 +130,11 @@ fn choose(api: &Api<'_>, console: &Console, offer: Candidates) -> Result<RunView
     let mut runs = run_list::list(api, &filter, CHOICE)?.runs;
     if runs.is_empty() {
         return Err(CliError::Usage(match offer {
-            Candidates::Waiting => "no run that you may read waits for approval".to_owned(),
+            Candidates::Waiting => "no run that you can read is awaiting approval".to_owned(),
             Candidates::Open => {
-                "no run that you may read is in progress; `plangate runs` lists those that have ended".to_owned()
+                "no run that you can read is in progress; `plangate runs` lists finished runs".to_owned()
             }
-            Candidates::Newest => "there is no run that you may read".to_owned(),
+            Candidates::Newest => "there is no run that you can read".to_owned(),
         }));
     }
     let names = run_list::workspace_names(api, &runs);

@@ -209,7 +209,8 @@ pub(crate) fn print_outcome(api: &Api<'_>, console: &Console, view: &RunView) ->
             }
             if run.status == Status::NoChanges && run.options.is_default() && is_not_current(api, run) {
                 console.note(&format!(
-                    "drift checks and break-glass use this configuration only after `plangate propose --again {} --make-current`",
+                    "this run had no changes, so drift checks and break-glass do not use its configuration yet; to change that, run `plangate \
+                     propose --again {} --make-current`",
                     run.id
                 ));
             }
@@ -230,6 +231,11 @@ pub(crate) fn print_outcome(api: &Api<'_>, console: &Console, view: &RunView) ->
     // The engine's own message is printed above, so the next step is not the log.
     let next = match either(&view.next_steps) {
         _ if error.is_none() => view.next_step.as_deref().map(inert),
+        // Repeating a failed plan reuses its files, which helps only if the cause was elsewhere.
+        Some(steps) if run.apply.is_none() => Some(format!(
+            "fix the error and propose again. Only if the cause was outside the configuration (a missing permission, an outage), \
+             retry the same files: {steps}"
+        )),
         Some(steps) => Some(format!("fix the error and propose again; to continue without a fix: {steps}")),
         None => Some("fix the error and propose again".to_owned()),
     };

@@ -3,8 +3,8 @@
 use plangate_guardrails::record::GuardrailRecord;
 
 /// Follows the runs that a warning names.
-pub(crate) const WARNING: &str = "projected by release 0.2 or 0.3, which left some secrets readable: projections, findings and \
-    reviews can contain passwords, tokens and values of variables (docs/operate/upgrade.md)";
+pub(crate) const WARNING: &str = "redacted by release 0.2 or 0.3, which left some secrets readable: redacted plans, findings and reviews can contain passwords, \
+ tokens and values of variables (docs/operate/upgrade.md)";
 
 /// Whether one of them has judged a run. No record names a release, but each release has its own version of the guardrails.
 pub(crate) fn is_affected(guardrails: &GuardrailRecord) -> bool {

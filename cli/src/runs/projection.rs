@@ -33,7 +33,9 @@ pub(crate) fn fetch(api: &Api<'_>, run: &RunView) -> Result<VerifiedProjection, 
             return Err(CliError::Projection(format!("it has {} bytes, more than {LIMIT}", answer.bytes)));
         }
         (None, Some(url)) => api.download(&url, answer.bytes, answer.digest)?,
-        (None, None) => return Err(CliError::Projection("the response has neither bytes nor an address".to_owned())),
+        (None, None) => {
+            return Err(CliError::Projection("the response contains neither the plan nor a download URL".to_owned()));
+        }
     };
     VerifiedProjection::check(bytes, answer.digest, run.projection_digest().unwrap_or(answer.digest))
 }
@@ -61,7 +63,7 @@ impl VerifiedProjection {
     fn check(bytes: Vec<u8>, answered: Digest, recorded: Digest) -> Result<Self, CliError> {
         let found = Digest::of(&bytes);
         match [answered, recorded].into_iter().find(|digest| *digest != found) {
-            Some(expected) => Err(CliError::DigestMismatch { what: "projection", expected, found }),
+            Some(expected) => Err(CliError::DigestMismatch { what: "redacted plan", expected, found }),
             None => Ok(Self { digest: found, bytes }),
         }
     }

@@ -229,7 +229,7 @@ fn add_head(sheet: &mut Sheet, view: &RunView, now: Timestamp) {
         Origin::Person => "",
         Origin::Ci => ", from a pipeline",
         Origin::Drift => ", by the drift schedule",
-        Origin::Reassembly => ", assembled again from another run",
+        Origin::Reassembly => ", as a variant of another run",
     };
     sheet.row("proposed at", &format!("{}{origin}", moment(run.proposed_at)));
     if let Some(other) = &run.derived_from {
@@ -290,14 +290,17 @@ fn add_plan(sheet: &mut Sheet, view: &RunView, plan: &PlanRecord, now: Timestamp
     if let Some(change) = run.external_change() {
         let text = sheet.tone(Tone::Bad, "changed outside plangate");
         sheet.row("", &format!("{text} since {} recorded it", change.before.run));
-        sheet.row("", &format!("`plangate workspace get {}` shows how to find the author", run.workspace));
+        sheet.row(
+            "",
+            &format!("`plangate workspace get {}` shows how to find out who changed the state", run.workspace),
+        );
     }
     if let Some(status) = &run.drift {
         sheet.row("drift", &drift(status));
     }
     if let Some(ApproversSummary { version, required, .. }) = &plan.approvers {
         let signatures = count(u64::from(*required), "signature");
-        sheet.row("approvers", &format!("version {version} of the list; an apply needs {signatures}"));
+        sheet.row("approvers", &format!("version {version} of the approver list; an apply needs {signatures}"));
         let people = plan.approvers.iter().flat_map(ApproversSummary::people).map(ToString::to_string);
         sheet.row("", &people.collect::<Vec<_>>().join(", "));
     }
@@ -344,8 +347,9 @@ fn drift(status: &DriftStatus) -> String {
 
 fn add_guardrails(sheet: &mut Sheet, run: &Run) {
     let Some(outcome) = &run.guardrails else { return };
-    sheet.heading("Guardrails");
-    let (text, tone) = if outcome.eligible { ("eligible", Tone::Good) } else { ("not eligible", Tone::Wait) };
+    sheet.heading("Policy checks");
+    let (text, tone) =
+        if outcome.eligible { ("passed", Tone::Good) } else { ("not passed; cannot be auto-approved", Tone::Wait) };
     let text = sheet.tone(tone, text);
     sheet.row("outcome", &text);
     sheet.row("rules", &format!("{} {}", inert(&outcome.rule_set.id), inert(&outcome.rule_set.version)));

@@ -28,7 +28,7 @@ pub(crate) fn docs(console: &Console, place: Option<&str>) -> Result<Exit, CliEr
     } else {
         // A control plane of another release can name a section that these pages lack.
         markdown::section(&page.text, &anchor).unwrap_or_else(|| {
-            console.note(&format!("note: the page has no section `{}`; this is all of it", inert(&anchor)));
+            console.note(&format!("note: the page has no section `{}`, so the whole page is shown", inert(&anchor)));
             &page.text
         })
     };
@@ -45,7 +45,7 @@ pub(crate) fn docs(console: &Console, place: Option<&str>) -> Result<Exit, CliEr
 fn find(place: &str) -> Result<(Page, String), CliError> {
     let (name, anchor) = place.split_once('#').unwrap_or((place, ""));
     let page = pages::named(name).ok_or_else(|| {
-        CliError::Usage(format!("this program has no page `{}`; `plangate docs` lists the pages", inert(name)))
+        CliError::Usage(format!("the manual has no page `{}`; `plangate docs` lists the pages", inert(name)))
     })?;
     Ok((page, anchor.to_owned()))
 }

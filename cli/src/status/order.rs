@@ -31,7 +31,7 @@ pub(super) fn entries(workspaces: &[Document], now: Timestamp) -> Vec<Entry> {
         let parts = [
             listed("after", Vec::from_iter(workspace.sources())),
             listed("before", order.readers(id).to_vec()),
-            order.layer(id).is_none().then(|| "in or behind a circle".to_owned()),
+            order.layer(id).is_none().then(|| "in or downstream of a dependency cycle".to_owned()),
             Some(last.unwrap_or_else(|| "no run yet".to_owned())),
         ];
         let text = parts.into_iter().flatten().collect::<Vec<_>>().join("; ");

@@ -195,7 +195,7 @@ fn an_order_is_read_field_by_field_if_it_is_this_workspaces_and_to_apply() {
         field("backend"),
         "bucket=b\nencrypt=true\nkey=state/terraform.tfstate\nkms_key_id=arn:aws:kms:eu-central-1:123456789012:key/1\nregion=eu-central-1\nuse_lockfile=true\n"
     );
-    assert!(field("summary").starts_with(&format!("run {RUN}, ordered to be applied at 2026-11-30T05:00:00Z\n")));
+    assert!(field("summary").starts_with(&format!("run {RUN}, apply requested at 2026-11-30T05:00:00Z\n")));
 
     let another = read("bundle", "ws-1123456789abcdef");
     assert!(another.code == 1 && another.out.is_empty(), "{another:?}");

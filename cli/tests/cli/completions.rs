@@ -108,7 +108,7 @@ fn commands_and_options_of_other_tools_lead_to_those_of_plangate() {
         (&["state", "pull"], "docs/guides/state-surgery.md"),
         (&["propose", "-auto-approve"], "`plangate approve RUN`"),
         (&["config", "apply", "gate", "-auto-approve"], "`--yes`"),
-        (&["propose", "-out", "x"], "plangate keeps the plan itself"),
+        (&["propose", "-out", "x"], "plangate keeps the plan file itself"),
     ] {
         let said = gate.run(arguments);
         assert_eq!((said.code, said.err.contains(instead)), (2, true), "{said:?}");
@@ -125,6 +125,6 @@ fn without_a_command_the_help_is_shown_also_if_the_api_is_set() {
     for api in [None, Some(closed.as_str())] {
         let said = run(api, &[], &[]);
         assert_eq!(said.code, 2, "{said:?}");
-        assert!(said.err.contains("\nPropose and decide:\n  status "), "{said:?}");
+        assert!(said.err.contains("\nEveryday commands:\n  review "), "{said:?}");
     }
 }

@@ -78,7 +78,7 @@ fn reply(gate: &mut Documents, request: &ConfigurationRequest) -> Reply {
     }
 }
 
-/// Makes the documents of `gate` those of a request, but writes only one document. Grants wait for a second person.
+/// Makes the documents of `gate` those of a request, but writes only one document. Grants wait for a second administrator.
 fn apply(gate: &mut Documents, request: &ConfigurationRequest) -> ConfigurationAnswer {
     let folder = documents(&request.documents);
     let mut answer = answer(Vec::new(), Vec::new());
@@ -173,7 +173,7 @@ fn a_plan_shows_documents_with_their_changed_lines_and_effects() {
   -     total: 5
   +     total: 10
       schema: plangate.policy.v1
-+ grant ana-shop  shop/all.yaml:10  needs a second person
++ grant ana-shop  shop/all.yaml:10  needs a second administrator
 + group security  shop/all.yaml:19
 - group former
 
@@ -181,7 +181,7 @@ Effects:
   `ana` can approve runs of `payments`
 
 2 to create, 1 to change, 1 to delete, 0 unchanged
-1 document will wait for a second person
+1 document will wait for a second administrator
 ";
     assert_eq!((said.code, said.out.as_str()), (0, expected), "{said:?}");
     let sent = asked(&gate.seen()[0]);
@@ -205,7 +205,8 @@ fn apply_continues_until_everything_is_written_or_waits() {
 
     std::fs::write(with_grant, GRANT).unwrap();
     let said = config(&gate, "apply", folder.path(), &["--on-behalf-of", "Ben"]);
-    let expected = "3 unchanged\n1 document waits for a second person\n  plangate config accept chg-0123456789abcdef\n";
+    let expected =
+        "3 unchanged\n1 document waits for a second administrator\n  plangate config accept chg-0123456789abcdef\n";
     assert!(said.code == 8 && said.out.ends_with(expected), "{said:?}");
     assert_eq!(asked(gate.seen().last().unwrap()).on_behalf_of.unwrap().as_str(), "ben");
 }
@@ -236,7 +237,7 @@ fn a_person_sees_the_changes_before_they_are_applied() {
     for (answer, code, shown, requests) in [("y", 0, "1 changed, 0 unchanged", 2), ("", 7, "not applied", 1)] {
         let gate = gate(&[policy(5)]);
         let mut terminal = Terminal::start(&gate, &["config", "apply", path, "--source", "acme/gate"]);
-        terminal.wait_for("Apply this to the gate? [y/N]");
+        terminal.wait_for("Apply these configuration changes? [y/N]");
         terminal.enter(answer);
         let (screen, ended) = terminal.end();
         assert!(screen.contains("+     total: 10") && screen.contains(shown), "{screen}");
@@ -305,7 +306,7 @@ fn an_apply_that_stops_tells_how_far_it_has_come() {
     let gate = gate(false);
     let arguments = ["config", "apply", folder.path().to_str().unwrap(), "--source", "acme/gate", "--yes"];
     let mut terminal = Terminal::start(&gate, &arguments);
-    terminal.wait_for("the next ones follow in 60 s");
+    terminal.wait_for("continuing in 60 s");
     let process = rustix::process::Pid::from_child(&terminal.program);
     rustix::process::kill_process(process, rustix::process::Signal::INT).unwrap();
     let (screen, code) = terminal.end();
@@ -363,12 +364,12 @@ fn mistakes_in_files_are_found_together_before_anything_is_sent() {
         for part in [
             "all.yaml:29: unknown field `ownr`",
             "broken.yaml:2: ",
-            "kind.yaml:2: `polciy` is no kind of document",
+            "kind.yaml:2: `polciy` is not a kind of configuration document",
             "latin.yaml:2: this is not a text in UTF-8",
-            "broken-link.yaml: this link leads to no file",
-            "empty.yaml: this file is empty; delete it if its documents should go",
+            "broken-link.yaml: this symbolic link is broken",
+            "empty.yaml: this file is empty; delete the file if you want its configuration documents removed",
             "notepad.yaml.txt: rename this file to `notepad.yaml`",
-            "link: this is a link to a folder",
+            "link: symbolic links to directories are not followed",
             "other.json:1: a document needs `kind`",
             "twice.yaml:1: ",
             "all.yaml:19 has the same group `security`",
@@ -500,7 +501,7 @@ fn an_exported_gate_is_a_folder_that_changes_nothing() {
     let folder = place.path().join("gate");
     let said = gate.run(&["config", "export", folder.to_str().unwrap()]);
     assert_eq!(said.code, 0, "{said:?}");
-    for part in ["has 1 group, 1 policy, 3 workspaces\n", "1 left out", "`acme/other`", "--take-over"] {
+    for part in ["has 1 group, 1 policy, 3 workspaces\n", "1 not exported", "`acme/other`", "--take-over"] {
         assert!(said.err.contains(part), "{part}: {}", said.err);
     }
     let text = std::fs::read_to_string(folder.join("platform/policies/strict.yaml")).unwrap();
@@ -522,7 +523,7 @@ fn documents_get_another_source_one_by_one() {
         ("default", json!({"channel": "single", "name": "default"})),
     ] {
         let said = gate.run(&["config", "transfer", "policy", "strict", "--to", name]);
-        assert!(said.code == 0 && said.err.contains("policy strict now belongs to"), "{said:?}");
+        assert!(said.code == 0 && said.err.contains("policy strict is now managed by"), "{said:?}");
         let sent = gate.seen().last().unwrap().clone();
         assert!(sent.is("POST", "/v1/policies/strict/transfer"));
         assert_eq!((&sent.json()["etag"], &sent.json()["source"]), (&json!("e-7"), &source));

@@ -246,7 +246,7 @@ fn a_document_is_changed_in_the_editor() {
         assert!(gate.seen_at("PUT", &format!("/v1/workspaces/{}", workspace_id())).is_empty());
     }
     let said = edit(&holding(true), "false");
-    assert!(said.code == 1 && said.err.contains("the editor `false` has failed"), "{said:?}");
+    assert!(said.code == 1 && said.err.contains("the editor `false` failed"), "{said:?}");
 }
 
 /// The folder with the text that `edit` has kept, and the text.
@@ -265,7 +265,12 @@ fn the_edited_text_is_kept_after_an_error() {
         ("sed -i s/team-pay/x/", Reason::InvalidDocument, "no such team", put),
         ("sed -i 's/owner: team-pay/ownr: x/'", Reason::InvalidDocument, "line 4: unknown field `ownr`", put),
         ("sed -i s/team-pay/x/", Reason::EtagMismatch, "fetch the latest version", again),
-        ("sh -c 'sed -i s/team-pay/x/ \"$1\"; exit 1' sh", Reason::InvalidDocument, "has failed", put),
+        (
+            "sh -c 'sed -i s/team-pay/x/ \"$1\"; exit 1' sh",
+            Reason::InvalidDocument,
+            "failed, so nothing was written",
+            put,
+        ),
     ] {
         let gate = Gate::answering(move |request, _| match (request.method.as_str(), request.path()) {
             ("GET", "/v1/workspaces") => {
@@ -336,7 +341,7 @@ fn a_document_that_waits_for_a_second_person_is_not_written() {
     let gate = Gate::answering(move |_, _| ok(&answer));
     let said = put(&gate, &file(), &[]);
     assert_eq!(said.code, 8, "{said:?}");
-    assert!(said.err.contains(&format!("is unchanged until a second person accepts {change}")), "{said:?}");
+    assert!(said.err.contains(&format!("is unchanged until a second administrator accepts {change}")), "{said:?}");
 }
 
 #[test]
@@ -466,12 +471,12 @@ fn a_freeze_names_a_workspace_or_the_whole_gate_and_says_why() {
     for (verb, told) in [
         (
             "freeze",
-            "payments is frozen: no run is admitted, approved or started; running phases end normally\n\
+            "payments is frozen: no run can start or be approved; plans and applies in progress finish normally\n\
              lift the freeze with `plangate unfreeze payments --reason TEXT`\n",
         ),
         (
             "unfreeze",
-            "the freeze of payments is lifted; waiting runs continue\nthe whole control plane is still frozen\n",
+            "the freeze of payments is lifted; waiting runs continue\nthe whole installation is still frozen\n",
         ),
     ] {
         let said = gate.run(&[verb, "payments", "--reason", "an incident"]);
@@ -487,7 +492,7 @@ fn a_freeze_names_a_workspace_or_the_whole_gate_and_says_why() {
         }
     }
     let line = "by ana since 2026-11-30 05:00:00 UTC: an incident\n";
-    assert_eq!(gate.run(&["gate"]).out, format!("the whole control plane, {line}"));
+    assert_eq!(gate.run(&["gate"]).out, format!("the whole installation, {line}"));
     let said = gate.run(&["workspace", "get", "payments"]);
     assert!(said.out.contains(&format!("# lock       free, 2 waiting, fence 1\n# frozen     {line}")), "{said:?}");
 }

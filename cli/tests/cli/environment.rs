@@ -84,7 +84,7 @@ fn a_parallelism_in_the_environment_leads_to_the_field_of_the_workspace() {
     for (value, is_noted) in [("-parallelism 2", true), ("-no-color", false)] {
         let said = propose(top.path(), json!({}), &[], &[("TF_CLI_ARGS_apply", value)]);
         assert!(is_uploaded(&said), "{said:?}");
-        assert_eq!(said.err.contains("`parallelism` of the workspace"), is_noted, "{said:?}");
+        assert_eq!(said.err.contains("the workspace's `parallelism` setting"), is_noted, "{said:?}");
     }
 }
 

@@ -73,7 +73,7 @@ fn a_workspace_of_the_settings_keeps_its_default_region_and_its_right_to_apply()
         ("app/main.tf", &backend("bucket = \"old\"; key = \"app\"; region = \"us-west-2\"")),
     ]);
     let said = init(&repository, &["--beside"]);
-    assert!(said.out.contains("leaves it able to apply"), "{said:?}");
+    assert!(said.out.contains("it can still apply"), "{said:?}");
     assert_eq!(text(&repository, "deploy.json"), settings);
 }
 

@@ -121,7 +121,10 @@ fn each_engine_workspace_and_each_file_of_a_backend_gets_a_workspace() {
     ]);
     let first = init(&repository, &[]);
     assert_eq!(first.code, 3, "{first:?}");
-    for part in ["network: it uses engine workspaces", "partial: its backend names no state, because its `bucket`"] {
+    for part in [
+        "network: the root module uses OpenTofu/Terraform workspaces",
+        "partial: cannot locate the root module's state, because the backend setting `bucket`",
+    ] {
         assert!(first.out.contains(part), "{part}: {first:?}");
     }
     assert_eq!(init(&repository, &["partial", "--backend-config", "bucket=old"]).code, 0);
@@ -316,21 +319,21 @@ fn the_projects_of_atlantis_become_workspaces_and_the_rest_of_its_file_is_report
         "`autoplan` (Network, shop_live, shop_test)",
         "`depends_on` `gone`",
         "`terraform_version`, because the workspace has opentofu 1.11.5 (sites/web (blue))",
-        "a `dir` without configuration (removed)",
+        "a `dir` that contains no Terraform configuration (removed)",
         "`-backend-config` for `secret_key`",
         "`-var` for `token`",
         "the option `-lock` (shop_test)",
-        "`made.tfvars`, which is no file",
+        "`made.tfvars`, which is not a file",
         "the commands of `run` steps",
         "`apply` of the workflow (shop_live)",
         "the workflow `spare`",
-        "the workflow `terragrunt`, which only the server has",
-        "`workspace`, because no step selects it in the engine (unit)",
-        "sites/web/env/green.tfvars: no workspace has it",
+        "the workflow `terragrunt` with its files and options, because it is defined only on the Atlantis server",
+        "`workspace`, because no workflow step selects that Terraform workspace (unit)",
+        "sites/web/env/green.tfvars: no workspace lists this file",
     ] {
         assert!(said.out.contains(part), "{part}: {}", said.out);
     }
-    assert_eq!(said.out.matches("no workspace has it").count(), 1, "{}", said.out);
+    assert_eq!(said.out.matches("no workspace lists this file").count(), 1, "{}", said.out);
     assert!(!format!("{said:?}{all}{}", text(&repository, "plangate.yaml")).contains("hunter2"));
     assert!(init(&repository, &[]).out.contains("No file has changed"));
 
@@ -349,7 +352,7 @@ fn a_project_whose_backend_is_computed_gets_no_workspace_with_another_state() {
     assert_eq!(workspaces(&repository), Value::Null);
     assert!(init(&repository, &["app", "--backend-config", "key=main"]).out.contains("s3://old/main"));
     write(repository.folder.path(), "atlantis.yaml", "projects: [{name: a}]");
-    assert!(init(&repository, &[]).err.contains("project 1: it needs a `dir`"));
+    assert!(init(&repository, &[]).err.contains("project 1: `dir` is required"));
 }
 
 #[test]
@@ -363,18 +366,21 @@ fn an_option_is_used_or_reported() {
 
     let repository = repository(&files);
     for (arguments, part) in [
-        (&["--engine-workspace", "other"][..], "--engine-workspace other: no workspace has got it"),
-        (&["--var-file", "docs/a.tfvars"], "--var-file docs/a.tfvars: only new workspaces"),
-        (&["--backend-config", "key=other"], "--backend-config key=other: no workspace has its settings"),
+        (&["--engine-workspace", "other"][..], "--engine-workspace other: no workspace uses this option"),
+        (&["--var-file", "docs/a.tfvars"], "--var-file docs/a.tfvars: this option applies only to new workspaces"),
+        (&["--backend-config", "key=other"], "--backend-config key=other: no workspace uses these backend settings"),
         (&["app", "--backend-config", "key=one", "--backend-config", "key=two"], "--backend-config key=one: "),
-        (&["docs"], "docs: there is no configuration"),
+        (&["docs"], "docs: there is no Terraform configuration"),
     ] {
         let said = init(&repository, arguments);
         assert!(said.code == 3 && said.out.contains(part), "{part}: {said:?}");
     }
     init(&repository, &["--adopter", "arn:aws:iam::111122223333:role/first"]);
     let said = init(&repository, &["--adopter", "arn:aws:iam::111122223333:role/second"]);
-    assert!(said.code == 0 && said.out.contains("--adopter: these keep their `AdoptPrincipalArns`"), "{said:?}");
+    assert!(
+        said.code == 0 && said.out.contains("--adopter: these workspaces keep their existing `AdoptPrincipalArns`"),
+        "{said:?}"
+    );
 }
 
 #[test]
@@ -429,7 +435,7 @@ fn the_engine_fits_the_constraints_and_the_lock_file_or_the_folder_is_left_out()
         ("conflict/.terraform.lock.hcl", &lock("opentofu.org")),
     ]);
     let said = init(&repository, &[]);
-    let cause = "conflict: no engine fits: it needs opentofu (by its lock file or `.tofu` files) from 1.10 on with `required_version` `~> 1.12`";
+    let cause = "conflict: no available engine version fits: the root module needs opentofu (by its lock file or `.tofu` files) 1.10 or later with `required_version` `~> 1.12`";
     assert!(said.code == 3 && said.out.contains(cause), "{said:?}");
     let all = workspaces(&repository);
     let versions =

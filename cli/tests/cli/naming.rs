@@ -73,11 +73,11 @@ fn a_beginning_of_several_runs_or_of_none_is_refused_with_what_there_is() {
     let gate = listing();
     let said = gate.run(&["show", "01maba7k3q"]);
     assert_eq!(said.code, 2, "{said:?}");
-    assert!(said.err.contains("more than one run begins with `run-01maba7k3q`"), "{said:?}");
+    assert!(said.err.contains("more than one run ID starts with `run-01maba7k3q`"), "{said:?}");
     assert!(said.err.contains(IDS[1]) && said.err.contains(IDS[2]) && !said.err.contains(IDS[0]), "{said:?}");
     let said = gate.run(&["show", "01zz"]);
     assert_eq!(said.code, 2, "{said:?}");
-    assert!(said.err.contains("no run that you may read begins with `run-01zz`"), "{said:?}");
+    assert!(said.err.contains("no run that you can read has an ID starting with `run-01zz`"), "{said:?}");
 }
 
 #[test]
@@ -85,7 +85,7 @@ fn a_wrong_id_and_an_unknown_caller_are_told_apart() {
     let gate = Gate::answering(|_, _| refuse(Reason::NotPermitted, "you may not do this"));
     let said = gate.run(&["show", IDS[0]]);
     let expected = format!(
-        "error: no run that you may read has the id `{}`; ask an administrator of the workspace for a grant (not-permitted)\n",
+        "error: run `{}` does not exist, or you are not allowed to read it; ask an administrator of the workspace for a grant (not-permitted)\n",
         IDS[0]
     );
     assert_eq!((said.code, said.err), (3, expected));
@@ -164,6 +164,6 @@ fn runs_are_listed_by_status_and_proposer() {
         assert!(gate.seen().iter().any(|seen| seen.target.contains("status=awaiting_approval%2Cfailed")));
     }
     let said = gate.run(&["runs", "--status", "failed"]);
-    assert_eq!((said.out.as_str(), said.err.as_str()), ("", "no run that you may read is failed\n"));
+    assert_eq!((said.out.as_str(), said.err.as_str()), ("", "no run that you can read is failed\n"));
     assert_eq!(gate.run(&["runs", "--status", "lost"]).code, 2);
 }

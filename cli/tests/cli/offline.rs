@@ -55,7 +55,7 @@ fn the_same_folder_gives_the_same_bundle_whatever_the_order_and_the_clock() {
 
     let people = said(&["bundle", one.path().to_str().unwrap()]);
     assert_eq!(people.out.lines().next(), first.json()["digest"].as_str());
-    assert!(people.out.lines().nth(1).unwrap().starts_with("4 files and folders, "), "{people:?}");
+    assert!(people.out.lines().nth(1).unwrap().starts_with("4 files and directories, "), "{people:?}");
 }
 
 #[test]
@@ -115,8 +115,8 @@ fn guardrails_answer_with_an_exit_code_and_reasons() {
     let judge = |policy: &str| said(&["guard", "--policy", &at(policy), &at("plan.json")]);
 
     let (fine, strict, typo) = (judge("policy.json"), judge("strict.json"), judge("typo.json"));
-    assert_eq!((fine.code, fine.out.as_str()), (0, "eligible\n"), "{fine:?}");
-    let expected = "not eligible\n  LOW       The number of updates (1) is over the auto-approval limit of 0\n            change-count-exceeded (policy: max_changes.update)\n";
+    assert_eq!((fine.code, fine.out.as_str()), (0, "Can be auto-approved: no findings\n"), "{fine:?}");
+    let expected = "Requires manual approval: 1 finding\n  LOW       The number of updates (1) is over the auto-approval limit of 0\n            change-count-exceeded (policy: max_changes.update)\n";
     assert_eq!((strict.code, strict.out.as_str()), (3, expected), "{strict:?}");
     assert_eq!(typo.code, 1, "{typo:?}");
     assert!(typo.err.contains("unknown field `max_changs`"), "{typo:?}");
@@ -203,7 +203,7 @@ fn a_command_line_that_makes_no_sense_ends_with_2() {
 fn help_documents_the_exit_codes() {
     let said = said(&["--help"]);
     assert_eq!(said.code, 0);
-    for line in ["  4  the run failed", "  8  the run waits for approval"] {
+    for line in ["  4  the run failed", "  8  the run is awaiting approval"] {
         assert!(said.out.contains(line), "{said:?}");
     }
 }
@@ -299,7 +299,7 @@ fn the_configuration_beside_a_plan_or_in_a_named_folder_proves_its_references() 
     let path = |name: &str| files.path().join(name).to_str().unwrap().to_owned();
     let guard = |plan: &str, more: &[&str]| {
         let said = said(&[&["guard", "--policy", &path("policy.json"), &path(plan)], more].concat());
-        (said.out.starts_with("eligible"), said.err.contains("--configuration"))
+        (said.out.starts_with("Can be auto-approved"), said.err.contains("--configuration"))
     };
     assert_eq!(guard("alone/plan.json", &[]), (true, false));
     assert_eq!(guard("wrapped/plan.json", &[]), (false, false));

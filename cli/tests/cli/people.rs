@@ -162,6 +162,6 @@ fn the_file_of_the_most_people_can_be_read_and_one_more_is_refused() {
     assert_eq!(said.code, 0, "{said:?}");
     let before = written(folder.path());
     let said = import(10_001);
-    assert!(said.code == 2 && said.err.contains("would have 10001 principals"), "{said:?}");
+    assert!(said.code == 2 && said.err.contains("would contain 10001 principals"), "{said:?}");
     assert!(written(folder.path()) == before);
 }

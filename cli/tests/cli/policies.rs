@@ -37,7 +37,7 @@ fn the_test_cases_of_a_policy_run_without_a_gate() {
     let said = test(&[]);
     assert_eq!(
         (said.code, said.out.as_str()),
-        (0, "holds  an owner is named\nholds  an owner is missing\n2 test cases, 0 failed\n")
+        (0, "passed an owner is named\npassed an owner is missing\n2 test cases, 0 failed\n")
     );
 
     policy(json!([named, case("nobody asks", json!({}), json!([]))]));
@@ -69,7 +69,7 @@ fn the_output_of_get_is_a_policy_that_can_be_tested() {
         let output = test.wait_with_output().unwrap();
         assert_eq!(
             String::from_utf8(output.stdout).unwrap(),
-            "holds  a large disk\n1 test case, 0 failed\n",
+            "passed a large disk\n1 test case, 0 failed\n",
             "{printed}"
         );
     }
@@ -150,11 +150,11 @@ fn a_policy_is_tried_on_the_runs_that_had_it() {
     assert_eq!(said.code, 3, "{said:?}");
     let run = run_id();
     for part in [
-        format!("{run}  payments  would need a person\n  + "),
+        format!("{run}  payments  would require manual approval\n  + "),
         "a.b".to_owned(),
         "(policy: allowed_types)".to_owned(),
-        "1 of 2 runs would be judged differently\n".to_owned(),
-        "1 run not judged: The plan document is deleted after some days".to_owned(),
+        "1 of 2 runs would have a different outcome\n".to_owned(),
+        "1 run not checked: The plan document is deleted after some days".to_owned(),
     ] {
         assert!(said.out.contains(&part), "{part}: {said:?}");
     }
@@ -192,7 +192,7 @@ fn a_workspace_shows_what_it_approved_and_how_far_its_reviewer_can_be_trusted() 
         format!("{run} rejected by bob: not today"),
         "the reviewer would have approved it: One\\u{1b}[2J tag.".to_owned(),
         format!("{run} approved by bob: not today"),
-        "the reviewer would have asked a person".to_owned(),
+        "the reviewer would have required manual approval".to_owned(),
         "2 reviews without a verdict, most recently: The model's API key cannot be read".to_owned(),
     ] {
         assert!(said.out.contains(&part), "{part}: {}", said.out);

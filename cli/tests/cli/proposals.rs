@@ -60,7 +60,7 @@ fn a_lock_file_without_the_hashes_of_the_runner_is_reported_with_its_platform() 
         let folder = with_provider(lock);
         gate.run(&["propose", folder.path().to_str().unwrap(), "--workspace", workspace_id().as_str()]).err
     };
-    assert!(propose(None).contains("plangate runs the engine on plan9_mips"));
+    assert!(propose(None).contains("plangate runs OpenTofu/Terraform on plan9_mips"));
     let single = propose(Some("\"h1:a=\""));
     assert!(single.contains("the hash of only one platform for `registry.terraform.io/hashicorp/null`"), "{single}");
     assert!(single.contains("on plan9_mips") && single.contains("`terraform providers lock -platform="), "{single}");
@@ -171,14 +171,20 @@ fn a_workspace_may_be_called_by_its_name() {
     assert_eq!(gate.seen_at("POST", "/v1/runs")[0].json()["workspace"], json!(workspace_id()));
     let said = gate.run(&["propose", path, "--workspace", "paymnts"]);
     assert_eq!(said.code, 2, "{said:?}");
-    assert!(said.err.contains("is called `paymnts`; did you mean `payments`?"), "{said:?}");
+    assert!(
+        said.err.contains("`paymnts` does not exist, or you are not allowed to read it; did you mean `payments`?"),
+        "{said:?}"
+    );
     let said = gate.run(&["propose", path, "--workspace", "web"]);
-    assert!(said.err.contains("is called `web`; see `plangate workspace list`"), "{said:?}");
+    assert!(
+        said.err.contains("`web` does not exist, or you are not allowed to read it; see `plangate workspace list`"),
+        "{said:?}"
+    );
     // The engines read it from the proposed folder after `-chdir`.
     write(folder.path(), "eu.tfvars", "size = 3\n");
     let said = gate.run(&["propose", path, "--workspace", "payments", "--var-file", "eu.tfvars"]);
     assert!(
-        said.err.contains("relative to the current folder; did you mean `") && said.err.contains("/eu.tfvars`?"),
+        said.err.contains("relative to the current directory; did you mean `") && said.err.contains("/eu.tfvars`?"),
         "{said:?}"
     );
     // A folder is proposed, not one of its files.

@@ -293,9 +293,17 @@ fn an_ended_run_is_proposed_again_from_its_bundle() {
 fn a_run_that_cannot_be_proposed_again_says_why() {
     let (_, said) = propose_again(recorded(Status::Failed), false, &[]);
     assert_eq!(said.code, 2);
-    assert!(said.err.contains("is not stored any more") && said.err.contains("propose the folder"), "{}", said.err);
+    assert!(
+        said.err.contains("is no longer stored") && said.err.contains("`plangate propose` on the directory"),
+        "{}",
+        said.err
+    );
     let (_, said) = propose_again(recorded(Status::AwaitingApproval), true, &[]);
-    assert!(said.code == 2 && said.err.contains("has not ended, it is `awaiting_approval`"), "{}", said.err);
+    assert!(
+        said.code == 2 && said.err.contains("cannot be repeated because it is still `awaiting_approval`"),
+        "{}",
+        said.err
+    );
     for option in [&["."][..], &["--var", "a=b"], &["--destroy"], &["--plan-only"], &["-w", "shop"]] {
         let (gate, said) = propose_again(recorded(Status::Failed), true, option);
         assert!(said.code == 2 && said.err.contains("cannot be used with"), "{option:?}: {}", said.err);

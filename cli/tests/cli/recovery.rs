@@ -56,8 +56,8 @@ fn without_a_safe_default_the_run_must_be_named_and_applied() {
     let rejected = Run { status: Status::Rejected, apply: None, ..applied(4, 4, "d") };
     let runs = [applied(1, 1, "a"), applied(2, 2, "b"), back, rejected];
     assert!(rollback(&runs, &[]).unwrap_err().contains("was a rollback itself"));
-    assert!(rollback(&[], &[]).unwrap_err().contains("nothing to go back to"));
-    assert!(rollback(&runs[..1], &[]).unwrap_err().contains("no recent apply had another configuration"));
+    assert!(rollback(&[], &[]).unwrap_err().contains("nothing to roll back to"));
+    assert!(rollback(&runs[..1], &[]).unwrap_err().contains("no recent apply had a different configuration"));
     assert!(rollback(&runs, &["--to", runs[3].id.as_str()]).unwrap_err().contains("has not applied a configuration"));
     assert_eq!(rollback(&runs, &["--to", runs[1].id.as_str(), "--urgent", "down"]).unwrap()["urgent"], "down");
 }

@@ -32,7 +32,7 @@ fn unknown_fields_and_codes_are_read_and_the_request_states_the_release() {
     );
     let said = gate.run(&["show", run_id().as_str(), "--record"]);
     assert!(said.out.contains("quota-used: no more tasks"), "{said:?}");
-    assert_eq!(said.err.matches("update this command line").count(), 1, "{said:?}");
+    assert_eq!(said.err.matches("update the CLI").count(), 1, "{said:?}");
     assert!(gate.seen().iter().all(|request| request.header("plangate-release") == Some("0.5")));
 }
 
@@ -86,7 +86,7 @@ fn a_change_with_an_unknown_part_is_not_approved() {
             false => ok(&waiting),
         });
         let said = gate.run(&["approve", run_id().as_str(), "--yes"]);
-        assert!(said.code == 1 && said.err.contains("update this command line"), "{said:?}");
+        assert!(said.code == 1 && said.err.contains("update this CLI"), "{said:?}");
         assert!(gate.seen().iter().all(|request| request.method == "GET"));
     }
 }
@@ -112,6 +112,6 @@ fn a_control_plane_that_is_too_old_is_named() {
         (Reason::InvalidRequest, "`cursor` is invalid", false),
     ] {
         let said = Gate::answering(move |_, _| refuse(reason, message)).run(&["runs", "--waiting"]);
-        assert_eq!(said.err.contains("release 0.2 or 0.1, which is too old"), is_too_old, "{said:?}");
+        assert_eq!(said.err.contains("(release 0.2 or 0.1) is too old"), is_too_old, "{said:?}");
     }
 }

@@ -274,7 +274,7 @@ fn after_a_merge_the_new_assignment_counts_and_the_report_names_the_push() {
     let gate = planning(Some(true));
     let said = plan(&gate, &repository, &[], &Job::of_pull_request(&head, &head).variables());
     assert_eq!((said.code, proposed(&gate).len()), (0, 0), "{said:?}");
-    assert!(said.err.contains("counts as soon as it is merged"), "{said:?}");
+    assert!(said.err.contains("take effect after the merge"), "{said:?}");
 
     let before = repository.git(&["rev-parse", "main"]);
     repository.git(&["checkout", "-q", "main"]);
@@ -339,7 +339,7 @@ fn other_systems_and_laptops_name_the_branch() {
     let gate = planning(None);
     let said = plan(&gate, &repository, &["--no-wait"], &[]);
     assert_eq!(said.code, 2, "{said:?}");
-    assert!(said.err.contains("name it with `--target`"), "{said:?}");
+    assert!(said.err.contains("pass it with `--target`"), "{said:?}");
     let address = "https://github.com/acme/infra/pull/7";
     let said = plan(&gate, &repository, &["--no-wait", "--target", "main", "--pull-request", address], &[]);
     assert_eq!((said.code, proposed(&gate)), (0, vec!["production".to_owned(), "shop-staging".to_owned()]), "{said:?}");
@@ -371,14 +371,14 @@ fn check_explains_each_folder_and_names_what_is_wrong() {
     let check = |arguments: &[&str]| repo(None, &repository, &top.join("modules"), arguments, &[]);
     let good = check(&["check"]);
     let expected = "\
-FOLDER                   WORKSPACE     RULE
+DIRECTORY                WORKSPACE     RULE
 environments/production  production    plangate.yaml:3 environments/production
 environments/staging     shop-staging  plangate.yaml:2 environments/*
 environments/test        shop-test     plangate.yaml:2 environments/*
 
-2 modules of other folders
+2 modules called from other directories
 
-3 root modules, 0 with errors. Settings are enough for 3. Remote modules were not read.
+3 root modules, 0 with errors. No code changes are needed for 3. Remote modules were not read.
 ";
     assert_eq!((good.code, good.out.as_str()), (0, expected), "{good:?}");
 
@@ -402,11 +402,11 @@ environments/test        shop-test     plangate.yaml:2 environments/*
         .collect();
     for part in [
         "environments/test: ",
-        "plangate.yaml:4: `Sandbox\\` assigns no folder with configuration: write `sandbox`",
-        "plangate.yaml:5: `teams/**` assigns no folder with configuration: a `*` stands for one name",
+        "plangate.yaml:4: `Sandbox\\` matches no directory with Terraform configuration: write `sandbox`",
+        "plangate.yaml:5: `teams/**` matches no directory with Terraform configuration: `*` matches a single directory name",
         "plangate.yaml:6: the workspace `shop-test` has `environments/test` and `modules/queue`",
         "plangate.yaml:7: `plangate.yaml` names the variable file `a.tfvars` for the folder `modules/network`",
-        "plangate.yaml:9: `include` names `gone`, which does not exist",
+        "plangate.yaml:9: `include` lists `gone`, which does not exist",
     ] {
         assert!(problems.iter().any(|problem| problem.starts_with(part)), "{part}: {problems:#?}");
     }
@@ -436,7 +436,7 @@ fn check_needs_no_settings_and_one_bad_folder_hides_no_other() {
         "note  b/main.tf:2: `b`: map this profile in `aws_roles`",
         "edit  b/main.tf:3: this hides the profiles",
         "c/terragrunt.hcl: the hook `tell` would not run",
-        "6 root modules, 2 with errors. Settings are enough for 3.",
+        "6 root modules, 2 with errors. No code changes are needed for 3.",
     ] {
         assert!(bad.code == 3 && bad.out.contains(part), "{part}: {bad:?}");
     }
@@ -470,7 +470,7 @@ fn a_deleted_or_renamed_folder_fails_unless_the_new_one_keeps_the_workspace() {
         let said = plan(&gate, &repository, &[], &job.variables());
         let has_failed = reports(&gate).pop().unwrap().contains(&("shop-test".to_owned(), "failed".to_owned()));
         let is_told =
-            said.err.contains("`shop-test` keeps its resources") && said.err.contains("NEW-FOLDER: shop-test");
+            said.err.contains("`shop-test` keeps its resources") && said.err.contains("NEW-DIRECTORY: shop-test");
         assert_eq!([said.code != 0, has_failed, is_told], [!is_kept; 3], "{said:?}");
         let unknown = gate.seen_at("PUT", "/v1/pull-requests")[0].json()["unknown_folders"].take();
         assert_eq!(unknown, json!((is_renamed && !is_kept).then_some(["environments/pilot"])));
@@ -566,7 +566,7 @@ fn propose_puts_each_run_after_the_nearest_ones_that_the_change_touches() {
 fn a_cycle_and_an_unknown_name_are_refused_by_name_before_anything_is_proposed() {
     for (first, refusal) in [
         ("production", "a cycle: `production` comes after `shop-test` comes after `production`"),
-        ("shop-stage", "`after` of `shop-test` names `shop-stage`"),
+        ("shop-stage", "`after` of `shop-test` lists `shop-stage`"),
     ] {
         let repository = ordered_shop(first);
         let job = pull_request(&repository, |top| write(top, "modules/network/main.tf", "locals {}\n"));

@@ -62,7 +62,7 @@ fn a_policy_in_any_encoding_is_the_same_policy() {
         (expected.code, expected.out.as_str()),
         (
             3,
-            "not eligible\n  LOW       The number of new resources (1) is over the auto-approval limit of 0\n            change-count-exceeded (policy: max_changes.create)\n"
+            "Requires manual approval: 1 finding\n  LOW       The number of new resources (1) is over the auto-approval limit of 0\n            change-count-exceeded (policy: max_changes.create)\n"
         )
     );
     for name in ["marked.json", "utf16.json"] {
@@ -87,7 +87,7 @@ fn project_and_guard_explain_a_file_that_is_no_plan_document() {
         assert!(project.code == 1 && project.err.contains(part), "{project:?}");
         let guard = said(top.path(), &["guard", name, "--policy", "policy.json"]);
         assert!(
-            guard.code == 3 && guard.out.starts_with("not eligible\n") && guard.out.contains("  plan-"),
+            guard.code == 3 && guard.out.starts_with("Requires manual approval: ") && guard.out.contains("  plan-"),
             "{guard:?}"
         );
         assert!(guard.err.starts_with(&project.err), "{guard:?} {project:?}");
@@ -100,7 +100,7 @@ fn judged(rules: &str) -> (String, String) {
     std::fs::write(top.path().join("plan.json"), PLAN).unwrap();
     std::fs::write(top.path().join("size.rego"), rules).unwrap();
     let said = said(top.path(), &["guard", "plan.json", "--policy", "size.rego"]);
-    assert_eq!(said.code == 0, said.out == "eligible\n", "{said:?}");
+    assert_eq!(said.code == 0, said.out == "Can be auto-approved: no findings\n", "{said:?}");
     (said.out, said.err)
 }
 
@@ -114,13 +114,13 @@ fn a_rule_uses_the_fields_of_public_rules_and_a_missing_field_is_a_finding() {
     for condition in ["r.mode == \"managed\"", "r.name == \"data\"", "endswith(r.provider_name, \"/aws\")"] {
         assert_eq!(
             size(condition).0,
-            "not eligible\n  MEDIUM    Custom rule `size` requires manual approval\n            aws_ebs_volume.data\n            own-rule-denied (policy: own_rules)\n",
+            "Requires manual approval: 1 finding\n  MEDIUM    Custom rule `size` requires manual approval\n            aws_ebs_volume.data\n            own-rule-denied (policy: own_rules)\n",
             "{condition}"
         );
     }
     let (findings, messages) = size("r.values.size > 100");
     assert!(
-        findings.starts_with("not eligible\n")
+        findings.starts_with("Requires manual approval: ")
             && findings.contains(" own-rule-error ")
             && findings.contains(" values\n"),
         "{findings}"
@@ -144,10 +144,16 @@ fn each_mistake_in_a_rule_is_explained_with_its_file_and_line() {
         ),
     ] {
         let (findings, messages) = judged(rules);
-        assert!(findings.starts_with("not eligible\n") && findings.contains(" own-rule-error "), "{rules}: {findings}");
+        assert!(
+            findings.starts_with("Requires manual approval: ") && findings.contains(" own-rule-error "),
+            "{rules}: {findings}"
+        );
         assert!(messages.starts_with(message), "{rules}: {messages}");
     }
     let (findings, messages) = judged("package main\ndeny contains \"ask the storage team\"\n");
     assert!(findings.contains("Custom rule `deny` requires manual approval"), "{findings}");
-    assert!(messages.starts_with("text of `deny`: ask the storage team\nfindings have no texts; "), "{messages}");
+    assert!(
+        messages.starts_with("text of `deny`: ask the storage team\nfindings do not include `deny` message strings; "),
+        "{messages}"
+    );
 }

@@ -28,6 +28,6 @@ fn the_link_is_printed_whether_a_browser_opens_or_not() {
 fn only_a_web_address_is_opened() {
     for url in ["file:///etc/passwd", "--new-window", "http://console.example.com/"] {
         let said = with_link(url).run(&["console"]);
-        assert!(said.code != 0 && said.out.is_empty() && said.err.contains("no web address"), "{said:?}");
+        assert!(said.code != 0 && said.out.is_empty() && said.err.contains("not a secure web URL"), "{said:?}");
     }
 }

@@ -114,7 +114,7 @@ fn the_result_names_a_run_that_holds_the_lock_and_a_toggle_that_takes_the_change
     write(after.path(), "terraform.tfvars", "# the shop\npublic = false # for tests\n");
     let cancel = format!("`plangate cancel {}`", run_id());
     for (address, expected) in
-        [("aws_db_instance.main", cancel.as_str()), ("taken.back", "nothing is left of the change")]
+        [("aws_db_instance.main", cancel.as_str()), ("taken.back", "the plan has no changes at all")]
     {
         let first =
             Run { status: Status::AwaitingApproval, ..judged(digest(before.path()), &[("access-widened", address)]) };

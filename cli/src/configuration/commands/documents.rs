@@ -59,7 +59,7 @@ pub(crate) fn list(api: &Api<'_>, console: &Console, kind: DocumentKind) -> Resu
     if console.json {
         console.out_json(&DocumentsAnswer { documents, cursor: None, revision: None })?;
     } else if documents.is_empty() {
-        console.note(&format!("no {} that you may read", kind.plural()));
+        console.note(&format!("there are no {} that you are allowed to read", kind.plural()));
     } else {
         if kind == DocumentKind::Workspace {
             documents.sort_by_cached_key(|one| one.name().to_lowercase());
@@ -115,7 +115,7 @@ fn is_confirmed(console: &Console, document: &Document) -> Result<bool, CliError
     let name = name(document.kind, &document.id, Some(&document.spec));
     let consequence = match document.kind {
         DocumentKind::Workspace => {
-            "; its waiting runs end, its infrastructure, its state and its record stay, and its name becomes free"
+            " (its waiting runs end and its name can be reused; its infrastructure, state and audit log are kept)"
         }
         _ => "",
     };

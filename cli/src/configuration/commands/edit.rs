@@ -34,7 +34,7 @@ pub(crate) fn edit(api: &Api<'_>, console: &Console, kind: DocumentKind, id: &st
     let original = document_view::editable(&answer, Paint(false));
     // Other users of this machine must not read the document.
     let folder = tempfile::Builder::new().prefix("plangate-").permissions(Permissions::from_mode(0o700)).tempdir();
-    let folder = folder.map_err(|source| CliError::Write { path: "a temporary folder".to_owned(), source })?;
+    let folder = folder.map_err(|source| CliError::Write { path: "a temporary directory".to_owned(), source })?;
     let path = folder.path().join(format!("{}.yaml", kind.as_str()));
     save(&path, &original)?;
     loop {
@@ -68,7 +68,7 @@ pub(crate) fn edit(api: &Api<'_>, console: &Console, kind: DocumentKind, id: &st
         let (kind, id) = (kind.as_str(), inert(id));
         console.note(&match is_outdated {
             true => format!("run `plangate {kind} edit {id}` again, and copy your change from `{shown}`"),
-            false => format!("your text is in `{shown}`; `plangate {kind} put {shown}` writes it"),
+            false => format!("your edits are saved in `{shown}`; to submit them, run `plangate {kind} put {shown}`"),
         });
         return Err(error);
     }
@@ -93,7 +93,10 @@ fn write(
 ) -> Result<Exit, CliError> {
     let file = DocumentFile::read(path, kind)?;
     if file.id != id {
-        return Err(CliError::Usage(format!("the id `{}` cannot be changed; `put` creates documents", inert(id))));
+        return Err(CliError::Usage(format!(
+            "the id `{}` cannot be changed while editing; use `put` to create a document with another id",
+            inert(id)
+        )));
     }
     document_write::write(api, console, kind, &file, Some(etag.to_owned()), false)
 }
@@ -108,7 +111,10 @@ fn open_editor(path: &Path) -> Result<(), CliError> {
     if leave_terminal_to(|| command.status()).is_ok_and(|status| status.success()) {
         return Ok(());
     }
-    let message = format!("the editor `{}` has failed, so nothing was written; set VISUAL or EDITOR", inert(&editor));
+    let message = format!(
+        "the editor `{}` failed, so nothing was written; set VISUAL or EDITOR to a working editor",
+        inert(&editor)
+    );
     Err(CliError::Machine(message))
 }
 

@@ -43,16 +43,16 @@ pub(crate) fn whoami(api: &Api<'_>, console: &Console) -> Result<Exit, CliError>
             add_rights(&mut sheet, &answer, &WorkspaceNames::load(api, ids));
         }
         None => {
-            sheet.heading("nobody: no principal has your identity");
+            sheet.heading("nobody: your AWS identity is not mapped to a person in plangate");
             sheet.row("identity", &inert(&answer.identity));
             match &answer.iam {
                 Some(entry) => {
-                    sheet.row("next", "ask an administrator to add this to the field `iam` of your principal:");
+                    sheet.row("next", "ask an administrator to add this to the field `iam` of your principal (your identity in plangate):");
                     for line in yaml::to_text(&json!([entry])).lines() {
                         sheet.row("", line);
                     }
                 }
-                None => sheet.row("next", "use the credentials of a role; plangate accepts no users of IAM"),
+                None => sheet.row("next", "sign in with an IAM role; plangate does not accept IAM users"),
             }
         }
     }
@@ -63,7 +63,7 @@ pub(crate) fn whoami(api: &Api<'_>, console: &Console) -> Result<Exit, CliError>
 fn add_rights(sheet: &mut Sheet, answer: &WhoamiAnswer, names: &WorkspaceNames) {
     let mut label = "may";
     if answer.first_administrator {
-        sheet.row(label, "read and administer everywhere, because the stack names your role as `AdministratorRoleArn`");
+        sheet.row(label, "read and administer everywhere, because your role is the stack's `AdministratorRoleArn`");
         label = "";
     }
     for grant in &answer.grants {
@@ -71,7 +71,7 @@ fn add_rights(sheet: &mut Sheet, answer: &WhoamiAnswer, names: &WorkspaceNames) 
         label = "";
     }
     if label == "may" {
-        let nothing = sheet.tone(Tone::Bad, "do nothing: no grant names you");
+        let nothing = sheet.tone(Tone::Bad, "do nothing: you have not been granted any permissions");
         sheet.row(label, &nothing);
     }
 }

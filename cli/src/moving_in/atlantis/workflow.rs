@@ -17,7 +17,9 @@ const WITH_VALUE: [&str; 3] = ["-backend-config", "-var", "-var-file"];
 pub(super) fn apply(top: &Path, project: &mut Project, name: Option<&str>, workflows: &Value) {
     let workflow = name.and_then(|name| workflows.get(name)).unwrap_or(&Value::Null);
     if let Some(name) = name.filter(|name| *name != "default" && workflows.get(name).is_none()) {
-        project.unused.insert(format!("the workflow `{name}`, which only the server has, with its files and options"));
+        project.unused.insert(format!(
+            "the workflow `{name}` with its files and options, because it is defined only on the Atlantis server"
+        ));
     }
     let variables = BTreeMap::from([
         ("DIR".to_owned(), ".".to_owned()),
@@ -32,7 +34,7 @@ pub(super) fn apply(top: &Path, project: &mut Project, name: Option<&str>, workf
         reader.plan_step(step);
     }
     if !reader.selects_workspace && project.engine_workspace != DEFAULT_WORKSPACE {
-        project.unused.insert("`workspace`, because no step selects it in the engine".to_owned());
+        project.unused.insert("`workspace`, because no workflow step selects that Terraform workspace".to_owned());
         DEFAULT_WORKSPACE.clone_into(&mut project.engine_workspace);
     }
     for stage in keys(workflow).filter(|stage| *stage != "plan") {
@@ -129,7 +131,7 @@ impl Reader<'_> {
             match option {
                 "-var-file" => match self.existing_file(&value) {
                     Some(file) => self.add_var_file(file),
-                    None => self.unused(format!("`-var-file` `{value}`, which is no file of the repository")),
+                    None => self.unused(format!("`-var-file` `{value}`, which is not a file in the repository")),
                 },
                 "-backend-config" => self.backend_entry(&value),
                 "-var" => self.unused(format!("`-var` for `{}`", value.split('=').next().unwrap_or_default())),
@@ -146,7 +148,7 @@ impl Reader<'_> {
     fn backend_entry(&mut self, written: &str) {
         let entry = match written.split_once('=') {
             Some((name, _)) if !Backend::is_public(name) => {
-                return self.unused(format!("`-backend-config` for `{name}`, which can be a credential"));
+                return self.unused(format!("`-backend-config` for `{name}`, because the value could be a credential"));
             }
             Some(_) => self.expanded(written),
             None => self.existing_file(written),

@@ -82,14 +82,14 @@ impl<'a> Report<'a> {
         };
         let rows: Vec<Vec<String>> = self.workspaces.iter().map(row).collect();
         let (cell, heading) = (|_, _, cell: &str| cell.to_owned(), |name: &str| console.paint.tone(Tone::Dim, name));
-        let mut text = table(&["FOLDER", "WORKSPACE", "STATE", "READS"], &rows, cell, heading);
+        let mut text = table(&["DIRECTORY", "WORKSPACE", "STATE", "READS"], &rows, cell, heading);
         if !self.modules.is_empty() {
             let modules = inert(&listed(self.modules.iter().map(|folder| shown(folder))));
             text += &format!(
-                "\nThese look like modules or shared files, and get a workspace only if you name them: {modules}\n"
+                "\nThese directories look like modules or shared files, and get a workspace only if you pass them as arguments: {modules}\n"
             );
         }
-        for (title, notes) in [("Not worked out:", &self.notes), ("Left out:", &self.left_out)] {
+        for (title, notes) in [("Needs your attention:", &self.notes), ("Left out:", &self.left_out)] {
             text.extend((!notes.is_empty()).then(|| format!("\n{}\n", console.paint.tone(Tone::Bad, title))));
             text.extend(notes.iter().map(|note| format!("  {}: {}\n", inert(note.place), inert(note.message))));
         }
@@ -114,14 +114,14 @@ impl<'a> Report<'a> {
 fn next_steps(args: &RepoInit, is_installed: bool) -> String {
     let settings = std::fs::canonicalize(&args.settings).unwrap_or_else(|_| args.settings.clone());
     let missing = [
-        (args.adopter.is_empty(), "`--adopter ARN` names the role that adopts their states"),
+        (args.adopter.is_empty(), "`--adopter ARN` sets the IAM role that is allowed to copy their states"),
         // Otherwise `plangate-install` asks for it.
-        (args.apply_policy.is_empty() && is_installed, "`--apply-policy ARN` permits their applies"),
+        (args.apply_policy.is_empty() && is_installed, "`--apply-policy ARN` sets the IAM policy for their applies"),
     ];
     let missing = missing
         .iter()
         .filter(|(is_missing, _)| *is_missing && !args.beside)
-        .map(|(_, how)| format!("  If the workspaces lack it: {how}\n"));
+        .map(|(_, how)| format!("  If not yet set for the workspaces: {how}\n"));
     let last = if args.beside {
         "Add the CI job (docs/guides/side-by-side.md). After a week: plangate repo report"
     } else {

@@ -146,7 +146,8 @@ impl Survey {
             if owners.len() > 1 {
                 let folders = listed(owners.iter().map(|owner| shown(&owner.folder)));
                 let cause = format!(
-                    "`{location}` is the state of more than one workspace, in {folders}: give the others `[]` in `plangate.yaml`, or correct their backends"
+                    "`{location}` is the state of more than one workspace, in {folders}: keep one directory and assign `[]` to the others in \
+                     `plangate.yaml`, or correct their backends"
                 );
                 shared.extend(owners.iter().map(|owner| (owner.folder.clone(), cause.clone())));
             }
@@ -215,12 +216,14 @@ impl Survey {
             }
             if !engines::can_plan(&engine, &workspace.root) {
                 let needs = engines::needs(&workspace.root, &Pin::default());
-                let note = format!("`{}` has {engine}, but the folder needs {needs}", workspace.name());
+                let note = format!("workspace `{}` uses {engine}, but the root module needs {needs}", workspace.name());
                 self.notes.insert((shown(&workspace.folder).to_owned(), note));
             }
             if known.is_none() {
                 if deployment.image_lacks(&engine) {
-                    let note = format!("it lacks {engine}, which new workspaces have: add it");
+                    let note = format!(
+                        "the runner image does not include {engine}, which new workspaces use: add that version to this list"
+                    );
                     self.notes.insert(("image.engines".to_owned(), note));
                 }
                 self.engines.insert(workspace.name().to_owned(), engine);
@@ -249,19 +252,29 @@ impl Survey {
         for workspace in self.workspaces() {
             let Some(project) = self.atlantis.project_of(workspace) else { continue };
             for name in Atlantis::unknown_dependencies(project, &named) {
-                unused.push((format!("`depends_on` `{name}`, which has no workspace"), project.label()));
+                unused.push((format!("`depends_on` `{name}`, because that project has no workspace"), project.label()));
             }
             let is_missing = |name: &String| name != workspace.name() && !workspace.assignment.after.contains(name);
             for name in Atlantis::earlier(project, &named).into_iter().filter(is_missing) {
-                unused.push((format!("the order: write `after: [{name}]` in `plangate.yaml`"), project.label()));
+                unused.push((
+                    format!("the project's execution order: add `after: [{name}]` in `plangate.yaml`"),
+                    project.label(),
+                ));
             }
             for file in project.var_files.iter().filter(|file| !workspace.assignment.var_files.contains(file)) {
-                unused.push((format!("the variable file `{file}`, which the workspace lacks"), project.label()));
+                unused.push((
+                    format!("the variable file `{file}`, which is not in the workspace's `var_files`"),
+                    project.label(),
+                ));
             }
         }
         for project in self.atlantis.projects.iter().filter(|project| selection.covers(&project.folder)) {
             if !before.iter().any(|workspace| project.is(workspace)) {
-                unused.push(("a project without a workspace: name its folder to add one".to_owned(), project.label()));
+                unused.push((
+                    "an Atlantis project that has no workspace: pass its directory to `repo init` to add one"
+                        .to_owned(),
+                    project.label(),
+                ));
             }
         }
         for (what, project) in unused {
@@ -333,7 +346,8 @@ fn assigned(
     let default = || workspaces.iter().find(|workspace| *workspace == DEFAULT_WORKSPACE);
     read(fitting.max_by_key(|workspace| workspace.len()).or_else(default).ok_or_else(|| {
         let name = &assignment.workspace;
-        format!("`{name}` does not end with the name of an engine workspace: write it into the settings with its `engine_workspace`")
+        format!("cannot tell which OpenTofu/Terraform workspace `{name}` uses, because its name does not end with one: add the workspace to \
+         `deploy.json` with its `engine_workspace`")
     })?)
 }
 

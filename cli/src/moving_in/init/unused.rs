@@ -13,7 +13,7 @@ use crate::moving_in::local_workspace::{LocalWorkspace, Setup};
 use crate::repository::files;
 use crate::repository::shown;
 
-const NAME_THE_FOLDER: &str = "no workspace has got it: name the folder that it is meant for";
+const NAME_THE_FOLDER: &str = "no workspace uses this option: also pass the directory that it applies to";
 
 #[derive(Debug, Serialize)]
 pub(super) struct Unused {
@@ -43,7 +43,10 @@ pub(super) fn options(inputs: &Inputs<'_>, survey: &Survey) -> Vec<Unused> {
     let workspaces = survey.workspaces().filter(|workspace| selection.covers(&workspace.folder));
     let mut unused = Vec::new();
     for folder in selection.without_any(&survey.folders) {
-        unused.push(Unused::new(shown(&folder.to_string_lossy()), "there is no configuration in or below it"));
+        unused.push(Unused::new(
+            shown(&folder.to_string_lossy()),
+            "there is no Terraform configuration in or below this directory",
+        ));
     }
     for name in &hints.engine_workspaces {
         if workspaces.clone().all(|workspace| workspace.engine_workspace() != name) {
@@ -52,7 +55,7 @@ pub(super) fn options(inputs: &Inputs<'_>, survey: &Survey) -> Vec<Unused> {
     }
     for file in &hints.var_files {
         if !workspaces.clone().any(|one| one.assignment.var_files.contains(&relative(&one.folder, file))) {
-            let message = "only new workspaces get it: add it to `var_files` in `plangate.yaml`";
+            let message = "this option applies only to new workspaces: for an existing workspace, add the file to `var_files` in `plangate.yaml`";
             unused.push(Unused::new(format!("--var-file {}", file.display()), message));
         }
     }
@@ -70,8 +73,7 @@ pub(super) fn options(inputs: &Inputs<'_>, survey: &Survey) -> Vec<Unused> {
 }
 
 fn unused_backend_entry(entry: &str) -> Unused {
-    let message =
-        "no workspace has its settings: name the folder that it is meant for, and give one backend in each call";
+    let message = "no workspace uses these backend settings: also pass the directory that they apply to, and run the command once per backend";
     Unused::new(format!("--backend-config {entry}"), message)
 }
 
@@ -104,13 +106,16 @@ pub(super) fn parameter(
     let selected = survey.workspaces().filter(|workspace| inputs.selection.covers(&workspace.folder));
     let mut names: Vec<&str> = selected.map(LocalWorkspace::name).collect();
     if names.is_empty() {
-        return Some(Unused::new(option, "there is no workspace"));
+        return Some(Unused::new(option, "there is no workspace to apply this option to"));
     }
     names.retain(|name| inputs.deployment.has_other_value(name, parameter, value));
     if names.is_empty() {
         return None;
     }
-    Some(Unused::new(option, format!("these keep their `{parameter}` in the settings: {}", some_of(&names))))
+    Some(Unused::new(
+        option,
+        format!("these workspaces keep their existing `{parameter}` in the settings file: {}", some_of(&names)),
+    ))
 }
 
 pub(super) fn of_atlantis(survey: &Survey) -> Vec<Unused> {
@@ -143,7 +148,7 @@ pub(super) fn value_files(inputs: &Inputs<'_>, survey: &Survey) -> Vec<Unused> {
             continue;
         }
         if !is_explained_by_its_folder(survey, path) {
-            unused.push(Unused::new(&file, format!("no workspace has it under `{list}`")));
+            unused.push(Unused::new(&file, format!("no workspace lists this file under `{list}`")));
         }
     }
     unused

@@ -22,7 +22,7 @@ pub(crate) fn script(target: &Target) -> String {
         ("region", Some(target.region.as_str()), ""),
         ("role", Some(target.role.as_str()), ""),
         ("exchange", Some(target.exchange_bucket.as_str()), "exchange bucket"),
-        ("run", target.run.as_ref().map(|run| run.as_str()), "empty: the last run with an apply order"),
+        ("run", target.run.as_ref().map(|run| run.as_str()), "empty: the script finds the last applied run"),
         ("second_factor", Some(second_factor), ""),
         ("mfa", mfa, "empty: the script asks for it"),
         ("session", target.session.as_deref(), "empty: the script creates one from your user name"),

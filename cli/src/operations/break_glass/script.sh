@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# Plans and applies one workspace by hand, under its break-glass role. It uses no function, state machine or API of plangate.
-# `plangate break-glass print` printed this script. docs/operate/break-glass.md describes when to use it and which people may.
+# Plans and applies one workspace manually, using its break-glass IAM role. It uses no function, state machine or API of plangate.
+# `plangate break-glass print` printed this script. docs/operate/break-glass.md describes when to use it and who is allowed to.
 #
 # Read it, then run it in a terminal with `bash THIS-FILE`. It asks before it plans and before it applies. It needs bash, the AWS
-# CLI, the command `plangate`, the exact engine version of the workspace, and your own AWS credentials (for example AWS_PROFILE).
+# CLI, the command `plangate`, the workspace's exact OpenTofu or Terraform version, and your own AWS credentials (for example AWS_PROFILE).
 #
-# If the control plane still works, freeze the workspace first, so that plangate applies nothing at the same time:
+# If plangate still works, freeze the workspace first, so that plangate applies nothing at the same time:
 #   plangate freeze WORKSPACE --reason 'by hand: ...'
 set -euo pipefail
 umask 077
@@ -32,18 +32,18 @@ IFS=$'\t' read -r AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY AWS_SESSION_TOKEN <<< 
 export AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY AWS_SESSION_TOKEN
 unset AWS_PROFILE AWS_DEFAULT_PROFILE given code
 
-step "2. Download the apply order of the run"
+step "2. Download the work order of the run's apply"
 # An apply order names everything that a run needs: bundle, engine, state, key and the parameters with secrets. It is written
 # once and cannot be deleted. Orders are sorted by their time and not by run id, because an urgent run is applied before older ones.
 work=$(mktemp -d "${TMPDIR:-/tmp}/plangate-by-hand.XXXXXXXX")
 tidy() {
   if [ -e "$work/run/planned/errored.tfstate" ] && [ "${ended:-0}" != 1 ]; then
     # The engine crashed and saved a part of the state.
-    printf '\nThe engine crashed. %s is only a part of the state: never push it. Use it to find the resources that were created.\n' "$work/run/planned/errored.tfstate" >&2
+    printf '\nOpenTofu/Terraform crashed. %s is only a part of the state: never push it. Use it to find the resources that were created.\n' "$work/run/planned/errored.tfstate" >&2
     return
   fi
   if [ -e "$work/run/planned/errored.tfstate" ]; then
-    printf '\nThe engine could not save the state. It is in %s and contains secrets: keep this file.\n' "$work/run/planned/errored.tfstate" >&2
+    printf '\nOpenTofu/Terraform could not save the state. It is in %s and contains secrets: keep this file.\n' "$work/run/planned/errored.tfstate" >&2
     printf 'When the bucket is available again: cd %q && TF_DATA_DIR=%q' "$work/run/planned" "$work/run/data" >&2
     printf ' %q' ${identity[@]+"${identity[@]}"} "$engine" state push errored.tfstate >&2
     printf '\n' >&2
@@ -71,12 +71,12 @@ if [ -z "$run" ]; then
     if aws s3api get-object --bucket "$exchange" --key "receipts/${order#orders/}" "$work/receipt.json" > /dev/null 2>&1 &&
       ! grep -q '"failure":' "$work/receipt.json" &&
       ! grep -Eq '"refresh_only": *true|"options": *[{] *("replace": *\[.*\], *)?"(target|exclude)":' "$work/order.json"; then
-      [ "$order" = "$place" ] || printf 'A later apply has failed, has no receipt, was partial, or only refreshed: %s. Use --run to start from it.\n' "$place" >&2
+      [ "$order" = "$place" ] || printf 'Skipping a later apply that failed, reported no result, was partial, or only refreshed: %s. To start from that run, print the script again with --run.\n' "$place" >&2
       place=$order
       break
     fi
   done
-  [ -n "$place" ] || stop "$workspace has no apply order. After an adoption, plangate propose --again RUN --make-current makes one"
+  [ -n "$place" ] || stop "$workspace has never been applied by plangate, so there is no configuration to start from. After migrating a state, record one with: plangate propose --again RUN --make-current"
 else
   place="orders/$workspace/$run/apply.json"
 fi
@@ -116,7 +116,7 @@ give_parameter() {
   local value
   # The dot keeps the last line end of a key file, and tells a missing parameter from an empty answer.
   value=$(aws ssm get-parameters --names "$2" --with-decryption --query "join('', [Parameters[0].Value, '.'])" --output text 2> /dev/null) ||
-    stop "the parameter $2 does not exist, or $role may not read it"
+    stop "the parameter $2 does not exist, or $role is not allowed to read it"
   value=${value%.}
   case ${value%$'\n'} in *$'\n'*) ;; *) value=${value%$'\n'}; value=${value%$'\r'} ;; esac
   give_value "$1" "$value"
@@ -124,7 +124,7 @@ give_parameter() {
 token() { aws sts get-web-identity-token --audience "$1" --signing-algorithm RS256 --duration-seconds 3000 --query WebIdentityToken --output text; }
 give_token() {
   local value
-  value=$(token "$2") || stop "$role gets no identity token for $2"
+  value=$(token "$2") || stop "$role cannot get an identity token for $2"
   give_value "$1" "$value"
 }
 give_token_file() {
@@ -142,7 +142,7 @@ run_engine() (
   ${identity[@]+"${identity[@]}"} "$engine" "$@"
 )
 
-step "3. Download its bundle, verify the digest, unpack the bundle"
+step "3. Download, verify and unpack the run's configuration bundle"
 place=$(field bundle)
 aws s3api get-object --bucket "$exchange" --key "$place" "$work/bundle.tar.zst" > /dev/null ||
   stop "the bundle cannot be read. If it was purged, print the script again with --run and a run that has another bundle"
@@ -151,7 +151,7 @@ aws s3api get-object --bucket "$exchange" --key "$place" "$work/bundle.tar.zst" 
 plangate break-glass unpack "$work/bundle.tar.zst" "$work/run" --order "$work/order.json" --workspace "$workspace"
 cd -P "$work/run/planned"
 
-step "4. Find the engine"
+step "4. Find OpenTofu or Terraform"
 # Another version may write a state that the pinned version cannot read. Set PLANGATE_ENGINE if the engine is not on PATH.
 IFS=$'\t' read -r engine wanted <<< "$(field engine)"
 engine=${PLANGATE_ENGINE:-$engine}
@@ -197,7 +197,7 @@ fi
 early=(${variables[@]+"${variables[@]}"})
 case $wanted in 'Terraform v1.'[0-9].* | 'Terraform v1.1'[0-4].*) early=() ;; esac
 
-step "6. Initialise with the same S3 backend and state lock as the runner"
+step "6. Initialize with the same S3 backend and state lock as the runner"
 settings=$(field backend)
 backend=()
 while IFS= read -r setting; do backend+=("-backend-config=$setting"); done <<< "$settings"
@@ -206,7 +206,7 @@ providers() { sed -n 's/^ *provider *"\([^"]*\)".*/\1/p' .terraform.lock.hcl 2> 
 pinned=$(providers)
 run_engine init -input=false -get=false "${backend[@]}" ${early[@]+"${early[@]}"}
 added=$(providers | grep -vxF "$pinned" || true)
-[ -z "$added" ] || stop "the bundle's lock file lacks $added: print the script again with --run and an earlier run that has it"
+[ -z "$added" ] || stop "the bundle's lock file is missing $added: print the script again with --run and an earlier run that has it"
 IFS=$'\t' read -r bucket key <<< "$(field state)"
 version() { aws s3api head-object --bucket "$bucket" --key "$key" --query VersionId --output text 2> /dev/null || printf 'none\n'; }
 before=$(version)
@@ -249,4 +249,4 @@ The state was version $before of s3://$bucket/$key, and is version $(version).
     aws cloudtrail lookup-events --region $region --lookup-attributes AttributeKey=EventName,AttributeValue=AssumeRole \\
       --query "Events[?contains(CloudTrailEvent, '$role')].[EventTime,Username,EventId]" --output table
 END
-[ "$ended" = 0 ] || stop "the engine ended with exit code $ended: check the infrastructure, then plan again"
+[ "$ended" = 0 ] || stop "the apply failed with exit code $ended: check the infrastructure, then plan again"

@@ -140,7 +140,7 @@ impl SavedWorkspace {
         let invalid = |detail: &str| invalid(file, detail);
         let bytes = match read_text(file, FILE_LIMIT) {
             Err(CliError::Read { .. }) if path != "-" => {
-                let message = format!("`{}` is neither the id of a workspace nor a readable file", inert(path));
+                let message = format!("`{}` is neither a workspace ID nor a readable file", inert(path));
                 return Err(CliError::Usage(message));
             }
             other => other?,
@@ -150,7 +150,7 @@ impl SavedWorkspace {
             .or_else(|_| serde_json::from_slice::<Saved>(&bytes))
             .map_err(|_| invalid("this is not the output of `plangate workspace get --json`"))?;
         if saved.kind != DocumentKind::Workspace {
-            return Err(invalid("this is not a workspace"));
+            return Err(invalid("this file does not describe a workspace"));
         }
         if !plangate_records::config::plain(&saved.spec.name, 128) {
             return Err(invalid("`name` has control characters or is too long"));
@@ -197,7 +197,7 @@ fn only_value<'t>(name: &str, argument: Option<&'t str>, saved: Option<&'t str>)
             Err(CliError::Usage(format!("--{name} is `{}`, but the file has `{}`", inert(argument), inert(saved))))
         }
         (Some(value), _) | (None, Some(value)) => Ok(value),
-        (None, None) => Err(CliError::Usage(format!("--{name} is required with the id of a workspace"))),
+        (None, None) => Err(CliError::Usage(format!("--{name} is required when the workspace is given by ID"))),
     }
 }
 

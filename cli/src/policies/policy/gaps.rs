@@ -119,7 +119,7 @@ fn show(console: &Console, gaps: &[Gap]) -> Result<(), CliError> {
         return console.out_json(&serde_json::json!({ "gaps": gaps }));
     }
     if gaps.is_empty() {
-        console.note("no finding returns in that many workspaces");
+        console.note("no finding recurs in that many workspaces; try a lower `--workspaces` or an earlier `--since`");
         return Ok(());
     }
     let row = |gap: &Gap| {

@@ -83,9 +83,9 @@ pub(super) fn try_policy(api: &Api<'_>, console: &Console, args: &TryPolicy) -> 
     let spec = serde_json::to_value(&policy).map_err(|error| invalid(&args.file, error))?;
     let runs = runs(api, args, id.as_deref())?;
     if runs.is_empty() {
-        console.note("no run to judge; name a workspace with `--workspace`, or an earlier day with `--since`");
+        console.note("no past runs to check; pass a workspace with `--workspace`, or an earlier date with `--since`");
     } else {
-        console.note(&format!("judging {} again", count(runs.len() as u64, "run")));
+        console.note(&format!("checking {} against the policy", count(runs.len() as u64, "run")));
     }
     let mut differences = Vec::new();
     let mut not_judged: BTreeMap<NotJudged, u64> = BTreeMap::new();
@@ -107,7 +107,7 @@ pub(super) fn try_policy(api: &Api<'_>, console: &Console, args: &TryPolicy) -> 
     } else {
         show(console, &differences, judged, different)?;
         for (why, number) in &not_judged {
-            let text = format!("{} not judged: {}", count(*number, "run"), why.meaning().trim());
+            let text = format!("{} not checked: {}", count(*number, "run"), why.meaning().trim());
             console.out(&format!("{}\n", console.paint.tone(Tone::Dim, &text)))?;
         }
     }
@@ -144,11 +144,11 @@ fn runs(api: &Api<'_>, args: &TryPolicy, id: Option<&str>) -> Result<Vec<RunView
 fn show(console: &Console, differences: &[Difference], judged: u64, different: usize) -> Result<(), CliError> {
     for difference in differences.iter().filter(|difference| difference.has_other_outcome()) {
         let (outcome, tone) = if difference.eligible_after {
-            ("would be eligible", Tone::Good)
+            ("could be auto-approved", Tone::Good)
         } else if difference.forbid.iter().any(ForbidMatch::is_blocking) {
             ("would be forbidden", Tone::Bad)
         } else {
-            ("would need a person", Tone::Wait)
+            ("would require manual approval", Tone::Wait)
         };
         let outcome = console.paint.tone(tone, outcome);
         console.out(&format!("{}  {}  {outcome}\n", difference.run, inert(&difference.workspace)))?;
@@ -165,7 +165,7 @@ fn show(console: &Console, differences: &[Difference], judged: u64, different: u
     let others = differences.len() - different;
     let others = match others {
         0 => String::new(),
-        _ => format!("; {} with other findings and the same outcome, see `--json`", count(others as u64, "run")),
+        _ => format!("; {} with different findings but the same outcome, see `--json`", count(others as u64, "run")),
     };
-    console.out(&format!("{different} of {} would be judged differently{others}\n", count(judged, "run")))
+    console.out(&format!("{different} of {} would have a different outcome{others}\n", count(judged, "run")))
 }

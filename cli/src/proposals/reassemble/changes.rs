@@ -100,7 +100,10 @@ impl<'a> ChangedFolder<'a> {
     /// The file with the value that the engine uses. A later one wins.
     fn file_of(&self, variable: &str) -> Result<VariableFile, CliError> {
         let elsewhere = |place: &str| {
-            Err(CliError::Usage(format!("`{}` is set {place}, where this command changes nothing", inert(variable))))
+            Err(CliError::Usage(format!(
+                "the variable `{}` is set {place}, but `reassemble` can change only values in the repository's variable files",
+                inert(variable)
+            )))
         };
         let (source, limits) = (self.source(), &self.limits);
         let has = |files: Vec<VariableFile>| -> Result<Option<VariableFile>, CliError> {

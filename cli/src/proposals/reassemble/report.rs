@@ -149,11 +149,12 @@ impl Report {
                 change.diff.lines().try_for_each(|line| console.out(&format!("{}\n", inert(line))))?;
             }
             let next = if is_written {
-                "the files are changed: commit them"
+                "the variable files are updated: commit them"
             } else {
                 "commit this change, or repeat the command with `--write`"
             };
-            let cancel = format!(". Free the lock for the new run with `plangate cancel {}`", self.run);
+            let cancel =
+                format!(". The original run holds the workspace lock; release it with `plangate cancel {}`", self.run);
             return console.out(&format!("\nnext: {next}{}\n", if self.holds_lock { &cancel } else { "" }));
         };
         console.out(&format!("{}\n", console.paint.tone(Tone::Wait, &format!("no variant passes: {reason}"))))?;

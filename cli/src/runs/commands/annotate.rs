@@ -21,7 +21,7 @@ pub(crate) fn annotate(api: &Api<'_>, console: &Console, args: Annotate) -> Resu
     let request = AnnotateRequest { request_id: random_ids::request_id()?, note, corrects };
     let path = ["v1", "runs", run.as_str(), "annotations"];
     let answer: AnnotationAnswer = api.send(&Method::POST, &path, &request, RetryPolicy::Idempotent)?;
-    console.note(&format!("noted as event {} of {run}", answer.annotation.seq));
+    console.note(&format!("added the note as audit event {} of {run}", answer.annotation.seq));
     if console.json {
         console.out_json(&answer)?;
     }

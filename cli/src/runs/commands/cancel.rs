@@ -30,9 +30,9 @@ pub(crate) fn cancel(api: &Api<'_>, console: &Console, args: Cancel) -> Result<E
     console.note(&match answer.run.run.status {
         Status::Canceled => format!("{run} is canceled"),
         Status::Applying => format!(
-            "the engine is asked to finish its calls and to save the state; `plangate watch {run}` then shows what was applied"
+            "OpenTofu/Terraform was asked to finish its current operations and save the state; `plangate watch {run}` then shows what was applied"
         ),
-        status => format!("{run} is being canceled; it is still {status} and ends as soon as that has stopped"),
+        status => format!("{run} is being canceled; it is still {status}, and finishes as soon as that step has stopped"),
     });
     if console.json {
         console.out_json(&answer)?;

@@ -20,10 +20,11 @@ pub(crate) fn dismiss(api: &Api<'_>, console: &Console, args: Dismiss) -> Result
     let path = ["v1", "runs", run.as_str(), "dismiss-stop"];
     let answer: DismissAnswer = api.send(&Method::POST, &path, &DismissRequest { reason }, RetryPolicy::Idempotent)?;
     if answer.dismissed {
-        console
-            .note(&format!("the stop of {run} is dismissed; later runs can bring its change back without a finding"));
+        console.note(&format!(
+            "the stopped change of {run} is dismissed; later runs can make the same change without a finding about it"
+        ));
     } else {
-        console.note(&format!("{run} names no open stop; `plangate status` lists them"));
+        console.note(&format!("{run} has no stopped change to dismiss; `plangate status` lists the stopped changes"));
     }
     if console.json {
         console.out_json(&answer)?;

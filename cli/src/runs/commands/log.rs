@@ -88,7 +88,7 @@ fn why_empty(api: &Api<'_>, run: &RunId, phase: PhaseName) -> String {
             format!("there is no plan yet: the run is `{status}`")
         }
         PhaseName::Plan if view.run.plan.is_none() && status.is_terminal() => {
-            format!("there is no log of a plan: the run has ended as `{status}`")
+            format!("there is no plan log: the run has ended as `{status}`")
         }
         _ => "the log is empty".to_owned(),
     }

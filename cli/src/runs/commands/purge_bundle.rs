@@ -20,7 +20,7 @@ pub(crate) fn purge_bundle(api: &Api<'_>, console: &Console, args: PurgeBundle) 
     let request = PurgeRequest { reason: args.reason };
     let answer: RunAnswer = api.send(&Method::POST, &path, &request, RetryPolicy::Idempotent)?;
     console.note(&format!("the configuration of {run} is deleted: {}", answer.run.run.bundle.digest));
-    console.note("if it contained a secret, replace that secret: people and pipelines may have copies");
+    console.note("if the configuration contained a secret, rotate that secret: people and pipelines may have copies");
     if console.json {
         console.out_json(&answer)?;
     }

@@ -24,7 +24,7 @@ pub(crate) fn renew(api: &Api<'_>, console: &Console, args: &Renew) -> Result<Ex
         console.out(&format!("{id}\n"))?;
     }
     for later in &answer.later {
-        console.note(&format!("{later} renews a run that came after it"));
+        console.note(&format!("also started {later}, to renew a run that depended on the expired run"));
     }
     if let Some(until) = Until::from_flags(args.watch, args.follow.to_end) {
         let view = follow(api, console, answer.run, until, args.follow.interval)?;

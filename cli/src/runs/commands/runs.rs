@@ -26,9 +26,9 @@ pub(crate) fn runs(api: &Api<'_>, console: &Console, args: &Runs) -> Result<Exit
         return Ok(Exit::Success);
     }
     if answer.runs.is_empty() {
-        let runs = if args.mine { "no run of yours" } else { "no run that you may read" };
+        let runs = if args.mine { "no run of yours" } else { "no run that you can read" };
         console.note(&match (args.waiting, args.status.is_empty()) {
-            (true, _) => format!("{runs} waits for approval"),
+            (true, _) => format!("{runs} is awaiting approval"),
             (false, false) => format!("{runs} is {}", args.status.join(" or ")),
             (false, true) => runs.to_owned(),
         });

@@ -99,7 +99,7 @@ fn a_new_version_counts_after_two_people_have_signed_it_on_their_machines() {
         "an apply needs 2 signatures, before: 1\n",
         "\n  ana   SHA256:",
         "\n+ cleo  SHA256:",
-        "\nana, ben must sign it:",
+        "\nana, ben must sign the new approver list:",
     ] {
         assert!(changed.err.contains(part), "{part}: {changed:?}");
     }
@@ -107,8 +107,8 @@ fn a_new_version_counts_after_two_people_have_signed_it_on_their_machines() {
     assert_eq!((cleo.code, cleo.json()["error"]["reason"].as_str()), (1, Some("not-signed")), "she is new: {cleo:?}");
     let ben = team.sign("ben");
     assert_eq!((ben.code, &ben.json()["signed_by"]), (0, &json!(["ben"])), "{ben:?}");
-    assert!(ben.err.contains("\nana must sign it:"), "{ben:?}");
-    assert!(team.sign("ben").err.contains("you have signed before (signed by: ben)"));
+    assert!(ben.err.contains("\nana must sign the new approver list:"), "{ben:?}");
+    assert!(team.sign("ben").err.contains("you have already signed (signed by: ben)"));
     let problem = Approvers::of(&workspace_id(), &team.values()).unwrap_err().problem;
     assert!(matches!(problem, ListProblem::Signatures(_)), "{problem}");
     let ana = team.sign("ana");
@@ -128,7 +128,7 @@ fn a_new_version_counts_after_two_people_have_signed_it_on_their_machines() {
 fn a_change_that_was_not_signed_is_replaced_and_a_senseless_one_refused() {
     let team = Team::new();
     assert_eq!(team.change(&["--add", &team.file("cleo")]).code, 0);
-    let replaced = "this replaces the version 2 that was in the folder, with its changes";
+    let replaced = "this overwrites the pending version 2 in the directory, discarding its changes";
     let said = team.change(&["--add", &team.file("cleo"), "--remove", "ana"]);
     assert!(said.code == 0 && said.err.contains(&format!("{replaced}\n")), "{said:?}");
     assert_eq!(team.sign("ben").code, 0);
@@ -138,7 +138,10 @@ fn a_change_that_was_not_signed_is_replaced_and_a_senseless_one_refused() {
     let windows = std::fs::read_to_string(team.homes["cleo"].file("id.pub")).unwrap().replace('\n', "\r\n");
     assert_eq!(team.change(&["--add", &format!("cleo={windows}")]).code, 0);
     let said = team.change(&["--require", "2"]);
-    assert!(said.code == 0 && said.err.contains("\nAll of them must sign an approval, so by default"), "{said:?}");
+    assert!(
+        said.code == 0 && said.err.contains("\nEveryone on this list must sign each approval. By default"),
+        "{said:?}"
+    );
     let key = std::fs::read_to_string(team.homes["ana"].file("id.pub")).unwrap();
     let short = format!("cleo={}", &key[..40]);
     let private = format!("cleo={}", team.homes["cleo"].file("id").display());
@@ -146,13 +149,16 @@ fn a_change_that_was_not_signed_is_replaced_and_a_senseless_one_refused() {
     assert!(said.code == 0 && said.err.contains("an apply needs no signatures, before: 1\n"), "{said:?}");
     for (arguments, part) in [
         (&["--remove", "ana"][..], "at least 2 people"),
-        (&["--remove", "dora"], "neither a person nor a key `dora`"),
+        (&["--remove", "dora"], "no person or key `dora`"),
         (&["--require", "3"], "impossible number of signatures"),
-        (&["--require", "1"], "nothing changes"),
+        (&["--require", "1"], "would not change"),
         (&["--add", &team.file("ana")], "twice"),
-        (&["--add", "cleo=missing.pub"], "`missing.pub` is no file, and not an SSH public key"),
+        (
+            &["--add", "cleo=missing.pub"],
+            "`missing.pub` is neither a file nor a valid public key: not an SSH public key",
+        ),
         (&["--add", &short], "not an SSH public key"),
-        (&["--add", &private], "name the file of its public key"),
+        (&["--add", &private], "pass the public key file"),
         (&["--workspace", "ws-0000000000000000"], "another workspace"),
     ] {
         let said = team.change(arguments);
@@ -166,7 +172,7 @@ fn a_version_that_follows_a_replaced_list_must_be_deleted() {
     assert_eq!(team.change(&["--add", &team.file("cleo")]).code, 0);
     std::fs::copy(other.folder.path().join("1.json"), team.folder.path().join("1.json")).unwrap();
     let said = team.sign("ana");
-    assert!(said.code == 1 && said.err.contains("/2.json`: ") && said.err.contains("Delete its file"), "{said:?}");
+    assert!(said.code == 1 && said.err.contains("/2.json`: ") && said.err.contains("Delete this file"), "{said:?}");
 }
 
 #[test]

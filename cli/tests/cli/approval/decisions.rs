@@ -163,7 +163,7 @@ fn a_run_that_ended_without_a_plan_is_not_waited_for() {
     ended.run.run.projection = None;
     let gate = Gate::answering(move |_, _| ok(&ended));
     let said = gate.run(&["approve", run_id().as_str(), "--yes"]);
-    assert_eq!(said.err, "error: the run has ended as `no_changes`; propose again (run-ended)\n");
+    assert_eq!(said.err, "error: the run has already finished with status `no_changes`; propose again (run-ended)\n");
     assert_eq!((said.code, decisions(&gate).len()), (3, 0));
 }
 
@@ -293,7 +293,7 @@ fn a_decision_whose_answer_was_lost_is_not_sent_again() {
     let (id, digest) = (run_id(), digest());
     let said = gate.run(&["approve", id.as_str(), "--projection", &digest]);
     assert_eq!(said.code, 1, "{said:?}");
-    assert!(said.err.contains("not known whether this took effect"), "{said:?}");
+    assert!(said.err.contains("may or may not have taken effect"), "{said:?}");
     assert_eq!(decisions(&gate).len(), 1);
 }
 

@@ -137,7 +137,7 @@ fn a_digest_that_is_named_is_compared_before_it_is_signed() {
     let (id, read) = (run_id(), Digest::of(PROJECTION.as_bytes()).to_string());
     let other =
         home.run(Some(&gate), &["approve", id.as_str(), "--projection", &Digest::of(b"other").to_string()], &[]);
-    assert_eq!((other.code, other.err.contains("do not decide on it")), (3, true), "{other:?}");
+    assert_eq!((other.code, other.err.contains("do not approve the run")), (3, true), "{other:?}");
     assert!(gate.seen().iter().all(|request| request.method != "POST"));
     let said = home.run(Some(&gate), &["approve", id.as_str(), "--projection", &read], &[]);
     assert_eq!((said.code, signer(&gate, &waiting).as_str()), (0, "ben"), "{said:?}");
@@ -198,10 +198,13 @@ fn an_approval_that_cannot_be_signed_is_not_sent_and_says_what_to_do() {
     let own = stranger.file("id");
     for (said, parts) in [
         (approve(&home, &[], &[]), ["several of your SSH keys can sign", ".ssh/first, "]),
-        (approve(&stranger, &[], &[]), ["no SSH key of this machine can sign", "`ssh-add`"]),
+        (approve(&stranger, &[], &[]), ["no SSH key on this machine is on the approver list", "`ssh-add`"]),
         (approve(&stranger, &["--key", own.to_str().unwrap()], &[]), ["does not contain the key", "SHA256:"]),
-        (approve(&stranger, &["--key", "missing"], &[]), ["`ssh-keygen` has not signed with `missing`", "above"]),
-        (approve(&home, &["--key", "x"], &[("PATH", "/nonexistent")]), ["`ssh-keygen` is missing", "openssh-client"]),
+        (approve(&stranger, &["--key", "missing"], &[]), ["`ssh-keygen` failed to sign with `missing`", "above"]),
+        (
+            approve(&home, &["--key", "x"], &[("PATH", "/nonexistent")]),
+            ["`ssh-keygen` is not installed", "openssh-client"],
+        ),
     ] {
         assert_eq!(said.code, 1, "{said:?}");
         assert!(parts.iter().all(|part| said.err.contains(part)), "{parts:?}: {said:?}");

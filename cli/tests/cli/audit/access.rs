@@ -122,13 +122,13 @@ fn events_that_cannot_answer_are_named() {
     let lines = Vec::from_iter(said.out.lines());
     assert!(
         lines[1].starts_with(&format!(r#""(unknown)","","{WORKSPACE}","shop""#))
-            && lines[1].contains("lack its namespace")
+            && lines[1].contains("does not record this workspace's namespace")
     );
     assert!(
         lines.len() == 4 && lines[2].contains("payments") && lines[3].contains("orders"),
         "the candidates: {said:?}"
     );
-    assert!(said.err.contains("cannot answer for 1 version"), "{said:?}");
+    assert!(said.err.contains("incomplete data for 1 version"), "{said:?}");
 
     let unanswered = |at: &str| export.audit("access", &["--json", "--at", at]).json()["unanswered"].clone();
     assert_eq!(approvers(&export, "2026-11-15"), ["ben 00:00:00-23:59:59"], "the next event has the namespace");

@@ -357,7 +357,7 @@ fn runs_need_no_signatures_after_enough_people_have_ended_the_requirement() {
 #[test]
 fn an_export_without_parameter_store_has_the_rest() {
     let cases = [
-        ("AccessDeniedException", 0, "auditors of a control plane of release 0.1 may not read it"),
+        ("AccessDeniedException", 0, "of release 0.1, the auditor role is not allowed to read it"),
         ("ValidationException", 1, "The export has everything else"),
     ];
     for (error, code, reason) in cases {

@@ -132,7 +132,10 @@ fn a_wrong_selection_or_a_changed_projection_gives_no_evidence() {
     }
     fs::write(export.file(&format!("projections/{WORKSPACE}/{one}.json")), "{}").unwrap();
     let said = export.audit("evidence", &[one.as_str()]);
-    assert!(said.code == 1 && said.err.contains("its digest is") && !export.file("index.html").exists(), "{said:?}");
+    assert!(
+        said.code == 1 && said.err.contains("the redacted plan's digest is") && !export.file("index.html").exists(),
+        "{said:?}"
+    );
     assert_eq!([2, 3].map(|number| export.audit("evidence", &[run_id(number).as_str()]).code), [0, 2]);
 }
 
@@ -140,7 +143,7 @@ fn a_wrong_selection_or_a_changed_projection_gives_no_evidence() {
 fn an_ordinary_folder_is_refused_with_the_next_step() {
     let folder = tempfile::tempdir().unwrap();
     let said = crate::gate::run(None, &["audit", "evidence", folder.path().to_str().unwrap(), run_id(1).as_str()], &[]);
-    assert!(said.code == 2 && said.err.contains("name a folder that does not exist yet"), "{said:?}");
+    assert!(said.code == 2 && said.err.contains("pass a directory that does not exist yet"), "{said:?}");
 }
 
 #[test]

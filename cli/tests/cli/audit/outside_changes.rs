@@ -98,7 +98,7 @@ fn a_change_from_outside_is_noted_in_each_period_in_which_it_can_have_happened()
     let said = export.audit("report", &["--resource", "aws_instance.web"]);
     let notes = format!(
         "1 decision
-changes from outside have no row, and can concern any resource of their workspace:
+these changes were made outside plangate, so they have no row in the report and could affect any resource in their workspace:
   shop: the state was changed outside plangate between 2026-11-12 05:00:00 UTC and 2026-11-14 05:00:00 UTC, found by {}
   shop: drift arose between 2026-11-10 05:00:00 UTC and 2026-11-20 05:00:00 UTC, found by {}
 ",
@@ -113,7 +113,11 @@ fn other_workspaces_do_not_displace_the_notes_about_the_rows() {
     let mut export = shop(team());
     (0..30).for_each(|_| found(&mut export, "ws-0000000000000001", "2026-11-01T05:00:00Z", drift()));
     let said = export.audit("report", &[]);
-    assert!(said.err.contains("shop: drift") && said.err.ends_with("and 12 more, which --json lists\n"), "{said:?}");
+    assert!(
+        said.err.contains("shop: drift")
+            && said.err.ends_with("12 more changes are not shown. Use --json to list all.\n"),
+        "{said:?}"
+    );
 }
 
 #[test]

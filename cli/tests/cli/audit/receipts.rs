@@ -132,7 +132,10 @@ fn receipts_are_verified_with_the_keys_of_their_phases_and_compared_with_the_eve
     ];
     write(&folder, "receipts.jsonl", &good);
     let said = verify(&folder, &[]);
-    assert!(said.code == 0 && said.out.contains("\n2 receipts, each signed by the role of its phase\n"), "{said:?}");
+    assert!(
+        said.code == 0 && said.out.contains("\n2 receipts, each signed by the IAM role that ran the plan or apply\n"),
+        "{said:?}"
+    );
     assert_eq!(verify(&folder, &["--json"]).json()["receipts"], 2);
 
     // A second task of the run was refused, and the result of the first one is in another object.
@@ -141,11 +144,12 @@ fn receipts_are_verified_with_the_keys_of_their_phases_and_compared_with_the_eve
     let detail = "another state".to_owned();
     refused.failure = Some(PhaseFailure { reason: FailureReason::StateIdentityMismatch, detail });
     write(&folder, "receipts.jsonl", &[&good[..3], &[line(&refused, Some(&apply_key))]].concat());
-    assert!(verify(&folder, &[]).out.contains("the receipt of the apply has another result"));
+    assert!(verify(&folder, &[]).out.contains("receipt for the apply and the audit events disagree on the result"));
     let chain = folder.join(format!("table/run/{}.jsonl", run.id));
     let events = std::fs::read_to_string(&chain).unwrap();
     std::fs::write(&chain, without_caller(&events)).unwrap();
-    assert!(!verify(&folder, &[]).out.contains("the receipt of the apply"));
+    let out = verify(&folder, &[]).out;
+    assert!(!out.contains("receipt for the apply") && !out.contains("receipt of the apply"), "{out}");
     std::fs::write(&chain, events).unwrap();
 
     let changed = |number: usize, change: &dyn Fn(&mut Value)| {
@@ -166,10 +170,10 @@ fn receipts_are_verified_with_the_keys_of_their_phases_and_compared_with_the_eve
         ("not-signed", "invalid signature of the apply", other(&|_| {}, 3, &plan_key)),
         (
             "not-signed",
-            "another receipt is in the place of the apply",
+            "a different receipt is stored in place of the receipt of the apply",
             changed(2, &|line| line["phase"] = "apply".into()),
         ),
-        ("not-signed", "the receipt of the apply is missing", good[..3].to_vec()),
+        ("not-signed", "the runner's receipt of the apply is missing", good[..3].to_vec()),
         ("contradicts", "another order", other(&|apply| apply.order = Digest::of(b"other"), 3, &apply_key)),
         ("contradicts", "another engine", other(&|plan| plan.engine.version = "2".to_owned(), 2, &plan_key)),
         ("contradicts", "another digest", other(&|plan| plan.fence += 1, 2, &plan_key)),

@@ -62,8 +62,8 @@ Plan
                  {}
   expires        2026-11-30 06:00:00 UTC
 
-Guardrails
-  outcome        not eligible
+Policy checks
+  outcome        not passed; cannot be auto-approved
   rules          plangate.guardrails 1
                  {}
   policy         {}
@@ -309,7 +309,7 @@ fn a_whole_chain_is_listed_and_verified() {
             "\
 #  AT                       WHO            WHAT
 1  2026-11-30 05:00:00 UTC  ana            proposed, applicable, bundle {}
-2  2026-11-30 05:00:00 UTC  gate/admit     admitted, holds the lock under fence 1
+2  2026-11-30 05:00:00 UTC  gate/admit     admitted, holds the workspace lock (fencing token 1)
 3  2026-11-30 05:00:00 UTC  gate/conclude  ended failed: state-identity-mismatch
 chain of 3 events verified on this machine, ends in {head}
 ",
@@ -325,7 +325,7 @@ fn a_chain_that_was_tampered_with_or_cut_ends_with_1() {
     changed[1].bytes = changed[1].bytes.replace("\"fence\":1", "\"fence\":2");
     let (_gate, said) = audited(changed);
     assert_eq!(said.code, 1, "{said:?}");
-    assert!(said.err.contains("the audit chain is broken: event 2 was changed"), "{said:?}");
+    assert!(said.err.contains("the audit hash chain is broken: event 2 was changed"), "{said:?}");
     assert!(!said.out.contains("verified"));
 
     let mut missing = whole.clone();
@@ -336,7 +336,7 @@ fn a_chain_that_was_tampered_with_or_cut_ends_with_1() {
     cut.pop();
     let (_gate, said) = audited(cut);
     assert_eq!(said.code, 1, "{said:?}");
-    assert!(said.err.contains("no event has the status `failed` of the run's record"), "{said:?}");
+    assert!(said.err.contains("the status `failed`, but no audit event records that status"), "{said:?}");
 }
 
 /// The events of an applied run with two notes behind its end.
@@ -412,7 +412,7 @@ fn a_note_is_sent_once_under_an_id_of_its_own_however_often_it_must_be_sent() {
     let said = gate.run(&["annotate", id.as_str(), "--note", "a word", "--corrects", "2", "--json"]);
     assert_eq!(said.code, 0, "{said:?}");
     assert_eq!(
-        (&said.json()["annotation"]["seq"], said.err.ends_with(&format!("noted as event 4 of {id}\n"))),
+        (&said.json()["annotation"]["seq"], said.err.ends_with(&format!("added the note as audit event 4 of {id}\n"))),
         (&4.into(), true)
     );
     let sent: Vec<serde_json::Value> = gate.seen().iter().map(crate::gate::Request::json).collect();

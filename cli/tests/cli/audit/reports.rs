@@ -165,5 +165,8 @@ fn a_changed_projection_cannot_hide_a_change() {
     let file = export.file(&format!("projections/{WORKSPACE}/{}.json", run_id(0)));
     std::fs::write(&file, std::fs::read_to_string(&file).unwrap().replace("i-1", "i-2")).unwrap();
     let said = export.audit("report", &["--resource", "i-1"]);
-    assert!(said.code == 1 && said.err.contains(&format!("{} was not searched: its digest is", run_id(0))), "{said:?}");
+    assert!(
+        said.code == 1 && said.err.contains(&format!("{} was not searched: the redacted plan's digest is", run_id(0))),
+        "{said:?}"
+    );
 }

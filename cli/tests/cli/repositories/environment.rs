@@ -24,7 +24,9 @@ fn a_pull_request_cannot_make_a_variable_of_the_job_public() {
     let variables = job.variables();
     let said = list(top, &variables);
     assert_eq!(said.json(), json!({"public_env": ["STAGE"]}));
-    assert!(said.err.contains("`DEPLOY_KEY` of `public_env` is passed on as soon as the target branch lists it"));
+    assert!(
+        said.err.contains("`DEPLOY_KEY` is not passed to the plan until `public_env` on the target branch lists it")
+    );
     assert_eq!(list(top, &[]).json(), json!({"public_env": ["DEPLOY_KEY", "STAGE"]}));
 
     repository.git(&["branch", "merged"]);
@@ -53,7 +55,7 @@ fn a_job_without_the_script_keeps_its_variables_from_a_pull_request_too() {
         let variables = [&job.variables()[..], &[("TF_VAR_key", "of the job")]].concat();
         let said = plan(&gate, &repository, &["--no-wait"], &variables);
         assert_eq!(proposed(&gate).iter().any(|name| name == "shop-test"), is_merged_first, "{said:?}");
-        assert_eq!(said.err.contains("as soon as the target branch lists it"), !is_merged_first, "{said:?}");
+        assert_eq!(said.err.contains("on the target branch lists it"), !is_merged_first, "{said:?}");
     }
 }
 

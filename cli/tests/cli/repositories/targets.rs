@@ -68,7 +68,7 @@ fn a_merge_with_the_former_target_is_not_planned_for_the_new_one() {
         repository.git(&["update-ref", &format!("refs/remotes/origin/{branch}"), branch]);
     }
     let (code, said) = ended("main", Value::Null);
-    assert!(code == 2 && said.contains("former target: push a commit"), "{said}");
+    assert!(code == 2 && said.contains("target branch changed: push a commit"), "{said}");
     assert_eq!(ended("main", json!({ "base": { "ref": "main" } })).0, 2, "the lowest of a stack");
     assert_eq!(ended("wip", Value::Null).0, 0);
     assert_eq!(ended("lower", json!({ "base": { "ref": "main" } })).0, 0, "the merge of a stack has those below");

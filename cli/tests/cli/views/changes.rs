@@ -88,7 +88,7 @@ fn a_change_is_shown_with_its_effects_and_changed_lines() {
     let said = gate.run(&["config", "changes", CHANGE]);
     assert_eq!(said.code, 0, "{said:?}");
     for part in [
-        "chg-0123456789abcdef  waits for a second person\n",
+        "chg-0123456789abcdef  waiting for a second administrator\n",
         "by      ana (arn:aws:sts::111122223333:assumed-role/ana/ana), ",
         "\nEffects:\n  `bob` can approve runs of `payments`",
         "~ policy strict\n",

@@ -211,7 +211,7 @@ fn each_surface_begins_with_the_word_partial_and_hides_a_secret_key() {
         for (surface, text, is_offered) in waiting.surfaces() {
             let text = text.rsplit("</style>").next().unwrap().to_lowercase();
             // The gate of this test has no events, and `show` warns of that before its output.
-            let text = text.rsplit("operators of plangate").next().unwrap();
+            let text = text.rsplit("your plangate administrators").next().unwrap();
             let first = text.find("partial").unwrap_or_else(|| panic!("{surface}: {text}"));
             for later in ["approval", "to add", "to create", "port 22", "move the orders"] {
                 assert!(text.find(later).is_none_or(|at| first < at), "{surface}: `{later}` comes first in\n{text}");

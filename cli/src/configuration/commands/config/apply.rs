@@ -16,7 +16,7 @@ use crate::output::interrupt::Interruptible;
 /// Makes the documents of a source those of a folder, after a person has seen and confirmed the changes. Interrupted, the same command continues.
 pub(super) fn apply(api: &Api<'_>, console: &Console, args: &ConfigApply) -> Result<Exit, CliError> {
     if !args.yes && !console.can_ask() {
-        return Err(CliError::Usage("no terminal for a question: add --yes".to_owned()));
+        return Err(CliError::Usage("cannot ask for confirmation without a terminal: add --yes".to_owned()));
     }
     let folder = ConfigFolder::read(&args.folder.folder)?;
     if !folder.problems.is_empty() {
@@ -75,7 +75,7 @@ fn write(
                 }
                 // After a lost answer, only what remains is planned.
                 let goes_on = planned.has_problems() || report.has_all_of(&planned) || {
-                    console.note("the configuration was changed meanwhile");
+                    console.note("plangate's configuration changed after you confirmed; review the updated changes");
                     is_confirmed(console, request, &planned)?
                 };
                 report.add(planned);
@@ -87,7 +87,7 @@ fn write(
                 report.add(answer?);
                 let before = done.replace(report.done());
                 if !report.is_over() && before.is_some_and(|before| report.done() <= before) {
-                    return Err(CliError::Machine("no further document was written".to_owned()));
+                    return Err(CliError::Machine("the apply stopped making progress: plangate saved none of the remaining configuration documents".to_owned()));
                 }
                 console.status(&report.progress());
             }
@@ -99,7 +99,7 @@ fn write(
 fn is_confirmed(console: &Console, request: &FolderRequest, planned: &Report) -> Result<bool, CliError> {
     // On standard error, because standard output is for the result.
     console.note(&format!("{}\n{}", planned.details(&request.folder, console.err_paint), planned.summary(false)));
-    console.ask("Apply this to the gate?")
+    console.ask("Apply these configuration changes?")
 }
 
 /// Ends the command after a no.

@@ -31,7 +31,7 @@ pub(super) fn changes(api: &Api<'_>, console: &Console, change: Option<&ChangeId
     if console.json {
         console.out_json(&answer)?;
     } else if answer.changes.is_empty() {
-        console.note("no change waits for a second person");
+        console.note("no configuration change is waiting for a second administrator");
     } else {
         console.out(&overview(&answer.changes, now, console.paint))?;
     }
@@ -47,7 +47,7 @@ pub(super) fn accept(api: &Api<'_>, console: &Console, args: &AcceptChange) -> R
         return accept(&args.change, digest);
     }
     if !args.yes && !console.can_ask() {
-        let message = "no terminal for a question: name the digest that you have read with --digest, or use --yes";
+        let message = "cannot ask for confirmation without a terminal: pass the digest of the change that you reviewed with --digest, or use --yes";
         return Err(CliError::Usage(message.to_owned()));
     }
 
@@ -59,7 +59,9 @@ pub(super) fn accept(api: &Api<'_>, console: &Console, args: &AcceptChange) -> R
         if answer.change.status == ChangeStatus::Lapsed {
             return Err(CliError::refused(
                 Reason::ChangeMoved,
-                format!("`{id}` has lapsed; its author can ask for it again"),
+                format!(
+                    "the configuration change `{id}` has lapsed and can no longer be accepted; its author can submit it again"
+                ),
             ));
         }
         shown.push((id, answer));

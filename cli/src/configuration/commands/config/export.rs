@@ -24,7 +24,7 @@ pub(super) fn export(api: &Api<'_>, console: &Console, args: &ConfigExport) -> R
     let folder = inert(&args.folder.to_string_lossy());
     let is_empty = std::fs::read_dir(&args.folder).map_or(true, |mut entries| entries.next().is_none());
     if !is_empty {
-        return Err(CliError::Usage(format!("`{folder}` is not empty: name a new folder")));
+        return Err(CliError::Usage(format!("`{folder}` is not empty: pass a new or empty directory")));
     }
     let wanted = match &args.source {
         Some(name) => Source::folder(name).map_err(|error| CliError::Usage(error.to_string()))?,
@@ -50,14 +50,18 @@ pub(super) fn export(api: &Api<'_>, console: &Console, args: &ConfigExport) -> R
     console.note(&format!("`{folder}` has {}", counts(&documents)));
     if !others.is_empty() {
         let sources: Vec<String> = others_of.into_iter().collect();
-        console.note(&format!("{} left out, because others manage them: {}", others.len(), sources.join(", ")));
+        console.note(&format!(
+            "{} not exported, because other sources manage them: {}",
+            others.len(),
+            sources.join(", ")
+        ));
     }
     if documents.iter().all(|document| document.kind == DocumentKind::Workspace) {
-        console.note("only administrators of the whole gate can read documents that are no workspaces");
+        console.note("only workspaces were exported; only administrators of the whole installation can read other configuration documents");
     }
     if args.source.is_none() {
         console.note(&format!(
-            "next: put the folder into a repository, then run `plangate config plan {folder} --take-over`"
+            "next: commit the directory to a repository, then run `plangate config plan {folder} --take-over`"
         ));
     }
     Ok(Exit::Success)

@@ -38,14 +38,14 @@ impl FolderRequest {
         let name = inert(&args.folder.to_string_lossy());
         if folder.is_empty() && !args.allow_empty {
             return Err(CliError::Usage(format!(
-                "`{name}` has no documents; to delete all documents of the source, add --allow-empty"
+                "`{name}` has no configuration documents; to delete all documents that this source manages, add --allow-empty"
             )));
         }
         let source = match &args.source {
             Some(source) => source.clone(),
             None => source_of(&args.folder).ok_or_else(|| {
                 CliError::Usage(format!(
-                    "`{name}` is in no git repository with a remote: name the source with --source"
+                    "`{name}` is not in a Git repository with a remote, so there is no default source name: pass a name with --source"
                 ))
             })?,
         };
@@ -63,7 +63,8 @@ impl FolderRequest {
         if size > FOLDER_LIMIT {
             let (size, limit) = (bytes(size as u64), bytes(FOLDER_LIMIT as u64));
             return Err(CliError::Usage(format!(
-                "`{name}` has {size} of documents, more than the {limit} of a request: move some into another folder with its own --source"
+                "`{name}` contains {size} of configuration documents, over the request limit of {limit}: move some into another directory with \
+                 its own --source"
             )));
         }
         Ok(Self { folder, request })
@@ -87,7 +88,8 @@ impl FolderRequest {
         loop {
             let answer = self.send(api, &request);
             let Some(seconds) = answer.as_ref().err().and_then(seconds_to_wait) else { return answer };
-            console.note(&format!("many documents are written; the next ones follow in {seconds} s"));
+            console
+                .note(&format!("reached the rate limit for saving configuration documents; continuing in {seconds} s"));
             std::thread::sleep(Duration::from_secs(seconds));
         }
     }

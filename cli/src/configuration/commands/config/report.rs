@@ -122,8 +122,11 @@ impl Report {
 
     /// How to continue an apply that does not end, or ends with problems.
     pub(super) fn next_step(&self) -> String {
-        let progress =
-            if self.has_changes() { self.progress() } else { "a part of the folder may be written".to_owned() };
+        let progress = if self.has_changes() {
+            self.progress()
+        } else {
+            "some of the directory's documents may already be saved".to_owned()
+        };
         format!("{progress}; run the same command again")
     }
 
@@ -178,7 +181,8 @@ impl Report {
             }
         }
         if of_reason.contains_key(Reason::OwnedElsewhere.code()) {
-            text += "  To manage such documents in this folder from now on, add --take-over\n";
+            text +=
+                "  To manage these documents from this directory instead of their current source, add --take-over\n";
         }
         text
     }
@@ -205,7 +209,7 @@ impl Report {
         if waiting > 0 {
             let verb = if waiting == 1 { "waits" } else { "wait" };
             let verb = if applied { verb } else { "will wait" };
-            text += &format!("{} {verb} for a second person\n", count(waiting, "document"));
+            text += &format!("{} {verb} for a second administrator\n", count(waiting, "document"));
         }
         for change in self.changes_that_wait() {
             text += &format!("  plangate config accept {change}\n");
@@ -226,7 +230,7 @@ impl Report {
 fn document(result: &DocumentResult, folder: &ConfigFolder, paint: Paint) -> String {
     let DocumentResult { kind, id, action, waits, before, .. } = result.clone();
     let place = folder.place(kind, &id).map(|place| paint.tone(Tone::Dim, &format!("  {place}")));
-    let waits = if waits { paint.tone(Tone::Wait, "  needs a second person") } else { String::new() };
+    let waits = if waits { paint.tone(Tone::Wait, "  needs a second administrator") } else { String::new() };
     let after = folder.document(kind, &id);
     let remark = format!("{}{waits}", place.unwrap_or_default());
     changed_document(&ChangedDocumentView { kind, id, action, before, after }, &remark, paint)

@@ -34,7 +34,7 @@ pub(super) fn transfer(api: &Api<'_>, console: &Console, args: &ConfigTransfer) 
         let path = ["v1", args.kind.plural(), &id, "transfer"];
         let answer: DocumentAnswer = api.send(&Method::POST, &path, &request, RetryPolicy::Idempotent)?;
         console.note(&format!(
-            "{} {} now belongs to {}",
+            "{} {} is now managed by {}",
             args.kind.as_str(),
             inert(document),
             inert(&source.to_string())
