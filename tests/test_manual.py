@@ -15,6 +15,8 @@ RELEASED = [
     "first-workspace.md", "key-rotation.md", "key-rotation.md#private-key-of-the-github-app", "notifications.md", "operations.md", "parameters.md",
     "parameters.md#own-subnets", "policies.md", "pull-requests.md", "pull-requests.md#setting-it-up", "reading-a-change.md", "reviewer.md", "rules.md",
     "signed-approvals.md", "slack.md", "upgrade.md", "upgrade.md#roles-of-older-workspaces", "variants.md"]
+# What those of 0.3 and 0.4 name.
+CITED = (ROOT / "tests/cited_by_releases.txt").read_text().split()
 FORWARDING = {ROOT / "docs" / name.partition("#")[0] for name in RELEASED}
 INDEX = ROOT / "docs/README.md"
 
@@ -67,6 +69,10 @@ def test_the_paths_that_released_programs_name_are_forwarded():
     assert [name for name in RELEASED if not exists(INDEX, name)] == []
     assert set(INDEX.parent.glob("*.md")) == FORWARDING | {INDEX}, "a new page belongs in guides, operate or develop"
     assert all(links(page.read_text()) for page in FORWARDING)
+
+
+def test_the_pages_and_sections_that_released_binaries_name_still_exist():
+    assert [name for name in CITED if not exists(ROOT / "README.md", name)] == []
 
 
 def test_the_index_has_every_page():
