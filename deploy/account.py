@@ -23,13 +23,14 @@ class Account:
     @classmethod
     def of(cls, region, pause=5):
         """Takes the credentials from where every AWS tool takes them."""
-        import boto3
         import botocore.exceptions
 
+        from .tls import aws_session
+
         try:
-            return cls(boto3.Session(region_name=region), pause)
+            return cls(aws_session(region), pause)
         except botocore.exceptions.BotoCoreError as error:  # a profile that does not exist
-            raise DeployError(f"no AWS credentials: {error}. Correct AWS_PROFILE; `aws configure list-profiles` lists the profiles") from None
+            raise DeployError(f"no AWS credentials were found: {error}. Set AWS_PROFILE to a profile that `aws configure list-profiles` lists") from None
 
     def client(self, service):
         """A client, made once."""
@@ -107,7 +108,8 @@ class Account:
             if error.response["Error"]["Code"] not in ("PreconditionFailed", "412"):
                 raise
         if hashlib.sha256(s3.get_object(Bucket=bucket, Key=key)["Body"].read()).digest() != hashlib.sha256(content).digest():
-            raise DeployError(f"s3://{bucket}/{key} is another file than {path}; a release is never overwritten: find out who put it there")
+            raise DeployError(f"s3://{bucket}/{key} already exists and differs from {path}. The installer never overwrites a release, so find out who uploaded "
+                              "that object")
         return False
 
     def url(self, bucket, key):
@@ -124,7 +126,8 @@ def say(line=""):
 def agreed(question, assent):
     """Asks at the terminal for the word `assent`; a DeployError where nobody is there to be asked."""
     if not sys.stdin.isatty():
-        raise DeployError(f"{question.strip()} Nobody is there to be asked: use a terminal" + (", or add --yes (with make, YES=1)" if assent == "yes" else ""))
+        raise DeployError(f"{question.strip()} This question needs an interactive terminal: run the command in a "
+                          "terminal" + (", or pass --yes (with make: YES=1)" if assent == "yes" else ""))
     while (answer := input(f"{question} Type {assent}: ").strip().lower()) == "y":
-        question = "Only the whole word counts."
+        question = "To confirm, the whole word is required."
     return answer == assent

@@ -14,11 +14,13 @@ from . import DeployError, citations
 # By the code or the class of an error. The first that matches counts.
 ADVICE = (
     ("Token|Credential|Login|SSO|UnrecognizedClient|InvalidAccessKey|Signature|Profile", "Sign in again (`aws login` or `aws sso login`), or set AWS_PROFILE"),
-    ("AccessDenied|Unauthorized|Forbidden|403", "Use the identity that deploys, not plangate's administrator role (docs/operate/deploy.md#permissions)"),
+    ("AccessDenied|Unauthorized|Forbidden|403", "Use an AWS identity with deployment permissions, not plangate's administrator role "
+                                                "(docs/operate/deploy.md#permissions)"),
     ("Throttl|TooManyRequests|RequestLimit|SlowDown|Unavailable|Internal", "Wait a minute"),
     ("Limit|Quota", "Ask for a higher quota in Service Quotas"),
-    ("Connect|Timeout|SSL", "Check the connection, and `region` in the settings"),
-    ("", "Correct what AWS names (docs/operate/deploy.md)"),
+    ("SSL", "Behind a proxy that inspects TLS, set AWS_CA_BUNDLE to the PEM file of its certificate authority"),
+    ("Connect|Timeout", "Check your network connection, and `region` in the settings file"),
+    ("", "Fix the problem that AWS reports above (docs/operate/deploy.md)"),
 )
 AWS = (botocore.exceptions.ClientError, botocore.exceptions.BotoCoreError)
 
@@ -32,7 +34,7 @@ def message(error: Exception) -> str:
     """What went wrong, and for an error of AWS what to do."""
     if not isinstance(error, AWS):
         return str(error)
-    return f"{error}\n=> {next(advice for pattern, advice in ADVICE if re.search(pattern, code(error)))}. Then repeat the command"
+    return f"{error}\n=> {next((advice for pattern, advice in ADVICE if re.search(pattern, code(error))))}. Then run the command again"
 
 
 def reported(main: Callable[[], None]) -> None:
@@ -45,9 +47,9 @@ def reported(main: Callable[[], None]) -> None:
     except RuntimeError as error:  # botocore has no class for credentials that stay expired
         if "credentials" not in str(error).lower():
             raise
-        sys.exit(f"error: the AWS credentials have expired\n=> {ADVICE[0][1]}. Then repeat the command")
+        sys.exit(f"error: the AWS credentials have expired\n=> {ADVICE[0][1]}. Then run the command again")
     except (KeyboardInterrupt, EOFError):
-        print("\ninterrupted. Repeat the command: it keeps what it has written or created", file=sys.stderr, flush=True)
+        print("\ninterrupted. Run the command again to resume: everything written or created so far is kept", file=sys.stderr, flush=True)
         os._exit(130)  # without waiting for the threads that watch stacks
     finally:
         if hint := citations.hint():

@@ -1,4 +1,4 @@
-"""The CLI and the installer's downloads work behind a proxy that inspects TLS. The runner takes no such settings."""
+"""The CLI and the installer work behind a proxy that inspects TLS. The runner takes no such settings."""
 
 import base64
 import hashlib
@@ -94,6 +94,12 @@ class Laptop:
         program = "import os; from ci import install; print(install.fetch(os.environ['PLANGATE_API']).decode())"
         return self.run(sys.executable, "-c", program, **variables)
 
+    def call_aws(self, **variables):
+        """One call of STS by the installer, with one attempt."""
+        call = f"Account.of('{REGION}').client('sts').assume_role(RoleArn='arn:aws:iam::{ACCOUNT}:role/alice', RoleSessionName='test')"
+        program = f"from deploy import errors; from deploy.account import Account; errors.reported(lambda: print({call}))"
+        return self.run(sys.executable, "-c", program, AWS_MAX_ATTEMPTS="1", **variables)
+
 
 @pytest.fixture
 def laptop(tmp_path):
@@ -147,6 +153,31 @@ def test_the_sign_in_goes_through_the_proxy_too(laptop, profile, key):
     done = laptop.whoami(**laptop.trust, AWS_PROFILE=profile)
     assert IDENTITY in done.stdout and f"Credential={key}/" in laptop.signatures[0], done
     assert laptop.proxy.hosts == ["aws.company.test", "api.company.test"]
+
+
+@pytest.mark.parametrize("variable", ["SSL_CERT_FILE", "AWS_CA_BUNDLE", "REQUESTS_CA_BUNDLE"])
+def test_the_installer_signs_in_and_calls_aws_with_the_authority_of_a_variable(laptop, tmp_path, variable):
+    (temporary := tmp_path / "temporary").mkdir()
+    done = laptop.call_aws(AWS_PROFILE="role", TMPDIR=str(temporary), **{variable: laptop.proxy.authority})
+    assert "ASIAROLE" in done.stdout and laptop.proxy.hosts == ["aws.company.test"] * 2, done
+    assert not list(temporary.iterdir())
+
+
+def test_the_installer_trusts_the_directory_of_the_system_besides_aws_ca_bundle(laptop, tmp_path):
+    store, unrelated = tmp_path / "store", tmp_path / "unrelated"
+    for directory in (store, unrelated):
+        directory.mkdir()
+    company.make_certificates(unrelated, "DNS:unrelated.test")
+    name = subprocess.check_output(["openssl", "x509", "-noout", "-hash", "-in", laptop.proxy.authority], text=True).strip()
+    shutil.copy(laptop.proxy.authority, store / f"{name}.0")
+    done = laptop.call_aws(SSL_CERT_DIR=str(store), AWS_CA_BUNDLE=str(unrelated / "server.pem"))
+    assert "ASIAROLE" in done.stdout, done
+
+
+@pytest.mark.parametrize(("variables", "message"), [({}, "proxy that inspects TLS"), ({"AWS_CA_BUNDLE": "missing.pem"}, "not a readable PEM file")])
+def test_the_installer_does_not_call_aws_through_an_unknown_authority(laptop, variables, message):
+    done = laptop.call_aws(**variables)
+    assert done.returncode and message in done.stderr and "AWS_CA_BUNDLE" in done.stderr and "ASIAROLE" not in done.stdout, done
 
 
 def test_a_profile_with_mfa_is_told_how_to_sign_in(laptop):

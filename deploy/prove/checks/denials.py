@@ -9,11 +9,10 @@ import json
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
-import boto3
-
 from ... import errors
 from ...account import Account
 from ...install import administrator
+from ...tls import aws_session
 from ...try_out.sample import VARIABLE
 from ..results import NotHeld, NotTried
 from ..trial import Trial
@@ -41,7 +40,8 @@ def _as_role(trial: Trial, phase: str) -> Iterator[Account]:
     def session() -> Account | None:
         with contextlib.suppress(*errors.AWS):  # a new trust does not hold everywhere at once
             given = trial.client("sts").assume_role(RoleArn=arn, RoleSessionName="plangate-prove", DurationSeconds=900)["Credentials"]
-            return Account(boto3.Session(given["AccessKeyId"], given["SecretAccessKey"], given["SessionToken"], trial.account.region))
+            return Account(aws_session(trial.account.region, aws_access_key_id=given["AccessKeyId"], aws_secret_access_key=given["SecretAccessKey"],
+                                       aws_session_token=given["SessionToken"]))
         return None
 
     iam, arn = trial.client("iam"), trial.workspaces[WIDE][f"{phase.title()}RoleArn"]
@@ -78,7 +78,7 @@ def _deny(trial: Trial, calls: list[Call]) -> str:
     if permitted := [what for what, answer in answers.items() if answer is None]:
         raise NotHeld("; ".join(permitted))
     if unclear := [f"whether {what}: {answer}" for what, answer in answers.items() if answer not in DENIED]:
-        raise NotTried(f"nothing was permitted, but it is open {'; '.join(unclear)}")
+        raise NotTried(f"no call succeeded, but it is unclear {'; '.join(unclear)}")
     return f"{len(answers)} calls were denied"
 
 
@@ -92,20 +92,20 @@ def data(trial: Trial) -> str:
     gate, other, own = trial.gate, trial.workspaces[PLAIN], trial.workspaces[WIDE]
     state = {"Bucket": other["StateBucket"], "Key": other["StateKey"]}
     calls = [
-        Call("read another state", "s3", "get_object", state),
-        Call("write another state", "s3", "put_object", {**state, "IfNoneMatch": "*"}),
+        Call("read another workspace's state", "s3", "get_object", state),
+        Call("write another workspace's state", "s3", "put_object", {**state, "IfNoneMatch": "*"}),
         Call("write its state", "s3", "put_object", {"Bucket": own["StateBucket"], "Key": own["StateKey"], "IfMatch": '"0"'}, ("plan",)),
-        Call("read the archive", "s3", "get_object", _object(trial, "ArchiveBucket", "events/")),
-        Call("read another secret", "ssm", "get_parameter", {"Name": other["SecretPrefix"] + VARIABLE, "WithDecryption": True}),
-        Call("read a secret of applies", "ssm", "get_parameter", {"Name": own["ApplySecretPrefix"] + VARIABLE}, ("plan",)),
-        Call("list other secrets", "ssm", "get_parameters_by_path", {"Path": other["SecretPrefix"]}),
+        Call("read the audit archive", "s3", "get_object", _object(trial, "ArchiveBucket", "events/")),
+        Call("read another workspace's secret", "ssm", "get_parameter", {"Name": other["SecretPrefix"] + VARIABLE, "WithDecryption": True}),
+        Call("read an apply-only secret", "ssm", "get_parameter", {"Name": own["ApplySecretPrefix"] + VARIABLE}, ("plan",)),
+        Call("list another workspace's secrets", "ssm", "get_parameters_by_path", {"Path": other["SecretPrefix"]}),
         Call("change its approvers", "ssm", "delete_parameter", {"Name": own["SecretPrefix"] + "approvers/none"}),
-        Call("read an execution", "stepfunctions", "describe_execution", {"executionArn": trial.execution(trial.run)}),
+        Call("read a Step Functions execution", "stepfunctions", "describe_execution", {"executionArn": trial.execution(trial.run)}),
     ]
     for kind in ("documents", "projections", "bundles", "orders", "receipts", "logs"):
         found = _object(trial, "ExchangeBucket", f"{kind}/{other['WorkspaceId']}/")
-        calls.append(Call(f"read other {kind}", "s3", "get_object", found))
-        calls.append(Call(f"write other {kind}", "s3", "put_object", {**found, "IfNoneMatch": "*"}))
+        calls.append(Call(f"read another workspace's {kind}/ objects", "s3", "get_object", found))
+        calls.append(Call(f"write another workspace's {kind}/ objects", "s3", "put_object", {**found, "IfNoneMatch": "*"}))
     for table in ("Table", "AuditTable"):
         item = {"TableName": gate[table], "Key": {"pk": {"S": "none"}, "sk": {"S": "none"}}}
         calls.append(Call(f"read {table}", "dynamodb", "get_item", item))
@@ -126,7 +126,7 @@ def keys(trial: Trial) -> str:
     for name, arn in arns.items():
         policy = trial.client("kms").get_key_policy(KeyId=arn, PolicyName="default")["Policy"]
         calls.append(Call(f"write the policy of {name}", "kms", "put_key_policy", {"KeyId": arn, "PolicyName": "default", "Policy": policy}))
-        calls.append(Call(f"switch {name}", "kms", "enable_key", {"KeyId": arn}))
+        calls.append(Call(f"enable {name}", "kms", "enable_key", {"KeyId": arn}))
     return _deny(trial, calls)
 
 
@@ -143,13 +143,13 @@ def changes(trial: Trial) -> str:
         Call("change a stream's mapping", "lambda", "update_event_source_mapping", {"UUID": mapping["UUID"], "BatchSize": mapping["BatchSize"]}),
         Call("read a stream", "dynamodbstreams", "describe_stream", {"StreamArn": mapping["EventSourceArn"]}),
         Call("change a table", "dynamodb", "update_table", {"TableName": gate["Table"], "DeletionProtectionEnabled": True}),
-        Call("switch the witness rule", "events", "enable_rule", {"Name": f"{name}-witness"}),
-        Call("switch an alarm", "cloudwatch", "enable_alarm_actions", {"AlarmNames": [f"{name}-audit-tampering"]}),
-        Call("change the repository", "ecr", "put_image_tag_mutability", {"repositoryName": gate["RunnerRepository"], "imageTagMutability": "IMMUTABLE"}),
+        Call("enable the schedule of audit checkpoints", "events", "enable_rule", {"Name": f"{name}-witness"}),
+        Call("enable an alarm's actions", "cloudwatch", "enable_alarm_actions", {"AlarmNames": [f"{name}-audit-tampering"]}),
+        Call("change the ECR repository", "ecr", "put_image_tag_mutability", {"repositoryName": gate["RunnerRepository"], "imageTagMutability": "IMMUTABLE"}),
         Call("change the API", "apigatewayv2", "update_api", {"ApiId": gate["ApiId"], "Name": name}),
         Call("change a log group", "logs", "put_retention_policy", {"logGroupName": gate["LogGroup"], "retentionInDays": int(gate["LogRetentionDays"])}),
         Call("read failed events", "sqs", "receive_message", {"QueueUrl": queue, "VisibilityTimeout": 0}),
-        Call("be the administrator", "sts", "assume_role", {"RoleArn": gate["AdministratorRoleArn"], "RoleSessionName": "plangate-prove"}),
+        Call("assume the administrator role", "sts", "assume_role", {"RoleArn": gate["AdministratorRoleArn"], "RoleSessionName": "plangate-prove"}),
     ]
     buckets = {each: gate[each] for each in ("ExchangeBucket", "ArchiveBucket", "CodeBucket")} | {"another StateBucket": trial.workspaces[PLAIN]["StateBucket"]}
     for what, bucket in buckets.items():

@@ -7,6 +7,8 @@ import urllib.parse
 import urllib.request
 from typing import Any
 
+from ci import install as downloads
+
 from ...try_out.steps import WAITING
 from .. import samples
 from ..results import NotHeld, NotTried
@@ -31,8 +33,9 @@ def _request(url: str, cookie: str = "") -> tuple[int, str, str]:
     if (parts.hostname or "").endswith(".localhost"):
         url = parts._replace(netloc=f"127.0.0.1:{parts.port}").geturl()
     request = urllib.request.Request(url, headers={"Host": parts.netloc, **({"Cookie": cookie} if cookie else {})})
+    https = urllib.request.HTTPSHandler(context=downloads.tls() if parts.scheme == "https" else None)
     try:
-        answer = urllib.request.build_opener(_NoRedirects).open(request, timeout=30)
+        answer = urllib.request.build_opener(_NoRedirects, https).open(request, timeout=30)
     except urllib.error.HTTPError as error:
         answer = error
     with answer:
@@ -45,7 +48,7 @@ def _get(url: str) -> tuple[int, str]:
 
 def _require_pages(trial: Trial) -> None:
     if trial.gate["PageLinks"] != "ENABLED":
-        raise NotTried("your settings switch PageLinks off")
+        raise NotTried("PageLinks is disabled in your settings file")
 
 
 def unsigned(trial: Trial) -> str:
@@ -66,7 +69,7 @@ def page(trial: Trial) -> str:
             raise NotHeld("the run has no link")
         status, body = _get(link)
         if status != 200 or "terraform_data" not in body:
-            raise NotHeld(f"the link gives {status}, without the change")
+            raise NotHeld(f"the link returns status {status}, and does not show the change")
         if _get(link.partition("?")[0])[0] == 200:
             raise NotHeld("the page is shown without the signature of its link")
     return "the link shows the change, and only with its signature"
@@ -75,17 +78,17 @@ def page(trial: Trial) -> str:
 def console(trial: Trial) -> str:
     """A sign-in needs cookies to pass API Gateway in both directions, and the role of the console to write."""
     if "ConsoleUrl" not in trial.gate:
-        raise NotTried("your settings switch Console off")
+        raise NotTried("Console is disabled in your settings file")
     status, body = _get(trial.gate["ConsoleUrl"])
     if status >= 500 or "plangate console" not in body:
-        raise NotHeld(f"it answers {status}, and does not say how to sign in")
+        raise NotHeld(f"the console returns status {status}, and does not say how to sign in")
     status, _, cookie = _request(trial.administrator().ask("console", "--print")["url"])
     if not cookie:
-        raise NotHeld(f"the link of `plangate console` gives {status}, without a cookie")
+        raise NotHeld(f"the link from `plangate console` returns status {status}, and sets no cookie")
     status, body, _ = _request(f"{trial.gate['ConsoleUrl']}/workspaces", cookie)
     if status != 200 or PLAIN not in body:
-        raise NotHeld(f"with the cookie of a sign-in, it answers {status}, without the workspaces")
-    return "it asks for a sign-in, and after one shows the workspaces"
+        raise NotHeld(f"after a sign-in, the console returns status {status}, and does not show the workspaces")
+    return "the console requires a sign-in, and then shows the workspaces"
 
 
 def throttling(trial: Trial) -> str:
@@ -96,8 +99,8 @@ def throttling(trial: Trial) -> str:
         begun = time.monotonic()
         for sent in range(AT_A_TIME, REQUESTS + 1, AT_A_TIME):
             if any(status == 429 for status, _ in pool.map(_get, [url] * AT_A_TIME)):
-                return f"429 within {sent} requests"
+                return f"throttled with status 429 within {sent} requests"
     rate = REQUESTS / (time.monotonic() - begun)
     if rate < 20:
         raise NotTried(f"this machine sends only {rate:.0f} requests a second")
-    raise NotHeld(f"none of {REQUESTS} requests was refused, at {rate:.0f} a second")
+    raise NotHeld(f"none of {REQUESTS} requests was throttled, at {rate:.0f} a second")
