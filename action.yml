@@ -4,7 +4,9 @@ author: plangate
 
 inputs:
   plans:
-    description: Plan files, plan JSON, directories or patterns to review, separated by spaces or line breaks. Needs no installation (docs/guides/review.md).
+    description: >-
+      Plan files, plan JSON files, directories or glob patterns to review, separated by spaces or line breaks. Reviewing them needs no plangate installation in
+      AWS (docs/guides/review.md).
     required: false
     default: ""
   fail-on:
@@ -12,101 +14,123 @@ inputs:
     required: false
     default: ""
   allow-unknown:
-    description: With `fail-on`, judge an access change that cannot be reviewed by its severity alone.
+    description: >-
+      With `fail-on`, do not fail only because an access change cannot be reviewed. Such a change then fails the job only if its severity reaches `fail-on`.
     required: false
     default: "false"
   policy:
-    description: With `plans`, a policy file.
+    description: With `plans`, the path of a plangate policy file to check the plans against.
     required: false
     default: ""
   configuration:
-    description: With `plans`, the configuration directory, if the plans are elsewhere.
+    description: With `plans`, the directory of the OpenTofu or Terraform configuration, if the plans are in another directory.
     required: false
     default: ""
   sarif:
-    description: With `plans`, a file to write SARIF to.
+    description: With `plans`, the path of a file to write the findings to, in SARIF format.
     required: false
     default: ""
 
   api:
-    description: The address of the API (output ApiUrl of the control plane's stack). Required without `plans`.
+    description: The URL of plangate's API (the output ApiUrl of the control plane stack). Required unless `plans` is set.
     required: false
     default: ""
   workspace:
-    description: The workspace of `folder`, by id or name. Without it, the action plans each workspace that the change touches, as plangate.yaml assigns them.
+    description: >-
+      The name or ID of the workspace in which to plan `folder`. If empty, the action plans every workspace that the change affects, according to plangate.yaml.
     required: false
     default: ""
   folder:
-    description: The folder with the configuration. Without a workspace, the folder with the repository. With `plans`, the directory that paths are relative to.
+    description: >-
+      With `workspace`, the directory of the configuration. Without `workspace`, the directory of the repository. With `plans`, the directory that paths are
+      relative to.
     required: false
     default: "."
   role:
-    description: ARN of the IAM role that trusts this repository's identity tokens. A principal document maps it to a bot. Required without `plans`.
+    description: >-
+      The ARN of the IAM role that trusts this repository's OIDC tokens. plangate must have a principal that identifies this role as a bot. Required unless
+      `plans` is set.
     required: false
     default: ""
   region:
-    description: The region of the control plane. Required without `plans`.
+    description: The AWS region in which plangate is installed. Required unless `plans` is set.
     required: false
     default: ""
   mode:
-    description: plan-only (the run can never be applied) or applicable (the run waits for a person's decision, and the job ends meanwhile). Only with a workspace.
+    description: >-
+      `plan-only` starts a run that can never be applied. `applicable` starts a run that can be applied, and requires `workspace`; the job finishes without
+      waiting for the approval.
     required: false
     default: plan-only
   on-behalf-of:
-    description: The person behind the change, by the name in the principal document. This person cannot approve the run. Required for applicable runs, unless the workspace's distinct_approver is false.
+    description: >-
+      The plangate name of the person who made the change. This person cannot approve the run. Required with `mode: applicable`, unless the workspace's
+      `distinct_approver` is false.
     required: false
     default: ""
   release:
-    description: Address of the release from which plangate is installed, optionally followed by `#` and the SHA-256 of its SHA256SUMS. By default the release with this action's version, unless plangate is on PATH.
+    description: >-
+      The URL of the release to install plangate from, optionally followed by `#` and the SHA-256 of its SHA256SUMS file. By default, the action uses plangate
+      on PATH, or else installs the release with the action's own version.
     required: false
     default: ""
   engine-version:
-    description: The engine to install, like `opentofu 1.12.6`. By default that one, if the action installs plangate and finds no engine.
+    description: >-
+      The OpenTofu or Terraform version to install, such as `opentofu 1.12.6`. If empty, the action installs OpenTofu 1.12.6 only when it installs plangate,
+      finds neither tool, and `plans` is not set.
     required: false
     default: ""
   cli:
-    description: Path of the plangate program. By default the one on PATH, or that of `release`.
+    description: The path of the plangate binary. By default, the binary from `release`, or `plangate` on PATH.
     required: false
     default: plangate
   engine:
-    description: Path of the engine that downloads remote modules. By default tofu or terraform on PATH.
+    description: The path of the OpenTofu or Terraform binary that downloads remote modules. By default, `tofu` or `terraform` on PATH.
     required: false
     default: ""
   module-env:
-    description: Names of the job's variables that only the download of modules gets, such as `GH_TOKEN` for a git credential helper.
+    description: Names of environment variables of the job that are passed only to the download of modules, such as `GH_TOKEN` for a git credential helper.
     required: false
     default: ""
   comment:
-    description: Whether to write the projection as a comment on the pull request, unless plangate does it. It replaces the previous comment.
+    description: >-
+      Whether to post the redacted plan as a comment on the pull request, unless plangate posts it itself. The comment replaces the action's previous comment.
     required: false
     default: "true"
   token:
-    description: Token for the comment. It needs the permission `pull-requests` as `write`.
+    description: >-
+      The token for posting the comment. It needs the permission `pull-requests: write`.
     required: false
     default: ${{ github.token }}
   comment-author:
-    description: Login that the token belongs to. Only comments of this login are replaced.
+    description: The GitHub login that `token` belongs to. The action replaces only comments from this login.
     required: false
     default: github-actions[bot]
 
   reassemble:
-    description: Whether to search for variants that avoid the findings of a plan. Workspaces decide whether they are suggested in a comment.
+    description: >-
+      Whether to search for variants of the configuration that avoid a plan's findings. Each workspace's `variants` setting determines whether they are
+      suggested in a comment.
     required: false
     default: "false"
   plan-json:
-    description: A folder that gets the masked plan of each workspace as NAME.json, in the engines' form, for scanners and cost tools (docs/guides/scanners.md).
+    description: >-
+      A directory to write each workspace's redacted plan to, as NAME.json in the plan JSON format of OpenTofu and Terraform, for scanners and cost tools
+      (docs/guides/scanners.md).
     required: false
     default: ""
 
 outputs:
   run:
-    description: The run's id. Empty without a workspace.
+    description: The ID of the run. Empty unless `workspace` is set.
     value: ${{ steps.propose.outputs.run }}
   status:
-    description: The run's status, such as planned, no_changes, awaiting_approval, queued or failed. Of several runs, that of the first one without a plan.
+    description: >-
+      The status of the run, such as planned, no_changes, awaiting_approval, queued or failed. With several runs, the status of the first run that has no plan,
+      or else planned or no_changes.
     value: ${{ steps.propose.outputs.status }}
   runs:
-    description: Without a workspace, the run and the status of each workspace that the change touches, as JSON with the names as keys.
+    description: Unless `workspace` is set, a JSON object with the run and the status of each workspace that the change affects, keyed by workspace name.
     value: ${{ steps.propose.outputs.runs }}
 
 runs:

@@ -10,12 +10,14 @@ Parameters:
     Description: Output ApiId of the control plane's stack.
   PrincipalArns:
     Type: CommaDelimitedList
-    Description: IAM roles or users that can assume the agent's role.
+    Description: IAM roles or users that can assume the coding agent's role.
   RoleName:
     Type: String
     Default: coding-agent
     AllowedPattern: "[\\w+=,.@-]{1,64}"
-    Description: Name of the role, which the agent's principal names. Agents with different grants need different roles.
+    Description: >-
+      Name of the coding agent's IAM role. Use the same name in the agent's principal (its identity in plangate). Agents with different permissions need
+      different roles.
   PermissionsBoundaryArn: {Type: String, Default: "", Description: Permissions boundary of the role. It must allow execute-api:Invoke.}
 
 Conditions:

@@ -8,34 +8,36 @@ Parameters:
   WorkspaceId:
     Type: String
     AllowedPattern: "ws-[0-9a-hjkmnp-tv-z]{16}"
-    Description: Id of the workspace, which is also the external id.
+    Description: ID of the workspace. It is also the external ID for assuming the roles of this stack.
   GateAccountId:
     Type: String
     AllowedPattern: "[0-9]{12}"
-    Description: Account of the control plane.
+    Description: ID of the AWS account in which plangate is installed.
   GateName:
     Type: String
     Default: ""
     AllowedPattern: "|[a-z][a-z0-9]{1,15}"
-    Description: Parameter GateName of the workspace's stack in the account of the control plane.
+    Description: Value of the parameter GateName of the workspace's stack, in the account in which plangate is installed.
   PlanPolicyArns: {Type: CommaDelimitedList, Default: "", Description: Managed policies of this account that allow the plan role to read the managed infrastructure.}
   PlanSecretArns:
     Type: CommaDelimitedList
     Default: ""
     Description: >-
-      Secrets in Secrets Manager whose values the plan role can read, which ReadOnlyAccess does not allow. An ARN can have `*` and `?`. Plans run before any
-      review, so every proposer can get these values. See docs/guides/workspaces.md.
+      ARNs of the Secrets Manager secrets whose values the plan role can read, which ReadOnlyAccess does not allow. An ARN can contain `*` and `?`. Plans run
+      before any review, so anyone who can start a plan can get these values. See docs/guides/workspaces.md.
   ApplyPolicyArns: {Type: CommaDelimitedList, Default: "", Description: Managed policies of this account that allow the apply role and the break-glass role to change the managed infrastructure.}
   PermissionsBoundaryArn:
     Type: String
     Default: ""
     AllowedPattern: "|arn:[a-z-]+:iam::([0-9]{12}|aws):policy/.+"
-    Description: Permissions boundary of the roles.
+    Description: Permissions boundary for the IAM roles of this stack.
   SealedKeyArn:
     Type: String
     Default: ""
     AllowedPattern: "|arn:[a-z-]+:kms:[a-z0-9-]+:[0-9]{12}:key/.+"
-    Description: Output SealedKeyArn of workspace.yaml, to keep the state in this account under that key. If empty, the state is in the account of the control plane.
+    Description: >-
+      To keep the workspace's state in this account, set this to the output SealedKeyArn of the workspace's stack. That KMS key encrypts the state. If empty,
+      the state stays in the account in which plangate is installed.
 
 Conditions:
   HasGateName: !Not [!Equals [!Ref GateName, ""]]

@@ -79,7 +79,7 @@ class Function:
         the state machine calls it again, and in the end the run fails or the sweeper ends it, which have alarms of their own.
         """
         metric, by = ("FunctionFailures", {"Function": self.name}) if self.step else ("AWS/Lambda Errors", {"FunctionName": f"!Ref {self.id}Function"})
-        description = f"Three or more calls of {self.name} failed in 15 minutes."
+        description = f"Three or more invocations of the Lambda function `{self.name}` failed in 15 minutes."
         return Alarm(name=f"errors-{self.name}", description=description, metric=metric, by=by, period=900, threshold=3, condition=self.condition)
 
 

@@ -7,7 +7,7 @@ Parameters:
   GateAccountId:
     Type: String
     AllowedPattern: "[0-9]{12}"
-    Description: Account of the control plane.
+    Description: ID of the AWS account in which plangate is installed.
   GateName:
     Type: String
     Default: plangate
@@ -17,11 +17,13 @@ Parameters:
     Type: Number
     Default: 2557
     MinValue: 1
-    Description: Days for which a copy cannot be deleted, not even by the account's root user. A change applies to new copies only.
+    Description: Days for which a copy of an audit checkpoint cannot be deleted, not even by the account's root user. A change applies only to new copies.
   AuditorArns:
     Type: CommaDelimitedList
     Default: ""
-    Description: IAM roles or users of the control plane's account that can read the copies besides its auditor role. They can contain the wildcards of ArnLike.
+    Description: >-
+      IAM roles or users in plangate's account that can read the copies of the audit checkpoints, in addition to plangate's auditor role. The ARNs can contain
+      the wildcards `*` and `?`.
 
 Conditions:
   HasAuditors: !Not [!Equals [!Join ["", !Ref AuditorArns], ""]]

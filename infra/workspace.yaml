@@ -17,135 +17,146 @@ Parameters:
   WorkspaceId:
     Type: String
     AllowedPattern: "ws-[0-9a-hjkmnp-tv-z]{16}"
-    Description: Id of the workspace, from `plangate workspace new-id`.
+    Description: ID of the workspace, from `plangate workspace new-id`.
   GateName:
     Type: String
     Default: ""
     AllowedPattern: "|[a-z][a-z0-9]{1,15}"
     Description: >-
-      Parameter GateName of the control plane's stack. It is a part of the paths and names of the plan role and the apply role, so that no other
-      control plane of the account can use them. If empty, the roles have the shared paths. A change replaces both
-      roles: see docs/operate/upgrade.md.
+      Name of the plangate installation (the parameter GateName of its control plane stack). It is part of the paths and names of the plan role and the apply
+      role, so that no other installation in the account can use them. If empty, the roles are in IAM paths that all installations share. Changing it replaces
+      both roles (docs/operate/upgrade.md).
   ExchangeBucket: {Type: String, Description: Output ExchangeBucket of the control plane's stack.}
   DocumentKeyArn: {Type: String, Description: Output DocumentKeyArn of the control plane's stack.}
-  PlanPolicyArns: {Type: CommaDelimitedList, Default: "", Description: Managed policies that allow the plan role to read the managed infrastructure.}
+  PlanPolicyArns: {Type: CommaDelimitedList, Default: "", Description: "Managed IAM policies for the plan role. They should allow only reading the infrastructure that the workspace manages."}
   PlanSecretArns:
     Type: CommaDelimitedList
     Default: ""
     Description: >-
-      Secrets in Secrets Manager whose values the plan role can read, which ReadOnlyAccess does not allow. An ARN can have `*` and `?`. Plans run before any
-      review, so every proposer can get these values. See docs/guides/workspaces.md.
-  ApplyPolicyArns: {Type: CommaDelimitedList, Default: "", Description: Managed policies that allow the apply role and the break-glass role to change the managed infrastructure.}
-  PermissionsBoundaryArn: {Type: String, Default: "", Description: Permissions boundary of the workspace's roles. It must allow what their policies allow.}
+      ARNs of the Secrets Manager secrets whose values the plan role can read, which ReadOnlyAccess does not allow. An ARN can contain `*` and `?`. Plans run
+      before any review, so anyone who can start a plan can get these values. See docs/guides/workspaces.md.
+  ApplyPolicyArns: {Type: CommaDelimitedList, Default: "", Description: "Managed IAM policies that allow the apply role, and the break-glass role for emergencies, to change the infrastructure that the workspace manages."}
+  PermissionsBoundaryArn: {Type: String, Default: "", Description: "Permissions boundary for the workspace's IAM roles. It must allow everything that the roles' own policies allow."}
   GateSecretArns:
     Type: String
     Default: ""
     Description: >-
-      SSM parameters with the secrets of the region's control planes, and the paths above them, which the workspace's roles are denied. If empty,
-      everything below /slack. `plangate-install` sets this.
+      SSM parameters that the workspace's roles are denied access to: the secrets of the plangate installations in this region, and their parent paths. If
+      empty, everything under /slack is denied. `plangate-install` sets this.
   GateResourceArns:
     Type: String
     Default: ""
     Description: >-
-      Resources of the region's control planes that no tag protects, which the workspace's roles are denied: the routes of APIs, Glue's tables and the
-      runner's repository. `plangate-install` sets this.
+      Resources of the plangate installations in this region that the workspace's roles are denied by ARN, because tags cannot protect them: API routes, Glue
+      tables and the runner's ECR repository. `plangate-install` sets this.
   ManagesGate:
     Type: String
     Default: DISABLED
     AllowedValues: [ENABLED, DISABLED]
     Description: >-
-      `ENABLED` lets the attached policies change the resources of this control plane and its workspaces. Their data stays denied. `plangate-install` takes this
-      from `manages_gate` of the workspace's document.
+      `ENABLED` allows the workspace's attached IAM policies to change the resources of this plangate installation and of its workspaces. Access to their data
+      stays denied. `plangate-install` sets this from the workspace setting `manages_gate`.
   SignReceipts:
     Type: String
     Default: DISABLED
     AllowedValues: [ENABLED, DISABLED]
     Description: >-
-      `ENABLED` creates a key in KMS for the plan role, and one for the apply role, which sign the receipts of the runner. `plangate-install` stores their
-      public keys for auditors. See docs/operate/audit.md.
+      `ENABLED` creates one KMS key for the plan role and one for the apply role, with which the runner signs its receipts (its reports of each plan and apply).
+      `plangate-install` stores the public keys for auditors. See docs/operate/audit.md.
   # Where the estate is in another account (docs/operate/accounts.md): the roles that infra/estate.yaml makes there, and nobody else assumes.
   EstatePlanRoleArn:
     Type: String
     Default: ""
     AllowedPattern: "|arn:[a-z-]+:iam::[0-9]{12}:role/plangate/estate/plan/.+"
-    Description: Role in the target account that the plan role assumes. Empty if the managed infrastructure is in this account.
+    Description: >-
+      IAM role that the plan role assumes in the target account, where the managed infrastructure is. Leave it empty if the infrastructure is in this account.
   EstateApplyRoleArn:
     Type: String
     Default: ""
     AllowedPattern: "|arn:[a-z-]+:iam::[0-9]{12}:role/plangate/estate/apply/.+"
-    Description: Role in the target account that the apply role assumes. Empty if the managed infrastructure is in this account.
+    Description: >-
+      IAM role that the apply role assumes in the target account, where the managed infrastructure is. Leave it empty if the infrastructure is in this account.
   EstateStateBucket:
     Type: String
     Default: none
-    Description: Bucket in the target account with the state, created by estate.yaml. With `none`, the state is in this account.
+    Description: >-
+      S3 bucket for the workspace's state in the target account (where the managed infrastructure is), created by estate.yaml. With `none`, the state is in this
+      account.
   # For `aws_roles` and `environment` of the workspace (docs/guides/credentials.md).
   MappedPlanRoleArns:
     Type: CommaDelimitedList
     Default: ""
-    Description: Roles that only read, which both roles of the workspace can assume. `plangate-install` takes them from `aws_roles`.
+    Description: Read-only IAM roles that both the plan role and the apply role can assume. `plangate-install` sets this from the workspace setting `aws_roles`.
   MappedApplyRoleArns:
     Type: CommaDelimitedList
     Default: ""
-    Description: Roles that the apply role and the break-glass role can assume, and the plan role cannot. `plangate-install` takes them from `aws_roles`.
+    Description: >-
+      IAM roles that the apply role and the break-glass role can assume, but the plan role cannot. `plangate-install` sets this from the workspace setting
+      `aws_roles`.
   IdentityTokenAudiences:
     Type: CommaDelimitedList
     Default: ""
-    Description: Audiences for which the workspace's roles get identity tokens. `plangate-install` takes them from `environment`.
+    Description: >-
+      Audiences for which the workspace's roles can get identity tokens from STS. `plangate-install` sets this from the workspace setting `environment`.
   BreakGlassPrincipalArns:
     Type: CommaDelimitedList
     Default: ""
-    Description: IAM users (or roles) that can assume the break-glass role with MFA, to apply by hand when plangate cannot. See docs/operate/break-glass.md.
+    Description: >-
+      IAM users or roles that can assume the break-glass role with MFA, to apply manually when plangate is unavailable. See docs/operate/break-glass.md.
   BreakGlassPermissionSet:
     Type: String
     Default: ""
     AllowedPattern: "[\\w+=,.@-]{0,32}"
     Description: >-
-      Name of a permission set of IAM Identity Center. Its users can also assume the break-glass role. Their sessions do not prove a
-      second factor to AWS, so Identity Center has to require one at every sign-in (Settings, Authentication, Multi-factor
-      authentication). The permission set should last one hour and allow only sts:AssumeRole and sts:SetSourceIdentity on the break-glass role.
+      Name of an IAM Identity Center permission set whose users can also assume the break-glass role, to apply manually when plangate is unavailable. IAM cannot
+      see whether these sessions used MFA, so configure Identity Center to require MFA at every sign-in (Settings, Authentication, Multi-factor authentication).
+      The permission set should have a session duration of one hour, and allow only sts:AssumeRole and sts:SetSourceIdentity on the break-glass role.
   StateKey:
     Type: String
     Default: state/terraform.tfstate
     AllowedPattern: "state/[A-Za-z0-9_./-]+"
     Description: >-
-      Key of the state, the only object that AdoptPrincipalArns can create and StateReaderArns can read. `plangate-install` takes it from
-      the workspace's document, or from `engine_workspace` in the settings.
+      S3 key of the workspace's state. It is the only object that AdoptPrincipalArns can create and StateReaderArns can read. `plangate-install` sets this from
+      the workspace's `state`, or from `engine_workspace` in the settings file.
   AdoptPrincipalArns:
     Type: CommaDelimitedList
     Default: ""
     Description: >-
-      IAM roles or users that can bring an existing state into the workspace, with `plangate state adopt`. They can create the state
-      if there is none, and neither read nor replace it. See docs/guides/migrating.md.
+      IAM roles or users that can migrate an existing state into the workspace with `plangate state adopt`. They can create the state if there is none yet, but
+      cannot read or replace it. See docs/guides/migrating.md.
   BesideStateArns:
     Type: CommaDelimitedList
     Default: ""
     Description: >-
-      S3 objects with the states of another tool, which the plan role can read. While this is set, the apply role, the break-glass role and the adopt role
-      are denied everything. `plangate-install` takes it from `beside` and `reads`. See docs/guides/side-by-side.md.
+      For side-by-side mode, the S3 objects with the states that your current tool manages, which the plan role can read. While this is set, the apply role, the
+      break-glass role and the role for migrating state are denied everything. `plangate-install` sets this from the workspace settings `beside` and `reads`.
+      See docs/guides/side-by-side.md.
   BesideBucketArns:
     Type: CommaDelimitedList
     Default: ""
-    Description: The buckets of BesideStateArns, each also with `/*`. The plan role can list them, and cannot write to them. `plangate-install` sets this.
+    Description: >-
+      For side-by-side mode, the buckets that contain BesideStateArns, each listed both with and without `/*`. The plan role can list these buckets, but cannot
+      write to them. `plangate-install` sets this.
   StateReaderArns:
     Type: CommaDelimitedList
     Default: ""
     Description: >-
-      Plan and apply roles of other workspaces that can read this workspace's state with `terraform_remote_state`. They can read all of
-      it, including its secrets. The roles must exist.
-  ReviewerCodeBucket: {Type: String, Default: none, Description: "Bucket with the release, for a workspace whose reviewer needs its own API key or address."}
-  ReviewerCodePrefix: {Type: String, Default: "", Description: "Folder of the release in ReviewerCodeBucket. If empty, the workspace has no review function."}
-  ReviewerArchitecture: {Type: String, Default: arm64, AllowedValues: [arm64, x86_64], Description: "Processor of the review function."}
+      Plan and apply roles of other workspaces that can read this workspace's state with `terraform_remote_state`. They can read the whole state, including its
+      secrets. The roles must already exist.
+  ReviewerCodeBucket: {Type: String, Default: none, Description: "S3 bucket with the release. Needed only if the workspace's automated reviewer has its own API key or URL, and therefore runs in its own Lambda function."}
+  ReviewerCodePrefix: {Type: String, Default: "", Description: "Key prefix of the release in ReviewerCodeBucket. If empty, the workspace has no Lambda function of its own for an automated reviewer."}
+  ReviewerArchitecture: {Type: String, Default: arm64, AllowedValues: [arm64, x86_64], Description: "CPU architecture of the Lambda function for the workspace's automated reviewer."}
   ReviewerSubnetIds:
     Type: CommaDelimitedList
     Default: ""
     Description: >-
-      Subnets of the review function, for a model in a private network. They need a way to S3, and to SSM if the model has a key. If empty, the
-      function reaches only the internet.
-  ReviewerSecurityGroupIds: {Type: CommaDelimitedList, Default: "", Description: Security groups of the review function in these subnets.}
-  LogRetentionDays: {Type: Number, Default: 365, AllowedValues: [30, 60, 90, 180, 365, 400, 731, 1096, 1827, 3653], Description: Days for which the log of the review function is kept.}
-  ArtifactDays: {Type: Number, Default: 90, MinValue: 8, Description: "Days after which plan artifacts are deleted, because they contain secrets. Longer than any plan is valid."}
+      Subnets for the Lambda function of the workspace's automated reviewer, if the model is in a private network. They need a route to S3, and to SSM if the
+      model needs an API key. If empty, the function can reach only the internet.
+  ReviewerSecurityGroupIds: {Type: CommaDelimitedList, Default: "", Description: "Security groups for the automated reviewer's Lambda function in ReviewerSubnetIds."}
+  LogRetentionDays: {Type: Number, Default: 365, AllowedValues: [30, 60, 90, 180, 365, 400, 731, 1096, 1827, 3653], Description: "Days for which the log of the automated reviewer's Lambda function is kept."}
+  ArtifactDays: {Type: Number, Default: 90, MinValue: 8, Description: "Days after which plan files are deleted, because they contain secrets. The minimum is longer than any plan stays valid."}
   # More than two weeks, because a plan renews packages that are a week old, and can be applied for another week.
-  ProviderDays: {Type: Number, Default: 30, MinValue: 15, Description: "Days after which provider packages that no plan uses any more, and recorded schemas, are deleted from the workspace's bucket."}
+  ProviderDays: {Type: Number, Default: 30, MinValue: 15, Description: "Days after which provider packages that no plan uses any more, and cached provider schemas, are deleted from the workspace's bucket."}
 
 Conditions:
   HasGateName: !Not [!Equals [!Ref GateName, ""]]

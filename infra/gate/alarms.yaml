@@ -4,11 +4,11 @@
 # Audit
 Tampering:
   name: audit-tampering
-  description: An audit event was changed, replaced or removed.
+  description: An event in plangate's audit log was changed, replaced or removed.
   metric: AuditTampering
 Gap:
   name: audit-gaps
-  description: The audit table's stream did not deliver events to the archive. A backfill has copied them.
+  description: The audit table's stream did not deliver some events to the audit archive. A scheduled backfill has copied them.
   metric: AuditGaps
   period: 3600
 ArchiveBehind:
@@ -20,7 +20,7 @@ ArchiveBehind:
   threshold: 900000
 ArchiveFailures:
   name: archive-failures
-  description: The function archive has given up on a batch of audit events.
+  description: The Lambda function `archive` stopped retrying a batch of audit events that it could not copy to the audit archive.
   metric: AWS/SQS ApproximateNumberOfMessagesVisible
   by: {QueueName: "!GetAtt ArchiveFailures.QueueName"}
   statistic: Maximum
@@ -28,17 +28,17 @@ ArchiveFailures:
 # Runs
 RunsFailing:
   name: runs-failing
-  description: A run failed because of a fault in plangate.
+  description: A run failed because of an error in plangate itself.
   metric: RunsFailed
   by: {Class: gate}
 TasksFailing:
   name: tasks-failing
-  description: A task or an execution of a run ended too early. Nothing was applied.
+  description: The ECS task or the Step Functions execution of a run stopped prematurely. Nothing was applied.
   metric: RunsFailed
   by: {Class: task}
 RunsUnsound:
   name: runs-unsound
-  description: An object, an order, an identity or a receipt of a run differs from its record, so plangate stopped the run.
+  description: plangate stopped a run because a stored object, the runner's work order or receipt, or an identity did not match the run's record.
   metric: RunsFailed
   by: {Class: integrity}
 WorkspaceClosed:
@@ -55,7 +55,7 @@ Unreadable:
   metric: ItemsUnreadable
 LockHeld:
   name: locks-held
-  description: A run has held the lock of its workspace at least 15 minutes longer than it should.
+  description: A run has held its workspace's lock for at least 15 minutes past the run's time limit.
   metric: LockOverdue
   statistic: Maximum
   threshold: 900
@@ -63,17 +63,17 @@ LockHeld:
 # The sweeper
 RunsReaped:
   name: runs-reaped
-  description: The sweeper ended a run whose execution had stopped without ending it.
+  description: plangate's periodic cleanup (the function `sweep`) closed a run whose Step Functions execution had stopped without finishing the run.
   metric: RunsReaped
 SweepFailing:
   name: runs-not-seen-to
-  description: Every sweep of the last 15 minutes failed to process at least one open run.
+  description: For the last 15 minutes, every pass of plangate's periodic cleanup (the function `sweep`) failed to process at least one unfinished run.
   metric: RunsNotSeenTo
   statistic: Minimum
   period: 900
 SweeperSilent:
   name: sweeper-silent
-  description: No sweep has finished in the last 15 minutes.
+  description: plangate's periodic cleanup (the function `sweep`) has not finished a pass in the last 15 minutes, so crashed runs keep their locks.
   metric: Sweeps
   period: 900
   comparison: LessThanThreshold
@@ -82,7 +82,7 @@ SweeperSilent:
 # The API, and functions as a whole
 ApiFailing:
   name: api-failing
-  description: A request to the API failed with an internal error.
+  description: A request to plangate's API failed with an internal error.
   metric: Refusals
   by: {Reason: internal}
 Throttled:
@@ -94,14 +94,14 @@ Throttled:
 # Pull requests
 PullRequestsFailures:
   name: pull-requests-failures
-  description: The function pull-requests has given up on changes, so pull requests may show an earlier state.
+  description: The Lambda function `pull-requests` stopped retrying some updates, so pull requests may show an outdated status.
   condition: HasForge
   metric: AWS/SQS ApproximateNumberOfMessagesVisible
   by: {QueueName: "!GetAtt PullRequestsFailures.QueueName"}
   statistic: Maximum
 PullRequestsBehind:
   name: pull-requests-behind
-  description: Pull requests show the state of at least 15 minutes ago.
+  description: plangate's updates to pull requests are at least 15 minutes behind.
   condition: HasForge
   metric: AWS/Lambda IteratorAge
   by: {FunctionName: "!Ref PullRequestsFunction"}
@@ -111,20 +111,20 @@ PullRequestsBehind:
 # Announcements, Slack and forges
 AnnounceFailures:
   name: announce-failures
-  description: The function announce has given up on status changes of runs, so they are not announced.
+  description: The Lambda function `announce` stopped retrying some status changes of runs, so they were not published to EventBridge.
   metric: AWS/SQS ApproximateNumberOfMessagesVisible
   by: {QueueName: "!GetAtt AnnounceFailures.QueueName"}
   statistic: Maximum
 AnnounceBehind:
   name: announce-behind
-  description: Status changes of runs are announced at least 15 minutes late.
+  description: Status changes of runs are published to EventBridge at least 15 minutes late.
   metric: AWS/Lambda IteratorAge
   by: {FunctionName: "!Ref AnnounceFunction"}
   statistic: Maximum
   threshold: 900000
 CallbacksRefused:
   name: callbacks-refused
-  description: Ten or more requests of Slack, GitHub or GitLab were refused in five minutes (bad signature, replay, invalid content or unknown user).
+  description: plangate rejected ten or more requests from Slack, GitHub or GitLab in five minutes (bad signature, replay, invalid content or unknown user).
   condition: HasSlackOrForge
   metric: CallbacksRefused
   threshold: 10

@@ -2,91 +2,113 @@ GateName:
   Type: String
   Default: plangate
   AllowedPattern: "[a-z][a-z0-9]{1,15}"
-  Description: Prefix of all resource names. It must be unique in the account, across all regions, because roles have no region.
+  Description: >-
+    Name of this plangate installation, and the prefix of all its resource names. It must be unique in the account across all regions, because IAM roles are
+    global.
 CodeBucket:
   Type: String
-  Description: Bucket in this region with the function archives and run.asl.json.
+  Description: S3 bucket in this region that holds the release, which includes the Lambda packages and the state machine definition (run.asl.json).
 CodePrefix:
   Type: String
   AllowedPattern: ".*[^/]"
-  Description: Folder of one release in CodeBucket, e.g. releases/1.0.0.
-Architecture: {Type: String, Default: arm64, AllowedValues: [arm64, x86_64], Description: "Processor of functions and runner. `plangate-install` sets it."}
+  Description: Key prefix of one release in CodeBucket, for example releases/1.0.0.
+Architecture: {Type: String, Default: arm64, AllowedValues: [arm64, x86_64], Description: "CPU architecture of the Lambda functions and of the runner, the container that runs OpenTofu or Terraform. `plangate-install` sets this."}
 RunnerImage:
   Type: String
-  Description: Image of the runner, referenced by its digest.
-    `plangate-install` sets it.
+  Description: Container image that runs OpenTofu or Terraform (the runner image), referenced by its digest. `plangate-install` sets this.
 RunnerRepository:
   Type: String
   Default: plangate-runner
-  Description: ECR repository in this account from which the runner's image is pulled.
+  Description: ECR repository in this account from which the runner image is pulled.
 RunnerEngines:
   Type: String
   Default: ""
-  Description: Engines in the runner's image, e.g. "opentofu 1.11.4,terraform 1.11.4". The API warns of a workspace whose engine is missing there, unless this list is empty. `plangate-install` sets it.
+  Description: >-
+    OpenTofu and Terraform versions in the runner image, for example "opentofu 1.11.4,terraform 1.11.4". Unless this list is empty, the API warns about a
+    workspace whose `engine` is not in it. `plangate-install` sets this.
 RecordFormat:
   Type: String
   Default: "1"
   AllowedValues: ["1", "2", "3", "4", "5"]
-  Description: Newest format of records that the functions write. Raising it closes the way back to a release that cannot read it (docs/operate/upgrade.md#record-formats). `plangate-install` sets this.
+  Description: >-
+    Newest storage format in which plangate writes its records. After you raise it, you cannot downgrade to a release that cannot read that format
+    (docs/operate/upgrade.md#record-formats). `plangate-install` sets this.
 OldestClient:
   Type: String
   Default: "0.2"
   AllowedValues: ["0.1", "0.2"]
-  Description: Release whose answers a client gets that states none, as the command lines of 0.1 and 0.2 do. `plangate-install` sets 0.1 in an update from release 0.1.
+  Description: >-
+    Release whose API response format is used for clients that do not send their version, such as the CLIs of releases 0.1 and 0.2. `plangate-install` sets 0.1
+    when it upgrades from release 0.1.
 EarlierTaskDefinitions:
   Type: CommaDelimitedList
   Default: ""
   AllowedPattern: "|arn:[a-z-]+:ecs:[a-z0-9-]+:[0-9]{12}:task-definition/.+:[0-9]+"
-  Description: Earlier revisions of the runner (output TaskDefinition before an update) that runs in flight still start. `plangate-install` sets this.
+  Description: >-
+    Earlier ECS task definitions of the runner that stay allowed after an update, because runs in progress still use them. Each is a previous value of the
+    output TaskDefinition. `plangate-install` sets this.
 OrderKeys:
   Type: String
   Default: first
   AllowedValues: [first, first-second, second-first, second]
-  Description: Which signing keys for apply orders exist. The function authorize signs with the key named first. See docs/operate/key-rotation.md.
-RunnerCpu: {Type: String, Default: "1024", Description: "CPU units of a task, unless its workspace has `task_size`. 1024 are one vCPU."}
-RunnerMemory: {Type: String, Default: "4096", Description: "MiB of memory of a task, unless its workspace has `task_size`."}
+  Description: >-
+    Which of the two KMS keys for signing work orders exist. A work order tells the runner to apply an approved plan. plangate signs with the key that the value
+    lists first. Change this to rotate the key (docs/operate/key-rotation.md).
+RunnerCpu: {Type: String, Default: "1024", Description: "CPU units of the Fargate task that runs a plan or an apply, unless the workspace sets `task_size`. 1024 units are one vCPU."}
+RunnerMemory: {Type: String, Default: "4096", Description: "Memory in MiB of the Fargate task that runs a plan or an apply, unless the workspace sets `task_size`."}
 AdministratorRoleArn:
   Type: String
   AllowedPattern: "arn:[a-z-]+:iam::[0-9]{12}:role/.+"
-  Description: Role of the first administrator, which can write workspaces, policies and grants.
+  Description: IAM role of the first administrator, which is allowed to create and change workspaces, policies and grants (permissions in plangate).
 ConfigurationReview:
   Type: String
   Default: DISABLED
   AllowedValues: [ENABLED, DISABLED]
-  Description: Whether a second person must accept changes of workspaces, policies, grants and principals that loosen control (docs/guides/administration.md).
-    deploy/example.json enables it.
-VpcId: {Type: String, Default: "", Description: "VPC of the runner. If empty, the stack creates one with two public subnets in the region's first two zones. Fargate is missing in some zones of us-west-1 and ap-northeast-1, so give a VPC there (docs/operate/aws-account.md#own-subnets). The created VPC allows only outgoing HTTPS."}
-Subnets: {Type: CommaDelimitedList, Default: "", Description: Subnets of the runner in VpcId.}
+  Description: >-
+    Whether a change that relaxes a control requires a second administrator. This covers changes to workspaces, policies, grants and principals
+    (docs/guides/administration.md). `plangate-install` enables this when you choose a production installation.
+VpcId: {Type: String, Default: "", Description: "VPC in which plans and applies run. If empty, the stack creates a VPC with two public subnets in the region's first two availability zones, and allows only outbound HTTPS. Some zones of us-west-1 and ap-northeast-1 do not have Fargate, so specify a VPC in those regions (docs/operate/aws-account.md#own-subnets)."}
+Subnets: {Type: CommaDelimitedList, Default: "", Description: "Subnets of VpcId in which plans and applies run."}
 SecurityGroups:
   Type: String
   Default: ""
   AllowedPattern: "|sg-[0-9a-f]+(,sg-[0-9a-f]+){0,3}"
-  Description: Up to four further security groups of the runner, separated by commas, in the VPC of the output RunnerVpcId, for providers that need other ports than 443. They apply to all workspaces.
+  Description: >-
+    Up to four additional security groups for the runner tasks, separated by commas, for providers that need ports other than 443. They must be in the VPC of
+    the output RunnerVpcId, and apply to all workspaces.
 AssignPublicIp:
   Type: String
   Default: DISABLED
   AllowedValues: [ENABLED, DISABLED]
-  Description: Whether tasks in the given Subnets get public IP addresses. In a VPC that the stack creates they always do, because it has no NAT.
+  Description: >-
+    Whether runner tasks in your own Subnets get public IP addresses. In a VPC that the stack creates, tasks always get one, because that VPC has no NAT
+    gateway.
 ReviewModelArns:
   Type: CommaDelimitedList
   Default: ""
-  Description: "Bedrock models that workspaces can use as reviewers: ARNs of foundation models and inference profiles. An inference profile also needs the ARNs of its models in each of its regions."
-DocumentDays: {Type: Number, Default: 90, MinValue: 8, Description: "Days after which plan documents are deleted, because they contain secrets. No plan is valid for more than 7 days."}
+  Description: >-
+    ARNs of the Bedrock foundation models and inference profiles that workspaces can use as automated reviewers. For an inference profile, also list the ARNs of
+    its models in each of its regions.
+DocumentDays: {Type: Number, Default: 90, MinValue: 8, Description: "Days after which the unredacted plan JSON of a run is deleted, because it contains secrets. No plan is valid for more than 7 days."}
 ArchiveDays:
   Type: Number
   Default: 2557
   MinValue: 1
-  Description: Days for which an audit event cannot be deleted, not even by the account's root user. A change applies to new events only.
-WitnessRate: {Type: String, Default: rate(1 hour), AllowedPattern: "rate\\(.+\\)|cron\\(.+\\)", Description: How often the archive records where each audit chain ends.}
+  Description: Days for which an archived audit event cannot be deleted, not even by the account's root user. A change applies only to new events.
+WitnessRate: {Type: String, Default: rate(1 hour), AllowedPattern: "rate\\(.+\\)|cron\\(.+\\)", Description: "How often plangate writes an audit checkpoint to the archive, as an EventBridge schedule expression. A checkpoint records where each audit hash chain ends, so that events removed later can be detected."}
 WitnessCopyBucket:
   Type: String
   Default: ""
   AllowedPattern: "|[a-z0-9][a-z0-9-]{1,61}[a-z0-9]"
-  Description: Bucket in another account that receives a copy of each record of the ends of the audit chains, an output of infra/witness-copy.yaml.
+  Description: >-
+    S3 bucket in another account that receives a copy of each audit checkpoint (a record of where the audit hash chains end). Use the output Bucket of
+    infra/witness-copy.yaml.
 AuditorPrincipalArns:
   Type: CommaDelimitedList
   Default: ""
-  Description: IAM users or roles that can assume the auditor role, with MFA. Other identities can use the policy in the output AuditorPolicyArn, e.g. in a permission set.
+  Description: >-
+    IAM users or roles that can assume the auditor role, with MFA. To give other identities the same access, for example through a permission set, attach the
+    policy in the output AuditorPolicyArn.
 EventBusName:
   Type: String
   Default: default
@@ -106,181 +128,226 @@ PageLinks:
   Type: String
   Default: ENABLED
   AllowedValues: [ENABLED, DISABLED]
-  Description: Whether plangate makes links to a page with the change of a run. Whoever has such a link can read the page until the plan ends.
+  Description: >-
+    Whether plangate creates signed links to a web page that shows a run's redacted plan. Anyone who has such a link can read the page until the plan expires.
 # The console (docs/guides/console.md).
 Console:
   Type: String
   Default: DISABLED
   AllowedValues: [ENABLED, DISABLED]
-  Description: Whether there is a web console. `plangate-install` enables it for a new control plane. See docs/guides/console.md.
+  Description: Whether the web console is deployed. `plangate-install` enables it for a new installation. See docs/guides/console.md.
 ConsoleDecisions:
   Type: String
   Default: DISABLED
   AllowedValues: [ENABLED, DISABLED]
-  Description: Whether people can approve, reject and renew runs in the console. Otherwise its function has no permission to record a decision.
+  Description: >-
+    Whether people can approve, reject and renew runs in the web console. If disabled, the console's Lambda function has no permission to record a decision.
 ConsoleActions:
   Type: String
   Default: DISABLED
   AllowedValues: [ENABLED, DISABLED]
-  Description: Whether people can cancel, interrupt and retry runs, dismiss stopped changes and check for drift in the console. Its function gets the permissions for that.
+  Description: >-
+    Whether people can cancel, interrupt and retry runs, dismiss stopped (rejected, canceled or rolled-back) changes, and check for drift in the web console. If
+    enabled, the console's Lambda function gets the permissions for these actions.
 ConsoleErrors:
   Type: String
   Default: DISABLED
   AllowedValues: [ENABLED, DISABLED]
-  Description: Whether the console shows the redacted error of a failed run to people with `read-logs`. `plangate-install` enables it for a new control plane.
+  Description: >-
+    Whether the web console shows the redacted error of a failed run to people with the `read-logs` permission. `plangate-install` enables this for a new
+    installation.
 ConsoleIssuer:
   Type: String
   Default: ""
   AllowedPattern: "(https://[!-~]{1,247}|http://(localhost|127.0.0.1):[0-9]+)?"
-  Description: The OpenID Connect provider at which people sign in, exactly as it writes its `issuer`. If empty, they need `plangate console`.
+  Description: >-
+    URL of the OpenID Connect provider through which people sign in to the web console. It must match the provider's `issuer` exactly. If empty, people sign in
+    by running `plangate console`.
 ConsoleClientId:
   Type: String
   Default: ""
   AllowedPattern: "[!-~]*"
-  Description: The console's client id at ConsoleIssuer.
+  Description: Client ID of the web console at the OpenID Connect provider in ConsoleIssuer.
 ConsoleClientSecretParameter:
   Type: String
   Default: ""
   AllowedPattern: "(/(?!plangate/)[A-Za-z0-9_./-]+)?"
-  Description: SSM parameter with the secret of that client, if it has one. The rules of SlackSigningSecretParameter apply.
+  Description: >-
+    Name of the SSM parameter with the web console's OpenID Connect client secret, if the client has one. It must be a SecureString encrypted with the key in
+    the output GateKeyArn, and its name must not start with /plangate/.
 # Slack (docs/guides/slack.md). Without SlackSigningSecretParameter and SlackBotTokenParameter there is no route, no function and no message.
 SlackSigningSecretParameter:
   Type: String
   Default: ""
   AllowedPattern: "(/(?!plangate/)[A-Za-z0-9_./-]+)?"
-  Description: SSM parameter with the signing secret of the Slack app, a SecureString under the key in the output GateKeyArn. Its name must not begin with /plangate/, which is for workspaces.
-    If empty, Slack is off. See docs/guides/slack.md.
+  Description: >-
+    Name of the SSM parameter with the Slack app's signing secret. It must be a SecureString encrypted with the key in the output GateKeyArn. Its name must not
+    start with /plangate/, which is reserved for workspaces. If empty, the Slack integration is disabled. See docs/guides/slack.md.
 SlackPreviousSecretParameter:
   Type: String
   Default: ""
   AllowedPattern: "(/(?!plangate/)[A-Za-z0-9_./-]+)?"
-  Description: SSM parameter with the previous signing secret while it is being replaced. The rules of SlackSigningSecretParameter apply.
+  Description: >-
+    Name of the SSM parameter with the Slack app's previous signing secret, while you rotate that secret. It must be a SecureString encrypted with the key in
+    the output GateKeyArn, and its name must not start with /plangate/.
 SlackBotTokenParameter:
   Type: String
   Default: ""
   AllowedPattern: "(/(?!plangate/)[A-Za-z0-9_./-]+)?"
-  Description: SSM parameter with the bot token. The rules of SlackSigningSecretParameter apply.
+  Description: >-
+    Name of the SSM parameter with the Slack app's bot token. It must be a SecureString encrypted with the key in the output GateKeyArn, and its name must not
+    start with /plangate/. If empty, the Slack integration is disabled.
 SlackApiUrl:
   Type: String
   Default: https://slack.com/api
   AllowedPattern: "https?://[A-Za-z0-9.:-]+/api"
-  Description: Address of Slack's Web API. GovSlack has a different one.
-SlackRetrySeconds: {Type: Number, Default: 900, MinValue: 0, MaxValue: 3600, Description: Seconds for which a failing message is retried before the failure is recorded.}
-SlackConcurrency: {Type: Number, Default: 0, MinValue: 0, Description: Lambda concurrency that is reserved for Slack interactions and is also their limit. 0 reserves nothing and sets no limit.}
+  Description: URL of Slack's Web API. Change this for GovSlack.
+SlackRetrySeconds: {Type: Number, Default: 900, MinValue: 0, MaxValue: 3600, Description: "Seconds for which plangate retries a Slack message that cannot be sent, before it records the failure."}
+SlackConcurrency: {Type: Number, Default: 0, MinValue: 0, Description: "Reserved concurrency of the Lambda function that handles Slack interactions. The reservation is also its limit. 0 reserves nothing and sets no limit."}
 ConfigurationChannel:
   Type: String
   Default: ""
   AllowedPattern: "([CG][A-Z0-9]{2,31})?"
-  Description: Id of the Slack channel for changes of the configuration that wait for a second person. If empty, there are no such messages.
+  Description: >-
+    ID of the Slack channel that is notified when a change to plangate's configuration is waiting for a second administrator. If empty, no such messages are
+    sent.
 # Pull requests (docs/guides/pull-requests.md). GitHub needs GitHubAppId and GitHubWebhookSecretParameter, and GitLab its two parameters of SSM. Without them there is
 # no route, no function and no key.
 GitHubAppId:
   Type: String
   Default: ""
   AllowedPattern: "[0-9]*"
-  Description: Number of the GitHub App (App ID) that shows plans in pull requests. `plangate-install github-app` imports its private key into KMS.
-    If empty, GitHub is off. See docs/guides/pull-requests.md#setting-it-up.
+  Description: >-
+    App ID of the GitHub App that shows plans in pull requests. `plangate-install github-app` imports the App's private key into KMS. If empty, the GitHub
+    integration is disabled. See docs/guides/pull-requests.md#setting-it-up.
 GitHubWebhookSecretParameter:
   Type: String
   Default: ""
   AllowedPattern: "(/(?!plangate/)[A-Za-z0-9_./-]+)?"
-  Description: SSM parameter with the webhook secret of the GitHub App, a SecureString under the key in the output GateKeyArn. Its name must not begin with /plangate/, which is for workspaces.
+  Description: >-
+    Name of the SSM parameter with the GitHub App's webhook secret. It must be a SecureString encrypted with the key in the output GateKeyArn. Its name must not
+    start with /plangate/, which is reserved for workspaces.
 GitHubHost:
   Type: String
   Default: github.com
   AllowedPattern: "[a-z0-9][a-z0-9.-]*"
-  Description: Host in the web addresses of repositories on GitHub. GitHub Enterprise has a different one.
+  Description: Host name in the URLs of your GitHub repositories. Change this for GitHub Enterprise.
 GitHubApiUrl:
   Type: String
   Default: https://api.github.com
   AllowedPattern: "https?://[A-Za-z0-9.-]+(:[0-9]+)?(/[A-Za-z0-9./_-]*[A-Za-z0-9])?"
-  Description: Address of GitHub's REST API without a slash at its end. For GitHub Enterprise Server, it is https://HOST/api/v3.
+  Description: URL of GitHub's REST API, without a trailing slash. For GitHub Enterprise Server, use https://HOST/api/v3.
 GitHubAppKey:
   Type: String
   Default: first
   AllowedValues: [first, first-second, second-first, second]
-  Description: Which KMS keys for private keys of the GitHub App exist. plangate signs with the key named first. See docs/operate/key-rotation.md.
+  Description: >-
+    Which of the two KMS keys for the GitHub App's private key exist. plangate signs with the key that the value lists first. Change this to rotate the private
+    key (docs/operate/key-rotation.md).
 GitLabTokenParameter:
   Type: String
   Default: ""
   AllowedPattern: "(/(?!plangate/)[A-Za-z0-9_./-]+)?"
-  Description: SSM parameter with the GitLab access token that shows plans in merge requests. The rules of GitHubWebhookSecretParameter apply.
-    If empty, GitLab is off.
+  Description: >-
+    Name of the SSM parameter with the GitLab access token that plangate uses to show plans in merge requests. It must be a SecureString encrypted with the key
+    in the output GateKeyArn, and its name must not start with /plangate/. If empty, the GitLab integration is disabled.
 GitLabWebhookSecretParameter:
   Type: String
   Default: ""
   AllowedPattern: "(/(?!plangate/)[A-Za-z0-9_./-]+)?"
-  Description: SSM parameter with the secret token of GitLab's webhooks. The rules of GitHubWebhookSecretParameter apply.
+  Description: >-
+    Name of the SSM parameter with the secret token of your GitLab webhooks. It must be a SecureString encrypted with the key in the output GateKeyArn, and its
+    name must not start with /plangate/.
 GitLabUrl:
   Type: String
   Default: https://gitlab.com
   AllowedPattern: "https?://[a-z0-9][a-z0-9.-]*(:[0-9]+)?(/[A-Za-z0-9._/-]*[A-Za-z0-9_-])?"
-  Description: Address of GitLab without a slash at its end.
+  Description: URL of your GitLab instance, without a trailing slash.
 PullRequestDecisions:
   Type: String
   Default: DISABLED
   AllowedValues: [ENABLED, DISABLED]
-  Description: Whether people can approve and reject runs with comments on pull requests, in workspaces that allow it. Otherwise the function pull-requests has no right to record decisions.
-LogRetentionDays: {Type: Number, Default: 365, AllowedValues: [30, 60, 90, 180, 365, 400, 731, 1096, 1827, 3653], Description: "Days for which logs of functions, runner and API are kept. The logs of runs are in the exchange bucket and do not expire."}
+  Description: >-
+    Whether people can approve and reject runs by commenting on pull requests, in workspaces that allow it. If disabled, the Lambda function `pull-requests` has
+    no permission to record decisions.
+LogRetentionDays: {Type: Number, Default: 365, AllowedValues: [30, 60, 90, 180, 365, 400, 731, 1096, 1827, 3653], Description: "Days for which the CloudWatch logs of the Lambda functions, the runner and the API are kept. The plan and apply logs of runs are stored in S3 (output ExchangeBucket), and do not expire."}
 # Limits for all workspaces, and resources that an account already has (docs/operate/aws-account.md).
 SharedRolePaths:
   Type: String
   Default: ENABLED
   AllowedValues: [ENABLED, DISABLED]
-  Description: Whether runs can use workspace roles directly below /plangate/plan/ and /plangate/apply/, which every control plane of the account can use. Upgraded workspaces can have such roles (docs/operate/upgrade.md). `plangate-install` disables this for a new control plane.
+  Description: >-
+    Whether runs can use workspace roles directly under the IAM paths /plangate/plan/ and /plangate/apply/. Every plangate installation in the account can use
+    roles in these shared paths. Workspaces from earlier releases can have such roles (docs/operate/upgrade.md). `plangate-install` disables this for a new
+    installation.
 LongestPlanExpirySeconds:
   Type: Number
   Default: 604800
   MinValue: 60
   MaxValue: 604800
-  Description: Age up to which a plan can be approved and applied, whatever its workspace allows. A change does not affect existing plans.
-    A workspace document with a longer `plan_expiry_seconds` is refused. New plans of an existing workspace get this limit.
+  Description: >-
+    Maximum age in seconds at which a plan can still be approved and applied, in any workspace. Workspace settings with a longer `plan_expiry_seconds` are
+    rejected, and new plans of an existing workspace are capped at this limit. Changing the limit does not affect existing plans.
 AutomaticApprovalsPerDay:
   Type: Number
   Default: 0
   MinValue: 0
   MaxValue: 1000000
-  Description: The most automatic approvals in a day (UTC), in all workspaces together; 0 is no limit. Further runs wait for a person, so a change of
-    a shared module cannot pass everywhere (docs/guides/reviewer.md). `plangate-install` sets 20.
+  Description: >-
+    Maximum number of auto-approvals per day (UTC) across all workspaces; 0 means no limit. Further runs require manual approval, so that a change to a shared
+    module cannot be auto-approved everywhere (docs/guides/reviewer.md). `plangate-install` sets 20 for a new installation.
 FunctionMemoryLimit:
   Type: Number
   Default: 3008
   AllowedValues: [512, 1024, 3008]
-  Description: Most MB of memory that a function gets, for new accounts in which Lambda allows less. With a lower value, large plans can fail. `plangate-install` sets it after such a refusal.
+  Description: >-
+    Maximum memory in MB of each of plangate's Lambda functions. Lower it in new AWS accounts where Lambda allows less than the default. With a lower value,
+    large plans can fail. `plangate-install` lowers it if Lambda rejects the default.
 ApiConcurrency:
   Type: Number
   Default: 0
   MinValue: 0
-  Description: Lambda concurrency that is reserved for the API and is also its limit. 0 reserves nothing and sets no limit.
-    A new account has little concurrency to reserve.
+  Description: >-
+    Reserved concurrency of the API's Lambda function. The reservation is also its limit. 0 reserves nothing and sets no limit. A new AWS account has little
+    concurrency to reserve.
 SweepConcurrency:
   Type: Number
   Default: 0
   MinValue: 0
-  Description: Lambda concurrency that is reserved for the sweeper, so that other functions of the account cannot block it. 0 reserves nothing.
-    The reservation is also its limit, and each plan and apply calls it once at its end, so reserve at least 10.
+  Description: >-
+    Reserved concurrency of the Lambda function `sweep`, which resumes runs and cleans up after crashed runs. A reservation keeps other functions in the account
+    from blocking it; 0 reserves nothing. The reservation is also its limit, and every plan and apply invokes it once on finishing, so reserve at least 10.
 TransactionKeys:
   Type: String
   Default: ITEM
   AllowedValues: [ITEM, TABLE]
-  Description: Which keys AWS compares with the policies of an item in a DynamoDB transaction, those of this ITEM or of all items of the TABLE. Use TABLE only if functions fail with AccessDenied (docs/operate/aws-account.md), because some can then write more.
+  Description: >-
+    Which partition keys plangate's IAM policies expect AWS to check for a write in a DynamoDB transaction: only the key of the item being written (ITEM), or
+    the keys of all the transaction's items in that table (TABLE). Use TABLE only if plangate's functions fail with AccessDenied, because it allows some
+    functions to write more (docs/operate/aws-account.md).
 IndexKeys:
   Type: String
   Default: CHECKED
   AllowedValues: [CHECKED, UNCHECKED]
-  Description: Whether policies restrict queries of a DynamoDB index by its keys. Use UNCHECKED only if functions fail with AccessDenied (docs/operate/aws-account.md).
+  Description: >-
+    Whether plangate's IAM policies restrict queries on a DynamoDB index to specific partition keys. Use UNCHECKED only if plangate's functions fail with
+    AccessDenied (docs/operate/aws-account.md).
 PermissionsBoundaryArn:
   Type: String
   Default: ""
   AllowedPattern: "|arn:[a-z-]+:iam::([0-9]{12}|aws):policy/.+"
-  Description: Permissions boundary of every role of this stack. It must allow what the policies of these roles allow.
+  Description: Permissions boundary for every IAM role of this stack. It must allow everything that the roles' own policies allow.
 ExistingGateKeyArn:
   Type: String
   Default: ""
   AllowedPattern: "|arn:[a-z-]+:kms:[a-z0-9-]+:[0-9]{12}:key/.+"
-  Description: KMS key for tables, logs and the exchange bucket. Its policy needs the statements of GateKey in this template. If empty, the stack creates a key. Do not change this later.
+  Description: >-
+    Your own KMS key for plangate's tables, logs and exchange bucket (the S3 bucket shared with the runner). Its key policy needs the statements of GateKey in
+    this template. If empty, the stack creates a key. Do not change this after the first deployment.
 ExistingDocumentKeyArn:
   Type: String
   Default: ""
   AllowedPattern: "|arn:[a-z-]+:kms:[a-z0-9-]+:[0-9]{12}:key/.+"
-  Description: KMS key for plan documents. Its policy needs exactly the statements of DocumentKey in this template. If empty, the stack creates a key. Do not change this later.
+  Description: >-
+    Your own KMS key for unredacted plan JSON. Its key policy needs exactly the statements of DocumentKey in this template. If empty, the stack creates a key.
+    Do not change this after the first deployment.
