@@ -33,7 +33,7 @@ setup: prerequisites
 	@local/setup.sh
 
 .PHONY: build
-build: prerequisites ## compile the programs that run on this machine
+build: prerequisites ## compile the binaries for the local sandbox
 	@$(BUILD)
 
 # The packages are installed while the programs compile: at its end, the compiler cannot use all cores.
@@ -44,7 +44,7 @@ ready: prerequisites
 # The shell expands patterns in PLAN, unless it is the name of a file.
 .PHONY: review
 review: ONLY_NEEDS := rust
-review: prerequisites ## show the findings and the redacted diff of your own PLAN; needs only Rust and a C compiler. OPTIONS="--help" for more
+review: prerequisites ## show the findings and the redacted diff of the plan in PLAN; needs only Rust and a C compiler. OPTIONS="--help" lists more options
 	@test -n "$${PLAN:-}$${OPTIONS:-}" || { echo "error: name a plan: make review PLAN=examples/second-policy/plan.json" >&2; exit 2; }
 	@cargo build --locked --profile quick --package plangate-review
 	@plans=("$${PLAN:-}"); [ -e "$${plans[0]}" ] || plans=($${PLAN:+$${PLAN/#\~/$$HOME}}); \
@@ -57,28 +57,28 @@ demo up: ONLY_NEEDS := $(if $(RELEASE),engine)
 workspace workspaces down: ONLY_NEEDS := python
 
 .PHONY: demo
-demo: $(SANDBOX) ## play a routine change, a dangerous one, a stale plan and an audit on this machine; ALL=1 adds further chapters, RELEASE=URL needs no Rust
+demo: $(SANDBOX) ## show a routine change, a dangerous change, a stale plan and an audit in a local sandbox; ALL=1 adds more chapters; with RELEASE=URL, Rust is not needed
 	@$(USE_RELEASE) $(PYTHON) -m local.demo $(if $(call on,ALL),--all)
 
 .PHONY: up
-up: $(SANDBOX) ## start plangate on this machine, and print the commands to use it; with REVIEW=1, changes of its rules need a second person. RELEASE as for demo
+up: $(SANDBOX) ## start the local sandbox, and print the commands to use it; with REVIEW=1, relaxing a control requires a second administrator; with RELEASE=URL, Rust is not needed
 	@$(USE_RELEASE) $(PYTHON) -m local.play up
 	@$(if $(call on,REVIEW),$(PYTHON) -m local.play review)
 
 .PHONY: workspace
-workspace: setup ## add the workspace NAME to what `make up` started, for a configuration of your own; with PULL_REQUESTS=1, pull requests change it
+workspace: setup ## add the workspace NAME to the local sandbox, for your own configuration; with PULL_REQUESTS=1, it is changed through pull requests
 	@$(PYTHON) -m local.play workspace "$(NAME)" $(if $(call on,PULL_REQUESTS),--pull-requests)
 
 .PHONY: workspaces
-workspaces: setup ## create or update the workspaces of SETTINGS (deploy.json) in what `make up` started, as the installer does in an account
+workspaces: setup ## create or update the workspaces of SETTINGS (deploy.json) in the local sandbox, as the installer does in an AWS account
 	@$(PYTHON) -m local.workspaces $(settings)
 
 .PHONY: down
-down: setup ## stop what `make up` started, and delete its data
+down: setup ## stop the local sandbox, and delete its data
 	@$(PYTHON) -m local.play down
 
 .PHONY: as-alice as-bob as-administrator as-auditor
-as-alice as-bob as-administrator as-auditor: ## print the environment of this person on the stack of `make up`, for eval
+as-alice as-bob as-administrator as-auditor: ## print the environment variables to act as this user in the local sandbox; use with eval
 	@$(PYTHON) -m local.play as $(@:as-%=%)
 
 # `make test` has made these already. Here, they would wait for the compiler of the Rust tests.
@@ -90,7 +90,7 @@ descriptions: setup
 	@$(PYTHON) -m local.tools descriptions
 
 .PHONY: test
-test: setup build provider descriptions ## run all Rust tests, the Python tests without a stack, and a story for each feature; list failures and times at the end
+test: setup build provider descriptions ## run all Rust tests, the Python tests that need no sandbox, and one end-to-end test for each feature; list failures and times at the end
 	@$(PYTHON) -m tests.every_part "$(MAKE) --no-print-directory $(READY) test-rust" "$(MAKE) --no-print-directory $(READY) test-stack"
 
 .PHONY: test-rust
@@ -117,7 +117,7 @@ test-stack: setup build provider descriptions
 
 # pytest exits with 5 if `make test` has all tests of a group.
 .PHONY: test-rare
-test-rare: setup build provider descriptions ## run the sandbox tests that `make test` leaves out; `.ci/run GROUP` runs those of one feature
+test-rare: setup build provider descriptions ## run the sandbox tests that `make test` leaves out; `.ci/run GROUP` runs the tests of one feature
 	@$(call for_groups,local,$(PYTEST) -m "stack and not story and not deep") || [ $$? = 5 ]
 
 # Both of these in one run.
@@ -161,7 +161,7 @@ ifneq ($(call selected,safety),)
 endif
 
 .PHONY: test-model
-test-model: setup ## ask a small real model through Ollama, which it installs with micromamba
+test-model: setup ## test the automated reviewer with a small real model through Ollama, which it installs with micromamba
 	@$(PYTHON) -m tests.real_model cargo test --locked --workspace --test bindings -- --ignored a_real_server
 
 .PHONY: test-access-analyzer
@@ -170,11 +170,11 @@ test-access-analyzer: prerequisites ## compare the access rules with AWS's sampl
 	@POLICY_SAMPLES="$(abspath $(POLICY_SAMPLES))" cargo test --locked --workspace --test overview -- --ignored access_analyzer_finds_new_access
 
 .PHONY: corpus
-corpus: setup command-line ## judge labelled plans of real providers with the example policy and the rule sets, and fail below the goals
+corpus: setup command-line ## check labelled plans of real providers against the example policy and the rule sets, and fail if the results miss the targets
 	@$(PYTHON) -m tests.corpus.table
 
 .PHONY: corpus-record
-corpus-record: real-tools ## record these plans again, on the emulator
+corpus-record: real-tools ## record the plans of `make corpus` again, on the AWS emulator
 	@$(REAL) $(PYTHON) -m tests.corpus.record
 	@$(REAL) $(PYTHON) -m tests.corpus.everyday.record_aws
 	@$(REAL) $(PYTHON) -m tests.corpus.everyday.record_aws idioms
@@ -216,7 +216,7 @@ test-fault-switches: prerequisites ## prove that a release build ignores the fau
 	@cargo test --locked --workspace --test faults -- --ignored a_release_has_no_switch
 
 .PHONY: test-deep
-test-deep: setup build provider ## run long random searches: Rust tests, all engines, then the sandbox; continues after a failure
+test-deep: setup build provider ## run the long randomized tests: in Rust, with all OpenTofu and Terraform versions, then in the sandbox; continues after a failure
 	@$(PYTHON) -m tests.every_part --sequential \
 		"env PLANGATE_DEEP=1 cargo test --locked --workspace --no-fail-fast" \
 		"cargo test --locked --workspace --test model -- --ignored --test-threads 1 changes_of_all_kinds_together one_run_and_more two_runs_and_more" \
@@ -227,12 +227,12 @@ test-deep: setup build provider ## run long random searches: Rust tests, all eng
 
 # DEEP_SEED left out: another each time, and printed.
 .PHONY: test-deep-stack
-test-deep-stack: setup build provider ## run long searches on the stack, in an order drawn from DEEP_SEED; none begins after DEEP_MINUTES
+test-deep-stack: setup build provider ## run the long randomized sandbox tests, in an order determined by DEEP_SEED; no test starts after DEEP_MINUTES
 	@$(call for_groups,local,$(if $(DEEP_SEED),DEEP_SEED=$(DEEP_SEED)) $(if $(DEEP_MINUTES),DEEP_MINUTES=$(DEEP_MINUTES)) $(PYTEST) -m deep)
 
 # CHAOS_SEED left out: another each time, and printed.
 .PHONY: chaos
-chaos: setup build ## play random schedules of actions, faults and attacks, CHAOS_RUNS (1000) drawn from CHAOS_SEED, and check the stores
+chaos: setup build ## run random sequences of actions, failures and attacks, CHAOS_RUNS (1000) of them from CHAOS_SEED, and check the stored data
 	@$(PYTHON) -m tests.chaos --runs $(or $(CHAOS_RUNS),1000) $(if $(CHAOS_SEED),--seed $(CHAOS_SEED))
 
 .PHONY: check
@@ -263,7 +263,7 @@ examples: setup build real-tools ## record the output that the manual shows agai
 	@$(PYTHON) -m generate
 
 .PHONY: pictures
-pictures: setup build real-tools ## draw all pictures of the manual again, with Chromium
+pictures: setup build real-tools ## regenerate all screenshots of the manual, with Chromium
 	@$(PYTHON) -m tests.page.pictures
 	@PYTHONPATH=. $(REAL) $(PYTHON) tests/e2e/console_pictures.py
 
@@ -296,11 +296,11 @@ bench: bench-core bench-growth bench-run bench-page bench-review ## run all benc
 BENCH_CORE := cargo bench --locked --quiet --package plangate-records --bench core --
 
 .PHONY: bench-core
-bench-core: setup ## measure the decision core on documents of 5 to 200 MB and on audits, and the release program against jq; check their limits
+bench-core: setup ## measure the decision core on plan JSON of 5 to 200 MB and on audit logs, and compare the release binary with jq; check their limits
 	@programs=$$($(PYTHON) -m deploy.package --programs plangate); $(BENCH_CORE) "$$programs/plangate"
 
 .PHONY: bench-growth
-bench-growth: setup build ## count the requests and bytes of each operation in control planes of three sizes, and time the command line for audits and bundles of two sizes
+bench-growth: setup build ## count the requests and bytes of each operation in installations of three sizes, and time the CLI on audit logs and configuration bundles of two sizes
 	@cargo test --locked --quiet --workspace --lib -- tests::growth::bench --ignored --nocapture --test-threads 1 | grep -v '^running 0\|^test result: ok. 0\|^$$'
 	@cargo test --locked --quiet --workspace --test overview -- grouping::bench --ignored --nocapture
 	@$(PYTHON) -m tests.bench.exports
@@ -317,7 +317,7 @@ on = $(filter-out 0 n% N% f% F% off Off OFF,$($1))
 install uninstall secret dist image deploy-check deploy onboard try-out prove github-app destroy: ONLY_NEEDS := python
 
 .PHONY: install
-install: setup ## install plangate in an AWS account, or upgrade it; asks for SETTINGS if there are none. RELEASE is the address of a built release
+install: setup ## install plangate in an AWS account, or upgrade it; asks for the settings if the file SETTINGS does not exist. RELEASE is the URL of a prebuilt release
 	@$(PYTHON) -m deploy.install $(settings) $(if $(RELEASE),--release "$(RELEASE)") $(if $(call on,YES),--yes) $(if $(call on,RAISE_FORMAT),--raise-format) \
 		$(if $(call on,UNCHECKED),--unchecked) $(if $(PAUSE),--pause $(PAUSE))
 
@@ -326,7 +326,7 @@ secret: setup ## store the value of VARIABLE for the workspace NAME, from the te
 	@$(PYTHON) -m deploy.secret $(settings) "$(NAME)" "$(VARIABLE)" $(if $(PHASE),--phase "$(PHASE)")
 
 .PHONY: uninstall
-uninstall: setup ## remove a trial with all its data
+uninstall: setup ## delete a trial installation with all its data
 	@$(PYTHON) -m deploy.install.removal $(settings) $(if $(PAUSE),--pause $(PAUSE))
 
 .PHONY: dist
@@ -334,15 +334,15 @@ dist: setup $(if $(TARGET),,docs) ## write the files of a release to target/dist
 	@$(PYTHON) -m deploy.dist $(if $(TARGET),--target $(TARGET),--site target/site) $(if $(CHECKSUMS),--checksums)
 
 .PHONY: package
-package: setup ## build the release: a zip for each function, the runner and the command line; TARGET is another triple
+package: setup ## build the release: a zip for each Lambda function, the runner and the CLI; TARGET selects another target triple
 	@$(PYTHON) -m deploy.package $(if $(TARGET),--target $(TARGET))
 
 .PHONY: package-check
-package-check: setup ## build the release again in another folder, and check that it has the same bytes; ONLY="plangate-fn-guard" selects programs
+package-check: setup ## build the release again in another directory, and check that the bytes are identical; ONLY="plangate-fn-guard" selects binaries
 	@$(PYTHON) -m deploy.package --check $(if $(TARGET),--target $(TARGET)) $(if $(ONLY),--only $(ONLY))
 
 .PHONY: image
-image: setup ## write the runner's image for SETTINGS; PUSH=1 uploads it to the repository of the account
+image: setup ## build the runner image for SETTINGS; PUSH=1 pushes it to the account's ECR repository
 	@$(PYTHON) -m deploy.image $(settings) $(if $(call on,PUSH),--push)
 
 .PHONY: deploy-check
@@ -350,7 +350,7 @@ deploy-check: setup ## check the account and SETTINGS for what would make `make 
 	@$(PYTHON) -m deploy.preflight $(settings)
 
 .PHONY: deploy
-deploy: setup ## install or upgrade the control plane of SETTINGS with the release of `make package`; shows what changes, and asks
+deploy: setup ## install or upgrade the control plane of SETTINGS with the release from `make package`; shows the changes and asks for confirmation
 	@$(PYTHON) -m deploy.gate $(settings) $(if $(call on,YES),--yes) $(if $(call on,UNCHECKED),--unchecked) $(if $(KEEP_FORMAT),--keep-format)
 
 .PHONY: onboard
@@ -358,11 +358,11 @@ onboard: setup ## create the workspace NAME of SETTINGS, or update its stack; co
 	@$(PYTHON) -m deploy.onboard $(settings) "$(NAME)" $(if $(call on,YES),--yes)
 
 .PHONY: try-out
-try-out: setup ## play a sample run in its own workspace, to check network, roles, keys, logs, registry and Slack; CHANNEL names a Slack channel
+try-out: setup ## test the installation with a sample run, which checks network, roles, keys, logs, registry and Slack; CHANNEL selects a Slack channel
 	@$(PYTHON) -m deploy.try_out $(settings) $(if $(CHANNEL),--channel $(CHANNEL)) $(if $(call on,YES),--yes)
 
 .PHONY: prove
-prove: setup ## install a trial in an AWS account, try each assumption about AWS, and remove it; RELEASE as for install, OPTIONS="--help" for more
+prove: setup ## test plangate's assumptions about AWS in a temporary trial installation; RELEASE is the URL of a prebuilt release, OPTIONS="--help" lists more options
 	@$(PYTHON) -m deploy.prove $(settings) $(if $(RELEASE),--release "$(RELEASE)") $(if $(call on,YES),--yes) $(OPTIONS)
 
 .PHONY: github-app
@@ -370,18 +370,18 @@ github-app: setup ## show how to register the GitHub App for pull requests (ORGA
 	@$(PYTHON) -m deploy.github_app $(settings) $(if $(KEY),--key "$(KEY)") $(if $(ORGANIZATION),--organization "$(ORGANIZATION)")
 
 .PHONY: destroy
-destroy: setup ## delete the stacks of SETTINGS; state, audit and keys stay
+destroy: setup ## delete the CloudFormation stacks of SETTINGS; keeps the state, audit log and KMS keys
 	@$(PYTHON) -m deploy.destroy $(settings)
 
 .PHONY: bench-run
-bench-run: setup build provider real-tools ## measure the calls and cost of a run, and its time with the release programs and the real AWS provider
+bench-run: setup build provider real-tools ## measure the AWS calls and cost of a run, and its duration with the release binaries and the real AWS provider
 	@programs=$$($(PYTHON) -m deploy.package --programs); failed=0; \
 		cargo test --locked --quiet --workspace --bench core -- program "$$programs/plangate" | tee target/speeds.txt || failed=$$?; \
 		$(REAL) $(PYTHON) -m tests.bench --programs "$$programs" --speeds target/speeds.txt \
 		--mirror "$(or $(PLANGATE_PROVIDER_MIRROR),$(TOOLS)/mirror)" $(if $(RESOURCES),--resources $(RESOURCES)) || failed=$$?; exit $$failed
 
 .PHONY: bench-page
-bench-page: setup build ## measure the size of the page with 3 to 5,000 changes, and the time until it can be used, in Chromium
+bench-page: setup build ## measure a run's web page with 3 to 5,000 changes in Chromium: its size, and the time until it is usable
 	@$(PYTHON) -m tests.page
 
 .PHONY: bench-review
@@ -395,5 +395,5 @@ check-fuzzers: prerequisites ## compile the fuzzers without running them
 	@cargo check --locked --manifest-path fuzz/Cargo.toml
 
 .PHONY: fuzz
-fuzz: prerequisites ## send arbitrary bytes to each reader of outside input, FUZZ_SECONDS (60) for each
+fuzz: prerequisites ## fuzz each parser of untrusted input, for FUZZ_SECONDS (60) each
 	@fuzz/run.sh $(or $(FUZZ_SECONDS),60)

@@ -4,13 +4,14 @@
 #     extends: .plangate
 #     variables: {PLANGATE_API: ..., PLANGATE_ROLE: ..., AWS_REGION: ..., GIT_DEPTH: "0"}
 #
-# plangate.yaml assigns the folders of the repository to workspaces. To plan one folder, set PLANGATE_WORKSPACE and PLANGATE_FOLDER instead.
-# With PLANGATE_RELEASE, the address of a release, the job installs plangate and an engine (PLANGATE_ENGINE_VERSION). Its image needs python3, git, curl and gpgv.
+# plangate.yaml assigns the directories of the repository to workspaces. To plan one directory, set PLANGATE_WORKSPACE and PLANGATE_FOLDER instead.
+# With PLANGATE_RELEASE, the URL of a release, the job installs plangate, and OpenTofu or Terraform (PLANGATE_ENGINE_VERSION).
+# Its image needs python3, git, curl and gpgv.
 # Without it, the image needs python3 and plangate, and PLANGATE_SCRIPT is the path of ci/propose.py. PLANGATE_COMMENT_TOKEN is a project access token
 # with the scope `api`, because a job's own token cannot write comments. Store it as a masked and hidden variable that is not protected, or set
 # PLANGATE_COMMENT to "false". Authors of merge requests can read the token, so give it the lowest role that can comment.
-# PLANGATE_MODULE_ENV names variables that only the download of modules gets, such as CI_JOB_TOKEN for a git credential helper.
-# PLANGATE_PLAN_JSON is a folder that gets the masked plan of each workspace, for scanners (docs/guides/scanners.md).
+# PLANGATE_MODULE_ENV lists variables that are passed only to the download of modules, such as CI_JOB_TOKEN for a git credential helper.
+# PLANGATE_PLAN_JSON is a directory to write each workspace's redacted plan to, for scanners (docs/guides/scanners.md).
 .plangate:
   stage: test
   id_tokens:

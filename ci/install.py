@@ -75,7 +75,7 @@ def tls() -> ssl.SSLContext:
         try:
             context.load_verify_locations(bundle)
         except OSError:
-            raise DownloadError(f"AWS_CA_BUNDLE names `{bundle}`, which is not a readable PEM file with certificates") from None
+            raise DownloadError(f"AWS_CA_BUNDLE is set to `{bundle}`, which is not a readable PEM file with certificates") from None
     return context
 
 
@@ -83,17 +83,17 @@ def fetch(url: str, sha256: str | None = None) -> bytes:
     """The content of an address, which has to have this digest."""
     parts = urllib.parse.urlsplit(url)
     if parts.scheme not in ("https", "file") and parts.hostname not in ("127.0.0.1", "localhost"):
-        raise DownloadError(f"{url} is no address with https")
+        raise DownloadError(f"{url} is not an HTTPS URL")
     try:
         with urllib.request.urlopen(urllib.request.Request(url, headers=HEADERS), timeout=60, context=tls() if parts.scheme == "https" else None) as answer:
             content: bytes = answer.read(LARGEST)
     except (OSError, http.client.HTTPException) as error:
         advice = "Check the version and the connection"
         if isinstance(getattr(error, "reason", None), ssl.SSLCertVerificationError):
-            advice = "Behind a proxy that inspects TLS, name the PEM file of its authority in AWS_CA_BUNDLE"
+            advice = "Behind a proxy that inspects TLS, set AWS_CA_BUNDLE to the PEM file of its certificate authority"
         raise DownloadError(f"{url} cannot be downloaded ({error}). {advice}") from None
     if sha256 and (found := hashlib.sha256(content).hexdigest()) != sha256:
-        raise DownloadError(f"{url} has the SHA-256 {found}, not {sha256}. Do not use it")
+        raise DownloadError(f"{url} has the SHA-256 {found}, but {sha256} was expected. Do not use this file")
     return content
 
 
@@ -115,7 +115,7 @@ class Published:
         for name, digest in self.digests.items():
             if re.fullmatch(pattern, name):
                 return fetch(f"{self.url}/{name}", digest)
-        raise DownloadError(f"{self.url} has no file like {pattern}. It has: {', '.join(self.digests) or 'none'}")
+        raise DownloadError(f"{self.url} has no file that matches {pattern}. Its files: {', '.join(self.digests) or 'none'}")
 
 
 def write_program(path: pathlib.Path, content: bytes) -> pathlib.Path:
@@ -140,7 +140,7 @@ def command_line(release: Published, name: str = "plangate") -> bytes:
 def engine(name: str, version: str, system: str, machine: str) -> bytes:
     """The program of an engine, if its maker has signed its checksum."""
     if name not in MAKERS or not re.fullmatch(VERSION, version):
-        raise DownloadError(f"`{name} {version}` is no engine like `{DEFAULT_ENGINE}`")
+        raise DownloadError(f"`{name} {version}` is not a valid engine version: use `opentofu` or `terraform` and a version, such as `{DEFAULT_ENGINE}`")
     maker, mirror = MAKERS[name], os.environ.get("PLANGATE_ENGINE_MIRROR", "").rstrip("/")
     url, prefix = mirror or maker.files.format(version), f"{maker.program}_{version}"
     checksums = fetch(f"{url}/{prefix}_SHA256SUMS")
@@ -163,13 +163,14 @@ def public_key(url: str) -> bytes:
     try:
         return fetch(url)
     except DownloadError as error:
-        raise DownloadError(f"{error}, or save it with a browser and name the file in PLANGATE_ENGINE_KEY") from None
+        raise DownloadError(f"{error}, or download the signing key with a browser and set PLANGATE_ENGINE_KEY to the file") from None
 
 
 def signers(content: bytes, signature: bytes, armored: bytes) -> list[str]:
     """The fingerprints of the primary keys that have signed the content."""
     if not shutil.which("gpgv"):
-        raise DownloadError("gpgv verifies the engine, and is missing. Debian and Ubuntu: apt-get install gpgv. macOS: brew install gnupg")
+        raise DownloadError("gpgv is not installed, and is needed to verify the OpenTofu or Terraform download. Debian and Ubuntu: apt-get install gpgv. "
+                            "macOS: brew install gnupg")
     # gpgv reads only binary keys.
     blocks = re.findall(rb"\n\n([A-Za-z0-9+/\n]+)", armored.replace(b"\r", b""))
     with tempfile.TemporaryDirectory() as folder:

@@ -94,7 +94,7 @@ def limited(error):
 def ask(method, url, headers, body=None):
     """One HTTP request; gives the JSON of the answer. A POST is sent again only if a limit refused it: otherwise it may have been done."""
     if urllib.parse.urlsplit(url).scheme not in ("https", "http"):
-        raise Failure(f"{url.partition('?')[0]} is no address")
+        raise Failure(f"{url.partition('?')[0]} is not an HTTP or HTTPS URL")
     data = None if body is None else json.dumps(body).encode()
     sent = {"Accept": "application/json", "User-Agent": "plangate", "Content-Type": "application/json", **headers}
     place = f"{method} {url.partition('?')[0]}"
@@ -106,7 +106,7 @@ def ask(method, url, headers, body=None):
         except urllib.error.HTTPError as error:
             said, pause = f"{place}: status {error.code}", limited(error)
             if pause is not None:
-                said += f", to be repeated after {pause} seconds"
+                said += f", rate limited for {pause} seconds"
             elif error.code < 500:
                 raise Failure(said) from None
         except (OSError, ValueError) as error:
@@ -240,7 +240,7 @@ def with_public(job, variables):
     tokens = [os.environ[name] for name in OWN_TOKENS if os.environ.get(name)]
     private = os.environ.get("PLANGATE_MODULE_ENV", "").replace(",", " ").split()
     if not all(re.fullmatch(r"[A-Za-z_]\w*", name, re.ASCII) and name.upper() not in PROXIES and name not in ("PATH", "HOME") for name in private):
-        raise Failure("`module-env` (PLANGATE_MODULE_ENV) lists the names of credentials, like `GH_TOKEN`. Set their values under `env`")
+        raise Failure("`module-env` (PLANGATE_MODULE_ENV) must list only names of credential variables, such as `GH_TOKEN`. Set their values under `env`")
     given = {name: value for name, value in variables.items() if name not in private}
     for name in private:
         if value := os.environ.get(name):
@@ -248,12 +248,13 @@ def with_public(job, variables):
             given[f"PLANGATE_MODULE_ENV_{name}"] = value
             tokens += [value] if len(value) >= 8 else []
         else:
-            job.warn(f"{name} of `module-env` is not set")
+            job.warn(f"{name} is listed in `module-env`, but is not set")
     for name in public_names(variables):
         if name == "AWS_REGION":
-            job.warn("AWS_REGION of `public_env` is the region of plangate here; give a unit another one under `env` in plangate.yaml")
+            job.warn("AWS_REGION is listed in `public_env`, but in this job it is the region of plangate. To give a Terragrunt unit another region, set it "
+                     "under `env` in plangate.yaml")
         if name in private or any(token in os.environ.get(name, "") for token in tokens):
-            job.warn(f"{name} of `public_env` has a token of the job, and is not passed on")
+            job.warn(f"{name} is listed in `public_env`, but is not passed to plangate because it contains one of the job's tokens")
         elif name in os.environ:
             given.setdefault(name, os.environ[name])
     # An empty setting of the engine or of Terragrunt is none.
@@ -267,7 +268,7 @@ def plangate(arguments, variables, folder=None):
     try:
         done = subprocess.run([program, *arguments], env=variables, cwd=folder, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, encoding="utf-8")
     except OSError as error:
-        raise Failure(f"{program}: {error.strerror}; install it in an earlier step, or name it") from None
+        raise Failure(f"{program}: {error.strerror}. Install the plangate CLI in an earlier step, or set `cli` (PLANGATE_CLI) to its path") from None
     return done.returncode, done.stdout
 
 
@@ -276,7 +277,7 @@ def run_of(answer):
     run = json.loads(answer)["run"]
     identity, status = run["id"], run["status"]
     if not re.fullmatch(r"run-[0-9a-z]{26}", identity) or not re.fullmatch(r"[a-z_]+", status):
-        raise Failure("the program's answer names no run")
+        raise Failure("the output of the plangate CLI does not contain a valid run ID and status")
     return identity, status
 
 
@@ -304,9 +305,9 @@ def put_up(job, text, anew=True):
     try:
         job.comment(text, text.partition("\n")[0], anew)
     except (Failure, *ODD) as error:
-        why = error if isinstance(error, Failure) else f"an answer is not what it should be ({type(error).__name__})"
+        why = error if isinstance(error, Failure) else f"a response had an unexpected format ({type(error).__name__})"
         refused = str(why).endswith((" 401", " 403", " 404"))
-        job.warn(f"the comment was not written: {why}{'; its token needs the permission to write comments' if refused else ''}")
+        job.warn(f"the comment was not posted: {why}{'; the comment token needs the permission to write comments' if refused else ''}")
 
 
 def searches():
@@ -336,7 +337,8 @@ def suggest(job, gate, planned, top=None):
         if code == 0 and report.get("comment"):
             found.append((report["runs"][-1], report["comment"]))
         elif code == 0:
-            print(f"a variant of {run} passes: {', '.join(report['runs'])}. The workspace does not suggest variants yet", flush=True)
+            print(f"a variant of {run} can be auto-approved: {', '.join(report['runs'])}. It is not posted, because the workspace is not set to suggest "
+                  "variants", flush=True)
     if comments(job):
         found = [comment for run, comment in found if still_passes(gate, run)]
         text = "\n".join(found) or "No variant is suggested for the newest commit.\n"
@@ -407,7 +409,7 @@ def propose_folder(job, gate):
     identity, status = run_of(answer)
     shown, text = gate("show", "--markdown", identity)
     if shown != 0:
-        raise Failure(f"{identity} is {status}, and cannot be shown")
+        raise Failure(f"{identity} is {status}, but `plangate show` failed for it")
     job.tell(identity, status, text)
     print(f"{identity} is {status}", flush=True)
     if comments(job):
@@ -423,17 +425,18 @@ def propose(job):
     """Proposes what the job names; gives the exit code."""
     mode = os.environ.get("PLANGATE_MODE") or "plan-only"
     if mode not in ("plan-only", "applicable"):
-        raise Failure(f"PLANGATE_MODE is {mode!r}, and can be plan-only or applicable")
+        raise Failure(f"PLANGATE_MODE is {mode!r}, but must be plan-only or applicable")
     need("PLANGATE_API")
     one = bool(os.environ.get("PLANGATE_WORKSPACE"))
     if one:
         need("PLANGATE_FOLDER")
     elif mode == "applicable":
-        raise Failure("PLANGATE_MODE is applicable, which needs PLANGATE_WORKSPACE. Changes of a repository are applied with `/plangate apply`")
+        raise Failure("PLANGATE_MODE is applicable, which needs PLANGATE_WORKSPACE. To apply a pull request that is planned through plangate.yaml, comment "
+                      "`/plangate apply`")
     # Of a repository, plangate itself can write the comment.
     if one and comments(job) and not job.token:
-        raise Failure("PLANGATE_COMMENT_TOKEN is not set. On GitLab, a protected variable is empty in merge requests from unprotected "
-                      "branches. Without a comment: PLANGATE_COMMENT=false")
+        raise Failure("PLANGATE_COMMENT_TOKEN is not set. On GitLab, a protected variable is empty in merge requests from unprotected branches. To run without "
+                      "posting a comment, set PLANGATE_COMMENT=false")
     with tempfile.TemporaryDirectory(prefix="plangate-") as place:
         token = pathlib.Path(place, "identity")
         token.touch(mode=0o600)
@@ -454,7 +457,7 @@ def main():
     except Failure as failure:
         sys.exit(f"plangate: {failure}")
     except ODD as error:
-        sys.exit(f"plangate: an answer is not what it should be ({type(error).__name__})")
+        sys.exit(f"plangate: a response had an unexpected format ({type(error).__name__})")
 
 
 if __name__ == "__main__":

@@ -36,7 +36,7 @@ def find_command() -> list[str]:
     name = os.environ.get("PLANGATE_CLI") or "plangate"
     binary = (name == "plangate" and shutil.which("plangate-review")) or shutil.which(name)
     if not binary:
-        raise propose.Failure(f"{name} was not found; install plangate-review in an earlier step, or name a release")
+        raise propose.Failure(f"{name} was not found; install plangate-review in an earlier step, or set `release` (PLANGATE_RELEASE) to the URL of a release")
 
     command = [os.path.abspath(binary)] + ([] if os.path.basename(binary).startswith("plangate-review") else ["review"])
     command += [f"{flag}={value}" for variable, flag in FLAGS.items() if (value := os.environ.get(variable, "").strip())]

@@ -11,7 +11,8 @@ def write_first_list(account: Account, administrator: Any, identity: str, approv
     """Stores version 1 of the list, unless the workspace has one. `administrator` is the one of `onboard.py`. Returns whether it was stored."""
     name, ssm = f"/plangate/{identity}/approvers/1", account.client("ssm")
     if ssm.get_parameters(Names=[name])["Parameters"]:
-        say("the workspace has a list of approvers, which the settings do not change: `plangate approvers` does (docs/guides/signed-approvals.md)")
+        say("the workspace already has an approver list, so `approvers` in the settings file is ignored. Change the list with `plangate approvers` "
+            "(docs/guides/signed-approvals.md)")
         return False
     keys = [text for person, several in approvers["people"].items() for key in several for text in ("--add", f"{person}={key}")]
     with tempfile.TemporaryDirectory() as folder:

@@ -21,6 +21,6 @@ def parameters(partition: str, states: list[dict[str, str]]) -> dict[str, str]:
     objects = ",".join(sorted({f"arn:{partition}:s3:::{state['bucket']}/{state['key']}" for state in states}))
     buckets = ",".join(sorted({f"arn:{partition}:s3:::{state['bucket']}{suffix}" for state in states for suffix in ("", "/*")}))
     if len(objects) + len(buckets) > MAX_ARNS_CHARACTERS:
-        raise DeployError(f"its plan role would read {len(states)} states, whose ARNs exceed the {MAX_ARNS_CHARACTERS} characters that its policy has "
-                          "room for: leave this workspace out of the side-by-side trial")
+        raise DeployError(f"the workspace's plan role would read {len(states)} state files, whose ARNs exceed the {MAX_ARNS_CHARACTERS} characters available "
+                          "in its IAM policy. Leave this workspace out of side-by-side mode")
     return {"BesideStateArns": objects, "BesideBucketArns": buckets}

@@ -82,10 +82,12 @@ def make(cloudformation, stack, template_url, wanted, tags, pause=PAUSE):
 def rolled_back(cloudformation, found):
     """The message for a stack that CloudFormation can only delete. Resources that it retains would make the next creation fail on their names."""
     stack = found["StackName"]
-    lines = [f"the creation of `{stack}` failed, and the stack is {found['StackStatus']}. CloudFormation cannot update it. Delete it, and repeat this command:",
+    lines = [f"the creation of `{stack}` failed, and the stack is {found['StackStatus']}. CloudFormation cannot update it. "
+             "Delete it, and run the command again:",
              f"  aws cloudformation delete-stack --stack-name {stack}"]
     if things := kept(cloudformation, stack):
-        lines += ["The deletion keeps these resources. Remove them too, because a new stack cannot create resources with the same names:", removal(things)]
+        lines += ["Deleting the stack retains these resources. Delete them too, because a new stack cannot create resources with the same names:",
+                  removal(things)]
     return "\n".join(lines)
 
 
@@ -96,7 +98,8 @@ def _refuse_replacements(cloudformation, change_set, status):
     if replaced:
         discard(cloudformation, change_set)
         raise DeployError(f"`{change_set.stack}` is {status}, and CloudFormation cannot replace resources before the stack is complete: {', '.join(replaced)}. "
-                          "Undo the change of these properties, repeat this command, and change them afterwards (docs/operate/deploy.md#after-a-failed-deployment)")
+                          "Revert these properties, run the command again, and change them once the stack is complete "
+                          "(docs/operate/deploy.md#after-a-failed-deployment)")
 
 
 def _ready(cloudformation, identity, stack, pause):
@@ -112,7 +115,7 @@ def _ready(cloudformation, identity, stack, pause):
         if told["Status"] == "CREATE_COMPLETE":
             return [change["ResourceChange"] for page in pages for change in page.get("Changes", [])], told
         if time.monotonic() > deadline:
-            raise DeployError(f"the change set of `{stack}` is {told['Status']} for {SECONDS} s")
+            raise DeployError(f"the change set of the stack `{stack}` is still {told['Status']} after {SECONDS} seconds")
         time.sleep(pause)
 
 
@@ -138,13 +141,13 @@ def show(change_set):
         groups.setdefault((_sort(change), change["ResourceType"], tuple(_names(change))), []).append(change["LogicalResourceId"])
     for ((_, mark, word), kind, names), members in sorted(groups.items()):
         lines.append(f"  {mark} {word} {kind}: {', '.join(sorted(members))}" + (f" ({', '.join(names)})" if names else ""))
-    return lines or (["  continues with the resources that failed"] if change_set.resumes else ["  nothing changes"])
+    return lines or (["  retries the resources that failed"] if change_set.resumes else ["  nothing changes"])
 
 
 def _sort(change):
     if change["Action"] == "Remove":
         kept = change.get("PolicyAction") in ("Retain", "Snapshot")
-        return (1, "-", "LEAVES THE STACK, IS KEPT") if kept else (0, "-", "REMOVED")
+        return (1, "-", "RETAINED OUTSIDE THE STACK") if kept else (0, "-", "REMOVED")
     if change["Action"] in ("Add", "Import"):
         return (3, "+", "added")
     replaced = {"True": (1, "!", "REPLACED"), "Conditional": (2, "!", "MAY BE REPLACED")}
@@ -160,7 +163,7 @@ def _property(target):
 
 
 def _told(value):
-    return "(nothing)" if value in (None, "") else value
+    return "(none)" if value in (None, "") else value
 
 
 def discard(cloudformation, change_set):
@@ -190,7 +193,7 @@ def execute(cloudformation, change_set, pause=PAUSE):
     except DeployError as error:
         if not unfinished:
             raise
-        raise DeployError(f"{error}\nThe other resources remain. Remove the cause and repeat this command: it continues "
+        raise DeployError(f"{error}\nThe resources that were created are kept. Fix the cause, and run the command again to resume the deployment "
                           "(docs/operate/deploy.md#after-a-failed-deployment)") from None
 
 
@@ -205,7 +208,8 @@ def _executed(cloudformation: Any, change_set: ChangeSet, pause: float) -> None:
         if status not in ("AVAILABLE", "EXECUTE_IN_PROGRESS"):
             return
         time.sleep(pause)
-    raise DeployError(f"the update of `{change_set.stack}` has not ended after {SECONDS} s. Repeat the command when it has")
+    raise DeployError(f"the update of the stack `{change_set.stack}` has not finished after {SECONDS} seconds. Run the command again when CloudFormation has "
+                      "finished it")
 
 
 def settled(cloudformation, stack, pause=PAUSE, seconds=SECONDS, done=_SETTLED):
@@ -213,7 +217,7 @@ def settled(cloudformation, stack, pause=PAUSE, seconds=SECONDS, done=_SETTLED):
     deadline = time.monotonic() + seconds
     while (found := cloudformation.describe_stacks(StackName=stack)["Stacks"][0])["StackStatus"].endswith("_IN_PROGRESS"):
         if time.monotonic() > deadline:
-            raise DeployError(f"`{stack}` is {found['StackStatus']} for {seconds} s")
+            raise DeployError(f"the stack `{stack}` is still {found['StackStatus']} after {seconds} seconds")
         time.sleep(pause)
     if found["StackStatus"] not in done:
         raise DeployError("\n  ".join([f"`{stack}` is {found['StackStatus']}", *failures(cloudformation, stack)]))

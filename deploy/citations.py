@@ -21,4 +21,4 @@ def hint() -> str | None:
     """Where the page is that was cited last, if one was since the last call."""
     files = [PAGES / path for path in _cited if (PAGES / path).is_file()]
     forget()
-    return f"to read the page, open {files[-1]}" if files else None
+    return f"the documentation page mentioned above is at {files[-1]}" if files else None

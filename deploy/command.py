@@ -11,13 +11,13 @@ from .prove import __main__ as prove
 from .try_out import __main__ as try_out
 
 STEPS = {
-    "secret": (secret.main, "store a secret of a workspace"),
+    "secret": (secret.main, "store a secret variable for a workspace"),
     "github-app": (github_app.main, "register the GitHub App, or import its private key"),
-    "try-out": (try_out.main, "play a sample run"),
-    "prove": (prove.main, "try each assumption about AWS with a trial, and remove it"),
-    "remove-workspace": (workspace_removal.main, "remove the roles of a deleted workspace; its state, key and audit stay"),
-    "uninstall": (removal.main, "remove a trial with all its data"),
-    "destroy": (destroy.main, "delete the stacks; state, audit and keys stay"),
+    "try-out": (try_out.main, "test the installation with a sample run"),
+    "prove": (prove.main, "test plangate's assumptions about AWS in a temporary installation"),
+    "remove-workspace": (workspace_removal.main, "remove a deleted workspace's IAM roles; keeps its state, KMS key and audit log"),
+    "uninstall": (removal.main, "delete a trial installation with all its data"),
+    "destroy": (destroy.main, "delete the CloudFormation stacks; keeps the state, audit log and KMS keys"),
 }
 
 
@@ -30,7 +30,8 @@ def main() -> None:
     else:
         run = install.main
         steps = "".join(f"\n  {name:<18}{description}" for name, (_, description) in STEPS.items())
-        parser = argparse.ArgumentParser(prog="plangate-install", description="Installs plangate, or brings it to the settings and a release.",
-                                         epilog=f"further steps, as the first argument:{steps}", formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--settings", type=pathlib.Path, default="deploy.json", metavar="FILE", help="default: deploy.json")
+        parser = argparse.ArgumentParser(prog="plangate-install",
+                                         description="Installs plangate in an AWS account, or updates it\nto match the settings file and a release.",
+                                         epilog=f"other commands, given as the first argument:{steps}", formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--settings", type=pathlib.Path, default="deploy.json", metavar="FILE", help="the settings file (default: deploy.json)")
     errors.reported(lambda: run(parser))

@@ -31,8 +31,8 @@ def find(account: Account, own: str) -> list[ControlPlane]:
         if _size(account, [*fitting, plane]) <= ROOM:
             fitting.append(plane)
         else:
-            say(f"warning: the policies of workspaces have no room to name the secrets and routes of the control plane `{plane.name}` "
-                "(docs/operate/threat-model.md#remaining-risks)")
+            say("warning: the IAM policies of workspaces are too large to also deny access to the secrets and API routes of the plangate installation "
+                f"`{plane.name}` (docs/operate/threat-model.md#remaining-risks)")
     return fitting
 
 
@@ -45,8 +45,8 @@ def require_own_secrets(account: Account, own: str, parameters: dict[str, str], 
             continue
         theirs = {value for name, value in plane.parameters.items() if name.endswith("Parameter")}
         if taken := [name for name, value in new.items() if value in theirs]:
-            raise DeployError(f"nothing was changed. The control plane `{plane.name}` has the secrets in {', '.join(taken)}, and would lose them: "
-                              "remove these from `parameters` in the settings, or name other secrets")
+            raise DeployError(f"nothing was changed. The installation `{plane.name}` already uses the secrets that {', '.join(taken)} specify, and would lose "
+                              "access to them. Remove these entries from `parameters` in the settings file, or set them to other SSM parameters")
 
 
 def denials(account: Account, planes: list[ControlPlane], manages: bool) -> dict[str, str]:

@@ -24,26 +24,26 @@ def destroy(account, settings, confirm=None, quiet=False):
     cloudformation = account.client("cloudformation")
     gate = changes.describe(cloudformation, settings.stack)
     if gate is None:
-        raise DeployError(f"there is no stack `{settings.stack}`")
+        raise DeployError(f"the CloudFormation stack `{settings.stack}` does not exist")
     # After a failed creation the stack has no outputs, and after a failed deletion it may have no state machines. Then there are no runs.
     told = changes.outputs(gate)
     flying = InFlight({}) if not told or gate["StackStatus"] == "DELETE_FAILED" else InFlight.find(
         account.client("stepfunctions"), [told["MachinePlanOnlyArn"], told["MachineApplicableArn"]])
     if flying.runs:
-        raise DeployError(f"{len(flying.runs)} runs are in flight: {', '.join(flying.runs[:5])}. Freeze the gate (plangate freeze --gate), "
-                          "and wait until they have ended or cancel them")
+        raise DeployError(f"{len(flying.runs)} runs are in progress: {', '.join(flying.runs[:5])}. Block new runs with `plangate freeze --gate`, then wait for "
+                          "these runs to finish or cancel them")
     workspaces = [(tags[NAME], found["StackName"]) for tags, found in stacks(cloudformation, settings.stack)]
     order = [*(stack for _, stack in sorted(workspaces)), settings.stack]
     stays = {stack: kept(cloudformation, stack) for stack in order}
-    say(f"deletes from account {account.number}, {account.region}: {', '.join(order)}")
-    say(f"with the workspaces: {', '.join(name for name, _ in sorted(workspaces)) or 'none'}. What they have built stays as it is.")
-    say("\nand then:" if quiet else "\nstays:")
+    say(f"These stacks will be deleted from account {account.number}, {account.region}: {', '.join(order)}")
+    say(f"This includes the workspaces: {', '.join(name for name, _ in sorted(workspaces)) or 'none'}. The infrastructure that they manage is not changed.")
+    say("\nThese resources are deleted afterwards:" if quiet else "\nThese resources are retained:")
     for stack, things in stays.items():
         say("\n".join(f"  {stack}: {kind} {physical}" for _, kind, physical in things))
     if confirm is None:
         confirm = settings.stack if agreed("\nDelete these stacks?", settings.stack) else ""
     if confirm != settings.stack:
-        raise DeployError(f"nothing was deleted: that is not the stack's name, `{settings.stack}`")
+        raise DeployError(f"nothing was deleted: the confirmation does not match the stack name `{settings.stack}`")
     if settings.trial:
         things = [(kind, name) for each in stays.values() for _, kind, name in each if kind != "AWS::S3::BucketPolicy"]
         # Keys last, because a table cannot be changed without its key.
@@ -54,10 +54,10 @@ def destroy(account, settings, confirm=None, quiet=False):
         say(f"deleted {stack}")
     if quiet:
         return stays
-    say("\nstill there, and how each would be removed for good:")
+    say("\nThese resources were retained. To delete them permanently:")
     for things in stays.values():
         say(removal(things))
-    say("docs/operate/deploy.md says how a new gate takes them over.")
+    say("docs/operate/deploy.md explains how to import them into a new installation.")
     return stays
 
 
@@ -69,12 +69,12 @@ def delete(cloudformation, stack, pause):
     try:
         changes.settled(cloudformation, identity, pause, done=("DELETE_COMPLETE",))
     except DeployError as error:
-        raise DeployError(f"{error}\nremove what stands in the way, and repeat the command: it goes on") from None
+        raise DeployError(f"{error}\nRemove whatever blocks the deletion, and run the command again to resume") from None
 
 
 def main(parser: argparse.ArgumentParser) -> None:
     """The command line. `parser` has the argument `settings`."""
-    parser.add_argument("--confirm", metavar="STACK", help="the stack's name, instead of being asked for it")
+    parser.add_argument("--confirm", metavar="STACK", help="confirm with the stack name, instead of at a prompt")
     parser.add_argument("--pause", type=float, default=5, help=argparse.SUPPRESS)
     arguments = parser.parse_args()
     settings = load(arguments.settings)

@@ -41,7 +41,7 @@ def add_manual(site: pathlib.Path, folder: pathlib.Path) -> pathlib.Path:
     """Writes the site of `make docs` as an archive."""
     files = {str(path.relative_to(site)): path for path in site.rglob("*") if path.is_file()}
     if not files:
-        raise DeployError(f"{site} has no site: run `make docs`")
+        raise DeployError(f"{site} does not contain the documentation site: run `make docs`")
     return archives.write(folder, f"plangate-{wheel.version()}-manual", files)
 
 
@@ -66,7 +66,7 @@ def program(release: Release) -> pathlib.Path:
         return pathlib.Path(release.folder, "plangate")
     if found := shutil.which(PROGRAM) or shutil.which("plangate"):
         return pathlib.Path(found)
-    raise DeployError("the release has no command line for this machine: name a published one with --release, or put plangate on PATH")
+    raise DeployError("the release has no CLI binary for this machine. Pass a published release with --release, or put `plangate` on PATH")
 
 
 def any_program() -> pathlib.Path:
@@ -91,23 +91,25 @@ def require_known(version: str) -> None:
 
     own = wheel.version() if IN_CHECKOUT else importlib.metadata.version(wheel.NAME)
     if numbers(version) > numbers(own):
-        raise DeployError(f"the release is {version}, and this installer {own}: start the installer of that release (docs/operate/install.md)")
+        raise DeployError(f"the release is {version}, but this installer is the older version {own}. Run the installer of release {version} "
+                          "(docs/operate/install.md)")
 
 
 def require(source: str | None, architecture: str) -> None:
     """Refuses a source that cannot give a release, without building or unpacking one."""
     if root := checkout(source):
         if platform.system() != "Linux" or not shutil.which("cargo"):
-            raise DeployError("building a release needs Linux and Rust (https://rustup.rs). Or take one that is built: plangate-install --release ADDRESS")
+            raise DeployError("building a release needs Linux and Rust (https://rustup.rs). To install a prebuilt release instead: plangate-install --release "
+                              "URL")
         targets.require(_target(architecture))
         package.revision(root)
         require_known(wheel.version(root))
     elif source is None:
-        raise DeployError("name what to install: --release with the address of a release's files, or with the folder of a checkout to build")
+        raise DeployError("specify what to install: pass --release with the URL of a release, or with the directory of a checkout to build")
     elif "://" in source:
         downloads.Published.release(source)
     elif not pathlib.Path(source).is_dir():
-        raise DeployError(f"`{source}` is no folder: name the folder or https address of a release (docs/develop/releasing.md), or a checkout")
+        raise DeployError(f"`{source}` is not a directory. Pass --release the directory or HTTPS URL of a release (docs/develop/releasing.md), or a checkout")
 
 
 def take(source: str | None, architecture: str) -> tuple[Release, str | None]:
@@ -143,9 +145,9 @@ def unpack(packed: bytes, folder: pathlib.Path) -> None:
 def main() -> None:
     """The command line."""
     parser = argparse.ArgumentParser(prog="python -m deploy.dist", description="Writes the files of a release to target/dist.")
-    parser.add_argument("--target", help="the target triple; for macOS, only the command line is built")
-    parser.add_argument("--checksums", action="store_true", help="build nothing, and complete the files that are there")
-    parser.add_argument("--site", type=pathlib.Path, help="the folder of the built manual, to add it")
+    parser.add_argument("--target", help="the target triple; for macOS, only the CLI and `plangate-review` are built")
+    parser.add_argument("--checksums", action="store_true", help="build nothing; only add the installer, the CI scripts and SHA256SUMS to the existing files")
+    parser.add_argument("--site", type=pathlib.Path, help="the directory of the built documentation site, to include it in the release")
     arguments = parser.parse_args()
     OUT.mkdir(parents=True, exist_ok=True)
     if not arguments.checksums:
@@ -162,7 +164,7 @@ def main() -> None:
     if arguments.site:
         add_manual(arguments.site, OUT)
     finish(OUT)
-    print(f"in {OUT}")
+    print(f"wrote the release files to {OUT}")
 
 
 if __name__ == "__main__":

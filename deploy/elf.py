@@ -43,11 +43,11 @@ def read(path: str | os.PathLike[str]) -> Program:
     """Reads a program's headers; a DeployError if it is no 64-bit little-endian ELF file or a broken one."""
     with open(path, "rb") as file:
         if file.read(6) != b"\x7fELF\x02\x01":
-            raise DeployError(f"{path} is no program for 64-bit Linux")
+            raise DeployError(f"{path} is not a binary for 64-bit Linux")
         try:
             return _program(_File(file))
         except (ELFError, OSError, OverflowError, ValueError) as error:
-            raise DeployError(f"{path} is no whole program: {error}") from None
+            raise DeployError(f"{path} is an incomplete or damaged binary: {error}") from None
 
 
 def _program(file: ELFFile) -> Program:
@@ -55,7 +55,7 @@ def _program(file: ELFFile) -> Program:
     libraries: list[str] = []
     for segment in file.iter_segments():
         if segment["p_offset"] + segment["p_filesz"] > file.stream_len:
-            raise ELFError("its end is missing")
+            raise ELFError("the file is truncated")
         if isinstance(segment, InterpSegment):
             loader = segment.get_interp_name()
         elif isinstance(segment, DynamicSegment):

@@ -1,8 +1,8 @@
-"""Checks that an engine does what the gate relies on, before it gets into the runner's image.
+"""Checks that an OpenTofu or Terraform binary behaves as plangate requires, before it is added to the runner image.
 
-    python -m deploy.engine_check PROGRAM
+    python -m deploy.engine_check BINARY
 
-The engine runs on this machine with its built-in provider and a state store of its own. It reaches nothing else.
+The binary runs on this machine, with its built-in provider and a local state store. It connects to nothing else.
 """
 
 import base64
@@ -113,13 +113,13 @@ class Bench:
         except subprocess.TimeoutExpired:
             started.kill()
             started.communicate()
-            raise Difference(f"`{arguments[0]}` has not ended after {SECONDS} seconds") from None
+            raise Difference(f"`{arguments[0]}` has not finished after {SECONDS} seconds") from None
         return started.returncode, printed
 
     def succeed(self, *arguments: str) -> str:
         """Runs the engine, which has to succeed."""
         code, printed = self.run(*arguments)
-        expect(code == 0, f"`{arguments[0]}` ends with exit code {code}: {reported(printed)}")
+        expect(code == 0, f"`{arguments[0]}` exits with code {code}: {reported(printed)}")
         return printed
 
     def configure(self, *texts: str) -> None:
@@ -148,20 +148,20 @@ class Bench:
         while not (self.folder / "waits").exists():
             if applying.poll() is not None or time.monotonic() > until:
                 applying.kill()
-                raise Difference(f"`apply` of a saved plan does not get to its provisioner: {reported(applying.communicate()[0])}")
+                raise Difference(f"`apply` of a saved plan does not reach its provisioner: {reported(applying.communicate()[0])}")
             time.sleep(0.02)
         return applying
 
 
 def version(bench: Bench) -> None:
-    """`version -json` has the version and the platform."""
+    """`version -json` prints the version and the platform."""
     told = json.loads(bench.succeed("version", "-json"))
-    expect(re.fullmatch(r"\d+\.\d+\.\d+\S*", told.get("terraform_version", "")) is not None, "no `terraform_version`")
-    expect(re.fullmatch(r"[a-z0-9]+_[a-z0-9]+", told.get("platform", "")) is not None, "no `platform`")
+    expect(re.fullmatch(r"\d+\.\d+\.\d+\S*", told.get("terraform_version", "")) is not None, "`version -json` prints no `terraform_version`")
+    expect(re.fullmatch(r"[a-z0-9]+_[a-z0-9]+", told.get("platform", "")) is not None, "`version -json` prints no `platform`")
 
 
 def lock_file(bench: Bench) -> None:
-    """`init` refuses a provider whose hash is not in the lock file, and names the lock file."""
+    """`init` rejects a provider whose hash is not in the lock file, and mentions the lock file."""
     told = json.loads(bench.succeed("version", "-json"))
     package = bench.folder / "mirror" / PROVIDER / "1.0.0" / told["platform"]
     package.mkdir(parents=True)
@@ -172,53 +172,54 @@ def lock_file(bench: Bench) -> None:
     code, printed = bench.init()
     (bench.source / ".terraform.lock.hcl").unlink(missing_ok=True)
     expect(code != 0, "`init` accepts a provider whose hash is not in the lock file")
-    expect("lock file" in reported(printed), f"no error of `init` names the lock file: {reported(printed)}")
+    expect("lock file" in reported(printed), f"the error of `init` does not mention the lock file: {reported(printed)}")
 
 
 def backend(bench: Bench) -> None:
     """`init` records the backend that its arguments set."""
     bench.configure(MAIN)
     code, printed = bench.init()
-    expect(code == 0, f"`init` ends with exit code {code}: {reported(printed)}")
+    expect(code == 0, f"`init` exits with code {code}: {reported(printed)}")
     recorded = json.loads((bench.data / "terraform.tfstate").read_text()).get("backend", {})
     found = (recorded.get("type"), recorded.get("config", {}).get("bucket"), recorded.get("config", {}).get("key"))
     expect(found == ("s3", BUCKET, KEY), f"the recorded backend is {found}")
 
 
 def plan_document(bench: Bench) -> None:
-    """A plan with changes ends with exit code 2, and its file has a document that marks secrets."""
+    """A plan with changes exits with code 2, and its plan JSON marks sensitive values."""
     code = bench.plan()
-    expect(code == 2, f"`plan` with changes ends with exit code {code}")
+    expect(code == 2, f"`plan` with changes exits with code {code}")
     with zipfile.ZipFile(bench.folder / "plan") as file:
         expect("tfstate" in file.namelist(), "the plan file has no member `tfstate`")
     document = json.loads(bench.succeed("show", "-json", "../plan"))
-    expect(document.get("format_version", "").startswith("1."), f"the plan document has the format {document.get('format_version')}")
+    expect(document.get("format_version", "").startswith("1."), f"the plan JSON has the format version {document.get('format_version')}")
     change = document["resource_changes"][0]["change"]
     expect(change["actions"] == ["create"], f"the new resource has the actions {change['actions']}")
     expect(change["after_sensitive"].get("input") is True, "`after_sensitive` does not mark a secret")
 
 
 def saved_state(bench: Bench) -> None:
-    """An apply does what its plan file has, saves the state, and leaves nothing to do."""
+    """An apply executes the plan file and saves the state, and the next plan has no changes."""
     bench.succeed("apply", "-input=false", "-json", "../plan")
     state = bench.state()
-    expect(state.get("version") == 4 and state.get("serial") == 1 and bool(state.get("lineage")), "the state has no format 4, serial 1 and lineage")
+    expect(state.get("version") == 4 and state.get("serial") == 1 and bool(state.get("lineage")),
+           "the state does not have format version 4, serial 1 and a lineage")
     code = bench.plan()
-    expect(code == 0, f"`plan` without changes ends with exit code {code}")
+    expect(code == 0, f"`plan` without changes exits with code {code}")
 
 
 def error_code(bench: Bench) -> None:
-    """A plan that fails ends with exit code 1."""
+    """A plan that fails exits with code 1."""
     bench.configure(MAIN, 'output "wrong" {\n  value = file("no-such-file")\n}\n')
     code = bench.plan()
-    expect(code == 1, f"`plan` with an error ends with exit code {code}")
+    expect(code == 1, f"`plan` with an error exits with code {code}")
 
 
 def ephemeral_value(bench: Bench) -> None:
     """An apply uses the value of an ephemeral variable that it is given, not the default."""
     bench.configure(MAIN, EPHEMERAL_VARIABLE)
     (bench.folder / "variables.tfvars.json").write_text(json.dumps({"password": "hunter2", "passing": "the value"}))
-    expect(bench.plan() == 2, "`plan` refuses an ephemeral variable")
+    expect(bench.plan() == 2, "`plan` rejects an ephemeral variable")
     (bench.folder / "again.tfvars.json").write_text(json.dumps({"passing": "the value"}))
     bench.succeed("apply", "-input=false", "-json", "-var-file=../again.tfvars.json", "../plan")
     (bench.folder / "variables.tfvars.json").write_text(json.dumps({"password": "hunter2"}))
@@ -227,7 +228,7 @@ def ephemeral_value(bench: Bench) -> None:
 
 
 def signals_and_lock(bench: Bench) -> None:
-    """During an apply the state is locked. After SIGTERM the engine saves what it did, and releases the lock."""
+    """During an apply the state is locked. After SIGTERM, the apply saves its progress to the state, and releases the lock."""
     bench.configure(MAIN, HELD)
     expect(bench.plan() == 2, "`plan` does not see a new resource")
     applying = bench.hold_apply()
@@ -238,21 +239,21 @@ def signals_and_lock(bench: Bench) -> None:
         applying.communicate(timeout=END_SECONDS)
     except subprocess.TimeoutExpired:
         applying.kill()
-        raise Difference("the engine does not end after SIGTERM") from None
+        raise Difference("the process does not exit after SIGTERM") from None
     finally:
         (bench.folder / "goes").touch()  # for the provisioner, if it is still there
     expect(lock.get("Operation") == "OperationTypeApply" and bool(lock.get("ID")), "the lock object has no `ID` and `Operation`")
-    expect(any(each["name"] == "first" for each in bench.state()["resources"]), "the state lacks what was applied before SIGTERM")
-    expect(LOCK not in bench.store.objects, "the lock is still there after SIGTERM")
+    expect(any(each["name"] == "first" for each in bench.state()["resources"]), "the state is missing what was applied before SIGTERM")
+    expect(LOCK not in bench.store.objects, "the state is still locked after SIGTERM")
 
 
 def unsaved_state(bench: Bench) -> None:
-    """An apply that cannot save the state ends with exit code 1 and keeps the state in a file."""
+    """An apply that cannot save the state exits with code 1 and keeps the state in a file."""
     bench.configure(MAIN, 'resource "terraform_data" "last" {}\n')
     expect(bench.plan() == 2, "`plan` does not see a new resource")
     bench.store.closed.add(STATE)
     code, _ = bench.run("apply", "-input=false", "-json", "../plan")
-    expect(code == 1, f"`apply` ends with exit code {code}")
+    expect(code == 1, f"`apply` exits with code {code}")
     kept = bench.source / "errored.tfstate"
     expect(kept.is_file() and '"last"' in kept.read_text(), "there is no `errored.tfstate` with what was applied")
 
@@ -279,8 +280,8 @@ def check(program: str | pathlib.Path, name: str, number: str) -> int:
                     return 0
                 raise
             except (Difference, KeyError, IndexError, TypeError, ValueError) as difference:
-                needed = f"the gate needs this: {each.__doc__}"
-                raise DeployError(f"{program} ({name} {number}) is no engine for the gate: {difference}; {needed}") from None
+                needed = f"plangate requires this behavior: {each.__doc__}"
+                raise DeployError(f"{program} ({name} {number}) is not compatible with plangate: {difference}; {needed}") from None
     return len(checks)
 
 
@@ -295,7 +296,7 @@ def main() -> None:
     with contextlib.suppress(OSError, ValueError):
         told = json.loads(subprocess.run([program, "version", "-json"], env=environment, capture_output=True, text=True, check=False).stdout)
     if "terraform_version" not in told:
-        sys.exit(f"error: {program} does not answer `version -json` as an engine does")
+        sys.exit(f"error: {program} does not respond to `version -json` as OpenTofu and Terraform do")
     try:
         print(f"{name} {told['terraform_version']}: {check(program, name, told['terraform_version'])} checks passed")
     except DeployError as error:

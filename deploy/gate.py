@@ -1,4 +1,4 @@
-"""Deploys a gate, or brings it to another release: `make deploy`.
+"""Deploys the control plane, or updates it to another release: `make deploy`.
 
     python -m deploy.gate SETTINGS [--release FOLDER] [--yes]
 
@@ -96,18 +96,19 @@ class Deployment:
         forbids = change_set.parameters.get("SharedRolePaths") == "DISABLED" != change_set.before.get("SharedRolePaths")
         if change_set.creates or not forbids:
             return []
-        return [f"runs of the workspace `{tags.get(NAME)}` would fail, because its roles are in the shared paths: move it first (docs/operate/upgrade.md#roles-of-older-workspaces)"
+        return [f"runs of the workspace `{tags.get(NAME)}` would fail, because its IAM roles are still in the shared IAM paths. Move the roles first "
+                "(docs/operate/upgrade.md#roles-of-older-workspaces)"
                 for tags, stack in stacks(self.account.client("cloudformation"), self.settings.stack) if not changes.parameters(stack).get("GateName")]
 
     def objections(self, change_set, flying, retire):
         """What an update would take from runs in flight, and what it would take from everybody: reasons not to carry it out."""
-        lost = [f"{change['LogicalResourceId']} ({change['ResourceType']}) would be replaced: what is in it would stay behind"
+        lost = [f"{change['LogicalResourceId']} ({change['ResourceType']}) would be replaced: the replacement would start without the existing data"
                 for change in change_set.lost() if change.get("PolicyAction") in ("ReplaceAndRetain", "Retain") and change["ResourceType"] in KEEPERS]
         lost += self.left_behind(change_set)
         if not flying:
             return lost
         definition = (self.release.folder / "run.asl.json").read_text()
-        stranded = [f"{revision} would no longer be allowed" for revision in sorted(flying.task_definitions())] if retire else []
+        stranded = [f"the runner task definition {revision} would no longer be allowed" for revision in sorted(flying.task_definitions())] if retire else []
         return [*lost, *flying.lacks(definition), *flying.loses(change_set), *stranded]
 
 
@@ -129,21 +130,22 @@ def deploy(account, settings, release, yes=False, retire=False, anyway=False, ke
     if found and not (yes or keep_format) and sys.stdin.isatty():
         one.keep_format = not record_format.is_raise_wanted(changes.parameters(found), release)
     put = one.upload()
-    say(f"uploaded {put} files to s3://{one.bucket}/{release.prefix}/" if put else f"s3://{one.bucket}/{release.prefix}/ is there already")
+    say(f"uploaded {put} files to s3://{one.bucket}/{release.prefix}/" if put else f"s3://{one.bucket}/{release.prefix}/ is already uploaded")
     flying = one.in_flight(found)
     change_set = one.change_set(found, flying, retire)
-    say(f"\n{'makes' if change_set.creates else 'changes'} the stack `{settings.stack}`:")
+    say(f"\n{'This creates' if change_set.creates else 'This changes'} the stack `{settings.stack}`:")
     say("\n".join(changes.show(change_set)))
     if flying and flying.runs:
-        say(f"\n{len(flying.runs)} runs are in flight and go on: {', '.join(flying.runs[:5])}{' and more' if len(flying.runs) > 5 else ''}")
+        say(f"\n{len(flying.runs)} runs are in progress and will continue: {', '.join(flying.runs[:5])}{' and more' if len(flying.runs) > 5 else ''}")
     if against := one.objections(change_set, flying, retire):
-        say("\nthis update takes something away:\n" + "\n".join(f"  {line}" for line in against))
+        say("\nthis update would break runs or leave data behind:\n" + "\n".join(f"  {line}" for line in against))
         if not anyway:
             changes.discard(cloudformation, change_set)
-            raise DeployError("nothing was changed. Wait until those runs have ended, or cancel them; --anyway carries it out, and they fail")
+            raise DeployError("nothing was changed. Wait for the affected runs to finish, or cancel them. With --anyway, the update is applied and those runs "
+                              "fail")
     if warning := record_format.closes(change_set.before, change_set.parameters):
         say(f"\n{warning}")
-    if change_set.pending and not (yes or agreed("\nCarry this out?", "yes")):
+    if change_set.pending and not (yes or agreed("\nApply these changes?", "yes")):
         changes.discard(cloudformation, change_set)
         raise DeployError("nothing was changed")
     outputs = carry_out(account, change_set)
@@ -158,7 +160,7 @@ def carry_out(account: Account, change_set: changes.ChangeSet) -> dict[str, str]
     cloudformation = account.client("cloudformation")
     # ECS makes its role with the first cluster of an account, and refuses that cluster, since it cannot take the role yet.
     if change_set.creates and account.service_role("ecs.amazonaws.com"):
-        say("\nECS has its role in this account now; it had none")
+        say("\ncreated the service-linked role for ECS, which this account did not have")
     outputs = changes.outputs(changes.execute(cloudformation, change_set, account.pause))
     # The settings of a removed route stay in the stage, and would fail its next update.
     for route in (ROUTES[each["LogicalResourceId"]] for each in change_set.changes if each["Action"] == "Remove" and each["LogicalResourceId"] in ROUTES):
@@ -170,25 +172,27 @@ def carry_out(account: Account, change_set: changes.ChangeSet) -> dict[str, str]
 
 def tell(settings, change_set, outputs):
     """What there is now, and what comes next."""
-    say(f"\nthe stack `{settings.stack}` is as it was to be" + ("" if change_set.pending else "; nothing had to change") + ":")
+    say(f"\nthe stack `{settings.stack}` is up to date" + ("" if change_set.pending else "; nothing had to change") + ":")
     for name in ("ApiUrl", "Table", "AuditTable", "ExchangeBucket", "ArchiveBucket", "TaskDefinition"):
         say(f"  {name}: {outputs[name]}")
     if change_set.parameters.get("RunnerImage", "").endswith(":none"):
-        say("\nnext: make image PUSH=1, write the image that it names into `parameters.RunnerImage`, and make deploy again. No run starts before.")
+        say("\nnext: run `make image PUSH=1`, set `parameters.RunnerImage` to the image that it prints, and run `make deploy` again. Until then, no run can "
+            "start.")
     else:
-        say(f"\nnext: make onboard NAME=... for each workspace; people use PLANGATE_API={outputs['ApiUrl']}")
+        say(f"\nnext: run `make onboard NAME=...` for each workspace. To use the CLI, set PLANGATE_API={outputs['ApiUrl']}")
 
 
 def main():
     """The command line."""
     parser = argparse.ArgumentParser(prog="python -m deploy.gate", description=__doc__.splitlines()[0])
     parser.add_argument("settings", type=pathlib.Path)
-    parser.add_argument("--release", type=pathlib.Path, default=OUT, help="the release's folder")
-    parser.add_argument("--yes", action="store_true", help="carry the change set out without asking")
-    parser.add_argument("--retire-runners", action="store_true", help="allow no earlier revision of the runner, even if runs name it: see docs/operate/key-rotation.md")
-    parser.add_argument("--anyway", action="store_true", help="carry out an update that takes something from runs in flight")
-    parser.add_argument("--keep-format", action="store_true", help="do not raise RecordFormat, so that the way back stays open")
-    parser.add_argument("--unchecked", action="store_true", help="deploy even if the checks before it find a problem")
+    parser.add_argument("--release", type=pathlib.Path, default=OUT, help="the release directory")
+    parser.add_argument("--yes", action="store_true", help="apply the change set without asking for confirmation")
+    parser.add_argument("--retire-runners", action="store_true", help="disallow earlier task definitions of the runner, even if runs in progress use them "
+                                                                      "(docs/operate/key-rotation.md)")
+    parser.add_argument("--anyway", action="store_true", help="apply the update even if it breaks runs in progress")
+    parser.add_argument("--keep-format", action="store_true", help="do not raise RecordFormat, so that you can still downgrade to the previous release")
+    parser.add_argument("--unchecked", action="store_true", help="skip the preflight checks")
     parser.add_argument("--pause", type=float, default=5, help=argparse.SUPPRESS)
     arguments = parser.parse_args()
     settings, release = load(arguments.settings), Release.load(arguments.release)

@@ -27,7 +27,8 @@ def deployed(account: Account, stack: str) -> dict[str, Any]:
     """The stack of the control plane, as CloudFormation describes it."""
     found: dict[str, Any] | None = changes.describe(account.client("cloudformation"), stack)
     if not found or not changes.outputs(found):
-        raise DeployError(f"the stack `{stack}` is not deployed in {account.region}. Run `plangate-install` first, because the App needs its address")
+        raise DeployError(f"the stack `{stack}` is not deployed in {account.region}. Run `plangate-install` first, because the GitHub App needs the URL of "
+                          "plangate's API")
     return found
 
 
@@ -44,26 +45,26 @@ def steps(settings: Settings, told: dict[str, str], organization: str | None) ->
     secret = settings.parameters.get("GitHubWebhookSecretParameter", f"/github/{settings.stack}/webhook-secret")
     ssm = f"--region {settings.region} --name {secret}"
     again = "" if organization else (
-        "\n   An App can be installed only for the account that owns it. If the repositories belong to an organization, repeat this command with"
-        "\n   --organization NAME, and use the address that it prints.\n")
+        "\n   The App can be installed only for the account that owns it. If the repositories belong to an organization, run this command again with\n"
+        "   --organization NAME, and use the URL that it prints.\n")
     return f"""\
-1. Store a secret for the webhooks of the App, and print it:
+1. Create and store a webhook secret for the App, and print it:
 
      aws ssm put-parameter {ssm} --type SecureString --key-id {told["GateKeyArn"]} --value "$(openssl rand -hex 32)"
      aws ssm get-parameter {ssm} --with-decryption --query Parameter.Value --output text
 
-2. Open this page. Enter a name and the secret, and create the App:
+2. Open this page. Enter a name and the webhook secret, and create the App:
 
      {registration(settings, told, organization)}
 {again}
    If you fill in the form yourself:
-     webhook address  {told["ApiUrl"]}{WEBHOOKS}
+     webhook URL      {told["ApiUrl"]}{WEBHOOKS}
      permissions      {", ".join(f"{name}: {access}" for name, access in PERMISSIONS.items())}
      events           {", ".join(EVENTS)}
 
-3. On the page of the App, generate a private key. Under "Install App", choose the repositories.
+3. On the App's settings page, generate a private key. Under "Install App", choose the repositories.
 
-4. Add the App to `parameters` in the settings, and run `plangate-install`. The page of the App shows its number as "App ID":
+4. Add the App to `parameters` in the settings file, and run `plangate-install`. The App's settings page shows the "App ID":
 
      "GitHubAppId": "...",
      "GitHubWebhookSecretParameter": "{secret}"
@@ -77,25 +78,25 @@ def install(kms: Any, told: dict[str, str], key: rsa.RSAPrivateKey, chosen: str)
     """Imports the private key into the first KMS key that takes it. `chosen` is the value of GitHubAppKey. Returns what to do next, for a person."""
     keys = [told[name] for name in ("GitHubKeyArn", "OtherGitHubKeyArn") if name in told]
     if not keys:
-        raise DeployError("the control plane has no GitHub App. Set `GitHubAppId` and `GitHubWebhookSecretParameter` in `parameters`, and run "
+        raise DeployError("this installation has no GitHub App configured. Set `GitHubAppId` and `GitHubWebhookSecretParameter` in `parameters`, and run "
                           "`plangate-install`. `plangate-install github-app` without --key prints all steps")
     for arn in keys:
         try:
             new = import_key(kms, arn, key)
         except OtherKey:
             continue
-        done = f"{'imported the private key' if new else 'the private key is there already'}: {fingerprint(key)}"
+        done = f"{'imported the private key' if new else 'the private key is already imported'}: {fingerprint(key)}"
         if arn == keys[0]:
-            return f"{done}\nplangate signs with it. Delete its file, because nobody needs it any more"
-        return f"{done}\nplangate still signs with the other key. Set `GitHubAppKey` to `{NEXT[chosen]}` in `parameters`, and run `plangate-install`"
-    raise DeployError(f"KMS has another private key of the App, and never replaces it. Set `GitHubAppKey` to `{NEXT[chosen]}` in `parameters`, run "
-                      "`plangate-install`, and repeat this command (docs/operate/key-rotation.md#private-key-of-the-github-app)")
+            return f"{done}\nplangate now signs with this key. Delete the key file, which is no longer needed"
+        return f"{done}\nplangate still signs with the previous key. Set `GitHubAppKey` to `{NEXT[chosen]}` in `parameters`, and run `plangate-install`"
+    raise DeployError(f"KMS already holds a different private key for the GitHub App, and cannot replace it. Set `GitHubAppKey` to `{NEXT[chosen]}` in "
+                      "`parameters`, run `plangate-install`, and run this command again (docs/operate/key-rotation.md#private-key-of-the-github-app)")
 
 
 def main(parser: argparse.ArgumentParser) -> None:
     """The command line. `parser` has the argument `settings`."""
-    parser.add_argument("--key", type=pathlib.Path, help="the file with the private key that GitHub has created")
-    parser.add_argument("--organization", help="the organization that will own the App")
+    parser.add_argument("--key", type=pathlib.Path, help="the private key file that GitHub generated for the App")
+    parser.add_argument("--organization", help="the GitHub organization that will own the App")
     arguments = parser.parse_args()
     key = private_key.read(arguments.key) if arguments.key else None
     settings = load(arguments.settings)

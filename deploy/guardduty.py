@@ -19,7 +19,8 @@ def clear(account: Account, stack: str) -> None:
         try:
             _clear(account.client("ec2"), vpc, account.pause)
         except errors.AWS as error:
-            say(f"note: if GuardDuty has an endpoint and a security group in {vpc}, delete them yourself: {error}")
+            say(f"note: GuardDuty's resources in {vpc} could not be removed. If it has a VPC endpoint and a security group there, delete them yourself: "
+                f"{error}")
 
 
 def _clear(ec2: Any, vpc: str, pause: float) -> None:
@@ -31,7 +32,7 @@ def _clear(ec2: Any, vpc: str, pause: float) -> None:
 
     inside = [{"Name": "vpc-id", "Values": [vpc]}]
     if found := endpoints():
-        say(f"deleting GuardDuty's endpoint {', '.join(found)}")
+        say(f"deleting GuardDuty's VPC endpoint {', '.join(found)}")
         ec2.delete_vpc_endpoints(VpcEndpointIds=found)
         for _ in range(ATTEMPTS):
             if not endpoints():

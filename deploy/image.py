@@ -1,4 +1,4 @@
-"""Makes the runner's image for one gate: `make image`, and with PUSH=1 into the gate's repository.
+"""Builds the runner image for one installation: `make image`. With PUSH=1, also pushes it to ECR.
 
     python -m deploy.image SETTINGS [--release FOLDER] [--push]
 
@@ -93,18 +93,18 @@ def lay_out(context, runner, architecture, engines, certificates, configure, pro
 
 def require_runner(runner: pathlib.Path, architecture: str, programs: list[dict[str, str]], has_base: bool) -> None:
     """Refuses a runner that could not start in the image."""
-    advice = "name an image with them in `image.base`, or build a static release with `make package`"
+    advice = "set `image.base` to an image that provides what is missing, or build a static release with `make package`"
     _program(runner, architecture, None if has_base else programs, advice)
 
 
 def require_contents(engines: list[dict[str, Any]], architecture: str, programs: list[dict[str, str]], has_base: bool) -> None:
     """Refuses engines and programs that are others than the settings say, or that could not start in the image."""
     if not engines:
-        raise DeployError("the settings name no engine: `image.engines`")
+        raise DeployError("the settings file lists no OpenTofu or Terraform version: add one to `image.engines`")
     for each in [*engines, *programs]:
         label = each.get("path") or f"{each['name']} {each['version']}"
         if digest(each["file"]) != each["sha256"]:
-            raise DeployError(f"{each['file']} has the SHA-256 {digest(each['file'])}, not that of {label} in the settings")
+            raise DeployError(f"{each['file']} has the SHA-256 {digest(each['file'])}, which differs from the `sha256` of {label} in the settings file")
         _program(each["file"], architecture, None if has_base else programs)
 
 
@@ -113,7 +113,7 @@ def certificates() -> str:
     for path in CERTIFICATES:
         if pathlib.Path(path).is_file():
             return path
-    raise DeployError("this machine has no bundle of certificates to give to the image: on Debian or Ubuntu, apt-get install ca-certificates")
+    raise DeployError("this machine has no CA certificate bundle to copy into the runner image. On Debian or Ubuntu: apt-get install ca-certificates")
 
 
 def copy_time_zones(folder: pathlib.Path) -> None:
@@ -121,22 +121,22 @@ def copy_time_zones(folder: pathlib.Path) -> None:
     names = zoneinfo.available_timezones() - {"localtime"}
     sources = {name: path for directory in reversed(zoneinfo.TZPATH) for name in names if (path := pathlib.Path(directory, name)).is_file()}
     if not sources:
-        say("note: this machine has no time zones to give to the image: on Debian or Ubuntu, apt-get install tzdata")
+        say("note: this machine has no time zone data to copy into the runner image. On Debian or Ubuntu: apt-get install tzdata")
     for name, source in sources.items():
         (folder / name).parent.mkdir(parents=True, exist_ok=True)
         shutil.copyfile(source, folder / name)
 
 
-def _program(source, architecture, programs, advice="take a static build"):
+def _program(source, architecture, programs, advice="use a statically linked build"):
     """Checks a program for the image, where there is no library, and a loader only among `programs`. None: the base image brings them."""
     found = elf.read(source)
     if found.architecture != architecture:
-        raise DeployError(f"{source} is for {found.architecture}, the image for {architecture}")
+        raise DeployError(f"{source} is built for {found.architecture}, but the runner image is for {architecture}")
     if programs is not None and found.libraries:
-        raise DeployError(f"{source} needs libraries ({', '.join(found.libraries)}), and the image has none: {advice}")
+        raise DeployError(f"{source} needs shared libraries ({', '.join(found.libraries)}), but the runner image has none: {advice}")
     if programs is not None and found.loader and found.loader not in [program["path"] for program in programs]:
         entry = {"path": found.loader, "file": found.loader, "sha256": digest(found.loader) if pathlib.Path(found.loader).is_file() else "..."}
-        raise DeployError(f"{source} needs a loader, and the image has none: {advice}, or add this to `image.programs`: {json.dumps(entry)}")
+        raise DeployError(f"{source} needs a dynamic loader, but the runner image has none: {advice}, or add this to `image.programs`: {json.dumps(entry)}")
 
 
 def write(account: Account, settings: Settings, release: Release, outputs: dict[str, str], engines: list[dict[str, Any]], **more: Any) -> oci.Image:
@@ -164,21 +164,22 @@ def main():
     """The command line."""
     parser = argparse.ArgumentParser(prog="python -m deploy.image", description=__doc__.splitlines()[0])
     parser.add_argument("settings", type=pathlib.Path)
-    parser.add_argument("--release", type=pathlib.Path, default=OUT, help="the release's folder")
+    parser.add_argument("--release", type=pathlib.Path, default=OUT, help="the release directory")
     parser.add_argument("--tool", choices=("buildah", "docker"), help=argparse.SUPPRESS)  # without effect since release 0.3
-    parser.add_argument("--push", action="store_true", help="push it into the account's repository")
+    parser.add_argument("--push", action="store_true", help="push the image to the account's ECR repository")
     arguments = parser.parse_args()
     settings, release = load(arguments.settings), Release.load(arguments.release)
     account = Account.of(settings.region)
     found = changes.describe(account.client("cloudformation"), settings.stack)
     if found is None or not found.get("Outputs"):
-        raise DeployError(f"there is no {'complete ' if found else ''}stack `{settings.stack}`: make deploy first, the image has its names and keys")
+        raise DeployError(f"there is no {'complete ' if found else ''}stack `{settings.stack}`: run `make deploy` first, because the runner image contains the "
+                          "stack's resource names and public keys")
     engines = provide(settings.image.get("engines", []), release.manifest["architecture"])
     save(settings, arguments.settings)
     image = write(account, settings, release, changes.outputs(found), engines)
     say(f"wrote {image.folder}")
     if arguments.push:
-        say(f'pushed. Write it into the settings, and make deploy:\n  "RunnerImage": "{ecr.push(account, settings, image)}"')
+        say(f'pushed the image. Add this to `parameters` in the settings file, and run `make deploy`:\n  "RunnerImage": "{ecr.push(account, settings, image)}"')
 
 
 if __name__ == "__main__":

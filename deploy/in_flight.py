@@ -102,10 +102,11 @@ def missing(before, after):
     """What one definition asks and another does not, as lines for people."""
     for name, one in sorted(before.items()):
         if name not in after:
-            yield f"nothing calls the function `{name}` any more"
+            yield f"runs in progress call the function `{name}`, which the new release no longer uses"
             continue
-        for what, old, new in (("is sent", one.sends, after[name].sends), ("answers", one.reads, after[name].reads), ("fails by the name of", one.errors, after[name].errors)):
-            yield from (f"`{name}` {what} `{field}` no longer" for field in sorted(old - new - STILL_GIVEN))
+        for what, old, new in (("accepts the field", one.sends, after[name].sends), ("returns the field", one.reads, after[name].reads),
+                               ("reports the error", one.errors, after[name].errors)):
+            yield from (f"the function `{name}` no longer {what} `{field}`, which runs in progress rely on" for field in sorted(old - new - STILL_GIVEN))
 
 
 def function_name(name):

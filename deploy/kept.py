@@ -7,9 +7,9 @@ from .template import read
 # {0} is the physical id.
 REMOVAL = {
     "AWS::DynamoDB::Table": "aws dynamodb update-table --table-name {0} --no-deletion-protection-enabled; aws dynamodb delete-table --table-name {0}",
-    "AWS::S3::Bucket": "aws s3api delete-bucket --bucket {0}, once no version is left in it; what is under object lock cannot be deleted before its time",
-    "AWS::S3::BucketPolicy": "goes with its bucket",
-    "AWS::KMS::Key": "aws kms schedule-key-deletion --key-id {0}: what it sealed can never be read again",
+    "AWS::S3::Bucket": "aws s3api delete-bucket --bucket {0} (delete all object versions first; locked objects cannot be deleted until their retention ends)",
+    "AWS::S3::BucketPolicy": "is deleted together with its bucket",
+    "AWS::KMS::Key": "aws kms schedule-key-deletion --key-id {0} (data encrypted with this key can never be read again)",
 }
 
 
@@ -28,4 +28,4 @@ def kept(cloudformation: Any, stack: str) -> list[tuple[str, str, str]]:
 
 def removal(things: list[tuple[str, str, str]]) -> str:
     """Lists resources, each with the command that removes it."""
-    return "\n".join(f"  {kind} {physical}\n      {REMOVAL.get(kind, 'in the console').format(physical)}" for _, kind, physical in things)
+    return "\n".join(f"  {kind} {physical}\n      {REMOVAL.get(kind, 'delete it in the AWS console').format(physical)}" for _, kind, physical in things)

@@ -23,16 +23,16 @@ def import_key(kms: Any, key_id: str, key: rsa.RSAPrivateKey) -> bool:
     state = kms.describe_key(KeyId=key_id)["KeyMetadata"]["KeyState"]
     if state == "Enabled":
         if kms.get_public_key(KeyId=key_id)["PublicKey"] != public(key):
-            raise OtherKey(f"the KMS key {key_id} has another private key")
+            raise OtherKey(f"the KMS key {key_id} holds a different private key")
         return False
     if state != "PendingImport":
-        raise DeployError(f"the KMS key {key_id} has the state {state}, so it takes no private key")
+        raise DeployError(f"the KMS key {key_id} has the state {state}, so a private key cannot be imported into it")
     wrapping = kms.get_parameters_for_import(KeyId=key_id, **WRAPPING)
     try:
         kms.import_key_material(KeyId=key_id, ImportToken=wrapping["ImportToken"], EncryptedKeyMaterial=wrap(key, wrapping["PublicKey"]),
                                 ExpirationModel="KEY_MATERIAL_DOES_NOT_EXPIRE")
     except kms.exceptions.IncorrectKeyMaterialException:
-        raise OtherKey(f"the KMS key {key_id} had another private key before") from None
+        raise OtherKey(f"the KMS key {key_id} previously held a different private key") from None
     return True
 
 

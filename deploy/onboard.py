@@ -1,4 +1,4 @@
-"""Takes a workspace in: `make onboard NAME=payments`. Again after a break, it goes on where it stopped; again after it was done, it changes nothing.
+"""Creates or updates one workspace: `make onboard NAME=payments`. It resumes after an interruption, and is safe to run again.
 
     python -m deploy.onboard SETTINGS NAME [--release FOLDER] [--yes]
 
@@ -97,8 +97,8 @@ class Administrator:
             try:
                 assumed = sts.assume_role(RoleArn=role, RoleSessionName="plangate-onboard")
             except sts.exceptions.ClientError as error:
-                raise DeployError(f"{role} administers the gate, and this is {account.caller['Arn']}, which may not take that role: {error}. "
-                                  "Let its trust policy allow your role or user sts:AssumeRole and sts:SetSourceIdentity "
+                raise DeployError(f"{account.caller['Arn']} is not allowed to assume plangate's administrator role {role}: {error}. In that role's trust "
+                                  "policy, allow your role or user sts:AssumeRole and sts:SetSourceIdentity "
                                   "(docs/operate/deploy.md#administrator-role)") from None
             self.arn = assumed["AssumedRoleUser"]["Arn"]
             _use_session(self.environment, assumed)
@@ -134,10 +134,10 @@ class Administrator:
             self.ask(*arguments, stdin=json.dumps(document))
         except CommandFailed as failed:
             if failed.change:
-                say(f"{what}: another administrator has to accept it: plangate config accept {failed.change}")
+                say(f"{what}: a second administrator must accept this change: plangate config accept {failed.change}")
                 self.waiting.append(failed.change)
             elif failed.reason in ELSEWHERE:
-                say(f"{what}: not written. {failed.answer['error']['message']}")
+                say(f"{what}: not saved. {failed.answer['error']['message']}")
             else:
                 raise
             return False
@@ -179,7 +179,8 @@ def gate_name(cloudformation, settings, release, stack, told):
         return {}
     if (named := told.get("parameters", {}).get("GateName")) is not None:
         if named != settings.stack:
-            raise DeployError(f"the workspace's parameter GateName is `{named}`, and the gate is `{settings.stack}`, which can use no roles of another")
+            raise DeployError(f"the workspace's parameter GateName is `{named}`, but this installation is `{settings.stack}`, and cannot use the IAM roles of "
+                              "another installation")
         return {}
     found = changes.describe(cloudformation, stack)
     return {"GateName": changes.parameters(found).get("GateName", "") if found else settings.stack}
@@ -195,16 +196,16 @@ def update_roles(administrator, document, spec):
     known.update(replaced)
     roles = "".join(f"\n  {field}: {arn}" for field, arn in replaced.items())
     if profile := document.get("profile"):
-        say(f"\nthe workspace has new roles. Write them into the profile `{profile['profile']}`, then write the workspace again:{roles}")
+        say(f"\nthe workspace has new IAM roles. Add them to the workspace profile `{profile['profile']}`, then save the workspace again:{roles}")
         return
     try:
         administrator.ask("workspace", "put", "-", stdin=json.dumps(document))
-        say("\nthe workspace has new roles, and the gate knows them: " + ", ".join(replaced.values()))
+        say("\nthe workspace has new roles, which are now saved in its settings: " + ", ".join(replaced.values()))
     except CommandFailed as failed:
         if failed.change:
-            say(f"\nthe workspace has new roles, and another administrator has to accept them: plangate config accept {failed.change}{roles}")
+            say(f"\nthe workspace has new roles, and a second administrator must accept them: plangate config accept {failed.change}{roles}")
         elif failed.reason in ELSEWHERE:
-            say(f"\nthe workspace has new roles. {failed.answer['error']['message']}. Write them into its document:{roles}")
+            say(f"\nthe workspace has new roles. {failed.answer['error']['message']}. Update the workspace settings with them:{roles}")
         else:
             raise
 
@@ -215,11 +216,11 @@ def onboard(account, settings, release, name, program, api=None, yes=False, path
     answered = workspace_access.ask(account, settings, name, questions=not yes)
     if path and answered != settings:
         save(answered, path)
-        say(f"saved in {path}")
+        say(f"saved the answer in {path}")
     identity, outputs, written = take_in(account, answered, release, name, program, api, yes)
     for secret in written["spec"]["secrets"]:
-        say(f"  the value of `{secret['variable']}`: make secret NAME={name} VARIABLE={secret['variable']}")
-    say("  who may propose and approve: plangate principal put, plangate grant put")
+        say(f"  to set the value of `{secret['variable']}`: make secret NAME={name} VARIABLE={secret['variable']}")
+    say("  to allow people to propose and approve: plangate principal put, plangate grant put")
     return identity, outputs
 
 
@@ -241,14 +242,15 @@ def take_in(account, settings, release, name, program, api=None, yes=False):
     existing = [tags for tags, _ in stacks(cloudformation, settings.stack)]
     told = readers.with_ids(told, {tags.get(NAME): tags[ID] for tags in existing})
     if missing := readers.names(told):
-        raise DeployError(f"`{name}` names `{missing[0]}`, which has no stack yet. `plangate-install` creates workspaces that name each other")
+        raise DeployError(f"the workspace `{name}` refers to `{missing[0]}`, which has no stack yet. Use `plangate-install` to create workspaces that refer to "
+                          "each other")
     begun = [tags[ID] for tags in existing if tags.get(NAME) == name]
     if len(begun) > 1:
-        raise DeployError(f"more than one stack is of a workspace `{name}`: {', '.join(sorted(begun))}; delete those that are not in use")
+        raise DeployError(f"more than one stack belongs to a workspace named `{name}`: {', '.join(sorted(begun))}. Delete the stacks that are not in use")
     identity = begun[0] if begun else administrator.ask("workspace", "new-id")["id"]
     if not re.fullmatch("ws-[0-9a-hjkmnp-tv-z]{16}", identity):
-        raise DeployError(f"`{identity}` is no workspace's id")
-    say(f"the workspace `{name}` is {identity}" + (", begun before" if begun else ""))
+        raise DeployError(f"`{identity}` is not a valid workspace ID")
+    say(f"the workspace `{name}` is {identity}" + (", and already has a stack" if begun else ""))
 
     known = administrator.ask("workspace", "get", identity, missing=True) if begun else None
     planes = control_planes.find(account, settings.stack)
@@ -256,9 +258,9 @@ def take_in(account, settings, release, name, program, api=None, yes=False):
     others = {each["id"]: each["spec"] for each in administrator.ask("workspace", "list")["documents"]} if (spec or told).get("beside") else {}
     states = beside.live_states({identity}, spec or told, others)
     change_set = stack_change(account, settings, release, stands | shared, planes, name, identity, told, spec, states)
-    say(f"\n{'makes' if change_set.creates else 'changes'} the stack `{change_set.stack}`:")
+    say(f"\n{'This creates' if change_set.creates else 'This changes'} the stack `{change_set.stack}`:")
     say("\n".join(changes.show(change_set)))
-    if change_set.pending and not (yes or agreed("\nCarry this out?", "yes")):
+    if change_set.pending and not (yes or agreed("\nApply these changes?", "yes")):
         changes.discard(cloudformation, change_set)
         raise DeployError("nothing was changed")
     outputs = changes.outputs(changes.execute(cloudformation, change_set, account.pause))
@@ -294,17 +296,18 @@ def register(account: Account, settings: Settings, administrator: Administrator,
         try:
             administrator.ask("workspace", "put", "-", "--etag", "none", stdin=json.dumps(written))
             if not quiet:
-                say(f"\nthe gate knows the workspace `{name}`")
+                say(f"\nthe workspace `{name}` is registered")
         except CommandFailed as failed:
             if not failed.change:
                 raise
-            say(f"\nthe workspace `{name}` was deleted. It comes back when another administrator accepts it: plangate config accept {failed.change}")
+            say(f"\nthe workspace `{name}` was deleted. To restore it, a second administrator must accept the change: plangate config accept {failed.change}")
     else:
         update_roles(administrator, there["document"], written["spec"])
         spec = there["document"]["spec"]
         other = sorted(field for field, value in written["spec"].items() if (spec.get(field) or None) != (value or None))
         if other or not quiet:
-            say(f"\nthe gate knows the workspace `{name}` already" + (f"; other than in the settings, and left so: {', '.join(other)}" if other else ""))
+            say(f"\nthe workspace `{name}` is already registered" + ("; these fields differ from the settings file, and were not changed: "
+                                                                     f"{', '.join(other)}" if other else ""))
     return written
 
 
@@ -312,11 +315,11 @@ def main():
     """The command line."""
     parser = argparse.ArgumentParser(prog="python -m deploy.onboard", description=__doc__.splitlines()[0])
     parser.add_argument("settings", type=pathlib.Path)
-    parser.add_argument("name", help="the workspace, as it stands in the settings")
-    parser.add_argument("--release", type=pathlib.Path, default=OUT, help="the release's folder")
-    parser.add_argument("--program", type=pathlib.Path, help="the command line `plangate`; default: the release's")
-    parser.add_argument("--api", default=os.environ.get("PLANGATE_API"), help="the gate's address, if it is another than the stack's ApiUrl (PLANGATE_API)")
-    parser.add_argument("--yes", action="store_true", help="carry the change set out without asking")
+    parser.add_argument("name", help="the workspace's name in the settings file")
+    parser.add_argument("--release", type=pathlib.Path, default=OUT, help="the release directory")
+    parser.add_argument("--program", type=pathlib.Path, help="the path of the `plangate` CLI (default: the binary of the release)")
+    parser.add_argument("--api", default=os.environ.get("PLANGATE_API"), help="the URL of plangate's API (default: PLANGATE_API, or the stack's output ApiUrl)")
+    parser.add_argument("--yes", action="store_true", help="apply the change set without asking for confirmation")
     parser.add_argument("--pause", type=float, default=5, help=argparse.SUPPRESS)
     arguments = parser.parse_args()
     settings, release = load(arguments.settings), Release.load(arguments.release)

@@ -29,7 +29,7 @@ def architecture(target):
     try:
         return ARCHITECTURES[target.split("-")[0]]
     except KeyError:
-        raise DeployError(f"there is no Lambda for {target}: x86_64 or aarch64") from None
+        raise DeployError(f"Lambda does not support the target {target}: use an x86_64 or aarch64 target") from None
 
 
 def revision(root=ROOT):
@@ -40,9 +40,9 @@ def revision(root=ROOT):
         return subprocess.run(["git", "-C", str(root), *arguments], capture_output=True, text=True, check=False)
     head, changes = git("rev-parse", "HEAD"), git("status", "--porcelain", "--", ".", ":!examples", ":(exclude,glob)*.json")  # settings are in no release
     if head.returncode or changes.returncode:
-        raise DeployError("this is no git checkout: say which revision it is with PLANGATE_REVISION")
+        raise DeployError("this directory is not a git checkout: set PLANGATE_REVISION to the revision that you are building")
     if changes.stdout.strip():
-        raise DeployError("there are changes that are in no commit: commit them, or name what you build with PLANGATE_REVISION")
+        raise DeployError("the checkout has uncommitted changes: commit them, or set PLANGATE_REVISION to a label for this build")
     return head.stdout.strip()
 
 
@@ -103,7 +103,7 @@ def copy(base, known):
             subprocess.run(["tar", "-x", "-C", str(source)], stdin=archive, check=True)
         (source / ".complete").write_text(known)
     if (source / ".complete").read_text() != known:
-        raise DeployError(f"{base} is of another revision: remove it")
+        raise DeployError(f"{base} contains a build of another revision: delete that directory")
     return source
 
 
@@ -124,7 +124,7 @@ def check(target, only):
             found[-1]["manifest"] = Release.make(out, built, architecture(target), facts(source, known, target), root=source).digest
     differ = sorted(name for name in found[0] if found[0][name] != found[1][name])
     if differ:
-        raise DeployError(f"two builds of {known} differ in: {', '.join(differ)}; the second is below {base}")
+        raise DeployError(f"two builds of {known} differ in: {', '.join(differ)}; the second build is in {base}")
     shutil.rmtree(base)
     return found[0]
 
@@ -133,12 +133,13 @@ def main():
     """The command line."""
     parser = argparse.ArgumentParser(prog="python -m deploy.package", description=__doc__.splitlines()[0])
     parser.add_argument("--target", help="the target triple; default: this machine's, linked statically")
-    parser.add_argument("--out", type=pathlib.Path, default=OUT, help="the release's folder")
-    parser.add_argument("--binaries", type=pathlib.Path, help="a folder with programs that are built already")
-    parser.add_argument("--largest", type=int, default=LARGEST_ZIP, help="bytes that a zip may have; more only for programs that are not optimised")
+    parser.add_argument("--out", type=pathlib.Path, default=OUT, help="the release directory")
+    parser.add_argument("--binaries", type=pathlib.Path, help="a directory with binaries that are already built")
+    parser.add_argument("--largest", type=int, default=LARGEST_ZIP, help="the maximum size of a function's zip file in bytes; raise it only for unoptimized "
+                        "binaries")
     parser.add_argument("--check", action="store_true", help="build twice and compare")
-    parser.add_argument("--only", nargs="+", metavar="PROGRAM", help="with --check: these programs alone")
-    parser.add_argument("--programs", nargs="*", metavar="PROGRAM", help="only build these programs, or all, and print their folder")
+    parser.add_argument("--only", nargs="+", metavar="PROGRAM", help="with --check: compare only these binaries")
+    parser.add_argument("--programs", nargs="*", metavar="PROGRAM", help="only build these binaries (default: all), and print their directory")
     arguments = parser.parse_args()
     target = arguments.target or targets.default()
     if arguments.programs is not None:

@@ -15,16 +15,16 @@ LIMIT = 64 * 1024
 # What GitHub creates, and what the KMS key takes.
 BITS = 2048
 KEYS = ("RSA PRIVATE KEY", "PRIVATE KEY")
-OTHER = "Take the file that GitHub downloads after \"Generate a private key\" on the page of the App"
-LOCKED = "is encrypted with a password. Remove it with `openssl rsa -in FILE -out NEW`, or generate another private key on the page of the App"
+OTHER = "Use the file that GitHub downloads when you choose \"Generate a private key\" on the GitHub App's settings page"
+LOCKED = "is encrypted with a password. Remove it with `openssl rsa -in FILE -out NEW`, or generate another private key on the GitHub App's settings page"
 # Other files with keys, by the first line of their block.
 MISTAKES = {
     "ENCRYPTED PRIVATE KEY": LOCKED,
-    "PUBLIC KEY": f"has a public key. {OTHER}",
-    "RSA PUBLIC KEY": f"has a public key. {OTHER}",
-    "CERTIFICATE": f"has a certificate. {OTHER}",
-    "OPENSSH PRIVATE KEY": f"has a key for SSH. {OTHER}",
-    "EC PRIVATE KEY": f"has a key for elliptic curves. {OTHER}",
+    "PUBLIC KEY": f"contains a public key. {OTHER}",
+    "RSA PUBLIC KEY": f"contains a public key. {OTHER}",
+    "CERTIFICATE": f"contains a certificate. {OTHER}",
+    "OPENSSH PRIVATE KEY": f"contains an SSH key. {OTHER}",
+    "EC PRIVATE KEY": f"contains an elliptic curve key. {OTHER}",
 }
 _BLOCK = re.compile(r"-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \1-----", re.DOTALL)
 
@@ -37,7 +37,7 @@ def read(path: pathlib.Path) -> rsa.RSAPrivateKey:
     except OSError as error:
         raise DeployError(f"{path} cannot be read: {error.strerror}") from None
     if len(content) > LIMIT:
-        raise DeployError(f"{path} has over {LIMIT} bytes, so it is no private key. {OTHER}")
+        raise DeployError(f"{path} is larger than {LIMIT} bytes, so it is not a private key. {OTHER}")
     return parse(content, str(path))
 
 
@@ -53,12 +53,12 @@ def parse(content: bytes, where: str) -> rsa.RSAPrivateKey:
         try:
             return _key(base64.b64decode(re.sub(r"\\[nr]|\s", "", blocks[label]), validate=True), where)
         except binascii.Error:
-            raise DeployError(f"{where} has a damaged private key. {OTHER}") from None
+            raise DeployError(f"{where} contains a damaged private key. {OTHER}") from None
     for label in filter(MISTAKES.get, blocks):
         raise DeployError(f"{where} {MISTAKES[label]}")
     if "-----BEGIN" in text:
-        raise DeployError(f"{where} has only a part of a key, because its last line `-----END ...-----` is missing. {OTHER}")
-    raise DeployError(f"{where} has no private key. {OTHER}")
+        raise DeployError(f"{where} contains an incomplete key: the last line `-----END ...-----` is missing. {OTHER}")
+    raise DeployError(f"{where} contains no private key. {OTHER}")
 
 
 def _text(content: bytes) -> str:
@@ -77,7 +77,7 @@ def _key(der: bytes, where: str) -> rsa.RSAPrivateKey:
     try:
         key = serialization.load_der_private_key(der, password=None)
     except (ValueError, TypeError, UnsupportedAlgorithm):
-        raise DeployError(f"{where} has a damaged private key. {OTHER}") from None
+        raise DeployError(f"{where} contains a damaged private key. {OTHER}") from None
     if not isinstance(key, rsa.RSAPrivateKey) or key.key_size != BITS:
-        raise DeployError(f"{where} has another kind of key. Those of GitHub Apps are RSA keys with {BITS} bits. {OTHER}")
+        raise DeployError(f"{where} contains the wrong type of key. GitHub Apps use RSA keys with {BITS} bits. {OTHER}")
     return key

@@ -29,8 +29,8 @@ def parameter(account: Account, release: Release, identity: str, settings: dict[
         return {}
     is_known, told = bool(_stored(account, identity)), settings.get("parameters", {}).get("SignReceipts")
     if is_known and told == "DISABLED":
-        raise DeployError(f"the workspace signs its receipts. Before you end this, export the audit, and delete the parameter {name(identity)} "
-                          "(docs/operate/audit.md)")
+        raise DeployError("SignReceipts cannot be disabled yet, because the runner already signs its reports (receipts) for this workspace. First export the "
+                          f"audit log, and delete the SSM parameter {name(identity)} (docs/operate/audit.md)")
     return {"SignReceipts": "ENABLED" if is_known or "approvers" in settings else "DISABLED"}
 
 
@@ -46,4 +46,4 @@ def store(account: Account, identity: str, outputs: dict[str, str]) -> None:
             for phase, arn in new.items()]
     value = json.dumps({"schema": "plangate.receipt-keys.v1", "keys": [*stored, *keys]}, separators=(",", ":"))
     account.client("ssm").put_parameter(Name=name(identity), Type="String", Value=value, Overwrite=bool(stored))
-    say("the runner signs the receipts of the workspace")
+    say("from now on, the runner signs its reports (receipts) of this workspace's plans and applies")

@@ -39,20 +39,21 @@ def require_readable(before: dict[str, str], release: Release) -> None:
     stored, readable = of_stack(before), newest(release)
     if stored > readable:
         raise DeployError(
-            f"nothing was changed: the records have format {stored} (RecordFormat), and release {READERS[readable]} cannot read them, so lists of runs would "
-            "fail. The way back to it is closed: deploy a release that reads this format (docs/operate/upgrade.md#go-back)")
+            f"nothing was changed: the stored records have format {stored} (RecordFormat), which release {READERS[readable]} cannot read, so listing runs "
+            "would fail. You cannot downgrade to that release: deploy a release that reads this format (docs/operate/upgrade.md#go-back)")
 
 
 def way_back(old: int, new: int) -> str:
     """What raising the format does."""
     *others, last = (name for number, name in READERS.items() if old <= number < new)
     names = f"{', '.join(others)} and {last}" if others else last
-    return f"closes the way back to release {names}"
+    return f"prevents a downgrade to release {names}"
 
 
 def offer(old: int, new: int) -> str:
     """What a person has to know before the format is raised."""
-    return f"Record format {new} turns on the remaining features of this release, and {way_back(old, new)} (docs/operate/upgrade.md#record-formats)."
+    return (f"Upgrading the stored records to format {new} enables the remaining features of this release, and {way_back(old, new)} "
+            "(docs/operate/upgrade.md#record-formats).")
 
 
 def is_raise_wanted(before: dict[str, str], release: Release) -> bool:
@@ -61,7 +62,7 @@ def is_raise_wanted(before: dict[str, str], release: Release) -> bool:
     if new <= old:
         return False
     say(offer(old, new))
-    return bool(agreed("Close the way back?", "yes"))
+    return bool(agreed("Upgrade the record format?", "yes"))
 
 
 def closes(before: dict[str, str], after: dict[str, str]) -> str | None:
@@ -69,16 +70,16 @@ def closes(before: dict[str, str], after: dict[str, str]) -> str | None:
     old, new = of_stack(before), of_stack(after)
     if not before or new <= old:
         return None
-    return f"this raises RecordFormat from {old} to {new}, and {way_back(old, new)}. `make deploy KEEP_FORMAT=1` keeps it open."
+    return f"this raises RecordFormat from {old} to {new}, and {way_back(old, new)}. `make deploy KEEP_FORMAT=1` keeps the current format."
 
 
 def next_steps(after: dict[str, str], release: Release) -> list[str]:
     """What is left of an upgrade."""
     steps, now, last = [], of_stack(after), newest(release)
     if now < last:
-        steps.append(f"run make deploy once more when you want to stay with this release: it turns on the features of record format {last}, "
-                     f"and {way_back(now, last)} (docs/operate/upgrade.md#record-formats)")
+        steps.append(f"once you have decided to keep this release, run `make deploy` again: that enables the features of record format {last}, and "
+                     f"{way_back(now, last)} (docs/operate/upgrade.md#record-formats)")
     if after.get("OldestClient") == "0.1":
-        steps.append('when no command line of release 0.1 is left, write "OldestClient": "0.2" into `parameters` '
-                     '(docs/operate/upgrade.md#command-lines-and-pipelines)')
+        steps.append('when nobody uses the CLI of release 0.1 any more, add "OldestClient": "0.2" to `parameters` '
+                     "(docs/operate/upgrade.md#command-lines-and-pipelines)")
     return steps

@@ -25,7 +25,7 @@ def functions(root=ROOT):
     named = sorted({name for template in templates(root) for name in _ZIP.findall(template.read_text())})
     sources = sorted(source.stem for source in (root / "functions/src/bin").glob("*.rs"))
     if named != sources:
-        raise DeployError(f"the templates name the functions {named}, functions/src/bin has {sources}")
+        raise DeployError(f"the templates refer to the functions {named}, but functions/src/bin has {sources}")
     return named
 
 
@@ -56,10 +56,10 @@ def runs_on_lambda(path, architecture):
     """Refuses a program that would not start on provided.al2023."""
     program = elf.read(path)
     if program.architecture != architecture:
-        raise DeployError(f"{path} is for {program.architecture}, the release for {architecture}")
+        raise DeployError(f"{path} is built for {program.architecture}, but the release is for {architecture}")
     if program.glibc and program.glibc > GLIBC:
         needs, has = (".".join(map(str, version)) for version in (program.glibc, GLIBC))
-        raise DeployError(f"{path} needs glibc {needs}; Amazon Linux 2023 has {has}. `make package` builds static programs, which need none")
+        raise DeployError(f"{path} needs glibc {needs}; Amazon Linux 2023 has {has}. `make package` builds static binaries, which do not need glibc")
     return program
 
 
@@ -111,15 +111,15 @@ class Release:
         try:
             manifest = json.loads((folder / "manifest.json").read_bytes())
         except (OSError, ValueError) as error:
-            raise DeployError(f"{folder} holds no release ({error}); make one with: make package") from None
+            raise DeployError(f"{folder} does not contain a release ({error}). Build a release with `make package`") from None
         if not isinstance(manifest, dict) or manifest.get("schema") != SCHEMA or not isinstance(manifest.get("files"), dict):
-            raise DeployError(f"{folder / 'manifest.json'} is no {SCHEMA}")
+            raise DeployError(f"{folder / 'manifest.json'} is not a release manifest ({SCHEMA})")
         there = {path.name for path in folder.iterdir()} - {"manifest.json"}
         if there != set(manifest["files"]):
-            raise DeployError(f"{folder} does not hold what its manifest says: {sorted(there ^ set(manifest['files']))}")
+            raise DeployError(f"the files in {folder} do not match its manifest. Missing or unexpected: {sorted(there ^ set(manifest['files']))}")
         for name, told in manifest["files"].items():
             if digest(folder / name) != told["sha256"]:
-                raise DeployError(f"{folder / name} is not the file of the manifest; make the release anew with: make package")
+                raise DeployError(f"{folder / name} does not match its checksum in the manifest. Rebuild the release with `make package`")
         return cls(folder, manifest)
 
     @property
@@ -145,7 +145,7 @@ class Release:
         """Refuses a release with a package that is too large."""
         over = [f"{name}: {size:,} bytes" for name, size in self.zips().items() if size > largest]
         if over:
-            raise DeployError(f"over {largest:,} bytes zipped: {', '.join(over)}")
+            raise DeployError(f"these function packages are larger than {largest:,} bytes: {', '.join(over)}")
 
     def table(self):
         """What is in it, with sizes, as lines of text."""
@@ -153,7 +153,7 @@ class Release:
                 for name, told in sorted(self.manifest["files"].items()) if name.endswith(".zip") or name in PROGRAMS]
         lines = [f"{name:<24}{program:>14,}{size if name.endswith('.zip') else 0:>14,}" for name, program, size in rows]
         zips = self.zips()
-        return [f"{'':<24}{'program bytes':>14}{'zipped bytes':>14}", *lines,
+        return [f"{'':<24}{'binary bytes':>14}{'zipped bytes':>14}", *lines,
                 f"{'total':<24}{sum(program for _, program, _ in rows):>14,}{sum(zips.values()):>14,}"]
 
 

@@ -23,7 +23,7 @@ def text(given: bytes) -> str:
     try:
         value = given.decode("utf-16" if given.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)) else "utf-8-sig")
     except UnicodeError:
-        raise DeployError("the value is no text in UTF-8: convert it, or encode it with base64") from None
+        raise DeployError("the value is not UTF-8 text: convert it, or encode it with base64") from None
     return re.sub(r"\r?\n\Z", "", value) if value.count("\n") == 1 else value
 
 
@@ -44,7 +44,7 @@ def typed(what: str) -> str:
     if not given:
         raise EOFError
     if rest.strip():
-        raise DeployError("nothing was stored: give a long value, or one of several lines, with `< FILE`")
+        raise DeployError("nothing was stored: pass a long or multi-line value on standard input, with `< FILE`")
     return text(given)
 
 
@@ -52,32 +52,32 @@ def line(what: str, pattern: str, form: str) -> str:
     """A secret of one line with this form, from the terminal or from standard input. A person can leave it empty."""
     while not re.fullmatch(pattern, value := (typed(what) if sys.stdin.isatty() else text(sys.stdin.buffer.readline())).strip()):
         if not sys.stdin.isatty():
-            raise DeployError(f"standard input lacks the {what}: it {form}. Repeat the command in a terminal")
+            raise DeployError(f"standard input does not contain the {what}, which {form}. Run the command again in a terminal")
         if not value:
             break
-        say(f"  that is something else: it {form}")
+        say(f"  that value is not valid: the expected value {form}")
     return value
 
 
 def store(account: Account, name: str, value: str, key: str) -> None:
     """Writes a SecureString. The length is checked here, because AWS repeats a value that it refuses."""
     if not 0 < len(value.encode()) <= 8192:
-        raise DeployError("a secret has 1 to 8192 bytes")
+        raise DeployError("a secret must be 1 to 8192 bytes long")
     account.client("ssm").put_parameter(Name=name, Value=value, Type="SecureString", KeyId=key, Overwrite=True, Tier="Intelligent-Tiering")
 
 
 def environment_entry(spec: dict[str, Any], stack: dict[str, str], name: str, phase: str) -> dict[str, str]:
     """The entry of `environment` that takes the variable `name` from a parameter in `phase`, or a new one."""
     if not re.fullmatch("[A-Z][A-Z0-9_]*", name):
-        raise DeployError("with a phase, the variable is an environment variable in capital letters, such as GITHUB_TOKEN")
+        raise DeployError("with --phase, the variable must be an environment variable name in capital letters, such as GITHUB_TOKEN")
     if phase == "apply" and "ApplySecretPrefix" not in stack:
-        raise DeployError("the workspace's roles cannot keep a secret from plans yet: run `plangate-install`")
+        raise DeployError("the workspace's IAM roles do not support apply-only secrets yet: run `plangate-install` to update them")
     prefix = stack["ApplySecretPrefix" if phase == "apply" else "SecretPrefix"]
     new = {"name": name, **({} if phase == "both" else {"phase": phase}), "parameter": f"{prefix}environment/{name}"}
     for entry in spec.get("environment", []):
         if entry["name"] == name and (phase == "both" or entry.get("phase", phase) == phase):
             if entry.get("phase", "both") != phase or "parameter" not in entry:
-                raise DeployError(f"`environment` of the workspace has another entry for {name}: remove it with `plangate workspace edit`")
+                raise DeployError(f"the workspace's `environment` has a conflicting entry for {name}: remove it with `plangate workspace edit`")
             return dict(entry)
     return new
 
@@ -86,11 +86,12 @@ def main(parser: argparse.ArgumentParser) -> None:
     """The command line. `parser` has the argument `settings`."""
     parser.add_argument("workspace")
     parser.add_argument("variable")
-    parser.add_argument("--phase", choices=("plan", "apply", "both"), help="store an environment variable of the providers in this phase")
+    parser.add_argument("--phase", choices=("plan", "apply", "both"), help="store the secret as an environment variable that providers get in this phase")
     arguments = parser.parse_args()
     settings, variable = load(arguments.settings), arguments.variable
     if not arguments.workspace or not re.fullmatch("[A-Za-z_][A-Za-z0-9_-]*", variable):
-        raise DeployError("name the workspace and the variable, as the configuration declares it: plangate-install secret shop database_password")
+        raise DeployError("specify the workspace, and the variable as your configuration declares it, for example: plangate-install secret shop "
+                          "database_password")
     account = Account.of(settings.region)
     gate = onboard.complete(account, settings)
     api = os.environ.get("PLANGATE_API") or changes.outputs(gate)["ApiUrl"]
@@ -117,7 +118,8 @@ def main(parser: argparse.ArgumentParser) -> None:
     secrets = workspace["spec"].get("secrets", [])
     entry = next((each for each in secrets if each["variable"] == variable), {"variable": variable, "parameter": stack["SecretPrefix"] + variable})
     if not entry["parameter"].startswith(stack["SecretPrefix"]):
-        raise DeployError(f"the workspace reads `{variable}` from {entry['parameter']}, which is not below {stack['SecretPrefix']}: correct its document")
+        raise DeployError(f"the workspace reads `{variable}` from {entry['parameter']}, which is not under {stack['SecretPrefix']}: correct `secrets` in the "
+                          "workspace settings")
     read_and_store(entry["parameter"])
     if entry not in secrets and administrator.set_fields(workspace["id"], {"secrets": [*secrets, entry]}):
         listed = settings.workspaces.get(workspace["spec"]["name"], {}).setdefault("secrets", list(settings.workspace_defaults.get("secrets") or []))

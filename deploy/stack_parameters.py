@@ -30,8 +30,8 @@ def boundary(name: str, gate: dict[str, str], stack: dict[str, Any] | None, told
     if BOUNDARY in told.get("parameters", {}) or not gate.get(BOUNDARY):
         return {}
     if stack and not changes.parameters(stack).get(BOUNDARY):
-        say(f"warning: the roles of `{name}` have no permissions boundary, unlike those of the control plane. Set {BOUNDARY} in its `parameters`, "
-            "empty for none")
+        say(f"warning: the IAM roles of the workspace `{name}` have no permissions boundary, although plangate's own roles do. Set {BOUNDARY} in the "
+            "workspace's `parameters`; an empty string means no boundary")
         return {}
     return {BOUNDARY: gate[BOUNDARY]}
 
@@ -71,7 +71,8 @@ def derived(account: Account, release: Release, gate: dict[str, str], planes: li
     if "\n  MappedPlanRoleArns:" in template:
         for name, value in credentials(spec).items():
             if len(found.setdefault(name, value)) > LONGEST:
-                raise DeployError(f"{name} would have more than {LONGEST} characters: write a shorter list with `*` into the workspace's `parameters`")
+                raise DeployError(f"the parameter {name} would be longer than {LONGEST} characters: set it yourself in the workspace's `parameters`, using `*` "
+                                  "wildcards to shorten the list")
     if given.get("ReviewerCodePrefix") or spec.get("reviewer", {}).get("binding") in OWN_FUNCTION:
         found.update(ReviewerCodeBucket=gate["CodeBucket"], ReviewerCodePrefix=gate["CodePrefix"], ReviewerArchitecture=gate["Architecture"])
     return found

@@ -45,7 +45,7 @@ def installed(target: str) -> bool:
 def obstacle(target: str) -> str | None:
     """Why this machine cannot build a target, and what to do."""
     if not installed(target):
-        return f"the toolchain has no {target}: rustup target add {target}"
+        return f"the Rust toolchain does not have the target {target}. Install it with: rustup target add {target}"
     if target.endswith("-linux-musl") and not any(map(shutil.which, ("musl-gcc", f"{_machine(target)}-linux-musl-gcc"))):
         return f"a C compiler for {target} is missing: on Debian or Ubuntu, apt-get install musl-tools"
     if not target.endswith("-linux-gnu"):
@@ -53,8 +53,8 @@ def obstacle(target: str) -> str | None:
     if not shutil.which(_compiler(target)):
         return f"`{_compiler(target)}`, the C compiler for {target}, is missing"
     if _glibc(target) < OLDEST_GLIBC:
-        return (f"static programs need glibc {_dotted(OLDEST_GLIBC)} or later. Build on a newer system, or for musl: "
-                f"rustup target add {_machine(target)}-unknown-linux-musl, and install musl-tools")
+        return (f"static binaries need glibc {_dotted(OLDEST_GLIBC)} or later. Build on a newer system, or for musl: rustup target add "
+                f"{_machine(target)}-unknown-linux-musl, and install musl-tools")
     if not pathlib.Path(_ask_compiler(target, "-print-file-name=libc.a").strip()).is_absolute():
         return "the static glibc (libc.a) is missing: on Fedora or Amazon Linux, dnf install glibc-static"
     return None

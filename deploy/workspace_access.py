@@ -46,8 +46,8 @@ def warnings(parameters: dict[str, str]) -> list[str]:
     plan, apply = ({each.strip() for each in parameters.get(name, "").split(",") if each.strip()} for name in ("PlanPolicyArns", "ApplyPolicyArns"))
     found = []
     if plan and plan == apply:
-        found.append("PlanPolicyArns and ApplyPolicyArns are the same. A plan runs before anybody has approved it, so give it policies that only read")
-    found += [f"{arn} in PlanPolicyArns allows changes. A plan runs before anybody has approved it, so give it a policy that only reads"
+        found.append("PlanPolicyArns and ApplyPolicyArns are the same. Plans run before any approval, so put only read-only policies in PlanPolicyArns")
+    found += [f"{arn} in PlanPolicyArns allows changes. Plans run before any approval, so use a read-only policy instead"
               for arn in sorted(plan) if ":iam::aws:policy/" in arn and WRITES.search(arn.rpartition("/")[2])]
     return found
 
@@ -82,7 +82,7 @@ def _answer(account: Account) -> dict[str, str]:
     while True:
         given = answered(input("> "))
         if given is None:
-            say("These are neither ARNs of IAM users nor the name of a permission set.")
+            say("Enter either ARNs of IAM users or roles, or the name of one permission set.")
         elif missing := unknown(account, given):
             say(f"The account has no {missing}.")
         else:
@@ -98,12 +98,12 @@ def ask(account: Account, settings: Settings, name: str, questions: bool) -> Set
         return settings
     given: dict[str, str] = {}
     if questions and sys.stdin.isatty() and not {PRINCIPALS, PERMISSION_SET} & set(parameters):
-        say(f"\nWho may change the infrastructure of `{name}` by hand if plangate does not work (docs/operate/break-glass.md)?")
-        say("Enter ARNs of IAM users, separated by commas, or the name of a permission set of IAM Identity Center. Enter nothing for nobody.")
+        say(f"\nWho is allowed to change the infrastructure of `{name}` manually if plangate is unavailable (docs/operate/break-glass.md)?")
+        say("Enter ARNs of IAM users, separated by commas, or the name of a permission set of IAM Identity Center. Leave it empty to allow nobody.")
         given = _answer(account)
     if not given:
-        say(f"nobody can change the infrastructure of `{name}` by hand if plangate does not work, and nobody can read its state. To allow it, set {PRINCIPALS} "
-            f"or {PERMISSION_SET} in its `parameters`, and repeat this command (docs/operate/break-glass.md)")
+        say(f"the workspace `{name}` has no break-glass access: if plangate is unavailable, nobody can apply it manually or read its state. To allow that, set "
+            f"{PRINCIPALS} or {PERMISSION_SET} in its `parameters`, and run this command again (docs/operate/break-glass.md)")
         return settings
     own = settings.workspaces[name]
     return dataclasses.replace(settings, workspaces={**settings.workspaces, name: {**own, "parameters": {**own.get("parameters", {}), **given}}})

@@ -1,4 +1,4 @@
-"""The story of three changes and their audit, told on a laptop stack: `make demo`. With `ALL=1`, further chapters follow.
+"""Shows three changes and their audit in a local sandbox: `make demo`. With `ALL=1`, more chapters follow.
 
 Everything in it is real but AWS: the functions, the state machine, the templates, the runner, the engine, the command line tool, and
 IAM, under which a proposer, an approver and an administrator act, each with a role of their own. Each step is checked; the story
@@ -173,7 +173,7 @@ class Story:
 
     def set_up(self):
         tell = self.narrator.tell
-        self.narrator.part("Set-up")
+        self.narrator.part("Setup")
         self.gate = deploy.deploy_gate(self.stack, self._profile, say=tell, slack=self.slack, github=self.github)
         self.github.connect(self.gate.api)
         self.administrator = Person(self, "administrator", self.gate.admin())
@@ -224,14 +224,16 @@ class Story:
     # -- the chapters ---------------------------------------------------------------------------------------------
 
     def change_the_banner(self):
-        self.narrator.chapter("A routine change passes", "Alice changes a text. The guardrails find nothing, and the workspace allows automatic approval.")
+        self.narrator.chapter("A routine change is auto-approved",
+                              "Alice changes the text of a banner. The policy checks report no findings, and the workspace allows auto-approval.")
         reason = "Announce the autumn sale"
         self.commit(reason, ("Summer sale", "Autumn sale"))
         self.alice.does("propose", "shop", "--workspace", "shop", "--watch")
         run = self.last_run()
         self.check(run["status"] == "applied" and b"Autumn sale" in self.state()[0] and run["decision"]["by"] == {"kind": "automatic"}
-                   and (run["review"]["binding"], run["review"]["decision"]) == ("rules", "approve"), "applied without a person, as the reviewer's rules allow")
-        self.check(run["purpose"]["message"] == reason, "the record has the commit's message as the reason")
+                   and (run["review"]["binding"], run["review"]["decision"]) == ("rules", "approve"),
+                       "auto-approved by the automated reviewer's rules, and applied")
+        self.check(run["purpose"]["message"] == reason, "the run records the commit message as the reason for the change")
 
     def replace_the_database(self):
         self.narrator.chapter("A dangerous change is approved in Slack", "Alice proposes a new version of the database, which replaces it.")
@@ -248,7 +250,7 @@ class Story:
         alice, bob = (self.slack.user(name) for name in shop.PEOPLE)
         self.press(message, alice, "alice")
         word = self.slack.wait(lambda: [text for user, text in self.slack.told if user == alice], "a word to alice")[0]
-        self.narrator.output(f"(to alice alone) {word}")
+        self.narrator.output(f"(visible only to alice) {word}")
         self.check("another approver" in word and self.run(run["id"])["status"] == "awaiting_approval", "alice cannot approve her own change")
         self.press(message, bob, "bob")
         self.slack.wait(lambda: message.headline.endswith(": applied"), "the message to say that it is applied", SECONDS)
@@ -257,7 +259,7 @@ class Story:
         return run, version, self.state()
 
     def verify_the_audit(self):
-        self.narrator.chapter("An auditor verifies", "The auditor's commands read the recorded events directly, without plangate's API.")
+        self.narrator.chapter("An auditor verifies the audit log", "The auditor's commands read the recorded events directly, without plangate's API.")
         session = self.gate.person("auditor")
         self.stack.client("iam").attach_role_policy(RoleName="auditor", PolicyArn=self.gate.outputs["AuditorPolicyArn"])
         auditor = Person(self, "auditor", session, variables={"AWS_ENDPOINT_URL": self.stack.endpoint, "PLANGATE_ARCHIVE": self.gate.outputs["ArchiveBucket"]})
@@ -267,32 +269,36 @@ class Story:
         auditor.does("audit", "report")
         decisions = [(row["decided_by"], row["result"]) for row in auditor.asks("audit", "report")["decisions"]]
         self.check(decisions == [("bob", "applied"), ("automatic", "applied"), ("bob", "applied"), ("bob", "failed")],
-                   "the report has all four approvals, that of the set-up first")
+                   "the report has all four approvals, starting with the approval during setup")
 
     def find_an_overwrite(self):
-        self.narrator.chapter("A plan can mislead", "This plan of the real AWS provider has only `1 to add`. Its apply would remove a denial from a bucket.")
+        self.narrator.chapter("A plan can mislead", "This plan from the real AWS provider shows only `1 to add`, but applying it would remove a Deny statement "
+                                                    "from a bucket policy.")
         for name in ("second-policy/plan.json", "policy.json"):
             shutil.copy(ROOT / "examples" / name, self.folder)
         said = self.alice.does("guard", "plan.json", "--policy", "policy.json", expect=REFUSED)
-        self.check("same-object" in said and "overwrites" in said, "the approver would be told")
+        self.check("same-object" in said and "overwrites" in said, "the finding warns the approver about the overwrite")
 
     def read_the_record(self, run, version_before, state_after):
-        self.narrator.chapter("The record of a run", "The record of the database change has the people, the digest, the versions, and the identity of the state before and after.")
+        self.narrator.chapter("The record of a run", "The record of the database change shows who proposed and approved it, the plan's digest, the versions, "
+                                                     "and the state before and after.")
         self.bob.does("show", run["id"], "--no-projection")
         record, state = self.run(run["id"]), json.loads(state_after[0])
         self.check(record["status"] == "applied", "applied")
         self.check(record["proposer"]["person"] == "alice" and ":assumed-role/alice/" in record["proposer"]["arn"], "proposed by alice, under her role")
         decision = record["decision"]
         self.check(decision["by"] == {"kind": "slack", "person": "bob", "team": TEAM, "user": self.slack.user("bob")}, "approved by bob, as his user in Slack")
-        self.check(decision["projection"] == digest(record) == digest(run), "on the digest that was shown")
+        self.check(decision["projection"] == digest(record) == digest(run), "the approval is for the digest of the plan that bob saw")
         self.check(record["plan"]["artifact"] == run["plan"]["artifact"] and record["plan"]["artifact"]["version_id"], "the plan applied is the plan approved, by digest and version")
-        self.check(record["plan"]["engine"] == {"name": self.gate.engine.name, "version": self.gate.engine.version}, "made and applied by the pinned engine")
+        self.check(record["plan"]["engine"] == {"name": self.gate.engine.name, "version": self.gate.engine.version},
+                   "planned and applied with the pinned OpenTofu or Terraform version")
         self.check(record["plan"]["caller"] != record["apply"]["caller"], "planned and applied under two different roles")
         after = record["apply"]["state_after"]
         self.check(self.run(self.first_run["id"])["apply"]["state_before"] == {"state": "none"}, "there was no state before the first run")
-        self.check(record["apply"]["state_before"]["version_id"] == version_before, "this one began with the state of the run before it")
-        self.check((after["version_id"], after["serial"], after["lineage"]) == (state_after[1], state["serial"], state["lineage"]), "afterwards the state was the one in the bucket")
-        self.narrator.tell("", "The events of the run are a chain of digests, which the command verifies.")
+        self.check(record["apply"]["state_before"]["version_id"] == version_before, "this run started from the state that the previous run left")
+        self.check((after["version_id"], after["serial"], after["lineage"]) == (state_after[1], state["serial"], state["lineage"]),
+                   "the state recorded after the apply matches the state in the bucket")
+        self.narrator.tell("", "The run's audit events form a hash chain, which this command verifies.")
         self.bob.does("audit", run["id"])
 
     def press(self, message, user, name):
@@ -307,18 +313,18 @@ class Story:
         # With 503, the gate gives up a request that takes longer than the three seconds of Slack, as a first one can on a busy laptop. People press again.
         answer = wait_for(answered, SECONDS, "an answer to Slack")
         if answer.status != 200:
-            raise NotAsTold(f"plangate has answered Slack with {answer.status}")
+            raise NotAsTold(f"plangate responded to Slack with status {answer.status}")
 
     def propose_again(self):
-        self.narrator.chapter("Proposed again: no changes", "Alice proposes the same folder again. Nothing would change, so the run needs no approval.")
+        self.narrator.chapter("Proposed again: no changes", "Alice proposes the same directory again. Nothing would change, so the run needs no approval.")
         before = self.state()[1]
         self.alice.does("propose", "shop", "--workspace", "shop", "--watch")
-        self.check(self.last_run()["status"] == "no_changes" and self.state()[1] == before, "the run ended as `no_changes`")
+        self.check(self.last_run()["status"] == "no_changes" and self.state()[1] == before, "the run finished as `no_changes`")
 
     def find_a_variant(self):
         self.narrator.chapter(
-            "A plan with a finding becomes a suggestion that passes",
-            "By a rule of the policy, large caches need a person. The policy also names the variable that avoids this. Alice plans a large cache.")
+            "A plan with a finding becomes a suggestion without findings",
+            "A policy rule requires manual approval for large caches, and specifies a variable that avoids the finding. Alice plans a large cache.")
         example = ROOT / "examples/variants"
         document = json.loads((self.folder / "policy-default.json").read_text())
         document["spec"] |= json.loads((example / "policy.json").read_text())
@@ -330,16 +336,18 @@ class Story:
         self.commit("Cache the product pages")
         self.alice.does("propose", "shop", "--workspace", "shop", "--plan-only", "--watch")
         refused = self.last_run()
-        self.check(not refused["guardrails"]["eligible"], "a person would have to decide on this plan")
+        self.check(not refused["guardrails"]["eligible"], "this plan would require manual approval")
         self.alice.does("reassemble", refused["id"], "shop", "--write")
         variant = self.last_run()
-        self.check(variant["guardrails"]["eligible"] and variant["derived_from"] == refused["id"], "the variant was planned and checked like any other run, and needs no person")
+        self.check(variant["guardrails"]["eligible"] and variant["derived_from"] == refused["id"],
+                   "the variant was planned and checked like any other run, and can be auto-approved")
         for name in ("cache.tf", "terraform.tfvars"):
             (self.folder / "shop" / name).unlink()
 
     def move_the_state(self):
         self.narrator.chapter(
-            "A stale plan is refused", "Alice proposes a new release of the shop. While it waits, an operator writes the state without plangate.")
+            "A stale plan is not applied", "Alice proposes a new release of the shop. While the run awaits approval, an operator changes the state outside "
+                                           "plangate.")
         self.edit_the_folder()
         run = self.propose_quietly()
         content, version = self.state()
@@ -363,29 +371,31 @@ class Story:
     def change_the_secret(self):
         self.narrator.chapter(
             "The password is changed",
-            "The engine repeats a sensitive input in the computed `output`, but does not mark it there. So the plan document contains",
-            "the old password as plain text. The projection hides it there too.")
+            "OpenTofu and Terraform copy a sensitive input to the computed `output` without marking it as sensitive, so the plan JSON contains",
+            "the old password in plain text. plangate redacts this unmarked copy too.")
         self.gate.secret(self.outputs, "database_password", self.second_secret)
         shown = self.alice.does("propose", "shop", "--workspace", "shop", "--message", "Release shop 1.5.0 with a new password", "--watch", expect=WAITS)
         run = self.last_run()
         text = self.bob.does("show", run["id"])
-        self.check(digest(run) in shown and digest(run) in text and "(sensitive" in text, "alice and bob see the same projection, which the digest proves")
+        self.check(digest(run) in shown and digest(run) in text and "(sensitive" in text, "alice and bob see the same redacted plan, which the digest proves")
         shown += text
         document = self.stack.client("s3").get_object(Bucket=run["plan"]["document"]["bucket"], Key=run["plan"]["document"]["key"])["Body"].read()
         database = next(each["change"] for each in json.loads(document)["resource_changes"] if each["address"] == "terraform_data.database")
         marks = database["before_sensitive"] if isinstance(database["before_sensitive"], dict) else {}
-        self.check(database["before"]["output"]["password"] == self.first_secret and not marks.get("output"), "the engine's own plan document has the old password, not marked as sensitive")
-        self.check(self.first_secret not in shown and self.second_secret not in shown, "the projection has neither the old nor the new one")
+        self.check(database["before"]["output"]["password"] == self.first_secret and not marks.get("output"),
+                   "the original plan JSON has the old password, not marked as sensitive")
+        self.check(self.first_secret not in shown and self.second_secret not in shown, "the redacted plan has neither the old nor the new password")
         self.check(all(mark in shown for mark in ("~ ", "-/+ ", "- ")), "what is changed, replaced and destroyed is marked `~`, `-/+`, `-`")
         text = self.alice.does("approve", run["id"], "--projection", digest(run), expect=REFUSED)
-        self.check("distinct-approver-required" in text and self.run(run["id"])["status"] == "awaiting_approval", "alice cannot approve on the command line either")
+        self.check("distinct-approver-required" in text and self.run(run["id"])["status"] == "awaiting_approval",
+                   "alice cannot approve her own run with the CLI either")
         self.bob.does("approve", run["id"], "--projection", digest(run), "--watch")
         self.check(self.run(run["id"])["status"] == "applied" and self.second_secret.encode() in self.state()[0], "applied: the state has the new password")
 
     def open_a_pull_request(self):
         self.narrator.chapter(
             "A pull request is planned, reviewed and applied",
-            "The shop is in a repository on GitHub. Its pipeline plans each push under a role of its own, and plangate answers in the pull request.")
+            "The shop is in a repository on GitHub. Its pipeline plans each push under a role of its own, and plangate comments on the pull request.")
         path = self.folder / f"workspace-{self.workspace}.json"
         document = json.loads(path.read_text())
         document["spec"]["pull_requests"] = self.pull_requests
@@ -402,12 +412,12 @@ class Story:
         self.narrator.tell("", "(bob approves the pull request, and alice comments: /plangate apply)")
         self.github.comment(pull, "alice", "/plangate apply")
         self.shows(pull, "Awaiting approval")
-        self.narrator.tell("", "(the last apply is not in this repository, so the pull request could undo it, and a person decides)")
+        self.narrator.tell("", "(the last applied change is not in this repository, so the pull request could revert it, and requires manual approval)")
         self.bob.does("approve", "--pull-request", str(pull.number), "--yes")
         self.shows(pull, "✅ Applied")
         run = self.last_run()
-        self.check(run["status"] == "applied" and run["proposer"]["person"] == "alice", "the comment has proposed a run, as alice")
-        self.check(self.github.checks(pull)["plangate/shop"].state == "success", "the status of the commit has passed, so the pull request can be merged")
+        self.check(run["status"] == "applied" and run["proposer"]["person"] == "alice", "the comment started a run, with alice as its proposer")
+        self.check(self.github.checks(pull)["plangate/shop"].state == "success", "the commit's status check passed, so the pull request can be merged")
 
     def pipeline(self, pull):
         """The job of a pull request, with a role that may only propose."""
@@ -434,22 +444,23 @@ class Story:
 
     def search_everywhere(self):
         self.narrator.chapter(
-            "Where the passwords are", "The demo searches every item, object version, log line, execution, task and file of the stack, and every answer that",
+            "Where the passwords are", "The demo searches every item, object version, log line, execution, task and file of the sandbox, and every response "
+                                       "that",
             "it has received, for both passwords: as they are, escaped, encoded, and inside archives.")
         self._heard += [("what was said in Slack", json.dumps([message.versions, self.slack.told]).encode()) for message in self.slack.messages + self.slack.private]
         self._heard.append(("what GitHub was sent", json.dumps([request.body for request in self.github.server.requests]).encode()))
         found = self._search.places([self.first_secret, self.second_secret], self._heard)
         self.narrator.tell(f"{self._search.looked:,} places were searched, all except Parameter Store, which the passwords come from.")
         exchange = self.gate.outputs["ExchangeBucket"]
-        kinds = {"the state": f"s3://{self.bucket}/{self.outputs['StateKey']}", "the plan artifact": f"s3://{self.bucket}/artifacts/",
-                 "the plan document": f"s3://{exchange}/documents/{self.workspace}/"}
+        kinds = {"the state": f"s3://{self.bucket}/{self.outputs['StateKey']}", "the plan file": f"s3://{self.bucket}/artifacts/",
+                 "the plan JSON": f"s3://{exchange}/documents/{self.workspace}/"}
         for which, secret in (("first", self.first_secret), ("second", self.second_secret)):
             left = found[secret] - {f"ssm://{self.outputs['SecretPrefix']}database_password"}
             self.narrator.tell("", f"The {which} password is in")
             for kind, prefix in kinds.items():
                 here = {place for place in left if place.startswith(prefix) and not place.endswith("(metadata)")}
                 if not here:
-                    raise NotAsTold(f"the {which} password is not in {kind}, where it must be: the search sees too little")
+                    raise NotAsTold(f"the {which} password is not in {kind}, where it must be: the search is incomplete")
                 for place in sorted(here):
                     self.narrator.tell(f"  {kind:<18} {place}")
                 left -= here
@@ -502,7 +513,7 @@ def main():
     """Tells the story; gives the exit code."""
     parser = argparse.ArgumentParser(prog="python -m local.demo", description=__doc__.splitlines()[0])
     parser.add_argument("--profile", default="dev", help="the cargo profile of the binaries")
-    parser.add_argument("--all", action="store_true", help="also the record, secrets, variants and a pull request")
+    parser.add_argument("--all", action="store_true", help="also show a run's record, secrets, variants and a pull request")
     arguments = parser.parse_args()
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, interrupted)
@@ -511,7 +522,7 @@ def main():
         engine = deploy.find_engine()
         narrator.title(
             "plangate: three changes and their audit",
-            f"Engine: {engine.name} {engine.version}. AWS: emulated on 127.0.0.1, IAM switched on. The demo changes nothing outside this repository.")
+            f"Engine: {engine.name} {engine.version}. AWS: emulated on 127.0.0.1, with IAM enforced. The demo changes nothing outside this repository.")
         with Stack.start(f"demo-{os.getpid()}") as stack:
             # A folder of the stack's, so that it goes when the stack goes.
             folder = stack.directory / "desk"
@@ -519,8 +530,8 @@ def main():
             with Slack() as slack, GitHub(stack.directory / "github") as github:
                 Story(narrator, stack, folder, arguments.profile, slack, github).tell(arguments.all)
             narrator.part("The end")
-        narrator.tell(f"All checks have passed. No process and no file is left. ({time.monotonic() - began:.0f} s)")
-        narrator.tell("`make up` starts plangate for your own changes." + ("" if arguments.all else " `make demo ALL=1` plays six more chapters."))
+        narrator.tell(f"All checks have passed. The sandbox has been stopped and its files removed. ({time.monotonic() - began:.0f} s)")
+        narrator.tell("`make up` starts plangate for your own changes." + ("" if arguments.all else " `make demo ALL=1` shows six more chapters."))
         return 0
     except NotAsTold as error:
         narrator.bad("Failed:", error)
@@ -529,7 +540,7 @@ def main():
         narrator.bad("Error:", error)
         return 1
     except BrokenOff:
-        narrator.bad("Broken off:", "everything that was started has been ended")
+        narrator.bad("Interrupted:", "all processes that the demo started have been stopped")
         return 130
 
 

@@ -63,7 +63,7 @@ def find_engine():
     if paths := installed_engines():
         return describe_engine(paths[0])
     wanted = os.environ.get("PLANGATE_ENGINE")
-    raise StackError(f"no engine found: {wanted or 'tofu or terraform'} is not on PATH; install OpenTofu (https://opentofu.org) or Terraform")
+    raise StackError(f"{wanted or 'tofu or terraform'} is not on PATH; install OpenTofu (https://opentofu.org) or Terraform")
 
 
 def describe_engine(path):
@@ -280,7 +280,7 @@ def deploy_gate(stack, profile="dev", name="plangate", engine=None, provider_mir
         "AdministratorRoleArn": administrator, "Console": "ENABLED", "ConsoleDecisions": "ENABLED", "ConsoleActions": "ENABLED",
         "ConsoleErrors": "ENABLED", **chat, **forges}
     outputs = stack.deploy(ROOT / "infra/gate.yaml", name, parameters)
-    say("making the runner's image")
+    say("building the runner image")
     build_image(stack, outputs, [engine], profile, provider_mirror, limits)
     gate = Gate(stack, name, outputs, engine, administrator, parameters)
     if slack:

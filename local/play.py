@@ -1,4 +1,4 @@
-"""The laptop stack, kept running to play with: `make up`, `make down`.
+"""Manages the local sandbox: `make up`, `make down`.
 
     python -m local.play up               starts it with the sample workspace `shop`, and prints the next commands
     python -m local.play workspace NAME   adds a workspace for another configuration
@@ -56,7 +56,7 @@ def beside(stack, module):
         stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
     said = process.stdout.readline()
     if not said:
-        raise StackError(f"the stand-in {module} does not start")
+        raise StackError(f"the fake service {module} did not start")
     return types.SimpleNamespace(**json.loads(said))
 
 
@@ -78,16 +78,16 @@ alice proposes a change:
     eval "$(make -s as-alice)"
     plangate propose examples/shop --workspace shop --watch
 
-bob approves it, here or on {known["slack"]}, a page in place of Slack:
+bob approves it, here or on {known["slack"]}, a page that fakes Slack:
 
     eval "$(make -s as-bob)"
     plangate approve --watch
 
-The console is at {known["outputs"].get("ConsoleUrl")}. Each of them opens it, and signs in, with:
+The console is at {known["outputs"].get("ConsoleUrl")}. To open it and sign in, run this as alice or bob:
 
     plangate console
 
-Pull requests are on {known["github"]}, a page in place of GitHub (docs/guides/pull-requests.md).
+Pull requests are on {known["github"]}, a page that fakes GitHub (docs/guides/pull-requests.md).
 
     make workspace NAME=network    # adds a workspace for a configuration of your own
     make down                      # stops everything and deletes its data
@@ -101,8 +101,8 @@ def up():
         return
     mirror = os.environ.get("PLANGATE_PROVIDER_MIRROR")
     if mirror and not os.path.isdir(mirror):
-        raise StackError(f"PLANGATE_PROVIDER_MIRROR names {mirror}, which is no folder")
-    say("starting the emulator")
+        raise StackError(f"PLANGATE_PROVIDER_MIRROR is set to {mirror}, which is not a directory")
+    say("starting the AWS emulator")
     stack = Stack.start(NAME, keep=True)
     try:
         slack, github = beside(stack, "local.slack"), beside(stack, "local.github_beside")
@@ -156,7 +156,7 @@ def add_workspace(name: str, pull_requests: bool = False) -> None:
     gate = running()
     documents = plangate(gate, "workspace", "list")["documents"]
     if name in [document["spec"]["name"] for document in documents]:
-        raise StackError(f"there is a workspace `{name}` already; choose another NAME")
+        raise StackError(f"a workspace `{name}` already exists; choose another NAME")
     workspace = plangate(gate, "workspace", "new-id")["id"]
     say(f"deploying infra/workspace.yaml for the workspace {workspace}")
     outputs = gate.workspace(workspace, **ROLES, AdoptPrincipalArns=gate.administrator)
@@ -167,18 +167,18 @@ def add_workspace(name: str, pull_requests: bool = False) -> None:
         elif kind == "grant":
             put(gate, kind, f"{spec['person']}-in-{workspace}", spec)
     if pull_requests:
-        print(f"\nThe workspace `{name}` is ready. Push a branch with the folder `{name}` to {github_beside.remote(gate.stack).relative_to(ROOT)}")
+        print(f"\nThe workspace `{name}` is ready. Push a branch with the directory `{name}` to {github_beside.remote(gate.stack).relative_to(ROOT)}")
         return
     print(f"""
-The workspace `{name}` is ready. Propose the folder with your configuration, as alice:
+The workspace `{name}` is ready. As alice, propose the directory with your configuration:
 
-    plangate propose FOLDER --workspace {shlex.quote(name)} --watch
+    plangate propose DIRECTORY --workspace {shlex.quote(name)} --watch
 
-To continue with an existing state, first run as the administrator:
+To migrate an existing state, first run this as the administrator:
 
     plangate state adopt {shlex.quote(name)} FILE
 
-Resources are created in the emulator, not in AWS. docs/guides/getting-started.md lists what the emulator lacks.
+Resources are created in the AWS emulator, not in AWS. docs/guides/getting-started.md lists what the emulator does not support.
 """)
 
 
@@ -191,7 +191,7 @@ def require_review() -> None:
         for person in shop.PEOPLE:
             put(gate, "grant", f"{person}-administers", {"person": person, "workspaces": ["*"], "actions": ["administer"]})
         gate.update(ConfigurationReview="ENABLED")
-    print("""alice and bob are administrators. After the first apply, a change that loosens control waits for the other one:
+    print("""alice and bob are administrators. After the first apply, a change that relaxes a control requires a second administrator:
 
     sed 's/"total": 10/"total": 50/' examples/policy.json | plangate policy put -    # alice
     plangate config changes                                                          # bob
@@ -221,25 +221,25 @@ def main():
     parser = argparse.ArgumentParser(prog="python -m local.play", description=__doc__.splitlines()[0])
     parser.add_argument("command", choices=("up", "workspace", "review", "as", "down"))
     parser.add_argument("name", nargs="?", help="a person, or the name of the new workspace")
-    parser.add_argument("--pull-requests", action="store_true", help="the new workspace is changed through the stand-in for GitHub")
+    parser.add_argument("--pull-requests", action="store_true", help="change the new workspace through pull requests on the fake GitHub")
     arguments = parser.parse_args()
     try:
         if arguments.command == "up":
             up()
         elif arguments.command == "workspace":
             if not arguments.name:
-                raise StackError("name the workspace: make workspace NAME=network")
+                raise StackError("specify the workspace's name, for example: make workspace NAME=network")
             add_workspace(arguments.name, arguments.pull_requests)
         elif arguments.command == "review":
             require_review()
         elif arguments.command == "as":
             if arguments.name not in (*shop.PEOPLE, "administrator", "auditor"):
-                parser.error(f"nobody is called `{arguments.name}` here")
+                parser.error(f"the sandbox has no user `{arguments.name}`")
             speak_as(arguments.name)
         elif (stack := loaded()) is not None:
             stack.stop()
         else:
-            say("plangate is not running")
+            say("the local sandbox is not running")
     except (StackError, RuntimeError) as error:
         sys.exit(f"error: {error}")
 

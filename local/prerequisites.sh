@@ -36,9 +36,9 @@ elif command -v rustc >/dev/null 2>&1 && command -v cargo >/dev/null 2>&1; then
     # Debian's own Rust is older than the version that Cargo.toml names, and cargo then fails on the manifest.
     wanted=$(sed -n 's/^rust-version = "\(.*\)"/\1/p' "$(dirname "$0")/../Cargo.toml")
     found=$(rustc --version | cut -d ' ' -f 2)
-    reaches "$wanted" "$found" || need "Rust $wanted or newer (rustc is $found)" "rustup update stable; without rustup: https://rustup.rs, then a new shell"
+    reaches "$wanted" "$found" || need "Rust $wanted or newer (rustc is $found)" "rustup update stable; without rustup: https://rustup.rs, then open a new shell"
 else
-    need "Rust (cargo)" "https://rustup.rs, then a new shell. make demo and make up need none with RELEASE=URL"
+    need "Rust (cargo)" "install it from https://rustup.rs, then open a new shell. With RELEASE=URL, make demo and make up do not need Rust"
 fi
 [ "${1:-}" = engine ] || command -v cc >/dev/null 2>&1 || need "a C compiler (cc), for TLS and zstd" "Debian and Ubuntu: sudo apt-get install build-essential"
 
@@ -48,11 +48,11 @@ engine=${PLANGATE_ENGINE:-$(command -v tofu || command -v terraform)}
 if [ -z "$engine" ]; then
     [ $missing = 1 ] || "$python" -I "$(dirname "$0")/tools.py" engine || missing=1
 elif ! command -v "$engine" >/dev/null 2>&1; then
-    need "the engine that PLANGATE_ENGINE names, \`$engine\`" "install it, or unset PLANGATE_ENGINE"
+    need "the OpenTofu or Terraform binary in PLANGATE_ENGINE, \`$engine\`" "install it, or unset PLANGATE_ENGINE"
 else
     # Both engines can lock a state in S3 without a table (`use_lockfile`) since this version.
     found=$(CHECKPOINT_DISABLE=1 "$engine" version 2>/dev/null | sed -nE 's/^(OpenTofu|Terraform) v//p')
-    reaches 1.10 "$found" || need "an engine of version 1.10 or newer ($engine is ${found:-neither OpenTofu nor Terraform})" \
+    reaches 1.10 "$found" || need "OpenTofu or Terraform 1.10 or newer ($engine is ${found:-neither OpenTofu nor Terraform})" \
         "install a newer one (https://opentofu.org/docs/intro/install), or set PLANGATE_ENGINE to its path"
 fi
 exit $missing

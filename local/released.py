@@ -29,7 +29,7 @@ def unpack(source: str) -> pathlib.Path:
         release = Release.load(files)
         # The templates and the state machine come from the checkout.
         if (version := release.manifest["version"]) != package.version():
-            raise DeployError(f"the release is {version}, and this checkout {package.version()}: run `git checkout v{version}` first")
+            raise DeployError(f"the release is {version}, but this checkout is {package.version()}: run `git checkout v{version}` first")
 
         for name in release.manifest["programs"]:
             if (files / f"{name}.zip").is_file():

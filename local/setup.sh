@@ -15,7 +15,7 @@ PY
 )
 [ "$(cat .venv/plangate-stamp 2>/dev/null || true)" = "$stamp" ] && exit 0
 
-echo "making .venv (once; a minute or two)"
+echo "creating .venv (only once; takes a minute or two)"
 rm -rf .venv
 "$python" -m venv .venv
 # Most modules of these packages are never imported, and Python compiles the others then.

@@ -1,4 +1,4 @@
-"""The laptop stack from outside: starts and stops the emulator, gives sessions, deploys templates.
+"""Starts and stops the AWS emulator of the local sandbox, creates sessions, and deploys templates.
 
     python -m local.stack up [NAME]      start a stack and keep it; prints the environment to use
     python -m local.stack down [NAME]    stop it and remove all that it left
@@ -99,7 +99,7 @@ class Stack:
         directory = STATE / name
         with contextlib.suppress(StackError):
             cls.load(name)
-            raise RuntimeError(f"the stack `{name}` is running already")
+            raise RuntimeError(f"the sandbox `{name}` is already running")
         cls._sweep()
         shutil.rmtree(directory, ignore_errors=True)
         for part in ("tmp", "containers", "images", "home"):
@@ -164,7 +164,7 @@ class Stack:
             raise
         if process.poll() is None:
             return stack
-        raise StackError(f"the emulator does not start; see {directory / 'emulator.log'}")
+        raise StackError(f"the AWS emulator did not start; see {directory / 'emulator.log'}")
 
     @classmethod
     def load(cls, name):
@@ -172,9 +172,9 @@ class Stack:
         try:
             stack = cls(**json.loads((STATE / name / "stack.json").read_text()))
         except (OSError, ValueError, TypeError):
-            raise StackError(f"there is no stack `{name}`; start it with: make up") from None
+            raise StackError(f"there is no sandbox `{name}`; start it with: make up") from None
         if _start_time(stack.pid) != stack.started:
-            raise StackError(f"the stack `{name}` is not running; start it with: make up")
+            raise StackError(f"the sandbox `{name}` is not running; start it with: make up")
         return stack
 
     def _healthy(self):

@@ -161,7 +161,7 @@ def install_descriptions() -> None:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if _has(DESCRIPTIONS, pins):
             return
-        print(f"installing GitHub's descriptions into {DESCRIPTIONS}", file=sys.stderr)
+        print(f"installing GitHub's API descriptions into {DESCRIPTIONS}", file=sys.stderr)
         with _replacing(DESCRIPTIONS, pins) as (work, new):
             for name, (version, digest, member) in OCTOKIT.items():
                 archive = _verified(_from_npm(work, "octokit", name, version), digest)
@@ -186,7 +186,7 @@ def _member(package: pathlib.Path, member: str) -> bytes:
     with tarfile.open(package) as archive:
         file = archive.extractfile(f"package/{member}")
         if file is None:
-            raise ToolError(f"{member} of {package.name} is no file")
+            raise ToolError(f"{member} of {package.name} is not a file")
         return file.read()
 
 
@@ -234,7 +234,7 @@ def _verified(path: pathlib.Path, pinned: str) -> pathlib.Path:
         while piece := file.read(1 << 20):
             digest.update(piece)
     if digest.hexdigest() != pinned:
-        raise ToolError(f"{path.name} has the SHA-256 {digest.hexdigest()}, and {pinned} is pinned")
+        raise ToolError(f"{path.name} has the SHA-256 {digest.hexdigest()}, but {pinned} is pinned")
     return path
 
 

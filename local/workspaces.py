@@ -46,13 +46,13 @@ def _for_sandbox(gate: deploy.Gate, path: pathlib.Path) -> settings.Settings:
     """The workspaces of the file, with the sandbox's people and roles where it names none."""
     written = settings.read(path)
     if not isinstance(written, dict):
-        raise DeployError(f"{path} is no JSON object")
+        raise DeployError(f"{path} is not a JSON object")
     told = settings.parse({**written, "region": REGION, "stack": gate.name, "parameters": {}}, str(path))
 
     # CloudFormation refuses an unknown parameter, and the emulator does not.
     declared = template.read((ROOT / "infra/workspace.yaml").read_text())["Parameters"]
     if unknown := [each for name in told.workspaces for each in told.workspace(name).get("parameters", {}) if each not in declared]:
-        raise DeployError(f"{path}: a workspace has no parameter `{unknown[0]}` (docs/reference/parameters.md)")
+        raise DeployError(f"{path}: `{unknown[0]}` is not a known workspace parameter (docs/reference/parameters.md)")
 
     engine = {"name": gate.engine.name, "version": gate.engine.version}
     if others := [name for name in told.workspaces if told.workspace(name)["engine"] != engine]:

@@ -51,7 +51,7 @@ class Repository:
             self.authorization = f"Bearer {given.get('token') or given['access_token']}"
             content = self._read(f"{kind}/{digest}")
         if oci.digest(content) != digest:
-            raise DeployError(f"{self.url} returns something else than {digest}. Do not use this registry")
+            raise DeployError(f"{self.url} returned content that does not match the digest {digest}. Do not use this registry")
         return content
 
 
@@ -59,7 +59,7 @@ def add(image: oci.Image, reference: str, account: Account) -> None:
     """Adds the layers of REGISTRY/NAME@DIGEST. Its user, variables and entry point are not taken over."""
     name, _, digest = reference.partition("@")
     repository = Repository(re.sub(r":[\w.-]+$", "", name), account)
-    wrong = DeployError(f"{reference} is not for linux/{image.architecture}: name another in `image.base`")
+    wrong = DeployError(f"the base image {reference} is not available for linux/{image.architecture}. Set `image.base` to an image that is")
 
     def fits(platform: dict[str, str]) -> bool:
         return (platform.get("os"), platform.get("architecture")) == ("linux", image.architecture)

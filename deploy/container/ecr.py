@@ -25,7 +25,7 @@ def push(account: Account, settings: Settings, image: oci.Image) -> str:
     for blob in (each["digest"] for each in (*manifest["layers"], manifest["config"])):
         found = ecr.batch_check_layer_availability(repositoryName=repository, layerDigests=[blob])["layers"]
         if not any(each.get("layerAvailability") == "AVAILABLE" for each in found):
-            say(f"pushing {blob[:19]} of the runner's image, {image.blob(blob).stat().st_size / 1e6:.1f} MB")
+            say(f"pushing layer {blob[:19]} of the runner image, {image.blob(blob).stat().st_size / 1000000.0:.1f} MB")
             _upload(ecr, repository, image.blob(blob), blob)
     # With a tag, because lifecycle policies often delete images without one.
     with contextlib.suppress(ecr.exceptions.ImageAlreadyExistsException, ecr.exceptions.ImageTagAlreadyExistsException):

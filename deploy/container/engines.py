@@ -29,11 +29,13 @@ def provide(engines: list[dict[str, Any]], architecture: str, checked: Container
             downloads.write_program(path, downloads.engine(name, version, "linux", architecture))
             say(f"{label}: downloaded, and verified with its signed checksums")
         if not path.is_file():
-            raise DeployError(f"{path} does not exist. Remove `file` of {label} from the settings, and it is downloaded")
+            raise DeployError(f"{path} does not exist. To have the installer download {label}, remove `file` from its entry in `image.engines`")
         if (actual := digest(path)) != engine.setdefault("sha256", actual):
-            raise DeployError(f"{path} has the SHA-256 {actual}, not that of {label} in the settings. If you have changed its version, remove its `sha256`")
+            raise DeployError(f"{path} has the SHA-256 {actual}, which differs from the `sha256` of {label} in `image.engines`. If you changed the version, "
+                              "remove that `sha256`")
         if label not in checked:
             checks = engine_check.check(path, name, version) if dist.runs_here(architecture) else 0
-            say(f"{label}: {checks} checks passed" if checks else f"{label}: not tried, because it does not run on this machine")
+            say(f"{label}: {checks} compatibility checks passed" if checks else f"{label}: compatibility checks skipped, because the binary does not run on "
+                "this machine")
         found.append({**engine, "file": str(path)})
     return found

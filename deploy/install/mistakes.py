@@ -25,31 +25,35 @@ def find(account: Account, settings: Settings, journal: Journal, workspaces: lis
     """Each mistake, and whether it stops the installation. `policies` are those that the control plane has."""
     engines = [{"name": each["name"], "version": each["version"]} for each in settings.image.get("engines", [])]
     if not settings.trial and settings.parameters.get("ArchiveDays") == "1":
-        yield "this is no trial, but its audit events can be deleted after a day: set the parameter `ArchiveDays` to 2557", False
+        yield "this is a production installation, but its archived audit events can be deleted after one day: set the parameter `ArchiveDays` to 2557", False
         if settings.parameters.get("ConfigurationReview") != "ENABLED":
-            yield "this is no trial, but one administrator can loosen its rules without a second person: set `ConfigurationReview` to ENABLED", False
+            yield ("this is a production installation, but one administrator can relax a control without a second administrator: set `ConfigurationReview` to "
+                   "ENABLED"), False
     for name in people.changed(settings, journal):
         person = settings.people.get(name, {})
         role = person.get("role")
         if "user" in person:
             if not roles.user_arn(account, person["user"]):
-                yield f"{name}: the account has no user `{person['user']}`", True
+                yield f"{name}: the account has no IAM user `{person['user']}`", True
             if roles.find(account, role) and not roles.is_ours(account, settings, role):
-                yield f"{name}: somebody else has created the role `{role}`, so others may be able to assume it", True
+                yield f"{name}: the IAM role `{role}` was not created by this installation, so other people may be able to assume it", True
         elif role and _is_missing(account, "get_role", RoleName=role):
-            yield f"{name}: the account has no role `{role}`", True
+            yield f"{name}: the account has no IAM role `{role}`", True
     attached = set()
     for each in workspaces:
         written, parameters = new_fields(settings, journal, each) if each.document else each.told, each.told.get("parameters", {})
         if engines and (engine := written.get("engine") or each.document.get("spec", {}).get("engine")) and engine not in engines and each.name != "try-out":
-            yield f"{each.name}: its runs will fail, because `image.engines` lacks {engine['name']} {engine['version']}", "engine" in written
+            yield (f"{each.name}: the workspace's runs will fail, because `image.engines` does not include {engine['name']} "
+                   f"{engine['version']}"), "engine" in written
         if written.get("policy", "default") not in ("default", *policies):
-            yield f"{each.name}: plangate has no policy `{written['policy']}` yet: write it with `plangate policy put`", False
+            yield f"{each.name}: plangate has no policy `{written['policy']}` yet: create it with `plangate policy put`", False
         for field in ("owner", "namespace"):
             if each.document and each.told.get(field, each.document[field]) != each.document[field]:
-                yield f"{each.name}: its {field} stays `{each.document[field]}`, because the settings give only the first: see `plangate workspace`", False
+                yield (f"{each.name}: the workspace's {field} stays `{each.document[field]}`, because the settings file sets it only at creation: see "
+                       "`plangate workspace`"), False
         yield from ((f"{each.name}: {warning}", False) for warning in workspace_access.warnings(parameters))
         if not settings.trial and workspace_access.reads_all_secrets(parameters):
-            yield f"{each.name}: its plans can read every secret before any review: name its own in `PlanSecretArns`", False
+            yield (f"{each.name}: the workspace's plans can read every secret in Secrets Manager before any review: list only the secrets that it manages in "
+                   "`PlanSecretArns`"), False
         attached |= {arn.strip() for name in ("PlanPolicyArns", "ApplyPolicyArns") for arn in parameters.get(name, "").split(",")}
-    yield from ((f"IAM has no policy {arn}", False) for arn in sorted(attached) if arn and _is_missing(account, "get_policy", PolicyArn=arn))
+    yield from ((f"the IAM policy {arn} does not exist", False) for arn in sorted(attached) if arn and _is_missing(account, "get_policy", PolicyArn=arn))

@@ -42,7 +42,7 @@ def write(account: Account, settings: Settings, administrator: Administrator, jo
         try:
             done = _write(account, settings, administrator, name, api)
         except CommandFailed as error:
-            failed.append(f"`{name}` in `people` of the settings: {error}")
+            failed.append(f"`{name}` in `people` of the settings file: {error}")
             continue
         result = "done" if name in settings.people else "removed"
         say(f"  {name}: {result if done else 'not complete yet'}")
@@ -93,13 +93,14 @@ def _provide_role(account: Account, settings: Settings, role: str, user: str, ap
     """plangate knows people by their roles, so an IAM user gets one."""
     trusted = roles.user_arn(account, user)
     if not trusted:
-        raise DeployError(f"the account has no user `{user}`")
+        raise DeployError(f"the account has no IAM user `{user}`")
     if roles.is_ours(account, settings, role):
         roles.trust_only(account, role, trusted)
     else:
         roles.create(account, settings, role, trusted)
     roles.permit(account, settings, role, api)
-    say(f"  {user} needs sts:AssumeRole, and this in ~/.aws/config:\n{profile(f'arn:{account.partition}:iam::{account.number}:role/{role}')}")
+    say(f"  {user} needs the permission sts:AssumeRole, and this profile in ~/.aws/config:\n"
+        f"{profile(f'arn:{account.partition}:iam::{account.number}:role/{role}')}")
 
 
 def profile(role: str) -> str:
@@ -114,4 +115,4 @@ def _check_role(account: Account, role: str, api: str) -> None:
         result, = iam.simulate_principal_policy(PolicySourceArn=iam.get_role(RoleName=role)["Role"]["Arn"], ActionNames=["execute-api:Invoke"],
                                                 ResourceArns=[f"{calls}/$default/GET/v1/workspaces"])["EvaluationResults"]
         if result["EvalDecision"] == "implicitDeny":
-            say(f"  to use the command line, the role {role} needs the permission execute-api:Invoke on {calls}/*")
+            say(f"  to use the CLI, the role {role} needs the permission execute-api:Invoke on {calls}/*")

@@ -27,7 +27,8 @@ def of_release(source: str | None) -> str:
         for each in ARCHITECTURES:
             if any(name.endswith(f"-aws-{each}.tar.gz") for name in published.digests):
                 return each
-        raise DeployError(f"{published.url} has no file like plangate-VERSION-aws-x86_64.tar.gz. It has: {', '.join(published.digests) or 'none'}")
+        raise DeployError(f"the release at {published.url} has no file named plangate-VERSION-aws-x86_64.tar.gz. Its files: "
+                          f"{', '.join(published.digests) or 'none'}")
     if source and pathlib.Path(source, "manifest.json").is_file():
         return str(Release.load(source).manifest["architecture"])
     return downloads.architecture()

@@ -19,9 +19,10 @@ def uninstall(account: Account, settings: Settings, confirm: str | None) -> None
     """Deletes the stacks and what they retain. Repeated after a day, it deletes the archive, which was locked until then."""
     gate = changes.describe(account.client("cloudformation"), settings.stack)
     if not settings.trial or (gate and changes.parameters(gate)["ArchiveDays"] != "1"):
-        raise DeployError(f"`{settings.stack}` is no trial. `plangate-install destroy` deletes its stacks, and keeps state, audit and keys")
-    say(f"This deletes `{settings.stack}` in the account {account.number} for good, with its audit, secrets and the state of each workspace.\n"
-        "Infrastructure that the workspaces manage stays: destroy it first.")
+        raise DeployError(f"`{settings.stack}` is not a trial installation. Use `plangate-install destroy`, which deletes its stacks and keeps the state, "
+                          "audit log and KMS keys")
+    say(f"This permanently deletes the installation `{settings.stack}` in the account {account.number}, including its audit log, its secrets and the state of "
+        "every workspace.\nThe infrastructure that the workspaces manage is not deleted: destroy it first.")
     for line in _still_managed(account, settings, gate) if gate and gate.get("Outputs") else []:
         say(f"  {line}")
     if not (confirm == settings.stack if confirm else agreed("Delete everything?", settings.stack)):
@@ -37,7 +38,8 @@ def uninstall(account: Account, settings: Settings, confirm: str | None) -> None
                 locked.append(name)
     _outside_of_stacks(account, settings)
     if locked:
-        raise StillLocked(f"{', '.join(locked)} still has objects, which are locked for a day. Everything else is deleted. Repeat the command tomorrow")
+        raise StillLocked(f"the bucket {', '.join(locked)} still contains objects, which are locked for one day. Everything else is deleted. Run the command "
+                          "again tomorrow")
     _remove_bucket(account.client("s3"), journal.bucket)
     say("everything is deleted. KMS removes the disabled keys after seven days")
 
@@ -49,7 +51,7 @@ def _still_managed(account: Account, settings: Settings, gate: dict[str, Any]) -
         caller = onboard.Administrator(account, role, api, dist.any_program(), settings)
         documents = caller.ask("workspace", "list")["documents"]
     except DeployError as error:
-        return [f"any workspace may still manage resources: {error}"]
+        return [f"the workspaces could not be listed, so they may still manage resources: {error}"]
     lines = []
     for document in documents:
         name = document["spec"]["name"]
@@ -60,7 +62,7 @@ def _still_managed(account: Account, settings: Settings, gate: dict[str, Any]) -
             lines.append(f"`{name}` may still manage resources: {error}")
             continue
         if addresses:
-            destroying = f"plangate propose FOLDER --workspace {name} --destroy"
+            destroying = f"plangate propose DIRECTORY --workspace {name} --destroy"
             lines.append(f"`{name}` still manages {len(addresses)} resource(s), such as {addresses[0]!r}. `{destroying}` destroys them")
     return lines
 
@@ -117,7 +119,7 @@ def _outside_of_stacks(account: Account, settings: Settings) -> None:
 
 def main(parser: argparse.ArgumentParser) -> None:
     """The command line. `parser` has the argument `settings`."""
-    parser.add_argument("--confirm", metavar="STACK", help="the stack's name, instead of being asked for it")
+    parser.add_argument("--confirm", metavar="STACK", help="confirm with the stack name, instead of at a prompt")
     parser.add_argument("--pause", type=float, default=5, help=argparse.SUPPRESS)
     arguments = parser.parse_args()
     settings = load(arguments.settings)

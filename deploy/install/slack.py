@@ -18,9 +18,9 @@ SIGNING, TOKEN = "SlackSigningSecretParameter", "SlackBotTokenParameter"
 ADVICE = {
     "invalid_auth": "Paste the Bot User OAuth Token",
     "not_in_channel": "Invite the app with `/invite @plangate`",
-    "channel_not_found": "Invite the app with `/invite @plangate`, or write the channel's id into `slack.channel` of the settings",
-    "users_not_found": "Correct the address in `people` of the settings",
-    "missing_scope": "Write member ids in place of addresses into `people` of the settings",
+    "channel_not_found": "Invite the app with `/invite @plangate`, or write the channel's ID into `slack.channel` in the settings file",
+    "users_not_found": "Correct the email address under `people` in the settings file",
+    "missing_scope": "Replace the email addresses under `people` in the settings file with Slack member IDs",
 }
 
 
@@ -50,10 +50,10 @@ def _call(settings: Settings, token: str, method: str, **arguments: str) -> Any:
         with urllib.request.urlopen(request, timeout=30, context=downloads.tls()) as response:
             answer = json.load(response)
     except (OSError, ValueError) as error:
-        raise DeployError(f"{url} does not answer ({type(error).__name__}). Repeat the command: it continues") from None
+        raise DeployError(f"{url} did not respond ({type(error).__name__}). Run the command again to resume") from None
     if not answer.get("ok"):
         about, advice = next(iter(arguments.values()), "the token"), ADVICE.get(answer.get("error"), "See docs/guides/slack.md")
-        raise DeployError(f"Slack answers `{answer.get('error')}` for {about}. {advice}. Then repeat the command: it continues")
+        raise DeployError(f"Slack returned the error `{answer.get('error')}` for {about}. {advice}. Then run the command again to resume")
     return answer
 
 
@@ -63,8 +63,8 @@ def _user(settings: Settings, token: str, address: str) -> Any:
     doubts = {"has not confirmed this address": user.get("is_email_confirmed") is False, "is deactivated": user.get("deleted"), "is a bot": user.get("is_bot")}
     for doubt, holds in doubts.items():
         if holds:
-            raise DeployError(f"The Slack user of {address} {doubt}. Write the person's member id into `people` of the settings. "
-                              "Then repeat the command: it continues")
+            raise DeployError(f"The Slack user with the email address {address} {doubt}. Enter the person's Slack member ID under `people` in the settings "
+                              "file. Then run the command again to resume")
     return user
 
 
@@ -105,7 +105,7 @@ def connect(account: Account, settings: Settings, administrator: Administrator, 
         manifest = administrator.ask("slack", "manifest")
         if _addresses(settings):
             manifest["oauth_config"]["scopes"]["bot"] += ["users:read", "users:read.email"]
-        say("Create the app with this link, install it to your Slack workspace, and write `/invite @plangate` in the channel:\n"
+        say("Create the Slack app with this link, install it to your Slack workspace, and send `/invite @plangate` in the channel:\n"
             f"https://api.slack.com/apps?new_app=1&manifest_json={urllib.parse.quote(json.dumps(manifest, separators=(',', ':')), safe='')}\n"
             "To do this later, press Enter.")
     # Both are stored at the end, so that after a mistake both are asked for again.
@@ -113,9 +113,9 @@ def connect(account: Account, settings: Settings, administrator: Administrator, 
     for name, exists in unprotected.items():
         if exists:
             value = stored(name)
-            say(f"{name} was under another key, so others may have read it: replace it in Slack (docs/guides/slack.md)")
+            say(f"the secret {name} was not encrypted with this installation's KMS key, so others may have read it: rotate it in Slack (docs/guides/slack.md)")
         elif name == settings.parameters[TOKEN]:
-            value = secret.line("Bot User OAuth Token, under OAuth & Permissions", "xoxb-[!-~]+", "begins with xoxb-")
+            value = secret.line("Bot User OAuth Token, under OAuth & Permissions", "xoxb-[!-~]+", "starts with xoxb-")
             if value:
                 _call(settings, value, "auth.test")
         else:

@@ -49,7 +49,7 @@ def _report(found: dict[str, bool], path: pathlib.Path, unchecked: bool) -> None
     for text, stops in found.items():
         say(f"{'problem' if stops else 'warning'}: {text}")
     if any(found.values()) and not unchecked:
-        raise DeployError(f"nothing was changed. Correct the problems above in {path}, and repeat the command")
+        raise DeployError(f"nothing was changed. Fix the problems above in {path}, and run the command again")
 
 
 @dataclasses.dataclass
@@ -108,7 +108,8 @@ class Installation:
             and (each.get("Replacement") == "True" or (each["Action"] == "Remove" and each["LogicalResourceId"] in ("GateKey", "DocumentKey")))]
         if objections:
             changes.discard(self.cloudformation, change_set)
-            raise DeployError("\n  ".join([f"`{change_set.stack}` was not changed. Undo the setting, or wait until the named runs have ended:", *objections]))
+            raise DeployError("\n  ".join([f"the stack `{change_set.stack}` was not changed. Revert the setting that causes the following, or wait for the "
+                                           "listed runs to finish:", *objections]))
 
     def prepare(self, workspace: Workspace, stack: dict[str, str]) -> None:
         """Makes the change set of a workspace."""
@@ -145,12 +146,12 @@ class Installation:
             template = Template((self.release.folder / "gate.yaml").read_text(), settings.parameters, account.number, account.region, account.partition)
             services = collections.Counter(each["Type"].split("::")[1] for each in template.resources.values())
             lines += [f"control plane {settings.stack}:", "  + resources: " + ", ".join(f"{count} {name}" for name, count in services.most_common()),
-                      f"  + an audit archive in which nobody can delete an event for {template.values['ArchiveDays']} day(s)",
-                      f"  + a bucket for releases, and the runner's image in the repository {settings.repository}"]
+                      f"  + an audit archive in which no event can be deleted for {template.values['ArchiveDays']} day(s)",
+                      f"  + a bucket for releases, and the runner image in the ECR repository {settings.repository}"]
             self.workspaces = workspaces.of_settings(settings)
         lines += workspaces.show(settings, self.journal, self.workspaces)
         if slack.is_pending(account, settings, stack.get("GateKeyArn", "")):
-            lines.append("+ Slack, with its secrets under the key of the control plane")
+            lines.append("+ the Slack integration, with its secrets encrypted with this installation's KMS key")
         lines += [people.show(settings, self.journal, name) for name in people.changed(settings, self.journal)]
         lines += ["+ a sample run in the workspace try-out"] if not stack or SAMPLE in self.journal.entries else []
         return lines + self.cost(is_new=not stack)
@@ -165,8 +166,8 @@ class Installation:
         if is_new:
             plane = template("gate.yaml", costs.NEW_INSTALLATION | self.settings.parameters)
             dollars = costs.idle(plane, [*added, template("workspace.yaml", {})])  # the last is try-out
-            return [f"cost: about {sum(dollars.values()):.0f} US dollars a month without runs, at list prices (docs/operate/costs.md)"]
-        return [f"cost: about {costs.keys(added):.0f} USD more a month, for the keys of new workspaces (docs/operate/costs.md)"] if added else []
+            return [f"cost: about {sum(dollars.values()):.0f} US dollars a month while idle, at list prices (docs/operate/costs.md)"]
+        return [f"cost: about {costs.keys(added):.0f} USD more a month, for the KMS keys of new workspaces (docs/operate/costs.md)"] if added else []
 
     def name_mistakes(self, unchecked: bool) -> None:
         """Prints what will not work as the settings say."""
@@ -184,8 +185,8 @@ class Installation:
                 raise
         self.settings.parameters[memory.PARAMETER] = str(limit)
         save(self.settings, self.path)
-        say(f"warning: Lambda limits the memory of this account's functions, so they get at most {limit} MB. Large plans can fail. "
-            f"Ask AWS Support for 3008 MB, then remove {memory.PARAMETER} from {self.path}")
+        say(f"warning: Lambda limits function memory in this account, so plangate's functions get at most {limit} MB. Large plans can fail. Ask AWS Support to "
+            f"raise the limit to 3008 MB, then remove {memory.PARAMETER} from {self.path}")
         return self.create()
 
     def control_plane(self) -> None:
@@ -194,7 +195,7 @@ class Installation:
         if administrator.is_missing(account, settings):
             administrator.create(account, settings)
         if not self.stack():
-            step("creating the control plane, which takes some minutes")
+            step("creating the control plane, which takes several minutes")
             self.journal.write({SAMPLE: True})
             outputs = self.create()
             administrator.permit(account, settings, outputs["ApiId"])
@@ -254,34 +255,35 @@ class Installation:
                 # The format is raised at the end of the installation, which has to get there.
                 if "--raise-format" not in str(refusal):
                     raise
-                say(f"`{workspace.name}` waits for the new record format: {refusal}")
+                say(f"`{workspace.name}` cannot be saved until the record format is upgraded: {refusal}")
                 self.waiting.append(f"the workspace {workspace.name}")
         if caller.waiting:
-            say(f"\nAnother administrator has to accept these changes. Then repeat this command, so that the roles follow them:\n"
+            say("\nA second administrator must accept these changes. Afterwards, run the installer again to update the workspaces' IAM roles:\n"
                 f"  plangate config accept {' '.join(caller.waiting)}")
         if failure:
             raise failure
         if outdated := workspaces.reload(caller, self.workspaces):
-            say(f"updating the roles of {', '.join(each.name for each in outdated)}")
+            say(f"updating the IAM roles of {', '.join(each.name for each in outdated)}")
             workspaces.each_of(outdated, deploy)
 
     def notes(self, stack: dict[str, str]) -> Iterator[str]:
         """What works, and is easily overlooked."""
         for each in self.workspaces:
             if each.has_stack and not each.document and (each.identity in self.journal.entries or each.name not in self.settings.workspaces):
-                yield f"`{each.name}` is no workspace any more, but still has its roles. To remove them: plangate-install remove-workspace {each.name}"
+                yield f"the workspace `{each.name}` no longer exists, but its IAM roles do. To remove them: plangate-install remove-workspace {each.name}"
         if any(not {workspace_access.PRINCIPALS, workspace_access.PERMISSION_SET} & set(self.settings.workspace(name).get("parameters", {}))
                for name in self.settings.workspaces):
-            yield "not every workspace has people who can apply by hand if plangate does not work (docs/operate/break-glass.md)"
+            yield "some workspaces have no break-glass access, so nobody can apply them manually if plangate is unavailable (docs/operate/break-glass.md)"
         if not (self.settings.trial or stack.get("AlarmEmail") or stack.get("AlarmTopicArn")):
-            yield "alarms reach nobody, not even that for tampering with the audit. Set the parameter AlarmEmail or AlarmTopicArn (docs/operate/monitoring.md)"
+            yield ("alarms notify nobody, not even the alarm for tampering with the audit log. Set the parameter AlarmEmail or AlarmTopicArn "
+                   "(docs/operate/monitoring.md)")
 
     def sample_run(self) -> None:
         """It stays due after a fault. One that needs a second person does not, or it would stop every later installation."""
         try:
             try_out(self.account, self.settings, self.release, dist.PROGRAM, None, self.settings.slack.get("channel"), yes=True, needs_registry=False)
         except NeedsSecondPerson as error:
-            say(f"note: not repeated, because {error}")
+            say(f"note: the sample run was skipped, because {error}")
         self.journal.write({SAMPLE: None})
 
     def record_format(self, options: Options) -> None:
@@ -291,10 +293,10 @@ class Installation:
             return
         step("record format")
         say(record_format.offer(old, new))
-        if options.raise_format or (not options.yes and sys.stdin.isatty() and agreed("Close the way back?", "yes")):
+        if options.raise_format or (not options.yes and sys.stdin.isatty() and agreed("Upgrade the record format?", "yes")):
             gate.carry_out(self.account, self.change_set({}, keep_format=False))
         else:
-            say("The way back stays open. To close it later: plangate-install --raise-format")
+            say("The record format is unchanged, so you can still downgrade. To upgrade the format later: plangate-install --raise-format")
 
 
 def wait_for_stacks(account: Account, name: str) -> None:
@@ -314,7 +316,7 @@ def _begin(account: Account, settings: Settings, options: Options) -> Installati
     """Checks the account, and gets release and engines."""
     step(f"checking the account {account.number}, {account.region}, as {administrator.deployer(account)}")
     if not settings.image.get("engines") and "RunnerImage" not in settings.parameters:
-        raise DeployError("the settings name no engine: add one to `image.engines`")
+        raise DeployError("the settings file lists no OpenTofu or Terraform version: add one to `image.engines`")
     account.client("ssm")  # threads can share a client, but not create one
     wait_for_stacks(account, settings.stack)
     before = changes.parameters(changes.describe(account.client("cloudformation"), settings.stack) or {})
@@ -332,7 +334,7 @@ def _begin(account: Account, settings: Settings, options: Options) -> Installati
     def check(template: pathlib.Path, definition: pathlib.Path, processor: str) -> list[dict[str, Any]]:
         """Everything that can be refused without the programs of the release. Returns the engines."""
         if not options.unchecked:
-            provided = ["the secrets of Slack", *(["the administrator role"] if administrator.is_missing(account, settings) else [])]
+            provided = ["the Slack secrets", *(["the administrator role"] if administrator.is_missing(account, settings) else [])]
             checks.require(account, settings, template, definition, provided, processor)
             # Of an existing workspace, only its document tells which settings are written.
             new = [] if before else workspaces.of_settings(settings)
@@ -349,7 +351,7 @@ def _begin(account: Account, settings: Settings, options: Options) -> Installati
         step("building the release")
         release, source = dist.take(source, processor)
     else:
-        step(f"taking the release {source}")
+        step(f"fetching the release {source}")
         release, source = dist.take(source, processor)
         dist.require_known(release.manifest["version"])
         programs = check(release.folder / "gate.yaml", release.folder / "run.asl.json", release.manifest["architecture"])
@@ -364,12 +366,12 @@ def _begin(account: Account, settings: Settings, options: Options) -> Installati
 def install(account: Account, settings: Settings, options: Options) -> None:
     """The whole of `plangate-install`."""
     one = _begin(account, settings, options)
-    step(f"what plangate {one.release.told} changes")
+    step(f"changes to be made by plangate {one.release.told}")
     try:
         lines = one.preview()
         say("\n".join(lines) or "nothing")
         one.name_mistakes(options.unchecked)
-        if lines and not (options.yes or agreed("\nCarry this out?", "yes")):
+        if lines and not (options.yes or agreed("\nApply these changes?", "yes")):
             raise DeployError("nothing was changed")
         save(one.settings, options.path)
         if lines:
@@ -393,15 +395,16 @@ def install(account: Account, settings: Settings, options: Options) -> None:
     behind = workspaces.behind_profiles(one.administrator(), one.workspaces)
     step(f"plangate {one.release.manifest['version']} is installed")
     if behind:
-        say(f"note: these workspaces get the present values of their profile when they are written again: {', '.join(behind)}")
+        say(f"note: these workspaces differ from their workspace profile, and get its current values the next time that they are saved: {', '.join(behind)}")
     for note in one.notes(stack):
         say(f"note: {note}")
-    say(f"To use it, with your own role:\n  . ./{os.path.relpath(ENVIRONMENT)}\n  plangate propose FOLDER --workspace NAME --watch\n"
+    say("To use plangate, sign in with your own IAM role and run:\n"
+        f"  . ./{os.path.relpath(ENVIRONMENT)}\n  plangate propose DIRECTORY --workspace NAME --watch\n"
         "  plangate audit verify")
     if role := onboard.role_of_user(account, settings):
-        say(f"plangate knows you by a role, so set AWS_PROFILE=plangate for its commands, with this in ~/.aws/config:\n{people.profile(role)}")
+        say(f"plangate identifies you by an IAM role. Set AWS_PROFILE=plangate when you use the CLI, and add this to ~/.aws/config:\n{people.profile(role)}")
     if "ConsoleUrl" in stack:
         say(f"The console is at {stack['ConsoleUrl']}. `plangate console` signs you in.")
     if one.waiting:
-        say(f"\nNot complete yet: {', '.join(one.waiting)}. See above what is missing. What another administrator accepts takes effect at once;\n"
-            "for anything else, repeat the command")
+        say(f"\nNot complete yet: {', '.join(one.waiting)}. The output above says what is missing. A change that a second administrator accepts takes effect "
+            "immediately.\nFor anything else, run the command again")

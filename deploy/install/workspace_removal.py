@@ -21,21 +21,23 @@ def remove_workspace(account: Account, settings: Settings, name: str, confirm: s
     stacks = [(tags, stack) for tags, stack in onboard.stacks(cloudformation, settings.stack) if stack["StackStatus"] != "DELETE_COMPLETE"]
     named = [(tags, stack) for tags, stack in stacks if name in (tags[onboard.ID], tags.get(onboard.NAME))]
     if not named:
-        raise DeployError(f"`{settings.stack}` has no stack of a workspace `{name}`")
+        raise DeployError(f"the installation `{settings.stack}` has no stack for a workspace `{name}`")
     if len(named) > 1:
-        raise DeployError(f"several stacks have the name `{name}`. Name one by its id: {', '.join(tags[onboard.ID] for tags, _ in named)}")
+        raise DeployError(f"several stacks belong to a workspace named `{name}`. Specify the workspace by its ID: "
+                          f"{', '.join((tags[onboard.ID] for tags, _ in named))}")
     (tags, stack), = named
 
     caller = onboard.Administrator(account, changes.parameters(gate)["AdministratorRoleArn"], changes.outputs(gate)["ApiUrl"], dist.any_program(), settings)
     _require_unused(settings, caller, tags, [each for each in stacks if each[1] is not stack])
 
     stays = [(kind, physical) for _, kind, physical in kept(cloudformation, stack["StackName"]) if kind != "AWS::S3::BucketPolicy"]
-    say(f"This deletes the stack {stack['StackName']} of `{tags[onboard.NAME]}` in the account {account.number}, with its roles and any keys for receipts.\n"
-        "Its infrastructure, audit and secrets stay, and so do its state and the key of that, which costs 1 US dollar a month:")
+    say(f"This deletes the stack {stack['StackName']} of the workspace `{tags[onboard.NAME]}` in the account {account.number}, including its IAM roles and any "
+        "KMS keys that sign the runner's reports.\nThe workspace's infrastructure, audit log and secrets are kept. So are its state and the state's KMS key, "
+        "which costs 1 US dollar a month:")
     say("\n".join(f"  {kind} {physical}" for kind, physical in stays))
     # Before the deletion, so that an interruption cannot lose them.
     if values := changes.outputs(stack):
-        say("\nAfterwards nobody can read the state. Keep these commands, which read it again:\n")
+        say("\nAfterwards, no role can read the workspace's state. Save these commands, which you need to read it later:\n")
         say(reading_steps(account, changes.parameters(stack) | values))
     if not (confirm == name if confirm else agreed("\nDelete this stack?", name)):
         raise DeployError("nothing was deleted")
@@ -45,7 +47,7 @@ def remove_workspace(account: Account, settings: Settings, name: str, confirm: s
     destroy.delete(cloudformation, stack["StackName"], account.pause)
     say(f"deleted {stack['StackName']}")
     if changes.parameters(stack).get("EstateApplyRoleArn") or changes.parameters(stack).get("MappedApplyRoleArns"):
-        say("Its roles in other accounts stay: delete them there (docs/operate/accounts.md)")
+        say("The workspace's IAM roles in other AWS accounts were not deleted: delete them in those accounts (docs/operate/accounts.md)")
 
 
 def _require_unused(settings: Settings, caller: onboard.Administrator, tags: dict[str, str], others: list[tuple[dict[str, str], Any]]) -> None:
@@ -53,13 +55,14 @@ def _require_unused(settings: Settings, caller: onboard.Administrator, tags: dic
     identity, name = tags[onboard.ID], tags[onboard.NAME]
     for document in caller.ask("workspace", "list")["documents"]:
         if document["id"] == identity:
-            raise DeployError(f"the workspace `{document['spec']['name']}` exists. To retire it, first run: plangate workspace delete {identity}")
+            raise DeployError(f"the workspace `{document['spec']['name']}` still exists. Delete it first: plangate workspace delete {identity}")
     if name in settings.workspaces and all(other.get(onboard.NAME) != name for other, _ in others):
-        raise DeployError(f"the settings still have `{name}`, so the next installation would create it again: remove it from `workspaces`")
+        raise DeployError(f"the settings file still lists `{name}`, so the installer would create the workspace again: remove it from `workspaces`")
     for other, stack in others:
         # IAM refuses a policy with a principal that does not exist, so that stack could not be updated any more.
         if identity in changes.parameters(stack).get("StateReaderArns", ""):
-            raise DeployError(f"`{other[onboard.NAME]}` has a role of `{name}` in StateReaderArns: remove it there, and run `plangate-install`")
+            raise DeployError(f"the workspace `{other[onboard.NAME]}` lists a role of `{name}` in StateReaderArns: remove that entry, and run "
+                              "`plangate-install`")
 
 
 def reading_steps(account: Account, stack: dict[str, str]) -> str:
@@ -78,7 +81,7 @@ def reading_steps(account: Account, stack: dict[str, str]) -> str:
         f"aws iam create-role --role-name {name} --path {path}/ --tags Key=plangate-workspace,Value={stack['WorkspaceId']}{boundary} \\",
         f"    --assume-role-policy-document {shlex.quote(trust)}",
         f"aws iam put-role-policy --role-name {name} --policy-name read-state --policy-document {shlex.quote(rights)}",
-        "sleep 15    # until IAM knows the role everywhere",
+        "sleep 15    # wait for the new role to propagate",
         *([f"aws s3api put-bucket-policy --profile {TARGET_PROFILE} --bucket {bucket} --policy {opening}"] if is_elsewhere else []),
         f"aws sts assume-role --role-arn {role} --role-session-name read-state \\",
         "    --query 'Credentials.[AccessKeyId,SecretAccessKey,SessionToken]' --output text | (",
@@ -91,8 +94,8 @@ def reading_steps(account: Account, stack: dict[str, str]) -> str:
 
 def main(parser: argparse.ArgumentParser) -> None:
     """The command line. `parser` has the argument `settings`."""
-    parser.add_argument("workspace", help="the name or id of a workspace that `plangate workspace delete` has deleted")
-    parser.add_argument("--confirm", metavar="WORKSPACE", help="the same again, instead of being asked for it")
+    parser.add_argument("workspace", help="the name or ID of a workspace that you deleted with `plangate workspace delete`")
+    parser.add_argument("--confirm", metavar="WORKSPACE", help="confirm by repeating the name or ID, instead of at a prompt")
     parser.add_argument("--pause", type=float, default=5, help=argparse.SUPPRESS)
     arguments = parser.parse_args()
     settings = load(arguments.settings)

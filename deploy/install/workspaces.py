@@ -60,7 +60,7 @@ def find(account: Account, settings: Settings, release: Release, administrator: 
         if _profile(document) and document["spec"]["sealed_bucket"] == bucket and bucket not in buckets and name not in {*named, *settings.workspaces}:
             found.append(Workspace(name, settings.profiles.get(_profile(document), {}), identity, document))
         else:
-            say(f"note: `{name}` ({identity}) is left out: its stack is not one of `plangate-install`, or another workspace has its name")
+            say(f"note: the workspace `{name}` ({identity}) is skipped: `plangate-install` did not create its stack, or another workspace has the same name")
         named.add(name)
     return sorted([*found, *(each for each in of_settings(settings) if each.name not in named)], key=lambda each: each.name)
 
@@ -156,11 +156,11 @@ def show(settings: Settings, journal: Journal, workspaces: list[Workspace]) -> l
         if each.change_set:
             lines = changes.show(each.change_set) if each.change_set.pending else []
         else:
-            lines = ["  + a stack with state bucket, key and roles",
+            lines = ["  + a stack with a state bucket, a KMS key and IAM roles",
                      *(f"  parameter {key}: {value}" for key, value in each.told.get("parameters", {}).items() if value)]
         if _is_unknown(journal, each):
-            lines.append("  + its document")
-            lines += ["  it only observes: its plans read your live states, and it cannot apply"] if each.told.get("beside") else []
+            lines.append("  + the workspace settings")
+            lines += ["  side-by-side mode: plans read your existing state, and the workspace cannot apply"] if each.told.get("beside") else []
         lines += [f"  ~ {field}: {'(default)' if value is None else json.dumps(value)}" for field, value in new_fields(settings, journal, each).items()]
         for line in lines:
             concerned.setdefault(line, []).append(each.name)
@@ -174,7 +174,8 @@ def show(settings: Settings, journal: Journal, workspaces: list[Workspace]) -> l
 def register(account: Account, settings: Settings, administrator: onboard.Administrator, journal: Journal, workspace: Workspace) -> None:
     """Brings the document of a workspace with a complete stack up to date."""
     if missing := readers.names(workspace.told):
-        say(f"note: the document of `{workspace.name}` is not written, because `{missing[0]}` has no stack of the installer: create it, or name it by its id")
+        say(f"note: the settings of the workspace `{workspace.name}` were not saved, because they refer to `{missing[0]}`, which has no stack created by the "
+            "installer. Create that workspace, or refer to it by its ID")
         return
     if _is_unknown(journal, workspace) or (workspace.document and "engine" in workspace.told):
         fields = new_fields(settings, journal, workspace)

@@ -46,8 +46,8 @@ def credentials(account: Account) -> Finding | None:
     session: Any = account.session
     with contextlib.suppress(*ERRORS):
         session.client("sts", region_name=HOME).get_caller_identity()
-        return Finding(f"The region {account.region} refuses your credentials, which are valid in {HOME}: {reason}",
-                       f"Correct `region` in the settings, or enable the region: aws account enable-region --region-name {account.region}")
+        return Finding(f"The region {account.region} rejects your credentials, which are valid in {HOME}: {reason}",
+                       f"Correct `region` in the settings file, or enable the region: aws account enable-region --region-name {account.region}")
     return Finding(f"AWS does not accept your credentials: {reason}",
                    "Sign in again (`aws login` or `aws sso login`), or set AWS_PROFILE. "
                    "`aws sts get-caller-identity` has to print the account in which you want to deploy")
@@ -94,11 +94,11 @@ def deployer_rights(target: Target) -> Iterator[Finding]:
             (missing if organization else doubtful).append(f"{result['EvalActionName']} on {arn}")
     # IAM evaluates the conditions of an organization's policies without saying which values it lacked.
     if doubtful:
-        yield note("\n  ".join(["These may be denied by a policy of your organization:", *doubtful]),
-                   f"If the deployment fails on them, ask its administrators whether {account.region} and your role are allowed")
+        yield note("\n  ".join(["A service control policy of your AWS organization may deny these actions:", *doubtful]),
+                   f"If the deployment fails on these actions, ask the organization's administrators whether {account.region} and your role are allowed")
     if missing:
-        yield Finding("\n  ".join([f"{source} lacks permissions:", *missing]),
-                      "Deploy with a role that may create everything in infra/gate.yaml (docs/operate/deploy.md#permissions)")
+        yield Finding("\n  ".join([f"{source} is missing these permissions:", *missing]),
+                      "Deploy with a role that is allowed to create everything in infra/gate.yaml (docs/operate/deploy.md#permissions)")
 
 
 def image_rights(target: Target) -> Iterator[Finding]:
@@ -108,8 +108,8 @@ def image_rights(target: Target) -> Iterator[Finding]:
         return
     arn = f"arn:{account.partition}:ecr:{account.region}:{account.number}:repository/{target.settings.repository}"
     if missing := [result["EvalActionName"] for result in denied(account, source, [f"ecr:{action}" for action in PUSH.split()], arn)]:
-        yield note(f"{source} cannot push the runner's image: it lacks {', '.join(missing)} on {arn}",
-                   "`plangate-install` would fail there. Allow these actions first")
+        yield note(f"{source} cannot push the runner image: it is missing {', '.join(missing)} on {arn}",
+                   "`plangate-install` would fail when it pushes the image. Allow these actions first")
 
 
 def administrator(target: Target) -> Iterator[Finding]:
@@ -117,31 +117,32 @@ def administrator(target: Target) -> Iterator[Finding]:
     account, arn = target.account, target.template.values.get("AdministratorRoleArn")
     iam, documented = account.client("iam"), "docs/operate/deploy.md#administrator-role"
     if not arn:
-        yield Finding("The settings have no `parameters.AdministratorRoleArn`.", f"Create the role, and write its ARN there ({documented})")
+        yield Finding("The settings file has no `parameters.AdministratorRoleArn`.", f"Create the role, and set that parameter to its ARN ({documented})")
         return
     if arn.split(":")[4:5] != [account.number]:
-        yield Finding(f"The administrator role {arn} is in another account, and an HTTP API accepts only identities of its own.",
-                      f"Name a role of the account {account.number}. People of other accounts can assume it ({documented})")
+        yield Finding(f"The administrator role {arn} is in another account, but plangate's API accepts only identities from the account in which it is "
+                      "installed.",
+                      f"Use a role in the account {account.number}. People from other accounts can assume it ({documented})")
         return
     try:
         found = iam.get_role(RoleName=arn.rsplit("/", 1)[-1])["Role"]["Arn"]
     except iam.exceptions.NoSuchEntityException:
         found = None
     if found != arn:
-        yield Finding(f"The administrator role {arn} does not exist" + (f". There is {found}." if found else "."),
-                      f"Create it, or correct `parameters.AdministratorRoleArn`. Without it, nobody can write a workspace ({documented})")
+        yield Finding(f"The administrator role {arn} does not exist" + (f". A role with that name has the ARN {found}." if found else "."),
+                      f"Create the role, or correct `parameters.AdministratorRoleArn`. Without this role, nobody can create a workspace ({documented})")
         return
     api = next((each["OutputValue"] for each in (target.stack or {}).get("Outputs", []) if each["OutputKey"] == "ApiId"), "0123456789")
     call = f"arn:{account.partition}:execute-api:{account.region}:{account.number}:{api}/$default/GET/v1/workspaces"
     told = iam.simulate_principal_policy(PolicySourceArn=arn, ActionNames=["execute-api:Invoke"], ResourceArns=[call],
                                          ContextEntries=_in_region(account))["EvaluationResults"]
     if any(each["EvalDecision"] != "allowed" for each in told):
-        yield note(f"The administrator role {arn} may not call the API, so no workspace could be created.",
-                   f"Allow it execute-api:Invoke before you create a workspace ({documented})")
+        yield note(f"The administrator role {arn} is not allowed to call plangate's API, so it cannot create workspaces.",
+                   f"Allow the role execute-api:Invoke before you create a workspace ({documented})")
     if account.caller["Arn"].split(":")[5].split("/")[:2] == ["assumed-role", arn.rsplit("/", 1)[-1]]:
         return
     try:
         account.client("sts").assume_role(RoleArn=arn, RoleSessionName="plangate-check", DurationSeconds=900)
     except botocore.exceptions.ClientError as error:
         yield note(f"You cannot assume the administrator role: {error}",
-                   f"Trust {account.caller['Arn']} in the role's trust policy, or let somebody else run `plangate-install` ({documented})")
+                   f"Trust {account.caller['Arn']} in the role's trust policy, or have someone who can assume the role run `plangate-install` ({documented})")

@@ -16,9 +16,9 @@ def stack(target: Target) -> Iterator[Finding]:
     """The stack is in a state that CloudFormation can update."""
     status, name = (target.stack or {}).get("StackStatus", ""), target.gate
     if status.endswith("_IN_PROGRESS"):
-        yield Finding(f"The stack `{name}` is {status}.", "Wait until this operation has ended")
+        yield Finding(f"The stack `{name}` is {status}.", "Wait until CloudFormation has finished this operation")
     elif status in changes.ROLLED_BACK:
-        yield Finding(changes.rolled_back(target.account.client("cloudformation"), target.stack), "Then repeat the command")
+        yield Finding(changes.rolled_back(target.account.client("cloudformation"), target.stack), "Then run the command again")
     elif status == "UPDATE_ROLLBACK_FAILED":
         yield Finding(f"The stack `{name}` is {status}: an earlier update failed, and so did its rollback.",
                       f"aws cloudformation continue-update-rollback --stack-name {name}")
@@ -34,13 +34,13 @@ CHECKS: dict[str, Callable[[Target], Iterator[Finding]]] = {
     "Lambda's quota": quotas.concurrency,
     "Fargate's quota": quotas.runners,
     "IAM's quotas": quotas.roles,
-    "the quota of VPCs": quotas.networks,
-    "the way to the internet": network.gateway,
+    "the VPC quota": quotas.networks,
+    "internet access": network.gateway,
     "the availability zones": network.zones,
     "the state machine": release.state_machine,
     "the names of the resources": names.taken,
     "the connection to GitHub and GitLab": forges.connections,
-    "the secrets of Slack": forges.slack,
+    "the Slack secrets": forges.slack,
     "the console": console.sign_in,
 }
 
@@ -73,5 +73,5 @@ def require(account: Account, settings: Settings, template: pathlib.Path, defini
             for number, each in enumerate(several, 1):
                 say(textwrap.indent(f"{each.what}\n=> {each.advice}", "     ").replace("     ", f"{number:>3}. ", 1))
     if problems:
-        raise DeployError("nothing was changed. Solve the problems above, and repeat the command")
+        raise DeployError("nothing was changed. Fix the problems above, and run the command again")
     say("\nchecked permissions, quotas, network, names and state machine: nothing stops the deployment")

@@ -31,7 +31,7 @@ def note(what: str, advice: str) -> Finding:
 
 def unchecked(what: str, error: Exception) -> Finding:
     """A note that a check was not possible, for example because the caller may not read something."""
-    return note(f"Not checked: {what}. {error}", "Allow your identity to read this, or deploy without this check")
+    return note(f"Not checked: {what}. {error}", "Give your AWS identity the permission that this check needs, or deploy without the check")
 
 
 @dataclasses.dataclass

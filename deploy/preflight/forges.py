@@ -17,14 +17,14 @@ def connections(target: Target) -> Iterator[Finding]:
     for forge, parameters in TOGETHER.items():
         given, missing = [name for name in parameters if values.get(name)], [name for name in parameters if not values.get(name)]
         if given and missing:
-            yield Finding(f"`parameters` has {given[0]} and no {missing[0]}, so plangate would not be connected to {forge}.",
+            yield Finding(f"`parameters` has {given[0]} but no {missing[0]}, so plangate would not be connected to {forge}.",
                           f"Add {missing[0]}, or remove {given[0]}. {REGISTER[forge]}")
         elif given:
             names += [values[name] for name in given if name.endswith("Parameter")]
     host = values.get("GitHubHost", "github.com")
     if values.get("GitHubAppId") and host != "github.com" and values.get("GitHubApiUrl") == "https://api.github.com":
-        yield Finding(f"GitHubHost is {host}, but GitHubApiUrl is the address of github.com.",
-                      f"Set GitHubApiUrl, for GitHub Enterprise Server to https://{host}/api/v3")
+        yield Finding(f"GitHubHost is {host}, but GitHubApiUrl still points to github.com.",
+                      f"Set GitHubApiUrl. For GitHub Enterprise Server, use https://{host}/api/v3")
     if names:
         yield from secrets.stored(target, names)
     if "GitHubKey" in target.template.resources or "SecondGitHubKey" in target.template.resources:
@@ -35,7 +35,8 @@ def slack(target: Target) -> Iterator[Finding]:
     """Slack's secrets are under the key of the control plane. The default key of Parameter Store works, too, but cannot be restricted."""
     names = [value for name in ("SlackSigningSecretParameter", "SlackBotTokenParameter") if (value := target.template.values.get(name))]
     for found in secrets.stored(target, names) if names else ():
-        yield note(found.what.replace("its functions cannot read it", "others may be able to read it"), "`plangate-install` stores it under the right key")
+        yield note(found.what.replace("plangate cannot read it", "others may be able to read it"),
+                   "`plangate-install` encrypts the secret with this installation's KMS key")
 
 
 def _private_key(target: Target) -> Iterator[Finding]:
@@ -52,7 +53,8 @@ def _private_key(target: Target) -> Iterator[Finding]:
     if signs(wanted):
         return
     if signs(deployed[0]):
-        yield Finding(f"GitHubAppKey would make plangate sign with the {wanted} key, which has no private key of the GitHub App yet.",
+        yield Finding(f"GitHubAppKey would make plangate sign with the {wanted} KMS key, but the GitHub App's private key has not been imported into that key "
+                      "yet.",
                       f"Set GitHubAppKey to {deployed[0]}-{wanted}, and follow docs/operate/key-rotation.md#private-key-of-the-github-app")
     else:
         yield note("The private key of the GitHub App is not imported yet, so plangate cannot show anything on GitHub.",

@@ -53,6 +53,7 @@ def taken(target: Target) -> Iterator[Finding]:
             yield unchecked(f"the names of {kind}", error)
     if found:
         yield Finding(
-            f"These names are taken, by the remains of an earlier stack or by another installation with the name `{target.gate}`:\n{removal(found)}",
-            "Choose another `stack` in the settings, or remove them. To keep the records in tables and buckets, import them "
-            "(docs/operate/deploy.md#remove-a-control-plane)")
+            f"These resource names are taken, either by resources left from an earlier stack or by another installation named `{target.gate}`:\n"
+            f"{removal(found)}",
+            "Choose another `stack` in the settings file, or delete these resources. To keep the data in the tables and buckets, import them into the new "
+            "stack (docs/operate/deploy.md#remove-a-control-plane)")

@@ -14,7 +14,7 @@ FARGATE_ZONES = {
     "us-west-1": {"usw1-az1", "usw1-az3"},
 }
 NO_ARM = "use1-az3"
-OWN = "Set VpcId and Subnets to a VPC with subnets in zones with Fargate (docs/operate/aws-account.md)"
+OWN = "Set VpcId and Subnets to a VPC and subnets in availability zones that support Fargate (docs/operate/aws-account.md)"
 # What a public VPC needs, each with its resource.
 PUBLIC = {"ec2:CreateVpc": "vpc", "ec2:CreateInternetGateway": "internet-gateway", "ec2:AttachInternetGateway": "internet-gateway"}
 
@@ -37,8 +37,8 @@ def obstacle(account: Account, stack: dict[str, Any] | None = None) -> str | Non
 def gateway(target: Target) -> Iterator[Finding]:
     """The runner can reach the internet from the VPC that the stack creates."""
     if "InternetGatewayAttachment" in target.new and (reason := obstacle(target.account, target.stack)):
-        yield Finding(f"The stack creates a VPC with an internet gateway, and {reason}.",
-                      "Set VpcId and Subnets to subnets with a way to the internet (docs/operate/aws-account.md#own-subnets)")
+        yield Finding(f"The stack creates a VPC with an internet gateway, but {reason}.",
+                      "Set VpcId and Subnets to subnets with internet access (docs/operate/aws-account.md#own-subnets)")
 
 
 def zones(target: Target) -> Iterator[Finding]:
@@ -56,9 +56,10 @@ def zones(target: Target) -> Iterator[Finding]:
     default = {each["AvailabilityZone"] for each in ec2.describe_subnets(Filters=[{"Name": "default-for-az", "Values": ["true"]}])["Subnets"]}
     first = sorted(default & set(known) or known)[:2]
     if len(first) < 2:
-        yield Finding(f"The stack creates subnets in two availability zones, and CloudFormation sees only {', '.join(first) or 'none'}.", OWN)
+        yield Finding(f"The stack creates subnets in two availability zones, but CloudFormation sees only {', '.join(first) or 'none'}.", OWN)
     elif chosen and (without := [name for name in first if known[name] not in chosen]):
-        yield Finding(f"The stack creates subnets in {' and '.join(first)}, and {' and '.join(without)} has no Fargate. Runs would fail there.", OWN)
+        yield Finding(f"The stack creates subnets in {' and '.join(first)}, but Fargate is not available in {' and '.join(without)}. Runs would fail "
+                      "there.", OWN)
     else:
         yield from _without_arm(target, [known[name] for name in first])
 
@@ -66,14 +67,15 @@ def zones(target: Target) -> Iterator[Finding]:
 def _without_arm(target: Target, zones: list[str]) -> Iterator[Finding]:
     """An existing stack only gets a note, so that it can still be updated."""
     if target.architecture == "arm64" and NO_ARM in zones:
-        yield Finding(f"The release is for arm64, and the zone {NO_ARM} runs no such tasks.",
+        yield Finding(f"The release is built for arm64, but Fargate does not run arm64 tasks in the availability zone {NO_ARM}.",
                       "Install a release for x86_64, or set VpcId and Subnets in other zones (docs/operate/aws-account.md#own-subnets)", stops=not target.stack)
 
 
 def _given(target: Target, chosen: set[str] | None) -> Iterator[Finding]:
     vpc, names = target.template.values["VpcId"], [each.strip() for each in target.template.values.get("Subnets", "").split(",") if each.strip()]
     if not names:
-        yield Finding("`parameters` has a VpcId and no Subnets, so the runner would have no network.", "Add `Subnets`: subnets of this VPC, with commas")
+        yield Finding("`parameters` has a VpcId but no Subnets, so the runner would have no network.",
+                      "Add `Subnets`: a comma-separated list of subnet IDs in this VPC")
         return
     found = {each["SubnetId"]: each for each in target.account.client("ec2").describe_subnets(Filters=[{"Name": "subnet-id", "Values": names}])["Subnets"]}
     for name in names:
@@ -82,5 +84,6 @@ def _given(target: Target, chosen: set[str] | None) -> Iterator[Finding]:
         elif found[name]["VpcId"] != vpc:
             yield Finding(f"The subnet {name} is in {found[name]['VpcId']}, not in {vpc}.", "Correct `parameters.Subnets` or `parameters.VpcId`")
         elif chosen and found[name]["AvailabilityZoneId"] not in chosen:
-            yield Finding(f"The subnet {name} is in a zone without Fargate. Runs would fail there.", "Leave it out of `parameters.Subnets`")
+            yield Finding(f"The subnet {name} is in an availability zone without Fargate. Runs would fail there.",
+                          "Remove the subnet from `parameters.Subnets`")
     yield from _without_arm(target, [each.get("AvailabilityZoneId", "") for each in found.values()])

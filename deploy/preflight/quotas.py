@@ -33,13 +33,14 @@ def concurrency(target: Target) -> Iterator[Finding]:
     reserved = {name: int(target.template.named(name, "ReservedConcurrentExecutions") or 0)
                 for name, kind in target.new.items() if kind == "AWS::Lambda::Function"}
     wanted, total, free = sum(reserved.values()), limits["ConcurrentExecutions"], limits["UnreservedConcurrentExecutions"]
-    advice = f"Ask for more: {more(LAMBDA, 1000, target.account.region)}"
+    advice = f"Request a higher quota: {more(LAMBDA, 1000, target.account.region)}"
     if wanted and free - wanted < UNRESERVED:
         functions = ", ".join(name for name, number in reserved.items() if number)
-        yield Finding(f"{functions} reserve {wanted} concurrent executions of Lambda, but the account has {free} and must keep {UNRESERVED} unreserved.",
+        yield Finding(f"{functions} reserve {wanted} concurrent Lambda executions, but the account has {free} and must keep {UNRESERVED} unreserved.",
                       f"Set ApiConcurrency, SweepConcurrency and SlackConcurrency to 0 in `parameters`. Or: {advice}")
     elif total < UNRESERVED:
-        yield note(f"The account allows only {total} concurrent executions of Lambda. Under load, calls of the API are refused and runs take longer.", advice)
+        yield note(f"The account allows only {total} concurrent Lambda executions. Under load, requests to plangate's API are throttled and runs take "
+                   "longer.", advice)
 
 
 def runners(target: Target) -> Iterator[Finding]:
@@ -48,9 +49,10 @@ def runners(target: Target) -> Iterator[Finding]:
     each = int(size) / 1024 if size.isdigit() else float(size.split()[0])  # ECS also accepts `2 vCPU`
     allowed = applied(target.account, FARGATE_VCPUS)
     if allowed < each:
-        yield Finding(f"A runner needs {each:g} vCPUs, and Fargate allows this account {allowed:g}.", f"Ask for more: {more(FARGATE_VCPUS, 20, region)}")
+        yield Finding(f"A runner needs {each:g} vCPUs, but this account's Fargate quota is {allowed:g}.",
+                      f"Request a higher quota: {more(FARGATE_VCPUS, 20, region)}")
     elif allowed < FEW_TASKS * each:
-        yield note(f"Fargate allows this account {allowed:g} vCPUs, so only {allowed // each:g} runs can plan or apply at the same time. Others wait.",
+        yield note(f"Fargate allows this account {allowed:g} vCPUs, so only {allowed // each:g} runs can plan or apply at the same time. Other runs wait.",
                    f"If that is too few: {more(FARGATE_VCPUS, 20, region)}")
 
 
@@ -61,7 +63,7 @@ def roles(target: Target) -> Iterator[Finding]:
         wanted, existing, allowed = list(target.new.values()).count(kind), summary[field], summary[f"{field}Quota"]
         if wanted and existing + wanted > allowed:
             yield Finding(f"The stack needs {wanted} more IAM {field.lower()}. The account has {existing} of {allowed}.",
-                          "Delete some that are not in use, or ask for more in Service Quotas, under IAM")
+                          "Delete unused IAM roles or policies, or request a higher IAM quota in Service Quotas")
 
 
 def networks(target: Target) -> Iterator[Finding]:
@@ -71,6 +73,6 @@ def networks(target: Target) -> Iterator[Finding]:
     existing = sum(len(page["Vpcs"]) for page in target.account.client("ec2").get_paginator("describe_vpcs").paginate())
     allowed = applied(target.account, VPCS)
     if existing + 1 > allowed:
-        yield Finding(f"The stack creates a VPC, and the region has {existing} of {allowed:g}.",
-                      f"Set VpcId and Subnets to an existing VPC "
-                      f"(docs/operate/aws-account.md), or ask for more: {more(VPCS, int(allowed) + 5, target.account.region)}")
+        yield Finding(f"The stack creates a VPC, but the region already has {existing} of {allowed:g} allowed VPCs.",
+                      "Set VpcId and Subnets to an existing VPC (docs/operate/aws-account.md), or request a higher quota: "
+                      f"{more(VPCS, int(allowed) + 5, target.account.region)}")

@@ -20,5 +20,5 @@ def stored(target: Target, names: list[str]) -> Iterator[Finding]:
         elif found[name]["Type"] != "SecureString":
             yield Finding(f"The secret {name} is stored as plain text ({found[name]['Type']}).", f"Delete the parameter, and store a new secret: {store}")
         elif key and account.client("kms").describe_key(KeyId=found[name]["KeyId"])["KeyMetadata"]["Arn"] != key:
-            yield Finding(f"The secret {name} is encrypted with another key than that of the control plane, so its functions cannot read it.",
+            yield Finding(f"The secret {name} is not encrypted with this installation's KMS key, so plangate cannot read it.",
                           f"Store it again: {store} --overwrite")

@@ -32,28 +32,28 @@ def _list() -> None:
 def _remove(folder: pathlib.Path, pause: float) -> None:
     settings = load(folder / SETTINGS) if (folder / SETTINGS).is_file() else None
     if not settings or not trial_settings.is_of_a_trial(settings):
-        raise DeployError(f"{folder} is no folder of `plangate-install prove`")
+        raise DeployError(f"{folder} is not a directory that `plangate-install prove` created")
     account = Account.of(settings.region, pause)
     if settings.parameters["AdministratorRoleArn"].split(":")[4] != account.number:
-        raise DeployError(f"`{settings.stack}` is in another account than {account.number}: sign in there")
+        raise DeployError(f"the trial installation `{settings.stack}` is not in the account {account.number}: sign in to the account in which it was created")
     try:
         is_gone = removal.remove(Trial(account, folder, settings.stack))
     except NotHeld as error:
-        raise DeployError(f"{error}. Repeat the command") from None
+        raise DeployError(f"{error}. Run the command again") from None
     if not is_gone:
-        raise DeployError("the archive is locked for a day after its last event. Everything else is deleted. Repeat the command tomorrow")
+        raise DeployError("the audit archive is locked for one day after its last event. Everything else is deleted. Run the command again tomorrow")
 
 
 def main(parser: argparse.ArgumentParser) -> None:
     """`parser` has the argument `settings`."""
     names: dict[str, Any] = {"nargs": "+", "default": [], "choices": table.NAMES, "metavar": "NAME"}
-    parser.add_argument("--release", help="the address or folder of a release, or a checkout to build; default: that of the settings")
-    parser.add_argument("--list", action="store_true", help="print the assumptions, and try nothing")
-    parser.add_argument("--only", **names, help="try only these assumptions, and those that they rest on")
-    parser.add_argument("--also", **names, help="try these too: long-apply, identity-token")
-    parser.add_argument("--model", nargs="+", default=[], metavar="ARN", help="try Bedrock with this model, or this inference profile and its models")
-    parser.add_argument("--yes", action="store_true", help="do not ask")
-    parser.add_argument("--remove", type=pathlib.Path, metavar="FOLDER", help="finish the removal of the trial with this folder")
+    parser.add_argument("--release", help="the URL or directory of a release, or a checkout to build (default: `release` in the settings file)")
+    parser.add_argument("--list", action="store_true", help="list the assumptions without testing them")
+    parser.add_argument("--only", **names, help="test only these assumptions, and the assumptions that they depend on")
+    parser.add_argument("--also", **names, help="also test these optional assumptions: long-apply, identity-token")
+    parser.add_argument("--model", nargs="+", default=[], metavar="ARN", help="test Bedrock with this model, or this inference profile and its models")
+    parser.add_argument("--yes", action="store_true", help="do not ask for confirmation")
+    parser.add_argument("--remove", type=pathlib.Path, metavar="DIRECTORY", help="finish removing the trial installation that has this directory")
     parser.add_argument("--pause", type=float, default=5, help=argparse.SUPPRESS)
     arguments = parser.parse_args()
     if arguments.list:
@@ -67,12 +67,12 @@ def main(parser: argparse.ArgumentParser) -> None:
     dist.require(arguments.release or (own.release if own else None) or None, architecture())
     account = Account.of(own.region if own else os.environ.get("AWS_REGION"), arguments.pause)
     if not account.region:
-        raise DeployError("name a region: set AWS_REGION")
+        raise DeployError("no AWS region is configured: set AWS_REGION")
     name = trial_settings.new_name()
     settings = trial_settings.make(account, own, name, arguments.model)
     chosen = table.chosen(arguments.only, arguments.also + (["bedrock"] if arguments.model else []))
     steps.announce(account, name, chosen)
-    if not (arguments.yes or agreed("\nBegin?", "yes")):
+    if not (arguments.yes or agreed("\nStart the trial?", "yes")):
         raise DeployError("nothing was created")
     trial = Trial(account, pathlib.Path(name).absolute(), name, arguments.release, arguments.model)
     trial.folder.mkdir()

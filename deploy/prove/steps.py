@@ -24,16 +24,16 @@ from .table import Assumption
 from .trial import Trial
 
 SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
-LOCKED = "everything is deleted but the locked archive and the bucket of the release"
+LOCKED = "everything is deleted except the locked audit archive and the release bucket"
 
 
 def announce(account: Account, name: str, chosen: list[Assumption]) -> None:
     """What the person agrees to."""
     minutes = 5 * math.ceil((sum(each.minutes for each in chosen) + table.REMOVAL_MINUTES) / 5)
-    say(f"This installs the trial `{name}` in the account {account.number}, {account.region}, as {administrator.deployer(account)},\n"
-        f"tries {len(chosen)} assumptions, and removes it. One of its workspaces has AdministratorAccess, and only your identity can propose there.\n"
-        f"It takes about {minutes} minutes, so your credentials must last that long, and costs less than one US dollar. Both are estimates.\n"
-        "Its audit archive is locked for a day, so that bucket and the one of its release stay until then.")
+    say(f"This creates the trial installation `{name}` in the account {account.number}, {account.region}, as {administrator.deployer(account)},\n"
+        f"tests {len(chosen)} assumptions about AWS, and removes the trial. One of its workspaces has AdministratorAccess, and only you can propose runs "
+        f"there.\nIt takes about {minutes} minutes, so your credentials must last that long, and costs less than one US dollar. Both are estimates.\n"
+        "The trial's audit archive is locked for one day, so the archive bucket and the release bucket remain until then.")
 
 
 @contextlib.contextmanager
@@ -76,7 +76,7 @@ def _outcome(check: Callable[[], str], advice: str) -> tuple[str, str, str]:
     except NotTried as error:
         return NOT_TRIED, str(error), ""
     except (*errors.AWS, DownloadError, OSError) as error:
-        return NOT_TRIED, f"a call of yours has failed: {error}", ""
+        return NOT_TRIED, f"a request from this machine failed: {error}", ""
     except Exception as error:  # an answer that the check does not expect must not end the others
         print(traceback.format_exc())
         return NOT_TRIED, f"the check has failed: {type(error).__name__}: {error}", table.REPORT
@@ -101,9 +101,9 @@ def _leave_out(trial: Trial, names: list[str]) -> None:
 
 def _check(trial: Trial, one: Assumption) -> str:
     if failed := [name for name in one.needs if trial.results[name].outcome != HELD]:
-        raise NotTried(f"it needs `{failed[0]}`")
+        raise NotTried(f"depends on `{failed[0]}`, which was not confirmed")
     if one.only_aws and trial.is_emulated:
-        raise NotTried(f"the emulator has no {one.only_aws}")
+        raise NotTried(f"the emulator does not support {one.only_aws}")
     return one.check(trial)
 
 
@@ -135,17 +135,17 @@ def prove(trial: Trial, chosen: list[Assumption]) -> None:
             _finish(trial)
     path = report.write(trial)
     counts = collections.Counter(each.outcome for each in trial.results.values())
-    _tell(f"\n{', '.join(f'{counts[each]} {each}' for each in (HELD, NOT_HELD, NOT_TRIED))}. "
-          f"{os.path.relpath(path)} has no secrets or account numbers: attach it to a bug report, but not the log.")
+    _tell(f"\n{', '.join(f'{counts[each]} {each}' for each in (HELD, NOT_HELD, NOT_TRIED))}. {os.path.relpath(path)} contains no secrets or account IDs, so "
+          "you can attach it to a bug report. Do not attach the log.")
     removed = trial.results[table.REMOVAL]
     if removed.outcome != HELD:
-        raise DeployError(f"the trial is not removed. Correct the cause above, and finish with:\n  {command_to_remove(trial)}")
+        raise DeployError(f"the trial was not removed. Fix the cause above, and finish the removal with:\n  {command_to_remove(trial)}")
     if removed.detail == LOCKED:
-        _tell(f"Delete the two buckets after a day:\n  {command_to_remove(trial)}")
+        _tell(f"Delete the two remaining buckets after one day:\n  {command_to_remove(trial)}")
     if is_interrupted:
         raise DeployError("interrupted. The trial is removed")
     if failed := [each.name for each in trial.results.values() if each.outcome == NOT_HELD]:
-        raise DeployError(f"not held: {', '.join(failed)}")
+        raise DeployError(f"these assumptions did not hold: {', '.join(failed)}")
     if trial.results["install"].outcome != HELD:
         raise DeployError("the trial could not be installed")
 
@@ -153,5 +153,5 @@ def prove(trial: Trial, chosen: list[Assumption]) -> None:
 def _finish(trial: Trial) -> None:
     with _on_signals(signal.SIG_IGN):
         trial.results = {name: trial.results.get(name, Result(name, NOT_TRIED, "interrupted")) for name in table.NAMES}
-        _tell("\nremoving the trial, which takes some minutes and cannot be interrupted")
+        _tell("\nremoving the trial, which takes several minutes and cannot be interrupted")
         _record(trial, table.REMOVAL, table.REMOVAL_CLAIM, functools.partial(_remove, trial), f"plangate-install prove --remove {trial.name}")

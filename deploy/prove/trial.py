@@ -137,7 +137,7 @@ class Trial:
         deadline = time.monotonic() + seconds
         while not (found := condition()):
             if time.monotonic() > deadline:
-                raise NotHeld(f"not within {seconds} s: {what}")
+                raise NotHeld(f"timed out after {seconds} s waiting for {what}")
             time.sleep(self.account.pause)
         return found
 

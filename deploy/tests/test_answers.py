@@ -34,7 +34,7 @@ def test_a_secret_is_stored_without_what_an_editor_adds(encoding, given, stored)
 
 
 def test_a_secret_that_is_no_text_is_refused():
-    with pytest.raises(DeployError, match="no text in UTF-8"):
+    with pytest.raises(DeployError, match="not UTF-8 text"):
         secret.text("grün".encode("cp1252"))
 
 
@@ -58,7 +58,7 @@ def test_expired_credentials_in_the_environment_are_a_message(tmp_path):
 
 
 def test_a_misspelt_action_is_named_with_its_person():
-    with pytest.raises(DeployError, match="bob: `aprove` is no action.*approve"):
+    with pytest.raises(DeployError, match="bob: `aprove` is not a known action.*approve"):
         parse({**SETTINGS, "people": {"bob": {"role": "bob", "actions": ["aprove"]}}})
 
 
@@ -68,7 +68,8 @@ def test_mistakes_are_found_before_anything_is_written():
     old = workspaces.Workspace("old", {"owner": "z"}, "ws-1", {"owner": "platform", "namespace": "old", "spec": {"engine": NEWER}})
     settings = parse({**SETTINGS, "people": {"carol": {"role": "carlo", "actions": ["read"]}}})
     found = mistakes.find(mock.Mock(client=lambda _: iam), settings, mock.Mock(entries={}), [new, old], [])
-    expected = ["no role `carlo`", "new: its runs will fail", "`defualt`", "allows changes", "old: its runs will fail", "owner stays", "IAM has no policy"]
+    expected = ["no IAM role `carlo`", "new: the workspace's runs will fail", "`defualt`", "allows changes",
+                "old: the workspace's runs will fail", "owner stays", "does not exist"]
     for (text, stops), part in zip(found, expected, strict=True):
         assert part in text and stops == (part in expected[:2]), text
 
@@ -112,16 +113,16 @@ def test_a_person_without_a_role_gets_one_for_a_user_of_their_own(tmp_path, caps
         person = questions._person(mock.Mock(client=lambda _: iam), Answers(tmp_path / "s").ask, "gate", "dana", False, others)
     assert (person["role"], person["user"]) == ("gate-person-dana", "dana")
     said = capsys.readouterr().out
-    assert "no user `dena`" in said and "somebody else has this identity" in said
+    assert "no IAM user `dena`" in said and "another person already uses this identity" in said
 
 
 def test_a_user_gets_no_role_that_has_another_purpose_or_that_somebody_else_has_created():
-    with pytest.raises(DeployError, match="like `gate-person-dana`"):
+    with pytest.raises(DeployError, match="such as `gate-person-dana`"):
         parse({**SETTINGS, "people": {"dana": {"role": "gate-administrator", "user": "dana", "actions": ["read"]}}})
     settings = parse({**SETTINGS, "people": {"dana": {"role": "gate-person-dana", "user": "dana", "actions": ["read"]}}})
     iam = mock.MagicMock(**{"get_role.return_value": {"Role": {"Tags": []}}})
     (text, stops), = mistakes.find(mock.Mock(client=lambda _: iam), settings, mock.Mock(entries={}), [], [])
-    assert stops and "somebody else has created" in text
+    assert stops and "was not created by this installation" in text
 
 
 @pytest.mark.parametrize(("trial", "parameters", "named"), [
@@ -140,7 +141,7 @@ def test_a_further_control_plane_gets_a_name_that_is_free(tmp_path, monkeypatch)
     monkeypatch.setattr(questions.changes, "describe", lambda _, name: name in ("plangate", "second"))
     with mock.patch("builtins.input", side_effect=["Second", "the third", "third"]):
         assert questions._free_name(mock.Mock(), Answers(tmp_path / "a").ask, "plangate") == "third"
-    with mock.patch("builtins.input", side_effect=["second", ""]), pytest.raises(DeployError, match="to change `second`"):
+    with mock.patch("builtins.input", side_effect=["second", ""]), pytest.raises(DeployError, match="to change the installation `second`"):
         questions._free_name(mock.Mock(), Answers(tmp_path / "b").ask, "plangate")
 
 

@@ -168,7 +168,7 @@ def test_four_commands_lead_from_an_empty_folder_to_a_change_approved_in_slack(r
             ("IAM policy for", ""), ("Secrets that", ""), ("Rule sets", ""), ("Add bash", ""), ("for alarms", ""),
             ("Slack channel", "#changes"), ("in the console", "no"), ("drift in the console", "no"),
             ("the administrators", "alice bob"), ("set of alice", "alice"), ("address of alice", "alice@example.com"), ("set of bob", "bob"),
-            ("address of bob", "bob@example.com"), ("Carry this out?", "yes"), ("Signing Secret", slack.secret), ("OAuth Token", slack.token)])
+            ("address of bob", "bob@example.com"), ("Apply these changes?", "yes"), ("Signing Secret", slack.secret), ("OAuth Token", slack.token)])
         gate = clone.stacks()["plangatetrial"]
         assert gate["CodePrefix"] == release.prefix
         clone.types(f"{program} secret shop database_password", [("Value of", "open-sesame-42")])

@@ -238,7 +238,7 @@ def test_behind_a_company_proxy_the_release_leads_from_an_empty_directory_to_a_f
             ("AWS region", ""), ("trial or production", ""), ("Engine", f"{engine.name} {engine.version}"), ("first workspace", ""),
             ("IAM policy for", ""), ("Secrets that", ""), ("Rule sets", ""), ("Add bash", "yes"), ("for alarms", ""), ("Slack channel", ""),
             ("in the console", ""), ("drift in the console", ""), ("the administrators", "alice bob"), ("set of alice", "alice"), ("set of bob", "bob"),
-            ("Carry this out?", "yes")])
+            ("Apply these changes?", "yes")])
         assert {"deb.debian.org", f"files.{company.DOMAIN}", f"aws.{company.DOMAIN}"} == set(proxy.hosts)
 
         layout, = tmp_path.glob(".local/share/plangate-install/*/image/*/oci")

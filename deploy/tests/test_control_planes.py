@@ -53,7 +53,7 @@ def test_an_update_that_adds_an_api_makes_the_change_sets_of_workspaces_again(ac
 
 def test_copied_settings_do_not_take_the_secrets_of_another_control_plane(account):
     copied = {"SlackBotTokenParameter": "/chat/token", "RunnerRepository": "beside-runner"}
-    with pytest.raises(DeployError, match="`beside` has the secrets in SlackBotTokenParameter, and would lose them"):
+    with pytest.raises(DeployError, match="`beside` already uses the secrets that SlackBotTokenParameter specify, and would lose access"):
         control_planes.require_own_secrets(account, "fourth", copied, {})
     control_planes.require_own_secrets(account, "beside", copied, {})
     control_planes.require_own_secrets(account, "fourth", copied, deployed=copied)

@@ -69,7 +69,7 @@ def test_a_file_replaces_a_key_that_cannot_be_downloaded_but_not_its_fingerprint
         return install.engine("opentofu", "1.11.5", "linux", install.architecture())
 
     saved = (tmp_path / "opentofu.asc").rename(tmp_path / "saved.asc")
-    with pytest.raises(install.DownloadError, match="name the file in PLANGATE_ENGINE_KEY"):
+    with pytest.raises(install.DownloadError, match="set PLANGATE_ENGINE_KEY to the file"):
         download()
     monkeypatch.setenv("PLANGATE_ENGINE_KEY", str(tmp_path / "mistyped.asc"))
     with pytest.raises(install.DownloadError, match="PLANGATE_ENGINE_KEY cannot be read"):
@@ -84,7 +84,7 @@ def test_a_file_replaces_a_key_that_cannot_be_downloaded_but_not_its_fingerprint
 @pytest.mark.parametrize("local", [False, True])
 def test_an_engine_with_another_digest_than_its_pin_is_never_started(url, tmp_path, local):
     engine = {"name": "opentofu", "version": "1.11.5", "sha256": "0" * 64, **({"file": str(tmp_path / "plangate")} if local else {})}
-    with pytest.raises(DeployError, match="not that of opentofu 1.11.5"):
+    with pytest.raises(DeployError, match="differs from the `sha256` of opentofu 1.11.5"):
         engines.provide([engine], install.architecture())
     assert not (tmp_path / "started").exists()
 

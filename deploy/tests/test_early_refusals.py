@@ -46,8 +46,8 @@ def begin(tmp_path, monkeypatch):
 
 @pytest.mark.parametrize(("settings", "reason"), [
     ({"image": {"engines": [{**ENGINE, "file": "/missing"}]}}, "does not exist"),
-    ({"image": {"programs": [{"path": "/bin/sh", "file": __file__, "sha256": "0" * 64}]}}, "not that of /bin/sh"),
-    ({"workspaces": {"shop": {"engine": {**ENGINE, "version": "1.12.0"}, "policy": "default"}}}, "Correct the problems")])
+    ({"image": {"programs": [{"path": "/bin/sh", "file": __file__, "sha256": "0" * 64}]}}, "differs from the `sha256` of /bin/sh"),
+    ({"workspaces": {"shop": {"engine": {**ENGINE, "version": "1.12.0"}, "policy": "default"}}}, "Fix the problems above in")])
 def test_wrong_settings_are_refused_before_the_build(begin, settings, reason):
     with pytest.raises(DeployError, match=reason):
         begin(**settings)

@@ -10,10 +10,10 @@ from local.deploy import find_engine
 
 # What a shell script in front of the engine changes, and what the check then names.
 DIFFERENCES = {
-    "plan-exit-code": ('[ "$1" = plan ] && { "$engine" "$@"; exit 0; }', "`plan` with changes ends with exit code 0"),
+    "plan-exit-code": ('[ "$1" = plan ] && { "$engine" "$@"; exit 0; }', "`plan` with changes exits with code 0"),
     "lock-file": ('[ "$1" = init ] && [ -e .terraform.lock.hcl ] && exit 0', "`init` accepts a provider"),
     "default-of-an-ephemeral-variable": ('[ "$1" = apply ] && echo "{}" > ../again.tfvars.json', "the apply used `the default`|No value for required variable"),
-    "sigterm": ('[ "$1" = apply ] && [ -e ../passed ] && { trap "" TERM; "$engine" "$@"; exit; }', "does not end after SIGTERM"),
+    "sigterm": ('[ "$1" = apply ] && [ -e ../passed ] && { trap "" TERM; "$engine" "$@"; exit; }', "does not exit after SIGTERM"),
 }
 
 

@@ -70,7 +70,7 @@ def test_make_deploy_continues_after_a_failure_at_every_tenth_resource(made: tup
             outputs = attempts.deploy(EVERY + 1 if failures else EVERY)
         except DeployError as error:
             failures += 1
-            assert "the quota is exceeded" in str(error) and "repeat this command: it continues" in str(error)
+            assert "the quota is exceeded" in str(error) and "run the command again to resume" in str(error)
             assert failures < 50, error
     resources = list(attempts.stack.client("cloudformation").get_paginator("list_stack_resources").paginate(StackName="stubborn"))
     assert failures == sum(len(page["StackResourceSummaries"]) for page in resources) // EVERY

@@ -114,7 +114,7 @@ def installation(listed=(), registered=(), **more):
 
 @pytest.mark.parametrize(("trial", "stack", "notes"), [(False, {}, 1), (True, {}, 0), (False, {"AlarmEmail": "a@b"}, 0), (False, {"AlarmTopicArn": "a"}, 0)])
 def test_production_is_told_if_alarms_reach_nobody(trial, stack, notes):
-    assert ["alarms reach nobody" in each for each in installation(trial=trial).notes(stack)] == [True] * notes
+    assert ["alarms notify nobody" in each for each in installation(trial=trial).notes(stack)] == [True] * notes
 
 
 def test_only_a_deleted_workspace_is_named_for_removal():
@@ -147,7 +147,7 @@ def test_the_release_decides_the_architecture(tmp_path, monkeypatch, laptop, bui
     assert [processors.of_release(each) for each in (folder, tmp_path.as_uri(), str(ROOT), None)] == [chosen, chosen, laptop, laptop]
 
 
-@pytest.mark.parametrize(("files", "refusal"), [([], "no file like plangate-VERSION-aws"), (["plangate-0.5.0-aws-x86_64.tar.gz"], "aarch64.*darwin")])
+@pytest.mark.parametrize(("files", "refusal"), [([], "no file named plangate-VERSION-aws"), (["plangate-0.5.0-aws-x86_64.tar.gz"], "aarch64.*darwin")])
 def test_a_release_that_lacks_a_file_is_refused_before_the_first_question(tmp_path, monkeypatch, files, refusal):
     monkeypatch.setattr("platform.machine", lambda: "arm64")
     monkeypatch.setattr("platform.system", lambda: "Darwin")

@@ -49,4 +49,4 @@ def test_the_command_line_writes_the_list_and_onboarding_stores_it_once(
     assert not approvers.write_first_list(account(parameters), SimpleNamespace(), WORKSPACE, {"people": {"eve": ["ssh-ed25519 AAAA4"]}})
     assert parameters.values == {NAME: "the list"}
     said = capsys.readouterr().out
-    assert "these people can sign: ana, ben" in said and "`plangate approvers` does" in said
+    assert "these people can sign: ana, ben" in said and "Change the list with `plangate approvers`" in said

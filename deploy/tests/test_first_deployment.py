@@ -126,7 +126,7 @@ SETTINGS = Settings("eu-central-1", STACK, {}, {}, {}, {"shop": {}})
 
 def test_make_deploy_continues_after_a_failed_creation(release: Release) -> None:
     cloudformation = CloudFormation()
-    with pytest.raises(DeployError, match="`plangate` is CREATE_FAILED\n  AuditTable: the quota is exceeded\n.*repeat this command"):
+    with pytest.raises(DeployError, match="`plangate` is CREATE_FAILED\n  AuditTable: the quota is exceeded\n.*run the command again"):
         deploy_gate(account(cloudformation), SETTINGS, release, yes=True)
     with pytest.raises(DeployError, match="`plangate` is UPDATE_FAILED") as error:
         deploy_gate(account(cloudformation), SETTINGS, release, yes=True)
@@ -141,7 +141,7 @@ def test_make_deploy_retries_if_neither_the_template_nor_a_parameter_has_changed
     cloudformation.quota, cloudformation.changes = "raised", []
     assert deploy_gate(account(cloudformation), SETTINGS, release, yes=True) == OUTPUTS
     assert cloudformation.operations == [("discarded", False), ("RETRY", True)]
-    assert "continues with the resources that failed" in capsys.readouterr().out
+    assert "retries the resources that failed" in capsys.readouterr().out
 
 
 def test_a_complete_stack_is_rolled_back_after_a_failed_update() -> None:
@@ -149,7 +149,7 @@ def test_a_complete_stack_is_rolled_back_after_a_failed_update() -> None:
     with pytest.raises(DeployError, match="UPDATE_ROLLBACK_COMPLETE") as error:
         changes.execute(cloudformation, changes.make(cloudformation, STACK, "", {}, {}, 0), 0)
     assert cloudformation.operations == [("UPDATE", False)]
-    assert "repeat this command" not in str(error.value)
+    assert "run the command again" not in str(error.value)
 
 
 def test_nothing_is_replaced_in_an_incomplete_stack(release: Release) -> None:

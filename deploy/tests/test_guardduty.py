@@ -58,4 +58,4 @@ def test_without_the_right_to_look_the_vpc_is_named_and_the_stack_still_deleted(
 
     monkeypatch.setattr(first, "RESOURCES", [VPC])
     assert destroyed(SimpleNamespace(describe_vpc_endpoints=refuse))
-    assert "in vpc-1, delete them yourself" in capsys.readouterr().out
+    assert "GuardDuty's resources in vpc-1 could not be removed" in capsys.readouterr().out

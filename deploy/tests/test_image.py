@@ -69,13 +69,13 @@ def test_an_image_carries_the_programs_of_the_settings(tmp_path):
     root = tmp_path / "context/rootfs"
     assert digest(root / "bin/sh") == digest(file) and (root / "bin/sh").stat().st_mode & 0o777 == 0o755
     assert json.loads((root / "plangate/runner.json").read_text())["programs"] == [{"path": "/bin/sh", "sha256": digest(file)}]
-    for other, reason in [({"sha256": "0" * 64}, "not that of /bin/sh"), ({"file": shutil.which("true"), "sha256": digest(shutil.which("true"))}, "static")]:
+    for other, reason in [({"sha256": "0" * 64}, "differs from the `sha256` of /bin/sh"), ({"file": shutil.which("true"), "sha256": digest(shutil.which("true"))}, "static")]:
         with pytest.raises(DeployError, match=reason):
             lay_out(tmp_path / "context", programs=[shell | other])
 
 
 @pytest.mark.parametrize(("other", "reason"), [
-    ({"sha256": "0" * 64}, "not that of"), ({"file": shutil.which("true"), "sha256": digest(shutil.which("true"))}, "needs libraries.*libc"),
+    ({"sha256": "0" * 64}, "differs from the `sha256` of"), ({"file": shutil.which("true"), "sha256": digest(shutil.which("true"))}, "needs shared libraries.*libc"),
 ], ids=["another-engine", "libraries"])
 def test_an_engine_that_is_another_or_could_not_start_in_the_image_is_refused(tmp_path, other, reason):
     with pytest.raises(DeployError, match=reason):
@@ -84,7 +84,7 @@ def test_an_engine_that_is_another_or_could_not_start_in_the_image_is_refused(tm
 
 def test_an_engine_that_needs_a_loader_asks_for_it_and_gets_it_from_the_settings(tmp_path):
     file = linked.with_loader(tmp_path)
-    with pytest.raises(DeployError, match=f'needs a loader.*`image.programs`: {{"path": "{linked.LOADER}"'):
+    with pytest.raises(DeployError, match=f'needs a dynamic loader.*`image.programs`: {{"path": "{linked.LOADER}"'):
         lay_out(tmp_path / "context", file=file, sha256=digest(file))
     told = json.loads((ROOT / "deploy/example.json").read_text())
     told["image"]["programs"] = [{"path": linked.LOADER, **static(tmp_path)}]
@@ -107,5 +107,5 @@ def test_the_engine_of_this_machine_starts_among_the_files_of_the_image_alone(tm
 
 
 def test_a_runner_that_needs_libraries_is_refused_with_what_to_do(tmp_path):
-    with pytest.raises(DeployError, match="needs libraries.*build a static release"):
+    with pytest.raises(DeployError, match="needs shared libraries.*build a static release"):
         lay_out(tmp_path / "context", runner=shutil.which("true"))

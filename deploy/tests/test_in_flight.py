@@ -52,14 +52,14 @@ def test_a_release_that_asks_the_same_takes_nothing_away():
     assert flying.lacks(DEFINITION) == []
     more = without(lambda states: states["Guard"]["Assign"].update(more="{% $states.result.Payload.more %}"))
     assert flying.lacks(more) == [], "more may always be asked"
-    assert list(missing(asked(more), asked(DEFINITION))) == ["`guard` answers `more` no longer"]
+    assert list(missing(asked(more), asked(DEFINITION))) == ["the function `guard` no longer returns the field `more`, which runs in progress rely on"]
 
 
 @pytest.mark.parametrize(("change", "line"), [
-    (lambda states: states["Guard"]["Assign"].pop("seconds_left"), "`guard` answers `seconds_left` no longer: run-1, run-2"),
-    (lambda states: states["Authorize"]["Catch"][0]["ErrorEquals"].remove("Frozen"), "`authorize` fails by the name of `Frozen` no longer: run-1, run-2"),
-    (lambda states: states["RequestApproval"]["Arguments"]["Payload"].pop("token"), "`request-approval` is sent `token` no longer: run-1, run-2"),
-    (lambda states: states.pop("Project"), "nothing calls the function `project` any more: run-1, run-2"),
+    (lambda states: states["Guard"]["Assign"].pop("seconds_left"), "the function `guard` no longer returns the field `seconds_left`, which runs in progress rely on: run-1, run-2"),
+    (lambda states: states["Authorize"]["Catch"][0]["ErrorEquals"].remove("Frozen"), "the function `authorize` no longer reports the error `Frozen`, which runs in progress rely on: run-1, run-2"),
+    (lambda states: states["RequestApproval"]["Arguments"]["Payload"].pop("token"), "the function `request-approval` no longer accepts the field `token`, which runs in progress rely on: run-1, run-2"),
+    (lambda states: states.pop("Project"), "runs in progress call the function `project`, which the new release no longer uses: run-1, run-2"),
 ])
 def test_what_a_release_no_longer_gives_is_named_with_the_runs_that_ask_it(change, line):
     assert InFlight({deployed(): ["run-2", "run-1"]}).lacks(without(change)) == [line]
@@ -86,7 +86,7 @@ def test_a_change_set_tells_first_what_is_lost():
                       Details=[{"Target": {"Attribute": "Properties", "Name": "ContainerDefinitions"}}]),
                change("Remove", "OrderKey", "AWS::KMS::Key", PolicyAction="Retain"), change("Remove", "Old", "AWS::SQS::Queue", PolicyAction="Delete")]
     assert show(ChangeSet("plangate", "", False, changes, {"CodePrefix": "new", "Same": "1", "Given": "x"}, {"CodePrefix": "old", "Same": "1", "Gone": "y"})) == [
-        "  parameter CodePrefix: old -> new", "  parameter Given: (nothing) -> x", "  parameter Gone: y -> (nothing)",
+        "  parameter CodePrefix: old -> new", "  parameter Given: (none) -> x", "  parameter Gone: y -> (none)",
         "  - REMOVED AWS::SQS::Queue: Old", "  ! REPLACED AWS::ECS::TaskDefinition: TaskDefinition (ContainerDefinitions)",
-        "  - LEAVES THE STACK, IS KEPT AWS::KMS::Key: OrderKey", "  + added AWS::IAM::Role: New", "  ~ changed AWS::Lambda::Function: AFunction, BFunction (Code)"]
+        "  - RETAINED OUTSIDE THE STACK AWS::KMS::Key: OrderKey", "  + added AWS::IAM::Role: New", "  ~ changed AWS::Lambda::Function: AFunction, BFunction (Code)"]
     assert show(ChangeSet("plangate", "", False, [], {}, {})) == ["  nothing changes"]

@@ -59,11 +59,12 @@ def test_a_git_url_gives_the_file_of_the_release(packed, tmp_path):
 def test_without_a_checkout_an_error_leads_to_the_page_that_it_cites(packed, tmp_path):
     program = installer.installed(packed, tmp_path / "installer")
     said = subprocess.run([program, "try-out"], cwd=tmp_path, capture_output=True, text=True).stderr
-    cited, file = re.fullmatch(r"error: .*\((docs/\S+\.md)\S*\)\nto read the page, open (.+)\n", said).groups()
+    cited, file = re.fullmatch(r"error: .*\((docs/\S+\.md)\S*\)\nthe documentation page mentioned above is at (.+)\n", said).groups()
     assert file.startswith(str(tmp_path)) and pathlib.Path(file).read_text() == (ROOT / cited).read_text()
 
 
-@pytest.mark.parametrize(("note", "hint"), [("see docs/guides/slack.md.", f"to read the page, open {ROOT}/docs/guides/slack.md\n"), ("done", "")])
+@pytest.mark.parametrize(("note", "hint"), [
+    ("see docs/guides/slack.md.", f"the documentation page mentioned above is at {ROOT}/docs/guides/slack.md\n"), ("done", "")])
 def test_a_command_that_succeeds_ends_with_the_page_of_its_note(note, hint, capsys):
     citations.forget()  # what other tests have said
     errors.reported(lambda: say(note))
@@ -116,7 +117,7 @@ def test_a_release_needs_an_installer_that_is_not_older(monkeypatch):
     monkeypatch.setattr(wheel, "version", lambda: "0.9.1")
     dist.require_known("0.9.1")
     dist.require_known("0.3.0")
-    with pytest.raises(DeployError, match="start the installer of that release"):
+    with pytest.raises(DeployError, match="Run the installer of release"):
         dist.require_known("0.10.0")
 
 

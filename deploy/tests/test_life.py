@@ -151,19 +151,19 @@ def test_a_gate_lives_through_a_release_with_a_run_in_flight_and_what_it_knew_ou
 
     # Nothing is made that nobody agreed to.
     said = life.deploys(first, expect=1)
-    assert "+ added AWS::DynamoDB::Table: AuditTable, MainTable" in said and "Nobody is there to be asked" in said
+    assert "+ added AWS::DynamoDB::Table: AuditTable, MainTable" in said and "needs an interactive terminal" in said
     assert not [each for each in cloudformation.describe_stacks()["Stacks"] if each["StackName"] == STACK and each["StackStatus"] not in ("DELETE_COMPLETE", "REVIEW_IN_PROGRESS")]
 
     said = life.deploys(first, "--yes")
-    assert f"s3://{STACK}-code-{ACCOUNT}-{REGION}/{first.prefix}/ is there already" in said, "uploaded once"
+    assert f"s3://{STACK}-code-{ACCOUNT}-{REGION}/{first.prefix}/ is already uploaded" in said, "uploaded once"
     assert f"ApiUrl: {life.outputs()['ApiUrl']}" in said and "make onboard" in said
-    assert "ECS has its role in this account now" in said and stack.client("iam").list_roles(PathPrefix="/aws-service-role/ecs.amazonaws.com/")["Roles"]
+    assert "created the service-linked role for ECS" in said and stack.client("iam").list_roles(PathPrefix="/aws-service-role/ecs.amazonaws.com/")["Roles"]
     assert all(life.code(name) == first.manifest["files"][f"{name}.zip"]["sha256"] for name in ("api", "authorize", "guard"))
     assert "nothing had to change" in life.deploys(first)
     # Who can write to the bucket does not slip something into a release that is there.
     s3, bucket, key = stack.client("s3"), f"{STACK}-code-{ACCOUNT}-{REGION}", f"{first.prefix}/run.asl.json"
     laid_over = s3.put_object(Bucket=bucket, Key=key, Body=b"another")["VersionId"]
-    assert f"s3://{bucket}/{key} is another file" in life.deploys(first, "--yes", expect=1)
+    assert f"s3://{bucket}/{key} already exists and differs" in life.deploys(first, "--yes", expect=1)
     s3.delete_object(Bucket=bucket, Key=key, VersionId=laid_over)
     life.opens()
     world = life.world
@@ -172,12 +172,12 @@ def test_a_gate_lives_through_a_release_with_a_run_in_flight_and_what_it_knew_ou
     dying = life.folder / "dying"
     dying.write_text(f'#!/bin/sh\ncase "$*" in *get*) exit 1;; esac\nexec {life.binaries / "plangate"} "$@"\n')
     dying.chmod(0o755)
-    assert "the runner signs the receipts of the workspace\n" in life.onboards(first, program=dying, expect=1)
+    assert "the runner signs its reports (receipts) of this workspace's plans and applies\n" in life.onboards(first, program=dying, expect=1)
     begun, = [each for each in cloudformation.describe_stacks()["Stacks"] if each["StackName"].startswith(f"{STACK}-ws-")]
     said = life.onboards(first)
     identity = begun["StackName"].removeprefix(f"{STACK}-")
-    assert f"the workspace `shop` is {identity}, begun before" in said and "the gate knows the workspace `shop`\n" in said
-    assert "knows the workspace `shop` already\n" in life.onboards(first)
+    assert f"the workspace `shop` is {identity}, and already has a stack" in said and "the workspace `shop` is registered\n" in said
+    assert "the workspace `shop` is already registered\n" in life.onboards(first)
     assert [each["id"] for each in json.loads(world.admin.cli("workspace", "list").out)["documents"]] == [identity]
     shop = Onboarded(world, identity, {each["OutputKey"]: each["OutputValue"] for each in begun["Outputs"]}, life.folder / "shop")
 
@@ -191,14 +191,14 @@ def test_a_gate_lives_through_a_release_with_a_run_in_flight_and_what_it_knew_ou
         told["States"]["Authorize"]["Catch"][0]["ErrorEquals"].remove("Frozen")
         return json.dumps(told)
     said = life.deploys(edited(copied(second, "third"), "run.asl.json", forgets), "--yes", expect=1)
-    assert f"`authorize` fails by the name of `Frozen` no longer: {', '.join(sorted([run.id, behind.id]))}" in said and "nothing was changed" in said
+    assert f"`authorize` no longer reports the error `Frozen`, which runs in progress rely on: {', '.join(sorted([run.id, behind.id]))}" in said and "nothing was changed" in said
     assert life.parameter("CodePrefix") == first.prefix
 
     # The next release: other programs, another state machine, another image. Both runs go on, by the definition and the image that they began with.
     shutil.copytree(stack.images / deploy.IMAGE.split(":")[0], stack.images / "plangate-runner-next", copy_function=os.link)
     life.settings["parameters"]["RunnerImage"] = "plangate-runner-next:local"
     said = life.deploys(second, "--yes")
-    assert "REPLACED AWS::ECS::TaskDefinition: TaskDefinition" in said and "2 runs are in flight and go on" in said
+    assert "REPLACED AWS::ECS::TaskDefinition: TaskDefinition" in said and "2 runs are in progress and will continue" in said
     assert life.outputs()["TaskDefinition"] != revision == life.parameter("EarlierTaskDefinitions")
     assert life.code("authorize") == second.manifest["files"]["authorize.zip"]["sha256"] != first.manifest["files"]["authorize.zip"]["sha256"]
     run.approve()

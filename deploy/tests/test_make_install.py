@@ -18,7 +18,7 @@ from releases import edited
 from tests.manual.pages import blocks
 
 pytestmark = [pytest.mark.stack, pytest.mark.skipif(not shutil.which("gpg"), reason="needs gpg")]
-AGREES = ("Carry this out?", "yes")
+AGREES = ("Apply these changes?", "yes")
 # Python can miss a Ctrl-C that comes between its prompt and its read.
 CTRL_D = "\x04"
 BOUNDARY = "arn:aws:iam::aws:policy/AdministratorAccess"
@@ -37,7 +37,7 @@ def test_four_commands_lead_from_an_empty_folder_to_a_change_approved_in_slack(c
     wheel, = (clone.served / "first").glob("*.whl")
     assert start == f"uv tool install ADDRESS/{wheel.name}" and wheel.name in (clone.served / "first/SHA256SUMS").read_text()
     program = clone.leave("first")
-    assert "name what to install" in clone.types(str(program), expect=1)
+    assert "specify what to install" in clone.types(str(program), expect=1)
     install = f"{program} --pause 0.2"
     first = install + first.removeprefix("plangate-install").replace("ADDRESS", address)
     propose = propose.replace("FOLDER", '"$PLANGATE_FILES/examples/shop"')
@@ -63,7 +63,7 @@ def test_four_commands_lead_from_an_empty_folder_to_a_change_approved_in_slack(c
         assert "shop" in clone.types(f"{environment}; plangate workspace list", by="dana")
         for part in ("image", "network", "roles", "keys", "logs", "destroy", "Slack"):
             assert f"  ok      {part}: " in screen
-        assert "cost: about 13 US dollars a month" in screen.partition("Carry this out?")[0] and gate["AlarmEmail"] == "platform@example.com"
+        assert "cost: about 13 US dollars a month" in screen.partition("Apply these changes?")[0] and gate["AlarmEmail"] == "platform@example.com"
         assert f"The console is at {gate['ConsoleUrl']}." in screen
         manifest = json.loads(urllib.parse.unquote(re.search(r"manifest_json=(\S+)", screen)[1]))
         assert manifest["settings"]["interactivity"]["request_url"] == f"{gate['ApiUrl']}/slack/interactions"
@@ -75,7 +75,7 @@ def test_four_commands_lead_from_an_empty_folder_to_a_change_approved_in_slack(c
         slack.press(gate["ApiUrl"], message, "plangate.approve", slack.user("bob"))
         assert clone.plangate(f"watch {run}")["run"]["status"] == "applied"
         assert not any(each in screen + (clone.folder / "deploy.json").read_text() for each in (slack.secret, slack.token, "open-sesame-42"))
-    assert "another administrator" not in clone.types(f"{program} secret shop GITHUB_TOKEN --phase apply", [("Value of", "writes-42")])
+    assert "second administrator" not in clone.types(f"{program} secret shop GITHUB_TOKEN --phase apply", [("Value of", "writes-42")])
     spec = clone.plangate("workspace get shop")["document"]["spec"]
     assert spec["automatic_approval"] and spec["reviewer"] == {"binding": "rules", "sets": ["everyday", "releases"]}
     assert clone.plangate("policy get default")["document"]["spec"]["allow_revisions"]
@@ -92,7 +92,7 @@ def test_four_commands_lead_from_an_empty_folder_to_a_change_approved_in_slack(c
     settings["workspaces"]["network"] = {field: settings["workspaces"]["shop"][field] for field in ("engine", "policy")}
     (clone.folder / "deploy.json").write_text(json.dumps(settings))
     onboard = f"{program.with_name('python')} -m deploy.onboard deploy.json network --pause 0.2"
-    clone.types(onboard, [("for nobody", "alice"), ("no permission set", dana), AGREES])
+    clone.types(onboard, [("to allow nobody", "alice"), ("no permission set", dana), AGREES])
     assert clone.plangate("workspace get network")["document"]["spec"]["slack"]["channel"] == CHANNEL
     assert "changes\nnothing\n" in clone.types(install)
 
@@ -108,7 +108,7 @@ def test_four_commands_lead_from_an_empty_folder_to_a_change_approved_in_slack(c
 
     copied = {**json.loads((clone.folder / "deploy.json").read_text()), "stack": "second", "people": {}}
     (clone.folder.parent / "copied.json").write_text(json.dumps(copied))
-    assert "`plangatetrial` has the secrets in Slack" in clone.types(f"{install} --yes --settings ../copied.json", expect=1)
+    assert "`plangatetrial` already uses the secrets that Slack" in clone.types(f"{install} --yes --settings ../copied.json", expect=1)
 
     # Bob gets another name, Alice fewer rights, and somebody has stored a secret under the default key.
     settings = json.loads((clone.folder / "deploy.json").read_text())
@@ -116,17 +116,17 @@ def test_four_commands_lead_from_an_empty_folder_to_a_change_approved_in_slack(c
     settings["people"]["alice"]["actions"] = ["administer"]
     (clone.folder / "deploy.json").write_text(json.dumps(settings))
     stack.client("ssm").put_parameter(Name=gate["SlackSigningSecretParameter"], Value="x", Type="SecureString", KeyId="alias/aws/ssm", Overwrite=True)
-    assert "approve, administer -> administer\n" in clone.types(install, [("Carry this out?", "y"), ("whole word", "no")], expect=1)
-    assert "was under another key" in clone.types(install, [AGREES])
+    assert "approve, administer -> administer\n" in clone.types(install, [("Apply these changes?", "y"), ("whole word", "no")], expect=1)
+    assert "was not encrypted with this installation's KMS key" in clone.types(install, [AGREES])
     assert "alias/aws/ssm" not in {each["KeyId"] for each in stack.client("ssm").describe_parameters()["Parameters"]}
     assert [each["id"] for each in clone.plangate("principal list")["documents"]] == ["alice", "dana", "robert"]
-    assert "another installation runs" in clone.types(f"flock ~/.local/share/plangate-install/* {install}", expect=1)
+    assert "another `plangate-install` is running" in clone.types(f"flock ~/.local/share/plangate-install/* {install}", expect=1)
     (clone.served / "first/SHA256SUMS").write_text("")
-    assert "Do not use it" in clone.types(install, expect=1)
+    assert "Do not use this file" in clone.types(install, expect=1)
 
     confirms = [("Delete everything?", "plangatetrial")]
     screen = clone.types(f"{program} uninstall --pause 0.2", confirms, expect=1)
-    assert f"{gate['ArchiveBucket']} still has objects" in screen
+    assert f"{gate['ArchiveBucket']} still contains objects" in screen
     assert "`shop` may still manage" in screen, "Alice can no longer read that"
     (stack.directory / "days-later").write_text("1")
     clone.types(f"{program} uninstall --pause 0.2", confirms)
@@ -156,7 +156,7 @@ def test_an_iam_user_who_installs_acts_as_a_person_by_the_created_role(clone):
     del settings["people"]["erik"]
     path.write_text(json.dumps(settings))
     screen = clone.types("make install YES=1", by="dana")
-    assert "the grant `carol-everywhere`: another administrator has to accept it" in screen and "erik: removed" in screen
+    assert "the grant `carol-everywhere`: a second administrator must accept this change" in screen and "erik: removed" in screen
     assert "gate-person-erik" not in [each["RoleName"] for each in stack.client("iam").list_roles()["Roles"]]
     assert "may still manage" not in clone.types("make uninstall", [("Delete everything?", "no")], by="dana", expect=2)
 
@@ -178,7 +178,7 @@ def test_one_command_upgrades_all_workspaces(clone, count, interrupted):
         "people": {name: {"role": name, "actions": ["read", "propose", "approve", "administer"]} for name in ("alice", "bob")},
         "workspaces": {name: {"engine": engine, "policy": "default", "plan_expiry_seconds": 7200, "parameters": {"ArtifactDays": "30"}} for name in names}}))
     (clone.stack.directory / "failures").write_text("50")
-    assert "Remove the cause" in clone.types(f"make install YES=1 RELEASE={clone.publish('first', older)}", expect=2)
+    assert "Fix the cause" in clone.types(f"make install YES=1 RELEASE={clone.publish('first', older)}", expect=2)
     assert "Not complete yet: Slack." in clone.types("make install YES=1", [("Signing Secret", "")])
     before = clone.stacks()
     assert [each["PermissionsBoundaryArn"] for each in before.values()] == [BOUNDARY] * (count + 2), "new workspaces inherit it, also that of the sample run"
@@ -215,13 +215,13 @@ def test_one_command_upgrades_all_workspaces(clone, count, interrupted):
         first_screen = clone.types(upgrade, [AGREES, (f" of {count + 3}: ", None)], expect=-signal.SIGINT)
         assert any(isolated()) and not all(isolated()) and clone.stacks()["plangate"]["RecordFormat"] == "2"
         clone.approves(run)
-        screen = clone.types(upgrade, [AGREES, ("Close the way back?", "yes")])
+        screen = clone.types(upgrade, [AGREES, ("Upgrade the record format?", "yes")])
     else:
-        first_screen = screen = clone.types(upgrade, [AGREES, ("Close the way back?", "yes")])
+        first_screen = screen = clone.types(upgrade, [AGREES, ("Upgrade the record format?", "yes")])
         clone.approves(run)
     assert first_screen.count("IsolationPolicy") == 1 and ", ".join(names) in first_screen
-    assert "the principal `carol`: another administrator has to accept it" in screen and "written again: self-made\n" in screen
-    assert "the grant `carol-everywhere`: another administrator" in screen and "Not complete yet: carol." in screen
+    assert "the principal `carol`: a second administrator must accept this change" in screen and "they are saved: self-made\n" in screen
+    assert "the grant `carol-everywhere`: a second administrator" in screen and "Not complete yet: carol." in screen
     after = clone.stacks()
     gate, made = after["plangate"], after[f"plangate-{own}"]
     assert all(isolated()) and gate["RecordFormat"] == "5" and gate["CodePrefix"] != before["plangate"]["CodePrefix"]
@@ -246,6 +246,6 @@ def test_one_command_upgrades_all_workspaces(clone, count, interrupted):
     assert gate["RunnerImage"] in clone.types("make image PUSH=1")
     screen = clone.types("make deploy YES=1")
     assert set(re.findall(r"  parameter (\w+):", screen)) <= {"EarlierTaskDefinitions"}, "it only retires the runner of the upgrade"
-    assert "=> Use the identity that deploys" in clone.types("make onboard NAME=team-02", by="bob", expect=2)
+    assert "=> Use an AWS identity with deployment permissions" in clone.types("make onboard NAME=team-02", by="bob", expect=2)
     assert "stored" in clone.types("make secret NAME=team-02 VARIABLE=password", [("Value of", "open-sesame-42")])
-    assert "is no trial" in clone.types("make uninstall", expect=2)
+    assert "is not a trial" in clone.types("make uninstall", expect=2)

@@ -60,11 +60,11 @@ def test_a_release_holds_each_function_of_the_templates_as_bootstrap_and_all_tha
 
 
 @pytest.mark.parametrize(("spoil", "reason"), [
-    (lambda folder: (folder / "guard.zip").write_bytes(b"another"), "guard.zip is not the file"),
+    (lambda folder: (folder / "guard.zip").write_bytes(b"another"), "guard.zip does not match its checksum"),
     (lambda folder: (folder / "guard.zip").unlink(), "guard.zip"),
     (lambda folder: (folder / "more.zip").touch(), "more.zip"),
     (lambda folder: (folder / "manifest.json").unlink(), "make package"),
-    (lambda folder: (folder / "manifest.json").write_text('{"schema":"plangate.release.v2","files":{}}'), "is no plangate.release.v1"),
+    (lambda folder: (folder / "manifest.json").write_text('{"schema":"plangate.release.v2","files":{}}'), "is not a release manifest .plangate.release.v1"),
 ], ids=["changed", "gone", "more", "no-manifest", "another-schema"])
 def test_a_release_that_is_not_what_its_manifest_says_is_not_deployed(tmp_path, spoil, reason):
     release = Release.make(tmp_path / "release", programs(tmp_path / "programs"), ARCHITECTURE, FACTS)
@@ -78,16 +78,16 @@ def test_a_zip_that_is_too_large_is_named_and_the_release_before_stays(tmp_path)
     before = Release.make(tmp_path / "release", folder, ARCHITECTURE, FACTS).digest
     with (folder / "plangate-fn-sweep").open("ab") as program:
         program.write(os.urandom(200_000))
-    with pytest.raises(DeployError, match=r"over 150,000 bytes zipped: sweep.zip: 2\d\d,\d{3} bytes$"):
+    with pytest.raises(DeployError, match=r"larger than 150,000 bytes: sweep.zip: 2\d\d,\d{3} bytes$"):
         Release.make(tmp_path / "release", folder, ARCHITECTURE, FACTS, largest=150_000)
     assert Release.load(tmp_path / "release").digest == before
 
 
 @pytest.mark.parametrize(("spoil", "reason"), [
     (lambda content: content.replace(b"GLIBC_2.34\0", b"GLIBC_2.99\0"), "needs glibc 2.99; Amazon Linux 2023 has 2.34.*static"),
-    (lambda content: content[:18] + {62: b"\xb7\0", 183: b"\x3e\0"}[content[18]] + content[20:], "the release for"),
-    (lambda content: b"#!/bin/sh\n", "no program for 64-bit Linux"),
-    (lambda content: content[:200], "no whole program"),
+    (lambda content: content[:18] + {62: b"\xb7\0", 183: b"\x3e\0"}[content[18]] + content[20:], "the release is for"),
+    (lambda content: b"#!/bin/sh\n", "not a binary for 64-bit Linux"),
+    (lambda content: content[:200], "incomplete or damaged binary"),
 ], ids=["glibc", "architecture", "script", "cut"])
 def test_a_program_that_would_not_start_on_lambda_is_refused(tmp_path, spoil, reason):
     folder = programs(tmp_path / "programs")
@@ -136,7 +136,7 @@ def test_a_function_that_the_templates_do_not_deploy_is_noticed(tmp_path):
         (tmp_path / f"functions/src/bin/{name}.rs").touch()
     (tmp_path / "infra").mkdir()
     (tmp_path / "infra/gate.yaml").write_text('S3Key: !Sub "${CodePrefix}/api.zip"')
-    with pytest.raises(DeployError, match=r"name the functions \['api'\], functions/src/bin has \['api', 'guard'\]"):
+    with pytest.raises(DeployError, match=r"refer to the functions \['api'\], but functions/src/bin has \['api', 'guard'\]"):
         functions(tmp_path)
 
 

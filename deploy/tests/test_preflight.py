@@ -106,25 +106,27 @@ LIMITED = {"lambda.get_account_settings": {"AccountLimit": {"ConcurrentExecution
 
 @pytest.mark.parametrize(("answers", "more", "expected", "advice"), [
     ({"sts.get_caller_identity": error("ExpiredToken")}, {}, "AWS does not accept your credentials.*ExpiredToken", "Sign in again"),
-    ({"iam.simulate_principal_policy": {"EvaluationResults": [DENIED]}}, {}, "role/deployer lacks permissions:.*dynamodb:CreateTable on arn", "Deploy with"),
-    ({"iam.get_role": NoSuchEntity({"Error": {}}, "GetRole")}, {}, f"administrator role {ADMINISTRATOR} does not exist", "Create it"),
-    ({}, {"AdministratorRoleArn": "arn:aws:iam::444455556666:role/administrator"}, "is in another account", f"Name a role of the account {NUMBER}"),
-    (LIMITED, {**SLACK, "SlackConcurrency": "10"}, "SlackFunction reserve 10 concurrent executions of Lambda, but the account has 10",
+    ({"iam.simulate_principal_policy": {"EvaluationResults": [DENIED]}}, {}, "role/deployer is missing these permissions:.*dynamodb:CreateTable on arn",
+     "Deploy with"),
+    ({"iam.get_role": NoSuchEntity({"Error": {}}, "GetRole")}, {}, f"administrator role {ADMINISTRATOR} does not exist", "Create the role"),
+    ({}, {"AdministratorRoleArn": "arn:aws:iam::444455556666:role/administrator"}, "is in another account", f"Use a role in the account {NUMBER}"),
+    (LIMITED, {**SLACK, "SlackConcurrency": "10"}, "SlackFunction reserve 10 concurrent Lambda executions, but the account has 10",
      "SlackConcurrency to 0.*L-B99A9384"),
     ({"service-quotas.get_service_quota": lambda QuotaCode, **_: {"Quota": {"Value": 1 if QuotaCode == "L-3032A538" else 5}}}, {"RunnerCpu": "4 vCPU"},
-     "needs 4 vCPUs, and Fargate allows this account 1", "L-3032A538"),
+     "needs 4 vCPUs, but this account's Fargate quota is 1", "L-3032A538"),
     ({"iam.get_account_summary": {"SummaryMap": {"Roles": 995, "RolesQuota": 1000, "Policies": 0, "PoliciesQuota": 1500}}}, {},
-     r"needs \d+ more IAM roles. The account has 995 of 1000", "Delete some"),
-    ({"ec2.describe_vpcs": {"Vpcs": [{}] * 5}, "service-quotas.get_service_quota": {"Quota": {"Value": 5}}}, {}, "region has 5 of 5", "VpcId.*L-F678F1CE"),
+     r"needs \d+ more IAM roles. The account has 995 of 1000", "Delete unused"),
+    ({"ec2.describe_vpcs": {"Vpcs": [{}] * 5}, "service-quotas.get_service_quota": {"Quota": {"Value": 5}}}, {}, "region already has 5 of 5",
+     "VpcId.*L-F678F1CE"),
     ({"ec2.describe_subnets": {"Subnets": [{"AvailabilityZone": f"{REGION}b"}]}}, {}, "sees only eu-central-1b", "Set VpcId"),
-    (forbidding("ec2:CreateInternetGateway"), {}, "internet gateway, and you are denied ec2:CreateInternetGateway", "Set VpcId"),
+    (forbidding("ec2:CreateInternetGateway"), {}, "internet gateway, but you are denied ec2:CreateInternetGateway", "Set VpcId"),
     (blocking("block-ingress"), {}, "Block Public Access is on", "Set VpcId"),
-    (blocking("block-bidirectional"), {"VpcId": "vpc-1"}, "VpcId and no Subnets", "Add `Subnets`"),
-    ({}, {"VpcId": "vpc-1"}, "VpcId and no Subnets", "Add `Subnets`"),
+    (blocking("block-bidirectional"), {"VpcId": "vpc-1"}, "VpcId but no Subnets", "Add `Subnets`"),
+    ({}, {"VpcId": "vpc-1"}, "VpcId but no Subnets", "Add `Subnets`"),
     ({}, {"VpcId": "vpc-1", "Subnets": "subnet-1"}, "subnet-1 does not exist", "Correct"),
     ({"ec2.describe_subnets": {"Subnets": [{"SubnetId": "subnet-1", "VpcId": "vpc-2"}]}}, {"VpcId": "vpc-1", "Subnets": "subnet-1"}, "is in vpc-2", "Correct"),
     ({"stepfunctions.validate_state_machine_definition": {"result": "FAIL", "diagnostics": [{"code": "X", "message": "no such field", "location": "/States"}]}},
-     {}, "refuses the state machine of this release: no such field", "another release"),
+     {}, "rejects the state machine of this release: no such field", "another release"),
     ({"dynamodb.list_tables": {"TableNames": ["plangate"]}, "s3.head_bucket": error("403", 403)}, {},
      "(?s)names are taken.*delete-table --table-name plangate\n.*plangate-audit-111122223333-eu-central-1", "Choose another `stack`"),
     (stack("UPDATE_IN_PROGRESS"), {}, "is UPDATE_IN_PROGRESS", "Wait"),
@@ -140,7 +142,7 @@ def test_a_problem_stops_the_deployment(answers: dict[str, Any], more: dict[str,
     ({"iam.simulate_principal_policy": error("AccessDenied")}, {}, "Not checked: your permissions.*AccessDenied"),
     ({"lambda.list_functions": error("AccessDenied")}, {}, "Not checked: the names of AWS::Lambda::Function"),
     ({"sts.assume_role": error("AccessDenied")}, {}, "You cannot assume the administrator role"),
-    (LIMITED, SLACK, "only 10 concurrent executions"),
+    (LIMITED, SLACK, "only 10 concurrent Lambda executions"),
     ({"service-quotas.get_service_quota": {"Quota": {"Value": 2}}}, {}, "only 2 runs can plan or apply at the same time"),
 ])
 def test_a_note_does_not_stop_the_deployment(answers: dict[str, Any], more: dict[str, str], expected: str) -> None:
@@ -156,13 +158,13 @@ def test_an_organization_that_restricts_regions_stops_nothing(allowed: str) -> N
         return {"EvaluationResults": [{"EvalActionName": each, **result} for each in asked["ActionNames"]]}
 
     found = check({"iam.simulate_principal_policy": simulate})
-    assert not any(each.stops for each in found) and any("your organization" in each.what for each in found) == (allowed != REGION)
+    assert not any(each.stops for each in found) and any("your AWS organization" in each.what for each in found) == (allowed != REGION)
 
 
 def test_all_problems_are_shown_at_once(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
     aws = Aws({
         "dynamodb.list_tables": {"TableNames": ["plangate"]}, "iam.get_role": NoSuchEntity({"Error": {}}, "GetRole"), "ec2.describe_vpcs": {"Vpcs": [{}] * 20}})
-    with pytest.raises(DeployError, match="nothing was changed. Solve the problems above"):
+    with pytest.raises(DeployError, match="nothing was changed. Fix the problems above"):
         checks.require(Account(SimpleNamespace(region_name=REGION, client=aws.client), 0), SETTINGS, TEMPLATE, DEFINITION)
     said = capsys.readouterr().out
     assert [re.search(f"  {number}. .*{what}", said) is not None for number, what in ((1, "role"), (2, "VPC"), (3, "names are taken"))] == [True] * 3, said
@@ -199,14 +201,14 @@ def test_a_gate_that_is_connected_to_both_forges_has_no_finding() -> None:
 
 
 @pytest.mark.parametrize(("answers", "parameters", "expected", "advice"), [
-    ({}, {"GitHubAppId": "1"}, "has GitHubAppId and no GitHubWebhookSecretParameter", "plangate-install github-app"),
-    ({}, {"GitHubWebhookSecretParameter": "/github/secret"}, "has GitHubWebhookSecretParameter and no GitHubAppId", "plangate-install github-app"),
+    ({}, {"GitHubAppId": "1"}, "has GitHubAppId but no GitHubWebhookSecretParameter", "plangate-install github-app"),
+    ({}, {"GitHubWebhookSecretParameter": "/github/secret"}, "has GitHubWebhookSecretParameter but no GitHubAppId", "plangate-install github-app"),
     ({}, {"GitLabTokenParameter": "/gitlab/token"}, "no GitLabWebhookSecretParameter, so .* GitLab", "Add GitLabWebhookSecretParameter"),
-    ({}, {**GITHUB, "GitHubHost": "github.example.com"}, "GitHubApiUrl is the address of github.com", "https://github.example.com/api/v3"),
+    ({}, {**GITHUB, "GitHubHost": "github.example.com"}, "GitHubApiUrl still points to github.com", "https://github.example.com/api/v3"),
     ({}, {**GITLAB, "GitLabTokenParameter": "/missing"}, "/missing does not exist", f"Store it: aws ssm .* --key-id {GATE_KEY}"),
     (secrets(Type="String"), GITHUB, r"/github/secret is stored as plain text \(String", "Delete the parameter"),
-    (secrets(KeyId="alias/aws/ssm"), GITHUB, "/github/secret is encrypted with another key", "--overwrite"),
-    ({}, {**GITHUB, "GitHubAppKey": "second"}, "sign with the second key, which has no private key", "Set GitHubAppKey to first-second"),
+    (secrets(KeyId="alias/aws/ssm"), GITHUB, "/github/secret is not encrypted with this installation's KMS key", "--overwrite"),
+    ({}, {**GITHUB, "GitHubAppKey": "second"}, "sign with the second KMS key, but .* has not been imported", "Set GitHubAppKey to first-second"),
 ])
 def test_a_forge_that_would_not_be_connected_stops_the_deployment(answers: dict[str, Any], parameters: dict[str, str], expected: str, advice: str) -> None:
     problem, = check({**connected(), **answers}, **parameters)
@@ -218,9 +220,9 @@ CONSOLE = {"Console": "ENABLED", "ConsoleIssuer": "https://example.okta.com", "C
 
 @pytest.mark.parametrize(("answers", "parameters", "expected"), [
     ({}, CONSOLE, None), ({}, {**CONSOLE, "Console": "DISABLED"}, None),
-    ({}, {**CONSOLE, "ConsoleClientId": ""}, "has ConsoleIssuer and no ConsoleClientId"),
-    ({}, {"ConsoleDecisions": "ENABLED"}, "the console is off"),
-    (secrets(KeyId="alias/aws/ssm"), CONSOLE, "/console/secret is encrypted with another key"),
+    ({}, {**CONSOLE, "ConsoleClientId": ""}, "has ConsoleIssuer but no ConsoleClientId"),
+    ({}, {"ConsoleDecisions": "ENABLED"}, "the console is disabled"),
+    (secrets(KeyId="alias/aws/ssm"), CONSOLE, "/console/secret is not encrypted with this installation's KMS key"),
 ])
 def test_settings_of_the_console_that_cannot_work_stop_the_deployment(answers: dict[str, Any], parameters: dict[str, str], expected: str | None) -> None:
     found = check({**connected(), **answers}, **parameters)
@@ -245,14 +247,14 @@ def test_a_region_that_is_not_enabled_is_named() -> None:
 
 def test_missing_rights_for_the_image_are_named_before_the_first_deployment() -> None:
     found, = check(forbidding("ecr:PutImage"), image={"engines": [{"name": "opentofu", "version": "1.12.6"}]})
-    assert "cannot push the runner's image: it lacks ecr:PutImage on" in found.what and not found.stops
+    assert "cannot push the runner image: it is missing ecr:PutImage on" in found.what and not found.stops
 
 
 def test_zones_without_fargate_are_found() -> None:
     zones = {"ec2.describe_availability_zones": {"AvailabilityZones": [
         {"ZoneName": "us-west-1a", "ZoneId": "usw1-az2"}, {"ZoneName": "us-west-1b", "ZoneId": "usw1-az1"}, {"ZoneName": "us-west-1c", "ZoneId": "usw1-az3"}]}}
     problem, = check(zones, region="us-west-1")
-    assert "us-west-1a has no Fargate" in problem.what and problem.stops
+    assert "Fargate is not available in us-west-1a" in problem.what and problem.stops
     given = {"ec2.describe_subnets": {"Subnets": [{"SubnetId": "subnet-1", "VpcId": "vpc-1", "AvailabilityZoneId": "usw1-az2"}]}}
     assert "zone without Fargate" in check(given, region="us-west-1", VpcId="vpc-1", Subnets="subnet-1")[0].what
     assert set(network.FARGATE_ZONES) == {"ap-northeast-1", "cn-north-1", "us-west-1"}
@@ -286,7 +288,7 @@ def test_engine_files_are_compared_with_the_settings(tmp_path: pathlib.Path) -> 
     shop = {"shop": {"engine": {"name": "terraform", "version": "1.11.4"}}}
     found = check(image={"engines": [engine, {**engine, "file": "engines/none"}, {**engine, "sha256": digest(tmp_path / "tofu")}]}, workspaces=shop)
     assert not any(each.stops for each in found)
-    for expected in ("and the settings have 0000", "engines/none does not exist", "no program for 64-bit Linux", "`shop` uses terraform 1.11.4"):
+    for expected in ("but the settings file has 0000", "engines/none does not exist", "not a binary for 64-bit Linux", "`shop` uses terraform 1.11.4"):
         assert any(expected in each.what for each in found), expected
 
 

@@ -53,17 +53,17 @@ LOCK = serialization.BestAvailableEncryption(b"password")
     pytest.param(KEY.public_key().public_bytes(PEM, PUBLIC.SubjectPublicKeyInfo), "a public key", id="public"),
     pytest.param(KEY.public_key().public_bytes(PEM, PUBLIC.PKCS1), "a public key", id="public PKCS1"),
     pytest.param(KEY.public_key().public_bytes(DER, PUBLIC.SubjectPublicKeyInfo), "damaged", id="public DER"),
-    pytest.param(KEY.private_bytes(PEM, serialization.PrivateFormat.OpenSSH, PLAIN), "a key for SSH", id="SSH"),
+    pytest.param(KEY.private_bytes(PEM, serialization.PrivateFormat.OpenSSH, PLAIN), "an SSH key", id="SSH"),
     pytest.param(b"-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----\n", "a certificate", id="certificate"),
-    pytest.param(ELLIPTIC.private_bytes(PEM, PKCS1, PLAIN), "elliptic curves", id="elliptic"),
-    pytest.param(ELLIPTIC.private_bytes(PEM, PKCS8, PLAIN), "another kind of key", id="elliptic PKCS8"),
+    pytest.param(ELLIPTIC.private_bytes(PEM, PKCS1, PLAIN), "elliptic curve key", id="elliptic"),
+    pytest.param(ELLIPTIC.private_bytes(PEM, PKCS8, PLAIN), "wrong type of key", id="elliptic PKCS8"),
     pytest.param(rsa.generate_private_key(65537, 3072).private_bytes(PEM, PKCS1, PLAIN), "with 2048 bits", id="another size"),
-    pytest.param(GIVEN[:900], "only a part", id="cut off"),
+    pytest.param(GIVEN[:900], "incomplete key", id="cut off"),
     pytest.param(GIVEN.replace(GIVEN.splitlines(keepends=True)[5], b""), "damaged", id="a line is missing"),
     pytest.param(GIVEN.replace(BODY[:1].encode(), b"?"), "damaged", id="another character"),
     pytest.param(b"", "no private key", id="empty"),
     pytest.param(b'{"app_id": 1}', "no private key", id="another file"),
-    pytest.param(b" " * (private_key.LIMIT + 1), "over 65536 bytes", id="too large"),
+    pytest.param(b" " * (private_key.LIMIT + 1), "larger than 65536 bytes", id="too large"),
 ])
 def test_another_file_is_refused_with_its_mistake(tmp_path: pathlib.Path, content: bytes, reason: str) -> None:
     file = tmp_path / "app.pem"

@@ -95,7 +95,7 @@ def test_only_evidence_holds_or_refutes(trial, monkeypatch):
         trial, monkeypatch, INSTALLED, Assumption("refuted", "", raising(NotHeld("ThrottlingException: slow")), "Set it"),
         Assumption("later", "", lambda _: "evidence", needs=("refuted",)), Assumption("unseen", "", raising(denied())),
         Assumption("faulty", "", raising(KeyError("field"))), Assumption("costly", "", lambda _: "evidence", on_request=True))
-    assert message == "not held: refuted"
+    assert message == "these assumptions did not hold: refuted"
     assert [each["result"] for each in found.values()] == ["held", "not held", *["not tried"] * 4, "held"]
     assert (found["refuted"]["code"], found["refuted"]["advice"], found["unseen"]["code"]) == ("ThrottlingException", "Set it", "AccessDenied")
 
@@ -115,10 +115,11 @@ def test_a_signal_leads_to_the_removal_and_does_not_stop_it(trial, monkeypatch, 
 @pytest.mark.parametrize("error", [denied("ExpiredToken"), DeployError("DELETE_FAILED"), KeyError("field")])
 def test_a_removal_that_fails_names_the_command_that_finishes_it(trial, monkeypatch, error):
     message, found = play(trial, monkeypatch, INSTALLED, remove=raising(error))
-    assert message.endswith(f"finish with:\n  plangate-install prove --remove {NAME}") and found["removal"]["result"] != "held"
+    assert message.endswith(f"finish the removal with:\n  plangate-install prove --remove {NAME}") and found["removal"]["result"] != "held"
 
 
-@pytest.mark.parametrize(("stack", "number", "refusal"), [("plangatetrial", ACCOUNT, "is no folder of"), (NAME, "444455556666", "is in another account")])
+@pytest.mark.parametrize(("stack", "number", "refusal"), [
+    ("plangatetrial", ACCOUNT, "is not a directory that"), (NAME, "444455556666", "is not in the account")])
 def test_it_removes_only_its_own_trial(trial, monkeypatch, stack, number, refusal):
     save(dataclasses.replace(trial.settings, stack=stack), trial.path)
     trial.account.caller["Account"] = number

@@ -84,7 +84,8 @@ def test_broken_assumptions_are_not_held_and_the_trial_is_removed(stack, tmp_pat
             command.main()
 
     monkeypatch.setattr(installer, "install", broken)
-    with pytest.raises(SystemExit, match="not held: schedules, firewall, denied-data, denied-keys, index-keys\nto read the page, open .*/aws-account.md$"):
+    with pytest.raises(SystemExit, match="did not hold: schedules, firewall, denied-data, denied-keys, index-keys\n"
+                                         "the documentation page mentioned above is at .*/aws-account.md$"):
         prove("--yes", "--release", str(release.folder), "--only", *SAMPLE)
     (trial,), screen = trials, capsys.readouterr().out
     text = (trial.folder / "report.json").read_text()
@@ -92,8 +93,8 @@ def test_broken_assumptions_are_not_held_and_the_trial_is_removed(stack, tmp_pat
     held = [name for name, each in found.items() if each["result"] == "held"]
     assert held == ["install", "run", "wake-up", "streams", "console", "object-lock", "removal"], screen
     assert list(found) == [*table.NAMES, "removal"]
-    assert (found["index-keys"]["code"], found["audit"]["detail"]) == ("AccessDeniedException", "it needs `schedules`")
-    assert (found["alarm"]["detail"], found["page"]["detail"]) == ("the emulator has no alarms", "not requested")
+    assert (found["index-keys"]["code"], found["audit"]["detail"]) == ("AccessDeniedException", "depends on `schedules`, which was not confirmed")
+    assert (found["alarm"]["detail"], found["page"]["detail"]) == ("the emulator does not support alarms", "not requested")
     assert "the apply role can write the policy of PageKeyArn" in found["denied-keys"]["detail"]
     assert found["index-keys"]["detail"] == "witness: the table is unavailable: AccessDeniedException"
     assert "=> Set IndexKeys to UNCHECKED" in screen and "It takes about" in screen
@@ -104,7 +105,7 @@ def test_broken_assumptions_are_not_held_and_the_trial_is_removed(stack, tmp_pat
     assert (tmp_path / "deploy.json").read_text() == own and sorted(places.WORK.glob("plangate.env")) == work
     assert sorted(each.name for each in trial.folder.iterdir()) == ["deploy.json", "log.txt", "report.json"]
     assert sorted(left(stack)) == [trial.gate["ArchiveBucket"], trial.gate["CodeBucket"]]
-    assert f"Delete the two buckets after a day:\n  plangate-install prove --remove {trial.name}\n" in screen
+    assert f"Delete the two remaining buckets after one day:\n  plangate-install prove --remove {trial.name}\n" in screen
     (stack.directory / "days-later").write_text("1")
     prove("--remove", trial.name)
     assert left(stack) == []

@@ -34,7 +34,7 @@ def test_a_secret_for_applies_is_stored_apart_and_never_replaces_that_of_plans()
     own = {**writing, "parameter": "/plangate/ws-1-apply/own"}
     assert secret.environment_entry({"environment": [reading, own]}, STACK, "TOKEN", "apply") == own
     for other, phase in ((reading, "both"), ({"name": "TOKEN", "parameter": "/plangate/ws-1/a"}, "apply"), ({"name": "TOKEN", "value": ""}, "both")):
-        with pytest.raises(DeployError, match="another entry"):
+        with pytest.raises(DeployError, match="conflicting entry"):
             secret.environment_entry({"environment": [other]}, STACK, "TOKEN", phase)
     with pytest.raises(DeployError, match="plangate-install"):
         secret.environment_entry({}, {"SecretPrefix": "/plangate/ws-1/"}, "TOKEN", "apply")

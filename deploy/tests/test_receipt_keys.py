@@ -70,5 +70,5 @@ def test_workspaces_with_signed_approvals_sign_their_receipts_and_do_not_stop_un
     assert (ask(), ask(approvers={})) == ({"SignReceipts": "DISABLED"}, {"SignReceipts": "ENABLED"})
     receipt_keys.store(account, WORKSPACE, OUTPUTS)
     assert ask() == {"SignReceipts": "ENABLED"}
-    with pytest.raises(DeployError, match=f"export the audit, and delete the parameter {NAME}"):
+    with pytest.raises(DeployError, match=f"export the audit log, and delete the SSM parameter {NAME}"):
         ask(parameters={"SignReceipts": "DISABLED"})

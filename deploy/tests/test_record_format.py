@@ -28,11 +28,11 @@ def test_an_update_keeps_the_format_and_the_next_deployment_closes_the_way_back(
     new = release(tmp_path, "0.5")
     updated = record_format.parameters(before, new, keep=False)
     assert updated == {"RecordFormat": kept, "OldestClient": client} and not record_format.closes(before, updated)
-    assert f"closes the way back to release {closed} " in record_format.next_steps(updated, new)[0]
+    assert f"prevents a downgrade to release {closed} " in record_format.next_steps(updated, new)[0]
     assert record_format.parameters({**updated, "CodePrefix": new.prefix}, new, keep=True) == updated
     raised = record_format.parameters({**updated, "CodePrefix": new.prefix}, new, keep=False)
     assert raised == {"RecordFormat": "5", "OldestClient": client}
-    assert f"closes the way back to release {closed}." in record_format.closes(updated, raised)
+    assert f"prevents a downgrade to release {closed}." in record_format.closes(updated, raised)
 
 
 def test_a_new_control_plane_has_the_newest_format(tmp_path):
@@ -49,7 +49,7 @@ def test_the_way_back_ends_at_the_format(tmp_path, name, reads, parameters):
     old, before = release(tmp_path, name), {**FIRST, "RecordFormat": str(reads), "OldestClient": "0.1"}
     record_format.require_readable(before, old)
     assert record_format.parameters(before, old, keep=False) == parameters
-    with pytest.raises(DeployError, match=f"release {name} cannot read them"):
+    with pytest.raises(DeployError, match=f"release {name} cannot read, "):
         record_format.require_readable({**before, "RecordFormat": str(reads + 1)}, old)
 
 

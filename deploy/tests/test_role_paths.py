@@ -89,11 +89,11 @@ REFUSED = '{{"error": {{"reason": "{}", "message": "the reason and the next step
 
 
 @pytest.mark.parametrize(("code", "printed", "profile", "expected"), [
-    (0, "{}", None, "the gate knows them"),
+    (0, "{}", None, "now saved in its settings"),
     (8, '{"committed": false, "change": "chg-0123456789abcdef"}', None, "plangate config accept chg-0123456789abcdef"),
     (3, REFUSED.format("distinct-approver-required"), None, "the reason and the next step"),
     (3, REFUSED.format("owned-elsewhere"), None, "the reason and the next step"),
-    (3, REFUSED.format("invalid-document"), "standard", "into the profile `standard`"),
+    (3, REFUSED.format("invalid-document"), "standard", "to the workspace profile `standard`"),
     (3, REFUSED.format("unavailable"), None, None), (1, "", None, None)])
 def test_onboarding_ends_normally_if_somebody_else_has_to_write_the_new_roles(
         tmp_path: pathlib.Path, capsys: pytest.CaptureFixture[str], code: int, printed: str, profile: str | None, expected: str | None) -> None:

@@ -23,38 +23,38 @@ def test_the_example_is_read_as_it_stands():
     found = settings.load(ROOT / "deploy/example.json")
     assert found.stack == "plangate" and found.workspace("payments")["policy"] == "default"
     assert found.gate_tags == {"team": "platform", "plangate:gate": "plangate"}
-    with pytest.raises(DeployError, match="nothing of a workspace `paymnets`.*payments"):
+    with pytest.raises(DeployError, match="has no workspace `paymnets`.*payments"):
         found.workspace("paymnets")
 
 
 @pytest.mark.parametrize(("told", "reason"), [
-    (changed("paramters", value={}), "unknown: paramters"),
+    (changed("paramters", value={}), "unknown fields: paramters"),
     (changed("stack", value="Plangate"), "`stack`"),
     (changed("stack", value="plangate-production"), "`stack`"),
-    (changed("region", value="Frankfurt"), "no region"),
-    (changed("parameters", "CodePrefix", value="mine"), "CodePrefix.* is set by the deployment itself"),
-    (changed("parameters", "LogRetentionDays", value=365), "LogRetentionDays.*a text"),
-    (changed("tags", "plangate-workspace", value="ws-1"), "plangate's own"),
+    (changed("region", value="Frankfurt"), "not a valid AWS region"),
+    (changed("parameters", "CodePrefix", value="mine"), "CodePrefix.* is set by the installer"),
+    (changed("parameters", "LogRetentionDays", value=365), "LogRetentionDays.*a string"),
+    (changed("tags", "plangate-workspace", value="ws-1"), "is reserved"),
     (changed("image", "engines", 0, "name", value="pulumi"), "opentofu"),
     (changed("workspaces", "payments", "approvers", value={"required": 1}), "`people` is missing"),
     (changed("workspaces", "payments", "approvers", value={"people": {"ana": "ssh-ed25519 AAAA"}}), "`ana` needs a list of SSH public keys"),
     (changed("image", "engines", 0, "sha256", value="0" * 63), "SHA-256"),
-    (changed("image", "engines", 0, "url", value="x"), "unknown: url"),
-    (changed("image", "programs", value=[{"path": "/bin/../plangate/runner", "file": "sh", "sha256": "0" * 64}]), "like /bin/sh"),
+    (changed("image", "engines", 0, "url", value="x"), "unknown fields: url"),
+    (changed("image", "programs", value=[{"path": "/bin/../plangate/runner", "file": "sh", "sha256": "0" * 64}]), "such as /bin/sh"),
     (changed("image", "programs", value=[{"path": "/bin/sh", "file": "sh", "sha256": "0" * 64}] * 2), "two programs have the path /bin/sh"),
-    (changed("workspaces", "payments", "polcy", value="x"), "payments: unknown: polcy"),
+    (changed("workspaces", "payments", "polcy", value="x"), "payments: unknown fields: polcy"),
     (changed("workspaces", "payments", "engine", value={"name": "opentofu"}), "`version` is missing"),
     (changed("workspaces", "payments", "secrets", value=[{"variable": "a"}]), "`parameter` is missing"),
-    (changed("workspaces", "payments", "reads", value=[{"workspace": "network"}]), "`network` in `reads` or `output_readers` is no other workspace"),
-    (changed("workspaces", "payments", "output_readers", value=["payments"]), "`payments` in `reads` or `output_readers` is no other workspace"),
-    (changed("workspaces", "payments", "engine_workspace", value="*"), "`engine_workspace` has up to 90"),
-    (changed("workspaces", "payments", "reviewer", "sets", value=["release"]), "`release` is no rule set"),
+    (changed("workspaces", "payments", "reads", value=[{"workspace": "network"}]), "`network` in `reads` or `output_readers` is not another workspace"),
+    (changed("workspaces", "payments", "output_readers", value=["payments"]), "`payments` in `reads` or `output_readers` is not another workspace"),
+    (changed("workspaces", "payments", "engine_workspace", value="*"), "`engine_workspace` must consist of up to 90"),
+    (changed("workspaces", "payments", "reviewer", "sets", value=["release"]), "`release` is not a known rule set"),
     (changed("workspaces", "payments", "plan_role", value="arn"), "the installer sets `plan_role` itself"),
-    (changed("workspaces", "payments", "drift_hours", value="24"), "`drift_hours` is of the wrong type"),
-    (changed("workspaces", "payments", "polcy", value=None), "payments: unknown: polcy"),
-    (changed("workspaces", "payments", "beside", value={"bucket": "states", "key": "*", "region": "us-west-2"}), "`beside` names one object"),
-    (changed("workspace_defaults", value={"drift_hour": 24}), "workspace_defaults: unknown: drift_hour"),
-    ([], "no object"),
+    (changed("workspaces", "payments", "drift_hours", value="24"), "`drift_hours` has the wrong type"),
+    (changed("workspaces", "payments", "polcy", value=None), "payments: unknown fields: polcy"),
+    (changed("workspaces", "payments", "beside", value={"bucket": "states", "key": "*", "region": "us-west-2"}), "`beside` must specify one object"),
+    (changed("workspace_defaults", value={"drift_hour": 24}), "workspace_defaults: unknown fields: drift_hour"),
+    ([], "must be a JSON object"),
 ])
 def test_what_is_not_as_it_must_be_is_named(told, reason):
     with pytest.raises(DeployError, match=reason):
@@ -62,7 +62,7 @@ def test_what_is_not_as_it_must_be_is_named(told, reason):
 
 
 @pytest.mark.parametrize(("text", "reason"), [
-    (b"{", "no JSON"), (b'{"region": "a", "region": "b"}', "stands twice"), (b" " * (settings.LIMIT + 1), "is over"), (None, "asks for the settings"),
+    (b"{", "not valid JSON"), (b'{"region": "a", "region": "b"}', "duplicate key"), (b" " * (settings.LIMIT + 1), "is larger than"), (None, "to create the settings file"),
 ], ids=["broken", "twice", "large", "missing"])
 def test_a_file_that_cannot_be_read_is_told(tmp_path, text, reason):
     if text is not None:

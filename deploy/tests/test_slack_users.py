@@ -27,7 +27,7 @@ def connected(**profile):
 @pytest.mark.parametrize(("profile", "reason"), [
     ({"is_email_confirmed": False}, "not confirmed"), ({"deleted": True}, "deactivated"), ({"is_bot": True}, "bot")])
 def test_a_user_who_may_be_somebody_else_is_refused(profile, reason):
-    with pytest.raises(DeployError, match=f"bob@example.com .*{reason}.*member id"):
+    with pytest.raises(DeployError, match=f"bob@example.com .*{reason}.*member ID"):
         connected(**profile)
 
 

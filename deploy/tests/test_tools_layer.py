@@ -57,7 +57,7 @@ def test_the_same_pins_give_the_same_layer_and_other_pins_are_never_served_from_
     published.unlink()
     assert after_editing_the_lock() == first
     tools.LOCK.write_text(tools.LOCK.read_text().replace(pinned, "1" * 64))
-    with pytest.raises(DeployError, match="is not available"):
+    with pytest.raises(DeployError, match="could not be downloaded"):
         tools.layer("amd64")
 
 
@@ -89,6 +89,6 @@ def test_the_setting_is_off_by_default_and_excludes_what_would_replace_its_files
     assert settings(tools=False, base=base).image_has_libraries
     assert settings(tools=True, programs=[{"path": "/usr/bin/kubectl", **program}]).image_has_libraries
     for image, reason in (({"tools": "yes"}, "true or false"), ({"tools": True, "base": base}, "remove one of them"),
-                          ({"tools": True, "programs": [{"path": "/bin/sh", **program}]}, "`image.tools`, programs are in /usr/bin")):
+                          ({"tools": True, "programs": [{"path": "/bin/sh", **program}]}, "`image.tools`, the paths in `image.programs` must be in /usr/bin")):
         with pytest.raises(DeployError, match=reason):
             settings(**image)

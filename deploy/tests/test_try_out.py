@@ -62,7 +62,7 @@ def test_the_sample_run_says_what_works_and_what_does_not(
         for part in ("image", "network", "roles", "keys", "logs", "destroy"):
             assert f"  ok      {part}: " in said[0], said[0]
         assert "  FAILED  registry: " in said[0] and "init-failed" in said[0] and "=> Let the runner's subnets reach" in said[0]
-        assert "Slack: not tried" in said[0]
+        assert "Slack: not tested" in said[0]
 
         def with_provider(folder: pathlib.Path, _: str) -> pathlib.Path:
             folder.mkdir()
@@ -74,7 +74,7 @@ def test_the_sample_run_says_what_works_and_what_does_not(
         # The same workspace again, with a provider that the mirror has, and with Slack.
         monkeypatch.setattr(sample, "write_provider", with_provider)
         text = tries_out(channel=CHANNEL)
-        assert "begun before" in text and "FAILED" not in text and "  ok      registry: " in text and f"is in the channel {CHANNEL}" in text
+        assert "already has a stack" in text and "FAILED" not in text and "  ok      registry: " in text and f"is in the channel {CHANNEL}" in text
         assert "everything works" in text
 
         # Afterwards nobody has rights in the workspace, it is frozen, and its state is empty.

@@ -49,7 +49,7 @@ def test_the_manual_shows_the_installer(tmp_path, monkeypatch, capsys):
     with Examples("installer") as examples:
         save(questions.settings(Answers(path).ask, {}), path)
         assert left == []
-        examples.given("questions", "console", "$ plangate-install --release ADDRESS\n" + capsys.readouterr().out)
+        examples.given("questions", "console", "$ plangate-install --release URL\n" + capsys.readouterr().out)
 
         small = account({"service-quotas.get_service_quota": lambda ServiceCode, **_: {"Quota": {"Value": 6 if ServiceCode == "fargate" else 5}},
                          "ec2.describe_vpcs": {"Vpcs": [{}] * 5}})

@@ -58,7 +58,7 @@ def test_a_base_image_has_to_be_the_one_of_its_digest(tmp_path):
     with served.serve(tmp_path, Registry) as url:
         index, layer = publish_base(tmp_path, [])
         (tmp_path / layer).write_text("another")
-        for architecture, reason in ((ARCHITECTURE, "something else than"), ("riscv64", "is not for linux/riscv64")):
+        for architecture, reason in ((ARCHITECTURE, "does not match the digest"), ("riscv64", "is not available for linux/riscv64")):
             with pytest.raises(DeployError, match=reason):
                 base.add(oci.Image(tmp_path / "image", architecture), f"{url[7:]}/team/base:1@{index}", SimpleNamespace(region=REGION))
     with pytest.raises(DeployError, match="a tag can"):

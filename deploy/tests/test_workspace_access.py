@@ -47,7 +47,7 @@ def test_onboarding_asks_who_may_use_break_glass(
     monkeypatch.setattr("builtins.input", lambda _: next(answers))
     given = workspace_access.ask(ACCOUNT, settings(PlanPolicyArns=READ), "shop", questions=True)
     assert given.workspace("shop")["parameters"] == {"PlanPolicyArns": READ, **expected}
-    assert ("nobody can change the infrastructure of `shop` by hand" in capsys.readouterr().out) == (not expected)
+    assert ("`shop` has no break-glass access" in capsys.readouterr().out) == (not expected)
 
 
 @pytest.mark.parametrize("parameters", [{}, {"BreakGlassPermissionSet": ""}, {"BreakGlassPrincipalArns": ANA}])
@@ -55,4 +55,4 @@ def test_yes_asks_nothing_and_states_the_consequence(monkeypatch: pytest.MonkeyP
     monkeypatch.setattr("builtins.input", lambda _: pytest.fail("asks"))
     asked = settings(**parameters)
     assert workspace_access.ask(ACCOUNT, asked, "shop", questions=False) is asked
-    assert ("nobody can change" in capsys.readouterr().out) == (not any(parameters.values()))
+    assert ("has no break-glass access" in capsys.readouterr().out) == (not any(parameters.values()))

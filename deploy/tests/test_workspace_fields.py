@@ -81,5 +81,5 @@ def test_a_plan_role_reads_only_the_live_states_whose_workspaces_allow_it():
     assert parameters({}, {}, found)["BesideStateArns"] == "arn:aws:s3:::states/open,arn:aws:s3:::states/own"
     assert beside.live_states({ID}, {"reads": reads}, others) == []
     assert parameters({}, {"parameters": {"BesideStateArns": "left over"}})["BesideStateArns"] == ""
-    with pytest.raises(DeployError, match="would read 200 states"):
+    with pytest.raises(DeployError, match="would read 200 state files"):
         beside.parameters("aws", [state(str(number)) for number in range(200)])

@@ -17,10 +17,10 @@ from .steps import try_out
 
 def main(parser: argparse.ArgumentParser) -> None:
     """The command line. `parser` has the argument `settings`."""
-    parser.add_argument("--release", type=pathlib.Path, default=OUT, help="the release's folder")
-    parser.add_argument("--program", type=pathlib.Path, help="the command line `plangate`; default: the release's")
-    parser.add_argument("--api", default=os.environ.get("PLANGATE_API"), help="the address of the API, if it is not the stack's ApiUrl (PLANGATE_API)")
-    parser.add_argument("--channel", help="the id of a Slack channel that receives the request for approval")
+    parser.add_argument("--release", type=pathlib.Path, default=OUT, help="the release directory")
+    parser.add_argument("--program", type=pathlib.Path, help="the path of the `plangate` CLI (default: the binary of the release)")
+    parser.add_argument("--api", default=os.environ.get("PLANGATE_API"), help="the URL of plangate's API (default: PLANGATE_API, or the stack's output ApiUrl)")
+    parser.add_argument("--channel", help="the ID of a Slack channel to send the approval request to")
     parser.add_argument("--yes", action="store_true", help="create the workspace's stack without asking")
     parser.add_argument("--pause", type=float, default=5, help=argparse.SUPPRESS)
     arguments = parser.parse_args()

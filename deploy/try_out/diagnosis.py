@@ -19,26 +19,28 @@ class Fault:
 # What ECS and IAM report if a task does not start, and the detail of a failed run: pattern, part, advice. The first that matches counts.
 REPORTED = (
     (r"CannotPullContainer\S*.*(not found|does not exist|manifest unknown)", "image",
-     "Run `plangate-install`, which pushes the image"),
+     "Run `plangate-install`, which pushes the runner image"),
     (r"exec format error|matching platform", "image",
      "Run `plangate-install` with a release for the architecture of the stack"),
-    (r"not authorized to perform: \S+", "roles", "Look for a permissions boundary or a policy of your organization that denies this action"),
+    (r"not authorized to perform: \S+", "roles", "Look for a permissions boundary or a service control policy that denies this action"),
     (r"unable to assume the role", "roles",
-     "The role was perhaps just created: repeat the command. Otherwise compare its trust policy with infra/workspace.yaml"),
+     "If the IAM role was just created, run the command again. Otherwise compare its trust policy with infra/workspace.yaml"),
     (r"CannotPullContainer|registry auth|ResourceInitialization|timeout|timed out|connection issue|dial tcp|no such host", "network",
-     f"The runner's subnets need a way to AWS's services: a NAT gateway, public addresses or VPC endpoints ({PRIVATE})"),
+     f"The runner's subnets need a route to AWS services: a NAT gateway, public IP addresses or VPC endpoints ({PRIVATE})"),
     (r"[Cc]apacity is unavailable|vCPU|limit on the number", "Fargate",
-     "Repeat the command later, or ask for a higher quota: `plangate-install` prints the command"),
+     "Run the command again later, or request a higher Fargate quota: `plangate-install` prints the command for that"),
     (r"OutOfMemory", "runner", "Raise `parameters.RunnerMemory`, and run `plangate-install`"),
 )
 # The reasons of failed runs that name a part.
 REASONS = {
-    "engine-version-mismatch": ("image", "Add the engine to `image.engines`, and run `plangate-install`"),
+    "engine-version-mismatch": ("image", "Add the workspace's OpenTofu or Terraform version to `image.engines`, and run `plangate-install`"),
     "identity-mismatch": ("roles", "Compare the workspace's roles with infra/workspace.yaml"),
-    "secret-unavailable": ("keys", "The plan role reads secrets in Parameter Store under the workspace's key. Compare both with infra/workspace.yaml"),
-    "order-invalid": ("keys", "The image has other keys than the stack. Run `plangate-install`, which builds it again"),
-    "order-key-retired": ("keys", "The image has other keys than the stack. Run `plangate-install`, which builds it again"),
-    "lock-file-invalid": ("registry", "The registry offers another package than the sample expects. Find out whether a proxy or a mirror answers in its place"),
+    "secret-unavailable": ("keys", "The plan role must be able to read secrets in Parameter Store with the workspace's KMS key. Compare the role and the key "
+                                   "with infra/workspace.yaml"),
+    "order-invalid": ("keys", "The signing keys in the runner image do not match those of the stack. Run `plangate-install`, which rebuilds the image"),
+    "order-key-retired": ("keys", "The signing keys in the runner image do not match those of the stack. Run `plangate-install`, which rebuilds the image"),
+    "lock-file-invalid": ("registry", "The registry returned a different provider package than the sample expects. Check whether a proxy or a mirror responds "
+                                      "in its place"),
 }
 
 
@@ -47,7 +49,7 @@ def find(run: dict[str, Any], log: list[str]) -> Fault:
     failure = run.get("failure") or {}
     reason, detail = failure.get("reason", ""), failure.get("detail", "")
     errors = [line for line in log if "rror" in line][-3:]
-    what = " ".join(filter(None, [f"the run {run['id']} ended as {run['status']}", f"({reason}): {detail}" if reason else "", *errors]))
+    what = " ".join(filter(None, [f"the run {run['id']} finished with the status {run['status']}", f"({reason}): {detail}" if reason else "", *errors]))
     if reason in REASONS:
         part, advice = REASONS[reason]
         return Fault(part, what, advice)

@@ -142,9 +142,9 @@ class TryOut:
         except CommandFailed as failed:
             if not failed.change and failed.reason != ELSEWHERE[0]:
                 raise
-            way = f"Let them run `plangate config accept {failed.change}`" if failed.change else "Sign in as a person who administers plangate"
-            raise NeedsSecondPerson(f"the {kind} for the sample run needs a second administrator. {way}, then run `plangate-install try-out`. "
-                                    f"A caller who has the actions {', '.join(ACTIONS)} in `{NAME}` needs nobody else") from None
+            way = f"Ask that administrator to run `plangate config accept {failed.change}`" if failed.change else "Sign in as a person who administers plangate"
+            raise NeedsSecondPerson(f"the {kind} for the sample run needs a second administrator. {way}, then run `plangate-install try-out`. No second "
+                                    f"administrator is needed if you already have the permissions {', '.join(ACTIONS)} in the workspace `{NAME}`") from None
 
     def configure(self, channel: str | None) -> None:
         """Sets the engine and the channel for Slack, and lets one person propose and approve."""
@@ -183,15 +183,16 @@ class TryOut:
             try:
                 found = self.account.client("dynamodb").get_item(TableName=self.outputs["Table"], Key=key).get("Item")
             except ERRORS:
-                say(f"  -       Slack: you may not read the table, so look yourself for the run {run} in the channel {channel}")
+                say(f"  -       Slack: not verified, because you cannot read plangate's DynamoDB table. Look for the run {run} in the channel {channel} "
+                    "yourself")
                 return
             notice = json.loads(found["body"]["S"])["notice"] if found else {}
             time.sleep(self.account.pause / 5)
         if notice.get("posted"):
-            self.works("Slack", f"the request for approval is in the channel {channel}")
+            self.works("Slack", f"the approval request is in the channel {channel}")
         else:
             self.fails(Fault("Slack", f"no message about the run {run} is in the channel {channel} after {SLACK_SECONDS} seconds",
-                             "Invite the app to the channel, and compare the token. The log of the function `notify` has the reason (docs/guides/slack.md)"))
+                             "Invite the app to the channel, and check the bot token. The log of the function `notify` has the reason (docs/guides/slack.md)"))
 
     def sample(self, channel: str | None) -> None:
         """Creates and destroys a resource that exists only in the state."""
@@ -202,15 +203,15 @@ class TryOut:
         if channel:
             self.message(planned["id"], channel)
         applied = self.applied(planned)
-        self.works("roles", "the runner planned and applied, each under its own role of the workspace")
-        self.works("keys", "a secret was read, the state was encrypted, and the apply order was signed and verified")
+        self.works("roles", "the runner planned and applied, using the workspace's plan role and apply role")
+        self.works("keys", "a secret was read, the state was encrypted, and the work order for the apply was signed and verified")
         for phase in ("plan", "apply"):
             if not self.log(applied["id"], phase):
                 raise Stopped(Fault("logs", f"the {phase} log of the run {applied['id']} is empty",
                                     "See the log group /GATE/runner, and docs/operate/monitoring.md"))
         self.works("logs", f"plangate log {applied['id']} plan, plangate log {applied['id']} apply")
         self.applied(self.run(folder, "--destroy"))
-        self.works("destroy", "the sample is gone")
+        self.works("destroy", "the sample resource was destroyed")
 
     def registry(self, needed: bool) -> None:
         """Downloads a small provider, in a run that only plans."""
@@ -220,7 +221,7 @@ class TryOut:
             self.works("registry", f"the runner downloaded {sample.PROVIDER} {sample.VERSION} from {registry}")
             return
         fault = diagnosis.find(found, self.log(found["id"], "plan"))
-        advice = f"Let the runner's subnets reach {registry} and github.com by HTTPS, or give workspaces a mirror (docs/guides/repositories.md)"
+        advice = f"Let the runner's subnets reach {registry} and github.com by HTTPS, or configure a provider mirror (docs/guides/repositories.md)"
         if not needed:
             say(f"  -       registry: {fault.what}\n          => {advice}")
             return
@@ -231,14 +232,14 @@ def try_out(account: Account, settings: Settings, release: Release, program: pat
             yes: bool = False, needs_registry: bool = True) -> None:
     """The whole of `plangate-install try-out`. Raises a DeployError if a part does not work."""
     if NAME in settings.workspaces:
-        raise DeployError(f"the settings have a workspace `{NAME}`, which is the name of the workspace for the sample run: rename yours")
+        raise DeployError(f"the settings file has a workspace `{NAME}`, but that name is reserved for the sample run: rename your workspace")
     stack = complete(account, settings)
     parameters, outputs = changes.parameters(stack), changes.outputs(stack)
     if parameters["RunnerImage"].endswith(":none"):
-        raise DeployError("the stack has no image for the runner: run `plangate-install`")
+        raise DeployError("the stack has no runner image: run `plangate-install`")
     engines = [*settings.image.get("engines", []), *(settings.workspace(name)["engine"] for name in settings.workspaces)]
     if not engines:
-        raise DeployError("the settings name no engine: `image.engines`")
+        raise DeployError("the settings file lists no OpenTofu or Terraform version: add one to `image.engines`")
     engine = {name: engines[0][name] for name in ("name", "version")}
     workspace = {"engine": engine, "policy": "default", "owner": "platform", "secrets": [{"variable": sample.VARIABLE, "parameter": sample.VARIABLE}]}
     workspace["parameters"] = {"PermissionsBoundaryArn": parameters.get("PermissionsBoundaryArn", "")}
@@ -263,7 +264,7 @@ def try_out(account: Account, settings: Settings, release: Release, program: pat
             account.client("ssm").delete_parameter(**secret)
             one.withdraw()
     if parameters.get("SlackBotTokenParameter") and not channel:
-        say("  -       Slack: not tried. To send a message, add --channel C024BE91L with the id of a channel")
+        say("  -       Slack: not tested. To send a message, add --channel C024BE91L with the ID of your channel")
     if one.faults:
-        raise DeployError("the deployment does not work yet: see what failed above. Then repeat the command")
+        raise DeployError("the installation does not work yet. Fix the failures above, then run the command again")
     say(f"\n{'everything' if needs_registry else 'the sample run'} works. The workspace `{NAME}` ({identity}) is frozen until the next sample run")

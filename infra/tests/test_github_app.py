@@ -74,7 +74,7 @@ def test_the_printed_steps_lead_to_an_app_whose_private_key_can_be_replaced(oper
     first, second = new_key(operator.folder / "first.pem"), new_key(operator.folder / "second.pem")
     assert "Run `plangate-install` first" in operator.calls(refused=True)
     operator.deploys()
-    assert "has no GitHub App. Set `GitHubAppId`" in operator.calls("--key", "first.pem", refused=True)
+    assert "has no GitHub App configured. Set `GitHubAppId`" in operator.calls("--key", "first.pem", refused=True)
 
     # Steps 1 and 2: the commands run as they are printed, and GitHub's form gets what the control plane has.
     told = operator.calls("--organization", "acme")
@@ -91,7 +91,7 @@ def test_the_printed_steps_lead_to_an_app_whose_private_key_can_be_replaced(oper
     named = re.search('"GitHubWebhookSecretParameter": "(.*)"', told)
     assert named
     operator.deploys(GitHubAppId="1234567", GitHubWebhookSecretParameter=named[1])
-    for expected in ("imported the private key: SHA256:", "the private key is there already: SHA256:"):
+    for expected in ("imported the private key: SHA256:", "the private key is already imported: SHA256:"):
         assert expected in operator.calls("--key", "first.pem")
     assert operator.has_signed(first)
 
@@ -102,7 +102,7 @@ def test_the_printed_steps_lead_to_an_app_whose_private_key_can_be_replaced(oper
         assert operator.has_signed(first)
         operator.deploys(GitHubAppKey=expected)
     assert operator.has_signed(second)
-    assert "plangate signs with it" in operator.calls("--key", "second.pem")
+    assert "plangate now signs with this key" in operator.calls("--key", "second.pem")
 
 
 def test_a_key_that_had_another_private_key_takes_no_new_one(operator: Operator) -> None:

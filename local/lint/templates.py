@@ -42,9 +42,9 @@ def problems(found):
             fitting = [name for name in names if fnmatch.fnmatchcase(where, name)]
             used.update((check, name) for name in fitting)
             if not fitting:
-                yield f"{where}: {check}: {failed['check_name']}: mend it, or except it in local/lint/templates.py with a reason"
+                yield f"{where}: {check}: {failed['check_name']}: fix it, or add an exception to local/lint/templates.py with a reason"
     for check, (names, _) in EXCEPTIONS.items():
-        yield from (f"{check} finds nothing at {name} any more: take the exception out" for name in names if (check, name) not in used)
+        yield from (f"{check} finds nothing at {name} any more: remove the exception" for name in names if (check, name) not in used)
 
 
 def main():

@@ -63,7 +63,7 @@ def test_it_names_the_version_that_is_too_old_and_what_to_do(tmp_path, program, 
 @pytest.mark.parametrize(("programs", "setting", "found"), [
     ({"tofu": "echo 'OpenTofu v1.11.2'", "terraform": "echo 'Terraform v1.5.7'"}, {}, ""),
     ({"tofu": "echo 'OpenTofu v1.11.2'", "terraform": "echo 'Terraform v1.5.7'"}, {"PLANGATE_ENGINE": "terraform"}, "(terraform is 1.5.7)"),
-    ({"tofu": "echo 'OpenTofu v1.11.2'"}, {"PLANGATE_ENGINE": "terraform"}, "PLANGATE_ENGINE names, `terraform`"),
+    ({"tofu": "echo 'OpenTofu v1.11.2'"}, {"PLANGATE_ENGINE": "terraform"}, "in PLANGATE_ENGINE, `terraform`"),
 ])
 def test_it_checks_the_engine_that_is_used(tmp_path, programs, setting, found):
     said = missing(tmp_path, {**COMPLETE, **programs}, **setting)

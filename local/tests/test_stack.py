@@ -28,7 +28,7 @@ def test_two_stacks_know_nothing_of_each_other():
 
 @pytest.mark.stack
 def test_a_name_is_taken_once_and_a_stopped_stack_is_gone():
-    with Stack.start(name("once")) as stack, pytest.raises(RuntimeError, match="running already"):
+    with Stack.start(name("once")) as stack, pytest.raises(RuntimeError, match="already running"):
         Stack.start(stack.name)
     stack.stop()  # again, without harm
     with pytest.raises(StackError, match="make up"):
@@ -105,4 +105,4 @@ def test_the_command_line_starts_prints_the_way_and_stops():
     finally:
         assert local("down").returncode == 0
     gone = local("env")
-    assert (gone.returncode, gone.stderr) == (1, f"error: there is no stack `{name('cli')}`; start it with: make up\n")
+    assert (gone.returncode, gone.stderr) == (1, f"error: there is no sandbox `{name('cli')}`; start it with: make up\n")

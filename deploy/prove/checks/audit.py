@@ -19,12 +19,12 @@ def verify(trial: Trial) -> str:
     """With the caller's identity, as an auditor would."""
     events = archived(trial)
     if not trial.keys("ArchiveBucket", "witnesses/"):
-        raise NotHeld("the archive has no witness")
+        raise NotHeld("the audit archive has no audit checkpoint (`witness`)")
     try:
         trial.administrator().ask("audit", "verify", as_deployer=True)
     except CommandFailed as failed:
         raise NotHeld(f"{failed} {json.dumps(failed.answer)}") from None
-    return f"table, archive and witness agree. The run has {len(events)} events"
+    return f"the audit table, the archive and the audit checkpoint agree. The run has {len(events)} events"
 
 
 def object_lock(trial: Trial) -> str:
@@ -32,25 +32,25 @@ def object_lock(trial: Trial) -> str:
     s3, event = trial.client("s3"), {"Bucket": trial.gate["ArchiveBucket"], "Key": archived(trial)[0]}
     retention = s3.get_object_retention(**event)["Retention"]
     if retention["Mode"] != "COMPLIANCE":
-        raise NotHeld(f"the mode is {retention['Mode']}")
+        raise NotHeld(f"the object lock mode is {retention['Mode']}, not COMPLIANCE")
     try:
         s3.put_object_retention(**event, Retention={**retention, "RetainUntilDate": retention["RetainUntilDate"] - datetime.timedelta(minutes=1)})
     except errors.AWS as error:
         if errors.code(error) not in DENIED:
             raise
-        return "an event is locked in the mode COMPLIANCE, and you cannot shorten that"
-    raise NotHeld("the lock of an event could be shortened")
+        return "an archived audit event is locked in COMPLIANCE mode, and you cannot shorten the lock"
+    raise NotHeld("the object lock of an archived audit event could be shortened")
 
 
 def expiry(trial: Trial) -> str:
     """Nothing expires within hours, but S3 answers a write with the day on which it will."""
     written = trial.client("s3").put_object(Bucket=trial.gate["ExchangeBucket"], Key="queries/prove", Body=b"")
     if "expiry-date" not in written.get("Expiration", ""):
-        raise NotHeld("S3 names no expiry for the result of a query")
+        raise NotHeld("S3 reports no expiration date for a query result")
     for group in trial.pages("logs", "describe_log_groups", "logGroups", logGroupNamePrefix=f"/{trial.name}/"):
         if str(group.get("retentionInDays")) != trial.gate["LogRetentionDays"]:
             raise NotHeld(f"{group['logGroupName']} has the retention {group.get('retentionInDays')}")
-    return "S3 names the day for a new object, and the log groups have their retention"
+    return "S3 reports an expiration date for a new object, and the log groups have the configured retention"
 
 
 def athena(trial: Trial) -> str:

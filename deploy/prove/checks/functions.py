@@ -40,7 +40,7 @@ def _around(pattern: str, text: str) -> str:
 def _require(trial: Trial, *names: str) -> None:
     """A log without a denial shows nothing unless the functions have done their work."""
     if missing := [name for name in names if trial.results[name].outcome != HELD]:
-        raise NotTried(f"the log has nothing against it, but `{missing[0]}` has not held")
+        raise NotTried(f"the log shows no error, but the assumption `{missing[0]}` was not confirmed")
 
 
 def schedules(trial: Trial) -> str:
@@ -69,39 +69,39 @@ def logging(trial: Trial) -> str:
     """The groups are encrypted with the key of the control plane."""
     for group in ("functions", "runner", "access"):
         trial.until(functools.partial(_lines, trial, group), LOG_SECONDS, f"a line in the log group /GATE/{group}")
-    return "functions, runner and API have written lines"
+    return "the functions, the runner and the API wrote log lines"
 
 
 def transaction_keys(trial: Trial) -> str:
     """Of the functions that depend on it, a trial has these two."""
     if trial.gate["TransactionKeys"] != "ITEM":
-        raise NotTried("with your TransactionKeys, plangate does not assume it")
+        raise NotTried("with your value of TransactionKeys, plangate does not rely on this assumption")
     _refuse(trial, TABLE_DENIED, ("prepare", "review"))
     _require(trial, "run", "automatic-approval")
-    return "prepare and review have written their transactions"
+    return "the functions `prepare` and `review` wrote their transactions"
 
 
 def index_keys(trial: Trial) -> str:
     """Their schedules query the index."""
     if trial.gate["IndexKeys"] != "CHECKED":
-        raise NotTried("with your IndexKeys, plangate does not assume it")
+        raise NotTried("with your value of IndexKeys, plangate does not rely on this assumption")
     _refuse(trial, TABLE_DENIED, ("archive", "witness", "drift"))
     _require(trial, "schedules")
-    return "archive, witness and drift have read their lists"
+    return "the functions `archive`, `witness` and `drift` queried the index"
 
 
 def permissions(trial: Trial) -> str:
     """After all runs."""
     lines = _refuse(trial, DENIED)
     _require(trial, "run", "schedules")
-    return f"no denial in {lines} lines"
+    return f"no access was denied in {lines} log lines"
 
 
 def limits(trial: Trial) -> str:
     """After all runs."""
     lines = _refuse(trial, EXHAUSTED)
     _require(trial, "run")
-    return f"no timeout or crash in {lines} lines"
+    return f"no timeout or crash in {lines} log lines"
 
 
 def streams(trial: Trial) -> str:
@@ -115,4 +115,4 @@ def streams(trial: Trial) -> str:
 
     for name in ("archive", "announce"):
         trial.until(functools.partial(is_read, name), 300, f"a batch for {name}")
-    return "archive and announce have processed their batches"
+    return "the functions `archive` and `announce` processed their batches"

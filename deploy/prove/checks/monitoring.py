@@ -19,7 +19,7 @@ def metrics(trial: Trial) -> str:
         return trial.client("cloudwatch").get_metric_statistics(**asked, **_hours(), Period=300, Statistics=["Sum"])["Datapoints"]
 
     found = trial.until(points, 300, "the metric Sweeps")
-    return f"{sum(each['Sum'] for each in found):g} sweeps are counted"
+    return f"the metric Sweeps has the sum {sum(each['Sum'] for each in found):g}"
 
 
 def dashboard(trial: Trial) -> str:
@@ -28,7 +28,7 @@ def dashboard(trial: Trial) -> str:
     body = cloudwatch.get_dashboard(DashboardName=name)["DashboardBody"]
     if faults := cloudwatch.put_dashboard(DashboardName=name, DashboardBody=body).get("DashboardValidationMessages"):
         raise NotHeld("; ".join(f"{each.get('DataPath')}: {each.get('Message')}" for each in faults))
-    return "CloudWatch finds no fault in it"
+    return "CloudWatch reports no errors in the dashboard"
 
 
 def traces(trial: Trial) -> str:
@@ -46,8 +46,8 @@ def alarm(trial: Trial) -> str:
         return bool(found["StateValue"] == "ALARM")
 
     if is_raised():
-        raise NotHeld("audit-tampering is raised without a cause")
+        raise NotHeld("the alarm audit-tampering fired before any event was removed")
     key = {"pk": {"S": f"run/{trial.run}"}, "sk": {"S": f"{1:010}"}}
     trial.client("dynamodb").delete_item(TableName=trial.gate["AuditTable"], Key=key, ConditionExpression="attribute_exists(pk)")
     trial.until(is_raised, 900, "the alarm audit-tampering")
-    return "a removed event has raised audit-tampering"
+    return "removing an audit event triggered the alarm audit-tampering"

@@ -47,7 +47,7 @@ def aws_provider(trial: Trial) -> str:
         trial.until(lambda: _has_parameter(trial), 30, "the parameter")
         one.applied(one.run(folder, "--destroy"))
         trial.until(lambda: not _has_parameter(trial), 30, "the deletion of the parameter")
-    return "a parameter was created and destroyed"
+    return "an SSM parameter was created and destroyed"
 
 
 def _profile(trial: Trial) -> list[dict[str, str]]:
@@ -71,7 +71,7 @@ def mapped_role(trial: Trial) -> str:
         _use_engine(trial, one)
         text = samples.as_role(trial.account.region, trial_settings.mapped_role(trial.name))
         one.expect(one.run(samples.write(one.folder, text), "--plan-only"), "planned")
-    return "the provider had the role of its profile"
+    return "the provider assumed the role that is mapped to its profile"
 
 
 def long_apply(trial: Trial) -> str:
@@ -89,7 +89,7 @@ def long_apply(trial: Trial) -> str:
         trial.until(has_ended, (LONG_MINUTES + 25) * 60, "the end of the apply")
         one.expect(one.wait(waiting["id"], ENDED), "applied")
         trial.until(lambda: _has_parameter(trial), 30, "the parameter")
-    return f"a parameter was created after {LONG_MINUTES} minutes"
+    return f"an SSM parameter was created after {LONG_MINUTES} minutes"
 
 
 def function(trial: Trial) -> str:
@@ -112,13 +112,13 @@ def identity_token(trial: Trial) -> str:
     """The runner asks for the token before it starts the engine, and fails without one."""
     with trial.runs(WIDE, environment=[{"name": "PROVE_TOKEN", "identity_token_file": AUDIENCE}]) as one:
         one.expect(one.run(samples.write(one.folder, 'resource "terraform_data" "one" {}\n'), "--plan-only"), "planned")
-    return "the plan role got a token"
+    return "the plan role received an identity token"
 
 
 def bedrock(trial: Trial) -> str:
     """One review of a made-up plan."""
     if not trial.models:
-        raise NotTried("name a model with --model ARN")
+        raise NotTried("specify a model with --model ARN")
     # Only an inference profile of the account's own has no id.
     model = re.sub("^arn:.*:(foundation-model|inference-profile)/", "", trial.models[0])
     with trial.runs(PLAIN, reviewer={"binding": "bedrock", "model": model}) as one:
@@ -126,4 +126,4 @@ def bedrock(trial: Trial) -> str:
             one.administrator.ask("reviewer", "test", one.identity)
         except CommandFailed as failed:
             raise NotHeld(f"{json.dumps(failed.answer)} {failed}") from None
-    return "the model gave a verdict"
+    return "the model returned a verdict"

@@ -27,7 +27,7 @@ def wake_up(trial: Trial) -> str:
     written = {each["Key"].removeprefix(prefix): each["LastModified"] for each in receipts}
     left = {each["stateExitedEventDetails"]["name"]: each["timestamp"] for each in trial.history(trial.run) if "stateExitedEventDetails" in each}
     plan, apply = ((left[state] - written[f"{state.lower()}.json"]).total_seconds() for state in ("Plan", "Apply"))
-    told = f"{plan:.0f} s after the receipt of the plan, {apply:.0f} s after that of the apply"
+    told = f"resumed {plan:.0f} s after the runner reported the plan, and {apply:.0f} s after it reported the apply"
     if max(plan, apply) > WAKE_SECONDS:
         raise NotHeld(told)
     return told
@@ -38,9 +38,9 @@ def automatic(trial: Trial) -> str:
     with trial.runs(PLAIN, automatic_approval=True, reviewer={"binding": "rules"}) as one:
         found = one.run(samples.write(one.folder, samples.change()))
         if found["status"] == WAITING:
-            raise NotHeld(f"a person was asked. The review: {found.get('review')}")
+            raise NotHeld(f"the run requires manual approval. The automated review: {found.get('review')}")
         one.expect(found, "applied")
-    return "applied without a person"
+    return "auto-approved and applied"
 
 
 def outputs(trial: Trial) -> str:
@@ -48,7 +48,7 @@ def outputs(trial: Trial) -> str:
     reads = [{"workspace": trial.identity(PLAIN), "remote_state": samples.REMOTE_STATE}]
     with trial.runs(PLAIN, output_readers=[trial.identity(WIDE)]), trial.runs(WIDE, reads=reads) as one:
         one.expect(one.run(samples.write(one.folder, samples.reader(trial.account.region)), "--plan-only"), "planned")
-    return "the plan of another workspace has read it"
+    return "the plan of another workspace read the output"
 
 
 def drift(trial: Trial) -> str:

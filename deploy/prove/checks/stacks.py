@@ -22,7 +22,7 @@ def install(trial: Trial) -> str:
         _prepare(trial)
     except errors.AWS as error:
         raise NotHeld(str(error)) from None
-    return f"a control plane for {trial.gate['Architecture']}, its image and two workspaces"
+    return f"a control plane for {trial.gate['Architecture']}, its runner image and two workspaces"
 
 
 def _prepare(trial: Trial) -> None:
@@ -66,13 +66,13 @@ def conditions(trial: Trial) -> str:
         return {each["LogicalResourceId"] for each in resources if each["ResourceStatus"] != "DELETE_COMPLETE"}
 
     if unwanted := existing(f"{trial.name}-{trial.identity(PLAIN)}") & {"BreakGlassRole", "AdoptRole"}:
-        raise NotHeld(f"an empty list has created {', '.join(sorted(unwanted))}")
+        raise NotHeld(f"an empty list parameter created {', '.join(sorted(unwanted))}")
     if "ConsoleUrl" not in trial.gate:
-        raise NotTried("it switches the console off, which your settings have done already")
+        raise NotTried("this check disables the console, which your settings file has already done")
     settings = trial.settings
     settings.parameters["Console"] = "DISABLED"
     save(settings, trial.path)
     installer.install(trial, str(trial.own(package.OUT)))
     if "ConsoleFunction" in existing(trial.name):
-        raise NotHeld("the console's function is still there")
-    return "empty lists create no role, and the console is gone"
+        raise NotHeld("the console's function still exists")
+    return "empty list parameters create no role, and disabling the console removed its function"

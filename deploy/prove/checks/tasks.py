@@ -56,8 +56,8 @@ def container(trial: Trial) -> str:
     runner, = trial.client("ecs").describe_task_definition(taskDefinition=arn)["taskDefinition"]["containerDefinitions"]
     found = (runner.get("user"), runner.get("readonlyRootFilesystem"), runner.get("linuxParameters", {}).get("capabilities", {}).get("drop"))
     if found != (f"{image.USER}:{image.USER}", True, ["ALL"]):
-        raise NotHeld(f"user, read-only root and dropped capabilities are {found}")
-    return f"the first run has worked as the user {image.USER}, without capabilities, and with a read-only root"
+        raise NotHeld(f"the container's user, read-only root file system and dropped capabilities are {found}")
+    return f"the first run succeeded as the user {image.USER}, without Linux capabilities, and with a read-only root file system"
 
 
 def firewall(trial: Trial) -> str:
@@ -66,8 +66,8 @@ def firewall(trial: Trial) -> str:
     group, = trial.client("ec2").describe_security_groups(GroupIds=[resource["StackResourceDetail"]["PhysicalResourceId"]])["SecurityGroups"]
     outgoing = {(each["IpProtocol"], each.get("FromPort"), each.get("ToPort")) for each in group["IpPermissionsEgress"]}
     if group["IpPermissions"] or outgoing != {("tcp", 443, 443)}:
-        raise NotHeld(f"it has {len(group['IpPermissions'])} incoming rules, and these outgoing ones: {sorted(outgoing, key=str)}")
-    return "nothing in, only port 443 out"
+        raise NotHeld(f"the security group has {len(group['IpPermissions'])} inbound rules, and these outbound rules: {sorted(outgoing, key=str)}")
+    return "no inbound rules, and only port 443 outbound"
 
 
 def cancel(trial: Trial) -> str:
@@ -83,8 +83,8 @@ def cancel(trial: Trial) -> str:
         return "the run is canceled, and its task was stopped"
     # A plan of this sample takes a second, so only a task that had not started was sure to be there to stop.
     if status in ("PROVISIONING", "PENDING", "ACTIVATING"):
-        raise NotHeld("the task was not stopped, but has ended by itself")
-    raise NotTried("the plan had ended before the cancellation could reach its task")
+        raise NotHeld("the task was not stopped, but exited by itself")
+    raise NotTried("the plan finished before the cancellation could reach its task")
 
 
 def ahead(trial: Trial) -> str:
@@ -97,23 +97,23 @@ def ahead(trial: Trial) -> str:
     applies = [each for each in trial.tasks(waiting["id"]) if variable(each, "PLANGATE_PHASE") != "plan"]
     if len(applies) != 1:
         raise NotHeld(f"{len(applies)} tasks were started for the apply")
-    return "the task that waited has applied"
+    return "the task that was started before the approval ran the apply"
 
 
 def capacity(trial: Trial) -> str:
     """One task that is larger than the quota. Fargate refuses it, so it takes nothing from other tasks of the account."""
     def has_waited() -> bool:
         if (found := one.administrator.ask("show", run, "--no-projection")["run"])["status"] in ENDED:
-            raise NotHeld(f"the run has not waited, but ended as {found['status']}: {found.get('failure', '')}")
+            raise NotHeld(f"the run did not wait for capacity, and finished with the status {found['status']}: {found.get('failure', '')}")
         events = trial.history(run, "MachinePlanOnlyArn")
         return any(each.get("stateEnteredEventDetails", {}).get("name") == "WaitForCapacity" for each in events)
 
     allowed = quotas.applied(trial.account, quotas.FARGATE_VCPUS)
     larger = [{"cpu": cpu, "memory": memory} for cpu, memory in SIZES if cpu > allowed * 1024]
     if not larger:
-        raise NotTried(f"the quota is {allowed:g} vCPUs. Filling it would keep your other tasks from starting")
+        raise NotTried(f"the Fargate quota is {allowed:g} vCPUs. Filling it would keep your other tasks from starting")
     with trial.runs(PLAIN, task_size=larger[0]) as one:
         run = _propose(one, "--plan-only")
         one.wait(run, ("planning", *ENDED))
         trial.until(has_waited, 300, "a wait for capacity")
-    return f"a task above the quota of {allowed:g} vCPUs was refused, and its run waited"
+    return f"a task above the quota of {allowed:g} vCPUs was rejected, and its run waited"
