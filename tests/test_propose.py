@@ -121,7 +121,7 @@ def test_the_program_gets_public_variables_and_the_names_of_all_others(job):
     others = {"TF_VAR_replicas": "3", "TG_SOURCE": "../x", "CLONE_URL": f"https://x:{job.forge.comment_token}@forge.example"}
     code, said = job.run((0, "planned"), PLANGATE_FOLDER=str(job.folder / "app"), AWS_ROLE_ARN="other", TF_CLI_ARGS="", **passed, **others)
     assert (code, job.commands) == (0, ["repo", "propose", "show"]), said
-    assert "CLONE_URL of `public_env` has a token of the job" in said
+    assert "CLONE_URL is listed in `public_env`, but is not passed to plangate" in said
     assert "STAGE" not in job.calls[0][1]
     environment = job.calls[1][1]
     withheld = set(environment["PLANGATE_WITHHELD_ENV"].split())
@@ -143,7 +143,7 @@ def test_a_refused_comment_is_a_warning_and_the_job_ends_as_its_run(job, refusal
         job.forge.refusals, job.forge.calls = [refusal], []
         found, said = job.run((code, status))
         assert (found, job.outputs["status"]) == (code, status), said
-        assert f"::warning title=plangate::the comment was not written: POST {job.forge.address}" in said and f"status {refusal[0]}" in said
+        assert f"::warning title=plangate::the comment was not posted: POST {job.forge.address}" in said and f"status {refusal[0]}" in said
         assert (job.forge.refusals, job.forge.comments) == ([], [])
 
 
@@ -216,7 +216,7 @@ def test_a_variant_is_suggested_in_a_comment_of_its_own_if_the_workspace_allows_
 
     variant(job, 0, passes=True, runs=["run-2"])
     code, said = job.run((0, "planned"), PLANGATE_REASSEMBLE="true")
-    assert (code, suggestions()) == (0, []) and f"a variant of {RUN} passes: run-2" in said
+    assert (code, suggestions()) == (0, []) and f"a variant of {RUN} can be auto-approved: run-2" in said
     variant(job, 0, passes=True, runs=["run-2"], comment="set this")
     job.run((0, "planned"))
     assert (job.commands, suggestions()) == (["propose", "show"], [])
@@ -262,10 +262,10 @@ def test_variables_for_modules_reach_the_program_only_under_their_prefix(job):
     tokens = {"GH_TOKEN": "ghs-first-token", "GIT_TOKEN": "second-token"}
     code, said = job.run((0, "planned"), PLANGATE_FOLDER=str(job.folder / "app"), PLANGATE_MODULE_ENV="GH_TOKEN, GIT_TOKEN\nUNSET",
                          CLONE_URL="https://x:ghs-first-token@forge.example", TOFU_CLI_PATH="/opt/tofu", **tokens)
-    assert code == 0 and "UNSET of `module-env` is not set" in said, said
+    assert code == 0 and "UNSET is listed in `module-env`, but is not set" in said, said
     environment = job.calls[1][1]
     assert {name: value for name, value in environment.items() if "-token" in value} == {f"PLANGATE_MODULE_ENV_{name}": tokens[name] for name in tokens}
     assert environment["TOFU_CLI_PATH"] == "/opt/tofu"
 
     code, said = job.run((0, "planned"), PLANGATE_MODULE_ENV="GH_TOKEN=ghs-first-token")
-    assert code != 0 and "lists the names" in said and "ghs-first" not in said
+    assert code != 0 and "must list only names" in said and "ghs-first" not in said

@@ -31,9 +31,9 @@ BEYOND = {
     "projection.v1.json": r"counts that do not add up|not canonical",
     "projection.v2.json": r"counts that do not add up|not canonical",
     # `beside` shares the definition of `state`, and has narrower values.
-    "workspace.v1.json": r"`beside\.\w+` is|is named once|names the workspace|begins with|has entries with|is set together with|looks like a secret|` twice|which steers|because `engine_workspace` is set|at most 32768 bytes of text",
-    "policy.v1.json": r"at most 32768 bytes of text|more than the 65536 allowed|IANA|at least 30 minutes|not before `from`|any 92 days",
-    "profile.v1.json": r"makes no valid workspace|`settable` has (no|a) `",
+    "workspace.v1.json": r"`beside\.\w+` must|different in each entry|the workspace id `|start with `|entry, not both|exactly one of|is required with|looks like a secret|` twice|which controls|`reviewer.modules` must|because `engine_workspace` is set|at most 32768 bytes of text",
+    "policy.v1.json": r"at most 32768 bytes of text|more than the 65536 allowed|IANA|at least 30 minutes|not be before `from`|any 92 consecutive days",
+    "profile.v1.json": r"does not produce valid workspace|`settable` (cannot include|has a) `",
     "work-order.v1.json": r"does not contain `engine_workspace`",
 }
 # And what a schema refuses that people may write and never do.

@@ -306,16 +306,18 @@ mod tests {
         };
         assert_eq!(
             CliError::Refused(body("ana proposed this run")).to_string(),
-            "ana proposed this run; ask another person who may approve (distinct-approver-required)"
+            "ana proposed this run; ask someone else who is allowed to approve (distinct-approver-required)"
         );
         assert_eq!(
-            CliError::Refused(body("no: ask another person who may approve")).to_string(),
-            "no: ask another person who may approve (distinct-approver-required)"
+            CliError::Refused(body("no: ask someone else who is allowed to approve")).to_string(),
+            "no: ask someone else who is allowed to approve (distinct-approver-required)"
         );
         let mut with_names = body("ana proposed this run");
         with_names.details = serde_json::json!({"approvers": ["ben", "cleo"]});
         assert!(
-            CliError::Refused(with_names).to_string().contains("; ask another person who may approve: ben, cleo (")
+            CliError::Refused(with_names)
+                .to_string()
+                .contains("; ask someone else who is allowed to approve: ben, cleo (")
         );
         assert_eq!(CliError::Refused(body("x")).exit(), Exit::Refused);
     }

@@ -108,7 +108,7 @@ mod tests {
         assert_eq!(repository.workspace(), Some("test"));
         let values = || assigned_values(&repository.source, &repository.assignments[0]);
         let missing = values().unwrap_err().to_string();
-        assert!(missing.contains("`../a.tfvars` for the folder `environments/test`"), "{missing}");
+        assert!(missing.contains("`../a.tfvars` for the directory `environments/test`"), "{missing}");
         std::fs::write(top.path().join("environments/a.tfvars"), "zone = 1\n").unwrap();
         let expected = [("../a.tfvars", "zone = 1\n"), ("variables.json", "{\"size\":3}")]
             .map(|(name, content)| Value::File { name: name.to_owned(), content: content.as_bytes().to_vec() });

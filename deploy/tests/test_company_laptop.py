@@ -199,6 +199,6 @@ def test_the_runner_takes_neither_proxy_nor_authority_from_its_task(laptop, tmp_
             "AWS_ACCESS_KEY_ID": "ASIATASK", "AWS_SECRET_ACCESS_KEY": "none", "AWS_SESSION_TOKEN": "none"}
     for name in ("SSL_CERT_FILE", "SSL_CERT_DIR"):
         refused = laptop.run(runner, **task, **{name: laptop.proxy.authority})
-        assert refused.returncode and f"`{name}`, and only its image chooses certificates" in refused.stdout + refused.stderr, refused
+        assert refused.returncode and f"`{name}`, because it trusts only the CA certificates in its image" in refused.stdout + refused.stderr, refused
     ignored = laptop.run(runner, **task, **laptop.trust)
     assert "gate-error" in ignored.stdout and (laptop.proxy.hosts, laptop.signatures) == ([], [])

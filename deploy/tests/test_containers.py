@@ -211,7 +211,7 @@ def test_a_plan_that_runs_out_of_memory_names_task_size(world, images, mirror, t
         run = baseline.propose()
         run.end(SECONDS)
         fargate.limit_memory(fargate.default_memory)
-        assert run.failure == "plan-errored" and "lack of memory: raise `task_size`" in run.record["failure"]["detail"], run.story()
+        assert run.failure == "plan-errored" and "lack of memory: raise the workspace's `task_size`" in run.record["failure"]["detail"], run.story()
         baseline.propose().wait("awaiting_approval", seconds=SECONDS).cancel()
 
 

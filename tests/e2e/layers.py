@@ -69,7 +69,7 @@ class Layers(TeamRepository):
             stopped.ended_well("failed", "earlier-run-failed")
             assert "plan" not in stopped.record and (cause is None or cause.id in stopped.record["failure"]["detail"])
         passes(live_network)
-        self.comment(change, f"it was not planned, because it comes after `{self.name}-cluster-staging`")
+        self.comment(change, f"was not planned, because it depends on `{self.name}-cluster-staging`")
         self.has_status(change, **{key: "passed" if key.startswith("network") else "failed" for key in keys})
 
         self.pushes(AUTHOR, change, mended)

@@ -36,7 +36,7 @@ def test_a_release_is_read_approved_and_rolled_back(laptop, tmp_path):
     text = (tmp_path / "shop/main.tf").read_text()
     alice.write({"shop/main.tf": text.replace("1.4.2", "1.5.0").partition('\nresource "terraform_data" "banner"')[0]})
     run = proposed("Release 1.5.0, and end the sale")
-    slack = re.search(r"(http://\S+), a page in place of Slack", laptop.started)[1]
+    slack = re.search(r"(http://\S+), a page that fakes Slack", laptop.started)[1]
     with Examples("release") as examples:
         examples.block("slack", "text", re.sub(r"\w{3} \d+ at \d\d:\d\d", "Dec 1 at 10:41", showing(f"{slack}/newest.txt", run)))
         examples.console("approve", bob.run(f"plangate approve {run}", answers=[("[y/N]", "y")]))

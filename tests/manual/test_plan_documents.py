@@ -40,7 +40,7 @@ def test_the_guides_judge_recorded_plans(tmp_path):
         examples.console("guard", judged(beside("customers/dangerous/no backups").run(guard, expect=3)))
 
         replaced = beside("customers/dangerous/database replaced")
-        examples.console("may-fail", excerpt(replaced.run(guard, expect=3), "not eligible", " "))
+        examples.console("may-fail", excerpt(replaced.run(guard, expect=3), "Requires manual approval", " "))
         examples.console("remains", excerpt(replaced.run("plangate project plan.json"), r"-/\+ ", r" +\(remains\)"))
 
         password = beside("customers/person/another password")
@@ -80,4 +80,4 @@ def test_each_part_of_a_policy_in_the_guides_is_valid(tmp_path, part):
     indented = "".join(f"  {line}\n" for line in part.splitlines())
     assert not policy["spec"].keys() & yaml.safe_load(part).keys()
     terminal.write({"policy.yaml": POLICY + indented})
-    assert "not eligible" in terminal.output(f"plangate guard {ROOT}/examples/second-policy/plan.json --policy policy.yaml", expect=3)
+    assert "Requires manual approval" in terminal.output(f"plangate guard {ROOT}/examples/second-policy/plan.json --policy policy.yaml", expect=3)

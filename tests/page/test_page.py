@@ -173,7 +173,7 @@ def test_the_status_of_a_thousand_workspaces_can_be_read_searched_and_filtered(b
         browser.view(*size, dark=dark)
         browser.open(page)
         assert browser.evaluate("document.documentElement.scrollWidth") <= size[0], "it scrolls sideways"
-        assert seen(browser, "h2") == ["Waits for you", "Needs attention", "In progress", "Recent runs", "All workspaces"]
+        assert seen(browser, "h2") == ["Waiting for you", "Needs attention", "In progress", "Recent runs", "All workspaces"]
         assert browser.evaluate("document.querySelector('#waiting code').getBoundingClientRect().bottom") < size[1]
         assert browser.evaluate(CONTRAST)[0] >= 4.5
         assert (search(browser, "SERVICE-471"), seen(browser, "main dt")) == ("1 of 1006", ["service-471"])

@@ -53,7 +53,7 @@ def test_a_folder_without_a_lock_file_keeps_its_path_in_every_clone(newcomer, tm
     assert sorted(top.rglob("*")) == before
     (folder / "terraform.tfvars").write_text("undeclared = 1")
     assert newcomer.record(newcomer.propose(top.rename(tmp_path / "clone") / "infra", expect=0))["status"] == "no_changes"
-    assert b"warnings: 1 of the engine" in newcomer.printed[-2][1]
+    assert b"warnings: 1 from OpenTofu/Terraform" in newcomer.printed[-2][1]
 
 
 def test_a_plan_may_only_read_and_a_denied_one_names_the_parameter(newcomer, tmp_path):

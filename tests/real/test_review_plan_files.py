@@ -61,7 +61,7 @@ def test_a_plan_file_is_reviewed_without_what_is_computed_from_a_secret(shell, t
     assert visible(shell("mv digest moved; plangate-review tfplan")) == READABLE
 
     other = {"tofu": "terraform", "terraform": "tofu"}[engine]
-    assert "not the engine and version that wrote" in shell("plangate-review tfplan", 1, PLANGATE_ENGINE=other)
+    assert "not the OpenTofu or Terraform version that wrote" in shell("plangate-review tfplan", 1, PLANGATE_ENGINE=other)
     assert f"run `{engine} init`" in shell("rm -r .terraform; plangate-review tfplan", 1)
 
 

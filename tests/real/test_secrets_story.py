@@ -131,7 +131,7 @@ def test_an_edit_beside_the_secrets_can_be_read(story):
     story.edit('"info"', '"debug"')
     shown = story.apply("edit")
     assert "- yum install -y agent + yum install -y git" in shown
-    assert "cannot be read" not in shown and "credential" not in shown
+    assert "is redacted" not in shown and "are redacted" not in shown and "credential" not in shown
 
 
 def test_a_rotation_says_what_cannot_be_read(story):
@@ -139,8 +139,8 @@ def test_a_rotation_says_what_cannot_be_read(story):
     story.edit('"first"', '"second"')
     shown = story.apply("rotate")
     story.learn_generated_secrets()
-    assert "changes cannot be read" in shown and "everything" not in shown
-    assert "a change of access cannot be read: aws_iam_role.vendor (assume_role_policy)" in shown[:600]
+    assert "changes are redacted" in shown and "everything" not in shown
+    assert "an access change is redacted and cannot be reviewed: aws_iam_role.vendor (assume_role_policy)" in shown[:600]
 
 
 def test_a_secret_leaves_the_configuration(story):

@@ -27,7 +27,7 @@ def test_the_installer_takes_over_an_installation(old, tmp_path):
         path.write_text(json.dumps({**settings, "image": {"engines": [engine]}, "people": people}))
         address = clone.publish("today")
         command = f"{clone.leave('today')} --settings {path} --release {address} --pause 0.2"
-        screen = clone.types(command, [("Carry this out?", "yes"), ("Close the way back?", "yes")])
+        screen = clone.types(command, [("Apply these changes?", "yes"), ("Upgrade the record format?", "yes")])
         assert old >= "0.4" or "IsolationPolicy" in screen, "each release gets today's isolation of its workspaces"
         assert installation.parameter("RecordFormat") == "5" and "@sha256:" in clone.stacks()[NAME]["RunnerImage"]
         for name, values in clone.stacks().items():

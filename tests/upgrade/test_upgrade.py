@@ -115,7 +115,7 @@ class Story:
         return [ahead, shop.run(rollback).wait("awaiting_approval")]
 
     def update_with_runs_in_flight(self):
-        assert f"closes the way back to release {self.old}" in self.installation.deploy(TODAY)
+        assert f"prevents a downgrade to release {self.old}" in self.installation.deploy(TODAY)
         assert (self.installation.parameter("RecordFormat"), self.installation.parameter("OldestClient")) == (self.old[-1], min(self.old, "0.2"))
         # The wording of advice is no part of a record.
         before, after = ({name: {**run, "next_step": None} for name, run in runs.items()} for runs in (self.before, self.reads_everything()))
@@ -156,9 +156,9 @@ class Story:
         self.installation.deploy(TODAY, image=self.old)
 
     def raise_the_format(self):
-        assert f"to 5, and closes the way back to release {self.old}" in self.installation.deploy(TODAY, image=self.old)
+        assert f"to 5, and prevents a downgrade to release {self.old}" in self.installation.deploy(TODAY, image=self.old)
         prefix = self.installation.parameter("CodePrefix")
-        assert f"release {self.old} cannot read them" in self.installation.deploy(self.old, expect=1)
+        assert f"release {self.old} cannot read," in self.installation.deploy(self.old, expect=1)
         assert self.installation.parameter("CodePrefix") == prefix
 
     def an_old_image_is_named(self):

@@ -34,7 +34,7 @@ pub(super) fn known<'a>(facts: impl IntoIterator<Item = (&'a str, Option<String>
 
 /// The page that lists the runs.
 pub(super) fn index(mut facts: Facts, sections: Vec<Section>) -> String {
-    facts.push(("to verify".into(), "plangate audit verify FOLDER, which needs no credentials".into()));
+    facts.push(("to verify".into(), "plangate audit verify DIRECTORY, which needs no credentials".into()));
     let head = Section { heading: "Audit evidence".into(), link: None, facts };
     Evidence { head, sections, ..Evidence::default() }.html()
 }

@@ -365,7 +365,7 @@ fn mistakes_in_files_are_found_together_before_anything_is_sent() {
             "all.yaml:29: unknown field `ownr`",
             "broken.yaml:2: ",
             "kind.yaml:2: `polciy` is not a kind of configuration document",
-            "latin.yaml:2: this is not a text in UTF-8",
+            "latin.yaml:2: the file is not valid UTF-8",
             "broken-link.yaml: this symbolic link is broken",
             "empty.yaml: this file is empty; delete the file if you want its configuration documents removed",
             "notepad.yaml.txt: rename this file to `notepad.yaml`",

@@ -57,18 +57,22 @@ fn a_value_that_the_plan_would_lack_is_refused_with_what_to_write() {
     let assignment = format!("-var 'replicas={VALUE}'");
     for (name, value, advice) in [
         ("TF_VAR_replicas", VALUE, "use `--var replicas=...`, or add `TF_VAR_replicas` to `public_env`"),
-        ("TF_VAR_replicas", "", "`TF_VAR_replicas` sets `replicas`"),
-        ("PLANGATE_WITHHELD_ENV", "HOME TF_VAR_replicas", "`TF_VAR_replicas` sets `replicas`"),
-        ("TF_CLI_ARGS", &assignment, "`TF_CLI_ARGS` sets `replicas`, which the runner would not get: use `--var"),
-        ("TF_CLI_ARGS_apply", &assignment, "`TF_CLI_ARGS_apply` sets `replicas`"),
+        ("TF_VAR_replicas", "", "`TF_VAR_replicas` sets the variable `replicas`"),
+        ("PLANGATE_WITHHELD_ENV", "HOME TF_VAR_replicas", "`TF_VAR_replicas` sets the variable `replicas`"),
+        (
+            "TF_CLI_ARGS",
+            &assignment,
+            "`TF_CLI_ARGS` sets the variable `replicas`, but the runner would not get that value: use `--var",
+        ),
+        ("TF_CLI_ARGS_apply", &assignment, "`TF_CLI_ARGS_apply` sets the variable `replicas`"),
         (
             "TF_CLI_ARGS_plan",
             "-no-color -var-file live.tfvars",
-            "sets `replicas`, which the runner would not get: use `--var-file`",
+            "sets `replicas`, but the runner would not get that file: use `--var-file`",
         ),
-        ("TF_CLI_ARGS_plan", &format!("--var-file={VALUE}"), "names a variable file that cannot be read"),
-        ("TF_CLI_ARGS_plan", &format!("-target={VALUE}"), "gives `-target` to the engine"),
-        ("TF_CLI_ARGS_plan", &format!("-{VALUE}"), "gives an argument to the engine"),
+        ("TF_CLI_ARGS_plan", &format!("--var-file={VALUE}"), "specifies a variable file that cannot be read"),
+        ("TF_CLI_ARGS_plan", &format!("-target={VALUE}"), "passes `-target` to OpenTofu/Terraform"),
+        ("TF_CLI_ARGS_plan", &format!("-{VALUE}"), "passes an argument to OpenTofu/Terraform"),
         ("TF_CLI_ARGS_plan", &format!("-var 'a={VALUE}"), "correct its quotes"),
         ("TF_WORKSPACE", VALUE, "`TF_WORKSPACE` selects another one"),
     ] {
@@ -108,7 +112,7 @@ fn for_a_secret_the_refusal_names_only_the_secrets_of_the_workspace() {
     ] {
         let said = propose(listed.path(), json!({}), &[], &[(name, value)]);
         let refusal = said.err.lines().find(|line| line.contains("would not get")).unwrap();
-        assert!(refusal.contains("under `secrets`") && !refusal.contains("--var"), "{said:?}");
+        assert!(refusal.contains("under the workspace's `secrets`") && !refusal.contains("--var"), "{said:?}");
         assert!(!refusal.contains("public_env") && !said.err.contains(VALUE) && !is_uploaded(&said), "{said:?}");
     }
 }
@@ -152,7 +156,7 @@ fn only_a_public_value_changes_a_bundle() {
     let three = [("TF_VAR_replicas", "3")];
     let (plain, _) = digest(json!({}), &[]);
     let (undeclared, note) = digest(json!({}), &three);
-    assert!(undeclared == plain && note.contains("note: `TF_VAR_replicas` sets `replicas`"), "{note}");
+    assert!(undeclared == plain && note.contains("note: `TF_VAR_replicas` sets the variable `replicas`"), "{note}");
     let (public, _) = digest(json!({"public_env": ["TF_VAR_replicas"]}), &three);
     assert_ne!(public, plain);
     assert_eq!(digest(json!({"terragrunt": {"public_env": ["TF_VAR_replicas"]}}), &three).0, public);
@@ -161,5 +165,5 @@ fn only_a_public_value_changes_a_bundle() {
     assert!(unset == plain && note.contains("`public_env` lists `TF_VAR_replicas`, which is not set"), "{note}");
     assert!(!note.contains("another_folder"), "{note}");
     let (injected, note) = digest(json!({"public_env": ["TF_VAR_zones"]}), &[("TF_VAR_zones", "[]\nreplicas = 9")]);
-    assert!(injected == plain && note.contains("no constant of the type of `zones`"), "{note}");
+    assert!(injected == plain && note.contains("not a valid constant for the type of the variable `zones`"), "{note}");
 }

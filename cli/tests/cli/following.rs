@@ -85,7 +85,7 @@ Plan: 1 to add, 0 to change, 0 to destroy.
 
   MEDIUM         An unknown or redacted value may widen access
                  terraform_data.greeting (input)
-  redacted       1 change cannot be read: terraform_data.greeting (input)
+  redacted       1 change is redacted: terraform_data.greeting (input)
 
 To decide (usually not the proposer):
   plangate approve {run} --projection {digest}

@@ -90,7 +90,7 @@ fn blocks_are_mapped_through_variables_loops_and_modules_and_no_credential_is_co
     assert_eq!((&all["network"], &all["decoy"]["output_readers"]), (&network, &Value::Null));
     for part in [
         "2 of 4 remote-state blocks",
-        "its `key` is not known",
+        "the backend setting `key` is not known",
         "has the state `s3://theirs/network`",
         "`modules/spare`",
     ] {

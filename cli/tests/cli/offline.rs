@@ -64,7 +64,7 @@ fn a_folder_that_cannot_be_a_bundle_is_refused_with_what_to_do() {
     let said = said(&["bundle", folder.path().to_str().unwrap(), "--json"]);
     assert_eq!(said.code, 3, "{said:?}");
     assert_eq!(said.json()["error"]["reason"], "bundle-empty");
-    assert!(said.err.contains("name the folder that does"), "{said:?}");
+    assert!(said.err.contains("specify the directory of the root module"), "{said:?}");
 }
 
 #[test]
@@ -81,7 +81,7 @@ fn a_projection_hides_the_secret_also_where_the_provider_repeats_it() {
     assert!(people.out.contains("~ terraform_data.db will be"), "{people:?}");
     assert!(people.out.contains("(partly sensitive)"), "{people:?}");
     assert!(
-        people.out.contains("\n\n1 change cannot be read:") && people.out.contains("1 to change, 0 to destroy"),
+        people.out.contains("\n\n1 change is redacted:") && people.out.contains("1 to change, 0 to destroy"),
         "{people:?}"
     );
     assert!(machine.out.contains("\"format\":1"), "programs of the first release read this format: {machine:?}");

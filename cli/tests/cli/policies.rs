@@ -86,7 +86,7 @@ fn mistakes_in_a_policy_have_their_lines() {
         ),
         (
             "schema: plangate.policy.v1\ndeny_drift: maybe\n".to_owned(),
-            "line 2: the policy does not follow its schema: a value of the wrong type",
+            "line 2: the policy does not follow its schema: a value has the wrong type",
         ),
         (
             format!(
@@ -154,7 +154,7 @@ fn a_policy_is_tried_on_the_runs_that_had_it() {
         "a.b".to_owned(),
         "(policy: allowed_types)".to_owned(),
         "1 of 2 runs would have a different outcome\n".to_owned(),
-        "1 run not checked: The plan document is deleted after some days".to_owned(),
+        "1 run not checked: The plan JSON was deleted".to_owned(),
     ] {
         assert!(said.out.contains(&part), "{part}: {said:?}");
     }

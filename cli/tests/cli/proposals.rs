@@ -191,7 +191,7 @@ fn a_workspace_may_be_called_by_its_name() {
     let file = folder.path().join("main.tf");
     let said = gate.run(&["propose", file.to_str().unwrap(), "--workspace", "payments"]);
     assert_eq!(said.code, 3, "{said:?}");
-    assert!(said.err.contains("main.tf`: this is a file; name its folder"), "{said:?}");
+    assert!(said.err.contains("main.tf`: this is a file; specify its directory"), "{said:?}");
 }
 
 #[test]

@@ -405,7 +405,7 @@ environments/test        shop-test     plangate.yaml:2 environments/*
         "plangate.yaml:4: `Sandbox\\` matches no directory with Terraform configuration: write `sandbox`",
         "plangate.yaml:5: `teams/**` matches no directory with Terraform configuration: `*` matches a single directory name",
         "plangate.yaml:6: the workspace `shop-test` has `environments/test` and `modules/queue`",
-        "plangate.yaml:7: `plangate.yaml` names the variable file `a.tfvars` for the folder `modules/network`",
+        "plangate.yaml:7: `plangate.yaml` lists the variable file `a.tfvars` for the directory `modules/network`",
         "plangate.yaml:9: `include` lists `gone`, which does not exist",
     ] {
         assert!(problems.iter().any(|problem| problem.starts_with(part)), "{part}: {problems:#?}");
@@ -433,8 +433,8 @@ fn check_needs_no_settings_and_one_bad_folder_hides_no_other() {
     let bad = check();
     for part in [
         "`a/main.tf` cannot be read",
-        "note  b/main.tf:2: `b`: map this profile in `aws_roles`",
-        "edit  b/main.tf:3: this hides the profiles",
+        "note  b/main.tf:2: `b`: map this AWS profile in the workspace's `aws_roles`",
+        "edit  b/main.tf:3: `shared_config_files` hides the AWS profiles",
         "c/terragrunt.hcl: the hook `tell` would not run",
         "6 root modules, 2 with errors. No code changes are needed for 3.",
     ] {
@@ -565,7 +565,7 @@ fn propose_puts_each_run_after_the_nearest_ones_that_the_change_touches() {
 #[test]
 fn a_cycle_and_an_unknown_name_are_refused_by_name_before_anything_is_proposed() {
     for (first, refusal) in [
-        ("production", "a cycle: `production` comes after `shop-test` comes after `production`"),
+        ("production", "a dependency cycle: `production` comes after `shop-test` comes after `production`"),
         ("shop-stage", "`after` of `shop-test` lists `shop-stage`"),
     ] {
         let repository = ordered_shop(first);

@@ -126,7 +126,7 @@ fn a_rule_uses_the_fields_of_public_rules_and_a_missing_field_is_a_finding() {
         "{findings}"
     );
     assert!(
-        messages.contains("size.rego:4: the input of rules has no field `values` here; it has `action_reason`, "),
+        messages.contains("size.rego:4: the rule input has no field `values` here; available: `action_reason`, "),
         "{messages}"
     );
 }

@@ -133,7 +133,12 @@ fn nothing_is_planned_without_a_toggle_for_each_finding() {
     let gate = gate(first, json!([toggle]), Digest::of(b"other"));
     let said = reassemble(&gate, folder.path(), &["--yes"]);
     assert_eq!(said.code, 3, "{said:?}");
-    assert!(said.out.contains("no toggle for a finding") && said.out.contains("aws_instance.web"), "{}", said.out);
+    assert!(
+        said.out.contains("no toggle (a set of variable values to try) for one of the findings")
+            && said.out.contains("aws_instance.web"),
+        "{}",
+        said.out
+    );
     assert!(gate.seen_at("POST", "/v1/runs").is_empty());
 }
 
@@ -146,7 +151,7 @@ fn a_toggle_that_is_not_automatic_waits_for_consent_and_one_without_effect_ends_
     assert!(said.code == 3 && said.out.contains("`--yes`"), "{said:?}");
     assert!(gate.seen_at("POST", "/v1/runs").is_empty());
     let said = reassemble(&gate, folder.path(), &["--yes"]);
-    assert!(said.code == 3 && said.out.contains("its finding is still there"), "{said:?}");
+    assert!(said.code == 3 && said.out.contains("the finding is still there"), "{said:?}");
     assert_eq!(gate.seen_at("POST", "/v1/runs").len(), 1);
 }
 

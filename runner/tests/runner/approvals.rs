@@ -114,8 +114,8 @@ fn a_signed_order_alone_applies_nothing() {
     let cases: Vec<(&str, &str, Change)> = vec![
         ("nobody has signed", "do not exist", |_| {}),
         ("the approvals are unreadable", "list of signed approvals", |s| store(s, b"[]")),
-        ("only one of two has signed", "2 must sign, and 1 did", |s| sign(s, &statement(s), &[&keys()[0]])),
-        ("one person has signed twice", "2 must sign, and 1 did", |s| {
+        ("only one of two has signed", "2 must sign, but 1 did", |s| sign(s, &statement(s), &[&keys()[0]])),
+        ("one person has signed twice", "2 must sign, but 1 did", |s| {
             sign(s, &statement(s), &[&keys()[0], &keys()[0]])
         }),
         ("somebody else has signed", "does not contain the key", |s| {
@@ -168,16 +168,16 @@ fn a_signature_of_a_projection_that_does_not_show_everything_applies_nothing() {
 fn a_list_that_is_broken_or_cannot_be_read_never_means_that_no_signature_is_needed() {
     type Change = fn(&Stage);
     let cases: [(&str, Change); 4] = [
-        ("version 2 of the approvers is not signed", |s| {
+        ("version 2 of the approver list is not signed", |s| {
             let mut parameters = s.memory.parameters.lock().unwrap();
             let second: ApproversParameter = serde_json::from_str(&parameters[&parameter(2)]).unwrap();
             let unsigned = ApproversParameter { signatures: Vec::new(), ..second };
             parameters.insert(parameter(2), serde_json::to_string(&unsigned).unwrap());
         }),
-        ("version 1 of the approvers is missing", |s| {
+        ("version 1 of the approver list is missing", |s| {
             s.memory.parameters.lock().unwrap().remove(&parameter(1)).unwrap();
         }),
-        ("version 3 of the approvers cannot be read", |s| {
+        ("version 3 of the approver list cannot be read", |s| {
             s.memory.parameters.lock().unwrap().insert(parameter(3), String::new());
         }),
         ("AccessDenied", |s| s.memory.break_after("parameters", &parameter(1), 0)),

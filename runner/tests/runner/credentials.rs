@@ -123,7 +123,7 @@ fn the_runner_refuses_a_name_that_steers_the_engine_whatever_the_control_plane_h
     let mut stage = Stage::applying();
     stage.order["environment"] = json!([{"name": "LD_PRELOAD", "value": "./a.so"}]);
     stage.send_order();
-    assert!(stage.run_as(stage.phase()).unwrap_err().to_string().contains("steers the loader"));
+    assert!(stage.run_as(stage.phase()).unwrap_err().to_string().contains("controls how programs"));
     assert_eq!(stage.calls(), "");
 }
 

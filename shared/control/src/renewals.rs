@@ -264,7 +264,10 @@ async fn require_proposable(store: &dyn Store, run: &Run, now: Timestamp) -> Res
     match (run.pull_request(), &spec.pull_requests) {
         (Some(source), Some(rules)) if rules.repository.is_same(&source.id.repository) => {}
         (Some(source), _) => {
-            return refuse(format!("the workspace is no longer connected to the repository `{}`", source.id.repository));
+            return refuse(format!(
+                "the workspace is no longer connected to the repository `{}`",
+                source.id.repository
+            ));
         }
         (None, _) => require_allowed(workspace, &spec, proposer, principals.get(&proposer.person) == Some(&true))?,
     }

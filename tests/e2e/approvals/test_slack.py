@@ -123,7 +123,7 @@ def test_what_an_approver_sees_in_slack_is_approved_there_and_followed_to_its_en
     text = message.text
     assert state(message.headline) == "a change is awaiting approval"
     for part in (run.workspace.name, run.id, "alice", "applicable", run.digest, "Expires: ",
-                 "cannot be read: terraform_data.database", "Finding", "terraform_data.database", "(sensitive value)"):
+                 "redacted: terraform_data.database", "Finding", "terraform_data.database", "(sensitive value)"):
         assert part in text, (part, text)
     assert run.workspace.secret not in text
     assert {kind for kind, _ in texts(message.blocks)} <= {"plain_text", "text", "link"}, "nothing in it is read for markup"
@@ -193,11 +193,11 @@ def asks_for_a_grant(pipeline, name):
 def test_a_change_of_the_configuration_is_shown_and_decided_in_slack(world, slack, pipeline):
     change = asks_for_a_grant(pipeline, "shown-accepted")
     message = slack.about(change)
-    assert state(message.headline) == "a change waits for a second person"
+    assert state(message.headline) == "a change needs a second administrator"
     assert "config-pipeline" in message.text and 'spec.actions: ["approve"]' in message.text, message.text
     # An approver of runs is no administrator.
     assert press_as(world, message, user(world, "bob")).status == 200
-    assert "You may not decide on this change" in told(slack, slack.user("bob"))
+    assert "You are not allowed to decide on this change" in told(slack, slack.user("bob"))
     answer = press_as(world, message, slack.user("olga"))
     assert (answer.status, answer.body) == (200, b"")
     # The function `configure` is called at once, and not by its schedule.
@@ -290,7 +290,7 @@ def test_while_the_signing_secret_is_replaced_the_one_before_is_good_and_then_no
     kill_function(world, "plangate-slack")
     wait_until(lambda: press_signed(before) == 401, "the old secret to be refused")
     assert press_signed(slack.secret) == 200
-    assert "You may not decide on this run" in told(slack, slack.user("mallory"), len(taken))
+    assert "You are not allowed to decide on this run" in told(slack, slack.user("mallory"), len(taken))
     run.cancel()
 
 

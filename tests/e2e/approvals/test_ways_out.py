@@ -52,7 +52,7 @@ def test_an_urgent_run_is_announced_and_its_printed_step_or_its_option_frees_the
     holder = shop.waiting()
     urgent = shop.propose("--urgent", "the shop is down", "--cancel-waiting").wait("awaiting_approval")
     holder.wait("canceled")
-    assert urgent.id in world.slack.wait(lambda: [one.text for one in world.slack.messages if "has taken its place" in one.text][-1:], "the reason")[0]
+    assert urgent.id in world.slack.wait(lambda: [one.text for one in world.slack.messages if "has replaced this run" in one.text][-1:], "the reason")[0]
     urgent.approve()
     urgent.ended_well("applied")
 

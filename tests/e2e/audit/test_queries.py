@@ -41,7 +41,7 @@ def months_later(day, months):
 
 def documented():
     """The queries of the document, each by the words that begin the paragraph before it and its number behind them."""
-    section = (ROOT / "docs/operate/audit.md").read_text().split("\n## Ask\n")[1]
+    section = (ROOT / "docs/operate/audit.md").read_text().split("\n## Query with Athena\n")[1]
     return {(re.split(r"[;:(,]", paragraph)[0].strip(), number): "\n".join(line.strip() for line in query.strip().splitlines())
             for paragraph, block in re.findall(r"((?:^[^`\n].*\n)+)\n```sql\n((?s:.*?))^```", section, re.M)
             for number, query in enumerate(block.split(";"), 1)}
@@ -245,17 +245,17 @@ def alike(gate, query):
         assert "by another" in {row["of"] for row in found}, kind
 
 
-@story("Automatic approvals", 1)
+@story("Auto-approved runs", 1)
 def automatic(gate, query):
     assert who(gate.ask(query), "binding", "model") == [("automatic", "bedrock", "test.approves")]
 
 
-@story("Automatic approvals", 2)
+@story("Auto-approved runs", 2)
 def switched_on(gate, query):
     assert who(gate.ask(query), "person") == [(gate.alone.id, "administrator")]
 
 
-@story("Notes to runs")
+@story("Notes added to runs")
 def notes(gate, query):
     assert who(gate.ask(query), "person", "note", "corrects", "corrected") == [
         ("by another", "bob", "the ticket was 17", 1, "run-proposed"), ("rejected", "bob", "asked for anew", None, None)]
@@ -292,7 +292,7 @@ def between(gate, query):
         ("05:10", "AssumeRole"), ("05:12", "PutObject"), ("05:15", "DeleteObjects")]
 
 
-@story("External changes")
+@story("External changes to a state")
 def around(gate, query):
     rows = gate.ask(query)
     assert [(row["of"], row["type"], row["author"]) for row in rows] == [

@@ -147,7 +147,7 @@ def test_a_person_without_a_terminal_signs_in_at_the_provider_and_only_a_fresh_o
         # A stranger gets the entry for a principal, and nothing else.
         browser.open(f"{console}/runs/{run.id}")
         sign_in_at_provider(browser, "id-of-dana")
-        assert "no principal" in text(browser) and shop.name not in text(browser)
+        assert "not registered as a principal" in text(browser) and shop.name not in text(browser)
         entry = json.loads("{" + browser.evaluate("document.querySelector('.command').textContent") + "}")
         assert entry == {"oidc": [{"issuer": issuer, "subject": "id-of-dana"}]}
         world.document("principal", "dana", {"person": "dana", **entry})
@@ -187,7 +187,7 @@ def test_a_person_without_a_terminal_signs_in_at_the_provider_and_only_a_fresh_o
         browser.open(f"{console}/workspaces")
         browser.evaluate(f"document.querySelector('main').innerHTML = {json.dumps(form)}")
         browser.click("[value=approve]")
-        assert "sent before" in text(browser) and "decision-without-effect" not in run.happened()
+        assert "already submitted" in text(browser) and "decision-without-effect" not in run.happened()
 
     found = world.search.places([client_secret, *secrets])
     assert {place for places in found.values() for place in places} == {f"ssm://{SECRET_PARAMETER}"}

@@ -31,7 +31,7 @@ def test_a_link_shows_the_change_until_the_run_has_ended(world, workspace):
     run.reject()
     run.ended_well("rejected")
     ended = opened(link)
-    assert ended.status == 410 and "This link has ended" in ended.text
+    assert ended.status == 410 and "This link has expired" in ended.text
     assert "page" not in bob.ask("GET", f"/v1/runs/{run.id}")["run"]
 
 

@@ -60,7 +60,7 @@ def test_the_roles_go_and_the_printed_commands_read_the_state(world, workspace, 
     assert refused(deployer.client("s3").get_object, Bucket=bucket, Key=shop.state_key)
     assert json.loads(world.admin.cli("audit", run.id).out)["verified"]
 
-    steps = capsys.readouterr().out.partition("read it again:\n")[2].rpartition("\ndeleted ")[0].replace("sleep 15", "")
+    steps = capsys.readouterr().out.partition("read it later:\n")[2].rpartition("\ndeleted ")[0].replace("sleep 15", "")
     subprocess.run(["sh", "-ec", steps], cwd=tmp_path, env=variables | world.stack.environment(deployer), check=True)
     state = tmp_path / f"{shop.id}.tfstate"
     assert json.loads(state.read_text())["resources"] and state.stat().st_mode & 0o077 == 0
@@ -76,9 +76,9 @@ def test_a_stack_that_is_needed_or_not_confirmed_stays(world, workspace, deploye
 
     shop = workspace()
     stack, other = tag(world, shop), workspace(template={"StateReaderArns": shop.outputs["PlanRoleArn"]})
-    stays("exists. To retire it")
+    stays("still exists. Delete it first")
     world.admin.cli("workspace", "delete", shop.id, "--yes")
-    stays("would create it again", workspaces={shop.name: {}})
+    stays("would create the workspace again", workspaces={shop.name: {}})
     stays("nothing was deleted", confirm="yes")
     tag(world, other)
     stays("in StateReaderArns")

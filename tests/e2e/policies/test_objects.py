@@ -29,7 +29,7 @@ def test_an_object_of_another_workspace_is_found_and_its_owner_named_only_to_rea
     owner, run = overlapping(world, workspace, mirror)
     finding = {"reason": "same-object", "address": "aws_cloudwatch_log_group.app", "path": "also in another workspace"}
     assert finding in run.record["guardrails"]["findings"]
-    assert f"workspace {owner.name}, of aws_cloudwatch_log_group.app" in typed(world.person("alice"), f"plangate show {run.id}")
+    assert f"workspace {owner.name} also manages aws_cloudwatch_log_group.app" in typed(world.person("alice"), f"plangate show {run.id}")
     for command in (f"plangate show {run.id}", f"plangate show {run.id} --json"):
         told = typed(world.person("carol"), command)
         assert "another workspace" in told and owner.name not in told and owner.id not in told

@@ -143,7 +143,7 @@ def test_an_action_shows_its_plan_on_the_pull_request_and_the_next_one_in_its_pl
         # Who is behind the change has to be said; another repository's job, or one on another branch, is nobody; and a failure fails the job.
         comments = json.dumps(forge.comments)
         code, said, outputs = job.github(**{**inputs, "mode": "applicable", "on-behalf-of": ""})
-        assert code != 0 and "a bot must name the person in `on_behalf_of`" in said and not any(outputs.values()), said
+        assert code != 0 and "a bot must set `on_behalf_of` to the person" in said and not any(outputs.values()), said
         for subject in ("repo:acme@1234/other@5679:pull_request", "repo:acme@1234/shop@5678:ref:refs/heads/other", "repo:acme/shop:pull_request"):
             forge.subject = subject
             code, said, outputs = job.github(**inputs)

@@ -167,7 +167,7 @@ def test_a_closed_lock_says_why_what_is_known_and_what_to_do_in_which_order(worl
     assert (lock["state"], lock["run"], lock["reason"], lock["since"]) == ("quarantined", run.id, "apply-outcome-unknown", run.record["ended_at"])
     assert lock["detail"] == run.record["failure"]["detail"]
     known = {each["what"]: each["value"] for each in lock["evidence"]}
-    claim = known["claim (names the process that may apply)"]
+    claim = known["apply claim (identifies the only process allowed to apply)"]
     assert json.loads(world.object(claim.removeprefix(f"s3://{world.outputs['ExchangeBucket']}/")))["holder"] == "runner"
     assert f"version {run.record['plan']['state']['version_id']}" in known["state that the plan was made from"]
     assert shown(shop)["known"]["unsettled"] == run.id

@@ -177,7 +177,7 @@ def stopped_engine(world, run, end):
     """Ends a task by `end` and waits until the engine has been told and has said so."""
     task, = run.tasks("apply")
     end()
-    wait_until(lambda: "plangate: asked the engine to stop" in said(world, task), "the engine to be told")
+    wait_until(lambda: "plangate: asked OpenTofu/Terraform to stop" in said(world, task), "the engine to be told")
     # The engine's own words; in between it may not have come to hear of it.
     wait_until(lambda: "nterrupt" in said(world, task) or "topping" in said(world, task), "the engine to have heard")
 

@@ -45,7 +45,7 @@ def test_the_printed_commands_remove_the_lock_and_free_the_readers(world, worksp
     gateway = f'resource "terraform_data" "gateway" {{\n  {hold_in_configuration(post)}\n}}\n'
     network.configure(NETWORK.replace('"10.0.0.0/16"', '"10.1.0.0/16"\n  depends_on = [terraform_data.gateway]') + gateway)
     killed = network.waiting()
-    assert f"{app.name}. The outputs change" in typed(world.person("bob"), f"plangate show {killed.id}", expect=0)
+    assert f"{app.name}. This run changes outputs" in typed(world.person("bob"), f"plangate show {killed.id}", expect=0)
     killed.approve()
     post.reached()
     kill_runner(killed)

@@ -123,9 +123,9 @@ def thirty_engineers_come(team: Team) -> None:
     assert "person" not in team.engineer("visitor").cli("whoami").json
 
     (warning,) = team.writes("grant", "mia", {"person": "mia", "workspaces": ["*"], "actions": ["read", "approve"]})["warnings"]
-    assert warning.startswith("no principal is `mia`")
+    assert warning.startswith("no principal exists for `mia`")
     shared = {"person": "mia", "iam": [{"account": ACCOUNT, "role": ROLE}]}
-    assert "acts and is recorded as `mia`" in team.writes("principal", "mia", shared)["warnings"][0]
+    assert "acts as `mia`, also in the audit log" in team.writes("principal", "mia", shared)["warnings"][0]
     team.writes("principal", "mia", {"person": "mia", "slack": [{"team": TEAM, "user": team.world.slack.user("mia")}]})
 
 
@@ -186,7 +186,7 @@ def the_engine_goes_up_and_back(team: Team, legacy: Any) -> None:
     renumbered = f'[ "$1" = version ] && {{ {shlex.quote(engine.path)} "$@" | sed s/{engine.version}/{version}/; exit; }}\n'
     newer = dataclasses.replace(deploy.quick_engine(team.world.stack, renumbered, "newer-engine"), version=version)
     (warning,) = team.writes("workspace", legacy.id, legacy.spec | {"engine": {"name": engine.name, "version": version}})["warnings"]
-    assert f"has no {engine.name} {version}, so runs will fail" in warning
+    assert f"does not include {engine.name} {version}, so runs will fail" in warning
     with team.world.runner([engine, newer]):
         look = planned(team, legacy)
     assert (look.status, look.record["plan"]["engine"]["version"]) == ("no_changes", version), look.story()
@@ -298,7 +298,7 @@ def people_leave(team: Team, network: Any, folder: pathlib.Path) -> None:
     team.groups["Engineers"].append("new@example.com")
     applied = team.imports()
     assert applied.code == 8 and f"the approval of {run.id} by `dev4` no longer counts" in applied.json["warnings"], applied
-    assert any(f"of `dev4` is in the list of approvers of `{network.name}`" in warning for warning in applied.json["warnings"]), applied
+    assert any(f"of `dev4` is still in the list of approvers of `{network.name}`" in warning for warning in applied.json["warnings"]), applied
     assert [person.cli("whoami").json.get("person") for person in (leaver, team.engineer("new"))] == [None, None]
     team.accepts()
     signs(colleague, "dev5", run, 8)

@@ -45,7 +45,7 @@ def the_lock_of_a_killed_apply_is_removed(world: Any, workspace: Callable[..., A
     left = typed(world.admin, f"plangate workspace acknowledge {shop.name} --run {looked.id} --note looked")
 
     question = typed(alice, printed(r"plangate state unlock .*", left), expect=8)
-    assert all(part in question for part in (lock["ID"], lock["Who"], "1 state lock to remove", "cannot know whether its holder")), question
+    assert all(part in question for part in (lock["ID"], lock["Who"], "1 state lock to remove", "cannot tell whether the process")), question
     run = shop.run(printed(r"(?<=plangate approve )run-\w+", question))
     assert run.approve(by="alice", expect=3).reason == "distinct-approver-required"
     assert lock_of(shop) == lock

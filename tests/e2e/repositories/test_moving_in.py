@@ -89,7 +89,7 @@ def test_layers_move_in_from_their_backend_and_their_first_plans_change_nothing(
     assert statuses(first) == {"network-live": "adopted", "network-never": "failed"}, first
     assert f"there is no state at `s3://{move.bucket}/env:/never/network.tfstate`" in first.err
     second = move.types("plangate repo adopt", expect=1)
-    assert "1 adopted, 1 had a state, 1 failed" in second.out and move.untouched() == before
+    assert "1 adopted, 1 already had a state, 1 failed" in second.out and move.untouched() == before
     adopted = json.loads(world.object("state/live/terraform.tfstate", f"plangate-{ids['network-live']}-{ACCOUNT}"))
     original = json.loads(before[1]["env:/live/network.tfstate"])
     assert all(adopted[field] == original[field] for field in ("lineage", "serial", "resources")) and secret[:16] in str(adopted)
@@ -100,7 +100,7 @@ def test_layers_move_in_from_their_backend_and_their_first_plans_change_nothing(
     assert "changed-outside-gate" not in [event["what"]["type"] for event in world.chain(f"ws/{ids['network-live']}")]
     assert statuses(move.types("plangate --json repo adopt", expect=1)) == {"app": "complete", "network-live": "complete", "network-never": "failed"}
     world.stack.client("s3").put_object(Bucket=move.bucket, Key="app.tfstate", Body=json.dumps({**QUEUE, "serial": 0}))
-    assert "another or a newer one" in move.types("plangate repo adopt app", expect=1).err
+    assert "is different or newer" in move.types("plangate repo adopt app", expect=1).err
     world.scan_for_secrets()
 
 
@@ -123,7 +123,7 @@ def test_each_workspace_is_reported_and_no_error_shows_a_credential(world, move)
     move.types("plangate propose file --plan-only --watch --interval 0.2", by="alice")
     assert statuses(move.types("plangate --json repo adopt file")) == {"file": "present"}
     move.write({"file/terraform.tfstate": json.dumps({**local, "serial": 4})})
-    assert "another or a newer one" in move.types("plangate repo adopt file", expect=1).err
+    assert "is different or newer" in move.types("plangate repo adopt file", expect=1).err
 
     move.write({"broken/main.tf": block.format("queue", "")})
     assert "`broken`, `queue` would share the state" in move.types("plangate repo adopt broken", expect=1).err

@@ -103,7 +103,7 @@ def test_outputs_and_addresses_are_read_under_a_grant_and_without_secrets(world,
         "vpc": "vpc-one", "subnets": {"a": [1, 2.5], "b": ["x"], "large": 12345678901234567890123}, "password": None, "connection": None,
         "typed": None}
     assert alice.cli("output", network.name, "vpc").json == "vpc-one"
-    assert "withheld" in str(alice.cli("output", network.name, "connection", expect=2))
+    assert "is redacted" in str(alice.cli("output", network.name, "connection", expect=2))
     addresses = alice.cli("state", "list", network.name).json
     assert len(addresses) == 3 and {"terraform_data.vpc", 'terraform_data.subnet["a"]'} < set(addresses)
     for command in (("output",), ("state", "list")):
@@ -167,7 +167,7 @@ def test_using_what_is_withheld_or_not_permitted_fails_the_plan(network, reader)
     reader.configure(using(f"{OUTPUTS}.gateway"))
     fails(reader.propose("--plan-only"), "outputs-unavailable", "`gateway`", network.name)
     reader.configure(using(f"{OUTPUTS}.vpc", 'data "terraform_remote_state" "network" {\n  backend = "local"\n}\n'))
-    fails(reader.propose("--plan-only"), "plan-errored", "fits no entry of `reads`")
+    fails(reader.propose("--plan-only"), "plan-errored", "matches no entry in the workspace's `reads`")
     reader.configure(using(f"{OUTPUTS}.vpc"))
     network.change(output_readers=[])
     fails(reader.propose("--plan-only"), "output-withheld", "output_readers")

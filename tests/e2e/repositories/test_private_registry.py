@@ -112,7 +112,7 @@ resource "sample_thing" "one" {{
     registry.is_down = False
     run = shop.propose()
     run.ended_well("no_changes")
-    assert any("acme/sample 0.1.0: the kept package is not used: " in line for line in run.log("plan"))
+    assert any("acme/sample 0.1.0: the cached package is not used: " in line for line in run.log("plan"))
     assert registry.served
     assert world.object(key, bucket) == good
 

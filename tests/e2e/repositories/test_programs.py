@@ -9,8 +9,8 @@ def test_the_sandbox_warns_of_a_program_that_the_default_image_lacks(workspace):
         shop.run(answer.json["run"]["id"]).wait("awaiting_approval").cancel()
         return answer.err
 
-    assert "borrows" not in propose()
+    assert "uses the copy installed on this machine" not in propose()
     shop.configure('resource "terraform_data" "notify" {\n  provisioner "local-exec" {\n    command     = "true"\n    interpreter = ["bash", "-c"]\n  }\n}\n',
                    "notify.tf")
-    warning, = (line for line in propose().splitlines() if "borrows" in line)
-    assert all(part in warning for part in ("notify.tf", "bash", "the runner's default image lacks this program")), warning
+    warning, = (line for line in propose().splitlines() if "uses the copy installed on this machine" in line)
+    assert all(part in warning for part in ("notify.tf", "bash", "a program that is not in the runner's default image")), warning

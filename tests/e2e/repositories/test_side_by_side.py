@@ -82,13 +82,13 @@ def play_the_week(world, team, ids):
     team.s3.put_object(Bucket=team.bucket, Key="other.tfstate", Body=team.object("network.tfstate")[0])
     run = team.plans("app")
     assert list(team.changes_of(run)) == ["terraform_data.leak"]
-    assert "fits no entry of `reads`" in team.types(f"plangate logs {run['id']}", by="alice").out
+    assert "matches no entry in the workspace's `reads`" in team.types(f"plangate logs {run['id']}", by="alice").out
     (team.top / "app/leak.tf").unlink()
 
     before = team.stored()
     for command in ("propose network", "repo adopt network", "state unlock network 0b7f"):
         refused = team.types(f"plangate {command}", by="carol", expect=None)
-        assert refused.code != 0 and "only observes" in refused.err, refused
+        assert refused.code != 0 and "is in side-by-side mode" in refused.err, refused
     assert_roles_only_read(world, team, ids["network"])
     assert team.stored() == before
 
@@ -121,7 +121,7 @@ def end_the_trial(world, team, capsys):
     capsys.readouterr()
     team.installs()
     accept = re.findall(r"(?m)^  (plangate config accept .*)", capsys.readouterr().out)[-1]
-    assert "only observes" in team.types("plangate repo adopt", by="carol", expect=1).err
+    assert "is in side-by-side mode" in team.types("plangate repo adopt", by="carol", expect=1).err
     team.runs(f"{accept} --yes", by="bob")
     team.installs()
 
@@ -136,7 +136,7 @@ def waiting_runs(world):
 
 def migrate(world, team, ids):
     verify = "plangate --json repo adopt --verify --interval 0.2"
-    assert "no successful verifying run" in team.types("plangate repo retire --yes", by="carol", expect=1).err
+    assert "migrated state is not verified yet" in team.types("plangate repo retire --yes", by="carol", expect=1).err
 
     with team.starts(verify, by="carol"):
         wait_until(world.open_runs, "the first verifying run, while whose plan the command is killed")
@@ -149,7 +149,7 @@ def migrate(world, team, ids):
     # Somebody has not heard of the migration.
     team.write({"network/late.tf": 'resource "terraform_data" "late" {}\n'})
     team.applies("network")
-    assert "another or a newer one" in team.types(f"{verify} --no-wait", by="carol", expect=1).err
+    assert "is different or newer" in team.types(f"{verify} --no-wait", by="carol", expect=1).err
     assert "cannot assume" in team.types(f"{verify} --no-wait --replace", by="carol", expect=1).err
     replaced = team.types(team.with_mfa(f"{verify} --no-wait --replace"), by="carol", expect=8)
     assert world.item(f"RUN#{first[0]}", "RUN")[0]["status"] == "canceled"

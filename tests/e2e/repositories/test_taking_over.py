@@ -75,13 +75,13 @@ def test_other_backends_get_the_steps_and_a_quarantined_state_stays(world, team)
     team.write({"file/terraform.tfstate": (team.folder / "before/file/terraform.tfstate").read_text()})
     ids = init(team)
     verify(team)
-    assert "Retire it by hand" in team.types("plangate repo retire --yes", by="carol", expect=3).err
+    assert "Retire the old state manually" in team.types("plangate repo retire --yes", by="carol", expect=3).err
 
     run = team.types("plangate --json runs --workspace bucket", by="carol").json["runs"][0]["id"]
     world.edit(f"WS#{ids['bucket']}", "LOCK", lambda lock: lock.update(lock={"state": "quarantined", "run": run, "since": "2026-11-30T09:15:00Z"}))
     marker = team.object("bucket.tfstate")
     left = team.types(team.with_mfa("plangate repo leave --yes"), by="carol", expect=1)
-    assert "Give it back by hand" in left.err and "it is quarantined" in left.err and team.object("bucket.tfstate") == marker
+    assert "Move the state back manually" in left.err and "the workspace is quarantined" in left.err and team.object("bucket.tfstate") == marker
 
 
 def test_a_script_reads_a_tracked_file_outside_of_its_directory(world, team):
@@ -97,5 +97,5 @@ def test_a_script_reads_a_tracked_file_outside_of_its_directory(world, team):
     team.write({f"inventory/{number}.txt": "" for number in range(10_001)} | {"scripted/more.tf": RESOURCE})
     subprocess.run("git add --all", shell=True, cwd=team.top, check=True)
     proposed = team.types("plangate --json propose scripted --watch --interval 0.2", by="alice", expect=8)
-    assert "under `include`" in proposed.err and "does not fit" in proposed.err
-    assert "does not fit" in " ".join(team.types(f"plangate show {proposed.json['run']['id']}", by="bob").out.split())
+    assert "under `include`" in proposed.err and "too large to upload" in proposed.err
+    assert "too large to upload" in " ".join(team.types(f"plangate show {proposed.json['run']['id']}", by="bob").out.split())

@@ -35,7 +35,7 @@ def test_runs_are_found_followed_and_decided_without_their_whole_ids(world, work
     assert "Apply complete" in said(bob, "log", first.id[:24])
     # The same decision, within a second, would count as a repeated call.
     late = bob.cli("reject", first.id, "--reason", "too late", expect=3)
-    assert late.json["error"]["message"].count("and it has ended as `applied`") == 1
+    assert late.json["error"]["message"].count("and it has finished with the status `applied`") == 1
     assert second.end() == "no_changes"
     assert "nothing was applied" in said(bob, "log", second.id, "apply", stream="stderr")
 
@@ -61,7 +61,7 @@ def test_the_next_run_starts_as_soon_as_the_task_of_a_canceled_run_has_stopped(w
 def test_an_unknown_identity_and_an_unknown_run_have_messages_of_their_own(world):
     other = "run-" + "0" * 26
     answer = world.person("bob").cli("show", other, expect=3)
-    assert (answer.reason, answer.json["error"]["message"].startswith(f"no run that you may read has the id `{other}`")) == ("not-permitted", True)
+    assert (answer.reason, answer.json["error"]["message"].startswith(f"run `{other}` does not exist, or you are not allowed to read it")) == ("not-permitted", True)
     status, refusal = world.stranger("walter").call("GET", f"/v1/runs/{other}")
     assert status == 403 and f"the role `walter` in the account {ACCOUNT}" in refusal["error"]["message"]
 

@@ -38,7 +38,7 @@ def test_the_waiting_task_applies_and_a_plan_only_run_starts_none(world, workspa
     run.approve()
     run.ended_well("applied")
     assert (started(run, "apply"), exit_code(world, task)) == ([], 0)
-    assert "plangate: took the order" in run.log("apply")
+    assert "plangate: received the work order" in run.log("apply")
     assert started(look.ended_well("planned"), "ahead") == []
 
 

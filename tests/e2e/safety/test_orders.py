@@ -87,7 +87,7 @@ def test_an_apply_started_by_hand_before_the_approval_finds_no_order(world, work
     run = shop.waiting()
     task = start_by_hand(world, shop.id, run.id, "apply", shop.outputs["ApplyRoleArn"])
     assert exit_code(world, task) == 1
-    assert "no receipt was written" in said(world, task)
+    assert "exits without a receipt" in said(world, task)
     assert run.status == "awaiting_approval" and shop.state() is None
     run.reject()
     run.ended_well("rejected")

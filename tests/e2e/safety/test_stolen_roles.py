@@ -127,7 +127,7 @@ def test_a_step_makes_one_approver_enough(world: Any, workspace: Any, strict: st
     evaluated = next(event["what"] for event in run.events() if event["what"]["type"] == "guardrails-evaluated")
     assert evaluated["outcome"]["findings"] and evaluated["approvals"][0]["people"] == 2
     if signed:
-        assert "2 must sign, and 1 did" in run.record["failure"]["detail"]
+        assert "2 must sign, but 1 did" in run.record["failure"]["detail"]
 
 
 @EVERYWHERE
@@ -243,14 +243,14 @@ OTHER = "sha256:" + "0" * 64
 YESTERDAY = {"signed_at": moment(-86400), "expires_at": moment(-60)}
 ATTEMPTS = {
     "nobody has signed": Attempt("apply.approvals.json", signers=()),
-    "one person has signed": Attempt("2 must sign, and 1 did", signers=("bob",)),
-    "one person has signed twice": Attempt("2 must sign, and 1 did", signers=("bob", "bob")),
-    "a stranger has signed": Attempt("1 did; one signature does not count", signers=("bob", "mallory")),
-    "somebody has signed who has left the list": Attempt("1 did; one signature does not count", signers=("bob", "carol")),
+    "one person has signed": Attempt("2 must sign, but 1 did", signers=("bob",)),
+    "one person has signed twice": Attempt("2 must sign, but 1 did", signers=("bob", "bob")),
+    "a stranger has signed": Attempt("1 did; one signature is not valid", signers=("bob", "mallory")),
+    "somebody has signed who has left the list": Attempt("1 did; one signature is not valid", signers=("bob", "carol")),
     "the signatures are for another run": Attempt("for another run", statement={"run": "run-" + "0" * 26}),
     "the signatures are for another workspace": Attempt("for another workspace", statement={"workspace": "ws-" + "0" * 16}),
     "the signatures have expired": Attempt("the approval expired", statement=YESTERDAY),
-    "the signatures are for something else than approvals": Attempt("0 did; one signature does not count", namespace="git"),
+    "the signatures are for something else than approvals": Attempt("0 did; one signature is not valid", namespace="git"),
     "another configuration is ordered": Attempt("for another configuration", order=lambda order: order["bundle"].update(digest=OTHER)),
     "another plan file is ordered": Attempt("for another plan file", order=lambda order: order["approved"]["artifact"].update(digest=OTHER)),
     "another change is ordered": Attempt("for another projection", order=lambda order: order["approved"].update(projection=OTHER)),
@@ -286,7 +286,7 @@ def test_whoever_signs_orders_and_starts_tasks_applies_only_what_enough_people_h
         forged = signers.change("--require", "1", signed_by=("alice",), missing=1)
         exit_code(world, attempt("forged", targets["forged"]))
         failure = json.loads(world.object(receipt_key(targets["forged"], "apply")))["failure"]
-        assert failure["reason"] == "approvers-invalid" and "not signed by enough people" in failure["detail"], failure
+        assert failure["reason"] == "approvers-invalid" and "not signed by enough approvers" in failure["detail"], failure
         world.stack.client("ssm").delete_parameter(Name=forged)
 
     # Nothing but signatures was missing.
@@ -306,8 +306,8 @@ def test_nothing_that_was_not_approved_runs_with_the_rights_of_an_apply(world: A
     credentials = {name: session[name] for name in ("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN")}
     roles = {"plan": shop.outputs["ApplyRoleArn"], "apply": shop.outputs["ApplyRoleArn"]}
     attempts: list[tuple[dict[str, Any], dict[str, str], str]] = [
-        ({"roles": roles}, {}, "is for applies"),
-        ({}, credentials, "other credentials besides those of its role"),
+        ({"roles": roles}, {}, "is an apply role"),
+        ({}, credentials, "credentials from more than one source"),
     ]
     with untouched(shop):
         for number, (changes, more, why) in enumerate(attempts, 1):

@@ -140,7 +140,7 @@ def test_a_lying_authorize_starts_a_task_that_finds_no_order(world, workspace):
         run.wake(run.token)
         run.ended_well("failed", "execution-aborted")
     task = run.tasks("apply", "STOPPED")[0]
-    assert "no receipt was written" in said(world, task)
+    assert "exits without a receipt" in said(world, task)
     nothing_applied(run)
 
 

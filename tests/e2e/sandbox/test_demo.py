@@ -57,7 +57,7 @@ def test_the_story_is_short_and_its_changes_have_their_own_reasons(tmp_path):
     assert demo.process.wait(300) == 0, demo.text
     assert demo.left() == []
     assert re.findall(r"^\d+\. (.+)$", demo.text, re.M) == [
-        "A routine change passes", "A dangerous change is approved in Slack", "A stale plan is refused", "An auditor verifies", "A plan can mislead"]
+        "A routine change is auto-approved", "A dangerous change is approved in Slack", "A stale plan is not applied", "An auditor verifies the audit log", "A plan can mislead"]
     assert len(demo.text.splitlines()) <= 120
     assert "Announce the autumn sale" in demo.text and "Move the orders database" in demo.text
     assert "Medium: Resource terraform_data.database is destroyed" in demo.text
@@ -68,7 +68,7 @@ def test_the_demo_is_told_to_its_end_and_leaves_nothing(tmp_path):
     demo = Telling(tmp_path, "--all")
     assert demo.process.wait(300) == 0, demo.text
     assert demo.left() == []
-    for words in ("1. A routine change passes", "distinct-approver-required", "state-identity-mismatch", "9. A plan with a finding becomes a suggestion that passes", "10. A pull request", "11. Where the passwords are", "All checks have passed."):
+    for words in ("1. A routine change is auto-approved", "distinct-approver-required", "state-identity-mismatch", "9. A plan with a finding becomes a suggestion without findings", "10. A pull request", "11. Where the passwords are", "All checks have passed."):
         assert words in demo.text
     assert "\x1b" not in demo.text, "colour is for terminals"
 
@@ -82,7 +82,7 @@ def test_a_demo_that_is_broken_off_leaves_nothing(tmp_path, number, words):
     # As a terminal does it: to all of its processes. Something else than a terminal ends it alone.
     os.killpg(demo.process.pid, number) if number == signal.SIGINT else demo.process.send_signal(number)
     assert demo.process.wait(180) == 130, demo.text
-    assert "Broken off:" in demo.text and "Traceback" not in demo.text
+    assert "Interrupted:" in demo.text and "Traceback" not in demo.text
     assert demo.left() == []
 
 
@@ -99,7 +99,7 @@ def test_a_demo_is_broken_off_within_a_text_that_is_executed_as_anywhere_else(tm
     (tmp_path / "told.py").write_text(IN_A_TEXT)
     done = subprocess.run(
         [sys.executable, "-m", "told"], cwd=tmp_path, env={**os.environ, "PYTHONPATH": str(ROOT)}, capture_output=True, text=True, timeout=60)
-    assert (done.returncode, "Broken off:" in done.stdout + done.stderr) == (130, True), done
+    assert (done.returncode, "Interrupted:" in done.stdout + done.stderr) == (130, True), done
 
 
 def test_a_demo_without_an_engine_says_what_to_install(tmp_path):

@@ -47,8 +47,8 @@ def test_a_newcomer_starts_plangate_and_adds_a_workspace(stack: None, capsys: py
     assert capsys.readouterr().out == started, "the second time, it prints the same commands"
 
     play.add_workspace("network")
-    assert "plangate propose FOLDER --workspace network" in capsys.readouterr().out
-    with pytest.raises(play.StackError, match="there is a workspace `network` already"):
+    assert "plangate propose DIRECTORY --workspace network" in capsys.readouterr().out
+    with pytest.raises(play.StackError, match="a workspace `network` already exists"):
         play.add_workspace("network")
 
     endpoints = "import boto3; print({boto3.client(name).meta.endpoint_url for name in ('dynamodb', 's3', 'ssm', 'sts')})"

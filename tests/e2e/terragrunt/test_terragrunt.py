@@ -290,10 +290,10 @@ def test_a_mock_gets_only_into_a_plan_only_run(checkout):
     app.propose("--plan-only").ended_well("failed", "outputs-unavailable")
     configure(f"{OUTPUTS}.vpc", mocks)
     changes, late = checkout.planned()
-    assert values(changes)["text"] == "vpc-mock" and "mock outputs of the dependency network" in str(late.log("plan"))
+    assert values(changes)["text"] == "vpc-mock" and "mock outputs of the Terragrunt dependency network" in str(late.log("plan"))
     ordered_to_apply(late).ended_well("failed", "outputs-unavailable")
     configure(f"upper({OUTPUTS}.vpc)", mocks)
-    assert "has published none: apply it" in checkout.refusal()
+    assert "has not published any: apply `" in checkout.refusal()
     changes, computed = checkout.planned()
     assert values(changes)["text"] == "VPC-MOCK"
 
@@ -308,7 +308,7 @@ def test_a_mock_gets_only_into_a_plan_only_run(checkout):
     configure(f"{OUTPUTS}.password", merged)
     app.propose("--plan-only").ended_well("failed", "output-withheld")
     configure(f"upper({OUTPUTS}.password)", merged)
-    assert "withheld because it is sensitive" in checkout.refusal("--plan-only")
+    assert "not shared with other workspaces because it is sensitive" in checkout.refusal("--plan-only")
 
     run = ordered_to_apply(late).wait("awaiting_approval")
     run.approve()
@@ -323,7 +323,7 @@ def test_a_unit_that_has_computed_with_an_output_is_rendered_again_when_it_chang
     checkout.write({"modules/network/main.tf": NETWORK.replace("vpc-real", "vpc-new")})
     checkout.network.applied().settled()
     again = checkout.app.run(checkout.world.person("alice").cli("propose", "--again", run.id).json["run"]["id"])
-    assert "render it again" in again.ended_well("failed", "outputs-changed").record["failure"]["detail"]
+    assert "renders the unit again" in again.ended_well("failed", "outputs-changed").record["failure"]["detail"]
 
 
 def test_a_unit_gets_the_account_of_its_workspace_and_no_identity_of_the_proposer(checkout, added):
@@ -365,7 +365,7 @@ def test_a_later_terragrunt_is_refused_for_what_the_tested_one_does_not_have(che
     added.update(PLANGATE_TERRAGRUNT=str(program), STATED="v1.0.6")
     checkout.write({"live/app/terragrunt.override.hcl": 'inputs = { text = get_env("HOME") }'})
     checkout.bundle()
-    for stated, named in (("latest", "yours, which states no version,"), ("v1.2.0-rc1", "1.2.0")):
+    for stated, named in (("latest", "your Terragrunt, which reports no version,"), ("v1.2.0-rc1", "1.2.0")):
         added["STATED"] = stated
         assert f"does not know what {named} does with the file `live/app/terragrunt.override.hcl`" in checkout.refusal()
     (checkout.top / "live/app/terragrunt.override.hcl").unlink()
@@ -426,7 +426,7 @@ def test_the_units_of_a_stack_are_generated_and_touched_by_its_changes(checkout,
     checkout.write({"plangate.yaml": json.dumps({"folders": {"live/.terragrunt-stack/*": checkout.app.name[:-1] + "*"}})})
     checkout.git("commit", "-qam", "Use a pattern")
     checkout.write({"live/terragrunt.stack.hcl": (without_values % "").replace("orders", "other")})
-    assert "the stack no longer generates `live/.terragrunt-stack/orders`" in checkout.refusal()
+    assert "the Terragrunt stack no longer generates `live/.terragrunt-stack/orders`" in checkout.refusal()
     checkout.git("commit", "-qam", "Remove the unit")
     assert f"its workspace `{checkout.app.name}` keeps its resources" in plan_change().stderr
 
@@ -471,7 +471,7 @@ def test_no_secret_gets_into_a_bundle_or_a_message(checkout, added):
         (unit("{}", more=generated.replace("contents", 'contents = "#"\ncomment_prefix')), "the file that `token` generates", {"public_env": ["SHOP_TOKEN"]}),
         (unit('{ text = "${get_terragrunt_dir()}/own.local.tfvars" }'), "`live/app/own.local.tfvars` to `terragrunt.public_files`", None),
         (unit("{}", terraform=hook % ('"plan"', hidden)), "public_hooks", {"public_hooks": ["note"]}),
-        (unit("{}", more='locals { a = run_cmd("sh", "-c", "printenv SHOP_TOKEN > new.txt") }'), "has written `live/app/new.txt`", {"public_commands": ["sh"]}),
+        (unit("{}", more='locals { a = run_cmd("sh", "-c", "printenv SHOP_TOKEN > new.txt") }'), "wrote the file `live/app/new.txt`", {"public_commands": ["sh"]}),
         (unit("{}", terraform=hook % ('"plan", "apply"', hidden)), "the hook `note` would not run for `apply`", None),
         (unit("{}", terraform=extra('arguments = ["-target=${get_env("SHOP_TOKEN")}"]')), "gives `-target`", None),
         (unit('{ text = tonumber(get_env("SHOP_TOKEN")) }'), "(live/app/terragrunt.hcl:12: Invalid function argument)", None),
@@ -493,7 +493,7 @@ def test_no_secret_gets_into_a_bundle_or_a_message(checkout, added):
     checkout.write({"live/app/terragrunt.hcl": unit('{ text = join(",", [for one in fileset(get_terragrunt_dir(), "*.txt") : file(one)]) }')})
     assert hidden not in checkout.bundle()[1]
     (checkout.top / "live/app/own.secret.txt").rename(loaded := checkout.top / "live/app/own.secret.auto.tfvars")
-    assert "the engine would load a variable file" in checkout.refusal()
+    assert "OpenTofu/Terraform would load a variable file" in checkout.refusal()
     loaded.unlink()
     aside.rename(checkout.top / "live/app/own.yaml")
 
@@ -566,7 +566,7 @@ def test_the_lower_parallelism_of_unit_and_workspace_counts(checkout, commands, 
 
 
 def test_a_parallelism_that_cannot_be_read_is_refused(checkout):
-    for argument, advice in (("-parallelism=0", "is no number"), ('-parallelism=${run_cmd("echo", "1")}', "`slow` is computed")):
+    for argument, advice in (("-parallelism=0", "must be a number"), ('-parallelism=${run_cmd("echo", "1")}', "`slow` is computed")):
         block = f'{SOURCE}\nextra_arguments "slow" {{\ncommands = ["apply"]\narguments = ["{argument}"]\n}}'
         checkout.write({"live/app/terragrunt.hcl": f"terraform {{\n{block}\n}}\ninputs = {{ tags = {{}} }}\n"})
         assert advice in checkout.refusal()

@@ -93,11 +93,7 @@ fn the_proposer_is_refused_before_reading_the_change() {
     let mut waiting = answer(Status::AwaitingApproval);
     waiting.run.run.pinned = serde_json::from_value(pinned).unwrap();
     for (person, code, shown) in [
-        (
-            "ana",
-            3,
-            "`ana` proposed this run, and this workspace requires another approver than the proposer; ask another",
-        ),
+        ("ana", 3, "`ana` proposed this run, and this workspace requires another approver; ask someone else"),
         ("ben", 8, "not approved"),
     ] {
         let waiting = waiting.clone();
@@ -239,7 +235,7 @@ fn the_proposer_is_refused_and_told_whom_to_ask() {
     let (id, digest) = (run_id(), digest());
     let said = gate.run(&["approve", id.as_str(), "--projection", &digest]);
     assert_eq!(said.code, 3, "{said:?}");
-    assert!(said.err.contains("ask another person who may approve (distinct-approver-required)"), "{said:?}");
+    assert!(said.err.contains("ask someone else who is allowed to approve (distinct-approver-required)"), "{said:?}");
 }
 
 #[test]

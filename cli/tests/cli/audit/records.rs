@@ -247,8 +247,12 @@ fn whether_an_apply_was_confirmed_is_shown_with_the_run_that_has_checked_it() {
     let (id, check) = (run_id(), RunId::new(now(), [8; 10]));
     let found = json!({"create": 1, "update": 0, "delete": 0, "replace": 1});
     for (confirmation, text, listed) in [
-        (json!({"result": "pending"}), "a plan-only run will check the apply".to_owned(), "applied "),
-        (json!({"result": "pending", "run": check}), format!("{check} checks the apply"), "applied "),
+        (json!({"result": "pending"}), "a plan-only run will confirm that no changes remain".to_owned(), "applied "),
+        (
+            json!({"result": "pending", "run": check}),
+            format!("{check} is confirming that no changes remain"),
+            "applied ",
+        ),
         (json!({"result": "confirmed", "run": check}), format!("confirmed by {check}"), "applied, confirmed "),
         (
             json!({"result": "changes", "run": check, "counts": found}),
@@ -260,9 +264,9 @@ fn whether_an_apply_was_confirmed_is_shown_with_the_run_that_has_checked_it() {
             format!("{check} still finds changes, the same as {id} (unknown and redacted values were not compared)"),
             "applied, differs ",
         ),
-        (json!({"result": "unclear", "run": check}), format!("{check} could not check the apply"), "applied "),
-        (json!({"result": "failed", "run": check}), format!("{check} has failed to check the apply"), "applied "),
-        (json!({"result": "failed"}), "no run could check the apply".to_owned(), "applied "),
+        (json!({"result": "unclear", "run": check}), format!("{check} could not confirm the apply"), "applied "),
+        (json!({"result": "failed", "run": check}), format!("because {check} failed or was canceled"), "applied "),
+        (json!({"result": "failed"}), "no plan-only run could be started".to_owned(), "applied "),
     ] {
         let mut ended = answer(Status::Applied);
         ended.run.confirmation = serde_json::from_value(confirmation).unwrap();

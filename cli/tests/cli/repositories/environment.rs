@@ -85,7 +85,7 @@ fn check_counts_the_environment_of_each_workspace() {
         "public_env: [TF_VAR_tag]\nfolders:\n  app: {workspace: app, env: {TF_VAR_size: \"3\"}}\n",
     );
     let said = repo(None, &repository, top, &["check", "--json"], &[]);
-    assert!(said.out.contains("no file gives a value to `zone`:"), "{said:?}");
+    assert!(said.out.contains("no variable file sets `zone`:"), "{said:?}");
 }
 
 #[test]

@@ -119,7 +119,7 @@ async fn a_person_decides_on_every_way_in_which_readers_lose_an_output() {
     ] {
         let (route, run) = judged(&published(2).await, outputs.clone()).await;
         assert_eq!((route, findings(&run)), (Route::Ask, vec!["output-removed  vpc".to_owned()]), "{outputs}");
-        let text = "app-00, app-01. A plan there fails if it uses an output that goes away";
+        let text = "app-00, app-01. Their plans will fail if they use an output that this run removes";
         assert_eq!(told(&run), Some((text.to_owned(), Weight::Danger)));
     }
 }
@@ -133,7 +133,7 @@ async fn other_changes_of_outputs_name_the_readers_and_stay_eligible() {
         json!({ "vpc": same, "password": output("delete", json!("former-secret"), Value::Null, true) }),
     ] {
         let (route, run) = judged(&published(1).await, outputs.clone()).await;
-        let text = "app-00. The outputs change".to_owned();
+        let text = "app-00. This run changes outputs that they can read".to_owned();
         assert_eq!((route, told(&run)), (Route::Review, Some((text, Weight::Notice))), "{outputs}");
     }
 }
@@ -144,7 +144,7 @@ async fn unchanged_outputs_name_readers_only_if_the_state_is_not_the_published_o
     let world = published(1).await;
     world.write_state(&world.workspace, "break-glass");
     let (text, _) = told(&judged(&world, vpc("no-op", json!("two"))).await.1).unwrap();
-    assert_eq!(text, "app-00. The apply publishes the outputs of the present state");
+    assert_eq!(text, "app-00. The apply publishes the outputs of the current state for them");
 }
 
 #[tokio::test]

@@ -96,7 +96,7 @@ async fn the_projection_has_the_id_and_the_warning_and_its_format_1_cannot_be_ap
     let stored = Objects::get(&world, &projection_key(&world.workspace, &run), None, 1024).await.unwrap().unwrap();
     let overview = Overview::of(&ProjectionView::parse(&stored.bytes).unwrap());
     assert!(overview.notes[0].starts_with("This run removes the lock 4f0c from the state."), "{overview:?}");
-    assert!(overview.notes[0].contains("plangate cannot know whether its holder is still running"));
+    assert!(overview.notes[0].contains("plangate cannot tell whether the process that holds it is still running"));
     assert_eq!(overview.summary, "Plan: 1 state lock to remove.");
     assert_eq!(overview.tally(Tense::Done), "1 state lock removed");
     let former = world.run(&run).await.projection.unwrap().in_format_1().digest;

@@ -43,7 +43,7 @@ async fn no_status_blocks_and_the_comment_says_so() {
         world.reconcile().await.unwrap();
         assert!(all_pass(&world), "{end}");
         let comments = format!("{:?}", world.forge.page().own_comments);
-        assert!(comments.contains("plangate only observes") && !comments.contains("/plangate apply"), "{comments}");
+        assert!(comments.contains("plangate only plans") && !comments.contains("/plangate apply"), "{comments}");
     }
 }
 

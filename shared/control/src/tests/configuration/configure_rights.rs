@@ -199,7 +199,7 @@ async fn a_pipeline_creates_workspaces_within_its_limits() {
     change(&mut weaker).spec["distinct_approver"] = false.into();
     let (reason, message) = refused(&world, "ci", &weaker).await;
     assert_eq!(reason, Reason::InvalidDocument);
-    assert!(message.contains("`distinct_approver`, which the profile fixes"), "{message}");
+    assert!(message.contains("`distinct_approver`, which the profile does not allow"), "{message}");
     // Somebody without any right to write learns nothing, not even whether the profile exists.
     let mut unknown = workspace(2);
     change(&mut unknown).spec["profile"] = "unknown".into();

@@ -56,7 +56,7 @@ async fn an_older_merge_is_applied_with_the_newer_one_whose_approver_wrote_neith
             _ => assert_eq!(run.provenance, None),
         }
         assert!(!team.approves(ANA).await && team.approves(CLEO).await);
-        assert_eq!(team.host.get().status(1), "Applied with #2");
+        assert_eq!(team.host.get().status(1), "Included in the apply of #2");
         team.says(1, ANA, "apply").await;
         shows(&team, 1, "this older commit would undo that");
         assert_eq!((team.world.applies().len(), team.estate.len()), (1, 2));
@@ -73,7 +73,7 @@ async fn an_older_merge_that_waits_behind_a_newer_one_is_canceled() {
     shows(&team, 1, "by `bob`");
     assert_eq!(team.host.get().status(1), "Queued");
     assert!(team.approves(CLEO).await && !team.approves(CLEO).await);
-    assert_eq!(team.host.get().status(1), "Applied with #2");
+    assert_eq!(team.host.get().status(1), "Included in the apply of #2");
 }
 
 #[tokio::test]
@@ -140,7 +140,7 @@ async fn the_forge_is_asked_again_after_the_approval_even_without_a_webhook() {
     ];
     for (change, why) in changes.into_iter().zip([
         "a draft",
-        "requests changes",
+        "has requested changes",
         "code owner",
         "needs a review",
         "the target branch is now `wip`",
@@ -229,7 +229,7 @@ async fn quick_merges_propose_their_runs_in_turn_and_a_batch_proposes_one() {
     let mut team = two(json!({ "propose_on_merge": true })).await;
     team.merges(&[1, 2], BOB, Method::Rebase).await;
     assert!(!team.approves(ANA).await && team.approves(CLEO).await);
-    assert_eq!((team.world.applies().len(), team.host.get().status(1).as_str()), (1, "Applied with #2"));
+    assert_eq!((team.world.applies().len(), team.host.get().status(1).as_str()), (1, "Included in the apply of #2"));
 }
 
 #[tokio::test]
@@ -370,5 +370,5 @@ async fn a_rejection_is_shown_with_the_next_merge_and_ends_with_an_apply_of_its_
     team.world.propose("bob", &again, &RunId::new(team.world.now(), [9; 10]), team.world.now()).await;
     team.webhook(2).await;
     assert!(team.approves(DAN).await);
-    has(&team.host.get().status(2), "Applied with");
+    has(&team.host.get().status(2), "Included in the apply of");
 }

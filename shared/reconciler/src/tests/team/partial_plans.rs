@@ -79,7 +79,7 @@ async fn a_partial_apply_needs_the_right_the_format_and_the_review() {
     shows(&team, 1, "requires the `target` permission");
     team.world.fixture.format = RecordFormat::V3;
     team.says(1, ANA, &format!("apply {TARGET}")).await;
-    shows(&team, 1, "A partial plan needs records that release `0.3` cannot read");
+    shows(&team, 1, "A partial plan is not available while this installation keeps its records readable");
     assert!(team.world.applies().is_empty());
 }
 
@@ -111,7 +111,7 @@ async fn a_partial_apply_of_a_later_merge_does_not_count_for_an_earlier_one() {
     team.says(2, ANA, "apply").await;
     assert!(team.approves(CLEO).await);
     team.webhook(1).await;
-    has(&team.host.get().status(1), "Applied with #2");
+    has(&team.host.get().status(1), "Included in the apply of #2");
 }
 
 #[tokio::test]
@@ -127,7 +127,7 @@ async fn a_merge_that_was_partly_applied_is_done_when_a_later_one_is_applied() {
     team.says(2, BOB, "apply").await;
     assert!(team.approves(CLEO).await);
     team.webhook(first).await;
-    has(&team.host.get().status(first), "Applied with #2");
+    has(&team.host.get().status(first), "Included in the apply of #2");
 }
 
 #[tokio::test]

@@ -61,7 +61,7 @@ async fn the_approver_renews_both_environments_in_the_morning_and_approves_alone
         let staging = team.waiting().await.unwrap();
         team.waits(61).await;
         let unapplied = problem(&team, BOB, "unapplied").await;
-        assert_eq!(unapplied.text, "#1 is merged, and not applied, because a plan has expired");
+        assert_eq!(unapplied.text, "#1 is merged but not applied, because its plan has expired");
         assert_eq!(last(&unapplied).line(), format!("plangate renew {}", staging.id));
         assert_eq!(team.steps_of(BOB, &staging.id).await, [last(&unapplied).clone()]);
         shows(&team, 1, "`/plangate renew`");
@@ -209,7 +209,7 @@ async fn a_waiting_run_says_that_a_part_of_it_is_reverted() {
     let taken = team.host.get().pull(first).own.first().copied();
     team.host.get().removes = taken;
     team.lands(BOB, DAN).await;
-    has(&told(&team.waiting().await.unwrap()), "reverted: #3 takes a part of this change back");
+    has(&told(&team.waiting().await.unwrap()), "reverted: #3 reverts a part of this change");
 }
 
 #[tokio::test]
@@ -264,7 +264,7 @@ async fn a_failed_first_apply_is_offered_no_rollback() {
     team.lands(ANA, DAN).await;
     assert!(team.approves(DAN).await);
     let failed = problem(&team, BOB, "apply-failed").await;
-    assert_eq!((failed.text.as_str(), failed.steps.len()), ("the last apply has failed; propose a correction", 1));
+    assert_eq!((failed.text.as_str(), failed.steps.len()), ("the last apply has failed; propose a fix", 1));
 }
 
 #[tokio::test]
