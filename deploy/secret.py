@@ -111,6 +111,11 @@ def main(parser: argparse.ArgumentParser) -> None:
         entry = environment_entry(workspace["spec"], stack, variable, arguments.phase)
         read_and_store(entry["parameter"])
         if entry not in environment and administrator.set_fields(workspace["id"], {"environment": [*environment, entry]}):
+            # The next installation writes the file's list, and would drop an entry that only plangate has.
+            if (name := workspace["spec"]["name"]) in settings.workspaces:
+                written = settings.workspace(name).get("environment") or environment
+                settings.workspaces[name]["environment"] = written if entry in written else [*written, entry]
+                save(settings, arguments.settings)
             say(f"providers of `{workspace['spec']['name']}` now get {variable}")
         return
     if any(each["name"] == variable for each in environment):

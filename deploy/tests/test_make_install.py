@@ -35,12 +35,12 @@ def test_four_commands_lead_from_an_empty_folder_to_a_change_approved_in_slack(c
     start, first, environment, secret, propose = re.findall(r"^(\S.*?)(?: +#.*)?$", commands, re.MULTILINE)
     stack, address = clone.stack, clone.publish("first")
     wheel, = (clone.served / "first").glob("*.whl")
-    assert start == f"uv tool install ADDRESS/{wheel.name}" and wheel.name in (clone.served / "first/SHA256SUMS").read_text()
+    assert start == f"uv tool install URL/{wheel.name}" and wheel.name in (clone.served / "first/SHA256SUMS").read_text()
     program = clone.leave("first")
     assert "specify what to install" in clone.types(str(program), expect=1)
     install = f"{program} --pause 0.2"
-    first = install + first.removeprefix("plangate-install").replace("ADDRESS", address)
-    propose = propose.replace("FOLDER", '"$PLANGATE_FILES/examples/shop"')
+    first = install + first.removeprefix("plangate-install").replace("URL", address)
+    propose = propose.replace("DIRECTORY", '"$PLANGATE_FILES/examples/shop"')
     with Slack() as slack:
         clone.variables.update(SLACK_API_URL=slack.api)
         dana = stack.user("dana", MAY_ASSUME_ROLES).client("sts").get_caller_identity()["Arn"]
@@ -80,10 +80,11 @@ def test_four_commands_lead_from_an_empty_folder_to_a_change_approved_in_slack(c
     assert spec["automatic_approval"] and spec["reviewer"] == {"binding": "rules", "sets": ["everyday", "releases"]}
     assert clone.plangate("policy get default")["document"]["spec"]["allow_revisions"]
     entry, = spec["environment"]
+    assert json.loads((clone.folder / "deploy.json").read_text())["workspaces"]["shop"]["environment"] == [entry]
     assert stack.client("ssm").get_parameter(Name=entry["parameter"], WithDecryption=True)["Parameter"]["Value"] == "writes-42"
     screen = clone.types(f"{program} uninstall", [("Delete everything?", "no")], expect=1)
     assert "`shop` still manages" in screen and "--workspace shop --destroy" in screen and "try-out" not in screen
-    assert "the control plane `plangatetrial`" in clone.types(f"{environment}; plangate audit verify")
+    assert "the installation `plangatetrial`" in clone.types(f"{environment}; plangate audit verify")
     assert sorted(path.name for path in clone.folder.iterdir()) == ["deploy.json", "plangate.env"]
     assert "changes\nnothing\n" in clone.types(install)
 
