@@ -19,7 +19,7 @@ from deploy.release import Release
 from . import deploy, play, profiles, shop
 from .stack import REGION, ROOT, StackError
 
-GRANTED = ["read", "read-logs", "read-outputs", "propose", "approve"]
+GRANTED = ["read", "read-logs", "read-outputs", "propose", "destroy", "approve"]
 
 
 @contextlib.contextmanager
