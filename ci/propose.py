@@ -248,7 +248,7 @@ def with_public(job, variables):
             given[f"PLANGATE_MODULE_ENV_{name}"] = value
             tokens += [value] if len(value) >= 8 else []
         else:
-            job.warn(f"{name} is listed in `module-env`, but is not set")
+            job.warn(f"{name} is listed in `module-env`, but is not set, so remote modules are downloaded without it")
     for name in public_names(variables):
         if name == "AWS_REGION":
             job.warn("AWS_REGION is listed in `public_env`, but in this job it is the region of plangate. To give a Terragrunt unit another region, set it "
@@ -356,7 +356,7 @@ def write_plans(gate, runs):
         code, document = gate("show", "--plan-json", run)
         # A scanner would pass a workspace without a file.
         if code != 0:
-            raise Failure(f"the plan of {run} cannot be written for scanners")
+            raise Failure(f"the plan of {run} cannot be written for scanners (PLANGATE_PLAN_JSON), because `plangate show --plan-json` failed")
         # A name can be any text, and `*.json` does not match a leading point.
         name = workspace if re.fullmatch(r"[A-Za-z0-9][A-Za-z0-9._-]*", workspace) else run
         try:
@@ -457,7 +457,7 @@ def main():
     except Failure as failure:
         sys.exit(f"plangate: {failure}")
     except ODD as error:
-        sys.exit(f"plangate: a response had an unexpected format ({type(error).__name__})")
+        sys.exit(f"plangate: a response had an unexpected format ({type(error).__name__}). Run the job again, and report a bug if this recurs")
 
 
 if __name__ == "__main__":

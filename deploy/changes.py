@@ -115,7 +115,7 @@ def _ready(cloudformation, identity, stack, pause):
         if told["Status"] == "CREATE_COMPLETE":
             return [change["ResourceChange"] for page in pages for change in page.get("Changes", [])], told
         if time.monotonic() > deadline:
-            raise DeployError(f"the change set of the stack `{stack}` is still {told['Status']} after {SECONDS} seconds")
+            raise DeployError(f"the change set of the stack `{stack}` is still {told['Status']} after {SECONDS} seconds. Run the command again")
         time.sleep(pause)
 
 
@@ -217,7 +217,7 @@ def settled(cloudformation, stack, pause=PAUSE, seconds=SECONDS, done=_SETTLED):
     deadline = time.monotonic() + seconds
     while (found := cloudformation.describe_stacks(StackName=stack)["Stacks"][0])["StackStatus"].endswith("_IN_PROGRESS"):
         if time.monotonic() > deadline:
-            raise DeployError(f"the stack `{stack}` is still {found['StackStatus']} after {seconds} seconds")
+            raise DeployError(f"the stack `{stack}` is still {found['StackStatus']} after {seconds} seconds. Run the command again when it has finished")
         time.sleep(pause)
     if found["StackStatus"] not in done:
         raise DeployError("\n  ".join([f"`{stack}` is {found['StackStatus']}", *failures(cloudformation, stack)]))

@@ -24,7 +24,7 @@ def destroy(account, settings, confirm=None, quiet=False):
     cloudformation = account.client("cloudformation")
     gate = changes.describe(cloudformation, settings.stack)
     if gate is None:
-        raise DeployError(f"the CloudFormation stack `{settings.stack}` does not exist")
+        raise DeployError(f"the CloudFormation stack `{settings.stack}` does not exist, so nothing was deleted. Check the AWS account and the region")
     # After a failed creation the stack has no outputs, and after a failed deletion it may have no state machines. Then there are no runs.
     told = changes.outputs(gate)
     flying = InFlight({}) if not told or gate["StackStatus"] == "DELETE_FAILED" else InFlight.find(

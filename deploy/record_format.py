@@ -81,5 +81,5 @@ def next_steps(after: dict[str, str], release: Release) -> list[str]:
                      f"{way_back(now, last)} (docs/operate/upgrade.md#record-formats)")
     if after.get("OldestClient") == "0.1":
         steps.append('when nobody uses the CLI of release 0.1 any more, add "OldestClient": "0.2" to `parameters` '
-                     "(docs/operate/upgrade.md#command-lines-and-pipelines)")
+                     "in the settings file and deploy again, which ends support for that CLI (docs/operate/upgrade.md#command-lines-and-pipelines)")
     return steps

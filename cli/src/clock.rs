@@ -13,6 +13,7 @@ use crate::error::CliError;
 pub(crate) fn now() -> Result<Timestamp, CliError> {
     let since = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
     let seconds = i64::try_from(since.as_secs()).unwrap_or(i64::MAX);
-    Timestamp::from_unix_seconds(seconds)
-        .map_err(|_| CliError::Machine("the clock of this machine shows an invalid time".to_owned()))
+    Timestamp::from_unix_seconds(seconds).map_err(|_| {
+        CliError::Machine("the clock of this machine shows an invalid time: correct the system clock".to_owned())
+    })
 }

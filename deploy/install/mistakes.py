@@ -34,11 +34,11 @@ def find(account: Account, settings: Settings, journal: Journal, workspaces: lis
         role = person.get("role")
         if "user" in person:
             if not roles.user_arn(account, person["user"]):
-                yield f"{name}: the account has no IAM user `{person['user']}`", True
+                yield f"{name}: the account has no IAM user `{person['user']}`: create the user, or correct `user` under `people`", True
             if roles.find(account, role) and not roles.is_ours(account, settings, role):
                 yield f"{name}: the IAM role `{role}` was not created by this installation, so other people may be able to assume it", True
         elif role and _is_missing(account, "get_role", RoleName=role):
-            yield f"{name}: the account has no IAM role `{role}`", True
+            yield f"{name}: the account has no IAM role `{role}`: create the role, or correct `role` under `people`", True
     attached = set()
     for each in workspaces:
         written, parameters = new_fields(settings, journal, each) if each.document else each.told, each.told.get("parameters", {})

@@ -93,7 +93,7 @@ def _provide_role(account: Account, settings: Settings, role: str, user: str, ap
     """plangate knows people by their roles, so an IAM user gets one."""
     trusted = roles.user_arn(account, user)
     if not trusted:
-        raise DeployError(f"the account has no IAM user `{user}`")
+        raise DeployError(f"the account has no IAM user `{user}`: create the user, or correct `user` under `people` in the settings file")
     if roles.is_ours(account, settings, role):
         roles.trust_only(account, role, trusted)
     else:

@@ -21,7 +21,7 @@ def remove_workspace(account: Account, settings: Settings, name: str, confirm: s
     stacks = [(tags, stack) for tags, stack in onboard.stacks(cloudformation, settings.stack) if stack["StackStatus"] != "DELETE_COMPLETE"]
     named = [(tags, stack) for tags, stack in stacks if name in (tags[onboard.ID], tags.get(onboard.NAME))]
     if not named:
-        raise DeployError(f"the installation `{settings.stack}` has no stack for a workspace `{name}`")
+        raise DeployError(f"the installation `{settings.stack}` has no stack for a workspace `{name}`, so nothing was deleted: check the name or ID")
     if len(named) > 1:
         raise DeployError(f"several stacks belong to a workspace named `{name}`. Specify the workspace by its ID: "
                           f"{', '.join((tags[onboard.ID] for tags, _ in named))}")

@@ -83,14 +83,15 @@ def _outcome(check: Callable[[], str], advice: str) -> tuple[str, str, str]:
 
 
 def _record(trial: Trial, name: str, claim: str, check: Callable[[], str], advice: str) -> None:
-    begun = time.monotonic()
+    begun, general = time.monotonic(), advice
     with open(trial.log, "a") as log, contextlib.redirect_stdout(log):
         say(f"\n== {name}")
         outcome, detail, advice = _outcome(check, advice)
         say(f"{outcome}: {detail}")
     detail = report.scrub(detail, trial.name, report.private(trial))
     trial.results[name] = result = Result(name, outcome, detail, round(time.monotonic() - begun), advice)
-    _tell(f"{outcome:<10}{result.seconds:>4} s  {name}: {claim}\n{'':18}{detail}" + (f"\n{'':18}=> {advice}" if advice else ""))
+    label = "If this assumption really does not hold: " if outcome == NOT_HELD and advice == general else ""
+    _tell(f"{outcome:<10}{result.seconds:>4} s  {name}: {claim}\n{'':18}{detail}" + (f"\n{'':18}=> {label}{advice}" if advice else ""))
 
 
 def _leave_out(trial: Trial, names: list[str]) -> None:

@@ -6,7 +6,7 @@ from collections.abc import Callable
 from .checks import audit, denials, functions, gateway, monitoring, providers, runs, stacks, tasks
 from .trial import Trial
 
-ORGANIZATION = "Look for a permissions boundary or a service control policy that denies this"
+ORGANIZATION = "Look for a permissions boundary or a service control policy that denies an AWS action which this check needs"
 REFUSALS = "docs/operate/aws-account.md#if-aws-refuses-a-permission"
 REPORT = "No setting fixes this: report it as a bug"
 ISOLATION = "Give workspaces narrower policies in ApplyPolicyArns and PlanPolicyArns, and report this as a bug"

@@ -69,7 +69,7 @@ fn identify(place: Place<'_>, found: Option<Fetched>) -> Result<(StateIdentity, 
     })?;
     let version_id = found
         .version_id
-        .ok_or_else(|| RunnerError::gate(format!("the S3 bucket of `{place}` does not have versioning enabled")))?;
+        .ok_or_else(|| RunnerError::gate(format!("the S3 bucket of `{place}` does not have versioning enabled, which plangate requires: enable versioning on that bucket")))?;
     let digest = Digest::of(&found.bytes);
     Ok((StateIdentity::Present { lineage: lineage.to_owned(), serial, version_id, digest }, found.bytes))
 }

@@ -48,7 +48,9 @@ impl BaseAddress {
         let prefix = uri.path().trim_end_matches('/');
         let plain = |c: char| c.is_ascii_alphanumeric() || "/-_.~$".contains(c);
         if !prefix.chars().all(plain) || prefix.contains("//") || prefix.split('/').any(|part| part == "..") {
-            return Err(refuse("has a path with characters that are not allowed"));
+            return Err(refuse(
+                "has a path with characters that are not allowed: use only letters, digits and `/-_.~$`, without `//` or `..`. Correct PLANGATE_API or --api",
+            ));
         }
         let host = authority.host().to_ascii_lowercase();
         let default = if scheme == "https" { 443 } else { 80 };

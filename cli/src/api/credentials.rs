@@ -47,8 +47,11 @@ fn problem_of_profile(runtime: &Runtime) -> Option<String> {
     let profiles = runtime.block_on(profile::load(&Fs::real(), &Env::real(), &files, None)).ok()?;
     let name = profiles.selected_profile();
     let Some(selected) = profiles.get_profile(name) else {
-        return (!["", "default"].contains(&name))
-            .then(|| format!("no AWS configuration file has the profile `{name}`"));
+        return (!["", "default"].contains(&name)).then(|| {
+            format!(
+                "no AWS configuration file has the profile `{name}`; `aws configure list-profiles` lists the profiles"
+            )
+        });
     };
 
     let chain = std::iter::successors(Some(selected), |profile| profiles.get_profile(profile.get("source_profile")?));

@@ -118,7 +118,10 @@ fn change(console: &Console, folder: &Path, args: &Change) -> Result<Exit, CliEr
         let number = people.len();
         people.retain(|approver| approver.person.as_str() != name && approver.key.fingerprint() != *name);
         if people.len() == number {
-            return Err(usage(&format!("the approver list has no person or key `{}`", inert(name))));
+            return Err(usage(&format!(
+                "the approver list has no person or key `{}` to remove; `plangate approvers show` lists the people and keys",
+                inert(name)
+            )));
         }
     }
     for new in &args.add {

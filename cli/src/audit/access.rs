@@ -46,7 +46,7 @@ pub(crate) fn access(console: &Console, args: &AuditAccess) -> Result<Exit, CliE
         let Period { first, last } = args.at.unwrap_or(Period { first: end, last: end });
         if first > end {
             return Err(CliError::Usage(format!(
-                "--at is later than the end of the audit log, which is {}",
+                "--at is later than the end of the audit log, which is {}: pass an earlier time",
                 moment_utc(end)
             )));
         }

@@ -148,7 +148,8 @@ pub(super) fn write(folder: &ExportFolder, selection: Selection) -> Result<usize
 }
 
 fn read_run<'a>(chains: &mut Chains<'_>, ledgers: &'a Ledgers, run: &'a RunId) -> Result<RunEvidence<'a>, CliError> {
-    let unknown = || CliError::Usage(format!("the export has no run `{run}`"));
+    let unknown =
+        || CliError::Usage(format!("the export has no run `{run}`: check the run ID with `plangate audit report`"));
     let workspace = ledgers.runs.get(run).ok_or_else(unknown)?;
     Ok(RunEvidence { run, workspace, ledgers, events: chains.events(&Chain::Run(run.clone()))? })
 }

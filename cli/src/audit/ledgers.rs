@@ -120,7 +120,10 @@ impl Ledgers {
         let named = self.versions(DocumentKind::Workspace).filter(|(id, version)| is_named(id, version));
         let ids: BTreeSet<&str> = named.map(|(id, _)| id).collect();
         if ids.is_empty() {
-            return Err(CliError::Usage(format!("no audit event mentions the workspace `{}`", inert(name))));
+            return Err(CliError::Usage(format!(
+                "no audit event mentions the workspace `{}`: check the name or ID with `plangate workspace list`",
+                inert(name)
+            )));
         }
         Ok(Some(ids))
     }

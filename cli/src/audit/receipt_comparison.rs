@@ -75,7 +75,7 @@ impl RunEvents {
             Phase::Apply => self.apply_order,
         };
         if order != Some(receipt.order) && (order.is_some() || self.status.is_some()) {
-            return Some("order");
+            return Some("work order");
         }
         match (receipt.phase, &receipt.planned, &self.plan) {
             (Phase::Apply, ..) => self.difference_of_apply(receipt),

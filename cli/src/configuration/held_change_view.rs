@@ -51,7 +51,9 @@ pub(crate) fn details(change: &ChangeView, now: Timestamp, paint: Paint) -> Stri
         text += &format!("until   {}\n", moment(change.until));
         if let Some(alone_at) = change.alone_at {
             let when = moment(alone_at);
-            text += &format!("alone   there is no other administrator, so one administrator is enough from {when}\n");
+            text += &format!(
+                "alone   there is no other administrator, so one administrator is enough from {when}; the change then takes effect by itself, unless a pipeline submitted it: in that case, run `plangate config accept`\n"
+            );
         }
     }
     text += &format!("digest  {}\n", change.digest);

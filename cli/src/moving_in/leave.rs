@@ -127,7 +127,7 @@ impl Leaver<'_> {
         refuse_quarantined(&remote)?;
         if remote.lock.frozen.is_empty() {
             return Err(
-                "someone unfroze the workspace during this command, so its state was not written back".to_owned()
+                "someone unfroze the workspace during this command, so its state was not written back: find out why, then run the command again".to_owned()
             );
         }
 

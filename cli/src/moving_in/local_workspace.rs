@@ -100,7 +100,7 @@ impl LocalWorkspace {
     pub(super) fn beside(&self) -> Result<StateLocation, String> {
         let (bucket, key) = self
             .s3_object()
-            .ok_or("`--beside` needs a state in S3. To try plangate with another backend, use `plangate review`")?;
+            .ok_or("`--beside` needs a state in S3. To try plangate with another backend, use `plangate review`, which reviews a plan that you made locally")?;
         let region = self.root.backend.config.get("region").and_then(serde_json::Value::as_str);
         let region = region.ok_or("the backend does not specify a region: add `--backend-config region=REGION`")?;
         Ok(StateLocation { bucket, key, region: region.to_owned() })

@@ -106,7 +106,10 @@ fn read(
         }
         [owner] => owner,
         several => {
-            return Err(format!("{} have the same state `{place}`", listed(several.iter().map(|one| one.name()))));
+            return Err(format!(
+                "{} have the same state `{place}`, so plangate cannot tell which of these workspaces the root module reads: correct their backends",
+                listed(several.iter().map(|one| one.name()))
+            ));
         }
     };
     // An entry fits each block that has at least its settings.

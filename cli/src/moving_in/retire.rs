@@ -43,7 +43,7 @@ pub(crate) fn retire(api: &Api<'_>, console: &Console, args: &RepoRetire) -> Res
                 .to_owned())
         } else if !workspace.remote.lock.frozen.is_empty() {
             // After `repo leave`, the old backend has the live state.
-            Err("the workspace is frozen, so neither plangate nor the old tool could apply after the old state is retired".to_owned())
+            Err("the workspace is frozen, so neither plangate nor the old tool could apply after the old state is retired: the old state was not retired. `plangate workspace get` shows who froze the workspace, and why".to_owned())
         } else if let Err(cause) = S3Backend::new(&workspace.local) {
             Ok((Status::Manual, format!("{cause}. {BY_HAND}")))
         } else {
@@ -137,7 +137,9 @@ fn retire_one(api: &Api<'_>, top: &Path, workspace: &Workspace) -> Result<(Statu
     let is_copied = |bytes: &[u8]| copies.contains(&Digest::of(bytes));
 
     let backup = backend.with_lock(|| {
-        let old = backend.read()?.ok_or_else(|| format!("there is no state at `{url}`"))?;
+        let old = backend.read()?.ok_or_else(|| {
+            format!("there is no state at `{url}`, so there is nothing to retire: check the backend settings")
+        })?;
         let marker = match RetirementMarker::parse(&old.bytes) {
             Some(marker) if marker.plangate_workspace == workspace.remote.id => marker,
             Some(marker) => {

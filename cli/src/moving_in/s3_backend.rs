@@ -118,7 +118,10 @@ impl S3Backend {
             let encryption = present.map_or(&self.configured_encryption, |present| &present.encryption);
             let etag = present.map(|present| present.etag.as_str());
             if self.bucket.put(&self.key, bytes, etag, encryption)? == PutOutcome::ConditionFailed {
-                return Err(format!("`{}` changed during this command, and was not overwritten", self.url()));
+                return Err(format!(
+                    "`{}` changed during this command, and was not overwritten: stop the tool that writes this state, then run the command again",
+                    self.url()
+                ));
             }
         }
 
@@ -127,7 +130,7 @@ impl S3Backend {
         let request = request.item("Digest", AttributeValue::S(hex::encode(Md5::digest(bytes))));
         let written = self.bucket.runtime.block_on(request.send());
         written.map(drop).map_err(|error| {
-            format!("cannot update the state's digest in the table `{table}` ({})", error_code(&error))
+            format!("cannot update the state's digest in the table `{table}` ({}), so OpenTofu/Terraform may reject the state that was written: fix the cause, and run the command again", error_code(&error))
         })
     }
 
@@ -174,9 +177,10 @@ impl S3Backend {
         let unlock =
             client.delete_item().table_name(table).key("LockID", id).condition_expression("contains(Info, :own)");
         match self.bucket.runtime.block_on(unlock.expression_attribute_values(":own", own).send()) {
-            Err(error) if error.code() != Some(CONDITION_FAILED) => {
-                Err(format!("cannot release the lock in the table `{table}` ({})", error_code(&error)))
-            }
+            Err(error) if error.code() != Some(CONDITION_FAILED) => Err(format!(
+                "cannot release the lock in the table `{table}` ({}), so the state may still be locked: remove the lock with `force-unlock` of OpenTofu or Terraform",
+                error_code(&error)
+            )),
             _ => result,
         }
     }

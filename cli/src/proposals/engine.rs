@@ -107,7 +107,7 @@ pub(crate) fn build_bundle(
                     format!("names the repository's root directory `{name}`")
                 });
                 console.note(&inert(&format!(
-                    "note: {} reads an absolute path, and the workspace {how} (docs/guides/repositories.md#paths)",
+                    "note: {} reads an absolute path, which can differ between your machine and the runner. The workspace {how} (docs/guides/repositories.md#paths)",
                     reader.place
                 )));
             }

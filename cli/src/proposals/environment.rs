@@ -38,7 +38,10 @@ pub(super) fn with_values(
 
 pub(super) fn note_unset(names: &[String], console: &Console) {
     for name in names {
-        console.note(&format!("note: `public_env` lists `{}`, which is not set", inert(name)));
+        console.note(&format!(
+            "note: `public_env` lists `{}`, which is not set in this environment, so the plan does not get it",
+            inert(name)
+        ));
     }
 }
 

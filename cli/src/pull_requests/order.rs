@@ -99,7 +99,7 @@ pub(super) fn problems<'a>(assignments: impl Iterator<Item = &'a Assignment> + C
                 problems.push((later.workspace.as_str(), unknown(later, name)));
             } else if *name == later.workspace {
                 problems
-                    .push((name, format!("the dependency order has a cycle: `{0}` comes after `{0}`", inert(name))));
+                    .push((name, format!("the dependency order has a cycle: `{0}` comes after `{0}`. Remove the workspace's own name from its `after` in `plangate.yaml`", inert(name))));
             }
         }
     }

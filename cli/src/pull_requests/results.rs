@@ -315,7 +315,8 @@ impl Results<'_> {
             .collect();
         if !rows.is_empty() {
             let cell = |_: usize, _: usize, cell: &str| cell.to_owned();
-            text += &table(&["WORKSPACE", "DIRECTORY", "RUN", "RESULT"], &rows, cell, |name| paint.tone(Tone::Dim, name));
+            text +=
+                &table(&["WORKSPACE", "DIRECTORY", "RUN", "RESULT"], &rows, cell, |name| paint.tone(Tone::Dim, name));
         }
 
         let planned = self.planned.iter().zip(changes);

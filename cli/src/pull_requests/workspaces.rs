@@ -189,7 +189,7 @@ fn named(documents: &[Document], folder: String, assignment: Assignment) -> Repo
     let has_name = |document: &&Document| document.spec.get("name").and_then(|name| name.as_str()) == Some(name);
     let document = documents.iter().find(|document| document.id == name).or_else(|| documents.iter().find(has_name));
     let id = match document {
-        Some(document) => document.id.parse().map_err(|_| "the workspace's ID is invalid".to_owned()),
+        Some(document) => document.id.parse().map_err(|_| "plangate's API returned an invalid ID for this workspace, so it cannot be planned. Your files are not the cause: report this to your plangate administrators".to_owned()),
         None => name.parse().map_err(|_| {
             format!(
                 "workspace `{}` does not exist, or the pipeline is not allowed to read it; see `plangate workspace list`",

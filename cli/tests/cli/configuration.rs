@@ -324,7 +324,7 @@ fn a_deletion_needs_a_confirmation_and_names_the_version_that_was_read() {
     let said = gate.run(&["workspace", "delete", id.as_str()]);
     assert_eq!((said.code, said.err.as_str()), (2, "error: confirm the deletion with --yes\n"));
     let mut terminal = Terminal::start(&gate, &["workspace", "delete", id.as_str(), "--json"]);
-    terminal.wait_for(&format!("delete the workspace payments ({id});"));
+    terminal.wait_for(&format!("delete the workspace payments ({id}) (its waiting runs"));
     terminal.enter("");
     let (screen, code) = terminal.end();
     assert!(code == Some(7) && screen.contains("\"committed\":false}\nnothing was deleted\n"), "{screen}");
@@ -476,7 +476,7 @@ fn a_freeze_names_a_workspace_or_the_whole_gate_and_says_why() {
         ),
         (
             "unfreeze",
-            "the freeze of payments is lifted; waiting runs continue\nthe whole installation is still frozen\n",
+            "the freeze of payments is lifted; waiting runs continue\nthe whole installation is still frozen, so runs cannot start yet\n",
         ),
     ] {
         let said = gate.run(&[verb, "payments", "--reason", "an incident"]);

@@ -8,7 +8,7 @@ use crate::runs::{answer, projection, run_id};
 #[test]
 fn a_page_is_found_by_its_path_or_its_name_and_the_index_by_none() {
     let page = run(None, &["docs", "docs/guides/slack.md"], &[]);
-    assert_eq!((page.code, page.out.starts_with("# Slack"), page.err.as_str()), (0, true, ""), "{page:?}");
+    assert_eq!((page.code, page.out.starts_with("# Approve in Slack"), page.err.as_str()), (0, true, ""), "{page:?}");
     for name in ["slack", "guides/slack.md", "docs/guides/slack.html", "(docs/guides/slack.md)."] {
         assert_eq!(run(None, &["docs", name], &[]).out, page.out, "{name}");
     }
@@ -20,7 +20,10 @@ fn a_page_is_found_by_its_path_or_its_name_and_the_index_by_none() {
 #[test]
 fn an_unknown_section_gives_the_whole_page_and_an_unknown_page_an_error() {
     let said = run(None, &["docs", "slack#nothing"], &[]);
-    assert!(said.code == 0 && said.out.starts_with("# Slack") && said.err.contains("no section `nothing`"), "{said:?}");
+    assert!(
+        said.code == 0 && said.out.starts_with("# Approve in Slack") && said.err.contains("no section `nothing`"),
+        "{said:?}"
+    );
     for name in ["nothing", "docs/../local/README.md", ""] {
         let said = run(None, &["docs", name], &[]);
         assert_eq!((said.code, said.err.contains("`plangate docs` lists the pages")), (2, true), "{said:?}");

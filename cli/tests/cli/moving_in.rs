@@ -314,7 +314,7 @@ fn the_projects_of_atlantis_become_workspaces_and_the_rest_of_its_file_is_report
     assert_eq!(all["sites-web-2024"]["engine_workspace"], "2024");
     assert_eq!(all["unit"]["engine_workspace"], Value::Null);
     for part in [
-        "image.engines: it lacks opentofu 1.12.0",
+        "image.engines: the runner image does not include opentofu 1.12.0",
         "atlantis.yaml: `automerge`\n",
         "`autoplan` (Network, shop_live, shop_test)",
         "`depends_on` `gone`",

@@ -404,7 +404,7 @@ environments/test        shop-test     plangate.yaml:2 environments/*
         "environments/test: ",
         "plangate.yaml:4: `Sandbox\\` matches no directory with Terraform configuration: write `sandbox`",
         "plangate.yaml:5: `teams/**` matches no directory with Terraform configuration: `*` matches a single directory name",
-        "plangate.yaml:6: the workspace `shop-test` has `environments/test` and `modules/queue`",
+        "plangate.yaml:6: the workspace `shop-test` is assigned to both `environments/test` and `modules/queue`",
         "plangate.yaml:7: `plangate.yaml` lists the variable file `a.tfvars` for the directory `modules/network`",
         "plangate.yaml:9: `include` lists `gone`, which does not exist",
     ] {

@@ -136,5 +136,5 @@ fn the_page_lists_workspaces_after_those_that_they_read_and_keeps_names_as_text(
     let names: Vec<&str> = page.split("<div><dt>").skip(1).map(|rest| rest.split_once('<').unwrap().0).collect();
     assert_eq!(names, ["net&#60;script&#62;", "cluster", "app", "a-loop", "b-loop"]);
     assert!(page.contains("after net&#60;script&#62;; before app; no run yet"), "{page}");
-    assert_eq!((page.matches("circle").count(), page.matches("<script>").count()), (2, 1));
+    assert_eq!((page.matches("dependency cycle").count(), page.matches("<script>").count()), (2, 1));
 }

@@ -54,7 +54,7 @@ def upgrade(trial: Trial) -> str:
         waiting = one.expect(one.run(samples.write(one.folder, samples.change())), WAITING)
         installer.install(trial, str(release))
         if same := [name for name in ("CodePrefix", "TaskDefinition") if trial.gate[name] == before[name]]:
-            raise NotHeld(f"the update has not changed {', '.join(same)}")
+            raise NotHeld(f"the update has not changed these stack outputs: {', '.join(same)}. The upgrade was incomplete, so the assumption was not tested")
         one.applied(waiting)
     return "planned before the update of functions and runner, applied after it"
 

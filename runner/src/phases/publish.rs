@@ -89,7 +89,7 @@ impl Publisher {
             && let Err(error) = self.publish_objects(context, folder, state, secrets)
         {
             context.log.text(&format!(
-                "plangate: the list of AWS objects that this workspace manages was not published: {error}"
+                "plangate: the list of AWS objects that this workspace manages was not published, so plans of other workspaces may miss that they manage the same objects: {error}"
             ));
         }
         let said = attempt(context, folder, searched).unwrap_or_else(|error| {

@@ -212,7 +212,9 @@ async fn require_newest(store: &dyn Store, run: &Run) -> Result<(), Error> {
     }
     match last_applicable(&mut ChainRow::of_workspace(store, &run.workspace).await?) {
         Some(last) if last == *id => {}
-        Some(last) => return refuse(format!("the newer run {last} was proposed after {id}")),
+        Some(last) => {
+            return refuse(format!("the newer run {last} was proposed after {id}, so {id} cannot be renewed"));
+        }
         None => return refuse(format!("{id} was proposed before plangate could renew runs")),
     }
     if let Some(latest) = ApplyHistory::load(store, &run.workspace).await?.latest() {
@@ -220,7 +222,7 @@ async fn require_newest(store: &dyn Store, run: &Run) -> Result<(), Error> {
         // A run without a fence was never planned.
         let is_later = if run.fence > 0 { applied.fence > run.fence } else { applied.ended_at > run.ended_at };
         if is_later {
-            return refuse(format!("{latest} was applied after {id} had finished"));
+            return refuse(format!("{latest} was applied after {id} had finished, so {id} cannot be renewed"));
         }
     }
     if let Some(source) = run.pull_request() {
@@ -231,7 +233,10 @@ async fn require_newest(store: &dyn Store, run: &Run) -> Result<(), Error> {
             return refuse(format!("{by} has reverted #{}", source.id.number));
         }
         if !record.runs.get(&run.workspace).is_some_and(is_own) {
-            return refuse(format!("#{} has a newer commit or plan than {id}", source.id.number));
+            return refuse(format!(
+                "#{} has a newer commit or plan than {id}, so {id} cannot be renewed",
+                source.id.number
+            ));
         }
     }
     Ok(())

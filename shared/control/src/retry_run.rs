@@ -50,7 +50,10 @@ pub async fn retry(
         if run.is_from_forge() || newest.is_some() {
             context.format.require(Feature::ConsoleRetries)?;
             if newest.as_ref() != Some(&run.id) {
-                return Err(invalid(format!("#{} has a newer commit or run in this workspace", id.number)));
+                return Err(invalid(format!(
+                    "#{} has a newer commit or run in this workspace, so this older run cannot be retried",
+                    id.number
+                )));
             }
             if run.options.is_partial() {
                 return Err(invalid("this run is a partial plan. To retry it, repeat its command in the pull request"));

@@ -65,7 +65,7 @@ pub fn facts(run: &Run, overview: Option<&Overview>, findings: &[Finding], waiti
     if run.is_beside() {
         facts.push(Fact::new(
             "mode",
-            "plangate only observes. Another tool applies this workspace".to_owned(),
+            "side-by-side: plangate only plans. Another tool applies this workspace".to_owned(),
             Weight::Plain,
         ));
     }

@@ -138,7 +138,10 @@ impl CommandInterpreter<'_> {
         // After the merge, the buttons are still those of the last commit before it.
         let is_current = |commit: &CommitId| commit == newest || *commit == self.situation.facts.head;
         if !message.commit.as_ref().is_none_or(is_current) {
-            return Err(format!("This button belongs to an older commit. The latest commit is `{}`.", newest.short()));
+            return Err(format!(
+                "This button belongs to an older commit. The latest commit is `{}`. Use that commit's button, or post the command as a comment.",
+                newest.short()
+            ));
         }
         let command = Command::parse(&message.line)?;
         if matches!(command.verb, Verb::Plan | Verb::Apply) && has_credential_key(&message.line) {
@@ -175,7 +178,8 @@ impl CommandInterpreter<'_> {
                 let (workspace, reason) = command.rejection(&known)?;
                 let run = self.decidable(workspace.id)?;
                 let projection = run.projection.as_ref().map(|projection| projection.object.digest);
-                let projection = projection.ok_or("The run has no plan to reject yet.")?;
+                let projection =
+                    projection.ok_or("The run has no plan to reject yet. Try again when the plan has finished.")?;
                 Ok(one(&workspace, Action::Reject { run: run.id.clone(), projection, reason }))
             }
             _ => {
@@ -359,7 +363,7 @@ impl CommandInterpreter<'_> {
             Some(ReportedResult::Failed { .. }) => {
                 Err("The pipeline could not plan this workspace. Fix the error in plangate's comment, then push again.".into())
             }
-            None if self.situation.report.is_some() => Err("The workspace has no directory in `plangate.yaml`.".into()),
+            None if self.situation.report.is_some() => Err("The workspace has no directory in `plangate.yaml`. To plan it, assign it a directory under `folders`.".into()),
             None => Err(format!(
                 "The pipeline has not reported the latest commit `{commit}` yet. Wait for it, or check that it runs `plangate repo plan`."
             )

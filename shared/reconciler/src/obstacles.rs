@@ -29,7 +29,7 @@ impl Situation {
         found.extend(self.survey.lacks_approvers.get(workspace).map(|merge| {
             let why = match merge.unknown_person {
                 true => "needs two approvers, because a contributor's account has no principal. Add that account or another approver",
-                false => "no remaining approver is allowed to approve. Add an approver",
+                false => "none of the remaining approvers is allowed to approve. Add an approver",
             };
             format!("The apply includes {0}, which {why}, or revert {0}.", merge.name)
         }));
@@ -204,7 +204,7 @@ impl Situation {
         }
         match self.survey.approvers.get(workspace).map(Vec::from_iter).as_deref() {
             Some([]) => advice.push(
-                "Nobody can approve the apply: every approver authored, pushed or merged this change.".to_owned(),
+                "Nobody can approve the apply: every approver authored, pushed or merged this change. Ask an administrator to grant someone else the `approve` permission.".to_owned(),
             ),
             Some([one]) if is_later => {
                 advice.push(format!("Only `{one}` can approve the apply, so someone else must merge."))

@@ -61,7 +61,9 @@ impl RedactionReason {
             (SecretCause::Marked, true) => format!("contains {source}, which is marked as sensitive"),
             (SecretCause::Contained, _) => format!("contains a part of {source}, which is marked as sensitive"),
             (SecretCause::Former, _) => "contains a value that was a secret before this change".to_owned(),
-            (SecretCause::Random, _) => format!("contains a value of {source}, which also generates a secret"),
+            (SecretCause::Random, _) => {
+                format!("is redacted because it contains a value of {source}, which also generates a secret")
+            }
             (SecretCause::Computed, _) => format!("contains a value that {source} may compute from a secret"),
             (SecretCause::Undecodable, _) => "is too large or too deeply encoded to be checked for secrets".to_owned(),
             (SecretCause::Unrecorded, _) => "loses a line that may have held a secret".to_owned(),
@@ -74,7 +76,7 @@ impl RedactionReason {
     #[must_use]
     pub const fn advice(&self) -> &'static str {
         match (self.cause, self.source.is_some()) {
-            (SecretCause::Withheld, false) => "Change the policy's `withhold`.",
+            (SecretCause::Withheld, false) => "To make the value readable, change the policy's `withhold`.",
             (SecretCause::Marked, false) => {
                 "OpenTofu and Terraform mark a whole string or set as sensitive if any part of it is. To keep the rest \
                  readable, pass the secret by its ARN or path."
@@ -82,12 +84,18 @@ impl RedactionReason {
             (SecretCause::Marked | SecretCause::Contained | SecretCause::Former, _) => {
                 "Pass the secret by its ARN or path. If the value is not a secret, list it in the policy's `public_values`."
             }
-            (SecretCause::Random, _) => "Generate the secret with a separate `random_*` resource.",
-            (SecretCause::Undecodable, _) => "Put large content into a file.",
+            (SecretCause::Random, _) => {
+                "To make the value readable, generate the secret with a separate `random_*` resource."
+            }
+            (SecretCause::Undecodable, _) => {
+                "Such a value is redacted. To keep the rest readable, put large content into a file."
+            }
             (SecretCause::Unrecorded, _) => {
                 "Such lines are shown once plangate has applied the workspace and recorded its secrets."
             }
-            _ => "Keep the secret in Secrets Manager or Parameter Store, and write its ARN or path here.",
+            _ => {
+                "To make the value readable, keep the secret in Secrets Manager or Parameter Store, and use its ARN or path in the configuration."
+            }
         }
     }
 }

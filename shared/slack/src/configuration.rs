@@ -87,7 +87,7 @@ fn standing(change: &ChangeView) -> Vec<Value> {
     match change.status {
         ChangeStatus::Waiting => {
             let alone = change.alone_at.map(|at| {
-                timed("There is no second administrator, so the change can take effect without one from", at)
+                timed("There is no second administrator, so the change can take effect without one after a waiting period. An administrator's own change then takes effect by itself. A pipeline's change must still be accepted, with `plangate config accept`. The waiting period ends on", at)
             });
             [Some(timed("If nobody decides, the change lapses on", change.until)), alone]
                 .into_iter()

@@ -109,7 +109,7 @@ impl TerragruntUnit {
         match self.module_source() {
             ModuleSource::Unknown => errors.push(unknown_error("the `source`")),
             ModuleSource::Local(copied, _) if self.to_repository_path(&copied).is_none() => {
-                errors.push("the Terragrunt unit's `source` points outside the repository, and files outside the repository are not uploaded".to_owned());
+                errors.push("the Terragrunt unit's `source` points outside the repository, and files outside the repository are not uploaded: move the module into the repository, or use a remote source".to_owned());
             }
             ModuleSource::Local(..) | ModuleSource::Remote => {}
         }

@@ -41,7 +41,7 @@ fn describe(origin: &ValueOrigin) -> (String, Option<(&str, &'static str)>) {
             None => ("a command with a computed name".to_owned(), None),
         },
         ValueOrigin::File(path) => {
-            (format!("`{path}`, which is encrypted or no part of the repository"), Some((path, "public_files")))
+            (format!("`{path}`, which is encrypted or is not in the repository"), Some((path, "public_files")))
         }
         ValueOrigin::Unclear(subject) => (subject.clone(), None),
         ValueOrigin::Outputs(_) => ("a dependency".to_owned(), None),
@@ -54,15 +54,15 @@ fn describe(origin: &ValueOrigin) -> (String, Option<(&str, &'static str)>) {
 pub(crate) fn explain_difference(origins: &OriginSet) -> Option<String> {
     origins.iter().find_map(|origin| match origin {
         ValueOrigin::Identity(function) if function == ACCOUNT_FUNCTION => Some(format!(
-            "depends on `{function}()`, which would give the proposer's account. It gives that of the workspace if you propose to \
-             a workspace that you may read, and call it in the unit, not in a stack"
+            "depends on `{function}()`, which would give the proposer's account. The function returns the workspace's account only if you propose to \
+             a workspace that you are allowed to read, and call the function in the unit, not in a stack"
         )),
         ValueOrigin::Identity(function) => Some(format!(
             "depends on `{function}()`, which would give the proposer's identity. Write the value, or use a data source such as \
              `aws_caller_identity` in the module"
         )),
         ValueOrigin::Withheld(name) => Some(format!(
-            "depends on the environment variable `{name}`, which the CI job does not pass on. If that is no secret, add `{name}` \
+            "depends on the environment variable `{name}`, which the CI job does not pass on. If the variable is not a secret, add `{name}` \
              to `public_env` in `plangate.yaml` of the target branch"
         )),
         _ => None,
@@ -87,9 +87,9 @@ pub(crate) fn secret_reason(
     }
 
     let entries = entries.into_iter().collect::<Option<Vec<_>>>().or_else(|| Some(vec![(input?, "public_inputs")]));
-    let advice = entries.map_or("Give it to the module as an input".to_owned(), |entries| {
+    let advice = entries.map_or("Pass the value to the module as an input instead".to_owned(), |entries| {
         let entries = entries.iter().map(|(name, list)| format!("`{name}` to `terragrunt.{list}`"));
-        format!("If that is no secret, add {} in `plangate.yaml`", Vec::from_iter(entries).join(" and "))
+        format!("If the value is not a secret, add {} in `plangate.yaml`", Vec::from_iter(entries).join(" and "))
     });
     Some(format!("depends on {}. {advice}", causes.join(" and ")))
 }

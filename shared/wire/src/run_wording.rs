@@ -70,7 +70,7 @@ impl RunView {
         };
         Some(match confirmation.result {
             ConfirmationResult::Confirmed if self.run.options.is_partial() => {
-                (State::Passed, format!("the full plan {run} finds nothing left"))
+                (State::Passed, format!("the full plan {run} finds nothing left to apply"))
             }
             ConfirmationResult::Changes if self.run.options.is_partial() => {
                 (State::Waiting, format!("the full plan {run} finds {} left", changes(confirmation)))

@@ -64,7 +64,7 @@ def play_the_week(world, team, ids):
     team.applies("network")
     assert_same_plan(team, "network")
     run = assert_same_plan(team, "app", "terraform_data.app")
-    assert "only observes" in team.types(f"plangate show {run['id']}", by="alice").out
+    assert "plangate only plans" in team.types(f"plangate show {run['id']}", by="alice").out
     team.applies("app")
     assert "changed-outside-gate" not in [event["what"]["type"] for each in ids.values() for event in world.chain(f"ws/{each}")]
 

@@ -216,7 +216,10 @@ impl Survey {
             }
             if !engines::can_plan(&engine, &workspace.root) {
                 let needs = engines::needs(&workspace.root, &Pin::default());
-                let note = format!("workspace `{}` uses {engine}, but the root module needs {needs}", workspace.name());
+                let note = format!(
+                    "workspace `{}` uses {engine}, but the root module needs {needs}: change the workspace's `engine`, or the root module",
+                    workspace.name()
+                );
                 self.notes.insert((shown(&workspace.folder).to_owned(), note));
             }
             if known.is_none() {

@@ -174,12 +174,16 @@ fn receipts_are_verified_with_the_keys_of_their_phases_and_compared_with_the_eve
             changed(2, &|line| line["phase"] = "apply".into()),
         ),
         ("not-signed", "the runner's receipt of the apply is missing", good[..3].to_vec()),
-        ("contradicts", "another order", other(&|apply| apply.order = Digest::of(b"other"), 3, &apply_key)),
-        ("contradicts", "another engine", other(&|plan| plan.engine.version = "2".to_owned(), 2, &plan_key)),
-        ("contradicts", "another digest", other(&|plan| plan.fence += 1, 2, &plan_key)),
         (
             "contradicts",
-            "another state after the apply",
+            "disagree on the work order",
+            other(&|apply| apply.order = Digest::of(b"other"), 3, &apply_key),
+        ),
+        ("contradicts", "disagree on the engine", other(&|plan| plan.engine.version = "2".to_owned(), 2, &plan_key)),
+        ("contradicts", "disagree on the digest", other(&|plan| plan.fence += 1, 2, &plan_key)),
+        (
+            "contradicts",
+            "disagree on the state after the apply",
             other(
                 &|apply| {
                     let applied = apply.applied.as_mut().unwrap();
@@ -208,7 +212,7 @@ fn receipts_are_verified_with_the_keys_of_their_phases_and_compared_with_the_eve
     }
 
     write(&folder, "receipt-keys.jsonl", &[json!({"workspace": workspace_id(), "value": "{}"})]);
-    assert!(verify(&folder, &[]).out.contains(&format!("`ws/{}` has a receipt", workspace_id())));
+    assert!(verify(&folder, &[]).out.contains(&format!("`ws/{}` has a runner receipt", workspace_id())));
     // As release 0.1 has exported it.
     std::fs::remove_file(folder.join("receipt-keys.jsonl")).unwrap();
     let said = verify(&folder, &["--json"]);

@@ -25,7 +25,7 @@ fn findings_have_the_size_that_was_judged_and_the_number_of_those_that_were_not_
     });
     let said = gate.run(&["show", run_id().as_str(), "--no-projection"]);
     let expected = "The plan's size in bytes (70000) is over the auto-approval limit of 60000";
-    assert!(said.out.contains(expected) && said.out.contains("and 2 more findings"), "{said:?}");
+    assert!(said.out.contains(expected) && said.out.contains("2 more findings are not shown"), "{said:?}");
 }
 
 #[test]
@@ -329,7 +329,7 @@ fn a_chain_that_was_tampered_with_or_cut_ends_with_1() {
     changed[1].bytes = changed[1].bytes.replace("\"fence\":1", "\"fence\":2");
     let (_gate, said) = audited(changed);
     assert_eq!(said.code, 1, "{said:?}");
-    assert!(said.err.contains("the audit hash chain is broken: event 2 was changed"), "{said:?}");
+    assert!(said.err.contains("the audit hash chain is broken: audit event 2 was changed"), "{said:?}");
     assert!(!said.out.contains("verified"));
 
     let mut missing = whole.clone();

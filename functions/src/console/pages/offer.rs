@@ -82,7 +82,9 @@ async fn obstacle(visit: &Visit<'_>, view: &RunView) -> Result<Option<String>, E
         return Ok(Some("You have approved this run. It still needs approval from other people.".to_owned()));
     }
     if !view.frozen.is_empty() {
-        return Ok(Some("No run can be approved during the freeze.".to_owned()));
+        return Ok(Some(
+            "No run can be approved during the freeze. An administrator has to lift the freeze first.".to_owned(),
+        ));
     }
     let settings = find_workspace(visit.api.store, &run.workspace).await?;
     Ok(ApprovalRights::of(run, settings.as_ref()).refusal(Approver::human(person)).map(|why| sentence(&why)))

@@ -178,7 +178,7 @@ fn is_same<R: Read + Seek>(member: &mut ZipFile<'_, R>, disk: &Path) -> Result<b
     member
         .take(expected.len() as u64 + 1)
         .read_to_end(&mut found)
-        .map_err(BundleError::io("read the plan file for", disk))?;
+        .map_err(BundleError::io("read the saved plan file to compare it with the uploaded file", disk))?;
     Ok(found == expected)
 }
 

@@ -93,7 +93,7 @@ pub fn permit_urgent(caller: &Caller, request: &ProposeRequest, proposer: &Propo
     if request.urgent.is_none() {
         let alone = Refusal::new(
             Reason::InvalidRequest,
-            "only an urgent run can cancel the run that holds the workspace's lock",
+            "only an urgent run can cancel the run that holds the workspace's lock: propose with `--urgent`",
         );
         return if request.cancel_waiting { Err(alone) } else { Ok(()) };
     }

@@ -257,7 +257,9 @@ async fn require_workspaces(store: &dyn Store, caller: &Caller, report: &PullReq
         return Ok(());
     }
     let names = in_words(others.values().map(String::as_str));
-    let message = format!("`pull_requests.repository` is not `{repository}` in {names}");
+    let message = format!(
+        "`pull_requests.repository` is not `{repository}` in {names}, so pull requests of this repository cannot report plans there"
+    );
     let details = serde_json::json!({ "workspaces": others.keys().collect::<Vec<_>>() });
     Err(Refusal::new(Reason::InvalidDocument, message).with(details).into())
 }

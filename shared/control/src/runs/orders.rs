@@ -139,7 +139,7 @@ pub(crate) fn needs_newer_runner(run: &Run) -> Option<String> {
         let unknown = shapes.fit_document("work-order", &mut order).into_iter().next()?;
         let release = shapes.release();
         Some(format!(
-            "a runner image of release {release} is too old for the {unknown} of this run: with one, {NEW_IMAGE}"
+            "a runner image of release {release} is too old for the {unknown} of this run: if this installation still uses such an image, {NEW_IMAGE}"
         ))
     })
 }

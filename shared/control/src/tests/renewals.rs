@@ -150,7 +150,10 @@ async fn a_newer_proposal_ends_the_time_for_a_renewal_and_a_plan_only_run_does_n
     world.propose(Kind::PlanOnly, 2).await;
     assert_eq!(steps(&world, &first).await, [format!("plangate renew {first}")]);
     let newer = world.propose(Kind::Applicable, 3).await;
-    assert_eq!(refusal(&world, &first).await, format!("the newer run {newer} was proposed after {first}"));
+    assert_eq!(
+        refusal(&world, &first).await,
+        format!("the newer run {newer} was proposed after {first}, so {first} cannot be renewed")
+    );
     assert_eq!(steps(&world, &first).await, [format!("plangate show {newer}")]);
 }
 

@@ -44,7 +44,7 @@ fn specific_headline(reason: Reason, record: &FindingRecord) -> Option<String> {
 
     match (reason, path.strip_prefix(CORRECTION_PREFIX)) {
         (Reason::StoppedChange, Some(stopped)) => {
-            Some(format!("This corrects {stopped}. The stopped values do not return"))
+            Some(format!("This corrects {stopped}. The values of that stopped change are not applied again"))
         }
         (Reason::StoppedChange, None) => Some(format!("This may bring back {path}")),
         (Reason::Rollback, _) => Some(format!("This is a rollback, which can undo {path}")),
@@ -52,7 +52,7 @@ fn specific_headline(reason: Reason, record: &FindingRecord) -> Option<String> {
             let region = path.strip_prefix(default_region::PATH_PREFIX)?;
             let provider = code(record.address.as_ref()?.strip_prefix("provider.")?);
             Some(format!(
-                "New resources go to the default region {region}, but provider {provider} has all others elsewhere. Set its `region`"
+                "New resources go to the default region {region}, but provider {provider} has all its other resources elsewhere. Set the provider's `region`"
             ))
         }
         (Reason::ProviderVersionUnlocked, _) => {

@@ -492,7 +492,11 @@ impl WorkspaceSpec {
             "cannot be combined with `manages_gate`, because no run in such a workspace can be auto-approved",
         )?;
         let examines = self.reviewer.can_approve();
-        require(FIELD, examines, "requires a `reviewer` other than `always-escalate`")
+        require(
+            FIELD,
+            examines,
+            "requires a `reviewer` other than `always-escalate`, which sends every run to manual approval and so has no verdict to compare: set `reviewer` to an automated reviewer such as `rules`, or remove `shadow_review`",
+        )
     }
 
     /// Checks the spec of workspace `id`, without access to other documents or to AWS.

@@ -87,7 +87,7 @@ fn write(
                 report.add(answer?);
                 let before = done.replace(report.done());
                 if !report.is_over() && before.is_some_and(|before| report.done() <= before) {
-                    return Err(CliError::Machine("the apply stopped making progress: plangate saved none of the remaining configuration documents".to_owned()));
+                    return Err(CliError::Machine("`plangate config apply` stopped making progress: the last request saved none of the remaining configuration documents. Documents that were saved earlier stay saved. See what remains with `plangate config plan`, then run the command again".to_owned()));
                 }
                 console.status(&report.progress());
             }

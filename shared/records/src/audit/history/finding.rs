@@ -184,7 +184,7 @@ impl fmt::Display for Fault {
             Self::Rewritten { teller } => write!(f, "was rewritten: {teller} has a different version"),
             Self::CutOff { teller } => write!(f, "was removed with all later events: {teller} shows that it existed"),
             Self::BeyondTheEnd => f.write_str(
-                "comes after the recorded last event: it was inserted, or the record of the last event was set back",
+                "comes after the recorded last event: it was inserted, or the record of the last event was set back. Either can mean tampering, so find out who wrote to plangate's DynamoDB tables",
             ),
             Self::NotArchived => f.write_str("is missing: it was never archived"),
             Self::Covered { later_versions } => {
@@ -221,7 +221,8 @@ impl fmt::Display for Finding {
             (_, 0) => write!(f, "`{chain}` {source} {fault}"),
             (Source::Witnesses, _) => write!(f, "audit checkpoint {seq} {fault}"),
             (Source::WitnessCopies, _) => write!(f, "the copy of audit checkpoint {seq} {fault}"),
-            (Source::End, _) if !matches!(fault, Fault::BeyondTheEnd) => {
+            (Source::End, _) if matches!(fault, Fault::BeyondTheEnd) => write!(f, "event {seq} of `{chain}` {fault}"),
+            (Source::End, _) => {
                 write!(f, "the record of the last event of `{chain}` (event {seq}) {fault}")
             }
             _ => write!(f, "event {seq} of `{chain}` {source} {fault}"),
