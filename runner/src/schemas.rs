@@ -73,7 +73,7 @@ impl Schemas {
                 Ok(recording) => drop(self.fresh.insert(package.source.clone(), recording)),
                 Err(error) => {
                     let label = label(&package.source, &package.version);
-                    context.log.text(&format!("{label}: its schema is not recorded: {error}"));
+                    context.log.text(&not_recorded(&label, &error));
                 }
             }
         }
@@ -89,7 +89,7 @@ impl Schemas {
             let label = label(&package.source, &package.version);
             context.log.text(&match stored {
                 Ok(()) => format!("{label}: its schema is recorded for later runs"),
-                Err(error) => format!("{label}: its schema is not recorded: {error}"),
+                Err(error) => not_recorded(&label, &error),
             });
         }
     }
@@ -112,4 +112,10 @@ fn download(cloud: &dyn Cloud, place: Place<'_>) -> Result<Option<Vec<u8>>> {
     let mut bytes = Vec::new();
     content.take(recording::BYTES).read_to_end(&mut bytes).map_err(io("read a recorded schema"))?;
     Ok(Some(bytes))
+}
+
+fn not_recorded(label: &str, error: &impl std::fmt::Display) -> String {
+    format!(
+        "{label}: its schema is not recorded, which makes later runs slower but does not affect this apply: {error}"
+    )
 }

@@ -45,7 +45,7 @@ fn the_test_cases_of_a_policy_run_without_a_gate() {
     assert_eq!(said.code, 3, "{said:?}");
     assert!(
         said.out.contains(
-            "FAILED nobody asks\n        expects no finding, but the guardrails have `own-rule-denied owner`"
+            "FAILED nobody asks\n        expects no finding, but the policy checks report `own-rule-denied owner`"
         ),
         "{said:?}"
     );

@@ -207,7 +207,7 @@ fn a_provider_is_recorded_without_credentials_and_its_failure_costs_only_the_rec
     let environment = fs::read_to_string(trace).unwrap();
     assert!(environment.contains("TF_PLUGIN_MAGIC_COOKIE=") && !environment.contains("AWS_"), "{environment}");
     let log = stage.printed();
-    assert!(log.contains("its schema is not recorded: gate-error: the provider did not start as expected"), "{log}");
+    assert!(log.contains("does not affect this apply: gate-error: the provider did not start as expected"), "{log}");
     assert_eq!(recordings(&stage), Vec::<String>::new());
 }
 

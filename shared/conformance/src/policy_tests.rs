@@ -25,7 +25,7 @@ pub struct FailedCase {
 pub fn run(engine: &dyn RuleEngine, policy: &Policy, case: &TestCase) -> Result<(), FailedCase> {
     let failed = |problem: String| FailedCase { name: case.name.clone(), problem };
     if let Some(unknown) = case.findings.iter().find(|expected| !has_reason(expected)) {
-        return Err(failed(format!("expects `{unknown}`, which is not a reason; see docs/reference/reasons.md")));
+        return Err(failed(format!("expects `{unknown}`, which is not a finding code; see docs/reference/reasons.md")));
     }
     let bytes = case.plan_document().map_err(|problem| failed(format!("cannot be run: {problem}")))?;
     let document = PlanDocument::parse_untrusted(&bytes);
@@ -55,7 +55,7 @@ pub fn run(engine: &dyn RuleEngine, policy: &Policy, case: &TestCase) -> Result<
         return Ok(());
     }
     let found: BTreeSet<String> = findings.iter().map(ToString::to_string).collect();
-    Err(failed(format!("expects {}, but the guardrails have {}", listed(&case.findings), listed(&found))))
+    Err(failed(format!("expects {}, but the policy checks report {}", listed(&case.findings), listed(&found))))
 }
 
 /// Whether a text is a reason, or begins with one and a colon.
@@ -126,12 +126,12 @@ mod tests {
         let strict = json!({ "max_changes": { "total": 0 }, "protect": [{ "types": ["*"], "on": ["any"] }] });
         assert_eq!(
             result(strict.clone(), case(retagged.clone(), json!([]))).unwrap_err(),
-            "the test case `n` expects no finding, but the guardrails have `change-count-exceeded`, \
+            "the test case `n` expects no finding, but the policy checks report `change-count-exceeded`, \
              `protected-resource-changed aws_instance.web[0]`"
         );
         assert!(result(strict, case(retagged.clone(), json!(["change-count-exceeded"]))).is_err(), "one is missing");
         let more = result(json!({}), case(retagged, json!(["drift-present"]))).unwrap_err();
-        assert!(more.ends_with("expects `drift-present`, but the guardrails have no finding"), "{more}");
+        assert!(more.ends_with("expects `drift-present`, but the policy checks report no finding"), "{more}");
     }
 
     #[test]
@@ -165,7 +165,11 @@ mod tests {
             (json!({ "address": "a_b.c" }), json!([]), "`a_b.c` needs `before`, `after` or `action`"),
             (json!({ "address": "a_b.c", "action": "delete", "after": {} }), json!([]), "leave out `after`"),
             (json!({ "address": "a_b.c", "action": "create", "before": {} }), json!([]), "leave out `before`"),
-            (json!({ "address": "a_b.c", "after": {} }), json!(["eligible"]), "`eligible`, which is not a reason"),
+            (
+                json!({ "address": "a_b.c", "after": {} }),
+                json!(["eligible"]),
+                "`eligible`, which is not a finding code",
+            ),
         ] {
             let error = result(json!({}), case(json!([change]), findings)).unwrap_err();
             assert!(error.contains(problem), "{error}");

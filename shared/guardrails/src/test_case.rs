@@ -99,7 +99,7 @@ impl TestChange {
         if !is_there && self.before.is_some() || !remains && self.after.is_some() {
             let side = if remains { "before" } else { "after" };
             return Err(format!(
-                "the test change `{address}` cannot have attributes {side} its `action`: remove `{side}`"
+                "the test change `{address}` has an `action` that cannot have `{side}` values: leave out `{side}`"
             ));
         }
         let side =

@@ -123,6 +123,6 @@ mod tests {
         };
         assert_eq!(joined(&["stop", "drifted"]), ["stop", "drifted"]);
         let several = joined(&["stop", "drifted", "stop"]);
-        assert!(matches!(&several[..], [first, last] if first == "drifted" && last.contains("one of 2 stopped")));
+        assert!(matches!(&several[..], [first, last] if first == "drifted" && last.contains("2 changes were stopped")));
     }
 }

@@ -131,7 +131,7 @@ fn an_entry_that_cannot_match_is_refused() {
     for (entry, cause) in [
         (json!({}), "needs `reasons`"),
         (json!({ "rules": ["ownr"] }), "custom rule `ownr`"),
-        (json!({ "reasons": ["deleted"] }), "names `deleted`"),
+        (json!({ "reasons": ["deleted"] }), "lists `deleted`"),
         (json!({ "reasons": ["output-changed"] }), "`deny_output_changes`"),
     ] {
         let error = parse(entry).unwrap_err();

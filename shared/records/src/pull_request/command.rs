@@ -427,7 +427,7 @@ mod tests {
         // The command of a button has the whole name, whatever is in it.
         assert_eq!(names(&format!("/plangate plan {}", NAMES[6])), [NAMES[6]]);
         let unclear = read("/plangate plan DEV").unwrap_err();
-        assert_eq!(unclear, "`DEV` matches `dev`, `Dev`. Use the exact name.");
+        assert_eq!(unclear, "`DEV` matches several workspaces: `dev`, `Dev`. Use the exact name.");
     }
 
     #[test]

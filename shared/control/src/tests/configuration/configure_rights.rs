@@ -298,7 +298,7 @@ async fn many_small_requests_stay_within_the_number_of_workspaces() {
     assert_eq!(written.iter().filter(|outcome| outcome.is_ok()).count(), 3);
     let refusal = written.into_iter().find_map(Result::err).unwrap();
     assert_eq!(refusal.reason, Reason::LimitReached);
-    assert!(refusal.message.contains("allows 3"), "{}", refusal.message);
+    assert!(refusal.message.contains("allows at most 3 workspaces"), "{}", refusal.message);
     // A deleted workspace makes room, and a change of one that exists needs none.
     let existing = crate::access::namespaces::workspaces(&world, "payments").await.unwrap();
     let first = wanted.iter().find(|wanted| existing.iter().any(|id| id.as_str() == wanted.id)).unwrap();

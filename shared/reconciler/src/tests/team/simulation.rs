@@ -27,6 +27,11 @@ const RARE_SEEDS: [u64; 4] = [74, 237, 106, 232];
 /// More steps than this count as a dead end.
 const MAX_STEPS: usize = 40;
 
+/// Whether a commit status says that the pull request was applied, by its own run or by a later one.
+fn reports_applied(status: &str) -> bool {
+    status.starts_with("Applied") || status.starts_with("Included in the apply of")
+}
+
 #[derive(Debug, PartialEq, Eq)]
 enum Harm {
     UndoneUntold,
@@ -315,7 +320,7 @@ impl Day {
         self.checked = self.team.applies.len();
         let is_false = |number: &&u64| {
             !self.is_unknown
-                && repository.status(**number).starts_with("Applied")
+                && reports_applied(&repository.status(**number))
                 && !(&repository.pulls[*number].own - &repository.withdrawn).is_subset(&self.team.estate)
         };
         repository.pulls.keys().find(is_false).map_or(Ok(()), |number| Err(Harm::FalseStatus(*number)))
@@ -347,7 +352,7 @@ impl Day {
         let is_done = |number| {
             let status = repository.status(number);
             let is_withdrawn = !repository.pulls[&number].own.is_disjoint(&repository.withdrawn);
-            status.starts_with("Applied")
+            reports_applied(&status)
                 || status.starts_with("No changes")
                 || is_withdrawn && status.starts_with("Reverted")
         };
