@@ -207,6 +207,8 @@ def speak_as(person):
         variables["PLANGATE_PROVIDER_MIRROR"] = mirror
     if person == "administrator":
         profiles.equip_administrator(gate.stack)
+        # For an apply by hand. As HTTP_PROXY, it would replace a company's proxy for the whole shell.
+        variables["SANDBOX_PROXY"] = (gate.stack.directory / "proxy.url").read_text()
     if person == "auditor":
         gate.stack.client("iam").attach_role_policy(RoleName=person, PolicyArn=gate.outputs["AuditorPolicyArn"])
         variables["PLANGATE_ARCHIVE"] = gate.outputs["ArchiveBucket"]
