@@ -145,7 +145,7 @@ mod tests {
             json!({ "address": "random_pet.a", "action": "replace" }),
             json!({ "address": "random_pet.a", "action": "forget" }),
         ] {
-            assert!(found(other.clone()).unwrap_err().contains("have no finding"), "{other}");
+            assert!(found(other.clone()).unwrap_err().contains("report no finding"), "{other}");
         }
     }
 

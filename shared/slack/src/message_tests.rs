@@ -292,7 +292,7 @@ fn findings_that_are_not_all_there_are_counted() {
     outcome.findings[0].address = Some("a".repeat(3000));
     let message = message(&run, &projection);
     within_limits(&message);
-    assert!(all(&message).contains("and 100 more findings"), "{}", all(&message));
+    assert!(all(&message).contains("100 more findings are not shown"), "{}", all(&message));
     assert!(kinds(&message).contains(&"actions"), "the change is whole");
 }
 
