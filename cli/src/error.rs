@@ -51,7 +51,7 @@ pub(crate) enum CliError {
         detail: String,
     },
     /// There was no response, and the request changed nothing.
-    #[error("no response from `{place}`: {detail}; check the network and PLANGATE_API, and try again")]
+    #[error("no response from `{place}`: {detail}; check PLANGATE_API, the network and any proxy in HTTPS_PROXY")]
     NoResponse {
         /// The address.
         place: String,

@@ -61,7 +61,8 @@ def test_the_next_run_starts_as_soon_as_the_task_of_a_canceled_run_has_stopped(w
 def test_an_unknown_identity_and_an_unknown_run_have_messages_of_their_own(world):
     other = "run-" + "0" * 26
     answer = world.person("bob").cli("show", other, expect=3)
-    assert (answer.reason, answer.json["error"]["message"].startswith(f"run `{other}` does not exist, or you are not allowed to read it")) == ("not-permitted", True)
+    assert (answer.reason, answer.json["error"]["message"].startswith(f"run `{other}` does not exist, or you are not allowed to read it")) == (
+        "not-permitted", True)
     status, refusal = world.stranger("walter").call("GET", f"/v1/runs/{other}")
     assert status == 403 and f"the role `walter` in the account {ACCOUNT}" in refusal["error"]["message"]
 
