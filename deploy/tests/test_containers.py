@@ -215,7 +215,9 @@ def test_a_plan_that_runs_out_of_memory_names_task_size(world, images, mirror, t
         baseline.propose().wait("awaiting_approval", seconds=SECONDS).cancel()
 
 
-def test_behind_a_company_proxy_the_release_leads_from_an_empty_directory_to_a_function_with_a_role_and_a_secret(mirror, tmp_path):
+def test_behind_a_company_proxy_the_release_leads_from_an_empty_directory_to_a_function_with_a_role_and_a_secret(mirror, tmp_path, monkeypatch):
+    # The module's `world` has set it. This story gets its binaries from the installer.
+    monkeypatch.delenv("PLANGATE_PROGRAMS", raising=False)
     with Stack.start(f"company-{os.getpid()}") as stack, served.serve(tmp_path / "served") as url, company.Proxy(tmp_path) as proxy:
         clone, files = Clone(stack, tmp_path, url), proxy.publish("files", url)
         shutil.copytree(dist.OUT, clone.served / "built")
