@@ -86,7 +86,7 @@ def test_four_commands_lead_from_an_empty_folder_to_a_change_approved_in_slack(c
     assert "`shop` still manages" in screen and "--workspace shop --destroy" in screen and "try-out" not in screen
     assert "the installation `plangatetrial`" in clone.types(f"{environment}; plangate audit verify")
     assert sorted(path.name for path in clone.folder.iterdir()) == ["deploy.json", "plangate.env"]
-    assert "changes\nnothing\n" in clone.types(install)
+    assert re.search(r"changes to be made by .+\nnothing\n", clone.types(install))
 
     # The step `make onboard` gives the same workspace.
     settings = json.loads((clone.folder / "deploy.json").read_text())
@@ -95,7 +95,7 @@ def test_four_commands_lead_from_an_empty_folder_to_a_change_approved_in_slack(c
     onboard = f"{program.with_name('python')} -m deploy.onboard deploy.json network --pause 0.2"
     clone.types(onboard, [("to allow nobody", "alice"), ("no permission set", dana), AGREES])
     assert clone.plangate("workspace get network")["document"]["spec"]["slack"]["channel"] == CHANNEL
-    assert "changes\nnothing\n" in clone.types(install)
+    assert re.search(r"changes to be made by .+\nnothing\n", clone.types(install))
 
     # Neither its absence from the settings nor its deletion removes the stack. What the removal keeps, `uninstall` finds below.
     settings = json.loads((clone.folder / "deploy.json").read_text())
