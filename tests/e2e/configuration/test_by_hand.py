@@ -38,7 +38,7 @@ def test_whoami_tells_strangers_what_a_principal_needs(world, workspace):
     alice = world.person("alice")
     answer = alice.cli("whoami").json
     assert answer["person"] == "alice" and any(shop.id in grant["workspaces"] for grant in answer["grants"])
-    assert f"read, propose in {shop.id}" in run(alice, "whoami")
+    assert f"read, propose in {shop.name}" in run(alice, "whoami")
     assert world.admin.cli("whoami").json["first_administrator"]
 
     trudy = world.stranger(f"trudy-{secrets.token_hex(4)}")
