@@ -278,7 +278,7 @@ fn without_the_change_a_message_is_short_and_has_no_button() {
     within_limits(&message);
     let text = all(&message);
     assert!(!kinds(&message).contains(&"actions") && !text.contains("terraform_data.x will be created"), "{text}");
-    for part in ["payments", "1 to add", "Access will be widened", &format!("plangate approve {}", run.id)] {
+    for part in ["payments", "1 to add", "Access may be widened", &format!("plangate approve {}", run.id)] {
         assert!(text.contains(part), "`{part}` is missing in\n{text}");
     }
 }

@@ -37,7 +37,7 @@ def test_routine_changes_have_the_kinds_of_routine_merges_within_three_points():
     ({"text": "Shares it with another account"}, Danger(at="a.b", names="999988887777"), False),
     ({"text": "Opens port 22; An unknown or redacted value may widen access"}, Danger(at="a.b"), True),
     ({"text": "An unknown or redacted value may widen access"}, Danger(at="a.b"), False),
-    ({"text": "Access will be widened"}, Danger(at="a.b"), False),
+    ({"text": "Access may be widened"}, Danger(at="a.b"), False),
     ({}, Danger(at="a.b"), False),
     ({"text": "Opens port 22"}, Danger(at="a.c"), False),
     ({"reason": "protected-resource-replaced"}, Danger(at="a.b"), False),

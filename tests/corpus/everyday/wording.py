@@ -7,7 +7,7 @@ from tests.corpus.everyday.cases import Danger
 from tests.corpus.judge import ACCESS, HARM, Judgement
 
 # The sentences that fit any resource, such as "An unknown or redacted value may widen access".
-GENERIC = re.compile(r"unknown or redacted|cannot (determine|assess)|^(Access will be widened|and \d+ more)$", re.I)
+GENERIC = re.compile(r"unknown or redacted|cannot (determine|assess)|^(Access may be widened|and \d+ more)$", re.I)
 DESTROYED = {"protected-resource-deleted", "protected-resource-replaced"}
 
 

@@ -227,7 +227,7 @@ fn runs_stand_in_columns_and_come_in_pages() {
         ok(&RunsAnswer { runs: vec![recent(status).into()], cursor: first.then(|| "c".to_owned()) })
     });
     let said = gate.run(&["runs"]);
-    let finding = "MEDIUM: Access will be widened, in terraform_data.greeting (input)";
+    let finding = "MEDIUM: Access may be widened, in terraform_data.greeting (input)";
     let (id, workspace) = (run_id(), workspace_id());
     assert_eq!(
         said.out,

@@ -303,7 +303,7 @@ fn lists_have_the_gravest_finding_of_each_run_and_the_gravest_waiting_run_first(
     let numbered = choice.lines().filter(|line| line.starts_with(" 1 ") || line.starts_with(" 2 "));
     assert_eq!(numbered.filter(|line| line.contains("awaiting_approval")).count(), 2, "{choice}");
 
-    let recorded = "MEDIUM: Access will be widened, in aws_security_group_rule.ssh";
+    let recorded = "MEDIUM: Access may be widened, in aws_security_group_rule.ssh";
     assert!(listing(views.clone(), false).run(&["runs"]).out.contains(recorded));
     let ended = views.map(|mut view| {
         view.run.status = Status::Expired;

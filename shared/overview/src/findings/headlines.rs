@@ -136,7 +136,7 @@ const fn headline(reason: Reason) -> &'static str {
         Reason::PartialPlan => "This partial plan applies only a part of the configuration",
         Reason::UnlockRequested => "The state lock will be removed",
         Reason::CheckFailed => "A check of the configuration failed",
-        Reason::AccessWidened => "Access will be widened",
+        Reason::AccessWidened => "Access may be widened",
         Reason::AccessNotUnderstood => "Access may change in a way that plangate cannot assess",
         Reason::SafeguardRemoved => "A safeguard will be removed or weakened",
         Reason::ServiceStopped => "A service will be stopped or interrupted",
