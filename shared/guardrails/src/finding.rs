@@ -9,6 +9,9 @@ use schemars::JsonSchema;
 
 use crate::record::FindingRecord;
 
+/// The path of a `state-written-outside` finding if no outside write was noticed, but none can be ruled out.
+pub const UNKNOWN_STATE_ORIGIN: &str = "no full run has been applied to this state yet";
+
 coded_enum! {
     /// The code of a finding: a reason why a run cannot be auto-approved. The codes are stable, and they are part of
     /// the digest of the built-in checks, in this order.

@@ -67,7 +67,7 @@ pub use custom_rules::{Denial, NoRuleEngine, RuleEngine, RuleResult};
 pub use dead_entries::never_applies;
 pub use describe::{Described, describe};
 pub use description::{Description, Grade, code};
-pub use finding::{Finding, Reason};
+pub use finding::{Finding, Reason, UNKNOWN_STATE_ORIGIN};
 pub use object_name::ObjectName;
 pub use plan_rules::kept_replacements;
 pub use plangate_resources::{GuardContext, Installation};

@@ -4,7 +4,7 @@ use std::fmt;
 
 use plangate_base::ids::RunId;
 use plangate_base::record_format::{Feature, RecordFormat};
-use plangate_guardrails::{Finding, Reason};
+use plangate_guardrails::{Finding, Reason, UNKNOWN_STATE_ORIGIN};
 use serde::{Deserialize, Serialize};
 
 use crate::workspaces::branch_facts::{Arrival, BranchChange, BranchFacts, BranchHead};
@@ -125,7 +125,7 @@ impl fmt::Display for Violation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::OutsideWrite(run) => write!(f, "{run} found a state that plangate did not write"),
-            Self::StateOfUnknownOrigin => f.write_str("no full run has been applied to this state yet"),
+            Self::StateOfUnknownOrigin => f.write_str(UNKNOWN_STATE_ORIGIN),
             Self::Upstream(name, state) => match state {
                 UpstreamState::RolledBack(run) => write!(f, "the change was rolled back in `{name}` by {run}"),
                 UpstreamState::Overwritten(run) => write!(f, "{run} has since changed the same resources in `{name}`"),

@@ -3,7 +3,7 @@
 use plangate_base::display::{capital, inert};
 use plangate_guardrails::default_region;
 use plangate_guardrails::record::FindingRecord;
-use plangate_guardrails::{CORRECTION_PREFIX, Reason, Severity, code};
+use plangate_guardrails::{CORRECTION_PREFIX, Reason, Severity, UNKNOWN_STATE_ORIGIN, code};
 use plangate_plan::actions::Actions;
 
 use super::model::{Finding, Judged};
@@ -38,7 +38,7 @@ pub(super) fn from_record(record: &FindingRecord, judged: &Judged<'_>) -> Findin
     finding
 }
 
-/// The path of these findings names a change or a version.
+/// The path of these findings names a change, a version or a cause.
 fn specific_headline(reason: Reason, record: &FindingRecord) -> Option<String> {
     let path = inert(record.path.as_ref()?);
 
@@ -48,6 +48,10 @@ fn specific_headline(reason: Reason, record: &FindingRecord) -> Option<String> {
         }
         (Reason::StoppedChange, None) => Some(format!("This may bring back {path}")),
         (Reason::Rollback, _) => Some(format!("This is a rollback, which can undo {path}")),
+        (Reason::StateWrittenOutside, _) if path == UNKNOWN_STATE_ORIGIN => Some(
+            "plangate has applied no full plan since the state was migrated, or since an apply whose result is unknown"
+                .to_owned(),
+        ),
         (Reason::ProviderChanged, _) => {
             let region = path.strip_prefix(default_region::PATH_PREFIX)?;
             let provider = code(record.address.as_ref()?.strip_prefix("provider.")?);
@@ -156,4 +160,21 @@ const fn remedy(reason: Reason) -> Option<&'static str> {
         Reason::OutputRemoved => "Change the workspaces that read it first",
         _ => return None,
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_noticed_outside_write_is_said_to_be_undone() {
+        let headline = |cause: &str| {
+            let reason = Reason::StateWrittenOutside.code().to_owned();
+            let record = FindingRecord { reason, address: None, path: Some(cause.to_owned()) };
+            from_record(&record, &Judged::default()).headline
+        };
+
+        assert!(headline("run-1 found a state that plangate did not write").contains("may undo"));
+        assert!(headline(UNKNOWN_STATE_ORIGIN).contains("since the state was migrated"));
+    }
 }
