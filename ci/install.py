@@ -71,12 +71,25 @@ def tls() -> ssl.SSLContext:
     context = ssl.create_default_context()
     # Python 3.13 sets this flag, and then refuses the authorities of many company proxies for their form.
     context.verify_flags &= ~ssl.VERIFY_X509_STRICT
-    if bundle := os.environ.get("AWS_CA_BUNDLE"):
-        try:
-            context.load_verify_locations(bundle)
-        except OSError:
-            raise DownloadError(f"AWS_CA_BUNDLE is set to `{bundle}`, which is not a readable PEM file with certificates") from None
+    _load_authorities(context, "AWS_CA_BUNDLE")
     return context
+
+
+def _load_authorities(context: ssl.SSLContext, variable: str) -> None:
+    if file := os.environ.get(variable):
+        try:
+            context.load_verify_locations(file)
+        except OSError:
+            raise DownloadError(f"{variable} is set to `{file}`, which is not a readable PEM file with certificates") from None
+
+
+def certificate_advice() -> str:
+    """What to do about an untrusted certificate. OpenSSL ignores an invalid SSL_CERT_FILE without an error."""
+    try:
+        _load_authorities(ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT), "SSL_CERT_FILE")
+    except DownloadError as error:
+        return f"{error}: correct it"
+    return "Behind a proxy that inspects TLS, set AWS_CA_BUNDLE to the PEM file of its certificate authority"
 
 
 def fetch(url: str, sha256: str | None = None) -> bytes:
@@ -90,7 +103,7 @@ def fetch(url: str, sha256: str | None = None) -> bytes:
     except (OSError, http.client.HTTPException) as error:
         advice = "Check the version and the connection"
         if isinstance(getattr(error, "reason", None), ssl.SSLCertVerificationError):
-            advice = "Behind a proxy that inspects TLS, set AWS_CA_BUNDLE to the PEM file of its certificate authority"
+            advice = certificate_advice()
         raise DownloadError(f"{url} cannot be downloaded ({error}). {advice}") from None
     if sha256 and (found := hashlib.sha256(content).hexdigest()) != sha256:
         raise DownloadError(f"{url} has the SHA-256 {found}, but {sha256} was expected. Do not use this file")

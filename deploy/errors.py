@@ -7,7 +7,7 @@ from collections.abc import Callable
 
 import botocore.exceptions
 
-from ci.install import DownloadError
+from ci.install import DownloadError, certificate_advice
 
 from . import DeployError, citations
 
@@ -18,7 +18,6 @@ ADVICE = (
                                                 "(docs/operate/deploy.md#permissions)"),
     ("Throttl|TooManyRequests|RequestLimit|SlowDown|Unavailable|Internal", "Wait a minute"),
     ("Limit|Quota", "Ask for a higher quota in Service Quotas"),
-    ("SSL", "Behind a proxy that inspects TLS, set AWS_CA_BUNDLE to the PEM file of its certificate authority"),
     ("Connect|Timeout", "Check your network connection, and `region` in the settings file"),
     ("", "Fix the problem that AWS reports above (docs/operate/deploy.md)"),
 )
@@ -34,7 +33,8 @@ def message(error: Exception) -> str:
     """What went wrong, and for an error of AWS what to do."""
     if not isinstance(error, AWS):
         return str(error)
-    return f"{error}\n=> {next((advice for pattern, advice in ADVICE if re.search(pattern, code(error))))}. Then run the command again"
+    advice = certificate_advice() if "SSL" in code(error) else next(text for pattern, text in ADVICE if re.search(pattern, code(error)))
+    return f"{error}\n=> {advice}. Then run the command again"
 
 
 def reported(main: Callable[[], None]) -> None:

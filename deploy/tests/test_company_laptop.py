@@ -180,6 +180,14 @@ def test_the_installer_does_not_call_aws_through_an_unknown_authority(laptop, va
     assert done.returncode and message in done.stderr and "AWS_CA_BUNDLE" in done.stderr and "ASIAROLE" not in done.stdout, done
 
 
+@pytest.mark.parametrize("client", [Laptop.whoami, Laptop.download, Laptop.call_aws])
+def test_an_invalid_ssl_cert_file_is_named_only_if_a_certificate_is_not_trusted(laptop, client):
+    refused = client(laptop, SSL_CERT_FILE=__file__)
+    assert refused.returncode and f"SSL_CERT_FILE is set to `{__file__}`" in refused.stdout + refused.stderr, refused
+    trusted = client(laptop, SSL_CERT_FILE=__file__, AWS_CA_BUNDLE=laptop.proxy.authority)
+    assert trusted.returncode == 0, trusted
+
+
 def test_a_profile_with_mfa_is_told_how_to_sign_in(laptop):
     laptop.services.needs_mfa = True
     assert "aws configure export-credentials" in laptop.whoami(**laptop.trust, AWS_PROFILE="mfa").stdout

@@ -75,29 +75,41 @@ fn new_agent(roots: RootCerts) -> Agent {
 
 /// Returns Mozilla's authorities, those of the system or of `SSL_CERT_FILE`, and those of `AWS_CA_BUNDLE`.
 fn root_certificates() -> Result<RootCerts, String> {
-    let mut certificates = load_native_certs().certs;
-    certificates.extend_from_slice(webpki_root_certs::TLS_SERVER_ROOT_CERTS);
+    let system = load_native_certs().certs;
+    let usual = system.iter().chain(webpki_root_certs::TLS_SERVER_ROOT_CERTS);
+    let added = certificates_from_variable("AWS_CA_BUNDLE")?;
+    Ok(RootCerts::from(usual.map(|der| Certificate::from_der(der).to_owned()).chain(added)))
+}
 
-    if let Some(file) = env::var_os("AWS_CA_BUNDLE").filter(|file| !file.is_empty()) {
-        let named = load_certs_from_paths(Some(Path::new(&file)), None).certs;
-        if named.is_empty() {
-            return Err(format!(
-                "AWS_CA_BUNDLE is set to `{}`, which is not a readable PEM file with certificates",
-                file.display()
-            ));
-        }
-        certificates.extend(named);
+/// Reads the PEM file that an environment variable points to, if it is set.
+fn certificates_from_variable(name: &str) -> Result<Vec<Certificate<'static>>, String> {
+    let Some(file) = env::var_os(name).filter(|file| !file.is_empty()) else { return Ok(Vec::new()) };
+
+    let found = load_certs_from_paths(Some(Path::new(&file)), None).certs;
+    if found.is_empty() {
+        return Err(format!(
+            "{name} is set to `{}`, which is not a readable PEM file with certificates",
+            file.display()
+        ));
     }
-    Ok(RootCerts::from(certificates.iter().map(|der| Certificate::from_der(der).to_owned())))
+    Ok(found.iter().map(|der| Certificate::from_der(der).to_owned()).collect())
 }
 
 fn explain(error: SendError) -> SendError {
     if !error.detail.contains("UnknownIssuer") {
         return error;
     }
-    let detail = "the server's certificate is from an unknown authority (behind a proxy that inspects TLS, add the proxy's \
-         certificate authority to the system, or set AWS_CA_BUNDLE to its PEM file)";
-    SendError::unsent(SendErrorKind::Forbidden, detail)
+
+    // A stale `SSL_CERT_FILE` is harmless while Mozilla's authorities suffice, so it is only reported here.
+    let invalid_store = certificates_from_variable("SSL_CERT_FILE").err();
+    let advice = invalid_store.as_deref().unwrap_or(
+        "behind a proxy that inspects TLS, add the proxy's certificate authority to the system, or set AWS_CA_BUNDLE \
+         to its PEM file",
+    );
+    SendError::unsent(
+        SendErrorKind::Forbidden,
+        format!("the server's certificate is from an unknown authority ({advice})"),
+    )
 }
 
 /// ureq's own reading of `NO_PROXY` misses subdomains and entries after a space, unlike curl's and the AWS CLI's.
