@@ -1,7 +1,8 @@
 """CloudFormation: a resource exists only while its condition holds.
 
 AWS: a condition can use Fn::Join, and a change set adds or removes a resource whose condition changes. The emulator takes a joined list as never
-empty, and its change sets list resources whatever their conditions.
+empty, and its change sets list resources whatever their conditions. They also take every Fn::GetAtt as empty, and so miss a condition that switches
+from one attribute to another.
 """
 
 from typing import Any
@@ -40,4 +41,18 @@ def resolve_for_diff(template: dict[str, Any], parameters: dict[str, Any], *stac
         return {}
     holds = evaluate(template, parameters)
     present = {name: resource for name, resource in template.get("Resources", {}).items() if holds.get(resource.get("Condition"), True)}
-    return _resolve_for_diff({**template, "Resources": present}, parameters, *stack)
+    return _resolve_for_diff({**template, "Resources": _name_attributes(present)}, parameters, *stack)
+
+
+def _name_attributes(value: Any) -> Any:
+    """Replaces each Fn::GetAtt with a text that differs between attributes."""
+    match value:
+        case {"Fn::GetAtt": str(attribute)}:
+            return attribute
+        case {"Fn::GetAtt": parts}:
+            return {"Fn::Join": [".", parts]}
+        case dict():
+            return {key: _name_attributes(inner) for key, inner in value.items()}
+        case list():
+            return [_name_attributes(inner) for inner in value]
+    return value

@@ -77,3 +77,17 @@ def test_a_resource_exists_only_while_its_condition_holds(lab, tmp_path):
         lab.stack.deploy(template, name, {"Names": names})
         resources = lab.stack.client("cloudformation").describe_stack_resources(StackName=name)["StackResources"]
         assert {each["LogicalResourceId"] for each in resources} == expected
+
+
+def test_a_condition_that_switches_between_attributes_of_two_resources_is_a_change(lab, tmp_path):
+    template, name = tmp_path / "template.json", f"stack-{lab.id}"
+    chosen = {"Fn::If": ["IsFirst", {"Fn::GetAtt": ["First", "Arn"]}, {"Fn::GetAtt": ["Second", "Arn"]}]}
+    template.write_text(json.dumps({
+        "Parameters": {"Choice": {"Type": "String"}},
+        "Conditions": {"IsFirst": {"Fn::Equals": [{"Ref": "Choice"}, "First"]}},
+        "Resources": {"First": {"Type": "AWS::SQS::Queue"}, "Second": {"Type": "AWS::SQS::Queue"},
+                      "Chosen": {"Type": "AWS::SSM::Parameter", "Properties": {"Name": name, "Type": "String", "Value": chosen}}},
+        "Outputs": {queue: {"Value": {"Fn::GetAtt": [queue, "Arn"]}} for queue in ("First", "Second")}}))
+    for choice in ("First", "Second"):
+        queues = lab.stack.deploy(template, name, {"Choice": choice})
+        assert lab.stack.client("ssm").get_parameter(Name=name)["Parameter"]["Value"] == queues[choice]
