@@ -3,7 +3,6 @@
 import contextlib
 import dataclasses
 import hashlib
-import io
 import json
 import os
 import pathlib
@@ -38,12 +37,9 @@ def install(told: settings.Settings, path: pathlib.Path) -> dict[str, str]:
     account.code_bucket(told.stack)
     with _release() as release:
         one = steps.Installation(account, told, release, [], Journal(account, told.stack), path)
-        with contextlib.redirect_stdout(io.StringIO()) as notes:
-            found = workspaces.find(account, told, release, one.administrator())
-        # The installer also remarks on `shop` and the workspaces of `make workspace`, which matters only if the settings have the same name.
-        for note in notes.getvalue().splitlines():
-            if any(f"`{name}`" in note for name in told.workspaces):
-                print(note)
+        found, skipped = workspaces.find(account, told, release, one.administrator())
+        # The installer skips `shop` and the workspaces of `make workspace`, which matters only if the settings have the same name.
+        workspaces.report_skipped([each for each in skipped if each.name in told.workspaces])
 
         one.workspaces = [each for each in found if each.name in told.workspaces]
         one.all_workspaces()

@@ -138,7 +138,8 @@ class Installation:
             changes.discard(self.cloudformation, change_set)
             lines += [f"control plane {settings.stack}:", *changes.show(change_set)] if change_set.pending else []
             administrator.permit(account, settings, stack["ApiId"])
-            self.workspaces = workspaces.find(account, settings, self.release, self.administrator())
+            self.workspaces, skipped = workspaces.find(account, settings, self.release, self.administrator())
+            workspaces.report_skipped(skipped)
             workspaces.fill_in_ids(self.workspaces)
             self.planes = control_planes.find(account, settings.stack)
             workspaces.each_of([each for each in self.workspaces if each.has_stack], lambda each: self.prepare(each, stack | change_set.parameters))

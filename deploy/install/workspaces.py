@@ -41,11 +41,11 @@ class Workspace:
         return {self.identity, self.name if "engine" in self.told else ""} - {""}
 
 
-def find(account: Account, settings: Settings, release: Release, administrator: onboard.Administrator) -> list[Workspace]:
-    """The workspaces of a complete control plane."""
+def find(account: Account, settings: Settings, release: Release, administrator: onboard.Administrator) -> tuple[list[Workspace], list[Workspace]]:
+    """The workspaces of a complete control plane: those that the installer manages, and those that it skips."""
     documents = {each["id"]: each for each in administrator.ask("workspace", "list")["documents"]}
     declared = template.read((release.folder / "workspace.yaml").read_text())["Parameters"].keys() - {"GateName", "ManagesGate"}
-    found = []
+    found, skipped = [], []
     for tags, stack in onboard.stacks(account.client("cloudformation"), settings.stack):
         if stack["StackStatus"] != "DELETE_COMPLETE":
             document, name = documents.pop(tags[onboard.ID], {}), tags[onboard.NAME]
@@ -60,9 +60,16 @@ def find(account: Account, settings: Settings, release: Release, administrator: 
         if _profile(document) and document["spec"]["sealed_bucket"] == bucket and bucket not in buckets and name not in {*named, *settings.workspaces}:
             found.append(Workspace(name, settings.profiles.get(_profile(document), {}), identity, document))
         else:
-            say(f"note: the workspace `{name}` ({identity}) is skipped: `plangate-install` did not create its stack, or another workspace has the same name")
+            skipped.append(Workspace(name, {}, identity, document))
         named.add(name)
-    return sorted([*found, *(each for each in of_settings(settings) if each.name not in named)], key=lambda each: each.name)
+    return sorted([*found, *(each for each in of_settings(settings) if each.name not in named)], key=lambda each: each.name), skipped
+
+
+def report_skipped(skipped: list[Workspace]) -> None:
+    """Says why the installer leaves these workspaces alone."""
+    for each in skipped:
+        say(f"note: the workspace `{each.name}` ({each.identity}) is skipped: `plangate-install` did not create its stack, or another workspace has the same "
+            "name")
 
 
 def of_settings(settings: Settings) -> list[Workspace]:
