@@ -129,5 +129,5 @@ def agreed(question, assent):
         raise DeployError(f"{question.strip()} This question needs an interactive terminal: run the command in a "
                           "terminal" + (", or pass --yes (with make: YES=1)" if assent == "yes" else ""))
     while (answer := input(f"{question} Type {assent}: ").strip().lower()) == "y":
-        question = "To confirm, the whole word is required."
+        question = "`y` is not enough to confirm."
     return answer == assent

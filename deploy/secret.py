@@ -77,7 +77,8 @@ def environment_entry(spec: dict[str, Any], stack: dict[str, str], name: str, ph
     for entry in spec.get("environment", []):
         if entry["name"] == name and (phase == "both" or entry.get("phase", phase) == phase):
             if entry.get("phase", "both") != phase or "parameter" not in entry:
-                raise DeployError(f"the workspace's `environment` has a conflicting entry for {name}: remove it with `plangate workspace edit`")
+                raise DeployError(f"the workspace's `environment` has a conflicting entry for {name}: remove it from the settings file and run "
+                                  "`plangate-install`. If the file does not have the entry, use `plangate workspace edit`")
             return dict(entry)
     return new
 

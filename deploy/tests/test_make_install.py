@@ -117,7 +117,7 @@ def test_four_commands_lead_from_an_empty_folder_to_a_change_approved_in_slack(c
     settings["people"]["alice"]["actions"] = ["administer"]
     (clone.folder / "deploy.json").write_text(json.dumps(settings))
     stack.client("ssm").put_parameter(Name=gate["SlackSigningSecretParameter"], Value="x", Type="SecureString", KeyId="alias/aws/ssm", Overwrite=True)
-    assert "approve, administer -> administer\n" in clone.types(install, [("Apply these changes?", "y"), ("whole word", "no")], expect=1)
+    assert "approve, administer -> administer\n" in clone.types(install, [("Apply these changes?", "y"), ("is not enough", "no")], expect=1)
     assert "was not encrypted with this installation's KMS key" in clone.types(install, [AGREES])
     assert "alias/aws/ssm" not in {each["KeyId"] for each in stack.client("ssm").describe_parameters()["Parameters"]}
     assert [each["id"] for each in clone.plangate("principal list")["documents"]] == ["alice", "dana", "robert"]
