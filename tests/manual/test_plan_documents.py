@@ -81,3 +81,19 @@ def test_each_part_of_a_policy_in_the_guides_is_valid(tmp_path, part):
     assert not policy["spec"].keys() & yaml.safe_load(part).keys()
     terminal.write({"policy.yaml": POLICY + indented})
     assert "Requires manual approval" in terminal.output(f"plangate guard {ROOT}/examples/second-policy/plan.json --policy policy.yaml", expect=3)
+
+
+@pytest.mark.parametrize(("actions", "tags", "is_denied"), [
+    (["no-op"], {"owner": "shop"}, False), (["update"], {"owner": "shop"}, False), (["update"], {}, True), (["delete", "create"], {}, True)])
+def test_the_guides_custom_rule_denies_a_moved_resource_only_without_its_tag(tmp_path, actions, tags, is_denied):
+    before = {"name": "jobs", "delay_seconds": 0, "tags": tags}
+    change = {"actions": actions, "before": before, "after": before if actions == ["no-op"] else {**before, "delay_seconds": 5}}
+    queue = {"address": "aws_sqs_queue.jobs", "previous_address": "aws_sqs_queue.old", "mode": "managed", "type": "aws_sqs_queue", "name": "jobs",
+             "provider_name": "registry.opentofu.org/hashicorp/aws", "change": {**change, "after_unknown": {}, "before_sensitive": {}, "after_sensitive": {}}}
+    rule, = blocks("guides/custom-rules.md", "rego")
+    terminal = Terminal(tmp_path)
+    terminal.write({"tags.rego": rule, "plan.json": json.dumps({"format_version": "1.2", "terraform_version": "1.11.5", "resource_changes": [queue]})})
+
+    shown = terminal.output("plangate guard plan.json --policy tags.rego", expect=3)
+    assert "moved-or-imported" in shown and "own-rule-error" not in shown
+    assert ("owner-tag" in shown) == is_denied
