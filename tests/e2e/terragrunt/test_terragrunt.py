@@ -474,7 +474,7 @@ def test_no_secret_gets_into_a_bundle_or_a_message(checkout, added):
         (unit("{}", more='locals { a = run_cmd("sh", "-c", "printenv SHOP_TOKEN > new.txt") }'),
          "wrote the file `live/app/new.txt`", {"public_commands": ["sh"]}),
         (unit("{}", terraform=hook % ('"plan", "apply"', hidden)), "the hook `note` would not run for `apply`", None),
-        (unit("{}", terraform=extra('arguments = ["-target=${get_env("SHOP_TOKEN")}"]')), "gives `-target`", None),
+        (unit("{}", terraform=extra('arguments = ["-target=${get_env("SHOP_TOKEN")}"]')), "passes `-target`", None),
         (unit('{ text = tonumber(get_env("SHOP_TOKEN")) }'), "(live/app/terragrunt.hcl:12: Invalid function argument)", None),
     ]:
         checkout.write({"live/app/terragrunt.hcl": text})
