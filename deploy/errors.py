@@ -9,7 +9,7 @@ import botocore.exceptions
 
 from ci.install import DownloadError, certificate_advice
 
-from . import DeployError, citations
+from . import DeployError, citations, tls
 
 # By the code or the class of an error. The first that matches counts.
 ADVICE = (
@@ -50,6 +50,7 @@ def reported(main: Callable[[], None]) -> None:
         sys.exit(f"error: the AWS credentials have expired\n=> {ADVICE[0][1]}. Then run the command again")
     except (KeyboardInterrupt, EOFError):
         print("\ninterrupted. Run the command again to resume: everything written or created so far is kept", file=sys.stderr, flush=True)
+        tls.remove_bundles()
         os._exit(130)  # without waiting for the threads that watch stacks
     finally:
         if hint := citations.hint():

@@ -16,6 +16,7 @@ import botocore.session
 from . import DeployError
 
 _CERTIFICATE = re.compile(rb"-----BEGIN (?:TRUSTED )?CERTIFICATE-----[^-]+-----END (?:TRUSTED )?CERTIFICATE-----")
+_bundles: list[pathlib.Path] = []
 
 
 def aws_session(region: str | None, **credentials: str) -> boto3.Session:
@@ -51,5 +52,12 @@ def _write_bundle(certificates: bytes) -> str:
     """botocore accepts only the path of one file, and reads it for each connection."""
     with tempfile.NamedTemporaryFile(prefix="plangate-ca-", suffix=".pem", delete=False) as file:
         file.write(certificates + b"\n")
-    atexit.register(pathlib.Path(file.name).unlink, missing_ok=True)
+    _bundles.append(pathlib.Path(file.name))
     return file.name
+
+
+@atexit.register
+def remove_bundles() -> None:
+    """Deletes the temporary files of all sessions. Call it before `os._exit`, which skips exit handlers."""
+    for path in _bundles:
+        path.unlink(missing_ok=True)

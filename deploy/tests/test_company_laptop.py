@@ -163,6 +163,12 @@ def test_the_installer_signs_in_and_calls_aws_with_the_authority_of_a_variable(l
     assert not list(temporary.iterdir())
 
 
+def test_an_interrupted_installer_leaves_no_temporary_file(tmp_path):
+    program = f"import signal; from deploy import errors, tls; tls.aws_session('{REGION}'); errors.reported(lambda: signal.default_int_handler(2, None))"
+    done = subprocess.run([sys.executable, "-c", program], cwd=ROOT, env={"HOME": str(tmp_path), "TMPDIR": str(tmp_path)}, capture_output=True)
+    assert done.returncode == 130 and not list(tmp_path.iterdir()), done
+
+
 def test_the_installer_trusts_the_directory_of_the_system_besides_aws_ca_bundle(laptop, tmp_path):
     store, unrelated = tmp_path / "store", tmp_path / "unrelated"
     for directory in (store, unrelated):
