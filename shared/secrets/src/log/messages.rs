@@ -25,6 +25,10 @@ enum Repeats {
     Anything,
 }
 
+/// Replaces the omitted text of this common first error.
+const UNSET_VARIABLE: &str =
+    "Set the variable that is declared there. If it is a secret, add it to the workspace's `secrets`.";
+
 /// Classifies the engines' fixed headlines. Any other headline can have a value itself.
 fn classify(headline: &str) -> Option<Repeats> {
     Some(match headline {
@@ -151,7 +155,10 @@ impl MessageFilter {
         if let Some(diagnostic) = message.get("diagnostic") {
             let headline = text(diagnostic, "/summary").unwrap_or_default();
             let is_fixed = is_fixed_headline(headline) || headline == "local-exec provisioner error";
-            let detail = text(diagnostic, "/detail").filter(|_| classify(headline) == Some(Repeats::Nothing));
+            let detail = match headline {
+                "No value for required variable" => Some(UNSET_VARIABLE),
+                _ => text(diagnostic, "/detail").filter(|_| classify(headline) == Some(Repeats::Nothing)),
+            };
             return Some(json!({"@message": "", "diagnostic": {
                 "severity": diagnostic.get("severity"),
                 "summary": if is_fixed { headline } else { "(not shown)" },
@@ -196,4 +203,17 @@ fn is_about_script(message: &Value) -> bool {
 fn progress(message: &Value) -> Option<&str> {
     let (_, step) = text(message, "/@message")?.strip_prefix(address(message)?)?.split_once(": ")?;
     step.split(" [").next()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_unset_variable_gets_advice_instead_of_the_original_text() {
+        let message = json!({"diagnostic": {"summary": "No value for required variable", "detail": "hunter2"}});
+        let shown = MessageFilter::default().strip(&message).unwrap().to_string();
+
+        assert!(shown.contains("`secrets`") && !shown.contains("hunter2"), "{shown}");
+    }
 }
