@@ -132,7 +132,8 @@ impl Copier<'_> {
             PutOutcome::ConditionFailed if replacer.is_some() => same,
             PutOutcome::ConditionFailed => (
                 Status::Present,
-                "the workspace already has a state, so nothing was copied; check its next plan for unexpected changes"
+                "the workspace already has a state, so nothing was copied. That is expected if you ran this command before; \
+                 check the next plan for unexpected changes"
                     .to_owned(),
             ),
         })

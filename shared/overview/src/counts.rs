@@ -58,7 +58,7 @@ impl Overview {
         for (effect, words) in [
             (Effect::Forget, tense.choose("to forget", "forgotten")),
             (Effect::Unknown, "with unknown actions"),
-            (Effect::Relocate, tense.choose("to move or import", "moved or imported")),
+            (Effect::Relocate, tense.choose("only to move or import", "only moved or imported")),
         ] {
             let count = self.resources(effect).count();
             if count > 0 {

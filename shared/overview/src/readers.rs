@@ -10,7 +10,7 @@ pub(super) fn in_words(readers: &Readers) -> String {
     let effect = match readers.effect {
         ReaderEffect::Removed => "Their plans will fail if they use an output that this run removes",
         ReaderEffect::Changed => "This run changes outputs that they can read",
-        ReaderEffect::Published => "The apply publishes the outputs of the current state for them",
+        ReaderEffect::Published => "The next full apply publishes this workspace's outputs for them",
     };
     format!("{names}. {effect}")
 }

@@ -144,7 +144,7 @@ async fn unchanged_outputs_name_readers_only_if_the_state_is_not_the_published_o
     let world = published(1).await;
     world.write_state(&world.workspace, "break-glass");
     let (text, _) = told(&judged(&world, vpc("no-op", json!("two"))).await.1).unwrap();
-    assert_eq!(text, "app-00. The apply publishes the outputs of the current state for them");
+    assert_eq!(text, "app-00. The next full apply publishes this workspace's outputs for them");
 }
 
 #[tokio::test]
