@@ -15,7 +15,7 @@ RELEASED = [
     "first-workspace.md", "key-rotation.md", "key-rotation.md#private-key-of-the-github-app", "notifications.md", "operations.md", "parameters.md",
     "parameters.md#own-subnets", "policies.md", "pull-requests.md", "pull-requests.md#setting-it-up", "reading-a-change.md", "reviewer.md", "rules.md",
     "signed-approvals.md", "slack.md", "upgrade.md", "upgrade.md#roles-of-older-workspaces", "variants.md"]
-# What those of 0.3 and 0.4 name.
+# What those of later releases name.
 CITED = (ROOT / "tests/cited_by_releases.txt").read_text().split()
 FORWARDING = {ROOT / "docs" / name.partition("#")[0] for name in RELEASED}
 INDEX = ROOT / "docs/README.md"

@@ -156,7 +156,7 @@ class Story:
         self.installation.deploy(TODAY, image=self.old)
 
     def raise_the_format(self):
-        assert f"to 5, and prevents a downgrade to release {self.old}" in self.installation.deploy(TODAY, image=self.old)
+        assert f"to 6, and prevents a downgrade to release {self.old}" in self.installation.deploy(TODAY, image=self.old)
         prefix = self.installation.parameter("CodePrefix")
         assert f"release {self.old} cannot read," in self.installation.deploy(self.old, expect=1)
         assert self.installation.parameter("CodePrefix") == prefix
@@ -199,7 +199,7 @@ class Story:
         configure_aws(shop, self.installation.mirror, "us-east-1")
         outputs, comment = self.installation.pipeline(self.old, shop)
         # Releases that do not know the finding show its code.
-        assert ("another account, role or region" if self.old >= "0.3" else "provider-changed") in comment.replace("\\", ""), comment
+        assert (" account, role or region" if self.old >= "0.3" else "provider-changed") in comment.replace("\\", ""), comment
         shop.run(outputs["run"]).reject()
         shop.change(policy="default")
         shop.edit('"banner"', '"sign"')

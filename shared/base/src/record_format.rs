@@ -16,6 +16,8 @@ pub enum RecordFormat {
     V4,
     /// What release 0.5 reads.
     V5,
+    /// What release 0.6 reads.
+    V6,
 }
 
 /// Something that not every format can store.
@@ -150,7 +152,7 @@ pub struct FormatTooOld {
 
 impl RecordFormat {
     /// The format of this release.
-    pub const NEWEST: Self = Self::V5;
+    pub const NEWEST: Self = Self::V6;
 
     /// Reads the parameter. During an update, code can be newer than its settings (none: the first format) or older.
     #[must_use]
@@ -160,6 +162,7 @@ impl RecordFormat {
             Ok(2) => Self::V2,
             Ok(3) => Self::V3,
             Ok(4) => Self::V4,
+            Ok(5) => Self::V5,
             Ok(_) => Self::NEWEST,
         }
     }
@@ -173,6 +176,7 @@ impl RecordFormat {
             Self::V3 => "0.3",
             Self::V4 => "0.4",
             Self::V5 => "0.5",
+            Self::V6 => "0.6",
         }
     }
 
@@ -197,7 +201,8 @@ mod tests {
 
     #[test]
     fn a_missing_parameter_is_the_first_format_and_a_later_one_the_newest() {
-        let read = ["", "x", "1", "2", "3", "4", "5", "9"].map(RecordFormat::of_parameter).map(RecordFormat::release);
-        assert_eq!(read, ["0.1", "0.1", "0.1", "0.2", "0.3", "0.4", "0.5", "0.5"]);
+        let read =
+            ["", "x", "1", "2", "3", "4", "5", "6", "9"].map(RecordFormat::of_parameter).map(RecordFormat::release);
+        assert_eq!(read, ["0.1", "0.1", "0.1", "0.2", "0.3", "0.4", "0.5", "0.6", "0.6"]);
     }
 }

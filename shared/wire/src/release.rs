@@ -20,8 +20,10 @@ impl Release {
     pub const V0_4: Self = Self(0, 4);
     /// Release 0.5.
     pub const V0_5: Self = Self(0, 5);
+    /// Release 0.6.
+    pub const V0_6: Self = Self(0, 6);
     /// The release of this program.
-    pub const CURRENT: Self = Self::V0_5;
+    pub const CURRENT: Self = Self::V0_6;
 
     /// Reads `0.3`, or a version such as `0.3.1`.
     #[must_use]

@@ -113,3 +113,11 @@ def test_each_release_can_read_its_records_and_its_answers(world, workspace, mir
     assert frozen.of_records("0.4", world) == []
     assert frozen.of_records("0.3", world), "format 4 has more"
     assert problems(client(world, "0.4"), "0.4", runs) == []
+
+    world.gate.update(RecordFormat="5")
+    runs[0].reject()
+    runs[0].settled()
+    runs.insert(0, shop.waiting())
+    assert frozen.of_records("0.5", world) == []
+    assert frozen.of_records("0.4", world), "format 5 has more"
+    assert problems(client(world, "0.5"), "0.5", runs) == []
