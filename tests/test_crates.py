@@ -45,7 +45,7 @@ def test_the_guardrails_cannot_import_the_reviewer(imports):
 
 
 def test_only_crates_that_call_aws_compile_its_sdk(packages):
-    with_aws = {"plangate", "plangate-aws", "plangate-control", "plangate-faults", "plangate-functions", "plangate-reconciler", "plangate-runner"}
+    with_aws = {"plangate", "plangate-aws", "plangate-faults", "plangate-functions", "plangate-runner"}
     others = [f"--package={package['name']}" for package in packages if package["name"] not in with_aws]
     assert [crate for crate, _ in resolve_features(ROOT, others, "normal,build,dev") if crate.startswith("aws-")] == []
 

@@ -5,7 +5,6 @@ use std::sync::LazyLock;
 use plangate_base::ids::RunId;
 use plangate_base::record_format::RecordFormat;
 use plangate_base::time::Timestamp;
-use plangate_control::aws::{GuardFunction, KmsPageKey};
 use plangate_control::configuration::document_write::ConfigurationRules;
 use plangate_control::console_urls::ConsoleUrls;
 use plangate_control::ports::logs::LiveLogs;
@@ -19,6 +18,7 @@ use plangate_control::{Refusal, StepContext};
 use plangate_records::run::{Run, Surface};
 use plangate_wire::{Reason, Release, RunView};
 
+use crate::aws::{GuardFunction, KmsPageKey};
 use crate::runtime::{Clients, optional_env};
 
 static REFUSED_CALLERS: LazyLock<RefusedCallers> = LazyLock::new(RefusedCallers::new);

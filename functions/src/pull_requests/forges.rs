@@ -6,11 +6,11 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use plangate_base::purpose::RepositoryName;
-use plangate_control::aws::KmsAppKey;
 use plangate_control::ports::parameters::Parameters as _;
 use plangate_forge::{AppSigner, CallError, ClientError, Forge, GitHub, GitHubApp, GitLab, GitLabServer, Token};
 use plangate_reconciler::Forges;
 
+use crate::aws::KmsAppKey;
 use crate::runtime::{Cached, Clients, Pause, optional_env};
 
 /// How long one call may take.

@@ -7,16 +7,16 @@ use plangate_base::ids::WorkspaceId;
 use plangate_base::record_format::RecordFormat;
 use plangate_base::time::Timestamp;
 use plangate_control::StepContext;
-use plangate_control::aws::{
-    self, AsyncFunction, AwsReviewers, CloudWatchLogs, DynamoStore, EcsTasks, EventBridge, GuardFunction, KmsAppKey,
-    KmsPageKey, KmsSigner, S3Objects, SsmParameters, StepFunctions,
-};
 use plangate_control::configuration::document_write::ConfigurationRules;
 use plangate_control::table::metered::MeteredStore;
 use plangate_records::config::workspace::LONGEST_PLAN_EXPIRY;
 use plangate_records::review::rules::AcceptanceEngine;
 use plangate_reviewer::Network;
 
+use crate::aws::{
+    self, AsyncFunction, AwsReviewers, CloudWatchLogs, DynamoStore, EcsTasks, EventBridge, GuardFunction, KmsAppKey,
+    KmsPageKey, KmsSigner, S3Objects, SsmParameters, StepFunctions,
+};
 use crate::runtime::env::{InvalidEnv, limit_env, optional_env, required_env, seconds_env};
 use crate::runtime::log::installation_and_function;
 

@@ -12,7 +12,6 @@ use plangate_base::display::{count, inert, truncate};
 use plangate_control::Error;
 use plangate_control::access::Caller;
 use plangate_control::actions::callbacks::{PrivateReply, store_reply};
-use plangate_control::aws::AsyncFunction;
 use plangate_control::background::run_batches;
 use plangate_control::ports::workflow::WorkflowError;
 use plangate_control::table::rows::RunRow;
@@ -20,6 +19,7 @@ use plangate_records::run::batch::BatchedRun;
 use plangate_slack::{About, Signed, Target};
 use serde_json::json;
 
+use crate::aws::AsyncFunction;
 use crate::slack::interactions::{BatchAction, Deferral, Interactions};
 use crate::slack::replies;
 

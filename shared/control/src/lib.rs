@@ -32,7 +32,6 @@ pub mod waiting;
 pub mod workspaces;
 
 // The table and the other interfaces to AWS.
-pub mod aws;
 #[cfg(any(test, feature = "memory"))]
 pub mod memory;
 pub mod ports;

@@ -1,4 +1,4 @@
-//! The interfaces to AWS. `aws` implements them, and `memory` does so for tests.
+//! The interfaces to AWS. `functions/src/aws` implements them, and `memory` does so for tests.
 
 pub mod change_worker;
 pub mod event_bus;

@@ -34,7 +34,7 @@ pub fn runs_list(workspace: &WorkspaceId) -> String {
 }
 
 /// The partition of the index `open` that has the open runs, by the time of their last change.
-pub(crate) const OPEN_RUNS: &str = "OPEN";
+pub const OPEN_RUNS: &str = "OPEN";
 
 /// What the partitions of the index `open` begin with that have runs by status.
 const RUNS_BY_STATUS: &str = "STATUS#";
@@ -54,7 +54,7 @@ pub(crate) fn status_list(status: Status) -> String {
 }
 
 /// The index that has a list.
-pub(crate) fn index_of(list: &str) -> &'static str {
+pub fn index_of(list: &str) -> &'static str {
     if list == OPEN_RUNS || list.starts_with(RUNS_BY_STATUS) { "open" } else { "lists" }
 }
 

@@ -6,14 +6,14 @@ use async_trait::async_trait;
 use aws_config::SdkConfig;
 use plangate_aws::{Post, Service};
 use plangate_base::ids::RunId;
+use plangate_control::ports::trials::Trials;
+use plangate_control::ports::workflow::WorkflowError;
 use plangate_guardrails::policy::Policy;
 use plangate_wire::{NotJudged, TrialAnswer};
 use serde_json::json;
 
 use crate::aws::error::kind;
 use crate::aws::review_function::LAMBDA;
-use crate::ports::trials::Trials;
-use crate::ports::workflow::WorkflowError;
 
 /// The time for all attempts. API Gateway gives the caller no answer after 30 seconds.
 const TIMEOUT: Duration = Duration::from_secs(24);

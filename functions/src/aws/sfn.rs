@@ -8,10 +8,10 @@ use aws_sdk_sfn::operation::start_execution::StartExecutionError;
 use aws_sdk_sfn::types::ExecutionStatus;
 use plangate_base::ids::RunId;
 use plangate_base::types::Kind;
+use plangate_control::ports::workflow::{Execution, Workflow, WorkflowError};
 use plangate_records::run::Run;
 
 use crate::aws::error::kind as error_kind;
-use crate::ports::workflow::{Execution, Workflow, WorkflowError};
 
 /// The two machines: one definition, two roles (`R7`).
 #[derive(Debug, Clone)]

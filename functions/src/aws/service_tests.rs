@@ -10,6 +10,10 @@ use plangate_aws::{Iam, Service, ServiceEndpoint, get_parameters};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::types::Phase;
+use plangate_control::ports::logs::{LiveLogs as _, LogPage};
+use plangate_control::ports::parameters::Parameters as _;
+use plangate_control::ports::signer::Signer as _;
+use plangate_control::ports::tasks::{TaskState, Tasks as _};
 use plangate_records::config::reviewer::ReviewerBinding;
 use plangate_records::review::Cause;
 use plangate_test_support::{Reply, Server};
@@ -17,10 +21,6 @@ use serde_json::{Value, json};
 
 use super::review_function::{InFunction, LAMBDA};
 use super::{CloudWatchLogs, EcsTasks, KmsSigner, SsmParameters};
-use crate::ports::logs::{LiveLogs as _, LogPage};
-use crate::ports::parameters::Parameters as _;
-use crate::ports::signer::Signer as _;
-use crate::ports::tasks::{TaskState, Tasks as _};
 
 fn config(address: &str) -> SdkConfig {
     SdkConfig::builder()

@@ -9,13 +9,13 @@ use aws_smithy_types::error::metadata::ProvideErrorMetadata as _;
 use plangate_aws::{Names, Service};
 use plangate_base::ids::RunId;
 use plangate_base::types::Phase;
+use plangate_control::ports::logs::{LiveLogs, LogPage};
+use plangate_control::ports::workflow::WorkflowError;
 use plangate_records::protocol::printed;
 use serde::{Deserialize, Serialize};
 
 use crate::aws::ecs::EcsTasks;
 use crate::aws::error::kind;
-use crate::ports::logs::{LiveLogs, LogPage};
-use crate::ports::workflow::WorkflowError;
 
 const LOGS: Names = Names { id: "CloudWatch Logs", host: "logs", target: "Logs_20140328" };
 

@@ -5,6 +5,7 @@ use aws_config::SdkConfig;
 use aws_config::retry::RetryConfig;
 use plangate_aws::Service;
 use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_control::ports::reviewers::Reviewers;
 use plangate_records::config::reviewer::ReviewerBinding;
 use plangate_records::review::rules::AcceptanceEngine;
 use plangate_records::rule_sets::ReviewRules;
@@ -12,7 +13,6 @@ use plangate_reviewer::{AlwaysEscalate, Live, Modelled, Reviewer, Rules};
 
 use crate::aws::bedrock::Bedrock;
 use crate::aws::review_function::{InFunction, LAMBDA};
-use crate::ports::reviewers::Reviewers;
 
 /// The reviewers of all bindings.
 #[derive(Debug)]

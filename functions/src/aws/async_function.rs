@@ -3,11 +3,11 @@
 use async_trait::async_trait;
 use aws_config::SdkConfig;
 use plangate_aws::{Post, Service};
+use plangate_control::ports::change_worker::ChangeWorker;
+use plangate_control::ports::workflow::WorkflowError;
 
 use crate::aws::error::kind;
 use crate::aws::review_function::LAMBDA;
-use crate::ports::change_worker::ChangeWorker;
-use crate::ports::workflow::WorkflowError;
 
 /// A function of an installation.
 #[derive(Debug, Clone)]

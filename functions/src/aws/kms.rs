@@ -4,11 +4,11 @@ use async_trait::async_trait;
 use aws_config::SdkConfig;
 use plangate_aws::{KMS, Service, sign};
 use plangate_base::digest::Digest;
+use plangate_control::ports::signer::Signer;
+use plangate_control::ports::workflow::WorkflowError;
 use plangate_records::protocol::order::{Signature, SignatureAlgorithm};
 
 use crate::aws::error::kind;
-use crate::ports::signer::Signer;
-use crate::ports::workflow::WorkflowError;
 
 /// The order key.
 #[derive(Debug, Clone)]

@@ -7,12 +7,12 @@ use aws_sdk_dynamodb::Client;
 use aws_sdk_dynamodb::operation::query::builders::QueryFluentBuilder;
 use aws_sdk_dynamodb::operation::transact_write_items::TransactWriteItemsError;
 use aws_sdk_dynamodb::types::{AttributeValue, ConditionCheck, Delete, KeysAndAttributes, Put, TransactWriteItem};
+use plangate_control::ports::store::{Item, Key, OpenPage, Store, StoreError, StoredEvent, Write};
+use plangate_control::table::keys::{OPEN_RUNS, index_of};
 use plangate_records::audit::archive::place_key;
 use plangate_records::audit::{Chain, SealedEvent};
 
 use crate::aws::error::kind;
-use crate::ports::store::{Item, Key, OpenPage, Store, StoreError, StoredEvent, Write};
-use crate::table::keys::{OPEN_RUNS, index_of};
 
 /// How often what DynamoDB left out of a batch is asked for again.
 const BATCHES: usize = 4;

@@ -4,11 +4,11 @@ use aws_config::SdkConfig;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use plangate_aws::{KMS, Service};
+use plangate_control::ports::workflow::WorkflowError;
 use serde::Deserialize;
 use serde_json::json;
 
 use crate::aws::error::kind;
-use crate::ports::workflow::WorkflowError;
 
 /// An RSA key in KMS.
 #[derive(Debug, Clone)]

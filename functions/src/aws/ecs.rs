@@ -5,14 +5,14 @@ use aws_config::SdkConfig;
 use plangate_aws::{Names, Service};
 use plangate_base::ids::RunId;
 use plangate_base::types::Phase;
+use plangate_control::ports::tasks::{AwaitedTask, TaskState, Tasks};
+use plangate_control::ports::workflow::WorkflowError;
 use plangate_records::protocol::ahead::{AHEAD, phase_of_task};
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use crate::aws::error::kind;
-use crate::ports::tasks::{AwaitedTask, TaskState, Tasks};
-use crate::ports::workflow::WorkflowError;
 
 const ECS: Names = Names { id: "ECS", host: "ecs", target: "AmazonEC2ContainerServiceV20141113" };
 

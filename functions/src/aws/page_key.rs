@@ -5,12 +5,12 @@ use aws_config::SdkConfig;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use plangate_aws::{KMS, Service};
+use plangate_control::ports::page_key::PageKey;
+use plangate_control::ports::workflow::WorkflowError;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
 use crate::aws::error::kind;
-use crate::ports::page_key::PageKey;
-use crate::ports::workflow::WorkflowError;
 
 /// The error of KMS for a MAC that does not belong to the message.
 const INVALID: &str = "KMSInvalidMacException";

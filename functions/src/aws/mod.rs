@@ -1,4 +1,4 @@
-//! The stores on AWS. Only this folder knows the SDK.
+//! The control plane's ports on AWS.
 
 mod app_key;
 mod async_function;

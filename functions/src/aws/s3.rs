@@ -12,12 +12,12 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use plangate_base::digest::Digest;
 use plangate_base::time::Timestamp;
+use plangate_control::ports::objects::{
+    Object, ObjectError, ObjectVersion, ObjectVersions, Objects, Presigned, Presigner, PutOutcome,
+};
 use plangate_records::protocol::keys::TASK_TOKEN;
 
 use crate::aws::error::kind;
-use crate::ports::objects::{
-    Object, ObjectError, ObjectVersion, ObjectVersions, Objects, Presigned, Presigner, PutOutcome,
-};
 
 /// How long a presigned address is good for.
 const PRESIGNED: Duration = Duration::from_secs(900);

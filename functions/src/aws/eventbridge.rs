@@ -3,13 +3,13 @@
 use async_trait::async_trait;
 use aws_config::SdkConfig;
 use plangate_aws::{Names, Service};
+use plangate_control::ports::event_bus::{Accepted, EventBus};
+use plangate_control::ports::workflow::WorkflowError;
 use plangate_records::audit::announce::{Announcement, SOURCE};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
 use crate::aws::error::kind;
-use crate::ports::event_bus::{Accepted, EventBus};
-use crate::ports::workflow::WorkflowError;
 
 const EVENTS: Names = Names { id: "EventBridge", host: "events", target: "AWSEvents" };
 
