@@ -13,6 +13,13 @@ ifeq ($(shell command -v tofu || command -v terraform),)
 export PATH := $(PATH):$(TOOLS)/bin
 endif
 
+# Cargo's builds are incremental, which makes the first one slower and larger. The demo is for people who edit nothing, so its build
+# is not. `make up` and `make test` reuse that build, until there is an incremental one.
+demo: export CARGO_INCREMENTAL ?= 0
+ifeq ($(wildcard $(or $(CARGO_TARGET_DIR),target)/debug/incremental/*),)
+up test: export CARGO_INCREMENTAL ?= 0
+endif
+
 EVERYDAY := demo review up down install test check fmt generate docs
 TARGET_LINES := grep -E '^[a-z -]+:.*\#\# ' Makefile
 AS_HELP := sed -E 's/:[^\#]*\#\# /\t/' | awk -F'\t' '{ printf "  make %-15s", $$1; if (length($$1) > 15) printf "\n%22s", ""; print " " $$2 }'
@@ -188,7 +195,7 @@ published-release:
 	@test "$(RELEASE)" = "$(firstword $(filter $(PUBLISHED),$(RELEASE)))" || { echo "error: RELEASE must be one of: $(PUBLISHED)" >&2; exit 2; }
 
 .PHONY: test-upgrade
-test-upgrade: published-release setup build provider ## build each published release from the history, upgrade it to this one, and use its binaries; RELEASE=0.4 selects one
+test-upgrade: published-release setup build provider ## build each published release from the history, upgrade it to this one, and use its binaries; RELEASE=0.5 selects one
 	@UPGRADE_FROM="$(RELEASE)" $(PYTHON) -m pytest -o pythonpath="tests/e2e deploy/tests" tests/upgrade
 
 .PHONY: test-release
