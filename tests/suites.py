@@ -15,7 +15,7 @@ from local.stack import Stack
 # A test that uses one of these gets the mark by itself.
 FIXTURES_WITH_A_STACK = {"campaign", "gate", "laptop", "life", "newcomer", "stack", "world"}
 # The beginnings of the reasons for which a test may be skipped in `.ci/run`.
-EXPECTED_SKIPS = ("this machine's engine is a script or needs libraries", "this kernel lets only root mount")
+EXPECTED_SKIPS = ("this machine's engine is a script or needs libraries", "this kernel lets only root mount", "the optional compiler cache")
 
 
 def pytest_itemcollected(item: pytest.Item) -> None:

@@ -43,8 +43,7 @@ def test_the_safety_tier_has_one_story_with_the_real_provider():
 @pytest.fixture
 def run_ci(tmp_path):
     """Runs a copy of `.ci/run` with a fake make. Returns its exit code, and the checks and tests that it has started."""
-    (tmp_path / ".ci").mkdir()
-    shutil.copy(ROOT / ".ci/run", tmp_path / ".ci")
+    shutil.copytree(ROOT / ".ci", tmp_path / ".ci")
     (tmp_path / "tests").symlink_to(ROOT / "tests")
     (tmp_path / "calls").touch()
     for name, script in {".ci/install": "", "make": 'echo "$*" >>calls; case " $* " in *" $FAILING "*) exit 1; esac'}.items():
@@ -52,7 +51,7 @@ def run_ci(tmp_path):
         (tmp_path / name).chmod(0o755)
 
     def run(*parts, failing="nothing"):
-        environment = os.environ | {"PATH": f"{tmp_path}:{os.environ['PATH']}", "FAILING": failing}
+        environment = os.environ | {"PATH": f"{tmp_path}:{os.environ['PATH']}", "FAILING": failing, "PLANGATE_COMPILER_CACHE": "off", "RUSTC_WRAPPER": ""}
         code = subprocess.call([tmp_path / ".ci/run", *parts], env=environment)
         return code, set(re.findall(r"\b(?:test|check).*", (tmp_path / "calls").read_text()))
 

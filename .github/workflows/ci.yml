@@ -22,6 +22,7 @@ jobs:
     timeout-minutes: 60
     env:
       PART: ${{ matrix.part }}
+      PLANGATE_COMPILER_CACHE: "off" # the job restores all of target/
     steps:
       - uses: actions/checkout@v4
         with:
