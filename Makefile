@@ -97,12 +97,13 @@ descriptions: setup
 	@$(PYTHON) -m local.tools descriptions
 
 .PHONY: test
-test: setup build provider descriptions ## run all Rust tests, the Python tests that need no sandbox, and one end-to-end test for each feature; list failures and times at the end
+test: setup build provider descriptions ## run the quick Rust and Python tests, and end-to-end tests of the main features; list failures and times at the end
 	@$(PYTHON) -m tests.every_part "$(MAKE) --no-print-directory $(READY) test-rust" "$(MAKE) --no-print-directory $(READY) test-stack"
 
 .PHONY: test-rust
 test-rust: setup
-	@if cargo nextest --version >/dev/null 2>&1; then cargo nextest run --locked --workspace --no-fail-fast; else cargo test --locked --workspace --no-fail-fast; fi
+	@if cargo nextest --version >/dev/null 2>&1; then runner='nextest run'; else runner=test; fi; \
+		cargo $$runner --locked --workspace --no-fail-fast -- $$(printf -- '--skip %s ' $$($(PYTHON) -m tests.groups rust all))
 
 # The test provider is a package of its own; its library (in tests/provider) builds it into target/test-provider.
 .PHONY: provider
@@ -114,23 +115,26 @@ WORKERS ?= 3
 REAL_WORKERS ?= 2
 # Narrows the targets below to some groups of tests/groups.py.
 TEST_GROUPS := all
-# Runs the pytest command $2 on the `local` or `real` tests ($1) of these groups, if they have any.
+# Runs the command $2 on the `local`, `real` or `rust` tests ($1) of these groups, if they have any.
 for_groups = tests=$$($(PYTHON) -m tests.groups $1 $(TEST_GROUPS)); [ -z "$$tests" ] || $2 $$tests
 PYTEST := $(PYTHON) -m pytest -n $(WORKERS) --dist loadgroup
+SLOW_RUST_TESTS = $(call for_groups,rust,cargo test --locked --workspace --tests --no-fail-fast --)
 
 .PHONY: test-stack
 test-stack: setup build provider descriptions
-	@$(call for_groups,local,$(PYTEST) -m "(story or not stack) and not deep")
+	@$(call for_groups,local,$(PYTEST) -m "(story or not stack) and not slow and not deep")
 
 # pytest exits with 5 if `make test` has all tests of a group.
 .PHONY: test-rare
-test-rare: setup build provider descriptions ## run the sandbox tests that `make test` leaves out; `.ci/run GROUP` runs the tests of one feature
-	@$(call for_groups,local,$(PYTEST) -m "stack and not story and not deep") || [ $$? = 5 ]
+test-rare: setup build provider descriptions ## run the slow tests and the sandbox tests that `make test` leaves out; `.ci/run GROUP` runs the tests of one feature
+	@$(call for_groups,local,$(PYTEST) -m "(slow or stack and not story) and not deep") || [ $$? = 5 ]
+	@$(SLOW_RUST_TESTS)
 
 # Both of these in one run.
 .PHONY: test-local
 test-local: setup build provider descriptions
 	@$(call for_groups,local,$(PYTEST) -m "not deep")
+	@$(SLOW_RUST_TESTS)
 
 # Where the machine allows it, the tests get a network that has only the loopback interface.
 OFFLINE = $(if $(shell unshare --net ip link set lo up 2>/dev/null && echo yes),unshare --net sh -c 'ip link set lo up && exec "$$@"' sh)

@@ -3,6 +3,7 @@
     python3 -m tests.groups                  the names of the groups
     python3 -m tests.groups local GROUP...   pytest's arguments for the tests that need only the local sandbox
     python3 -m tests.groups real GROUP...    the same for those that need real providers, Terraform or Terragrunt
+    python3 -m tests.groups rust GROUP...    cargo's filters for the slow Rust tests of these groups
 """
 
 import pathlib
@@ -65,6 +66,13 @@ ALSO_SAFETY = [
     "tests/real/test_secrets_story.py",
 ]
 
+# Slow Rust tests that guard one feature, as modules or names. `make test` runs all others.
+SLOW_RUST_TESTS = {
+    "engines": ["pinned_providers::", "recorded_schemas::"],
+    "pull-requests": ["the_simulation_notices_each_protection_that_is_taken_out"],
+    "repositories": ["same_plan::"],
+}
+
 NEEDS_REAL_TOOLS = (
     "tests/e2e/engines/test_both_engines.py", "tests/e2e/engines/test_providers.py", "tests/e2e/engines/test_terraform.py", "tests/e2e/terragrunt/",
     "tests/manual/test_terragrunt_guide.py", "tests/real/")
@@ -97,6 +105,8 @@ def main(arguments: list[str]) -> None:
             print(*GROUPS)
         case ["local" | "real" as kind, *groups] if groups and set(groups) <= {*GROUPS, "all"}:
             print(*select(list(GROUPS) if "all" in groups else groups, real=kind == "real"))
+        case ["rust", *groups] if groups and set(groups) <= {*GROUPS, "all"}:
+            print(*(test for group, tests in SLOW_RUST_TESTS.items() if {group, "all"} & set(groups) for test in tests))
         case _:
             sys.exit(f"{__doc__}\nerror: GROUP must be `all`, or one of: {', '.join(GROUPS)}")
 

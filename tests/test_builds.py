@@ -50,6 +50,7 @@ def build_clone(tmp_path, name, cache, word="one"):
     return output, {line.split()[1]: line.split()[2] for line in report if line.startswith(("Cache hits", "Cache misses"))}
 
 
+@pytest.mark.slow
 def test_a_second_clone_reuses_a_dependency_unless_its_generated_code_differs(tmp_path, tmp_path_factory):
     if not (ROOT / "target/tools/sccache").exists():
         pytest.skip("the optional compiler cache is not installed")

@@ -50,6 +50,7 @@ def test_only_crates_that_call_aws_compile_its_sdk(packages):
     assert [crate for crate, _ in resolve_features(ROOT, others, "normal,build,dev") if crate.startswith("aws-")] == []
 
 
+@pytest.mark.slow
 def test_the_tests_of_one_package_reuse_the_dependencies_of_the_workspace(packages):
     built = resolve_features(ROOT, ["--workspace"], "normal,build,dev")
     for package in packages:

@@ -36,6 +36,13 @@ def test_all_groups_together_select_each_file_once():
     assert sorted(selected) == [file for file in groups.find_test_files() if groups.find_group(file) not in groups.TARGETS]
 
 
+def test_each_slow_rust_test_exists_and_has_a_group():
+    assert set(groups.SLOW_RUST_TESTS) <= set(groups.GROUPS)
+    for name in (name for names in groups.SLOW_RUST_TESTS.values() for name in names):
+        declaration = f"mod {name[:-2]};" if name.endswith("::") else f"fn {name}("
+        assert subprocess.call(["git", "grep", "-qF", declaration, "--", "*.rs"], cwd=ROOT) == 0, name
+
+
 def test_the_safety_tier_has_one_story_with_the_real_provider():
     assert groups.select(["safety"], real=True) == ["tests/real/test_secrets_story.py"]
 
@@ -65,11 +72,13 @@ def run_ci(tmp_path):
     (["docs"], {"test-local TEST_GROUPS=docs", "test-docs"}),
     *(([target], {target}) for target in sorted(EVERYTHING)),
 ])
+@pytest.mark.slow
 def test_ci_runs_a_fixed_set_for_each_part(run_ci, parts, expected):
     assert run_ci(*parts) == (0, expected)
 
 
 @pytest.mark.parametrize("failing", ["check", "test", "test-rare", "test-real"])
+@pytest.mark.slow
 def test_a_failing_part_fails_ci_and_the_others_still_run(run_ci, failing):
     code, started = run_ci(failing=failing)
     assert (code, len(started)) == (1, 4)

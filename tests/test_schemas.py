@@ -189,6 +189,7 @@ def distinct_mutations(name):
 
 
 @pytest.mark.parametrize("name", sorted(set(EXAMPLES) - WITHOUT_READER))
+@pytest.mark.slow
 def test_what_the_gate_refuses_the_schema_refuses(name):
     """And of what people write, the other way round: what the schema refuses the gate refuses."""
     tried = distinct_mutations(name)

@@ -23,6 +23,7 @@ def test_the_engine_of_this_machine_passes():
 
 
 @pytest.mark.parametrize(("change", "difference"), DIFFERENCES.values(), ids=DIFFERENCES)
+@pytest.mark.slow
 def test_an_engine_that_behaves_differently_is_refused_with_the_difference(tmp_path: pathlib.Path, monkeypatch, change, difference):
     monkeypatch.setattr(engine_check, "END_SECONDS", 5)  # an engine that ignores SIGTERM is waited for so long
     engine = find_engine()

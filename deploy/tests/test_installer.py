@@ -56,6 +56,7 @@ def test_a_git_url_gives_the_file_of_the_release(packed, tmp_path):
     assert (tmp_path / "built" / packed.name).read_bytes() == packed.read_bytes()
 
 
+@pytest.mark.slow
 def test_without_a_checkout_an_error_leads_to_the_page_that_it_cites(packed, tmp_path):
     program = installer.installed(packed, tmp_path / "installer")
     said = subprocess.run([program, "try-out"], cwd=tmp_path, capture_output=True, text=True).stderr
@@ -83,6 +84,7 @@ def test_an_error_does_not_lead_to_the_page_of_an_earlier_question_or_step(ends,
 
 
 @pytest.mark.parametrize("is_cached", [True, False])
+@pytest.mark.slow
 def test_the_command_and_its_files_survive_a_cleaned_cache(packed, tmp_path, is_cached):
     program = installer.installed(packed, tmp_path / "uv/environment")
     # uv marks its cache, and also each environment.

@@ -2,13 +2,10 @@
 
 import shutil
 
-import pytest
-
 from local.stack import ROOT
 from tests.manual.examples import Examples
 
 
-@pytest.mark.story
 def test_alice_proposes_bob_approves_and_an_auditor_verifies(laptop, tmp_path):
     shutil.copytree(ROOT / "examples/shop", tmp_path / "examples/shop")
     alice, bob, auditor = (laptop.terminal(tmp_path) for _ in range(3))

@@ -24,7 +24,6 @@ def clone(laptop, tmp_path):
     return alice
 
 
-@pytest.mark.story
 def test_a_configuration_goes_from_a_push_to_its_apply(laptop, clone, tmp_path):
     alice, bob = laptop.terminal(tmp_path / "playground"), laptop.terminal(tmp_path / "plangate")
     with Examples("pull-request") as examples:

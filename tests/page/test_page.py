@@ -51,6 +51,7 @@ def complaints(browser):
 
 
 @pytest.mark.parametrize("count", plans.SIZES)
+@pytest.mark.slow
 def test_the_page_can_be_read_searched_and_filtered_on_any_screen(browser, tmp_path, count):
     page = pages.of_run(plans.SIZES[count](), tmp_path)
     assert page.stat().st_size < 2_000_000

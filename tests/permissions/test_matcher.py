@@ -4,6 +4,8 @@ import json
 import random
 import subprocess
 
+import pytest
+
 from local.stack import ROOT
 from tests import npm
 from tests.corpus import rows
@@ -41,6 +43,7 @@ def random_policy(chance, effects):
     return {"Version": "2012-10-17", "Statement": [statement(effect) for effect in effects]}
 
 
+@pytest.mark.slow
 def test_the_simulator_denies_exactly_the_predicted_actions(tmp_path):
     chance = random.Random(85)
     roles = [{"policies": [random_policy(chance, ["Allow", "Deny"]), random_policy(chance, ["Allow"])],
@@ -55,6 +58,7 @@ def test_the_simulator_denies_exactly_the_predicted_actions(tmp_path):
         assert predictions(tmp_path, creations, role) == set(expected), role
 
 
+@pytest.mark.slow
 def test_a_sufficient_role_has_no_finding_on_the_corpus(tmp_path):
     changed = [change for plan in (rows.recorded() | everyday_rows.recorded()).values() for change in changes(plan) if change["mode"] == "managed"]
     distinct = [{"address": f"{change['type']}.a{number}", "type": change["type"], "change": change["change"]} for number, change in enumerate(changed)]

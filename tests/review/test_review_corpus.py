@@ -25,6 +25,7 @@ def without_origins(projection):
 
 # All plans take minutes with a debug build, so `make test` checks a sample.
 @pytest.mark.parametrize("step", [20, pytest.param(1, marks=pytest.mark.deep)])
+@pytest.mark.slow
 def test_findings_and_redaction_equal_those_of_the_guardrails(step, tmp_path):
     for index, (case, plan) in enumerate(list((rows.recorded() | everyday_rows.recorded()).items())[::step]):
         file = str(write_case(tmp_path / str(index), case, plan))

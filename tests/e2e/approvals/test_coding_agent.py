@@ -5,8 +5,6 @@ import pathlib
 from collections.abc import Callable
 from typing import Any
 
-import pytest
-
 from guides import sections
 from local.stack import ACCOUNT, MAY_ASSUME_ROLES, ROOT, refused
 from people import Person
@@ -126,7 +124,6 @@ def proposes_only_ordinary_runs(agent: Agent, shop: Any, other: Any) -> None:
     shop.run(propose(shop).json["run"]["id"]).ended_well("failed", "destroy-not-permitted")
 
 
-@pytest.mark.story
 def test_an_agent_proposes_and_reads_and_can_do_nothing_else(world: Any, workspace: Callable[..., Any], tmp_path: pathlib.Path) -> None:
     shop = workspace(grants={"alice": ACTIONS, "bob": ACTIONS}, spec={"reviewer": {"binding": "rules"}})
     agent = Agent(world, shop, tmp_path)

@@ -12,7 +12,6 @@ def world():
         yield world
 
 
-@pytest.mark.story
 def test_an_existing_gate_moves_into_a_folder_and_back(world, tmp_path):
     folder, source = tmp_path / "gate", ("--source", "github.com/acme/gate")
 

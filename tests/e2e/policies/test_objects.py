@@ -2,8 +2,6 @@
 
 import secrets
 
-import pytest
-
 from mischief import configure_aws
 from patience import wait_until
 from runs import ACTIONS
@@ -24,7 +22,6 @@ def overlapping(world, workspace, mirror):
         return owner, other.waiting()
 
 
-@pytest.mark.story
 def test_an_object_of_another_workspace_is_found_and_its_owner_named_only_to_readers(world, workspace, mirror):
     owner, run = overlapping(world, workspace, mirror)
     finding = {"reason": "same-object", "address": "aws_cloudwatch_log_group.app", "path": "also in another workspace"}

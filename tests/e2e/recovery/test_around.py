@@ -111,7 +111,6 @@ def test_a_state_changed_by_hand_is_noticed_and_told_once_with_what_to_ask_cloud
     wait_until(lambda: headlines(shop) == [OUTSIDE], "one message")
 
 
-@pytest.mark.story
 def test_drift_is_looked_for_by_the_schedule_and_told_once_until_it_is_another_or_gone(world, shop):
     assert shop.drift_runs() == []
     strikes(world)

@@ -4,8 +4,6 @@ import json
 import pathlib
 from typing import Any
 
-import pytest
-
 from guides import Block, sections
 from mischief import configure_aws
 from patience import wait_until
@@ -133,6 +131,5 @@ def the_recipes_keep_every_object(world: Any, root: pathlib.Path, mirror: pathli
     assert repository.objects("billing") == {"/billing/invoices": "ready", "/billing/refunds": "ready"}
 
 
-@pytest.mark.story
 def test_the_recipes_keep_every_object(world: Any, tmp_path: pathlib.Path, mirror: pathlib.Path) -> None:
     the_recipes_keep_every_object(world, tmp_path / "repository", mirror)

@@ -5,8 +5,6 @@ import pathlib
 from collections.abc import Callable
 from typing import Any
 
-import pytest
-
 from auditor import Auditor
 from mischief import Post, hold_in_configuration, kill_runner
 from signers import Signers
@@ -56,7 +54,6 @@ def the_lock_of_a_killed_apply_is_removed(world: Any, workspace: Callable[..., A
     shop.applied().ended_well("applied")
 
 
-@pytest.mark.story
 def test_the_lock_of_a_killed_apply_is_removed_after_an_approval(world: Any, workspace: Any) -> None:
     the_lock_of_a_killed_apply_is_removed(world, workspace)
 

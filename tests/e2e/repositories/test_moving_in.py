@@ -104,7 +104,6 @@ def test_layers_move_in_from_their_backend_and_their_first_plans_change_nothing(
     world.scan_for_secrets()
 
 
-@pytest.mark.story
 def test_each_workspace_is_reported_and_no_error_shows_a_credential(world, move):
     block = 'terraform {{\n  backend "s3" {{\n' + backend(move) + 'key = "{}"\n{}\n  }}\n}}\n'
     local = {**QUEUE, "resources": [{"mode": "managed", "type": "terraform_data", "name": "one", "provider": 'provider["terraform.io/builtin/terraform"]',

@@ -29,7 +29,6 @@ def registry(world, mirror):
             yield registry
 
 
-@pytest.mark.story
 def test_modules_and_providers_of_a_private_registry_need_its_token(world, workspace, registry):
     shop = workspace()
     shop.configure(f"""

@@ -3,8 +3,6 @@
 import datetime
 from typing import Any
 
-import pytest
-
 DAYS = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"]
 
 
@@ -15,7 +13,6 @@ def closed() -> dict[str, Any]:
     return {"time_zone": "UTC", "windows": [{"days": DAYS, "from": "00:00", "to": "24:00"}], "except": [dates]}
 
 
-@pytest.mark.story
 def test_runs_wait_for_the_hours_and_a_changed_policy_lets_them_go_on(world: Any, workspace: Any) -> None:
     def limit(etag: str | None, **hours: Any) -> str:
         written = world.document("policy", "office", {"schema": "plangate.policy.v1", **hours}, etag)

@@ -4,8 +4,6 @@ import contextlib
 from collections.abc import Callable, Iterator
 from typing import Any
 
-import pytest
-
 from gate import wait_until
 from test_around import strikes
 
@@ -33,7 +31,6 @@ def shown(run: Any) -> dict[str, Any]:
     return alone
 
 
-@pytest.mark.story
 def test_an_apply_is_followed_by_a_plan_that_confirms_it_or_names_what_is_left(world: Any, workspace: Callable[..., Any]) -> None:
     shop = workspace(spec={"confirm_applies": True})
     applied = shop.applied()

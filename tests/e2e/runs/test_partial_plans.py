@@ -4,8 +4,6 @@ import json
 from collections.abc import Callable
 from typing import Any
 
-import pytest
-
 from gate import wait_until
 from mischief import order_key
 from people import Person
@@ -120,7 +118,6 @@ def applies_one_at_a_time(workspace: Callable[..., Any]) -> None:
     approved(shop.propose())
 
 
-@pytest.mark.story
 def test_a_targeted_apply_changes_only_its_part_and_the_rest_follows(world: Any, workspace: Callable[..., Any]) -> None:
     targets_then_applies_the_rest(world, workspace)
 

@@ -27,7 +27,6 @@ resource "terraform_data" "function" {
 """
 
 
-@pytest.mark.story
 def test_two_runs_and_the_machine_each_keep_their_own_file_of_one_name(world: Any, workspace: Any, mirror: pathlib.Path) -> None:
     if not own_tmp.is_possible():
         pytest.skip("needs the right to mount in a namespace")
