@@ -1,4 +1,4 @@
-//! Passes arbitrary text to the decoders of escapes, base64, hex, gzip and MIME. No text before a secret may conceal it.
+//! Passes arbitrary text to the decoders of escapes, base64, hex, gzip, MIME and YAML. No text before a secret may conceal it.
 
 #![no_main]
 
@@ -8,7 +8,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use libfuzzer_sys::fuzz_target;
 use plangate_secrets::log::Masker;
-use plangate_secrets::{SecretSearch, decode_user_data};
+use plangate_secrets::{RedactionPolicy, SecretInputs, SecretSearch, decode_user_data, find_secrets};
 
 const SECRET: &str = "walnut7-kettle";
 /// The secret in gzip and base64.
@@ -18,6 +18,9 @@ static MASKER: LazyLock<Masker> = LazyLock::new(|| Masker::default().with_worksp
 static SEARCH: LazyLock<SecretSearch> = LazyLock::new(|| SecretSearch::from_texts(MASKER.texts()));
 
 fuzz_target!(|bytes: &[u8]| {
+    let sensitive_values = &[String::from_utf8_lossy(bytes).into_owned()];
+    drop(find_secrets(&RedactionPolicy::default(), SecretInputs { sensitive_values, ..SecretInputs::default() }));
+
     // Encoding the input lets the fuzzer reach the decompressors.
     for text in [String::from_utf8_lossy(bytes).into_owned(), STANDARD.encode(bytes)] {
         drop(decode_user_data("user_data", &text));

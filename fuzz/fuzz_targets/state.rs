@@ -19,6 +19,6 @@ fuzz_target!(|bytes: &[u8]| {
     let found = find_secrets(&RedactionPolicy::default(), inputs);
     assert!(found.texts.iter().all(|secret| found.search.is_in(&secret.text)), "each secret is found");
 
-    let places = HiddenPlaces::new(&state, &found.texts, &found.search);
+    let places = found.hidden_places(&state);
     assert!(!HiddenPlaces::recall(Some(&places), &state).is_incomplete);
 });

@@ -191,9 +191,9 @@ impl Aws {
     }
 
     /// An object with its ETag.
-    async fn get(&self, place: Place<'_>, limit: u64) -> Result<Option<(Fetched, Option<String>)>> {
+    async fn get(s3: &aws_sdk_s3::Client, place: Place<'_>, limit: u64) -> Result<Option<(Fetched, Option<String>)>> {
         let too_large = || RunnerError::TooLarge { place: place.to_string(), limit };
-        let request = || self.s3.get_object().bucket(place.bucket).key(place.key);
+        let request = || s3.get_object().bucket(place.bucket).key(place.key);
         let mut response = request().send().await;
         // The state of another tool can be in another region, and the SDK follows no redirect.
         if let Some(region) = response.as_ref().err().and_then(redirected_region) {
@@ -278,6 +278,12 @@ fn failed<E: ProvideErrorMetadata>(call: &str, of: &dyn std::fmt::Display, error
     RunnerError::gate(format!("{call} of `{of}`: {code}{status}"))
 }
 
+fn session_credentials(session: &Session) -> SharedCredentialsProvider {
+    let Session { access_key_id, secret_access_key, session_token, .. } = session;
+    let token = Some(session_token.expose().to_owned());
+    SharedCredentialsProvider::new(Credentials::new(access_key_id, secret_access_key.expose(), token, None, "session"))
+}
+
 impl Cloud for Aws {
     fn caller(&self) -> Result<String> {
         let identity = self
@@ -309,10 +315,8 @@ impl Cloud for Aws {
 
     fn role_policies(&self, role: &str, session: Option<&Session>, timeout: Duration) -> Result<RolePolicies> {
         let mut config = self.shared.to_builder();
-        if let Some(Session { access_key_id, secret_access_key, session_token, .. }) = session {
-            let token = Some(session_token.expose().to_owned());
-            let keys = Credentials::new(access_key_id, secret_access_key.expose(), token, None, "session");
-            config = config.credentials_provider(SharedCredentialsProvider::new(keys));
+        if let Some(session) = session {
+            config = config.credentials_provider(session_credentials(session));
         }
         let iam = role.split(':').nth(1).and_then(|partition| Iam::new(&config.build(), partition));
         let iam = iam.ok_or_else(|| RunnerError::gate("the IAM endpoint of this AWS partition is unknown"))?;
@@ -371,7 +375,13 @@ impl Cloud for Aws {
     }
 
     fn fetch(&self, place: Place<'_>, limit: u64) -> Result<Option<Fetched>> {
-        Ok(self.wait(self.get(place, limit))?.map(|(found, _)| found))
+        Ok(self.wait(Self::get(&self.s3, place, limit))?.map(|(found, _)| found))
+    }
+
+    fn fetch_as(&self, session: &Session, place: Place<'_>, limit: u64) -> Result<Option<Fetched>> {
+        let config = self.s3.config().to_builder().credentials_provider(session_credentials(session));
+        let s3 = aws_sdk_s3::Client::from_conf(config.build());
+        Ok(self.wait(Self::get(&s3, place, limit))?.map(|(found, _)| found))
     }
 
     fn put_new(&self, place: Place<'_>, bytes: &[u8], protection: Protection<'_>) -> Result<Put> {
@@ -394,7 +404,7 @@ impl Cloud for Aws {
 
     fn delete_same(&self, place: Place<'_>, bytes: &[u8]) -> Result<bool> {
         // The ETag of an encrypted object is no digest of its bytes, so it has to come with them.
-        let etag = match self.wait(self.get(place, bytes.len() as u64)) {
+        let etag = match self.wait(Self::get(&self.s3, place, bytes.len() as u64)) {
             Ok(Some((found, etag))) if found.bytes == bytes => etag,
             Ok(_) | Err(RunnerError::TooLarge { .. }) => return Ok(false),
             Err(error) => return Err(error),

@@ -203,6 +203,12 @@ pub trait Cloud: LargeObjects + Send + Sync {
     /// It is larger, or the service cannot be reached or refuses: not being allowed to look is not "does not exist".
     fn fetch(&self, place: Place<'_>, limit: u64) -> Result<Option<Fetched>>;
 
+    /// Like [`Self::fetch`], with the `session` of another role.
+    ///
+    /// # Errors
+    /// The same.
+    fn fetch_as(&self, session: &Session, place: Place<'_>, limit: u64) -> Result<Option<Fetched>>;
+
     /// Writes an object on condition that none exists. Whoever must know whether it was the one to write uses
     /// [`Self::claim`].
     ///

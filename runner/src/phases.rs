@@ -22,6 +22,7 @@ pub(crate) mod prepare;
 mod publish;
 pub(crate) mod reads;
 pub(crate) mod redaction;
+mod remote_states;
 pub(crate) mod secrets;
 pub(crate) mod sections;
 mod show;

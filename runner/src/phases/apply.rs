@@ -15,7 +15,7 @@ use plangate_records::protocol::order::ApprovedPlan;
 use plangate_records::protocol::receipt::{Applied, ApplyResult, Claim, ClaimHolder, ClaimSchema, ResultSchema};
 use plangate_records::state::StateIdentity;
 use plangate_secrets::ComputedPlaces;
-use plangate_secrets::{HiddenPlaces, RedactionPolicy};
+use plangate_secrets::{HiddenPlaces, RedactionPolicy, RemoteOutputRule};
 
 use crate::cloud::{Fetched, Place, Protection, Put, store, store_verified};
 use crate::engine::output::print_held;
@@ -108,7 +108,14 @@ fn ready(context: &mut PhaseContext<'_>) -> Result<Ready> {
     if let Some(given) = given {
         given.check(&prepared, &document)?;
     }
-    redaction::learn_plan(context, &prepared.configuration, &prepared.modules, &document, &withhold)?;
+    redaction::learn_plan(
+        context,
+        &prepared.configuration,
+        &prepared.modules,
+        &document,
+        &withhold,
+        RemoteOutputRule::FromPlan,
+    )?;
     let ephemeral = prepared.configuration.ephemeral_variables();
     let again = prepared.variables.for_apply(ephemeral, prepared.dialect, &document, context.log)?;
     let variables = if again.is_empty() {
@@ -233,7 +240,7 @@ fn start(context: &mut PhaseContext<'_>, order_digest: Digest, ready: Ready) -> 
                 remember_copies(context, prepared, &copies, bytes);
             }
             if let Some((state, secrets)) = &searched {
-                let places = HiddenPlaces::new(state, &secrets.texts, &secrets.search);
+                let places = secrets.hidden_places(state);
                 remember_places(context, prepared, &places, &secrets.unsearchable_places(state));
             }
             let is_whole = !failure.as_ref().is_some_and(|failure| failure.is(FailureReason::ApplyOutcomeUnknown));

@@ -5,11 +5,12 @@ use std::borrow::Cow;
 
 use plangate_base::ids::WorkspaceId;
 use plangate_base::outputs::{LiveState, Offered, Outputs};
+use plangate_plan::document::RemoteOutputs;
 use plangate_plan::state::State;
 use plangate_projection::redact_state;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::order::WorkOrder;
-use plangate_secrets::{RedactionPolicy, SecretInputs, find_secrets};
+use plangate_secrets::{RedactionPolicy, RemoteOutputRule, SecretInputs, find_secrets};
 use serde_json::Value;
 
 use crate::cloud::{Place, Secret};
@@ -29,7 +30,7 @@ pub(super) fn add_to_order<'p>(context: &mut PhaseContext<'p>) -> Result<Cow<'p,
         let Some(live) = &source.live else { continue };
         let place = Place { bucket: &live.bucket, key: &live.key };
         let Some(found) = fetch_foreign(context.cloud, place, context.config.limits.document_bytes)? else { continue };
-        let outputs = publishable_outputs(&found.bytes, live).ok_or_else(|| {
+        let outputs = offered_outputs(&found.bytes, live).ok_or_else(|| {
             let detail = format!(
                 "the outputs of workspace `{}` cannot be read: `{place}` is encrypted, or is not in the current state format",
                 source.name
@@ -45,13 +46,41 @@ pub(super) fn add_to_order<'p>(context: &mut PhaseContext<'p>) -> Result<Cow<'p,
     Ok(Cow::Owned(order))
 }
 
-fn publishable_outputs(bytes: &[u8], live: &LiveState) -> Option<Outputs> {
-    let mut state = Some(State::parse(bytes)).filter(|state| state.version == Some(4))?;
-    let policy = RedactionPolicy::from_rules(&live.withhold).ok()?.with_public(&live.public_values);
+fn policy_of(live: &LiveState) -> Option<RedactionPolicy> {
+    Some(RedactionPolicy::from_rules(&live.withhold).ok()?.with_public(&live.public_values))
+}
 
-    // Unlike an apply, this has no plan with the provider's marks, so telling names count too.
-    let secrets = find_secrets(&policy, SecretInputs { state: Some(&mut state), ..SecretInputs::default() });
+/// Unlike an apply, this has no plan with the provider's marks, so telling names count too.
+fn offered_outputs(bytes: &[u8], live: &LiveState) -> Option<Outputs> {
+    publishable_outputs(bytes, &policy_of(live)?, SecretInputs::default())
+}
+
+/// Returns the outputs of a state, by what `inputs` find in it. Returns `None` if it cannot be read.
+pub(super) fn publishable_outputs(
+    bytes: &[u8],
+    policy: &RedactionPolicy,
+    inputs: SecretInputs<'_, '_, '_>,
+) -> Option<Outputs> {
+    let mut state = Some(State::parse(bytes)).filter(|state| state.version == Some(4) && !state.is_encrypted())?;
+    let SecretInputs { only_certain, remote_outputs, .. } = inputs;
+    let secrets = find_secrets(
+        policy,
+        SecretInputs { state: Some(&mut state), only_certain, remote_outputs, ..SecretInputs::default() },
+    );
     redact_state(&state, &secrets.search).map(|(outputs, _)| outputs)
+}
+
+/// Also withholds what the state has read from a third one, where it may be sensitive.
+pub(super) fn confirmed_outputs(bytes: &[u8], policy: &RedactionPolicy) -> Option<Outputs> {
+    let remote_outputs = RemoteOutputRule::Checked(&RemoteOutputs::default());
+    publishable_outputs(bytes, policy, SecretInputs { remote_outputs, ..SecretInputs::default() })
+}
+
+/// Reads the [`confirmed_outputs`] of a live state.
+pub(super) fn read_confirmed(context: &PhaseContext<'_>, live: &LiveState) -> Option<Outputs> {
+    let place = Place { bucket: &live.bucket, key: &live.key };
+    let found = context.cloud.fetch(place, context.config.limits.document_bytes).ok()??;
+    confirmed_outputs(&found.bytes, &policy_of(live)?)
 }
 
 /// Returns all that the plan in `document` has read from live states, and that may be a secret.
@@ -120,8 +149,8 @@ mod tests {
             "withhold": [{"types": ["aws_db_instance"], "paths": ["note"]}]});
         let live = serde_json::from_value(live).unwrap();
 
-        let outputs = publishable_outputs(state.to_string().as_bytes(), &live).unwrap();
+        let outputs = offered_outputs(state.to_string().as_bytes(), &live).unwrap();
         assert_eq!(Vec::from_iter(outputs.values.keys()), ["vpc"]);
-        assert!(publishable_outputs(br#"{"serial": 1, "lineage": "l", "encrypted_data": "x"}"#, &live).is_none());
+        assert!(offered_outputs(br#"{"serial": 1, "lineage": "l", "encrypted_data": "x"}"#, &live).is_none());
     }
 }

@@ -14,7 +14,7 @@ use plangate_records::failure::FailureReason;
 use plangate_records::protocol::keys::{artifact_key, document_key};
 use plangate_records::protocol::receipt::{Planned, ShortLivedToken};
 use plangate_records::state::StateIdentity;
-use plangate_secrets::RedactionPolicy;
+use plangate_secrets::{RedactionPolicy, RemoteOutputRule};
 use serde::Deserialize;
 
 use crate::cloud::{Place, Protection, store};
@@ -28,6 +28,7 @@ use crate::phases::former_outputs::FormerOutputs;
 use crate::phases::plan_document::{self, ResourceChanges};
 use crate::phases::prepare::{Prepared, check_stopped};
 use crate::phases::reads::unmapped_outputs;
+use crate::phases::remote_states::RemoteStates;
 use crate::phases::show::GivenPlan;
 use crate::phases::written_files::Snapshots;
 use crate::phases::{
@@ -79,17 +80,22 @@ fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared, pac
     let (before, state) = state::read_planned(context.cloud, context.order, limits.document_bytes)?;
     context.log.text(&format!("plangate: state: {before}"));
     let copies = Copies::of_state(context)?;
-    let (former, stored, former_outputs) = {
+    let (mut former, stored, former_outputs, mut remote) = {
         let bytes = prepared.decrypt(context, state)?;
         let mut state = State::parse(&bytes);
         let former = hidden_places::of_state(context, &state)?;
         redaction::learn_state(context, &prepared.modules, &mut state);
-        (former, StoredAttributes::from_state(&state), FormerOutputs::from_state(&bytes))
+        (
+            former,
+            StoredAttributes::from_state(&state),
+            FormerOutputs::from_state(&bytes),
+            RemoteStates::new(context, &state),
+        )
     };
     let file = prepared.folder.out().join("plan.tfplan");
     let files = Snapshots::take(context.config, &prepared.folder)?;
     let started = crate::now()?;
-    let (exit_code, artifact) = run(context, prepared, &file)?;
+    let (exit_code, artifact) = run(context, prepared, &file, &mut remote)?;
 
     let after = match context.order.beside {
         // The other tool may apply at any time, and this plan never is.
@@ -107,7 +113,9 @@ fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared, pac
     let copy = GivenPlan::new(prepared, &artifact)?;
     let schemas = Schemas::fetch(context, packages, &prepared.platform);
     let document = show::document(context, prepared, &copy, &schemas.stored)?;
-    redaction::learn_plan(context, &prepared.configuration, &prepared.modules, &document, &RedactionPolicy::default())?;
+    learn_plan(context, prepared, &document, &remote)?;
+    former.secrets.secrets.extend(remote.former);
+    former.secrets.remote_outputs = remote.outputs;
     let plan_format = plan_format(&document)?;
     check_replaced(&document, &context.order.options)?;
     local_exec::check(prepared.configuration.local_execs(), &document)?;
@@ -152,6 +160,11 @@ fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared, pac
     Ok(Planned { exit_code, artifact, document, plan_format, lock_file, state: before, approvers: None, reads, token })
 }
 
+fn learn_plan(context: &mut PhaseContext<'_>, prepared: &Prepared, json: &[u8], remote: &RemoteStates) -> Result<()> {
+    let rule = RemoteOutputRule::Checked(&remote.outputs);
+    redaction::learn_plan(context, &prepared.configuration, &prepared.modules, json, &RedactionPolicy::default(), rule)
+}
+
 /// The token with which the plan expires. Before format 4 a receipt cannot have it, so only the log names it.
 fn short_lived_token(
     context: &mut PhaseContext<'_>,
@@ -166,7 +179,12 @@ fn short_lived_token(
 }
 
 /// The engine's plan file, with its three kinds of exit told apart.
-fn run(context: &mut PhaseContext<'_>, prepared: &mut Prepared, file: &std::path::Path) -> Result<(PlanExit, Vec<u8>)> {
+fn run(
+    context: &mut PhaseContext<'_>,
+    prepared: &mut Prepared,
+    file: &std::path::Path,
+    remote: &mut RemoteStates,
+) -> Result<(PlanExit, Vec<u8>)> {
     let mut out = OsString::from("-out=");
     out.push(file);
     let mut arguments: Vec<OsString> =
@@ -189,7 +207,14 @@ fn run(context: &mut PhaseContext<'_>, prepared: &mut Prepared, file: &std::path
     {
         let bytes = prepared.decrypt(context, state)?;
         let mut state = State::parse(&bytes);
-        redaction::learn_state(context, &prepared.modules, &mut state);
+        remote.check(context, &state);
+        redaction::learn_values(context, &Vec::from_iter(remote.former.iter().cloned()));
+        redaction::learn_planned_state(
+            context,
+            &prepared.modules,
+            &mut state,
+            RemoteOutputRule::Checked(&remote.outputs),
+        );
 
         // OpenTofu stores data sources without the marks of their schemas. Only plan JSON has them.
         let lacks_marks =
@@ -197,17 +222,7 @@ fn run(context: &mut PhaseContext<'_>, prepared: &mut Prepared, file: &std::path
         if ended.code == 1 && lacks_marks {
             let shown = GivenPlan::new(prepared, artifact)
                 .and_then(|plan| show::document(context, prepared, &plan, &Recordings::default()));
-            knows_values = shown
-                .and_then(|json| {
-                    redaction::learn_plan(
-                        context,
-                        &prepared.configuration,
-                        &prepared.modules,
-                        &json,
-                        &RedactionPolicy::default(),
-                    )
-                })
-                .is_ok();
+            knows_values = shown.and_then(|json| learn_plan(context, prepared, &json, remote)).is_ok();
         }
     }
     print_held(context.log, knows_values);

@@ -6,7 +6,7 @@ use plangate_plan::document::PlanDocument;
 use plangate_plan::provider_target::account_of;
 use plangate_plan::state::State;
 use plangate_records::protocol::order::WorkOrder;
-use plangate_secrets::{Configuration, FoundSecrets, RedactionPolicy, SecretInputs, find_secrets};
+use plangate_secrets::{Configuration, FoundSecrets, RedactionPolicy, RemoteOutputRule, SecretInputs, find_secrets};
 
 use crate::error::Result;
 use crate::phase_context::PhaseContext;
@@ -51,7 +51,18 @@ pub(super) fn learn_values(context: &mut PhaseContext<'_>, sensitive_values: &[S
 
 /// Redacts the secrets of a `state` in plain text in the log, and what the configuration computes from them.
 pub(super) fn learn_state(context: &mut PhaseContext<'_>, modules: &Configuration, state: &mut State<'_>) {
-    let inputs = SecretInputs { state: Some(state), configuration: Some(modules), ..SecretInputs::default() };
+    learn_planned_state(context, modules, state, RemoteOutputRule::Ignored);
+}
+
+/// The same for the state in a plan file, which has what the plan has read from other states.
+pub(super) fn learn_planned_state(
+    context: &mut PhaseContext<'_>,
+    modules: &Configuration,
+    state: &mut State<'_>,
+    remote_outputs: RemoteOutputRule<'_>,
+) {
+    let inputs =
+        SecretInputs { state: Some(state), configuration: Some(modules), remote_outputs, ..SecretInputs::default() };
     let filter = learn(context, &RedactionPolicy::default(), inputs).take_message_filter(modules, None);
     context.log.filter.extend(filter);
 }
@@ -63,6 +74,7 @@ pub(super) fn learn_plan(
     modules: &Configuration,
     json: &[u8],
     policy: &RedactionPolicy,
+    remote_outputs: RemoteOutputRule<'_>,
 ) -> Result<()> {
     // Plan JSON does not say which variables are ephemeral.
     let variables = variables::planned(json)?.into_iter().filter(|(name, _)| configuration.is_secret(name));
@@ -72,8 +84,13 @@ pub(super) fn learn_plan(
 
     // The control plane refuses a plan that it cannot read, and says why.
     let mut plan = PlanDocument::parse_untrusted(json).ok();
-    let inputs =
-        SecretInputs { plan: plan.as_mut(), configuration: Some(modules), sensitive_values, ..SecretInputs::default() };
+    let inputs = SecretInputs {
+        plan: plan.as_mut(),
+        configuration: Some(modules),
+        sensitive_values,
+        remote_outputs,
+        ..SecretInputs::default()
+    };
     let mut found = learn(context, &policy.clone().with_public(&[]), inputs);
 
     let to_apply = plan.as_ref().filter(|_| context.order.phase == Phase::Apply);

@@ -59,6 +59,10 @@ impl Cloud for Bucket {
         Err(RunnerError::gate("not here"))
     }
 
+    fn fetch_as(&self, _: &Session, place: Place<'_>, limit: u64) -> Result<Option<Fetched>> {
+        self.fetch(place, limit)
+    }
+
     fn fetch(&self, place: Place<'_>, limit: u64) -> Result<Option<Fetched>> {
         let Some((bytes, version_id)) = self.0.get(place.key).cloned() else { return Ok(None) };
         if bytes.len() as u64 > limit {

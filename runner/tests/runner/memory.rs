@@ -225,6 +225,10 @@ impl Cloud for Memory {
         Ok(found.collect())
     }
 
+    fn fetch_as(&self, _: &Session, place: Place<'_>, limit: u64) -> Result<Option<Fetched>> {
+        self.fetch(place, limit)
+    }
+
     fn fetch(&self, place: Place<'_>, limit: u64) -> Result<Option<Fetched>> {
         self.check("fetch", place.key)?;
         let found = self.get(place.bucket, place.key);

@@ -37,7 +37,7 @@ pub use additions::{Additions, Invocation};
 pub use details::{Import, RowDetails};
 pub(crate) use facts::GuardFacts;
 pub use facts::PROGRAMS_SECTION;
-pub use former_secrets::{FORMER_SECTION, FormerSecrets};
+pub use former_secrets::{FORMER_SECTION, FormerSecrets, RemoteOutputs};
 pub use new_attributes::{NEW_ATTRIBUTES_SECTION, NewAttributes};
 pub use origin::{ORIGIN_SECTION, PlanOrigin};
 pub use origin::{ReadOrigin, Variable};

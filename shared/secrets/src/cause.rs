@@ -29,13 +29,15 @@ pub enum SecretCause {
     Undecodable,
     /// The value may have been redacted at the last apply, but plangate has no record of that apply.
     Unrecorded,
+    /// The value is an output of another state, and plangate could not check whether that state marks it as sensitive.
+    RemoteOutput,
 }
 
 impl SecretCause {
     /// Whether the lines and JSON strings of such a text are also searched for alone.
     pub(crate) fn has_parts(self, text: &str) -> bool {
         match self {
-            Self::Withheld | Self::Marked | Self::Contained | Self::Former => true,
+            Self::Withheld | Self::Marked | Self::Contained | Self::Former | Self::RemoteOutput => true,
             Self::Credential | Self::CredentialOrName => text.starts_with("-----"),
             Self::Random | Self::Computed | Self::Undecodable | Self::Unrecorded => false,
         }

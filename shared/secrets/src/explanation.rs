@@ -67,6 +67,9 @@ impl RedactionReason {
             (SecretCause::Computed, _) => format!("contains a value that {source} may compute from a secret"),
             (SecretCause::Undecodable, _) => "is too large or too deeply encoded to be checked for secrets".to_owned(),
             (SecretCause::Unrecorded, _) => "loses a line that may have held a secret".to_owned(),
+            (SecretCause::RemoteOutput, _) => {
+                format!("contains {source}, which may be sensitive: `terraform_remote_state` drops that mark")
+            }
             (_, false) => "has the format or the name of a credential".to_owned(),
             (_, true) => format!("contains {source}, which has the format or the name of a credential"),
         }
@@ -92,6 +95,10 @@ impl RedactionReason {
             }
             (SecretCause::Unrecorded, _) => {
                 "Such lines are shown once plangate has applied the workspace and recorded its secrets."
+            }
+            (SecretCause::RemoteOutput, _) => {
+                "If the value is not a secret, list it in the policy's `public_values`. A run also shows it if the workspace \
+                 has that state under `reads`, or if the plan role can read it in S3."
             }
             _ => {
                 "To make the value readable, keep the secret in Secrets Manager or Parameter Store, and use its ARN or path in the configuration."

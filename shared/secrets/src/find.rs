@@ -11,11 +11,14 @@ use plangate_plan::value::Value;
 
 use crate::log::MessageFilter;
 use crate::policy::RedactionPolicy;
+use crate::recorded::HiddenPlaces;
 use crate::rules::RulesVersion;
 use crate::search::{SecretSearch, SensitiveText};
 use crate::set::SecretCause;
+use crate::set::documents::DocumentValues;
 use crate::set::exceptions::is_exempt;
 use crate::set::parts::is_word;
+use crate::sources::remote_state::RemoteOutputRule;
 use crate::sources::{CollectedSecrets, SecretSources};
 use crate::taint::{ComputedPlaces, Configuration, TaintAnalysis, TaintSources};
 
@@ -40,6 +43,8 @@ pub struct SecretInputs<'i, 'p, 's> {
     pub account: Option<&'i str>,
     /// Whether to leave out what only a name or a doubt suggests, as published outputs and recorded places do.
     pub only_certain: bool,
+    /// What is known about the outputs that `terraform_remote_state` has read.
+    pub remote_outputs: RemoteOutputRule<'i>,
 }
 
 /// Everything that must be redacted, besides the marked and the withheld places.
@@ -48,6 +53,10 @@ pub struct FoundSecrets {
     pub texts: Vec<SensitiveText>,
     /// The search for copies of these texts.
     pub search: SecretSearch,
+    /// Whether some secret is only an output of another state that nobody has checked.
+    pub has_unchecked_outputs: bool,
+    /// The texts that Helm has rendered.
+    rendered: BTreeSet<String>,
     analysis: TaintAnalysis,
     taint_sources: TaintSources,
 }
@@ -92,7 +101,16 @@ pub fn find_secrets(policy: &RedactionPolicy, mut inputs: SecretInputs<'_, '_, '
         };
         let fields = BTreeSet::from_iter(fields.filter(is_new));
         if previous == analysis && fields.is_empty() {
-            return FoundSecrets { texts: found.texts, search: found.search, analysis, taint_sources };
+            let CollectedSecrets { set, texts, search } = found;
+            let has_unchecked_outputs = set.has_cause(SecretCause::RemoteOutput);
+            return FoundSecrets {
+                texts,
+                search,
+                has_unchecked_outputs,
+                rendered: set.rendered,
+                analysis,
+                taint_sources,
+            };
         }
 
         drop(found);
@@ -123,6 +141,7 @@ impl SecretInputs<'_, '_, '_> {
             workspace_secrets: self.workspace_secrets,
             account: self.account,
             only_certain: self.only_certain,
+            remote_outputs: self.remote_outputs,
         }
     }
 
@@ -169,7 +188,24 @@ impl FoundSecrets {
 
         let fields = self.texts.iter().flat_map(|secret| marked.selected_fields(&secret.text));
         let fields = fields.filter(|text| !is_exempt(text)).map(|text| SensitiveText { is_word: is_word(&text), text });
-        MessageFilter { json_fields: fields.collect(), unmarked, marked: marked.blocks }
+
+        let documents = self.texts.iter().filter(|secret| !self.rendered.contains(&secret.text));
+        let short = BTreeSet::from_iter(documents.flat_map(|secret| DocumentValues::from_text(&secret.text).short));
+        let short = short.into_iter().filter(|text| !is_exempt(text)).map(|text| SensitiveText { text, is_word: true });
+        MessageFilter { json_fields: fields.chain(short).collect(), unmarked, marked: marked.blocks }
+    }
+
+    /// Returns where `state` has secrets, for later plans.
+    #[must_use]
+    pub fn hidden_places(&self, state: &State<'_>) -> HiddenPlaces {
+        let places = HiddenPlaces::new(state, &self.texts, &self.search);
+        if self.rendered.is_empty() {
+            return places;
+        }
+
+        // Later plans search for the parts of what is recorded, which would be all the values of a release, with its image tag.
+        let texts = Vec::from_iter(self.texts.iter().filter(|secret| !self.rendered.contains(&secret.text)).cloned());
+        places.with_releases_of(HiddenPlaces::new(state, &texts, &self.search.for_texts(&texts)))
     }
 
     /// Returns the places of `state` with computed values that are too short or too common for the search.

@@ -67,5 +67,6 @@ pub use search::user_data::decode_user_data;
 pub use search::{SecretSearch, SensitiveText};
 pub use set::SecretCause;
 pub use sources::credentials::find_credentials;
+pub use sources::remote_state::{RemoteOutputRule, find_doubtful_outputs, is_remote_state};
 pub use taint::{ComputedPlaces, Configuration, ModuleFiles, PlanOutline, TemplateReader};
 pub use variables::{is_shown_anyway, redact_variables};

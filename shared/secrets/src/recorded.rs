@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use aho_corasick::{AhoCorasick, MatchKind};
-use plangate_plan::address::{block_of_address, is_data_source};
+use plangate_plan::address::{block_of_address, is_data_source, type_of_address};
 use plangate_plan::document::FormerSecrets;
 use plangate_plan::state::State;
 use plangate_plan::value::Value;
@@ -40,7 +40,7 @@ struct Place {
 
 impl HiddenPlaces {
     /// Records where `state` contains one of `texts`. `search` must be built from the same texts.
-    pub fn new(state: &State<'_>, texts: &[SensitiveText], search: &SecretSearch) -> Self {
+    pub(crate) fn new(state: &State<'_>, texts: &[SensitiveText], search: &SecretSearch) -> Self {
         let mut places = Self { serial: state.serial.unwrap_or_default(), objects: BTreeMap::new() };
         if texts.is_empty() {
             return places;
@@ -71,6 +71,14 @@ impl HiddenPlaces {
             }
         }
         places
+    }
+
+    /// Takes the places in Helm releases from `other`.
+    pub(crate) fn with_releases_of(mut self, other: Self) -> Self {
+        let is_release = |address: &str| type_of_address(address) == Some("helm_release");
+        self.objects.retain(|address, _| !is_release(address));
+        self.objects.extend(other.objects.into_iter().filter(|(address, _)| is_release(address)));
+        self
     }
 
     /// Reads the values of `state` at the `places` of the last apply. Without them, nothing is known about an existing state.

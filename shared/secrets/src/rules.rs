@@ -16,9 +16,12 @@ pub enum RulesVersion {
     /// Release 0.5 leaves IAM's grammar, the run's accounts and Lambda runtimes readable. It decodes an encoding after any `NAME=`,
     /// and finds withheld values inside marked ones.
     V5 = 5,
+    /// Release 0.6 redacts the outputs of other states and what Helm or a template renders from a secret. It parses YAML, and leaves the `image` and
+    /// `host` of marked JSON readable.
+    V6 = 6,
 }
 
 impl RulesVersion {
     /// The rules of this release.
-    pub const NEWEST: Self = Self::V5;
+    pub const NEWEST: Self = Self::V6;
 }

@@ -159,6 +159,15 @@ impl SecretSearch {
         Self::new(RulesVersion::NEWEST, SearchIndex::new(texts))
     }
 
+    /// Builds the search for other texts, with the exceptions of this one.
+    pub(crate) fn for_texts(&self, texts: &[SensitiveText]) -> Self {
+        let SearchIndex { common, runtimes, .. } = &*self.index;
+        Self::new(
+            self.rules,
+            SearchIndex { common: common.clone(), runtimes: runtimes.clone(), ..SearchIndex::new(texts) },
+        )
+    }
+
     /// Also finds what `newest` finds. If that changes a projection by older rules, those show a secret.
     #[must_use]
     pub fn with_newest(self, newest: Self) -> Self {

@@ -1,8 +1,10 @@
 //! Collects secrets with their causes, and decides which of them, and which of their parts, are searched for.
 
+pub(crate) mod documents;
 pub(crate) mod exceptions;
 pub(crate) mod parts;
 mod vocabulary;
+mod yaml;
 
 use std::borrow::Cow;
 use std::collections::{BTreeSet, HashMap};
@@ -14,6 +16,7 @@ pub use crate::cause::SecretCause;
 use crate::rules::RulesVersion;
 use crate::search::encodings::is_simple;
 use crate::search::{SearchIndex, SecretOrigin, SecretSearch, SensitiveText, layers};
+use documents::DocumentValues;
 use exceptions::{is_exempt, is_lambda_runtime, is_too_short};
 use parts::{is_word, split_parts};
 use vocabulary::{is_iam_grammar, is_iam_word, is_key_with_name};
@@ -34,6 +37,10 @@ pub(crate) struct SecretSet<'d> {
     pub(crate) accounts: Vec<&'d str>,
     /// The withheld values and workspace secrets. The exceptions of rules 5 cover no part of them.
     pub(crate) protected: BTreeSet<String>,
+    /// The images and hosts in marked JSON, and the outputs that other states publish. An apply may have recorded them as secrets.
+    pub(crate) readable: BTreeSet<String>,
+    /// What Helm renders from secret values. It also has the public ones, so it must never be split into parts.
+    pub(crate) rendered: BTreeSet<String>,
 }
 
 impl<'d> SecretSet<'d> {
@@ -45,6 +52,8 @@ impl<'d> SecretSet<'d> {
             resource_names: BTreeSet::new(),
             accounts: Vec::new(),
             protected: BTreeSet::new(),
+            readable: BTreeSet::new(),
+            rendered: BTreeSet::new(),
         }
     }
 
@@ -66,6 +75,11 @@ impl<'d> SecretSet<'d> {
             self.protected.insert(text.to_string());
         }
 
+        let is_marked = matches!(cause, SecretCause::Marked | SecretCause::Contained | SecretCause::RemoteOutput);
+        if is_marked && self.rules >= RulesVersion::V6 && (text.contains("\"image\"") || text.contains("\"host\"")) {
+            self.readable.extend(DocumentValues::from_text(text.trim()).names);
+        }
+
         let separator = if path.is_empty() || path.starts_with('[') { "" } else { "." };
         let location = self.secrets.entry((text, cause)).or_default();
         if location.is_empty() {
@@ -75,6 +89,18 @@ impl<'d> SecretSet<'d> {
 
     pub(crate) fn is_marked(&self, text: &str) -> bool {
         self.secrets.contains_key(&(Cow::Borrowed(text), SecretCause::Marked))
+    }
+
+    /// Whether `text` is a secret, even if it is too short or too common to be searched for.
+    pub(crate) fn contains(&self, text: &str) -> bool {
+        use SecretCause::{Contained, Former, Marked, RemoteOutput, Withheld};
+        [Withheld, Marked, Contained, Former, RemoteOutput]
+            .into_iter()
+            .any(|cause| self.secrets.contains_key(&(Cow::Borrowed(text), cause)))
+    }
+
+    pub(crate) fn has_cause(&self, cause: SecretCause) -> bool {
+        self.secrets.keys().any(|(text, own)| *own == cause && self.is_searched(text, cause))
     }
 
     /// Adds the texts that no mark has added already.
@@ -118,6 +144,7 @@ impl<'d> SecretSet<'d> {
             SecretCause::Withheld => return !is_too_short(text),
             SecretCause::Contained => self.resource_names.contains(text) || is_iam_word(text),
             SecretCause::CredentialOrName => self.resource_names.contains(text),
+            SecretCause::Former => self.is_readable(text),
             _ => false,
         };
         let is_public = self.public_values.iter().any(|value| value.trim() == text);
@@ -129,6 +156,23 @@ impl<'d> SecretSet<'d> {
     /// Whether the exceptions of rules 5 can apply to `text`.
     pub(crate) fn may_relax(&self, text: &str) -> bool {
         self.rules >= RulesVersion::V5 && !self.protected.iter().any(|secret| secret.contains(text))
+    }
+
+    fn is_readable(&self, text: &str) -> bool {
+        self.readable.contains(text) && self.may_relax(text)
+    }
+
+    /// Returns the parts of a secret that are searched for alone.
+    fn parts(&self, text: &str, origin: SecretCause) -> Vec<String> {
+        let mut parts = split_parts(text);
+        if self.rules >= RulesVersion::V6 {
+            let DocumentValues { secrets, mut names, .. } = DocumentValues::from_text(text);
+            parts.extend(names.iter().cloned());
+            names.retain(|name| origin != SecretCause::Withheld && self.is_readable(name));
+            parts.retain(|part| !names.contains(part));
+            parts.extend(secrets);
+        }
+        parts
     }
 
     /// Visits each secret, and the parts of those that are searched for.
@@ -155,7 +199,7 @@ impl<'d> SecretSet<'d> {
                     _ if text.contains("\"Statement\"") => SecretCause::Marked,
                     _ => SecretCause::Contained,
                 };
-                for part in split_parts(text) {
+                for part in self.parts(text, *origin) {
                     report(&part, cause);
                 }
             }

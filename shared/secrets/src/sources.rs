@@ -1,11 +1,14 @@
 //! The sources of secrets. [`SecretSources::collect`] reads them in order, and each later one builds on the secrets found so far.
 
 pub(crate) mod credentials;
+mod helm;
 pub(crate) mod marks;
 pub(crate) mod objects;
 mod provider_results;
 mod random;
+pub(crate) mod remote_state;
 pub(crate) mod rotated;
+mod templates;
 mod user_data;
 
 use std::cell::LazyCell;
@@ -23,6 +26,7 @@ use crate::set::{NOWHERE, SecretCause, SecretSet};
 use credentials::{CredentialScanner, Sign};
 use marks::MarkVisitor;
 use objects::ScannedObject;
+use remote_state::RemoteOutputRule;
 
 /// The inputs of one pass. [`crate::SecretInputs`] describes the fields.
 #[derive(Clone, Copy)]
@@ -36,6 +40,7 @@ pub(crate) struct SecretSources<'s> {
     pub(crate) workspace_secrets: &'s [SensitiveText],
     pub(crate) account: Option<&'s str>,
     pub(crate) only_certain: bool,
+    pub(crate) remote_outputs: RemoteOutputRule<'s>,
 }
 
 /// The result of one pass.
@@ -71,6 +76,7 @@ impl<'s> SecretSources<'s> {
             workspace_secrets: &[],
             account: None,
             only_certain: false,
+            remote_outputs: RemoteOutputRule::FromPlan,
         }
     }
 
@@ -109,6 +115,10 @@ impl<'s> SecretSources<'s> {
         let mut set = self.collect_marked();
         set.accounts = targets.iter().map(|target| account_of(target).unwrap_or(target)).collect();
         self.add_known(&mut set);
+        let since_v6 = self.rules >= RulesVersion::V6;
+        if since_v6 {
+            remote_state::add(&objects, self.plan, self.remote_outputs, &mut set);
+        }
         self.add_credentials(&objects, &mut set);
         if set.needs_resource_names() {
             set.resource_names = names.clone();
@@ -118,12 +128,19 @@ impl<'s> SecretSources<'s> {
         let index_arguments = || drop(self.plan.map(|plan| plan.sources().arguments()));
         let ((texts, search), ()) = parallel::join(objects.len(), || set.compile(), index_arguments);
         let mut found = CollectedSecrets { set, texts, search };
+        if since_v6 {
+            found.extend(|found| templates::add(&objects, &found.search, &mut found.set));
+        }
         found.extend(|found| self.add_replaced(&found.search, &mut found.set));
         if !found.search.is_empty() {
             if objects.iter().any(random::is_random) {
                 found.extend(|found| random::add(&objects, &names, &found.texts, &found.search, &mut found.set));
             }
             found.extend(|found| provider_results::add(&objects, self.plan, &found.search, &mut found.set));
+        }
+        // Last, so that no earlier step takes the public values in an old manifest for secrets.
+        if since_v6 {
+            found.extend(|found| helm::add(&objects, &found.search, &mut found.set));
         }
         found.search.origins = found.set.origins().into();
         found

@@ -7,11 +7,20 @@ import pytest
 import frozen
 from auditor import Auditor, sealed
 from gate import Person, gate_of_its_own
-from local.stack import ACCOUNT
+from local.stack import ACCOUNT, REGION
 from mischief import configure_aws, own_mirror
 from runs import ACTIONS
 
 POLICY = {"schema": "plangate.policy.v1"}
+
+# No state vouches for a default.
+READS_A_STATE = """data "terraform_remote_state" "other" {
+  backend  = "s3"
+  config   = { bucket = "%s", key = "%s", region = "%s" }
+  defaults = { cluster = "an-unchecked-output" }
+}
+output "other" { value = data.terraform_remote_state.other.outputs.cluster }
+"""
 
 
 @pytest.fixture(scope="module")
@@ -121,3 +130,11 @@ def test_each_release_can_read_its_records_and_its_answers(world, workspace, mir
     assert frozen.of_records("0.5", world) == []
     assert frozen.of_records("0.4", world), "format 5 has more"
     assert problems(client(world, "0.5"), "0.5", runs) == []
+
+    shop.configure(READS_A_STATE % (shop.bucket, shop.state_key, REGION), "other.tf")
+    for record_format, cause in (("5", "computed"), ("6", "remote-output")):
+        world.gate.update(RecordFormat=record_format)
+        runs.insert(0, shop.propose("--plan-only").wait("planned").settled())
+        assert [note["reason"]["cause"] for note in runs[0].record["redactions"] if "other" in note["place"]] == [cause]
+        assert bool(frozen.of_records("0.5", world)) == (record_format == "6")
+        assert problems(client(world, "0.5"), "0.5", runs) == []

@@ -19,7 +19,7 @@ use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::PhaseFailure;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, PinnedWorkspace, PlanRecord, Run, failure};
-use plangate_secrets::{RedactionNote, RedactionPolicy, RulesVersion};
+use plangate_secrets::{RedactionNote, RedactionPolicy, RulesVersion, SecretCause};
 
 use crate::context::StepContext;
 use crate::documents::pinned_policy;
@@ -40,7 +40,7 @@ pub const DOCUMENT_LIMIT: u64 = 256 * 1024 * 1024;
 const MAX_REDACTION_NOTES: usize = 10;
 
 const RUNNER_TOO_OLD: &str = "the runner image is too old: it cannot confirm this change with the redaction rules and the rule sets of \
-     release 0.5; propose again, and if this recurs, ask an administrator to deploy the image of 0.5 (parameter \
+     release 0.6; propose again, and if this recurs, ask an administrator to deploy the image of 0.6 (parameter \
      RunnerImage)";
 
 /// The result of this step.
@@ -212,6 +212,7 @@ async fn render(
     let plan = run.plan.as_ref().ok_or(Error::NotReady { status: run.status })?;
     let withhold = redactions(pinned, policy)?;
     let explains = format.allows(Feature::RedactionNotes);
+    let names_remote_outputs = format.allows(Feature::RemoteOutputs);
     let format = if format.allows(Feature::Projection2) { FORMAT } else { 1 };
     let bytes = match read_document(objects, run, plan).await? {
         StoredDocument::Intact(bytes) => bytes,
@@ -248,10 +249,14 @@ async fn render(
     };
     let view = ProjectionView::parse(projection.bytes())
         .map_err(|error| Error::RecordInvalid { what: "a redacted plan", error: error.to_string() })?;
-    let notes = match &parsed {
+    let mut notes = match &parsed {
         Ok(document) if explains => redaction_notes(&projection, document, &withhold, MAX_REDACTION_NOTES),
         _ => Vec::new(),
     };
+    for note in notes.iter_mut().filter(|note| note.reason.cause == SecretCause::RemoteOutput && !names_remote_outputs)
+    {
+        note.reason.cause = SecretCause::Computed;
+    }
     let format_1 = match view.format {
         1 => None,
         _ => {

@@ -114,7 +114,7 @@ fn after_apply(plan: &Value, state: &[u8]) -> AfterApply {
     let inputs =
         SecretInputs { plan: Some(&mut plan), state: Some(&mut state), only_certain: true, ..SecretInputs::default() };
     let found = find_secrets(&RedactionPolicy::default(), inputs);
-    AfterApply { places: HiddenPlaces::new(&state, &found.texts, &found.search), secrets: found.search }
+    AfterApply { places: found.hidden_places(&state), secrets: found.search }
 }
 
 fn search_state(state: &[u8], known: &[SensitiveText]) -> SecretSearch {

@@ -14,3 +14,4 @@ mod older_rules;
 mod partial;
 mod planted;
 mod readable_copies;
+mod unmarked_results;

@@ -124,3 +124,48 @@ fn a_runner_of_release_0_4_still_confirms_its_own_projection() {
     assert_eq!(Projection::for_runner(2, &plan, &policy).as_ref(), Some(&frozen));
     assert!(Projection::with_digest(frozen.digest(), &plan, &policy).is_some());
 }
+
+#[test]
+fn the_image_and_the_host_in_marked_json_are_not_searched_for() {
+    let image = "registry.example.com/shop:2";
+    let host = "orders.c9akciq32.eu-west-1.rds.amazonaws.com";
+    for (marked, name) in [
+        (json!([{"name": "web", "image": image, "environment": [{"name": "A", "value": "walnut7-kettle"}]}]), image),
+        (json!({"host": host, "password": "walnut7-kettle"}), host),
+    ] {
+        let mut plan = plan(marked.to_string(), json!({}), json!({"copy": name, "other": "walnut7-kettle"}));
+        assert_relaxed(&plan, "copy");
+        assert_eq!(redacted(&plan), ["other"]);
+        assert_eq!(redacted_by(RulesVersion::V5, &plan, &RedactionPolicy::default()), ["copy", "other"]);
+
+        plan["plangate_former"] = json!({"secrets": [name, marked.to_string()]});
+        assert_eq!(redacted(&plan), ["other"], "release 0.5 has recorded the copy");
+    }
+
+    for (marked, secret) in [
+        (json!({"image": image}), image),
+        (json!({"name": "web", "image": "bob:walnut7@registry/shop"}), "bob:walnut7@registry/shop"),
+        (json!({"host": "db.example.com/walnut7"}), "db.example.com/walnut7"),
+        (json!({"host": host, "token": host}), host),
+        (json!(host), host),
+    ] {
+        let marked = marked.as_str().map_or_else(|| marked.to_string(), str::to_owned);
+        assert_eq!(redacted(&plan(marked, json!({}), json!({"copy": secret}))), ["copy"], "{secret}");
+    }
+}
+
+#[test]
+fn the_values_in_marked_yaml_are_searched_for_like_those_in_json() {
+    let copies = json!({"a_item": "kd83hsPq01xZ", "b_inline": "Pq81mmZx77aa", "c_short": "Rw7x2q", "d_escaped": "Hazel-Wren",
+        "e_nested": "walnut7-kettle", "size": "512Mi", "user": "orders_app"});
+    let yaml = "a:\n  seeds:\n    - &one kd83hsPq01xZ\n  again: *one\n  users: [Pq81mmZx77aa, {username: orders_app}]\n---\n\
+        b: {cookie: Rw7x2q, size: 512Mi, salt: \"Hazel\\x2dWren\", more: '[\"walnut7-kettle\"]'}\n";
+
+    let in_json = json!({"values": yaml}).to_string();
+    for marked in [yaml.to_owned(), format!("\u{feff}{}", yaml.replace('\n', "\r\n")), format!("{yaml}c: [\n"), in_json]
+    {
+        let redacted = redacted(&plan(marked.clone(), json!({}), copies.clone()));
+        assert_eq!(redacted, ["a_item", "b_inline", "c_short", "d_escaped", "e_nested"], "{marked}");
+    }
+    assert_eq!(redacted(&plan("- ".repeat(100_000), json!({}), copies)), [""; 0]);
+}

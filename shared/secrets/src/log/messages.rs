@@ -74,7 +74,7 @@ pub struct MessageFilter {
     pub(crate) unmarked: ComputingBlocks,
     /// The blocks that compute from any secret. Functions, providers and provisioners get marked values in plain text.
     pub(crate) marked: ComputingBlocks,
-    /// The selected fields of JSON secrets, which an error can quote alone.
+    /// The selected fields and the short values of JSON and YAML secrets, which an error can quote alone.
     pub(crate) json_fields: Vec<SensitiveText>,
 }
 

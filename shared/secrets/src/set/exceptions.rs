@@ -1,5 +1,7 @@
 //! The closed list of marked values whose copies stay readable. `docs/guides/masking.md` gives the reason for each.
 
+use std::net::IpAddr;
+
 use plangate_plan::value::Value;
 
 /// Shorter values occur in every text.
@@ -73,6 +75,23 @@ pub(crate) fn is_too_short(text: &str) -> bool {
 /// Whether the whole of `text` is one of the exceptions that hold in every plan.
 pub(crate) fn is_exempt(text: &str) -> bool {
     is_too_short(text) || COMMON_WORDS.contains(&text) || is_region(text) || is_resource_id(text) || is_arn(text)
+}
+
+/// Whether the form of another state's output shows that it is no secret.
+pub(crate) fn has_public_form(text: &str) -> bool {
+    let is_account = text.len() == "111122223333".len() && text.bytes().all(|byte| byte.is_ascii_digit());
+    let is_cidr =
+        text.split_once('/').is_some_and(|(ip, bits)| ip.parse::<IpAddr>().is_ok() && bits.parse::<u8>().is_ok());
+    let host = text.strip_prefix("https://").unwrap_or(text);
+    let is_aws_host = is_host(host) && host.split(':').next().is_some_and(|name| name.ends_with(".amazonaws.com"));
+
+    is_account || is_cidr || is_aws_host || is_region(text) || is_resource_id(text) || is_arn(text)
+}
+
+/// Whether `text` is a DNS name or an IPv4 address, with or without a port.
+pub(super) fn is_host(text: &str) -> bool {
+    let name = text.rsplit_once(':').filter(|(_, port)| port.parse::<u16>().is_ok()).map_or(text, |(name, _)| name);
+    name.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'.'))
 }
 
 /// Whether a resource of the type `kind` is a parameter of type `String` on all its `sides`. The provider marks the value of

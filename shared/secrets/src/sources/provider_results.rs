@@ -19,7 +19,8 @@ use crate::sources::objects::ScannedObject;
 /// The digests of code, which no secret of a function's settings enters. `tags_all` has only what people have set.
 const INDEPENDENT_ATTRIBUTES: [&str; 3] = ["code_sha256", "source_code_hash", "tags_all"];
 /// The providers whose results are known to be names, settings, copies or encodings, so that their form can decide. Any other one
-/// can return any function of a secret, as `external` does.
+/// can return any function of a secret, as `external` does. `helm` and `templates` handle the exceptions, and
+/// tests/real/test_provider_results.py tries the real providers.
 const KNOWN_PROVIDERS: [&str; 12] = [
     "aws",
     "awscc",

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use plangate_hcl::{Attribute, Block, Body, Expression, FunctionCall, Operator, parse_template};
-use plangate_plan::address::block_of_address;
+use plangate_plan::address::{block_of_address, type_of_address};
 use plangate_plan::document::PlanDocument;
 use plangate_plan::json::Reader;
 use plangate_plan::value::Value;
@@ -204,7 +204,14 @@ fn unfollowed_attributes(
         }
 
         let fields = [&change.before, &change.after].into_iter().flatten().flat_map(Value::fields);
-        let names = fields.filter(|(name, value)| written.is_none_or(|all| may_be_dynamic(name, value, all.get(name))));
+        // Helm's provider has no attribute that can also be written as blocks, and `metadata` is its result.
+        let is_helm = type_of_address(address) == Some("helm_release");
+        let is_no_block = |name: &str, written: &Value<'_>| {
+            is_helm && (matches!(name, "metadata" | "resources") || written.field("references").is_some())
+        };
+        let names = fields.filter(|(name, value)| {
+            written.is_none_or(|all| !is_no_block(name, all.get(name)) && may_be_dynamic(name, value, all.get(name)))
+        });
         for (name, _) in names {
             found.entry(block.clone()).or_default().insert(name.to_string());
         }

@@ -107,3 +107,18 @@ fn other_errors_lose_their_text_if_no_plan_has_the_transformed_secret() {
         assert_eq!(redact(block, line, headline, true).contains("the cause"), is_shown, "{block} {line}");
     }
 }
+
+#[test]
+fn an_error_quotes_no_value_of_a_marked_document_however_short() {
+    let configuration = configuration("");
+    let sensitive_values = &["broker:\n  realm: quince\n  seeds: [kd83hsPq01xZ]\n  on: true\n".to_owned()];
+    let mut found =
+        find_secrets(&RedactionPolicy::default(), SecretInputs { sensitive_values, ..SecretInputs::default() });
+    let filter = found.take_message_filter(&configuration, None);
+    assert!(!found.search.is_in("quince"));
+
+    let error = json!({"diagnostic": {"summary": "upgrade failed", "detail": "quince, kd83hsPq01xZ, quinces, true"}})
+        .to_string();
+    let masker = Masker::default().with_sensitive(found.texts);
+    assert!(filter.apply(&error, &masker).unwrap().contains("(secret), (secret), quinces, true"));
+}

@@ -46,6 +46,7 @@ const RELATIVES: &[(&str, &str)] = &[
     ("interrupted", "unavailable"),
     ("address-forbidden", "unavailable"),
     ("prompt-cut", "cut-off"),
+    ("remote-output", "computed"),
 ];
 
 /// The most general failure, refusal, cause of a review, surface, origin, kind of run, effect and severity.
