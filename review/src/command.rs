@@ -57,9 +57,7 @@ fn review(arguments: &ReviewArguments, wants_json: bool) -> Result<ReviewExit, F
     let conflicts = overwrites::find(&Vec::from_iter(names.iter().zip(plans.iter().map(|plan| &plan.objects))));
     for (plan, findings) in plans.iter_mut().zip(conflicts) {
         let records = Vec::from_iter(findings.iter().map(to_record));
-        let mut matches = recorded_matches(&judge.policy, &records);
-        matches.retain(|new| !plan.forbid.iter().any(|old| old.name == new.name && old.effect <= new.effect));
-        plan.forbid.extend(matches);
+        plan.add_forbid(recorded_matches(&judge.policy, &records));
         plan.records.extend(records);
     }
 
@@ -147,7 +145,7 @@ fn summarize<'a>(judge: &Judge, plan: &'a JudgedPlan, view: &'a ProjectionView<'
         account: plan.account.as_deref(),
     };
 
-    let mut summary = PlanSummary::new(name, view, &plan.records, &plan.redactions, judged);
+    let mut summary = PlanSummary::new(name, view, &plan.records, &plan.redactions, judged, &plan.severities);
     summary.locate(|address, path| plan.sources.locate(address, path));
     summary.facts.extend(plan.forbid.iter().map(Into::into));
     summary.facts.extend(plan.facts.iter().cloned());

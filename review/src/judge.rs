@@ -3,12 +3,13 @@
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
+use plangate_bundle::WorkingDirectory;
 use plangate_files::FileError;
 use plangate_guardrails::forbid::ForbidMatch;
 use plangate_guardrails::policy::{MaxChanges, Policy};
 use plangate_guardrails::record::FindingRecord;
 use plangate_guardrails::{Finding, GuardContext, Guardrails, Reason, providers};
-use plangate_overview::{Fact, FactKind, Weight, redaction_notes};
+use plangate_overview::{Fact, FactKind, Judged, KnownSeverity, Weight, redaction_notes};
 use plangate_plan::document::PlanDocument;
 use plangate_plan::provider_target::{ProviderTarget, Setting};
 use plangate_projection::{FORMAT, Projection};
@@ -17,8 +18,9 @@ use plangate_secrets::{PlanOutline, RedactionNote, RedactionPolicy};
 
 use crate::overwrites::PlanObjects;
 use crate::plan_json::PlanJson;
-use crate::redaction::ConfigurationGap;
+use crate::redaction::{ConfigurationGap, Redaction};
 use crate::source_map::SourceMap;
+use crate::unguessed::UnguessedResult;
 use crate::{configuration, redaction};
 
 const MAX_REDACTION_NOTES: usize = 50;
@@ -39,11 +41,30 @@ pub(crate) struct JudgedPlan {
     pub(crate) projection: Vec<u8>,
     pub(crate) records: Vec<FindingRecord>,
     pub(crate) forbid: Vec<ForbidMatch>,
+    pub(crate) severities: Vec<KnownSeverity>,
     pub(crate) redactions: Vec<RedactionNote>,
     pub(crate) account: Option<String>,
     pub(crate) facts: Vec<Fact>,
     pub(crate) objects: PlanObjects,
     pub(crate) sources: SourceMap,
+}
+
+impl JudgedPlan {
+    /// Adds the matches that are new, or more severe.
+    pub(crate) fn add_forbid(&mut self, mut matches: Vec<ForbidMatch>) {
+        matches.retain(|new| !self.forbid.iter().any(|old| old.name == new.name && old.effect <= new.effect));
+        self.forbid.extend(matches);
+    }
+
+    fn add_unguessed(&mut self, result: UnguessedResult) {
+        // A path that was left out must not repeat a finding that has it.
+        let known = self.records.iter().flat_map(|one| [one.clone(), FindingRecord { path: None, ..one.clone() }]);
+        let mut known = BTreeSet::from_iter(known);
+        self.records.extend(result.records.into_iter().filter(|record| known.insert(record.clone())));
+        self.severities = result.severities;
+        self.objects = result.objects;
+        self.add_forbid(result.forbid);
+    }
 }
 
 /// Returns the default policy without the limits that only matter for auto-approval.
@@ -70,14 +91,16 @@ impl Judge {
             json.configuration.as_ref().and_then(|root| configuration::read_matching(root, &plan, &outline));
         let is_outdated = !self.has_configuration_flag
             && directory.as_ref().is_some_and(|files| configuration::is_newer_than(files, &json.path));
-        let redaction = redaction::like_a_run(&mut plan, &self.redactions, directory.as_ref(), is_outdated, &outline);
+        let redaction =
+            redaction::like_a_run(&mut plan, &self.redactions, directory.as_ref(), is_outdated, &outline, true);
         drop(outline);
 
         let projection = Projection::new(&redaction.search, FORMAT, &plan, &self.redactions);
         let account = plan.account().filter(|id| !redaction.search.is_in(id));
         let targets = providers::targets_without(&redaction.search, &plan, account.as_deref());
-        let objects =
-            self.has_several_plans.then(|| PlanObjects::new(&plan, &projection, &self.redactions, account.as_deref()));
+        let objects = self.has_several_plans.then(|| {
+            PlanObjects::new(&plan, &projection, projection.addresses(), &self.redactions, account.as_deref())
+        });
 
         let account = account.or_else(|| only_account(&targets));
         let context = GuardContext { account: account.clone(), is_standalone: true, ..GuardContext::default() };
@@ -90,22 +113,60 @@ impl Judge {
         );
 
         let has_files = self.has_configuration_flag || json.configuration.as_deref().is_some_and(configuration::is_in);
-        let mut facts = limitations(plan.is_bare() && has_files && directory.is_none(), redaction.gap);
+        let mut facts = limitations(plan.is_bare() && has_files && directory.is_none(), &redaction);
         facts.extend(self.target_facts(&targets));
 
         // The notes would call a guess "marked as sensitive".
         let note_count = if redaction.gap.is_some() { 0 } else { MAX_REDACTION_NOTES };
-        Ok(JudgedPlan {
+        let unguessed = if redaction.gap.is_some() || redaction.has_unchecked_outputs {
+            Some(self.judge_unguessed(json, directory.as_ref(), is_outdated, &context, &projection)?)
+        } else {
+            None
+        };
+
+        let mut judged = JudgedPlan {
             path: json.path.clone(),
             records: outcome.findings().iter().filter(|finding| self.applies(finding)).map(to_record).collect(),
             forbid: outcome.forbid().to_vec(),
+            severities: Vec::new(),
             redactions: redaction_notes(&projection, &plan, &self.redactions, note_count),
             projection: projection.into_bytes(),
             account,
             facts,
             objects: objects.unwrap_or_default(),
             sources: directory.as_ref().map(SourceMap::new).unwrap_or_default(),
-        })
+        };
+        unguessed.into_iter().for_each(|result| judged.add_unguessed(result));
+        Ok(judged)
+    }
+
+    /// Judges the plan with only its known secrets redacted. Custom rules do not run, because their findings can repeat a value.
+    fn judge_unguessed(
+        &self,
+        json: &PlanJson,
+        directory: Option<&WorkingDirectory>,
+        is_outdated: bool,
+        context: &GuardContext,
+        displayed: &Projection,
+    ) -> Result<UnguessedResult, FileError> {
+        let mut plan = PlanDocument::parse_untrusted(&json.bytes).map_err(|error| json.explain(&error))?;
+        let outline = PlanOutline::from_plan(&plan);
+        let redaction = redaction::like_a_run(&mut plan, &self.redactions, directory, is_outdated, &outline, false);
+        let projection = Projection::new(&redaction.search, FORMAT, &plan, &self.redactions);
+
+        let policy = Policy { own_rules: None, ..self.policy.clone() };
+        let outcome = Guardrails::evaluate(Ok(&plan), Some(&projection), &policy, context);
+        let records = Vec::from_iter(outcome.findings().iter().map(to_record));
+
+        let account = plan.account().filter(|id| !redaction.search.is_in(id));
+        let objects = self
+            .has_several_plans
+            .then(|| PlanObjects::new(&plan, &projection, displayed.addresses(), &self.redactions, account.as_deref()));
+
+        let [view, displayed] =
+            [&projection, displayed].map(|one| one.view().map_err(|error| FileError::invalid(&json.path, error)));
+        let judged = Judged { change: Some(&view?), account: context.account.as_deref(), ..Judged::default() };
+        Ok(UnguessedResult::new(&records, outcome.forbid(), objects.unwrap_or_default(), &judged, &displayed?))
     }
 
     fn applies(&self, finding: &Finding) -> bool {
@@ -133,9 +194,9 @@ fn only_account(targets: &[ProviderTarget]) -> Option<String> {
     }
 }
 
-fn limitations(has_other_files: bool, gap: Option<ConfigurationGap>) -> Vec<Fact> {
+fn limitations(has_other_files: bool, redaction: &Redaction) -> Vec<Fact> {
     let ignored = "The configuration files were ignored: they have a syntax error, or are missing a block or a reference that this plan contains";
-    let redacted = gap.map(|gap| {
+    let redacted = redaction.gap.map(|gap| {
         let remedy = match gap {
             ConfigurationGap::AllFiles => "If you have the files that were planned, passing them with `--configuration DIRECTORY` shows more",
             ConfigurationGap::OutdatedFiles => {
@@ -149,7 +210,12 @@ fn limitations(has_other_files: bool, gap: Option<ConfigurationGap>) -> Vec<Fact
         format!("The plan has unmarked copies of secrets, so values that may depend on them are redacted too. {remedy}")
     });
 
-    let texts = has_other_files.then(|| ignored.to_owned()).into_iter().chain(redacted);
+    // Without a gap, the notes below the diff say this.
+    let remote = "`terraform_remote_state` drops sensitive marks, so its outputs are redacted unless their form is public, like that of an ARN. \
+        To show others, list them in the policy's `public_values`";
+    let remote = (redaction.gap.is_some() && redaction.has_unchecked_outputs).then(|| remote.to_owned());
+
+    let texts = has_other_files.then(|| ignored.to_owned()).into_iter().chain(redacted).chain(remote);
     texts.map(|text| Fact::new("note", text, Weight::Notice).with_kind(FactKind::Limitation)).collect()
 }
 

@@ -24,6 +24,7 @@ mod overwrites;
 mod plan_json;
 mod redaction;
 mod source_map;
+mod unguessed;
 mod wrong_input;
 
 pub use arguments::{HELP, ReviewArguments};

@@ -6,7 +6,7 @@ use plangate_guardrails::Finding;
 use plangate_guardrails::objects::{Claim, claims, managed_after_apply};
 use plangate_plan::document::PlanDocument;
 use plangate_projection::Projection;
-use plangate_secrets::RedactionPolicy;
+use plangate_secrets::{DisplayedAddresses, RedactionPolicy};
 
 /// The objects of one plan whose account, region and name are known. The addresses are redacted.
 #[derive(Default)]
@@ -16,14 +16,15 @@ pub(crate) struct PlanObjects {
 }
 
 impl PlanObjects {
+    /// The objects are named by the values in `projection`, and have the addresses that are `displayed`.
     pub(crate) fn new(
         plan: &PlanDocument<'_>,
         projection: &Projection,
+        displayed: &DisplayedAddresses,
         policy: &RedactionPolicy,
         account: Option<&str>,
     ) -> Self {
-        let redact =
-            |claim: Claim| Claim { address: projection.addresses().displayed(&claim.address).to_owned(), ..claim };
+        let redact = |claim: Claim| Claim { address: displayed.displayed(&claim.address).to_owned(), ..claim };
         Self {
             claimed: claims(plan, projection, policy, account).into_iter().map(redact).collect(),
             managed: managed_after_apply(plan, projection, policy, account).into_iter().map(redact).collect(),

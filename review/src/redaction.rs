@@ -3,13 +3,16 @@
 use plangate_bundle::WorkingDirectory;
 use plangate_plan::document::PlanDocument;
 use plangate_secrets::{
-    Configuration, FoundSecrets, PlanOutline, RedactionPolicy, SecretInputs, SecretSearch, find_secrets,
+    Configuration, FoundSecrets, PlanOutline, RedactionPolicy, RemoteOutputRule, SecretInputs, SecretSearch,
+    find_secrets,
 };
 
 pub(crate) struct Redaction {
     pub(crate) search: SecretSearch,
     /// What was missing, if that may have caused more to be redacted.
     pub(crate) gap: Option<ConfigurationGap>,
+    /// Whether outputs of other states are redacted because they may be sensitive.
+    pub(crate) has_unchecked_outputs: bool,
 }
 
 #[derive(Clone, Copy)]
@@ -27,7 +30,7 @@ pub(crate) fn with_files(
     directory: Option<&WorkingDirectory>,
 ) -> SecretSearch {
     let files = directory.map(|directory| directory.to_configuration(policy.secret_variables.clone()));
-    let secrets = find(plan, policy, files.as_ref());
+    let secrets = find(plan, policy, files.as_ref(), RemoteOutputRule::FromPlan);
 
     if let Some(directory) = directory {
         plan.set_proofs(directory.proofs(plan, &policy.secret_variables));
@@ -35,14 +38,18 @@ pub(crate) fn with_files(
     secrets.search
 }
 
-/// Redacts at least what a run does: the `outline` stands in for missing modules, and for all if the `directory` is outdated.
+/// Redacts at least what a run does: the `outline` stands in for missing modules, and for all if the `directory` is outdated. Unless it
+/// `guesses`, it redacts only known secrets, and the result must not be shown.
 pub(crate) fn like_a_run(
     plan: &mut PlanDocument<'_>,
     policy: &RedactionPolicy,
     directory: Option<&WorkingDirectory>,
     is_outdated: bool,
     outline: &PlanOutline<'_>,
+    guesses: bool,
 ) -> Redaction {
+    // A runner's record of other states is knowledge.
+    let remote = if guesses || !plan.is_bare() { RemoteOutputRule::FromPlan } else { RemoteOutputRule::Ignored };
     let current = directory.filter(|_| !is_outdated);
     let mut files = current.map(|directory| directory.to_configuration(Vec::new())).unwrap_or_default();
     let has_all_modules = outline.is_covered_by(&files.modules);
@@ -50,10 +57,10 @@ pub(crate) fn like_a_run(
     if let Some(directory) = current.filter(|_| has_all_modules) {
         plan.set_dynamic_blocks(directory.dynamic_blocks());
     }
-    let mut secrets = find(plan, policy, Some(&files));
+    let mut secrets = find(plan, policy, Some(&files), remote);
 
     let copies = secrets.blocks_with_unmarked_copies();
-    let needs_every_block = !copies.is_empty() && plan.is_bare();
+    let needs_every_block = guesses && !copies.is_empty() && plan.is_bare();
     let missing = if needs_every_block { outline.missing_modules(plan, &files.modules, &copies) } else { Vec::new() };
     let gap = match directory {
         _ if missing.is_empty() => None,
@@ -64,7 +71,7 @@ pub(crate) fn like_a_run(
     };
     if gap.is_some() {
         files.modules.extend(missing);
-        secrets = find(plan, policy, Some(&files));
+        secrets = find(plan, policy, Some(&files), remote);
     }
 
     if let Some(directory) = directory {
@@ -72,9 +79,14 @@ pub(crate) fn like_a_run(
         plan.set_proofs(directory.proofs(plan, &policy.secret_variables));
         plan.add_programs(directory.programs());
     }
-    Redaction { search: secrets.search, gap }
+    Redaction { search: secrets.search, gap, has_unchecked_outputs: secrets.has_unchecked_outputs }
 }
 
-fn find(plan: &mut PlanDocument<'_>, policy: &RedactionPolicy, configuration: Option<&Configuration>) -> FoundSecrets {
-    find_secrets(policy, SecretInputs { plan: Some(plan), configuration, ..SecretInputs::default() })
+fn find(
+    plan: &mut PlanDocument<'_>,
+    policy: &RedactionPolicy,
+    configuration: Option<&Configuration>,
+    remote_outputs: RemoteOutputRule<'_>,
+) -> FoundSecrets {
+    find_secrets(policy, SecretInputs { plan: Some(plan), configuration, remote_outputs, ..SecretInputs::default() })
 }

@@ -4,7 +4,7 @@ use std::time::{Duration, SystemTime};
 
 use serde_json::{Value, json};
 
-use crate::project::{FORMATS, Project, SECRET, create, plan};
+use crate::project::{FORMATS, Project, SECRET, create, plan, row};
 
 const FILES: &str = r#"
 data template_file start {}
@@ -116,4 +116,81 @@ fn a_default_tag_that_is_computed_from_a_secret_is_redacted() {
         let shown = shown(&project, "plan.json --configuration .");
         assert_eq!((shown.contains(&"a-digest"), shown.contains(&"a-constant")), (is_shown, true), "{source}");
     }
+}
+
+/// Adds a security group that opens port 5432 in a `dynamic` block, which plan JSON does not list.
+fn opening_a_database(mut plan: Value, address: &str, source: &str) -> Value {
+    let rule = json!({ "from_port": 5432, "to_port": 5432, "protocol": "tcp", "cidr_blocks": [source] });
+    plan["resource_changes"] =
+        json!([row(address, "update", &json!({ "ingress": [] }), &json!({ "ingress": [rule] }))]);
+    plan
+}
+
+fn review_critical(project: &Project) -> (i32, String) {
+    let text = FORMATS.map(|format| project.review(&format!("plan.json {format}")).out).concat();
+    (project.review("plan.json --fail-on critical --allow-unknown").code, text)
+}
+
+#[test]
+fn a_value_that_only_a_guess_redacts_decides_the_severity_and_is_not_shown() {
+    for (source, code) in [("0.0.0.0/0", 3), ("10.77.0.0/16", 0)] {
+        let plan = opening_a_database(plan_with(SECRET), r#"aws_security_group.db["a-guessed-key"]"#, source);
+        let (exit, text) = review_critical(&Project::with_plan(&plan));
+
+        assert_eq!(exit, code, "{text}");
+        assert!(["5432", source, "a-guessed-key"].iter().all(|value| !text.contains(value)), "{text}");
+    }
+}
+
+#[test]
+fn a_known_secret_decides_no_severity() {
+    let mut plan = opening_a_database(plan_with(SECRET), "aws_security_group.db", "0.0.0.0/0");
+    plan["resource_changes"][0]["change"]["after_sensitive"] = json!({ "ingress": true });
+    assert_eq!(review_critical(&Project::with_plan(&plan)).0, 0);
+}
+
+#[test]
+fn an_output_of_another_state_is_redacted_with_a_reason_and_still_decides_the_severity() {
+    let policy =
+        json!({ "Statement": [{ "Effect": "Allow", "Action": "*", "Resource": "*", "Sid": SECRET }] }).to_string();
+    let mut plan = plan([create("aws_iam_role_policy.a", &json!({ "role": "api", "policy": policy }))]);
+    plan["prior_state"] = json!({ "values": { "root_module": { "resources": [
+        { "address": "data.terraform_remote_state.a", "type": "terraform_remote_state", "values": { "outputs": { "policy": policy } } },
+    ] } } });
+    let project = Project::with_plan(&plan);
+
+    for files in ["", "data terraform_remote_state a {}\nresource aws_iam_role_policy a {}"] {
+        project.write("main.tf", files);
+        let text = project.review("plan.json --configuration . --fail-on critical --allow-unknown");
+        assert!(text.code == 3 && text.out.contains("`public_values`"), "{text:?}");
+    }
+}
+
+#[test]
+fn without_files_a_release_with_secret_values_still_shows_its_tag() {
+    let release = |tag: &str| {
+        let values = json!({ "keys": [SECRET], "tag": tag }).to_string();
+        json!({ "values": [format!("keys: [{SECRET}]")], "set": [{ "name": "tag", "value": tag }], "metadata": { "values": values } })
+    };
+    let mut change = row("helm_release.a", "update", &release("release-10"), &release("release-11"));
+    change["change"]["before_sensitive"] = json!({ "values": [true] });
+    let mut plan = plan([change]);
+    plan["configuration"] = json!({ "root_module": { "resources": [{ "address": "helm_release.a", "mode": "managed",
+        "type": "helm_release", "expressions": { "values": {}, "set": { "references": ["var.tag"] } } }] } });
+
+    assert!(review_critical(&Project::with_plan(&plan)).1.contains(r#""release-10" -> "release-11""#));
+}
+
+#[test]
+fn a_guess_hides_no_overwrite_between_plans() {
+    let project = Project::new();
+    for name in ["one.json", "other.json"] {
+        let mut plan = plan_with(SECRET);
+        plan["resource_changes"] = json!([create("aws_s3_bucket.a", &json!({ "bucket": "from-a-local" }))]);
+        project.write(name, plan.to_string());
+    }
+
+    let review = project.json("one.json other.json");
+    assert_eq!(review["plans"][0]["records"][0]["reason"], "same-object");
+    assert!(!review.to_string().contains("from-a-local"));
 }

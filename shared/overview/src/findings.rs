@@ -14,7 +14,7 @@ use plangate_guardrails::SeverityCounts;
 use plangate_guardrails::record::FindingRecord;
 
 use crate::group::split;
-pub use model::{Finding, Judged, SourceLine, Subject};
+pub use model::{Finding, Judged, KnownSeverity, SourceLine, Subject};
 
 /// Further findings with the same reason and severity share one entry on a first screen.
 const MAX_SIMILAR_FINDINGS: usize = 6;
@@ -36,8 +36,35 @@ pub fn explain(records: &[FindingRecord], judged: &Judged<'_>) -> Vec<Finding> {
 
 /// Like [`explain`], and also describes the deletions and reverts that the policy has no finding for.
 pub(crate) fn with_consequences(records: &[FindingRecord], judged: &Judged<'_>) -> Vec<Finding> {
-    let equal = split(causes::describe(records, judged), Finding::merge_key);
-    equal.into_iter().filter_map(Finding::merge).collect()
+    merge(causes::describe(records, judged))
+}
+
+/// Like [`with_consequences`], but no finding is less severe than what is `known` about one of its subjects.
+pub(crate) fn with_known_severities(
+    records: &[FindingRecord],
+    judged: &Judged<'_>,
+    known: &[KnownSeverity],
+) -> Vec<Finding> {
+    let mut by_subject = BTreeMap::<_, Vec<_>>::new();
+    known.iter().for_each(|one| by_subject.entry((&one.address, &one.path)).or_default().push(one));
+
+    let mut findings = causes::describe(records, judged);
+    for finding in &mut findings {
+        let own = finding.subjects.iter().filter_map(|subject| by_subject.get(&(&subject.address, &subject.path)));
+        let own = Vec::from_iter(own.flatten());
+        finding.is_over_budget |= own.iter().any(|one| one.is_over_budget);
+        if let Some(severity) = own.iter().map(|one| one.severity).min().filter(|severity| *severity < finding.severity)
+        {
+            finding.severity = severity;
+            finding.details.push("plangate checked the redacted value, which decides this severity".to_owned());
+        }
+    }
+    findings.sort_by_key(|finding| finding.severity);
+    merge(findings)
+}
+
+fn merge(findings: Vec<Finding>) -> Vec<Finding> {
+    split(findings, Finding::merge_key).into_iter().filter_map(Finding::merge).collect()
 }
 
 /// Shortens a long list. What is cut keeps its severity and its resources.

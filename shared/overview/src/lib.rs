@@ -59,7 +59,7 @@ pub use counts::{Tense, summary};
 pub use coverage::NOT_COMPARED;
 pub use decision::{Waiting, facts};
 pub use fact::{Fact, FactKind, Weight, severity_sign};
-pub use findings::{Finding, Judged, SourceLine, Subject, explain, finding, settings, severities};
+pub use findings::{Finding, Judged, KnownSeverity, SourceLine, Subject, explain, finding, settings, severities};
 pub use grouping::{DiffSection, GroupSummary, ValueRow, ValueTable};
 pub use model::{
     Content, Effect, Folded, Group, InstanceRefresh, Invocation, Line, Mark, Member, Overview, Row, Unreadable,

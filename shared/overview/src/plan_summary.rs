@@ -7,7 +7,7 @@ use plangate_secrets::RedactionNote;
 
 use crate::counts::Tense;
 use crate::fact::{Fact, FactKind};
-use crate::findings::{self, Finding, Judged, SourceLine};
+use crate::findings::{self, Finding, Judged, KnownSeverity, SourceLine};
 use crate::model::Overview;
 use crate::plan_facts;
 
@@ -35,9 +35,10 @@ impl<'a> PlanSummary<'a> {
         records: &'a [FindingRecord],
         redactions: &[RedactionNote],
         judged: Judged<'_>,
+        known: &[KnownSeverity],
     ) -> Self {
         let overview = Overview::with_findings(plan, records).with_redaction_notes(redactions);
-        let effects = findings::with_consequences(records, &Judged { change: Some(plan), ..judged });
+        let effects = findings::with_known_severities(records, &Judged { change: Some(plan), ..judged }, known);
 
         let mut facts = plan_facts::unreviewable(&overview, true);
         facts.extend(plan_facts::instance_refresh(&overview));

@@ -68,6 +68,19 @@ pub struct Subject {
     pub source: Option<SourceLine>,
 }
 
+/// The severity of a finding's subject by values that the redacted plan does not show. It has none of these values.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct KnownSeverity {
+    /// As in [`Subject`].
+    pub address: String,
+    /// As in [`Subject`].
+    pub path: Option<String>,
+    /// How much it matters.
+    pub severity: Severity,
+    /// As in [`Finding`].
+    pub is_over_budget: bool,
+}
+
 /// A line of a configuration file.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct SourceLine {

@@ -1,0 +1,60 @@
+//! Keeps a guess from lowering a severity. A review redacts values that only may be secrets: those that might be computed from one,
+//! if files are missing, and the outputs of other states. The plan is judged once more with these values, and only the codes,
+//! places and severities of that result are kept. Known secrets are redacted both times.
+
+use std::collections::HashMap;
+
+use plangate_guardrails::forbid::ForbidMatch;
+use plangate_guardrails::record::FindingRecord;
+use plangate_overview::{Judged, KnownSeverity, explain};
+use plangate_plan::address::block_of_address;
+use plangate_plan::path::is_name;
+use plangate_projection::ProjectionView;
+
+use crate::overwrites::PlanObjects;
+
+/// What the plan has without the guess, at the addresses that the review displays.
+pub(crate) struct UnguessedResult {
+    pub(crate) records: Vec<FindingRecord>,
+    pub(crate) severities: Vec<KnownSeverity>,
+    pub(crate) forbid: Vec<ForbidMatch>,
+    pub(crate) objects: PlanObjects,
+}
+
+impl UnguessedResult {
+    /// `records` and `forbid` are about the plan in `judged`. `displayed` is the same plan with the guess.
+    pub(crate) fn new(
+        records: &[FindingRecord],
+        forbid: &[ForbidMatch],
+        objects: PlanObjects,
+        judged: &Judged<'_>,
+        displayed: &ProjectionView<'_>,
+    ) -> Self {
+        // The guess can redact instance keys, and keys in a path. Both plans list the same resources.
+        let resources = judged.change.iter().flat_map(|plan| &plan.resources).zip(&displayed.resources);
+        let addresses: HashMap<_, _> = resources.map(|(one, shown)| (one.address.as_ref(), &shown.address)).collect();
+        let address =
+            |address: &str| addresses.get(address).map_or_else(|| block_of_address(address), ToString::to_string);
+        let path = |path: &Option<String>| path.clone().filter(|path| is_name(path));
+
+        // A finding about the whole plan depends on no value, and a key in another address may be what the guess redacts.
+        let placed = records.iter().filter_map(|record| {
+            let own = record.address.as_deref().filter(|own| addresses.contains_key(own) || !own.contains('['))?;
+            Some(FindingRecord { reason: record.reason.clone(), address: Some(address(own)), path: path(&record.path) })
+        });
+
+        let mut severities = Vec::new();
+        for finding in explain(records, judged) {
+            severities.extend(finding.subjects.iter().map(|subject| KnownSeverity {
+                address: address(&subject.address),
+                path: path(&subject.path),
+                severity: finding.severity,
+                is_over_budget: finding.is_over_budget,
+            }));
+        }
+
+        let forbid =
+            forbid.iter().map(|one| ForbidMatch { address: one.address.as_deref().map(address), ..one.clone() });
+        Self { records: placed.collect(), severities, objects, forbid: forbid.collect() }
+    }
+}
