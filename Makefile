@@ -161,6 +161,7 @@ USUAL_ENGINE = $$(command -v "$(PLANGATE_ENGINE)" || command -v tofu || command 
 test-real: setup build real-tools descriptions ## run the tests that need OpenTofu, Terraform, Terragrunt or the real AWS provider, which it installs
 	@$(if $(PLANGATE_TERRAGRUNT),,$(if $(call selected,terragrunt review),$(PYTHON) -m local.tools terragrunt))
 	@$(if $(PLANGATE_TERRAFORM),,$(if $(call selected,engines review),$(PYTHON) -m local.tools terraform))
+	@$(if $(call selected,engines),$(PYTHON) -m local.tools kubernetes)
 	@$(call for_groups,real,USUAL_ENGINE="$(USUAL_ENGINE)" $(REAL) $(PYTHON) -m pytest -n $(REAL_WORKERS) --dist loadfile)
 ifneq ($(call selected,engines),)
 	@$(if $(filter %tofu,$(REAL_ENGINE)),PLANGATE_ENGINE="$(REAL_ENGINE)" $(IGNORED_RUNNER_TEST) a_state_can_be_encrypted,$(call skip,only OpenTofu encrypts a state))

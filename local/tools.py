@@ -34,6 +34,7 @@ FOLDER = pathlib.Path(__file__).resolve().parents[1] / "target/tools"
 ENGINE, MIRROR, TERRAGRUNT = FOLDER / "bin/tofu", FOLDER / "mirror", FOLDER / "terragrunt/terragrunt"
 TERRAFORM = FOLDER / "terraform/terraform"
 SHELLCHECK = FOLDER / "shellcheck/shellcheck"
+KUBERNETES = FOLDER / "kubernetes"
 MDBOOK, MERMAID = FOLDER / "mdbook/mdbook", FOLDER / "mermaid"
 
 VERSION = "1.11.5"
@@ -53,6 +54,18 @@ PROVIDERS = {
     "random": ("3.9.0", "h520bb56_0", "be585933dd9a7cc5323665e7b4d9a92cd9d5a87abd7ac14d130598750c2148ce"),
     "time": ("0.14.0", "h520bb56_0", "7109d7bf6bd1d8f0962588dc3b790219e0b3d8fd30e3b647e565b3a01f7175bd"),
     "tls": ("4.3.0", "h520bb56_0", "6cf6b386b319d106f2cd9608628446bef2ecb1146f31108b1a9d4eb23e45ec87"),
+}
+# The same for the providers that only the tests of provider results need.
+RESULT_PROVIDERS = {
+    "helm": ("3.1.2", "h520bb56_0", "8b31da2461781dc5eddd5a78b64a5d0101d0fd0652450fe0340f0834f29ee4f3"),
+    "kubernetes": ("3.1.0", "h520bb56_0", "ae3f0cb5c4b59b5c801a6da072f0533fe6a6fa2bc5b7dfadb0e354d912647d12"),
+    "null": ("3.3.0", "h520bb56_0", "5a6fcbd71eeb942b8f9ee418a8118553990e1017fd8ea664fcbe63de2e82d4da"),
+    "template": ("2.2.0", "h520bb56_2", "c325ceb754e0498a96ec9295318c41a2077e91df67e408b5fc8b615cc4ba8182"),
+}
+# The programs of a Kubernetes API, each with its package and its SHA-256.
+CLUSTER_PROGRAMS = {
+    "etcd": ("etcd=3.4.16=ha8f183a_0", "2f41d4e180d766213eba231a2e86e3d9f6c04a37df7af0a3da6941fec8d09677"),
+    "kube-apiserver": ("kubernetes-server=1.34.3=h6950dcc_0", "05062aeefc3ba1cd7cf8cbd5c8a69f03655f3b034c35a61f3e2fddc20993e5bb"),
 }
 # The same for Terragrunt, Terraform, mdBook and ShellCheck.
 MDBOOK_BUILD = ("0.5.2", "hb17b654_0", "524ba84a7efd4b54e59e9fb46758b1ef92494e2ac4f8c8de5ba31188492363bf")
@@ -107,18 +120,37 @@ def install_providers() -> None:
     print(f"installing the providers {', '.join(PROVIDERS)} into {MIRROR}", file=sys.stderr)
     with _replacing(MIRROR, pins) as (work, new):
         if _has_conda_forge():
-            prefix = _from_conda_forge(work, [f"terraform-provider-{name}={version}={build}" for name, (version, build, _) in PROVIDERS.items()])
-            for name, (version, _, digest) in PROVIDERS.items():
-                path = f"hashicorp/{name}/{version}/linux_amd64/terraform-provider-{name}_v{version}"
-                program = _verified(prefix / "plugins/registry.terraform.io" / path, digest)
-                for registry in ("registry.opentofu.org", "registry.terraform.io"):
-                    (new / registry / path).parent.mkdir(parents=True)
-                    (new / registry / path).hardlink_to(program)
+            _fill_mirror(work, new, PROVIDERS)
         else:
             # The engine verifies the signatures of its registry.
             required = {name: {"source": f"hashicorp/{name}", "version": version} for name, (version, _, _) in PROVIDERS.items()}
             (work / "main.tf.json").write_text(json.dumps({"terraform": {"required_providers": required}}))
             subprocess.run([engine, f"-chdir={work}", "providers", "mirror", new], check=True)
+
+
+def _fill_mirror(work: pathlib.Path, mirror: pathlib.Path, providers: dict[str, tuple[str, str, str]]) -> None:
+    prefix = _from_conda_forge(work, [f"terraform-provider-{name}={version}={build}" for name, (version, build, _) in providers.items()])
+    for name, (version, _, digest) in providers.items():
+        path = f"hashicorp/{name}/{version}/linux_amd64/terraform-provider-{name}_v{version}"
+        program = _verified(prefix / "plugins/registry.terraform.io" / path, digest)
+        for registry in ("registry.opentofu.org", "registry.terraform.io"):
+            (mirror / registry / path).parent.mkdir(parents=True)
+            (mirror / registry / path).hardlink_to(program)
+
+
+def install_kubernetes() -> None:
+    """Fills KUBERNETES with the programs of a Kubernetes API and a mirror of RESULT_PROVIDERS, unless that is done."""
+    pins = json.dumps([RESULT_PROVIDERS, CLUSTER_PROGRAMS])
+    if _has(KUBERNETES, pins):
+        return
+    if not _has_conda_forge():
+        raise ToolError("only the builds of conda-forge for x86_64 are pinned, and they need micromamba")
+    print(f"installing a Kubernetes API server and the providers {', '.join(RESULT_PROVIDERS)} into {KUBERNETES}", file=sys.stderr)
+    with _replacing(KUBERNETES, pins) as (work, new):
+        _fill_mirror(work, new / "mirror", RESULT_PROVIDERS)
+        prefix = _from_conda_forge(work / "cluster", ["--no-deps", *(package for package, _ in CLUSTER_PROGRAMS.values())])
+        for name, (_, digest) in CLUSTER_PROGRAMS.items():
+            (new / name).hardlink_to(_verified(prefix / "bin" / name, digest))
 
 
 def install_terragrunt() -> None:
@@ -243,6 +275,7 @@ def main() -> None:
     commands = {
         "engine": (install_engine, "Install one yourself (https://opentofu.org/docs/intro/install), and set PLANGATE_ENGINE to its path"),
         "providers": (install_providers, "Fill a mirror yourself, and set PLANGATE_PROVIDER_MIRROR to it (CONTRIBUTING.md)"),
+        "kubernetes": (install_kubernetes, "Install micromamba"),
         "terragrunt": (install_terragrunt, "Install it yourself (https://terragrunt.gruntwork.io), and set PLANGATE_TERRAGRUNT to its path"),
         "terraform": (install_terraform, "Install Terraform 1.15 yourself, and set PLANGATE_TERRAFORM to its path"),
         "descriptions": (install_descriptions, "Install npm, and give it a registry that this machine reaches"),
