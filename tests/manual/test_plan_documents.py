@@ -44,7 +44,7 @@ def test_the_guides_judge_recorded_plans(tmp_path):
         examples.console("remains", excerpt(replaced.run("plangate project plan.json"), r"-/\+ ", r" +\(remains\)"))
 
         password = beside("customers/person/another password")
-        examples.console("masking", excerpt(password.run("plangate project plan.json"), "  ~ ", " +~ password", "1 change", "  aws_db", "    OpenTofu"))
+        examples.console("masking", excerpt(password.run("plangate review plan.json"), "  ~ ", " +~ password", "1 change", "  aws_db", "    OpenTofu"))
         examples.console("plan-json", password.run(
             "plangate project plan.json --plan-json | jq '.resource_changes[0].change.after | {identifier, password}'"))
 
