@@ -194,3 +194,22 @@ fn a_guess_hides_no_overwrite_between_plans() {
     assert_eq!(review["plans"][0]["records"][0]["reason"], "same-object");
     assert!(!review.to_string().contains("from-a-local"));
 }
+
+#[test]
+fn a_destroyed_resource_shows_no_old_value_of_a_data_source_that_has_changed() {
+    let rendered = json!({ "set_wo_revision": 1, "manifest": "a-new-manifest" });
+    for (kind, values, result) in [
+        ("terraform_remote_state", json!({ "outputs": { "a": "a-new-output" } }), "outputs.a"),
+        ("helm_template", rendered, "manifest"),
+    ] {
+        let mut plan =
+            plan([row("aws_vpc.a", "delete", &json!({ "copy": SECRET, "fixed": "a-constant" }), &Value::Null)]);
+        let read = json!({ "address": format!("data.{kind}.a"), "type": kind, "values": values });
+        plan["prior_state"] = json!({ "values": { "root_module": { "resources": [read] } } });
+        let project = Project::with_plan(&plan);
+        project
+            .write("main.tf", format!("data {kind} a {{}}\nresource aws_vpc a {{\n copy = data.{kind}.a.{result}\n}}"));
+
+        assert_eq!(shown(&project, "plan.json --configuration ."), ["a-constant"]);
+    }
+}

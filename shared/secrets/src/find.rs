@@ -10,6 +10,7 @@ use plangate_plan::state::State;
 use plangate_plan::value::Value;
 
 use crate::log::MessageFilter;
+use crate::outdated::find_outdated;
 use crate::policy::RedactionPolicy;
 use crate::recorded::HiddenPlaces;
 use crate::rules::RulesVersion;
@@ -53,7 +54,7 @@ pub struct FoundSecrets {
     pub texts: Vec<SensitiveText>,
     /// The search for copies of these texts.
     pub search: SecretSearch,
-    /// Whether some secret is only an output of another state that nobody has checked.
+    /// Whether some secret is only an output of another state that nobody has checked, or an old value that may have been one.
     pub has_unchecked_outputs: bool,
     /// The texts that Helm has rendered.
     rendered: BTreeSet<String>,
@@ -83,11 +84,16 @@ pub fn find_secrets(policy: &RedactionPolicy, mut inputs: SecretInputs<'_, '_, '
     let mut taint_sources = TaintSources::default();
     let mut analysis = analyze(&taint_sources);
     let mut known = [inputs.known, inputs.workspace_secrets].concat();
+    let mut outdated = None;
 
     // A provider can copy a value that was just marked, and the configuration can compute from that copy.
     loop {
         inputs.add_marks(&analysis);
-        let sources = SecretSources { known: &known, ..inputs.to_sources(policy) };
+        let sources = SecretSources {
+            known: &known,
+            outdated: outdated.as_deref().unwrap_or_default(),
+            ..inputs.to_sources(policy)
+        };
         let found = sources.collect();
         if configuration.is_some() {
             add_taint_sources(&sources, &found, &mut taint_sources);
@@ -101,8 +107,16 @@ pub fn find_secrets(policy: &RedactionPolicy, mut inputs: SecretInputs<'_, '_, '
         };
         let fields = BTreeSet::from_iter(fields.filter(is_new));
         if previous == analysis && fields.is_empty() {
+            if outdated.is_none()
+                && let texts @ [_, ..] = inputs.find_outdated(&taint_sources, &found).as_slice()
+            {
+                drop(found);
+                outdated = Some(texts.to_vec());
+                continue;
+            }
+
             let CollectedSecrets { set, texts, search } = found;
-            let has_unchecked_outputs = set.has_cause(SecretCause::RemoteOutput);
+            let has_unchecked_outputs = set.has_cause(SecretCause::RemoteOutput) || outdated.is_some();
             return FoundSecrets {
                 texts,
                 search,
@@ -139,10 +153,23 @@ impl SecretInputs<'_, '_, '_> {
             sensitive_values: self.sensitive_values,
             known: self.known,
             workspace_secrets: self.workspace_secrets,
+            outdated: &[],
             account: self.account,
             only_certain: self.only_certain,
             remote_outputs: self.remote_outputs,
         }
+    }
+
+    /// Only a plan without a runner needs this.
+    fn find_outdated(&self, taint_sources: &TaintSources, found: &CollectedSecrets<'_>) -> Vec<String> {
+        let plan = self
+            .plan
+            .as_deref()
+            .filter(|plan| plan.is_bare() && matches!(self.remote_outputs, RemoteOutputRule::FromPlan));
+        let Some((plan, configuration)) = plan.zip(self.configuration) else { return Vec::new() };
+
+        let texts = find_outdated(plan, configuration, taint_sources, &found.set.rendering_blocks).into_iter();
+        texts.filter(|text| !found.set.contains(text) && !found.set.rendered.contains(text.trim())).collect()
     }
 
     fn add_marks(&mut self, analysis: &TaintAnalysis) {

@@ -45,6 +45,7 @@ mod explanation;
 mod find;
 mod legacy;
 pub mod log;
+mod outdated;
 mod plain_credentials;
 mod policy;
 mod recorded;

@@ -41,6 +41,8 @@ pub(crate) struct SecretSet<'d> {
     pub(crate) readable: BTreeSet<String>,
     /// What Helm renders from secret values. It also has the public ones, so it must never be split into parts.
     pub(crate) rendered: BTreeSet<String>,
+    /// The blocks of Helm and of templates that render a secret.
+    pub(crate) rendering_blocks: BTreeSet<String>,
 }
 
 impl<'d> SecretSet<'d> {
@@ -54,6 +56,7 @@ impl<'d> SecretSet<'d> {
             protected: BTreeSet::new(),
             readable: BTreeSet::new(),
             rendered: BTreeSet::new(),
+            rendering_blocks: BTreeSet::new(),
         }
     }
 

@@ -38,6 +38,8 @@ pub(crate) struct SecretSources<'s> {
     pub(crate) sensitive_values: &'s [String],
     pub(crate) known: &'s [SensitiveText],
     pub(crate) workspace_secrets: &'s [SensitiveText],
+    /// Old values that may have been secrets, by the configuration.
+    pub(crate) outdated: &'s [String],
     pub(crate) account: Option<&'s str>,
     pub(crate) only_certain: bool,
     pub(crate) remote_outputs: RemoteOutputRule<'s>,
@@ -74,6 +76,7 @@ impl<'s> SecretSources<'s> {
             sensitive_values: &[],
             known: &[],
             workspace_secrets: &[],
+            outdated: &[],
             account: None,
             only_certain: false,
             remote_outputs: RemoteOutputRule::FromPlan,
@@ -140,7 +143,7 @@ impl<'s> SecretSources<'s> {
         }
         // Last, so that no earlier step takes the public values in an old manifest for secrets.
         if since_v6 {
-            found.extend(|found| helm::add(&objects, &found.search, &mut found.set));
+            found.extend(|found| helm::add(&objects, self.plan, &found.search, &mut found.set));
         }
         found.search.origins = found.set.origins().into();
         found
@@ -161,6 +164,7 @@ impl<'s> SecretSources<'s> {
     fn add_known(&self, set: &mut SecretSet<'s>) {
         self.sensitive_values.iter().for_each(|text| set.add(NOWHERE, text, SecretCause::Marked));
         self.known.iter().for_each(|known| set.add(NOWHERE, &known.text, SecretCause::Credential));
+        self.outdated.iter().for_each(|text| set.add(NOWHERE, text, SecretCause::Former));
         set.protected.extend(self.workspace_secrets.iter().map(|secret| secret.text.clone()));
 
         if let Some(former) = self.plan.and_then(PlanDocument::former_secrets) {

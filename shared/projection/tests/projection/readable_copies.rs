@@ -157,15 +157,15 @@ fn the_image_and_the_host_in_marked_json_are_not_searched_for() {
 #[test]
 fn the_values_in_marked_yaml_are_searched_for_like_those_in_json() {
     let copies = json!({"a_item": "kd83hsPq01xZ", "b_inline": "Pq81mmZx77aa", "c_short": "Rw7x2q", "d_escaped": "Hazel-Wren",
-        "e_nested": "walnut7-kettle", "size": "512Mi", "user": "orders_app"});
+        "e_nested": "walnut7-kettle", "f_alias": "zqap", "size": "512Mi", "user": "orders_app"});
     let yaml = "a:\n  seeds:\n    - &one kd83hsPq01xZ\n  again: *one\n  users: [Pq81mmZx77aa, {username: orders_app}]\n---\n\
-        b: {cookie: Rw7x2q, size: 512Mi, salt: \"Hazel\\x2dWren\", more: '[\"walnut7-kettle\"]'}\n";
+        b: {cookie: Rw7x2q, x: &p zqap, password: *p, size: 512Mi, salt: \"Hazel\\x2dWren\", more: '[\"walnut7-kettle\"]'}\n";
 
     let in_json = json!({"values": yaml}).to_string();
     for marked in [yaml.to_owned(), format!("\u{feff}{}", yaml.replace('\n', "\r\n")), format!("{yaml}c: [\n"), in_json]
     {
         let redacted = redacted(&plan(marked.clone(), json!({}), copies.clone()));
-        assert_eq!(redacted, ["a_item", "b_inline", "c_short", "d_escaped", "e_nested"], "{marked}");
+        assert_eq!(redacted, ["a_item", "b_inline", "c_short", "d_escaped", "e_nested", "f_alias"], "{marked}");
     }
     assert_eq!(redacted(&plan("- ".repeat(100_000), json!({}), copies)), [""; 0]);
 }

@@ -144,3 +144,16 @@ fn a_template_that_transforms_a_secret_is_redacted_as_a_whole() {
         assert_eq!(shown(&plan, &["walnut7", "the other line"]).len(), usize::from(is_shown), "{template}");
     }
 }
+
+#[test]
+fn the_old_result_of_a_chart_is_redacted_where_the_new_one_replaces_it() {
+    let manifest = |tag: &str| format!("tag: {tag}\nkey: WALNUT7-KETTLE\n");
+    let values = json!({"values": ["walnut7-kettle"], "manifest": manifest("new")});
+    let mut plan =
+        reading("helm_template", values, json!({"values": [true]}), json!({"input": manifest("new"), "note": "after"}));
+    let change = &mut plan["resource_changes"][0]["change"];
+    change["actions"] = json!(["update"]);
+    change["before"] = json!({"input": manifest("old"), "output": manifest("old"), "note": "a-plain-note"});
+
+    assert_eq!(shown(&plan, &["WALNUT7", "a-plain-note"]), ["a-plain-note"]);
+}

@@ -1,8 +1,12 @@
 //! Reads a secret as YAML, to find the values in it.
 
+use std::collections::HashMap;
+
 use granit_parser::{Event, Parser};
 use plangate_plan::json::{MAX_DEPTH, key_order};
 use plangate_plan::value::Value;
+
+use crate::set::parts::MIN_PART_BYTES;
 
 /// A sequence or a mapping that has not ended. A mapping's items are its keys and values in turn.
 struct Container<'t> {
@@ -26,17 +30,22 @@ impl<'t> Container<'t> {
     }
 }
 
-/// Returns the documents in `text` that are sequences or mappings, up to the first syntax error. Every scalar is a string, an alias is
-/// null, and a repeated key keeps all its values.
+/// Returns the documents in `text` that are sequences or mappings, up to the first syntax error. Every scalar is a string, and a repeated key keeps
+/// all its values. An alias is null unless it names a short scalar, which the alias's key can show to be a password.
 pub(super) fn parse_documents(text: &str) -> Vec<Value<'_>> {
     let mut documents = Vec::new();
     let mut open = Vec::<Container<'_>>::new();
+    let mut anchors = HashMap::new();
     let mut events = Parser::new_from_str(text.trim_start_matches('\u{feff}')).map_while(Result::ok).fuse();
 
     loop {
         let value = match events.next().map(|(event, _)| event) {
-            Some(Event::Scalar { value, .. }) => Value::String(value),
-            Some(Event::Alias { .. } | Event::UnresolvedAlias { .. }) => Value::Null,
+            Some(Event::Scalar { value, anchor_id, .. }) => {
+                anchors.extend((value.len() < MIN_PART_BYTES).then(|| (anchor_id, Value::String(value.clone()))));
+                Value::String(value)
+            }
+            Some(Event::Alias { anchor_id, .. }) => anchors.get(&anchor_id).cloned().unwrap_or(Value::Null),
+            Some(Event::UnresolvedAlias { .. }) => Value::Null,
             Some(Event::SequenceStart { .. } | Event::MappingStart { .. }) if open.len() == MAX_DEPTH => {
                 events.by_ref().for_each(drop);
                 continue;

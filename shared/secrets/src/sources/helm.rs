@@ -1,11 +1,14 @@
 //! Finds what the Helm provider renders from secret values. It converts them to JSON and passes them through the chart's templates,
 //! without a mark, so no search for the secret can be relied on.
 
+use plangate_plan::address::block_of_address;
+use plangate_plan::document::PlanDocument;
 use plangate_plan::value::Value;
 
-use crate::search::SecretSearch;
+use crate::search::{SecretSearch, SensitiveText};
 use crate::set::{SecretCause, SecretSet};
 use crate::sources::objects::ScannedObject;
+use crate::sources::rotated::find_overwritten;
 
 const TYPES: [&str; 2] = ["helm_release", "helm_template"];
 /// The results, as attributes or as fields of `metadata`.
@@ -15,12 +18,19 @@ const RENDERED_METADATA: [&str; 2] = ["notes", "values"];
 const VALUES: [&str; 3] = ["set", "set_list", "values"];
 
 /// Adds the rendered texts of each release that has a secret on either side of its change.
-pub(super) fn add(objects: &[ScannedObject<'_>], search: &SecretSearch, set: &mut SecretSet<'_>) {
+pub(super) fn add(
+    objects: &[ScannedObject<'_>],
+    plan: Option<&PlanDocument<'_>>,
+    search: &SecretSearch,
+    set: &mut SecretSet<'_>,
+) {
     for object in objects.iter().filter(|object| TYPES.contains(&object.kind)) {
         let sides = Vec::from_iter(object.sides());
         if !sides.iter().any(|release| has_secret(release, search, set)) {
             continue;
         }
+
+        set.rendering_blocks.insert(block_of_address(object.address));
 
         // Notes can be just the release's name, and the values just those of a visible argument.
         let arguments = sides.iter().flat_map(Value::fields).filter(|(name, _)| !is_result(name));
@@ -33,6 +43,12 @@ pub(super) fn add(objects: &[ScannedObject<'_>], search: &SecretSearch, set: &mu
                 set.rendered.insert(text.to_owned());
             }
         }
+    }
+
+    // A plan has only the new result of a data source. The old one is where the new one is copied to.
+    if let Some(plan) = plan.filter(|_| !set.rendered.is_empty()) {
+        let rendered = SecretSearch::from_texts(&Vec::from_iter(set.rendered.iter().map(SensitiveText::new)));
+        set.add_unmarked("", find_overwritten(plan, |text| rendered.is_in(text)), SecretCause::Computed);
     }
 }
 

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::parallel;
 use plangate_plan::actions::Actions;
-use plangate_plan::document::PlanDocument;
+use plangate_plan::document::{PlanDocument, Row};
 use plangate_plan::value::Value;
 
 use crate::change::outline::find_predecessors;
@@ -40,6 +40,25 @@ pub(crate) fn find_replaced(plan: &PlanDocument<'_>, search: &SecretSearch) -> V
     let outputs = plan.planned().outputs.iter();
     let in_outputs = outputs.filter_map(|output| Some(compare("", output.before.as_ref(), output.after.as_ref()?)));
     in_outputs.chain(in_rows).flatten().collect()
+}
+
+/// Finds the old texts in whose place the plan puts one that `is_new` accepts.
+pub(super) fn find_overwritten(plan: &PlanDocument<'_>, is_new: impl Fn(&str) -> bool) -> Vec<String> {
+    let mut found = Vec::new();
+    let mut compare = |before: &Option<Value<'_>>, after: &Option<Value<'_>>| {
+        let mut places = TextsByKeys::new();
+        before.iter().for_each(|value| collect_texts(value, false, &mut Vec::new(), &mut places));
+        after.iter().for_each(|value| collect_texts(value, true, &mut Vec::new(), &mut places));
+        for [old, new] in places.values().filter(|[old, new]| new.difference(old).any(|text| is_new(text))) {
+            found.extend(old.difference(new).map(|text| text.trim().to_owned()));
+        }
+    };
+
+    for change in plan.planned().rows.iter().filter(|row| !row.actions.is_no_op()).map(Row::difference) {
+        compare(&change.before, &change.after);
+    }
+    plan.planned().outputs.iter().for_each(|output| compare(&output.before, &output.after));
+    found
 }
 
 /// Finds the texts in `before` that a new secret in `after` may have replaced. Both are the attribute `name`.

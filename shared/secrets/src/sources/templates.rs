@@ -1,6 +1,7 @@
 //! Finds what `template_file` computes from a secret. Its templates have functions of their own, which the engine never sees.
 
 use plangate_hcl::{Expression, parse_template};
+use plangate_plan::address::block_of_address;
 
 use crate::search::SecretSearch;
 use crate::set::{SecretCause, SecretSet};
@@ -18,6 +19,7 @@ pub(super) fn add(objects: &[ScannedObject<'_>], search: &SecretSearch, set: &mu
             }
 
             if parse_template(template.as_bytes(), 1).map_or(true, |parsed| computes(&parsed, &is_secret_variable)) {
+                set.rendering_blocks.insert(block_of_address(object.address));
                 set.add_unmarked(object.address, side.get("rendered").text().map(str::to_owned), SecretCause::Computed);
             }
         }

@@ -67,6 +67,19 @@ impl TaintSources {
         insert(if sensitive.is_clear() { &mut self.unknown } else { &mut self.unmarked }, address, taint);
     }
 
+    /// Returns sources that count as computed, so that every use of them gets a mark: the copies in the blocks that `is_kept` accepts,
+    /// and all of the `whole` blocks.
+    pub(crate) fn to_computed(&self, is_kept: impl Fn(&str) -> bool, whole: impl Iterator<Item = String>) -> Self {
+        let raise = |taint: &Taint| taint.paths().map(|(path, _)| (path, TaintKind::Computed)).collect();
+        let kept = self
+            .unmarked
+            .iter()
+            .filter(|(block, _)| is_kept(block))
+            .map(|(block, taint)| (block.clone(), raise(taint)));
+        let whole = whole.map(|block| (block, Taint::whole(TaintKind::Computed)));
+        Self { unmarked: kept.chain(whole).collect(), ..Self::default() }
+    }
+
     pub(crate) fn blocks_with_copies(&self) -> impl Iterator<Item = &String> {
         self.unmarked.keys()
     }

@@ -99,7 +99,7 @@ impl Taint {
         Self([(Vec::new(), kind)].into())
     }
 
-    fn paths(&self) -> impl Iterator<Item = (Vec<TaintStep>, TaintKind)> {
+    pub(super) fn paths(&self) -> impl Iterator<Item = (Vec<TaintStep>, TaintKind)> {
         self.0.iter().cloned()
     }
 
