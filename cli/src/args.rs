@@ -133,7 +133,7 @@ pub(crate) enum Command {
     Cancel(Cancel),
     /// Plan an expired run again. You do not become a proposer of the new run, so you can still approve it
     Renew(Renew),
-    /// Dismiss a stopped (rejected, canceled or rolled-back) change, so that later runs get no finding for it
+    /// Dismiss a stopped (rejected, canceled or rolled-back) change, and the pause of auto-approval that it causes
     Dismiss(Dismiss),
     /// Add a note to a run's audit log, even after the run has finished
     Annotate(Annotate),

@@ -172,6 +172,9 @@ fn description(event: &EventKind, moment: fn(Timestamp) -> String) -> String {
             let how = if *merged { "merged" } else { "unlocked" };
             format!("no longer reserved for {}: {how}", inert(&pull_request.to_string()))
         }
+        EventKind::PauseCauseAdded { cause, .. } => format!("auto-approval paused: {}", inert(cause)),
+        EventKind::PauseCauseEnded { note, remaining: 0 } => format!("pause ended: {}", inert(note)),
+        EventKind::PauseCauseEnded { note, .. } => format!("one cause of the pause dismissed: {}", inert(note)),
         EventKind::StopEnded { run, note } => format!("stopped change of {run} cleared: {}", inert(note)),
         EventKind::StateUnlocked { run, lock } => format!("state lock {} removed by {run}", inert(lock)),
         EventKind::StateAdopted { lineage, serial, .. } => {

@@ -44,7 +44,10 @@ pub(crate) fn approve(api: &Api<'_>, console: &Console, args: Approve) -> Result
     let (projection, signed) = match args.projection {
         Some(digest) => (digest, sign_named(api, console, &run, digest, args.key.as_deref())?),
         None => match confirm_projection(api, console, &run, &args)? {
-            Some((digest, view)) => (digest, signed_approval::sign(console, &run, &view, digest, args.key.as_deref())?),
+            Some((digest, view)) => {
+                let signed = signed_approval::sign(console, &run, &view, digest, args.key.as_deref())?;
+                (view.run.digest_to_approve(digest), signed)
+            }
             None => {
                 console.note("not approved");
                 return Ok(Exit::Waiting);
@@ -112,10 +115,10 @@ fn sign_named(
         return Ok(None);
     }
     let found = projection::fetch(api, &view)?.digest();
-    if found != projection {
+    if found != projection && view.run.findings_unseen_with(projection).is_none() {
         return Err(CliError::DigestMismatch { what: "redacted plan", expected: projection, found });
     }
-    signed_approval::sign(console, run, &view, projection, key)
+    signed_approval::sign(console, run, &view, found, key)
 }
 
 /// Shows the projection and asks for approval, unless `yes` is set. Returns the digest of what was shown with the run, or
@@ -155,7 +158,7 @@ fn confirm_projection(
     Ok(approved.then_some((digest, view)))
 }
 
-/// A finding can arise while the question is open.
+/// A finding can arise while the question is open. An installation before 0.6 does not check that itself.
 fn require_no_new_finding(api: &Api<'_>, shown: &RunView, args: &Approve) -> Result<(), CliError> {
     if args.yes || api.run(&shown.run.id)?.run.findings_total() == shown.run.findings_total() {
         return Ok(());
@@ -275,6 +278,7 @@ fn approve_several(api: &Api<'_>, console: &Console, args: &Approve) -> Result<E
         let projection = projection.digest();
         let answer = signed_approval::sign(console, &run, &view, projection, args.key.as_deref()).and_then(|signed| {
             require_no_new_finding(api, &view, args)?;
+            let projection = view.run.digest_to_approve(projection);
             decide(
                 api,
                 console,

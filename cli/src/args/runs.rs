@@ -69,8 +69,15 @@ pub(crate) struct Renew {
 /// `dismiss`
 #[derive(Debug, Args)]
 pub(crate) struct Dismiss {
-    /// The run whose change was stopped, as listed by `plangate status`
-    pub(crate) run: RunName,
+    /// The run that identifies the stopped change or the cause of the pause, as listed by `plangate status`
+    #[arg(required_unless_present = "pull_request")]
+    pub(crate) run: Option<RunName>,
+    /// Instead of a run: the number of a merged pull request that was canceled
+    #[arg(long, value_name = "NUMBER", conflicts_with = "run", requires = "workspace")]
+    pub(crate) pull_request: Option<u64>,
+    /// Name or ID of the workspace in which to dismiss it [default: the run's own]
+    #[arg(long, short)]
+    pub(crate) workspace: Option<String>,
     /// Why the stopped change is now acceptable; recorded in the audit log
     #[arg(long, value_name = "TEXT")]
     pub(crate) reason: String,

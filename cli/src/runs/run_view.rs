@@ -429,7 +429,7 @@ fn add_approvals(sheet: &mut Sheet, run: &Run) {
     sheet.heading("Approvals");
     sheet.row("required", &in_words(&missing(&run.required_approvals, std::iter::empty())));
     if let Some(missing) = run.missing_approvals() {
-        let text = sheet.tone(Tone::Wait, &in_words(&missing));
+        let text = sheet.tone(Tone::Wait, &run.missing_in_words(&missing));
         sheet.row("missing", &text);
     }
     for Agreement { decision, .. } in &run.agreements {

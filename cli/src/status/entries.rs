@@ -10,7 +10,6 @@ use plangate_records::config::grant::Action;
 use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::Run;
 use plangate_records::run::approval_rights::{ApprovalRights, Approver};
-use plangate_records::run::approvers::in_words;
 use plangate_records::run::lifecycle::Status;
 use plangate_wire::{
     AdvisedWorkspace, ChangeStatus, ChangeView, Document, FROZEN, FreezeScope, Problem, RunView, WhoamiAnswer,
@@ -152,7 +151,8 @@ impl<'a> Reader<'a> {
                 .map(|from| format!("waits until {}", short_moment(from, self.now))),
         );
         parts.extend(
-            (!view.missing_approvals.is_empty()).then(|| format!("needs {}", in_words(&view.missing_approvals))),
+            (!view.missing_approvals.is_empty())
+                .then(|| format!("needs {}", run.missing_in_words(&view.missing_approvals))),
         );
         parts.extend((run.status == Status::AwaitingApproval && self.is_frozen(run)).then(|| "frozen".to_owned()));
         let plan = run.plan.as_ref().filter(|_| run.status == Status::AwaitingApproval);

@@ -22,6 +22,7 @@ fn workspace() -> Document {
         profile: None,
         status: Some(WorkspaceStatus {
             refused_credentials: Vec::new(),
+            paused: Vec::new(),
             stops_unreadable: false,
             failed_apply: None,
             partial_apply: None,

@@ -74,6 +74,7 @@ async fn route(context: &RequestContext<'_>, event: &HttpRequest, caller: &Calle
         Route::InterruptRun => runs::interrupt(context, event, caller, id).await,
         Route::RenewRun => runs::renew(context, caller, id).await,
         Route::CheckDrift => runs::check_drift(context, caller, id).await,
+        Route::DismissCause => runs::dismiss_cause(context, event, caller, id).await,
         Route::DismissStop => runs::dismiss(context, event, caller, id).await,
         Route::AnnotateRun => runs::annotate(context, event, caller, id).await,
         Route::TryPolicy => trials::try_policy(context, event, caller, id).await,

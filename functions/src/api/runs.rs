@@ -11,6 +11,7 @@ use plangate_control::actions::annotate;
 use plangate_control::actions::cancel;
 use plangate_control::actions::check_drift;
 use plangate_control::actions::decide;
+use plangate_control::actions::dismiss::{self, Dismissed};
 use plangate_control::actions::interrupt;
 use plangate_control::actions::propose;
 use plangate_control::configuration::principals::person_named;
@@ -18,12 +19,12 @@ use plangate_control::documents::known_workspace;
 use plangate_control::ports::objects::bundle_key;
 use plangate_control::renewals::{self, Renewed};
 use plangate_control::workspaces::last_applied::{last_applied, offered_paths};
-use plangate_control::workspaces::stops;
 use plangate_records::config::grant::Action;
 use plangate_records::run::{Choice, Origin, Proposer, Surface};
 use plangate_wire::{
     AnnotateRequest, AnnotationAnswer, BUNDLE_LIMIT, BundleAnswer, BundleRequest, CancelRequest, DecisionAnswer,
-    DecisionRequest, DismissAnswer, DismissRequest, InterruptRequest, ProposeRequest, Reason, RenewAnswer, RunAnswer,
+    DecisionRequest, DismissAnswer, DismissCauseAnswer, DismissCauseRequest, DismissRequest, InterruptRequest,
+    ProposeRequest, Reason, RenewAnswer, RunAnswer,
 };
 
 use crate::api::context::RequestContext;
@@ -192,8 +193,24 @@ pub(crate) async fn dismiss(
     run: &str,
 ) -> Result<HttpAnswer, Error> {
     let (request, run): (DismissRequest, _) = (event.json()?, id(run)?);
-    let dismissed = stops::dismiss(&context.step(), caller, &run, &request.reason).await?;
+    let dismissed = dismiss::dismiss(&context.step(), caller, &run, &request.reason).await?;
     Ok(HttpAnswer::of(200, &DismissAnswer { run, dismissed })?)
+}
+
+/// `POST /v1/workspaces/{id}/dismiss`.
+pub(crate) async fn dismiss_cause(
+    context: &RequestContext<'_>,
+    event: &HttpRequest,
+    caller: &Caller,
+    workspace: &str,
+) -> Result<HttpAnswer, Error> {
+    let DismissCauseRequest { run, pull_request, reason } = event.json()?;
+    let workspace = workspace.parse().map_err(|_| not_permitted())?;
+    let name = run.map(Dismissed::Run).xor(pull_request.map(Dismissed::Merge));
+    let name = name.ok_or_else(|| Refusal::new(Reason::InvalidRequest, "set either `run` or `pull_request`"))?;
+
+    let dismissed = dismiss::dismiss_in(&context.step(), caller, &workspace, &name, &reason).await?;
+    Ok(HttpAnswer::of(200, &DismissCauseAnswer { dismissed })?)
 }
 
 /// `POST /v1/runs/{id}/annotations`.

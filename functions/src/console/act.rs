@@ -3,12 +3,11 @@
 use plangate_base::record_format::Feature;
 use plangate_control::actions::cancel::cancel;
 use plangate_control::actions::check_drift::check_drift;
+use plangate_control::actions::dismiss::dismiss_in;
 use plangate_control::actions::interrupt::interrupt;
 use plangate_control::console_urls::ConsoleUrls;
 use plangate_control::pull_requests::retries::RetryRequest;
 use plangate_control::retry_run::{Retried, retry};
-use plangate_control::table::rows::RunRow;
-use plangate_control::workspaces::stops::dismiss;
 use plangate_control::{Error, Refusal};
 use plangate_wire::{CancelRequest, Reason};
 
@@ -47,9 +46,9 @@ pub(super) async fn act(visit: &Visit<'_>, request: &HttpRequest) -> Result<Answ
         ConsoleAction::CheckDrift(workspace) => {
             urls.run(&Box::pin(check_drift(step, caller, &workspace, &api.new_run_id()?)).await?.id)
         }
-        ConsoleAction::Dismiss(run) => {
-            dismiss(step, caller, &run, reason).await?;
-            urls.workspace(&RunRow::load(api.store, &run).await?.run.workspace)
+        ConsoleAction::Dismiss(workspace, name) => {
+            dismiss_in(step, caller, &workspace, &name, reason).await?;
+            urls.workspace(&workspace)
         }
         ConsoleAction::Retry(run) => {
             let request = RetryRequest { id: token.hex(), run, session: visit.signed_in.clone(), at: api.now };

@@ -5,6 +5,7 @@ use askama::filters::HtmlSafe;
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_control::Refusal;
+use plangate_control::actions::dismiss::Dismissed;
 
 use super::visit::Visit;
 use crate::secret::Secret;
@@ -13,7 +14,7 @@ pub(super) enum ConsoleAction {
     Cancel(RunId),
     Interrupt(RunId),
     Retry(RunId),
-    Dismiss(RunId),
+    Dismiss(WorkspaceId, Dismissed),
     CheckDrift(WorkspaceId),
 }
 
@@ -28,20 +29,25 @@ impl ConsoleAction {
             ("cancel", run) => Self::Cancel(run.parse().ok()?),
             ("interrupt", run) => Self::Interrupt(run.parse().ok()?),
             ("retry", run) => Self::Retry(run.parse().ok()?),
-            ("dismiss", run) => Self::Dismiss(run.parse().ok()?),
+            ("dismiss", target) => {
+                let (workspace, name) = target.split_once('/')?;
+                let name = name.parse().map(Dismissed::Merge).or_else(|_| name.parse().map(Dismissed::Run));
+                Self::Dismiss(workspace.parse().ok()?, name.ok()?)
+            }
             ("check-drift", workspace) => Self::CheckDrift(workspace.parse().ok()?),
             _ => return None,
         };
         Some((action, Digest::of(content.as_bytes())))
     }
 
-    fn name_and_target(&self) -> (&'static str, &str) {
+    fn name_and_target(&self) -> (&'static str, String) {
         match self {
-            Self::Cancel(run) => ("cancel", run.as_str()),
-            Self::Interrupt(run) => ("interrupt", run.as_str()),
-            Self::Retry(run) => ("retry", run.as_str()),
-            Self::Dismiss(run) => ("dismiss", run.as_str()),
-            Self::CheckDrift(workspace) => ("check-drift", workspace.as_str()),
+            Self::Cancel(run) => ("cancel", run.to_string()),
+            Self::Interrupt(run) => ("interrupt", run.to_string()),
+            Self::Retry(run) => ("retry", run.to_string()),
+            Self::Dismiss(workspace, Dismissed::Run(run)) => ("dismiss", format!("{workspace}/{run}")),
+            Self::Dismiss(workspace, Dismissed::Merge(number)) => ("dismiss", format!("{workspace}/{number}")),
+            Self::CheckDrift(workspace) => ("check-drift", workspace.to_string()),
         }
     }
 }

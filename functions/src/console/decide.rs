@@ -7,6 +7,7 @@ use plangate_base::record_format::Feature;
 use plangate_control::actions::decide;
 use plangate_control::{Error, Refusal, renewals};
 use plangate_records::config::grant::Action;
+use plangate_records::run::approval_digest::approval_digest;
 use plangate_records::run::batch::MAX_BATCH_RUNS;
 use plangate_records::run::{Choice, Run};
 use plangate_wire::{DecisionRequest, Reason};
@@ -116,9 +117,7 @@ async fn act(visit: &Visit<'_>, token: &Token, button: Button, reason: Option<&s
         let message = format!("this workspace requires signed approvals: `plangate approve {}`", run.id);
         return Err(Refusal::new(Reason::SignatureRequired, message).into());
     }
-    if choice == Choice::Approve && !token.has_shown_findings_of(&run) {
-        return Err(Refusal::new(Reason::ProjectionMismatch, "the run has a new finding. Open it again").into());
-    }
+    let projection = approval_digest(projection, token.findings);
     let request = DecisionRequest { decision: choice, projection, reason: reason.map(str::to_owned), signed: None };
     Ok(decide::decide(&api.step(), caller, &run.id, &request, api.surface).await?.0)
 }

@@ -17,7 +17,7 @@ pub(super) struct Token {
     /// The projection on the page.
     pub(super) projection: Option<Digest>,
     /// How many findings the run had when the page was made.
-    findings: u64,
+    pub(super) findings: u64,
     /// How many critical findings the page has shown.
     pub(super) critical: u64,
     /// What tells it from all other tokens.
@@ -53,9 +53,5 @@ impl Token {
         let critical = parts.next()?.parse().ok()?;
         // A signature has several spellings, so it is no part of the id.
         Some(Self { run, projection, findings, critical, id: Digest::of(content.as_bytes()) })
-    }
-
-    pub(super) fn has_shown_findings_of(&self, run: &Run) -> bool {
-        self.findings == run.findings_total()
     }
 }

@@ -1,4 +1,4 @@
-//! The function `notify`: messages in Slack about runs, drift, state changes and changes of the configuration, and private ones. It follows the table's stream,
+//! The function `notify`: messages in Slack about runs, pauses, drift, state changes and changes of the configuration, and private ones. It follows the table's stream,
 //! so no step of a run waits for Slack or fails with it.
 
 use plangate_base::ids::{ChangeId, RunId};
@@ -8,7 +8,7 @@ use plangate_control::console_urls::ConsoleUrls;
 use plangate_control::ports::objects::Objects;
 use plangate_control::ports::store::{Key, Store};
 use plangate_control::runs::page_links::PageLinks;
-use plangate_control::table::keys::{REPLIES, change_of_key, run_of_key};
+use plangate_control::table::keys::{NEWS, REPLIES, change_of_key, run_of_key};
 use plangate_control::table::rows::RunRow;
 use plangate_control::{Error, advice};
 use plangate_records::advice::{Adviser, NextStep};
@@ -24,6 +24,7 @@ mod change_message;
 mod failed_apply;
 mod findings;
 mod messenger;
+mod news;
 mod proposer;
 mod pull_request_message;
 mod pull_request_runs;
@@ -83,10 +84,15 @@ pub(crate) enum Change {
     Reply(String),
     /// A change of the configuration was written, or a decision about it.
     Configuration(ChangeId),
+    /// News about workspaces were written.
+    News(Key),
 }
 
 impl Change {
     fn of(key: &Key) -> Option<Self> {
+        if key.sk.starts_with(NEWS) {
+            return Some(Self::News(key.clone()));
+        }
         let reply = || key.pk.strip_prefix(REPLIES).map(|action| Self::Reply(action.to_owned()));
         run_of_key(key).map(Self::Run).or_else(reply).or_else(|| change_of_key(key).map(Self::Configuration))
     }
@@ -130,6 +136,7 @@ async fn handle(clients: &'static Clients, event: StreamEvent, now: Timestamp) -
                 notified.instrument(span).await?;
             }
             Change::Reply(action) => notifier.send_reply(&action).await?,
+            Change::News(key) => notifier.post_news(&key).await?,
             Change::Configuration(_) if channel.is_empty() => {}
             Change::Configuration(id) => {
                 let span = tracing::info_span!("change", change = %id);

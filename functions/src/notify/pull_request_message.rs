@@ -78,7 +78,7 @@ impl<C> Notifier<'_, C> {
     }
 
     /// The runs of a pull request change at the same time, so contention is usual.
-    async fn wait_for_lease<'t>(&self, topic: Topic<'t>, channel: &str) -> Result<LeasedNotice<'t>, Error> {
+    pub(super) async fn wait_for_lease<'t>(&self, topic: Topic<'t>, channel: &str) -> Result<LeasedNotice<'t>, Error> {
         for _ in 0..LEASE_ATTEMPTS {
             match notices::acquire(self.store, topic, channel, self.lease()).await {
                 Err(Error::Contended) => tokio::time::sleep(self.backoff.longest / LEASE_ATTEMPTS).await,

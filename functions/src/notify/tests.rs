@@ -1,6 +1,7 @@
 //! What people see of a run, whatever Slack does meanwhile.
 
 mod changes;
+mod news;
 mod pull_requests;
 
 use std::sync::{Arc, Mutex};

@@ -14,7 +14,7 @@ use plangate_control::access::Caller;
 use plangate_control::actions::callbacks::{PrivateReply, store_reply};
 use plangate_control::background::run_batches;
 use plangate_control::ports::workflow::WorkflowError;
-use plangate_control::table::rows::RunRow;
+use plangate_records::run::approval_digest::approval_digest;
 use plangate_records::run::batch::BatchedRun;
 use plangate_slack::{About, Signed, Target};
 use serde_json::json;
@@ -100,21 +100,13 @@ impl Interactions<'_> {
         run: &BatchedRun,
         action: BatchAction<'_>,
     ) -> Result<Option<String>, Error> {
-        let about = About { target: Target::Run(run.id.clone()), shown: run.projection };
+        let about = About { target: Target::Run(run.id.clone()), shown: approval_digest(run.projection, run.findings) };
         let press = Digest::of(format!("{press} {about}").as_bytes());
 
         match action {
             BatchAction::Renew => self.renew(caller, &about.target).await,
             BatchAction::Reject(reason) => Box::pin(self.decide(caller, &press, &about, Some(reason))).await,
-            BatchAction::Approve => {
-                if RunRow::find(self.context.store, &run.id)
-                    .await?
-                    .is_some_and(|row| row.run.findings_total() != run.findings)
-                {
-                    return Ok(Some(replies::NEW_FINDING.to_owned()));
-                }
-                Box::pin(self.decide(caller, &press, &about, None)).await
-            }
+            BatchAction::Approve => Box::pin(self.decide(caller, &press, &about, None)).await,
         }
     }
 }

@@ -21,9 +21,6 @@ pub(crate) const UNAVAILABLE: &str = "plangate did not respond in time. If the m
 pub(crate) const UNKNOWN_BATCH: &str =
     "This button is out of date. `plangate runs --waiting` lists the runs that await approval.";
 
-/// The reply if a run has a finding that the message did not show.
-pub(crate) const NEW_FINDING: &str = "The run has a new finding. Read the updated message, and decide again.";
-
 /// The reply to a user without a principal. It reveals nothing about the run.
 pub(crate) fn unknown(sender: &Sender) -> String {
     format!(

@@ -67,6 +67,7 @@ pub enum Feature {
     ConsoleRetries,
     RepositoryFiles,
     RemoteOutputs,
+    Pauses,
 }
 
 impl Feature {
@@ -117,6 +118,7 @@ impl Feature {
             Self::ConsoleRetries => (RecordFormat::V5, "retrying the run of a pull request in the console"),
             Self::RepositoryFiles => (RecordFormat::V5, "recording whether an upload includes the repository's files"),
             Self::RemoteOutputs => (RecordFormat::V6, "recording that a redacted value comes from another state"),
+            Self::Pauses => (RecordFormat::V6, "the finding and the audit events of a paused workspace"),
             Self::Readers => (RecordFormat::V4, "recording which workspaces read changed outputs"),
             Self::Layers => (RecordFormat::V3, "sharing outputs between workspaces, or a dependency order"),
             Self::Targets => (RecordFormat::V4, "recording the target branch of a pull request's plans"),

@@ -78,7 +78,7 @@ fn folded(text: &str) -> String {
 /// The commands that approve or reject the run, if it waits for approval.
 fn commands(view: &RunView) -> String {
     let run = &view.run;
-    match view.projection_digest() {
+    match view.digest_to_approve() {
         Some(digest) if run.status == Status::AwaitingApproval => format!(
             "\nRead the whole change, then approve or reject it (usually someone other than the proposer does):\n\n{}",
             fenced(

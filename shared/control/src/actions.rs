@@ -7,6 +7,7 @@ pub mod callbacks;
 pub mod cancel;
 pub mod check_drift;
 pub mod decide;
+pub mod dismiss;
 pub mod freeze;
 pub mod interrupt;
 pub mod propose;

@@ -24,6 +24,7 @@ use crate::pull_requests::records::{self, followed};
 use crate::renewals;
 use crate::table::rows::{ChainRow, LockRow, RunRow};
 use crate::workspaces::apply_history::ApplyHistory;
+use crate::workspaces::branch_facts::contains_pull_request;
 use crate::workspaces::last_applied::last_applied;
 use crate::workspaces::workspace_overview::{self, can_roll_back, last_applicable};
 
@@ -72,13 +73,12 @@ pub async fn next_steps(
     let history = ApplyHistory::load(store, workspace).await?;
     let last = last_applicable(&mut ChainRow::of_workspace(store, workspace).await?);
     // Only since the ledger names the last run do the records of pull requests have their state.
-    let is_held_back = match run.pull_request().filter(|_| last.is_some()) {
-        Some(source) => !matches!(
-            records::find(store, &source.id).await?.unapplied.get(workspace),
-            Some(Unapplied::Ready { .. } | Unapplied::InProgress {})
-        ),
-        None => false,
+    let unapplied = match run.pull_request().filter(|_| last.is_some()) {
+        Some(source) => Some(records::find(store, &source.id).await?.unapplied.remove(workspace)),
+        None => None,
     };
+    let is_held_back =
+        unapplied.as_ref().is_some_and(|why| !matches!(why, Some(Unapplied::Ready { .. } | Unapplied::InProgress {})));
     let is_latest = history.latest() == Some(&run.id);
     let circumstances = Circumstances {
         can_renew: renewals::is_possible(store, run, now).await?,
@@ -86,6 +86,7 @@ pub async fn next_steps(
         successor: last.as_ref().filter(|last| **last != run.id),
         is_quarantined: matches!(LockRow::load(store, workspace).await?.lock.lock, LockState::Quarantined { .. }),
         is_held_back,
+        is_upstream_done: matches!(unapplied, Some(Some(Unapplied::Ready { is_later: false, .. }))),
         reserved_for: history.holder(),
     };
     spared(store, adviser, run, adviser.after(run, circumstances), now).await
@@ -164,6 +165,11 @@ async fn look_closer(
     status: &mut WorkspaceStatus,
     now: Timestamp,
 ) -> Result<(), Error> {
+    if !status.paused.is_empty() && !find_workspace(store, workspace).await?.is_some_and(|spec| spec.automatic_approval)
+    {
+        status.paused.clear();
+    }
+    drop_merges_in_progress(store, status).await?;
     if let Some(failed) = &status.failed_apply
         && is_made_good(store, workspace, failed).await?
     {
@@ -185,6 +191,20 @@ async fn look_closer(
         }
         if status.renewable.is_none() && renewals::is_possible(store, &run, now).await? {
             status.renewable = Some(id);
+        }
+    }
+    Ok(())
+}
+
+/// Drops the unapplied merges that the run of a later merge is about to apply. Their own records learn only of its end.
+async fn drop_merges_in_progress(store: &dyn Store, status: &mut WorkspaceStatus) -> Result<(), Error> {
+    let Some(holder) = status.run.as_ref().filter(|_| !status.unapplied.is_empty()) else { return Ok(()) };
+    let Some(row) = RunRow::find(store, holder).await?.filter(|row| !row.run.status.is_terminal()) else {
+        return Ok(());
+    };
+    for merge in std::mem::take(&mut status.unapplied) {
+        if !contains_pull_request(store, &row.run, &merge.pull_request).await? {
+            status.unapplied.push(merge);
         }
     }
     Ok(())

@@ -1,4 +1,4 @@
-//! The conditions of auto-approval that a plan does not show (docs/guides/merges.md).
+//! The conditions of auto-approval that a plan does not show (docs/guides/pull-requests.md#auto-approve-merges).
 //!
 //! `facts` reads what is recorded about the state, upstream workspaces and the branch. `rule` turns that into violations, and `shown`
 //! remembers which of them a run displays. `guard` makes findings of them, `late_findings` adds those that arise while approvers
@@ -11,4 +11,4 @@ pub(crate) mod rule;
 pub(crate) mod shown;
 
 pub use late_findings::show_late_findings;
-pub use shown::end_shown_stops;
+pub use shown::{end_shown_pause, end_shown_stops};

@@ -1,9 +1,13 @@
 //! Retrying an ended run in the console: `propose --again`, or the command of its pull request.
 
+use std::collections::{BTreeMap, VecDeque};
+
+use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::record_format::Feature;
 use plangate_base::types::Kind;
-use plangate_records::run::{Origin, Run};
+use plangate_records::failure::FailureReason;
+use plangate_records::run::{EarlierRun, Origin, Run};
 use plangate_wire::{ProposeRequest, Reason};
 
 use crate::access::{Caller, hide_missing_run};
@@ -13,7 +17,9 @@ use crate::documents::known_workspace;
 use crate::error::{Error, Refusal};
 use crate::pull_requests::records;
 use crate::pull_requests::retries::{self, RetryRequest};
-use crate::table::rows::RunRow;
+use crate::table::rows::{ChainRow, RunRow};
+use crate::waiting::earlier_runs::later_runs;
+use crate::workspaces::workspace_overview::last_applicable;
 
 /// What a retry has led to.
 #[derive(Debug)]
@@ -62,10 +68,68 @@ pub async fn retry(
             return Ok(Retried::Requested);
         }
     }
-    Box::pin(propose_again(context, caller, run, new)).await.map(|run| Retried::Proposed(run.id))
+    let proposed = Box::pin(propose_again(context, caller, &run, &[], new)).await?;
+    Box::pin(retry_followers(context, caller, &run.id, &proposed.id)).await?;
+    Ok(Retried::Proposed(proposed.id))
 }
 
-async fn propose_again(context: &StepContext<'_>, caller: &Caller, run: Run, new: &RunId) -> Result<Run, Error> {
+/// Proposes the runs again that failed only because they came after `retried`, each after the new run of its upstream workspace.
+async fn retry_followers(
+    context: &StepContext<'_>,
+    caller: &Caller,
+    retried: &RunId,
+    new: &RunId,
+) -> Result<(), Error> {
+    let store = context.store;
+    let mut successors = BTreeMap::from([(retried.clone(), new.clone())]);
+    let mut candidates = VecDeque::from_iter(later_runs(store, retried).await?.0);
+    while let Some(id) = candidates.pop_front() {
+        let run = RunRow::load(store, &id).await?.run;
+        let is_newest =
+            last_applicable(&mut ChainRow::of_workspace(store, &run.workspace).await?).as_ref() == Some(&id);
+        let has_waited_in_vain = run.failure.as_ref().is_some_and(|one| one.reason == FailureReason::EarlierRunFailed);
+        if !is_newest
+            || !has_waited_in_vain
+            || run.is_from_forge()
+            || permit(caller, &run.workspace, &run.options).is_err()
+        {
+            continue;
+        }
+
+        let mut after = run.after.clone();
+        let mut can_follow = true;
+        for earlier in &mut after {
+            match successors.get(&earlier.run) {
+                Some(successor) => earlier.run = successor.clone(),
+                // A further upstream run may still be retried, which lists this one again.
+                None => can_follow &= RunRow::load(store, &earlier.run).await?.run.has_succeeded(),
+            }
+        }
+        if !can_follow {
+            continue;
+        }
+
+        let seed = Digest::of(format!("{new} {id}").as_bytes());
+        let own = RunId::new(context.now, seed.raw().first_chunk().copied().unwrap_or_default());
+        match propose_again(context, caller, &run, &after, &own).await {
+            Ok(proposed) => {
+                candidates.extend(later_runs(store, &id).await?.0);
+                successors.insert(id, proposed.id);
+            }
+            Err(Error::Refused(_)) => {}
+            Err(error) => return Err(error),
+        }
+    }
+    Ok(())
+}
+
+async fn propose_again(
+    context: &StepContext<'_>,
+    caller: &Caller,
+    run: &Run,
+    after: &[EarlierRun],
+    new: &RunId,
+) -> Result<Run, Error> {
     let spec = known_workspace(context.store, &run.workspace).await?;
     let proposer = caller.to_proposer();
     require_engine(&spec, &run.options)?;
@@ -88,7 +152,7 @@ async fn propose_again(context: &StepContext<'_>, caller: &Caller, run: Run, new
         undo_drift: false,
         urgent: None,
         cancel_waiting: false,
-        after: Vec::new(),
+        after: after.iter().map(|earlier| earlier.run.clone()).collect(),
     };
-    propose_as(context, Channel::Console { first: &run }, &request, (&proposer, caller.actor()), &[], new).await
+    propose_as(context, Channel::Console { first: run }, &request, (&proposer, caller.actor()), after, new).await
 }

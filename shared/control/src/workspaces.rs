@@ -1,17 +1,20 @@
-//! What is known of each workspace besides its documents: its last recorded state, its drift, its outputs and their readers, its objects, its stops, and an overview for lists.
+//! What is known of each workspace besides its documents: its last recorded state, its drift, its outputs and their readers, its objects, its stops, its pause, and an overview for lists.
 
 pub mod apply_history;
 pub mod branch_facts;
 pub mod creation;
 pub mod drift_results;
 pub mod last_applied;
+pub mod news;
 pub mod outputs;
 pub mod owned_objects;
+pub mod pauses;
 pub mod plan_comparison;
 pub(crate) mod readers;
 pub(crate) mod state_origin;
 pub mod state_tracker;
 pub mod stops;
 pub mod upstream;
+pub mod upstream_changes;
 pub mod upstream_comparisons;
 pub mod workspace_overview;

@@ -2,8 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use crate::facts::Checks;
-
 /// The names of the job that plans. It fails with any workspace, and each of these has a status of its own.
 const PLANNING_JOBS: [&str; 2] = ["plangate", "plangate-plan"];
 
@@ -35,19 +33,31 @@ impl Check {
     }
 }
 
-/// Sums up checks. A failed one counts more than one that is not done.
-pub(crate) fn sum_up(checks: Vec<Check>) -> Checks {
-    let (mut pending, mut failed) = (BTreeSet::new(), BTreeSet::new());
-    for Check { name, state } in checks.into_iter().filter(|check| !check.is_planning_job()) {
-        match state {
-            CheckState::Passed => false,
-            CheckState::Pending => pending.insert(name),
-            CheckState::Failed => failed.insert(name),
+/// The checks of a commit, without those of plangate.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Checks {
+    /// All have passed, or there are none.
+    Passed,
+    /// Some are not done yet. Their names.
+    Pending(Vec<String>),
+    /// Some have failed. Their names.
+    Failed(Vec<String>),
+}
+
+impl Checks {
+    /// Sums up the checks with one of these `names`, or else all. A failed one counts more than one that is not done.
+    #[must_use]
+    pub fn sum_up(checks: &[Check], names: Option<&[&str]>) -> Self {
+        let counts =
+            |check: &&Check| !check.is_planning_job() && names.is_none_or(|names| names.contains(&&*check.name));
+        let with = |state| {
+            let found = checks.iter().filter(counts).filter(|check| check.state == state);
+            Vec::from_iter(BTreeSet::from_iter(found.map(|check| check.name.clone())))
         };
-    }
-    match (failed.is_empty(), pending.is_empty()) {
-        (false, _) => Checks::Failed(failed.into_iter().collect()),
-        (true, false) => Checks::Pending(pending.into_iter().collect()),
-        (true, true) => Checks::Passed,
+        match (with(CheckState::Failed), with(CheckState::Pending)) {
+            (failed, _) if !failed.is_empty() => Self::Failed(failed),
+            (_, pending) if !pending.is_empty() => Self::Pending(pending),
+            _ => Self::Passed,
+        }
     }
 }

@@ -3,6 +3,8 @@
 use plangate_base::purpose::CommitId;
 use plangate_base::time::Timestamp;
 
+use crate::checks::Check;
+
 /// An account on a forge.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct Account {
@@ -112,7 +114,7 @@ pub struct Readiness {
     /// Whether the target branch has commits that the pull request lacks.
     pub is_behind: bool,
     /// The other checks of the pull request's own newest commit, also after the merge.
-    pub checks: Checks,
+    pub checks: Vec<Check>,
 }
 
 /// What code owners, the branch protection and rulesets say about the reviews.
@@ -122,15 +124,4 @@ pub(crate) enum Decision {
     ReviewRequired,
     /// They ask for certain reviewers, and the forge does not tell whether those have approved.
     Unknown,
-}
-
-/// The checks of a commit, without those of plangate.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Checks {
-    /// All have passed, or there are none.
-    Passed,
-    /// Some are not done yet. Their names.
-    Pending(Vec<String>),
-    /// Some have failed. Their names.
-    Failed(Vec<String>),
 }

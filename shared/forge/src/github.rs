@@ -26,7 +26,7 @@ pub use app::{AppSigner, GitHubApp};
 pub(crate) use buttons::is_button;
 
 use crate::Forge;
-use crate::checks::{Check, sum_up};
+use crate::checks::Check;
 use crate::error::{CallError, ClientError};
 use crate::facts::{Account, Comment, Decision, PullRequestFacts, Readiness};
 use crate::history::{BranchUpdate, CommitNode};
@@ -154,7 +154,7 @@ impl Forge for GitHub {
             approved_by: reviews.approved_by,
             changes_requested: reviews.changes_requested,
             is_behind: self.is_behind(pull_request).await?,
-            checks: sum_up(self.other_checks(&pull_request.head).await?),
+            checks: self.other_checks(&pull_request.head).await?,
         })
     }
 

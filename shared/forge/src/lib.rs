@@ -12,9 +12,9 @@ mod moment;
 mod status;
 pub mod webhook;
 
-pub use checks::{Check, CheckState};
+pub use checks::{Check, CheckState, Checks};
 pub use error::{CallError, ClientError, is_credential_refused};
-pub use facts::{Account, Checks, Comment, Pipeline, PullRequestFacts, Readiness};
+pub use facts::{Account, Comment, Pipeline, PullRequestFacts, Readiness};
 pub use github::{AppSigner, GitHub, GitHubApp};
 pub use gitlab::{GitLab, GitLabServer};
 pub use history::{BranchUpdate, CommitNode};

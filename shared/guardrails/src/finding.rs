@@ -87,22 +87,26 @@ coded_enum! {
         /// missing the last applied commit.
         Rollback = "rollback" => None,
         /// The run may bring back a stopped change: one that was rejected, canceled or rolled back. See
-        /// docs/guides/stops.md.
+        /// docs/guides/findings.md#stopped-changes.
         StoppedChange = "stopped-change" => None,
         /// The state was written outside plangate, for example by an emergency fix, and this run may undo that change.
-        /// See docs/guides/merges.md.
+        /// See docs/guides/pull-requests.md#auto-approve-merges.
         StateWrittenOutside = "state-written-outside" => None,
         /// A workspace that had to apply this change first, such as staging, may no longer have it, for example after a
-        /// rollback there. See docs/guides/merges.md.
+        /// rollback there. See docs/guides/pull-requests.md#auto-approve-merges.
         UpstreamChanged = "upstream-changed" => None,
         /// Since the merge that this run applies, the target branch has received a revert or an unreviewed change for
-        /// this workspace, or plangate cannot rule that out. See docs/guides/merges.md.
+        /// this workspace, or plangate cannot rule that out. See docs/guides/pull-requests.md#auto-approve-merges.
         MergeOutdated = "merge-outdated" => None,
         /// The run may contain commits that did not meet the workspace's pull request requirements, such as a direct
-        /// push. See docs/guides/merges.md.
+        /// push. See docs/guides/pull-requests.md#auto-approve-merges.
         CommitUnreviewed = "commit-unreviewed" => None,
-        /// The run contains a pull request that was both opened and merged by a bot. See docs/guides/merges.md.
+        /// The run contains a pull request that was both opened and merged by a bot. See
+        /// docs/guides/pull-requests.md#auto-approve-merges.
         MergedByBot = "merged-by-bot" => None,
+        /// Auto-approval is paused in the workspace, for example after a rollback, or the run is older than the commit
+        /// that ended the pause. See docs/guides/reviewer.md#pause.
+        WorkspacePaused = "workspace-paused" => None,
         /// No resource changes, but applying the run makes its configuration the workspace's current one, which drift
         /// checks and emergency (break-glass) applies then use.
         MadeCurrent = "made-current" => None,
@@ -255,6 +259,7 @@ impl Reason {
                 | Self::MergeOutdated
                 | Self::CommitUnreviewed
                 | Self::MergedByBot
+                | Self::WorkspacePaused
         )
     }
 }

@@ -534,8 +534,8 @@ fn a_record_restores_eligibility_only_if_it_is_clean_and_of_the_current_rules() 
 fn a_changed_table_changes_the_digest_of_the_rule_set() {
     // If this test fails, the rules changed: increase their version, then write the new digest here.
     let rules = Guardrails::rule_set();
-    assert_eq!((rules.id, rules.version), ("plangate.guardrails", "10"));
-    assert_eq!(rules.digest.to_string(), "sha256:51d06a9dc85e9880ff12959da3ff18f46a0ebf97894c1aa49ac2c980f6ff01ab");
+    assert_eq!((rules.id, rules.version), ("plangate.guardrails", "11"));
+    assert_eq!(rules.digest.to_string(), "sha256:7a76320f098f8e2da04f48c4a382cc46e1d1518c6e7dce65ca3f72b0f5b51538");
 }
 
 /// An engine that always returns the same result.

@@ -12,7 +12,6 @@ use plangate_plan::setup::RepositoryFiles;
 use plangate_projection::PlanDifference;
 use plangate_records::protocol::approvers::ApproversSummary;
 use plangate_records::run::approval_rights::ApprovalRights;
-use plangate_records::run::approvers::in_words;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{CancelRecord, Run};
 
@@ -230,7 +229,7 @@ fn people(run: &Run) -> Vec<Fact> {
     }
     if let Some(missing) = run.missing_approvals().filter(|missing| !missing.is_empty()) {
         let label = if run.agreed().next().is_some() { "still needs" } else { "must approve" };
-        facts.push(Fact::new(label, in_words(&missing), Weight::Notice));
+        facts.push(Fact::new(label, run.missing_in_words(&missing), Weight::Notice));
     }
     facts.extend(merges(run));
     if let Some(approvers) = run.approvers().filter(|_| run.status == Status::AwaitingApproval) {

@@ -2,11 +2,12 @@
 
 use std::collections::BTreeMap;
 
+use plangate_plan::actions::Actions;
 use plangate_plan::value::Value;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::changes::{Details, ResourceChange};
+use crate::changes::{Details, ResourceChange, Shown};
 use crate::view::ProjectionView;
 
 const MAX_NAMED_DIFFERENCES: usize = 10;
@@ -23,9 +24,14 @@ pub struct PlanDifference {
 }
 
 impl PlanDifference {
-    /// Compares `new` with `old`, which is absent if it had no changes.
+    /// Compares `new` with `old`, which is absent if it had no changes. What the `applied` plans, oldest first, have done of `old`
+    /// in between is no difference.
     #[must_use]
-    pub fn between(old: Option<&ProjectionView<'_>>, new: &ProjectionView<'_>) -> Self {
+    pub fn between<'a>(
+        old: Option<&ProjectionView<'a>>,
+        applied: &[ProjectionView<'a>],
+        new: &ProjectionView<'a>,
+    ) -> Self {
         // An address has several entries if objects are left over from a replacement.
         let mut resources: BTreeMap<&str, (Vec<_>, Vec<_>)> = BTreeMap::new();
         for one in old.iter().flat_map(|old| &old.resources) {
@@ -34,6 +40,13 @@ impl PlanDifference {
         for one in &new.resources {
             resources.entry(&one.address).or_default().1.push(one);
         }
+        let mut done: BTreeMap<&str, Vec<_>> = BTreeMap::new();
+        for one in applied.iter().flat_map(|plan| &plan.resources) {
+            done.entry(&one.address).or_default().push(one);
+        }
+        resources
+            .retain(|address, (before, after)| !done.get(address).is_some_and(|done| is_rest(before, done, after)));
+
         let mut found: Vec<(u8, String)> = Vec::new();
         for (address, (before, after)) in resources.iter().filter(|(_, (before, after))| !are_alike(before, after)) {
             let destroys =
@@ -46,7 +59,7 @@ impl PlanDifference {
             });
         }
 
-        if old.map_or(&[][..], |old| &old.outputs) != new.outputs.as_slice() {
+        if !have_same_outputs(old, applied, new) {
             found.push((4, "changes outputs in another way".to_owned()));
         }
         if old.map_or(&[][..], |old| &old.plan.invocations) != new.plan.invocations.as_slice() {
@@ -75,4 +88,48 @@ fn are_alike<'a>(some: &[&Resource<'a>], others: &[&Resource<'a>]) -> bool {
             && details(one) == details(other)
     };
     some.len() == others.len() && some.iter().zip(others).all(is_alike)
+}
+
+/// Whether `new` is what is left of `old` after the changes that were `done` to the same resource.
+fn is_rest<'a>(old: &[&Resource<'a>], done: &[&Resource<'a>], new: &[&Resource<'a>]) -> bool {
+    let (&[old], [] | [_]) = (old, new) else { return false };
+    let steps = || done.iter().chain(new);
+    let is_plain = |one: &&Resource<'a>| {
+        (one.actions == old.actions || one.actions == Actions::Update)
+            && one.details.import.is_none()
+            && one.details.previous_address.is_none()
+            && one.details.deposed.is_none()
+    };
+    if !new.iter().all(is_plain) || steps().all(|step| step.actions != old.actions) {
+        return false;
+    }
+
+    let wanted: BTreeMap<&str, _> = old.attributes.iter().map(|one| (one.path.as_str(), &one.after)).collect();
+    let reached: BTreeMap<&str, _> =
+        steps().flat_map(|step| &step.attributes).map(|one| (one.path.as_str(), &one.after)).collect();
+    let is_reached = old.attributes.iter().all(|one| match reached.get(one.path.as_str()) {
+        _ if one.after == Some(Shown::Unknown) => true,
+        Some(after) => **after == one.after,
+        None => one.stays(),
+    });
+    let mut left = new.iter().flat_map(|new| &new.attributes);
+    is_reached && left.all(|one| one.stays() || wanted.get(one.path.as_str()) == Some(&&one.after))
+}
+
+fn have_same_outputs<'a>(
+    old: Option<&ProjectionView<'a>>,
+    applied: &[ProjectionView<'a>],
+    new: &ProjectionView<'a>,
+) -> bool {
+    let old = old.map_or(&[][..], |old| &old.outputs);
+    let done: BTreeMap<_, _> = applied.iter().flat_map(|plan| &plan.outputs).map(|one| (&one.name, one)).collect();
+    let wanted: BTreeMap<_, _> = old.iter().map(|one| (&one.name, one)).collect();
+    let left: BTreeMap<_, _> = new.outputs.iter().map(|one| (&one.name, one)).collect();
+
+    left.keys().all(|name| wanted.contains_key(name))
+        && wanted.iter().all(|(name, old)| match (done.get(name), left.get(name)) {
+            (None, new) => new == Some(old),
+            (Some(_), Some(new)) => new.after == old.after,
+            (Some(done), None) => done.after == old.after,
+        })
 }

@@ -10,9 +10,10 @@ use plangate_base::types::Kind;
 use plangate_control::access::Caller;
 use plangate_forge::Account;
 use plangate_records::config::grant::Action as Permission;
+use plangate_records::failure::FailureReason;
 use plangate_records::pull_request::accepted::{Action, Source};
 use plangate_records::pull_request::command::{Command, Named, Verb, listed};
-use plangate_records::pull_request::requirements::wrong_time;
+use plangate_records::pull_request::requirements::{Stage, wrong_time};
 use plangate_records::run::Run;
 use plangate_records::run::instance_keys::{CREDENTIAL_IN_KEY, has_credential_key};
 use plangate_records::run::lifecycle::Status;
@@ -29,7 +30,7 @@ pub(crate) const FORK: &str = "Pull requests from forks are not planned, because
                                Someone with write access to this repository can push the branch here and open a pull request from it.";
 
 const HELP: &str = "`/plangate plan` makes a new plan, `/plangate apply` proposes to apply the latest commit, and `/plangate cancel` \
-                    cancels that. `/plangate apply --urgent REASON` moves to the front of the queue, and `/plangate renew` plans an expired \
+                    cancels that, or withdraws a merge. `/plangate apply --urgent REASON` moves to the front of the queue, and `/plangate renew` plans an expired \
                     apply again. `/plangate accept` proposes to make a commit without changes the current configuration, and \
                     `/plangate unlock` frees workspaces that are reserved for this pull request. \
                     `plan` and `apply` take `--target ADDRESS` or `--exclude ADDRESS` for a partial plan of one workspace. \
@@ -70,6 +71,8 @@ pub(crate) enum CommandResponse {
         /// The reasons why nothing is done in other workspaces, with their names.
         refused: BTreeMap<String, Vec<String>>,
     },
+    /// The merge has to be withdrawn from these workspaces. Without any, from all that it affects.
+    Withdraw(Vec<WorkspaceId>),
 }
 
 impl CommandResponse {
@@ -183,10 +186,27 @@ impl CommandInterpreter<'_> {
                 Ok(one(&workspace, Action::Reject { run: run.id.clone(), projection, reason }))
             }
             _ => {
-                let named = command.workspaces(&known)?;
+                let mut named = command.workspaces(&known)?;
+                if command.verb == Verb::Cancel && self.situation.stage() == Stage::Merged {
+                    return Ok(CommandResponse::Withdraw(named.iter().map(|one| one.id.clone()).collect()));
+                }
+                if command.verb == Verb::Apply && matches!(message.source, Source::Console { .. }) {
+                    named.extend(Vec::from_iter(known.iter().filter(|one| self.follows_retry(one.id, &named))));
+                }
                 Ok(self.in_each(caller, &command, &named, &known))
             }
         }
+    }
+
+    /// Whether the run of a workspace has failed only because it came after one of the `retried` workspaces.
+    fn follows_retry(&self, workspace: &WorkspaceId, retried: &[Named<'_>]) -> bool {
+        let failure = self.situation.newest_run(workspace).and_then(|run| run.failure.as_ref());
+        failure.is_some_and(|failure| failure.reason == FailureReason::EarlierRunFailed)
+            && self
+                .situation
+                .workspaces_before(workspace)
+                .iter()
+                .any(|before| retried.iter().any(|one| one.id == before))
     }
 
     fn known(&self) -> Vec<Named<'_>> {

@@ -1,6 +1,7 @@
 //! What a pull request shows: a status for each workspace, one for all together, and the content of the comment. It only computes.
 
 use plangate_base::digest::Digest;
+use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::CommitId;
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
@@ -126,6 +127,9 @@ impl<'a> PullRequestView<'a> {
                         if blocks { State::Waiting } else { State::Passed },
                         format!("{}. Do not merge yet: see the comment", summary.text),
                     );
+                }
+                if stage == Stage::Merged && summary.state == State::Passed && situation.is_unapplied(id) {
+                    summary = of_unapplied_merge(situation, id, summary);
                 }
                 if situation.survey.overtaken.contains(id) && situation.is_unapplied(id) {
                     summary =
@@ -286,5 +290,24 @@ impl<'a> PullRequestView<'a> {
         let seen =
             json!([self.commit, pipeline, self.overall.text, self.notice, self.answers, rows, self.begins_comment()]);
         Digest::of(seen.to_string().as_bytes())
+    }
+}
+
+/// A green status would say that a merge needs no attention, although its apply is held back.
+fn of_unapplied_merge(situation: &Situation, workspace: &WorkspaceId, summary: Summary) -> Summary {
+    if situation.other_target(workspace).is_some() {
+        return summary;
+    }
+    if let Some(by) = situation.withdrawn_by(workspace) {
+        return Summary::new(State::Failed, format!("Withdrawn by {by}. See the comment for the next step"));
+    }
+    if !situation.lasting_obstacles(workspace).is_empty() {
+        return Summary::new(State::Failed, format!("{}: see the comment", summary.text));
+    }
+    let is_due = situation.rules(workspace).is_some_and(|rules| rules.propose_on_merge);
+    if is_due || situation.has_running_checks(workspace) {
+        Summary { state: State::Waiting, ..summary }
+    } else {
+        summary
     }
 }

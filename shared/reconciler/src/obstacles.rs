@@ -23,9 +23,12 @@ impl Situation {
 
     /// All reasons against proposing an apply.
     pub(crate) fn obstacles(&self, workspace: &WorkspaceId) -> Vec<String> {
-        let requirements = self.requirements(workspace);
-        let mut found = self.against(workspace, &requirements);
-        found.extend(self.unmet(&requirements).running);
+        [self.lasting_obstacles(workspace), self.unmet(&self.requirements(workspace)).running].concat()
+    }
+
+    /// Those that stay until somebody acts.
+    pub(crate) fn lasting_obstacles(&self, workspace: &WorkspaceId) -> Vec<String> {
+        let mut found = self.against(workspace, &self.requirements(workspace));
         found.extend(self.survey.lacks_approvers.get(workspace).map(|merge| {
             let why = match merge.unknown_person {
                 true => "needs two approvers, because a contributor's account has no principal. Add that account or another approver",
@@ -141,6 +144,9 @@ impl Situation {
         }
         advice.extend(self.survey.awaited.get(workspace).map(|change| match change.arrival {
             Arrival::ChecksRunning => format!("The apply is waiting for the CI jobs of {change}."),
+            Arrival::Pushed => {
+                format!("The apply is waiting for the CI job of the later {change}, which may affect it.")
+            }
             _ => format!("The apply is waiting for the plan of the later {change}, which may revert it."),
         }));
         if let Some(spec) = self.workspaces.get(workspace).filter(|_| self.survey.quarantined.contains(workspace)) {
@@ -164,7 +170,12 @@ impl Situation {
         if stage == Stage::Closed || !self.is_unapplied(workspace) {
             return advice;
         }
-        if stage == Stage::Merged && self.survey.undone_by.contains_key(workspace) {
+        if let Some(by) = self.withdrawn_by(workspace) {
+            advice.push(format!("`{by}` withdrew this merge."));
+        }
+        if stage == Stage::Merged && self.survey.undone_by.contains_key(workspace)
+            || self.withdrawn_by(workspace).is_some()
+        {
             advice.push("The branch still has this change. If it is not wanted, merge a revert.".to_owned());
         }
         if self.survey.overtaken.contains(workspace) {

@@ -41,8 +41,10 @@ use crate::commands::{CommandInterpreter, CommandMessage, CommandResponse};
 use crate::display::{EnabledFeatures, PullRequestView, is_report_due};
 use crate::executor::CommandExecutor;
 use crate::forges::Forges;
+use crate::held_back::{self, MERGE_COMMAND};
 use crate::inbox::{self, Inbox};
 use crate::next_steps::follow_renewals;
+use crate::pauses::resume_workspaces;
 use crate::publish::{Publisher, renew};
 use crate::repository_workspaces::RepositoryWorkspaces;
 use crate::requeue::requeue_at;
@@ -52,6 +54,7 @@ use crate::stops::StopKeeper;
 use crate::survey::{ReconcileError, Surveyor};
 use crate::targets::{ReportMismatch, seen};
 use crate::uploads;
+use crate::withdrawal::Withdrawer;
 
 /// How long a record is leased, in seconds: longer than the function can run.
 const LEASE_SECONDS: u32 = 300;
@@ -215,11 +218,18 @@ impl Worker<'_> {
         Box::pin(reconciler.surveyor.survey(&mut reconciler.situation)).await?;
         let Reconciler { context, surveyor, leased, situation, .. } = &mut reconciler;
         Box::pin(notice_reverts(context, surveyor, &mut leased.record, situation)).await?;
-        Box::pin(reconciler.follow_up()).await?;
+        let allowed = Box::pin(reconciler.follow_up()).await?;
         Box::pin(reconciler.update_stops()).await?;
         Box::pin(reconciler.answer_commands(inbox)).await?;
+        // After the commands, so that no apply overtakes a cancellation that is already written.
+        for run in allowed {
+            verify(&reconciler.context, &run, reconciler.situation.stage() == Stage::Merged).await?;
+        }
         Box::pin(reconciler.propose_uploaded()).await?;
         Box::pin(reconciler.propose_merged()).await?;
+        if reconciler.is_recent_merge() {
+            held_back::announce(&reconciler.context, &reconciler.situation, &reconciler.leased.record).await?;
+        }
         Box::pin(reconciler.publish()).await?;
         Box::pin(reconciler.record_what_is_left()).await
     }
@@ -296,9 +306,10 @@ impl Reconciler<'_> {
         Ok(())
     }
 
-    /// Ends reservations after the merge, and asks again whether each proposed apply is allowed. An approved one waits for this.
-    async fn follow_up(&mut self) -> Result<(), ReconcileError> {
+    /// Ends reservations after the merge, and asks again whether each proposed apply is allowed. Returns the approved ones that can go on.
+    async fn follow_up(&mut self) -> Result<Vec<RunId>, ReconcileError> {
         let now = self.situation.now;
+        let mut allowed = Vec::new();
         for workspace in self.situation.workspaces.keys().cloned().collect::<Vec<_>>() {
             // If only an earlier commit was applied, the reservation makes the job of the merge plan the workspace.
             let awaits_plan = matches!(self.situation.outcome(&workspace), Outcome::Expected);
@@ -309,7 +320,7 @@ impl Reconciler<'_> {
             let Some(run) = self.situation.pending_apply(&workspace) else { continue };
             let lapses = self.situation.lapses(&workspace).join(" ");
             if lapses.is_empty() {
-                Box::pin(self.check_branch(&workspace)).await?;
+                allowed.extend(Box::pin(self.check_branch(&workspace)).await?);
                 continue;
             }
             end_replaced(&self.context, &run.id, &lapses.chars().take(500).collect::<String>()).await?;
@@ -326,13 +337,13 @@ impl Reconciler<'_> {
             }
             self.situation.add(run);
         }
-        Ok(())
+        Ok(allowed)
     }
 
-    /// Updates the facts about the branch, shows approvers what is new, and lets an approved apply go on unless it waits for CI.
-    async fn check_branch(&mut self, workspace: &WorkspaceId) -> Result<(), ReconcileError> {
+    /// Updates the facts about the branch, and shows approvers what is new. Returns an approved run, unless it waits for CI.
+    async fn check_branch(&mut self, workspace: &WorkspaceId) -> Result<Option<RunId>, ReconcileError> {
         let Self { context, surveyor, situation, .. } = self;
-        let Some(run) = situation.pending_apply(workspace) else { return Ok(()) };
+        let Some(run) = situation.pending_apply(workspace) else { return Ok(None) };
         let is_merged = situation.stage() == Stage::Merged;
 
         // The bundle of an open pull request lacks what has reached the branch since.
@@ -345,14 +356,13 @@ impl Reconciler<'_> {
 
         let awaited = facts.awaited(run, context.now).cloned();
         let awaits_own_checks = run.renewal().is_some() && situation.has_running_checks(workspace);
-        if run.awaits_forge(context.now) && awaited.is_none() && !awaits_own_checks {
-            verify(context, &run.id, is_merged).await?;
-        }
+        let allowed =
+            (run.awaits_forge(context.now) && awaited.is_none() && !awaits_own_checks).then(|| run.id.clone());
         if let Some(run) = show_late_findings(context, run, "pull-requests").await? {
             situation.add(run);
         }
         situation.survey.awaited.extend(awaited.map(|change| (workspace.clone(), change)));
-        Ok(())
+        Ok(allowed)
     }
 
     /// Records what `plangate status` lists, and which events and times need another reconciliation.
@@ -381,14 +391,19 @@ impl Reconciler<'_> {
 
     async fn update_stops(&mut self) -> Result<(), ReconcileError> {
         let Self { context, surveyor, situation, id, .. } = self;
-        StopKeeper { context, surveyor, situation, id }.update().await
+        StopKeeper { context, surveyor, situation, id }.update().await?;
+        Box::pin(resume_workspaces(context, surveyor, situation)).await
+    }
+
+    fn is_recent_merge(&self) -> bool {
+        let newest = self.leased.record.newest.as_ref();
+        self.situation.stage() == Stage::Merged
+            && newest.is_some_and(|newest| newest.since.seconds_until(self.situation.now) < MAX_MERGE_AGE_SECONDS)
     }
 
     /// Whether the merge asks for applies. Of several merges in one push, the last one applies all.
     fn merge_proposes(&self) -> bool {
-        let (situation, newest) = (&self.situation, self.leased.record.newest.as_ref());
-        situation.facts.merged_as.as_ref() == Some(situation.commit())
-            && newest.is_some_and(|newest| newest.since.seconds_until(situation.now) < MAX_MERGE_AGE_SECONDS)
+        self.situation.facts.merged_as.as_ref() == Some(self.situation.commit()) && self.is_recent_merge()
     }
 
     /// Decides once about each bundle that the job of the merge has uploaded. The job plans those that get no apply here.
@@ -454,7 +469,7 @@ impl Reconciler<'_> {
             if self.identify(&Source::Merge {}, merger).await?.is_some_and(may) { merger } else { &facts.author }
                 .clone();
         self.leased.record.proposed.extend(actions.keys().cloned());
-        let (command, at) = ("merge".to_owned(), self.situation.now);
+        let (command, at) = (MERGE_COMMAND.to_owned(), self.situation.now);
         self.accept(AcceptedCommand {
             source: Source::Merge {},
             user,
@@ -482,6 +497,16 @@ impl Reconciler<'_> {
                 has_decisions: self.worker.has_decisions,
             }
             .respond(&message);
+            // Before the comment counts as read, so that an error has it read again.
+            let response = match (response, &caller) {
+                (CommandResponse::Withdraw(named), Some(caller)) => {
+                    let Self { context, surveyor, situation, leased, .. } = self;
+                    let mut withdrawer = Withdrawer { context, surveyor, situation, record: &mut leased.record };
+                    let (done, text) = Box::pin(withdrawer.withdraw(caller, &message.author, &named)).await?;
+                    CommandResponse::Answer { done, text }
+                }
+                (response, _) => response,
+            };
             let CommandMessage { source, author, line: command, at, .. } = message;
             let record = &mut self.leased.record;
             match &source {
@@ -497,6 +522,7 @@ impl Reconciler<'_> {
                     let command = without_credential_keys(command);
                     self.answer(&source, CommandAnswer { by: author.login, command, at, done, text }).await;
                 }
+                CommandResponse::Withdraw(_) => {}
                 CommandResponse::Accept { actions, refused } => {
                     tracing::info!(%source, account = author.id, actions = actions.len(), "a command was accepted");
                     let (user, by) = (author.id, author.login);
@@ -572,6 +598,10 @@ impl Reconciler<'_> {
             merged_by_bot,
         };
         let answer = Box::pin(executor.execute(command, &mut self.situation)).await?;
+        // Only now are the runs of the upstream workspaces known. A run that comes after them cannot have begun yet.
+        for workspace in contents.keys().filter(|_| contents.len() > 1) {
+            Box::pin(self.surveyor.record_upstream_changes(&self.situation, workspace)).await?;
+        }
         let record = &mut self.leased.record;
         record.runs.extend(self.situation.newest.clone());
         record.accepted = None;

@@ -24,6 +24,8 @@ pub(crate) struct ReviewState {
 pub(crate) struct Requirements<'a> {
     pub(crate) require: Vec<Requirement>,
     pub(crate) target_branch: &'a str,
+    /// The checks of the pull request that count, unless all do.
+    pub(crate) counted_checks: Option<Vec<&'a str>>,
     pub(crate) named_checks: Vec<&'a str>,
     /// Whether every check of the merged commit counts, as before release 0.5.
     pub(crate) counts_all_checks: bool,
@@ -47,6 +49,7 @@ impl<'a> Requirements<'a> {
         Self {
             require: rules.require.iter().copied().filter(|one| !is_moot(one)).collect(),
             target_branch,
+            counted_checks: rules.checks.as_ref().map(|names| names.iter().map(|name| name.as_str()).collect()),
             named_checks: rules.merge_checks.iter().flatten().map(|name| name.as_str()).collect(),
             counts_all_checks,
             awaits_absent_checks: true,
@@ -78,17 +81,18 @@ impl<'a> Requirements<'a> {
             None => return unreadable("not_read"),
         };
 
+        let checks = self.own_checks(&readiness.checks);
         let ready = Readiness {
             is_approved: !readiness.approved_by.is_empty(),
             changes_requested: readiness.changes_requested,
             review_required: readiness.review_required,
             is_behind: readiness.is_behind,
             pending_checks: &[],
-            failed_checks: if let Checks::Failed(names) = &readiness.checks { names } else { &[] },
+            failed_checks: if let Checks::Failed(names) = &checks { names } else { &[] },
         };
         let mut unmet =
             UnmetRequirements { missed: missing(&self.require, &ready, self.target_branch), running: Vec::new() };
-        if let Checks::Pending(pending_checks) = &readiness.checks
+        if let Checks::Pending(pending_checks) = &checks
             && self.require.contains(&Requirement::ChecksPassed)
         {
             unmet.running =
@@ -100,6 +104,14 @@ impl<'a> Requirements<'a> {
             unmet.running.extend(self.describe(checks, CheckState::Pending, "are pending"));
         }
         unmet
+    }
+
+    /// Sums up those checks of the pull request itself that count.
+    fn own_checks(&self, present: &[Check]) -> Checks {
+        let is_absent = |name: &&&str| self.awaits_absent_checks && present.iter().all(|check| check.name != **name);
+        let absent = self.counted_checks.iter().flatten().filter(is_absent);
+        let absent = absent.map(|name| Check { name: (*name).to_owned(), state: CheckState::Pending });
+        Checks::sum_up(&Vec::from_iter(present.iter().cloned().chain(absent)), self.counted_checks.as_deref())
     }
 
     /// Names the checks of the merged commit that count and have `state`.

@@ -9,6 +9,7 @@ use plangate_base::types::Kind;
 use plangate_control::pull_requests::records::PullRequestRecord;
 use plangate_control::workspaces::apply_history::ApplyHistory;
 use plangate_control::workspaces::branch_facts::BranchChange;
+use plangate_control::workspaces::pauses::WorkspacePause;
 use plangate_forge::{CallError, PullRequestFacts};
 use plangate_records::config::pull_requests::PullRequestRules;
 use plangate_records::config::workspace::WorkspaceSpec;
@@ -45,6 +46,8 @@ pub(crate) struct Situation {
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Survey {
     pub(crate) histories: BTreeMap<WorkspaceId, ApplyHistory>,
+    /// The paused workspaces among those that a merge affects.
+    pub(crate) pauses: BTreeMap<WorkspaceId, WorkspacePause>,
     /// Why a report about the newest commit does not count.
     pub(crate) mismatch: Option<ReportMismatch>,
     /// The plans of the last commit before the merge.
@@ -164,6 +167,13 @@ impl Situation {
             Outcome::Run(run) => run.status.is_terminal() && !matches!(run.status, Status::Applied | Status::NoChanges),
             outcome => matches!(outcome, Outcome::Undone(_) | Outcome::Deferred(_)),
         }
+    }
+
+    /// Who has canceled the merge in a workspace before it had an apply there.
+    pub(crate) fn withdrawn_by(&self, workspace: &WorkspaceId) -> Option<&str> {
+        let cause = self.survey.pauses.get(workspace)?.cancellation_of(self.facts.number)?;
+        let has_no_apply = self.newest_run(workspace).is_none_or(|run| run.kind == Kind::PlanOnly);
+        (has_no_apply && self.is_unapplied(workspace)).then_some(&cause.by)
     }
 
     /// The applicable run that has not begun its apply yet.

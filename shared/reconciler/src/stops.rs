@@ -101,7 +101,7 @@ impl StopKeeper<'_, '_> {
 }
 
 /// The pipeline's plan of the merged commit, if it shows all that the commit changes.
-fn plan_of_merge<'a>(situation: &'a Situation, workspace: &WorkspaceId) -> Option<&'a Run> {
+pub(crate) fn plan_of_merge<'a>(situation: &'a Situation, workspace: &WorkspaceId) -> Option<&'a Run> {
     let (_, run) = reported_runs(situation.report.as_ref()).find(|(id, _)| *id == workspace)?;
     let reads_changing_outputs = situation.survey.deferred.contains_key(workspace);
     let may_be_outdated = situation.survey.overtaken.contains(workspace);

@@ -6,6 +6,7 @@ pub(crate) mod contents;
 mod history;
 mod people;
 mod reviews;
+mod upstream;
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::{Mutex, PoisonError};
@@ -19,6 +20,7 @@ use plangate_control::ports::store::Store;
 use plangate_control::pull_requests::reports::find_report;
 use plangate_control::table::rows::{LockRow, RunRow};
 use plangate_control::workspaces::apply_history::ApplyHistory;
+use plangate_control::workspaces::pauses::WorkspacePause;
 use plangate_control::{Error, StepContext, renewals};
 use plangate_forge::{CallError, Forge, PullRequestFacts};
 use plangate_records::pull_request::PullRequestId;
@@ -101,11 +103,21 @@ impl<'a> Surveyor<'a> {
             }
         }
         situation.defer();
+        self.read_pauses(situation).await?;
         let may_apply = ids.iter().any(|id| situation.is_unapplied(id) || situation.pending_apply(id).is_some());
         if situation.stage() != Stage::Closed && (may_apply || situation.is_from_fork()) {
             self.requirements(situation).await?;
             Box::pin(self.approvers(situation)).await?;
         }
+        Ok(())
+    }
+
+    /// Reads which of the workspaces that a merge affects are paused.
+    pub(crate) async fn read_pauses(&self, situation: &mut Situation) -> Result<(), Error> {
+        let is_concerned = |id: &&WorkspaceId| situation.stage() == Stage::Merged && situation.is_affected(id);
+        let ids = Vec::from_iter(situation.workspaces.keys().filter(is_concerned));
+        let pauses = WorkspacePause::load_paused(self.store, &ids).await?;
+        situation.survey.pauses = pauses.into_iter().map(|pause| (pause.workspace.clone(), pause)).collect();
         Ok(())
     }
 
@@ -292,4 +304,9 @@ fn is_overtaken(plan: &Run, applied: &Run) -> bool {
         && !plan.options.is_partial()
         && applied.ended_at >= Some(plan.proposed_at)
         && plan.plan.as_ref().map(|plan| &plan.state) != after
+}
+
+/// Whether a full plan has no changes.
+fn has_no_changes(run: &Run) -> bool {
+    run.status == Status::NoChanges && run.has_succeeded()
 }

@@ -45,7 +45,8 @@ pub(crate) async fn applies(
     for ((workspace, bundle), stops) in bundles.iter().zip(all_stops) {
         let is_free = matches!(situation.outcome(workspace), Outcome::Expected)
             && situation.holder(workspace).is_none()
-            && stops.open().is_empty();
+            && stops.open().is_empty()
+            && !situation.survey.pauses.contains_key(workspace);
         let is_asked_for = !situation.is_beside(workspace)
             && situation.rules(workspace).is_some_and(|rules| rules.propose_on_merge)
             && situation.obstacles(workspace).is_empty();

@@ -13,9 +13,11 @@ use plangate_control::table::keys::{
     checked_commit_of_key, pull_request_of_key, pushed_commit_of_key, run_key, run_of_key,
 };
 use plangate_control::table::rows::RunRow;
+use plangate_control::workspaces::pauses::merges_to_reconcile;
 use plangate_records::config::pull_requests::ApplyTime;
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::run::Origin;
+use plangate_records::run::lifecycle::Status;
 
 /// The pull requests that need a reconciliation, each with the position of its first record. Runs lead to them by their purpose. The end of an
 /// apply concerns the pull requests that can be applied in its workspace, and the job of a push those that were merged with it.
@@ -46,6 +48,7 @@ pub(crate) async fn concerned<'a>(
     let runs: Vec<(RunId, usize)> = runs.into_iter().collect();
     let mut planned_commits = BTreeSet::new();
     let mut planned_workspaces = BTreeSet::new();
+    let mut may_resume = BTreeMap::new();
     for runs in runs.chunks(MOST_KEYS) {
         let keys: Vec<Key> = runs.iter().map(|(run, _)| run_key(run)).collect();
         for ((run, position), item) in runs.iter().zip(store.get_all(&keys).await?) {
@@ -59,6 +62,13 @@ pub(crate) async fn concerned<'a>(
                         planned_commits.extend(run.commit().cloned());
                         planned_workspaces.insert(run.workspace.clone());
                     }
+                    let is_empty_plan = run.status == Status::NoChanges && run.origin == Origin::Ci;
+                    if (is_empty_plan || run.status == Status::Applied)
+                        && !run.is_from_forge()
+                        && run.commit().is_some()
+                    {
+                        may_resume.entry(run.workspace.clone()).or_insert(*position);
+                    }
                     if let Some(id) = run.pull_request_id().map(to_lowercase) {
                         let first = found.entry(id).or_insert(*position);
                         *first = (*first).min(*position);
@@ -66,6 +76,12 @@ pub(crate) async fn concerned<'a>(
                 }
                 Err(error) => tracing::error!(%run, %error, "a run cannot be read"),
             }
+        }
+    }
+
+    if let Some(earliest) = may_resume.values().min() {
+        for id in merges_to_reconcile(store, &Vec::from_iter(may_resume.keys())).await? {
+            found.entry(to_lowercase(id)).or_insert(*earliest);
         }
     }
 

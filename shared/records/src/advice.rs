@@ -34,7 +34,7 @@ pub enum StepKind {
     Repeat,
     /// Cancel the run.
     Cancel,
-    /// Dismiss the stop that the run names.
+    /// Dismiss the stopped change or the cause of a pause that the run or the pull request names.
     Dismiss,
     /// Go back to the configuration of the run, or without one to that before the last apply.
     RollBack,
@@ -63,7 +63,7 @@ pub struct NextStep {
     /// The run, if the step is about one.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub run: Option<RunId>,
-    /// The pull request on which to comment.
+    /// The pull request on which to comment, or whose cancellation to dismiss.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub pull_request: Option<PullRequestId>,
     /// The shell command or pull request comment. `TEXT` and `FOLDER` are placeholders to fill in.
@@ -81,10 +81,16 @@ impl NextStep {
     /// The step as a line of a list. A command for a shell has no quotes, so the line can be pasted.
     #[must_use]
     pub fn line(&self) -> String {
-        match (&self.command, &self.pull_request, &self.by) {
+        match (&self.command, self.commented(), &self.by) {
             (Some(command), None, None) => command.clone(),
             _ => self.to_string(),
         }
+    }
+
+    /// The pull request on which the command is a comment.
+    #[must_use]
+    pub fn commented(&self) -> Option<&PullRequestId> {
+        self.pull_request.as_ref().filter(|_| self.action == StepKind::Comment)
     }
 
     fn by(self, who: impl Into<String>) -> Self {
@@ -102,7 +108,7 @@ impl fmt::Display for NextStep {
             Some(command) => write!(f, "`{}`", inert(command))?,
             None => f.write_str("merge a new pull request")?,
         }
-        if let Some(id) = &self.pull_request {
+        if let Some(id) = self.commented() {
             write!(f, " in #{}", id.number)?;
         }
         self.by.as_ref().map_or(Ok(()), |by| write!(f, ", by {}", inert(by)))
@@ -130,6 +136,8 @@ pub struct Circumstances<'a> {
     pub is_quarantined: bool,
     /// Whether the pull request of the run cannot be applied now. Its comment has the reason.
     pub is_held_back: bool,
+    /// Whether the upstream workspaces have applied that pull request, so that it can be applied here alone.
+    pub is_upstream_done: bool,
     /// The pull request for which the workspace is reserved now.
     pub reserved_for: Option<&'a PullRequestId>,
 }
@@ -188,6 +196,15 @@ impl<'a> Adviser<'a> {
     #[must_use]
     pub fn dismiss(&self, run: &RunId) -> NextStep {
         self.step(StepKind::Dismiss, Some(run), format!("plangate dismiss {run} --reason TEXT"))
+    }
+
+    /// Ends a cause of the pause. Its run can belong to an upstream workspace. The caller knows that the reader may.
+    #[must_use]
+    pub fn dismiss_cause(&self, run: Option<&RunId>, merge: Option<&PullRequestId>) -> Option<NextStep> {
+        let name = run.map(ToString::to_string).or(merge.map(|id| format!("--pull-request {}", id.number)))?;
+        let command = format!("plangate dismiss {name} --workspace {} --reason TEXT", self.workspace_argument());
+        let pull_request = merge.filter(|_| run.is_none()).cloned();
+        Some(NextStep { pull_request, ..self.step(StepKind::Dismiss, run, command) })
     }
 
     /// Reads the lock and the state.
@@ -337,7 +354,9 @@ impl<'a> Adviser<'a> {
         if let Some(later) = run.renewed_as.as_ref().or(now.successor) {
             return vec![self.show(later)];
         }
-        let again = || if now.is_held_back { Vec::new() } else { self.again(run) };
+        let again = || {
+            if now.is_held_back { Vec::new() } else { self.again(run, run.after.is_empty() || now.is_upstream_done) }
+        };
         match run.failure.as_ref().map(|failure| failure.reason) {
             // The same bundle or the same proposer would fail again.
             Some(
@@ -364,11 +383,11 @@ impl<'a> Adviser<'a> {
     }
 
     /// Proposes the bundle of a run again, on the way that it came.
-    fn again(&self, run: &Run) -> Vec<NextStep> {
+    fn again(&self, run: &Run, is_alone: bool) -> Vec<NextStep> {
         match (run.pull_request_id().filter(|_| self.rules.is_some()), run.kind) {
             // The command would lack the addresses, and bring the whole change.
             (Some(_), _) if run.is_from_forge() && run.options.is_partial() => Vec::new(),
-            (Some(id), Kind::Applicable) if run.is_from_forge() => self.unapplied(&id, run.after.is_empty()),
+            (Some(id), Kind::Applicable) if run.is_from_forge() => self.unapplied(&id, is_alone),
             (Some(id), Kind::PlanOnly) => self.proposing([self.comment(&id, Verb::Plan, true)]),
             (_, Kind::Applicable) if self.takes_only_pull_requests() => vec![self.open_pull_request()],
             _ => self.proposing([self.repeat(&run.id)]),
@@ -411,9 +430,12 @@ impl<'a> Adviser<'a> {
     }
 
     fn on_workspace(&self, action: StepKind, command: &str, rest: &str) -> NextStep {
+        self.step(action, None, format!("plangate {command} {}{rest}", self.workspace_argument()))
+    }
+
+    fn workspace_argument(&self) -> String {
         // A command would take a name that begins with a hyphen for an option.
-        let name = if self.name.starts_with('-') { self.workspace.as_str() } else { self.name };
-        self.step(action, None, format!("plangate {command} {}{rest}", shell_word(name)))
+        shell_word(if self.name.starts_with('-') { self.workspace.as_str() } else { self.name })
     }
 
     fn step(&self, action: StepKind, run: Option<&RunId>, command: String) -> NextStep {

@@ -96,6 +96,8 @@ coded_enum! {
         /// The automated reviewer had no objection, but today's (UTC) auto-approval budget is used up: the workspace's, or the
         /// installation's `AutomaticApprovalsPerDay`.
         BudgetUsed = "budget-used",
+        /// The automated reviewer had no objection, but auto-approval was paused in the workspace during the review.
+        Paused = "paused",
         /// The automated review was interrupted after the request was sent to the model, and plangate does not send it
         /// twice.
         Interrupted = "interrupted",

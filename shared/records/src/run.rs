@@ -1,5 +1,6 @@
 //! The record of a run: the proposer, the exact versions and identities, the decision and the result (`R5`, `R52`).
 
+pub mod approval_digest;
 pub mod approval_rights;
 pub mod approvers;
 pub mod batch;
@@ -544,6 +545,10 @@ pub struct Run {
     /// The result of the policy checks.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub guardrails: Option<GuardrailRecord>,
+    /// How many of the findings were added while the run was awaiting approval. They come first. To approve such a
+    /// run, send its approval digest. See docs/guides/approving.md#late-findings.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub late_findings: Option<u64>,
     /// The number of findings of each severity. Absent without findings, before record format 5, and for a redacted
     /// plan over 16 MiB.
     #[serde(skip_serializing_if = "Option::is_none", default)]

@@ -283,7 +283,7 @@ pub(crate) fn next_steps(subject: &Subject<'_>) -> Vec<Value> {
 fn decision(subject: &Subject<'_>, tally: &str, waiting: Waiting) -> Vec<Value> {
     let run = subject.run;
     let Some(projection) = &run.projection else { return Vec::new() };
-    let about = About { target: Target::Run(run.id.clone()), shown: projection.object.digest };
+    let about = About { target: Target::Run(run.id.clone()), shown: run.digest_to_approve(projection.object.digest) };
     if run.approvers().is_some() {
         let command = format!("To approve, sign with your SSH key: `plangate approve {}`", run.id);
         return vec![section(&command), actions(&[reject_button(&about)])];

@@ -3,7 +3,6 @@
 
 use plangate_base::display::{inert, moment_utc};
 use plangate_overview::{Overview, UnreviewableWarning};
-use plangate_records::run::approvers::in_words;
 use plangate_records::run::drift::DriftStatus;
 use plangate_records::run::state_tracker::ObservedState;
 use plangate_records::state::StateIdentity;
@@ -88,7 +87,7 @@ impl Message {
         let expires_at = run.plan.as_ref()?.expires_at;
         let mut fields = vec![workspace(subject), field("Proposed by", &run.proposer.to_string())];
         fields.push(field("Expires", &moment_utc(expires_at)));
-        fields.extend(run.missing_approvals().map(|missing| field("Must approve", &in_words(&missing))));
+        fields.extend(run.missing_approvals().map(|missing| field("Must approve", &run.missing_in_words(&missing))));
         let headline = "A plan expires soon";
         let text = format!("Decide in the earlier message, or with `plangate approve {}`.", run.id);
         let blocks = vec![header(headline), json!({ "type": "section", "fields": fields }), section(&text)];

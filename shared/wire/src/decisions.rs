@@ -18,7 +18,8 @@ use crate::RunView;
 pub struct DecisionRequest {
     /// Whether to approve or reject the run.
     pub decision: Choice,
-    /// The digest of the redacted plan that the caller reviewed.
+    /// The digest of the redacted plan that the caller reviewed. To approve a run with `late_findings`, send its approval
+    /// digest instead. See docs/guides/approving.md#late-findings.
     pub projection: Digest,
     /// The reason for the decision. Required for a rejection.
     #[serde(skip_serializing_if = "Option::is_none", default)]

@@ -141,8 +141,17 @@ impl WorkspaceStatus {
         }
         if self.stops_unreadable {
             let text = "the record of stopped (rejected, canceled or rolled-back) changes is damaged; an administrator \
-                 has to restore the DynamoDB item `STOPS`";
+                 has to restore the DynamoDB item `STOPS` or `PAUSE`";
             found.push(Problem::new("damaged", None, text, Vec::new()));
+        }
+        for cause in &self.paused {
+            let text = format!(
+                "auto-approval is paused since {}; to resume, approve a full run of the newest commit",
+                cause.text
+            );
+            let dismiss = adviser.dismiss_cause(cause.run.as_ref(), cause.pull_request.as_ref());
+            let steps = Vec::from_iter(dismiss.filter(|_| cause.can_dismiss));
+            found.push(Problem::new("paused", cause.run.as_ref(), text, steps));
         }
         for stop in &self.stops {
             let text = format!("manual approval is required for each run that may bring back {}", stop.text);

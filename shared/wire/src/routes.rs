@@ -95,10 +95,16 @@ plangate_base::coded_enum! {
             .answers(201, of::<runs::RunAnswer>)
             .refuses(&[InvalidRequest, NotFound, NoSuchRoute, BundleMissing, LimitReached]),
         /// Dismisses the run's stopped (rejected, canceled or rolled-back) change, so that later runs get no finding
-        /// for bringing it back. See docs/guides/stops.md.
+        /// for bringing it back. See docs/guides/findings.md#stopped-changes.
         DismissStop = "POST /v1/runs/{run}/dismiss-stop" => |_| iam("runs", "the `approve` permission")
             .takes(of::<stops::DismissRequest>)
             .answers(200, of::<stops::DismissAnswer>)
+            .refuses(&[NoSuchRoute, DistinctApproverRequired]),
+        /// Dismisses one cause of the workspace's pause, and the stopped change that belongs to it. Other workspaces
+        /// stay paused. See docs/guides/reviewer.md#pause.
+        DismissCause = "POST /v1/workspaces/{workspace}/dismiss" => |_| iam("runs", "the `approve` permission")
+            .takes(of::<stops::DismissCauseRequest>)
+            .answers(200, of::<stops::DismissCauseAnswer>)
             .refuses(&[NoSuchRoute, DistinctApproverRequired]),
         /// Deletes all versions of a finished run's uploaded configuration. The run's record keeps the digest, and who
         /// deleted the upload, when and why. See docs/operate/recovery.md#purge-a-bundle-with-a-secret.

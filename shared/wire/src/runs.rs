@@ -208,6 +208,12 @@ impl RunView {
         whole.or_else(|| self.run.projection.as_ref().map(|projection| projection.object.digest))
     }
 
+    /// The digest that approves the run as this view shows it.
+    #[must_use]
+    pub fn digest_to_approve(&self) -> Option<Digest> {
+        self.projection_digest().map(|projection| self.run.digest_to_approve(projection))
+    }
+
     /// The size of the projection that the guardrails have judged.
     #[must_use]
     pub fn projection_bytes(&self) -> Option<u64> {

@@ -8,7 +8,7 @@ use plangate_records::run::lifecycle::Status;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::{FreezeScope, OpenStop, RefusedCredential};
+use crate::{FreezeScope, OpenPauseCause, OpenStop, RefusedCredential};
 
 /// Whether a workspace can start runs, and what needs attention in it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -51,7 +51,10 @@ pub struct WorkspaceStatus {
     /// The stopped (rejected, canceled or rolled-back) changes that are still tracked, oldest first.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub stops: Vec<OpenStop>,
-    /// Whether the record of stopped changes is damaged. No run can be applied until it is restored.
+    /// Why auto-approval is paused, oldest cause first. Absent if it is not paused, or not turned on.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub paused: Vec<OpenPauseCause>,
+    /// Whether the record of stopped changes or of the pause is damaged. No run can be applied until it is restored.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub stops_unreadable: bool,
     /// The credentials that Slack, GitHub or GitLab is refusing.

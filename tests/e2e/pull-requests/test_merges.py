@@ -1,11 +1,13 @@
 """Auto-approval of merges with real git histories, the real engine and the roles of the gate. The rules themselves are tested in memory."""
 
 import dataclasses
+import re
 
 import pytest
 
 import test_pull_requests as shared
 from gate import wait_until
+from local.slack import CHANNEL
 from test_pull_requests import APPROVER, AUTHOR, REVIEWER
 
 pytestmark = pytest.mark.xdist_group("merges")
@@ -100,3 +102,41 @@ def test_a_forbidden_change_fails_its_status_and_is_not_applied_after_a_merge(wo
     shop.forge.review(change, REVIEWER)
     shop.merges_and_plans_once(AUTHOR, change)
     apply_of(shop, change).ended_well("failed", "policy-forbidden")
+
+
+def test_a_merge_without_a_run_is_announced_withdrawn_and_dismissed(world, team):
+    github, approver = world.github, world.person(APPROVER)
+    shop = team(environments=("test",), rules=RULES, more=AUTO_APPROVAL | {"slack": {"channel": CHANNEL}})
+    first_apply(shop, merge(shop, "first", resource("app", "v1") | resource("logs", "7 days")))
+
+    change = shop.opens(AUTHOR, "second", resource("app", "v2"))
+    github.review(change, REVIEWER)
+    github.report(change, "links", "failure")
+    shop.merges_and_plans_once(AUTHOR, change)
+    assert "`links`" in world.slack.about(f"#{change.number} is merged, but will not be applied").text
+
+    github.comment(change, AUTHOR, "/plangate cancel")
+    assert f"{AUTHOR} canceled #{change.number}" in world.slack.about("Auto-approval is paused").text
+    github.report(change, "links", "success")
+    shop.comment(change, "withdrew this merge")
+    assert [run.record["kind"] for run in shop.runs("test")].count("applicable") == 1
+
+    paused, = (entry for entry in approver.cli("status").json["problems"] if entry["state"] == "paused")
+    assert approver.cli("dismiss", "--pull-request", str(change.number), "--workspace", paused["name"], "--reason", "it was fine").json["dismissed"]
+    apply_of(shop, merge(shop, "third", resource("logs", "30 days"))).ended_well("applied")
+
+
+def test_a_copied_command_does_not_approve_a_later_finding(world, team):
+    shop, reviewer = team(environments=("test",), rules=RULES), world.person(REVIEWER)
+    change = merge(shop, "first", resource("app", "v1"))
+    run = apply_of(shop, change).wait("awaiting_approval")
+    copied = run.record["projection"]["object"]["digest"]
+
+    pushed = world.github.push(shop.repository, APPROVER, resource("logs", "1 day"))
+    shop.pipeline.plans(dataclasses.replace(change, merge_commit=pushed))
+    shop.comment(change, "was pushed without a pull request")
+    refusal = str(reviewer.cli("approve", run.id, "--projection", copied, expect=3))
+    assert "merge-outdated" in refusal
+
+    reviewer.cli("approve", run.id, "--projection", re.search(r"To approve it anyway.*?(sha256:\w+)", refusal)[1])
+    run.ended_well("applied")

@@ -18,19 +18,28 @@ def test_what_was_rolled_back_waits_for_a_person_until_its_stop_is_dismissed(wor
 
     shop.edit('"7 days"', '"30 days"')
     waiting = shop.waiting()
-    finding, = waiting.record["guardrails"]["findings"]
-    assert finding["reason"] == "stopped-change" and "which alice rolled back" in finding["path"] and rollback.id in finding["path"]
+    findings = {finding["reason"]: finding["path"] for finding in waiting.record["guardrails"]["findings"]}
+    assert set(findings) == {"stopped-change", "workspace-paused"}
+    assert "which alice rolled back" in findings["stopped-change"] and rollback.id in findings["stopped-change"]
     waiting.reject()
     waiting.ended_well("rejected")
 
     def stops():
-        return {entry["run"]: entry["next"][-1] for entry in bob.cli("status").json["problems"] if entry["name"] == shop.spec["name"]}
+        problems = bob.cli("status").json["problems"]
+        return {entry["run"]: entry["next"][-1] for entry in problems if (entry["name"], entry["state"]) == (shop.spec["name"], "stop")}
 
     assert stops() == {run.id: f"plangate dismiss {run.id} --reason TEXT" for run in (rollback, waiting)}
     assert bob.cli("dismiss", waiting.id, "--reason", "only the new version was wrong").json["dismissed"]
     assert list(stops()) == [rollback.id]
     assert [event["what"]["run"] for event in shop.ledger() if event["what"]["type"] == "stop-ended"] == [waiting.id]
 
-    # The stop of the rollback is still open, and this run changes only the other resource.
+    # This run changes only the other resource, so only the pause keeps it back.
     shop.edit('"v2"', '"v1"')
+    resuming = shop.waiting()
+    assert [finding["reason"] for finding in resuming.record["guardrails"]["findings"]] == ["workspace-paused"]
+    resuming.approve()
+    resuming.ended_well("applied")
+
+    shop.edit('"30 days"', '"60 days"')
     shop.propose().ended_well("applied")
+    assert list(stops()) == [rollback.id]

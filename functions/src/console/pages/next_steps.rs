@@ -7,6 +7,7 @@ use plangate_base::ids::RunId;
 use plangate_base::record_format::Feature;
 use plangate_control::Refusal;
 use plangate_control::actions::cancel::{may_cancel, may_interrupt};
+use plangate_control::actions::dismiss::Dismissed;
 use plangate_records::advice::{NextStep, StepKind};
 use plangate_records::failure::FailureReason;
 use plangate_records::pull_request::command::{Command, Verb};
@@ -34,8 +35,9 @@ impl NextSteps {
     pub(super) fn for_problem(visit: &Visit<'_>, steps: &[NextStep], shown: Option<&RunId>) -> Result<Self, Refusal> {
         let mut next = Self::default();
         for step in steps {
-            let dismissed = step.run.clone().filter(|_| step.action == StepKind::Dismiss);
-            next.add(visit, step, dismissed.map(ConsoleAction::Dismiss))?;
+            let merge = step.pull_request.as_ref().map(|id| Dismissed::Merge(id.number));
+            let name = step.run.clone().map(Dismissed::Run).or(merge).filter(|_| step.action == StepKind::Dismiss);
+            next.add(visit, step, name.map(|name| ConsoleAction::Dismiss(step.workspace.clone(), name)))?;
         }
         next.runs.retain(|run| Some(run) != shown);
         Ok(next)
@@ -80,13 +82,15 @@ impl NextSteps {
 
 /// Whether the step proposes the configuration of `run` again.
 fn is_retry(visit: &Visit<'_>, step: &NextStep, run: &Run) -> bool {
-    let verb = step.command.as_deref().and_then(|line| Command::parse(line).ok()).map(|command| command.verb);
+    let command = step.command.as_deref().and_then(|line| Command::parse(line).ok());
     match step.action {
         StepKind::Repeat => step.run.as_ref() == Some(&run.id),
         StepKind::Comment => {
-            matches!(verb, Some(Verb::Plan | Verb::Apply))
-// The button retries one workspace, and the upstream one has to come first.
-&& run.failure.as_ref().is_none_or(|failure| failure.reason != FailureReason::EarlierRunFailed)
+            // The button begins with this workspace. While an upstream one has to come first, the command names none.
+            let needs_upstream = run.failure.as_ref().is_some_and(|one| one.reason == FailureReason::EarlierRunFailed)
+                && command.as_ref().is_none_or(|command| !command.names_workspaces());
+            command.is_some_and(|command| matches!(command.verb, Verb::Plan | Verb::Apply))
+                && !needs_upstream
                 && step.pull_request == run.pull_request_id()
                 && visit.api.format.allows(Feature::ConsoleRetries)
         }
@@ -107,7 +111,7 @@ fn way_to_stop(visit: &Visit<'_>, run: &Run) -> Option<ConsoleAction> {
 }
 
 fn describe(step: &NextStep) -> String {
-    let aim = match (&step.pull_request, step.action) {
+    let aim = match (step.commented(), step.action) {
         (Some(id), _) => &format!("comment in #{}", id.number),
         (_, StepKind::OpenPullRequest) => "to change the configuration, merge a new pull request",
         (_, StepKind::RollBack) => "to roll back",

@@ -68,7 +68,8 @@ impl Offer {
                 return Ok(Self::Decide { token, obstacle: obstacle(visit, view).await?, critical });
             }
         };
-        let projection = shown.map(|digest| format!(" --projection {digest}")).unwrap_or_default();
+        let projection =
+            shown.map(|digest| format!(" --projection {}", run.digest_to_approve(digest))).unwrap_or_default();
         let commands =
             vec![format!("plangate approve {id}{projection}"), format!("plangate reject {id} --reason TEXT")];
         Ok(Self::Elsewhere { why, commands })

@@ -76,11 +76,11 @@ impl Problems {
     }
 }
 
-/// What blocks a workspace or has left it half changed comes first. Stops come last, because nothing is broken.
+/// What blocks a workspace or has left it half changed comes first. Pauses and stops come last, because nothing is broken.
 fn rank(state: &str) -> u8 {
     match state {
         "quarantined" | "locked" | "damaged" | "apply-failed" => 0,
-        "stop" => 2,
+        "paused" | "stop" => 2,
         _ => 1,
     }
 }

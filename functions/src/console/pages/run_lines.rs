@@ -10,7 +10,6 @@ use plangate_base::time::Timestamp;
 use plangate_control::Error;
 use plangate_overview::TopFinding;
 use plangate_page::{Badge, FindingLine, Time};
-use plangate_records::run::approvers::in_words;
 use plangate_records::run::change_counts::ChangeCounts;
 use plangate_records::run::lifecycle::Status;
 use plangate_wire::{Document, MOST_RUNS_OF_A_PAGE, RunView};
@@ -124,7 +123,7 @@ impl RunLines {
                 counts: run.change_counts(),
                 finding: gravest.as_ref().map(FindingLine::new),
                 missing_approvals: (!view.missing_approvals.is_empty())
-                    .then(|| in_words(&view.missing_approvals).replace('`', "")),
+                    .then(|| view.run.missing_in_words(&view.missing_approvals).replace('`', "")),
                 expires: run.plan.as_ref().filter(|_| waits).map(|plan| Time::from_now(plan.expires_at, now)),
             }
         };

@@ -96,7 +96,7 @@ async fn another_plan_a_new_finding_and_a_missing_grant_are_refused_and_reported
     assert_eq!(world.statuses(&batch).await[1..], [Status::AwaitingApproval; 3]);
     let (_, reply) = world.told().remove(0);
     assert!(reply.starts_with("Approved 1 of 4 runs."), "{reply}");
-    for (run, why) in batch.runs[1..].iter().zip(["The digest `", "The run has a new finding", "You are not allowed"]) {
+    for (run, why) in batch.runs[1..].iter().zip(["The digest `", "The digest `", "You are not allowed"]) {
         assert!(reply.contains(&format!("{}: {why}", run.workspace)), "{reply}");
     }
 }

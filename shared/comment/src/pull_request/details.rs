@@ -63,7 +63,7 @@ pub(super) fn runs(entries: &[Entry<'_>], steps: &[String], is_shown: impl Fn(us
 }
 
 fn decisions(section: &Section<'_>, view: &RunView) -> String {
-    let Some(digest) = view.projection_digest().filter(|_| view.run.status == Status::AwaitingApproval) else {
+    let Some(digest) = view.digest_to_approve().filter(|_| view.run.status == Status::AwaitingApproval) else {
         return String::new();
     };
     let id = &view.run.id;

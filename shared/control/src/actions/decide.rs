@@ -2,6 +2,7 @@
 //! (`R45`-`R48`, `R51`).
 
 use plangate_base::digest::Digest;
+use plangate_base::display::list_some;
 use plangate_base::ids::{DocumentId, RunId};
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
@@ -91,7 +92,8 @@ pub(crate) async fn decide_with(
         let (store, mut row) = PrefetchedStore::load_run(store, run).await?;
         caller.require(Action::Approve, Some(&row.run.workspace))?;
         let token = row.token.clone();
-        let mut decision = DecisionRecord { projection: whole_projection(&row.run, &decision), ..decision.clone() };
+        let (projection, unseen_findings) = named_plan(&row.run, &decision);
+        let mut decision = DecisionRecord { projection, ..decision.clone() };
         let verified = signed_approvals::verify(&row.run, caller, &decision, signed, now);
         decision.signed_with = verified.as_ref().ok().cloned().flatten();
         if row.run.decision.as_ref() == Some(&decision) {
@@ -102,7 +104,8 @@ pub(crate) async fn decide_with(
         store.prefetch(&[lock_key(&workspace), config_key(DocumentKind::Workspace, workspace.as_str())]).await?;
         let (_, spec, unchanged) = workspace_and_check(&store, &workspace).await?;
         let rights = ApprovalRights::of(&row.run, Some(&spec));
-        if let Some(refusal) = refusal(&row.run, caller, &decision, rights, now).or(verified.err()) {
+        let unseen = || unseen_refusal(&row.run, caller, &decision, unseen_findings);
+        if let Some(refusal) = refusal(&row.run, caller, &decision, rights, now).or_else(unseen).or(verified.err()) {
             record_without_effect(&store, &row.run, &decision, refusal.reason, now).await?;
             return Err(with_approvers(&store, caller, &row.run, refusal).await?.into());
         }
@@ -177,6 +180,35 @@ async fn never_applied(
     let message = format!("this workspace allows no apply before {from}, and the plan expires before then");
     let details = serde_json::json!({ "applies_from": from, "expires_at": expires_at });
     Ok(Some(Refusal::new(Reason::OutsideHours, message).with(details)))
+}
+
+/// The redacted plan that `decision` names, and how many late findings of the run it does not cover.
+fn named_plan(run: &Run, decision: &DecisionRecord) -> (Digest, u64) {
+    let named = whole_projection(run, decision);
+    match run.projection.as_ref().zip(run.findings_unseen_with(named)) {
+        Some((projection, unseen)) => (projection.object.digest, unseen),
+        None => (named, 0),
+    }
+}
+
+/// The refusal of an approval that does not cover the newest `unseen` findings. It shows them, and the command that does.
+fn unseen_refusal(run: &Run, caller: &Caller, decision: &DecisionRecord, unseen: u64) -> Option<Refusal> {
+    const MAX_NAMED_FINDINGS: usize = 3;
+    if unseen == 0 || decision.choice == Choice::Reject {
+        return None;
+    }
+    let mut message = "the run has a new finding that your approval does not cover".to_owned();
+    if !caller.may(Action::Read, Some(&run.workspace)) {
+        message += "; approve from the updated Slack message or pull request comment";
+        return Some(Refusal::new(Reason::ProjectionMismatch, message));
+    }
+
+    let findings = run.findings().iter().take(usize::try_from(unseen).unwrap_or(usize::MAX));
+    let texts = findings.map(|one| format!("`{}`: {}", one.reason, one.path.as_deref().unwrap_or_default()));
+    let command = format!("plangate approve {} --projection {}", run.id, run.digest_to_approve(decision.projection));
+    let version = if run.approvers().is_some() { " with CLI 0.6 or newer" } else { "" };
+    message += &format!(" ({}). To approve it anyway, run `{command}`{version}", list_some(texts, MAX_NAMED_FINDINGS));
+    Some(Refusal::new(Reason::ProjectionMismatch, message).with(serde_json::json!({ "command": command })))
 }
 
 /// The digest of the run's projection if `decision` names the same projection in format 1. An approval can only do that if

@@ -510,6 +510,7 @@ pub(crate) async fn record_with(
         failure: None,
         failed_plan: None,
         cancel: None,
+        late_findings: None,
         renewed_as: None,
         ended_at: None,
     };

@@ -1,7 +1,7 @@
 //! The messages in Slack about runs and changes of the configuration: where each is, and what it shows. One process at a time changes a message, so an older
 //! status never replaces a newer one.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::digest::Digest;
 use plangate_base::ids::{ChangeId, Person, RunId};
@@ -39,6 +39,9 @@ pub struct Notice {
     /// The runs of a pull request's message that have awaited approval. Releases before 0.5 never read such a notice.
     #[serde(skip_serializing_if = "BTreeMap::is_empty", default)]
     pub runs: BTreeMap<RunId, Announcement>,
+    /// The workspaces that a message with news names. Releases before 0.6 never read such a notice.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty", default)]
+    pub workspaces: BTreeSet<String>,
 }
 
 /// What a channel has been told about a run of a pull request.
@@ -110,10 +113,17 @@ pub enum Topic<'a> {
     /// A change of the configuration with this digest, from its request for a second person to its end. The same change again has the same
     /// id and another digest.
     Change(&'a ChangeId, &'a Digest),
+    /// All news with one topic in one channel.
+    News {
+        /// See [`News::topic`](super::news::News::topic).
+        topic: &'a str,
+        /// The channel.
+        channel: &'a str,
+    },
 }
 
 impl<'a> Topic<'a> {
-    /// The run, unless the message is about the configuration.
+    /// The run, if the message is about one.
     #[must_use]
     pub const fn run(self) -> Option<&'a RunId> {
         match self {
@@ -127,7 +137,7 @@ impl<'a> Topic<'a> {
             | Self::Urgent(run)
             | Self::Author(run, _)
             | Self::Proposer(run) => Some(run),
-            Self::Change(..) => None,
+            Self::Change(..) | Self::News { .. } => None,
         }
     }
 
@@ -146,6 +156,7 @@ impl<'a> Topic<'a> {
             Self::Author(run, person) => notice_key(run.as_str(), &format!("AUTHOR#{person}")),
             Self::Proposer(run) => notice_key(run.as_str(), "PROPOSER"),
             Self::Change(change, digest) => notice_key(change.as_str(), &digest.hex()),
+            Self::News { topic, channel } => notice_key(topic, channel),
         }
     }
 }
@@ -241,6 +252,7 @@ pub async fn acquire<'a>(
             shown: None,
             failing_since: None,
             runs: BTreeMap::new(),
+            workspaces: BTreeSet::new(),
         };
         let notice = notice.unwrap_or_else(fresh);
         let leased = |version| LeasedNotice { topic, version, notice: notice.clone() };

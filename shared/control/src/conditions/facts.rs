@@ -8,13 +8,14 @@ use super::rule::{RecordedFacts, Violation, violations};
 use crate::context::StepContext;
 use crate::error::Error;
 use crate::ports::store::Store as _;
-use crate::table::keys::{apply_history_key, state_tracker_key};
+use crate::table::keys::{apply_history_key, state_tracker_key, upstream_changes_key};
 use crate::table::prefetch::PrefetchedStore;
 use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::branch_facts::BranchFacts;
 use crate::workspaces::state_origin::state_origin;
 use crate::workspaces::state_tracker::StateTrackerRow;
-use crate::workspaces::upstream::upstream_state;
+use crate::workspaces::upstream::state_of_change;
+use crate::workspaces::upstream_changes::{self, UpstreamChange};
 
 const MAX_CONCURRENT_READS: usize = 25;
 
@@ -30,16 +31,30 @@ async fn load(context: &StepContext<'_>, run: &Run) -> Result<RecordedFacts, Err
     let StepContext { store, objects, now, .. } = *context;
 
     let history_key = apply_history_key(&run.workspace);
-    let prefetched = PrefetchedStore::of(store, &[history_key.clone(), state_tracker_key(&run.workspace)]).await?;
+    let mut keys = vec![history_key.clone(), state_tracker_key(&run.workspace)];
+    keys.extend(
+        run.commit().filter(|_| run.is_from_forge()).map(|commit| upstream_changes_key(&run.workspace, commit)),
+    );
+    let prefetched = PrefetchedStore::of(store, &keys).await?;
     let tracker = StateTrackerRow::load(&prefetched, &run.workspace).await?.tracker;
     let history = ApplyHistory::of(prefetched.get(&history_key).await?.as_ref(), tracker.applied.clone())?;
     let state = state_origin(store, run, &tracker, &history).await?;
 
+    let awaited = run.after.iter().map(|earlier| UpstreamChange {
+        name: earlier.name.clone(),
+        run: Some(earlier.run.clone()),
+        is_in_applied_commit: false,
+    });
+    let mut listed = upstream_changes::find(&prefetched, run).await?;
+    listed.retain(|change| run.after.iter().all(|earlier| change.run.as_ref() != Some(&earlier.run)));
     let mut upstream = Vec::new();
-    for runs in run.after.chunks(MAX_CONCURRENT_READS) {
-        let reads = Vec::from_iter(runs.iter().map(|earlier| upstream_state(store, objects, &earlier.run)));
-        let states = try_join_all(reads).await?;
-        upstream.extend(runs.iter().map(|earlier| earlier.name.clone()).zip(states));
+    for changes in Vec::from_iter(awaited.chain(listed)).chunks(MAX_CONCURRENT_READS) {
+        let reads = Vec::from_iter(changes.iter().map(|change| state_of_change(store, objects, change)));
+        for found in changes.iter().map(|change| change.name.clone()).zip(try_join_all(reads).await?) {
+            if !upstream.contains(&found) {
+                upstream.push(found);
+            }
+        }
     }
 
     let is_merge = run.pull_request().is_some_and(|source| source.merged);

@@ -11,13 +11,14 @@ use crate::context::StepContext;
 use crate::documents::pinned_policy;
 use crate::error::Error;
 use crate::ports::store::Store;
-use crate::table::keys::{apply_history_key, run_key, shown_reasons_key, state_tracker_key, stops_key};
+use crate::table::keys::{apply_history_key, pause_key, run_key, shown_reasons_key, state_tracker_key, stops_key};
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::RunRow;
+use crate::workspaces::pauses::WorkspacePause;
 use crate::workspaces::stops::Stops;
 
-/// Adds new violations and stops to the findings of a run that waits for approval. Returns the run if it has changed.
+/// Adds new violations, stops and causes of a pause to the findings of a run that waits for approval. Returns the run if it has changed.
 /// `function` names the caller in the audit.
 ///
 /// # Errors
@@ -31,6 +32,7 @@ pub async fn show_late_findings(context: &StepContext<'_>, run: &Run, function: 
         run_key(id),
         shown_reasons_key(id),
         stops_key(workspace),
+        pause_key(workspace),
         apply_history_key(workspace),
         state_tracker_key(workspace),
     ];
@@ -52,7 +54,9 @@ async fn attempt(context: &StepContext<'_>, id: &RunId, function: &str) -> Resul
 
     let before = ShownReasons::load(store, id).await?;
     let mut shown = before.clone();
-    let findings = shown.update(context, &row.run, &Stops::load(store, &row.run.workspace).await?).await?;
+    let stops = Stops::load(store, &row.run.workspace).await?;
+    let pause = WorkspacePause::load(store, &row.run.workspace).await?;
+    let findings = shown.update(context, &row.run, &stops, &pause).await?;
     if shown == before {
         return Ok(Attempt::Done(None));
     }
@@ -70,6 +74,9 @@ async fn attempt(context: &StepContext<'_>, id: &RunId, function: &str) -> Resul
         new.for_each(|finding| severities.add(Severity::from_record(finding)));
         row.run.severities = Some(severities);
     }
+    *row.run.late_findings.get_or_insert_default() += outcome.findings_total.saturating_sub(row.run.findings_total());
+    // Those who have approved so far have not seen it.
+    row.run.agreements.clear();
     row.run.guardrails = Some(outcome.clone());
     row.run.updated_at = now;
     let event = EventKind::GuardrailsEvaluated { outcome, approvals: row.run.required_approvals.clone() };

@@ -18,7 +18,7 @@ const MAX_VIOLATIONS_PER_CONDITION: usize = 10;
 #[derive(Debug)]
 pub(crate) struct RecordedFacts {
     pub(crate) state: StateOrigin,
-    /// The workspaces that the run waited for, by name.
+    /// The upstream workspaces that the run's merges affect, and those that it waited for, by name.
     pub(crate) upstream: Vec<(String, UpstreamState)>,
     /// `None` if no pull request proposed the run.
     pub(crate) branch: Option<BranchFacts>,
@@ -63,12 +63,15 @@ pub(crate) fn violations(facts: &RecordedFacts) -> Vec<Violation> {
 
     // 3. The run has the newest configuration, apart from reviewed merges that do not revert it.
     let is_unreviewed = |change: &&BranchChange| matches!(change.arrival, Arrival::Pushed | Arrival::RequirementMissed);
+    // The job of a push may still report that it affects other workspaces only.
+    let awaits_jobs = branch.head == BranchHead::Planning && facts.is_waiting;
     if branch.head != BranchHead::Same {
         found.extend(
             branch
                 .later
                 .iter()
                 .filter(is_unreviewed)
+                .filter(|change| !(change.arrival == Arrival::Pushed && awaits_jobs))
                 .take(MAX_VIOLATIONS_PER_CONDITION)
                 .cloned()
                 .map(Violation::Superseded),
@@ -133,7 +136,10 @@ impl fmt::Display for Violation {
                     write!(f, "the state of `{name}` has since been written outside plangate")
                 }
                 UpstreamState::Applied | UpstreamState::Unconfirmed => {
-                    write!(f, "`{name}` has had too many applies since then to confirm that it still has the change")
+                    write!(
+                        f,
+                        "`{name}` has not applied all of the change, or has had too many applies since to confirm it"
+                    )
                 }
             },
             Self::Superseded(change) => write!(f, "the later {change} {}", describe(change.arrival)),

@@ -1,4 +1,4 @@
-//! The violations and stops behind the findings of a run. Later decisions read these, and never the text of a finding.
+//! The violations, stops and pause behind the findings of a run. Later decisions read these, and never the text of a finding.
 
 use plangate_base::ids::RunId;
 use plangate_guardrails::Finding;
@@ -12,7 +12,11 @@ use crate::error::Error;
 use crate::ports::store::{Item, Store, Write};
 use crate::table::keys::shown_reasons_key;
 use crate::table::rows;
+use crate::workspaces::pauses::{self, WorkspacePause};
 use crate::workspaces::stops::{self, ComparedStop, Stop, Stops};
+
+/// Release 0.5 reads the body strictly, so [`ShownReasons::pause`] is an attribute of the item.
+const PAUSE_ATTRIBUTE: &str = "pause";
 
 /// What the approvers of a run are shown besides its plan.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -20,6 +24,9 @@ use crate::workspaces::stops::{self, ComparedStop, Stop, Stops};
 pub(crate) struct ShownReasons {
     violations: Vec<Violation>,
     pub(crate) stops: Vec<ComparedStop>,
+    /// The number of the latest cause of the workspace's pause.
+    #[serde(skip)]
+    pub(crate) pause: u64,
     #[serde(skip)]
     version: u64,
 }
@@ -27,7 +34,8 @@ pub(crate) struct ShownReasons {
 impl ShownReasons {
     pub(crate) async fn load(store: &dyn Store, run: &RunId) -> Result<Self, Error> {
         let Some(item) = store.get(&shown_reasons_key(run)).await? else { return Ok(Self::default()) };
-        Ok(Self { version: item.version, ..rows::read(&item)? })
+        let pause = item.attributes.get(PAUSE_ATTRIBUTE).and_then(|number| number.parse().ok()).unwrap_or_default();
+        Ok(Self { pause, version: item.version, ..rows::read(&item)? })
     }
 
     /// The write for the transaction that records the findings. Most runs need none.
@@ -35,7 +43,8 @@ impl ShownReasons {
         if *self == Self::default() {
             return Ok(None);
         }
-        let item = Item::new(shown_reasons_key(run), rows::write("the reasons of findings", self)?);
+        let mut item = Item::new(shown_reasons_key(run), rows::write("the reasons of findings", self)?);
+        item.attributes.extend((self.pause > 0).then(|| (PAUSE_ATTRIBUTE.to_owned(), self.pause.to_string())));
         Ok(Some(Write::Put(Item { version: self.version, ..item })))
     }
 
@@ -46,17 +55,19 @@ impl ShownReasons {
         Ok(violations)
     }
 
-    /// Adds the violations and stops that are new, and returns their findings.
+    /// Adds the violations, stops and causes of a pause that are new, and returns their findings.
     pub(crate) async fn update(
         &mut self,
         context: &StepContext<'_>,
         run: &Run,
         stops: &Stops,
+        pause: &WorkspacePause,
     ) -> Result<Vec<Finding>, Error> {
         let mut findings = stops::compare(context, stops, run, &mut self.stops).await?;
         let violations = self.unshown(context, run).await?;
         findings.extend(violations.iter().map(|violation| violation.to_finding(context.format)));
         self.violations.extend(violations);
+        findings.extend(pauses::finding_of_new_cause(context, pause, run, &mut self.pause).await?);
         Ok(findings)
     }
 
@@ -73,4 +84,12 @@ impl ShownReasons {
 /// The table does not respond.
 pub async fn end_shown_stops(context: &StepContext<'_>, run: &Run, candidates: &[&Stop]) -> Result<(), Error> {
     stops::end_overruled(context, run, &ShownReasons::load(context.store, &run.id).await?.stops, candidates).await
+}
+
+/// Ends the pause if the approvers of such a run were shown its latest cause.
+///
+/// # Errors
+/// The table does not respond.
+pub async fn end_shown_pause(context: &StepContext<'_>, run: &Run) -> Result<(), Error> {
+    pauses::resume_by_cli_run(context, run, ShownReasons::load(context.store, &run.id).await?.pause).await
 }

@@ -22,7 +22,7 @@ impl Key {
     }
 }
 
-/// An item. Only its body, strict JSON, has authority; the other fields are indexes, or serve people who read the table.
+/// An item. Its body is strict JSON; the other fields are indexes, or serve people who read the table.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Item {
     /// The key.
@@ -31,7 +31,7 @@ pub struct Item {
     pub version: u64,
     /// The body.
     pub body: String,
-    /// Further text attributes: for people, and the task token, which is in no body.
+    /// Further text attributes: for people, the task token, and what older releases would refuse in a body.
     pub attributes: BTreeMap<String, String>,
     /// The keys in the listing index.
     pub lists: Option<(String, String)>,

@@ -17,7 +17,7 @@ use crate::context::StepContext;
 use crate::documents::{of_workspaces, workspace_spec};
 use crate::error::{Error, Refusal};
 use crate::ports::store::{Item, MOST_KEYS, Store, Write};
-use crate::pull_requests::{KEPT_SECONDS, records};
+use crate::pull_requests::{KEPT_SECONDS, dependency_order, records};
 use crate::table::keys::{push_report_key, report_key, run_key};
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::{self, RunRow};
@@ -61,6 +61,7 @@ pub async fn put_report(context: &StepContext<'_>, caller: &Caller, report: &Pul
         _ => None,
     };
     let body = fitted(&mut report)?;
+    dependency_order::update(store, &report, caller.is_bot()).await?;
     let mut bodies = BTreeMap::new();
     if let Some(Push { repository, branch, earlier }) = &report.push {
         let key = |commit| push_report_key(repository, branch.as_str(), commit);

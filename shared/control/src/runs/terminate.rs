@@ -25,6 +25,7 @@ use crate::table::retry::Attempt;
 use crate::table::rows::{ChainRow, LockRow, RunRow};
 use crate::waiting::queue::grant_to_next;
 use crate::workspaces::drift_results;
+use crate::workspaces::pauses::{self, WorkspacePause};
 use crate::workspaces::state_tracker;
 use crate::workspaces::stops;
 
@@ -70,7 +71,7 @@ pub(crate) struct TerminatedRun {
 ///
 /// If the run holds the lock, the same transaction grants it to the next run (`R3`), or quarantines it if the result of an
 /// apply is unknown. The last recorded state follows an apply, and the drift results follow a drift check (`R55`, `R56`). If a plan has to
-/// confirm the apply, or other workspaces read its outputs, the transaction asks for these checks. It also records the stop that the run makes.
+/// confirm the apply, or other workspaces read its outputs, the transaction asks for these checks. It also records the stop and the pause that the run makes.
 pub(crate) async fn terminate(
     store: &dyn Store,
     mut row: RunRow,
@@ -109,6 +110,9 @@ pub(crate) async fn terminate(
     chain.append(now, &actor, EventKind::RunEnded { status, failure, guardrails, note, failed_plan })?;
 
     let mut ledger = ChainRow::load(store, ledger).await?;
+    let shown = if was_shown { ShownReasons::load(store, &id).await? } else { ShownReasons::default() };
+    let step = &StepContext { store, ..*context };
+    let pause_writes = Box::pin(pause_or_resume(step, &mut ledger, &row.run, &shown, &actor)).await?;
     if let (Status::Applied, Some(lock)) = (status, &row.run.options.unlock) {
         ledger.append(now, &actor, EventKind::StateUnlocked { run: id.clone(), lock: lock.clone() })?;
     }
@@ -129,11 +133,9 @@ pub(crate) async fn terminate(
     }
     let mut writes = vec![row.put()?];
     writes.extend(state.into_iter().chain(drift.writes));
-    let shown = if was_shown { ShownReasons::load(store, &id).await? } else { ShownReasons::default() };
     let rolled_back_in = rolled_back_in.as_deref().or(shown.rolled_back_in());
-    writes.extend(
-        stops::record_end(&StepContext { store, ..*context }, &row.run, &actor, &shown.stops, rolled_back_in).await?,
-    );
+    writes.extend(stops::record_end(step, &row.run, &actor, &shown.stops, rolled_back_in).await?);
+    writes.extend(pause_writes);
     writes.extend(check.map(|check| check.put()).transpose()?);
     let has_readers = row.run.pinned.as_ref().is_some_and(|pinned| !pinned.spec.output_readers.is_empty());
     if before == Status::Applying && !row.run.unlocks() && (has_readers || context.format.allows(Feature::Objects)) {
@@ -164,4 +166,23 @@ pub(crate) async fn terminate(
     writes.extend(ledger.writes()?);
     writes.extend(further);
     Ok(Attempt::Write(writes, TerminatedRun { run: row.run, lock_granted }))
+}
+
+/// The writes with which the end of `run` pauses or resumes its workspace.
+async fn pause_or_resume(
+    context: &StepContext<'_>,
+    ledger: &mut ChainRow,
+    run: &Run,
+    shown: &ShownReasons,
+    by: &Actor,
+) -> Result<Vec<Write>, Error> {
+    if run.kind != Kind::Applicable || run.unlocks() {
+        return Ok(Vec::new());
+    }
+    match pauses::event_of_ended_run(context, run, by).await? {
+        Some(event) => {
+            pauses::begin(context, WorkspacePause::load(context.store, &run.workspace).await?, ledger, &event).await
+        }
+        None => Ok(Vec::from_iter(pauses::resume_by_ended_run(context, ledger, run, shown.pause, by).await?)),
+    }
 }

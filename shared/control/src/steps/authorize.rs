@@ -26,18 +26,19 @@ use crate::documents::{self, pinned_policy};
 use crate::error::Error;
 use crate::ports::objects::{Objects, approvals_key, put_same, signatures_key};
 use crate::ports::signer::Signer;
-use crate::ports::store::Store;
+use crate::ports::store::{Store, Write};
 use crate::ports::trials::Trials;
 use crate::runs::orders::{self, TaskParameters};
 use crate::runs::task_ahead;
 use crate::runs::terminate::{Termination, terminate};
 use crate::table::keys::{
-    apply_history_key, decision_key, lock_key, policy_key, shown_reasons_key, state_tracker_key, stops_key,
+    apply_history_key, decision_key, lock_key, pause_key, policy_key, shown_reasons_key, state_tracker_key, stops_key,
 };
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
-use crate::table::rows::{self, LockRow, write};
+use crate::table::rows::{self, ChainRow, LockRow, write};
 use crate::waiting::apply_hours::{self, must_wait};
+use crate::workspaces::pauses::{self, WorkspacePause};
 use crate::workspaces::stops::{self, Stops};
 
 /// What one call has done with the run.
@@ -79,9 +80,10 @@ pub async fn authorize(
                 let policy = policy_of(&store, &row.run).await?;
                 let order = apply_order(objects, &policy, &row.run, ordered_at).await?;
                 let approvals = signed_approvals::load(&store, &row.run).await?;
+                let pause = WorkspacePause::load(&store, &row.run.workspace).await?;
                 // The apply may have waited for Fargate. Its order is signed, so only `conclude` can end it, with the claim.
                 if lapsed(&store, &row.run, approvals.as_deref(), context).await?.is_some()
-                    || broken_condition(context, &row.run).await?.is_some()
+                    || broken_condition(context, &row.run, &pause).await?.is_some()
                     || forbidden::check(&store, trials, &row.run, &policy).await?.is_some()
                 {
                     let is_unanswered = task_ahead::close(objects, &row.run).await?;
@@ -97,7 +99,7 @@ pub async fn authorize(
             status => return Err(Error::not_ready(status)),
         }
         // The transaction checks the lock; decisions and pinned policies never change.
-        let mut keys = vec![lock_key(&row.run.workspace), shown_reasons_key(run)];
+        let mut keys = vec![lock_key(&row.run.workspace), pause_key(&row.run.workspace), shown_reasons_key(run)];
         keys.extend([apply_history_key(&row.run.workspace), state_tracker_key(&row.run.workspace)]);
         keys.extend(row.run.decision.as_ref().map(|decision| decision_key(run, &decision.by)));
         keys.extend(row.run.pinned.as_ref().map(|pinned| policy_key(&pinned.policy)));
@@ -125,7 +127,9 @@ pub async fn authorize(
             let termination = Termination::failed(failure, Actor::gate("authorize"));
             return Ok(terminate(&store, row, termination, context).await?.map(|_| Authorized::Ended(Status::Failed)));
         }
-        if let Some(termination) = broken_condition(&StepContext { store: &store, ..*context }, &row.run).await? {
+        let pause = WorkspacePause::load(&store, &row.run.workspace).await?;
+        let step = &StepContext { store: &store, ..*context };
+        if let Some(termination) = broken_condition(step, &row.run, &pause).await? {
             return Ok(terminate(&store, row, termination, context).await?.map(|_| Authorized::Ended(Status::Failed)));
         }
         let mut unchanged_stops = None;
@@ -163,6 +167,7 @@ pub async fn authorize(
         // The run still holds the lock, and no freeze began meanwhile.
         writes.push(lock.check());
         writes.extend(unchanged_stops);
+        writes.extend(Box::pin(begin_or_check_pause(step, &row.run, pause)).await?);
         Ok(Attempt::Write(writes, Authorized::Ordered(Box::new(row.run), ApplyFiles { order: bytes, approvals })))
     })
     .await?;
@@ -224,14 +229,38 @@ async fn lapsed(
     Ok(problem.map(|problem| failure(FailureReason::ApprovalNotSigned, problem)))
 }
 
-/// How a run ends if a condition of auto-approval is broken, and no approver was shown that.
-async fn broken_condition(context: &StepContext<'_>, run: &Run) -> Result<Option<Termination>, Error> {
-    let unshown = ShownReasons::load(context.store, &run.id).await?.unshown(context, run).await?;
-    let Some(first) = unshown.first() else { return Ok(None) };
+/// How a run ends if a condition of auto-approval is broken or the workspace is paused, and no approver was shown that.
+async fn broken_condition(
+    context: &StepContext<'_>,
+    run: &Run,
+    pause: &WorkspacePause,
+) -> Result<Option<Termination>, Error> {
+    let shown = ShownReasons::load(context.store, &run.id).await?;
+    let unshown = shown.unshown(context, run).await?;
+    let why = match unshown.first() {
+        Some(first) => Some(first.to_string()),
+        None => pauses::why_not_applied(context.store, pause, run, shown.pause).await?,
+    };
+    let Some(why) = why else { return Ok(None) };
 
-    let failure = failure(lapse_reason(context), format!("the run requires a new manual approval, because {first}"));
+    let failure = failure(lapse_reason(context), format!("the run requires a new manual approval, because {why}"));
     let rolled_back_in = unshown.iter().find_map(Violation::rolled_back_in).map(str::to_owned);
     Ok(Some(Termination { rolled_back_in, ..Termination::failed(failure, Actor::gate("authorize")) }))
+}
+
+/// The writes with which a rollback or an urgent run pauses. Any apply is ordered on condition that the pause has not changed.
+async fn begin_or_check_pause(
+    context: &StepContext<'_>,
+    run: &Run,
+    pause: WorkspacePause,
+) -> Result<Vec<Write>, Error> {
+    let Some(event) = pauses::event_of_ordered_apply(context, run, &Actor::gate("authorize")).await? else {
+        return Ok(vec![pause.check()]);
+    };
+    let mut ledger = ChainRow::of_workspace(context.store, &run.workspace).await?;
+    let mut writes = pauses::begin(context, pause, &mut ledger, &event).await?;
+    writes.extend(ledger.writes()?);
+    Ok(writes)
 }
 
 fn lapse_reason(context: &StepContext<'_>) -> FailureReason {

@@ -34,13 +34,14 @@ use crate::runs::task_ahead::TaskAhead;
 use crate::runs::terminate::{Termination, terminate};
 use crate::steps::project::{StoredDocument, guard_context, read_document, redactions};
 use crate::steps::stored_summary::StoredSummary;
-use crate::table::keys::{apply_history_key, state_tracker_key, stops_key};
+use crate::table::keys::{apply_history_key, pause_key, state_tracker_key, stops_key};
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::RunRow;
 use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::last_applied::{last_applied, offered_paths};
 use crate::workspaces::owned_objects::{self, Match};
+use crate::workspaces::pauses::{self, WorkspacePause};
 use crate::workspaces::readers::{self, Impact};
 use crate::workspaces::stops::{self, Stops};
 use crate::workspaces::upstream_comparisons;
@@ -102,7 +103,8 @@ pub async fn guard(
         return Ok(Guarded::by(route, &row.run, now));
     }
     let workspace = &row.run.workspace;
-    store.prefetch(&[apply_history_key(workspace), state_tracker_key(workspace), stops_key(workspace)]).await?;
+    let keys = [apply_history_key(workspace), state_tracker_key(workspace), stops_key(workspace), pause_key(workspace)];
+    store.prefetch(&keys).await?;
     let history = ApplyHistory::load(&store, &row.run.workspace).await?;
     let Evaluation { outcome, mut approvals, setup, paths, targets, readers, matches, shown, summary } =
         evaluate(&store, context, engine, installation, &row.run, &history).await?;
@@ -280,7 +282,9 @@ async fn evaluate(
     if run.kind == Kind::Applicable {
         let stops = Stops::load(store, &run.workspace).await?;
         let stops = Box::pin(stops::end_recovered(context, &run.workspace, stops, "guard")).await?;
-        history_findings.extend(shown.update(context, run, &stops).await?);
+        let pause = WorkspacePause::load(store, &run.workspace).await?;
+        history_findings.extend(shown.update(context, run, &stops, &pause).await?);
+        history_findings.extend(pauses::finding_of_older_commit(context, &pause, run).await?);
     }
     history_findings.extend(impact.findings);
     // The code of a plan can write its document, so this does not depend on the options that the runner has put there.

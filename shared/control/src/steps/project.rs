@@ -185,20 +185,52 @@ async fn compare(
     rendered: &Rendered,
 ) -> Result<Option<PlanDifference>, Error> {
     let (Some(earlier), Rendered::Projection(record, ..)) = (earlier, rendered) else { return Ok(None) };
-    Ok(difference(objects, &RunRow::load(store, earlier).await?.run, record).await)
+    let earlier = RunRow::load(store, earlier).await?.run;
+    if earlier.projection.as_ref().is_some_and(|old| old.object.digest == record.object.digest) {
+        return Ok(Some(PlanDifference::default()));
+    }
+    Ok(difference(objects, &earlier, &applied_since(store, &earlier).await?, record).await)
+}
+
+/// The last few applies that have ended since `plan` was proposed, oldest first. A merge that waited for them has less left to do.
+async fn applied_since(store: &dyn Store, plan: &Run) -> Result<Vec<Run>, Error> {
+    const MAX_COMPARED_APPLIES: usize = 5;
+    let mut applies = Vec::new();
+    for id in ApplyHistory::load(store, &plan.workspace).await?.newest_first().take(MAX_COMPARED_APPLIES) {
+        match RunRow::find(store, id).await?.map(|row| row.run) {
+            Some(run) if run.status == Status::Applied && run.ended_at >= Some(plan.proposed_at) => {
+                applies.insert(0, run)
+            }
+            _ => break,
+        }
+    }
+    Ok(applies)
 }
 
 /// How a projection differs from that of the run `reviewed`. If that cannot be read, approvers are told so.
-async fn difference(objects: &dyn Objects, reviewed: &Run, new: &ProjectionRecord) -> Option<PlanDifference> {
+async fn difference(
+    objects: &dyn Objects,
+    reviewed: &Run,
+    applies: &[Run],
+    new: &ProjectionRecord,
+) -> Option<PlanDifference> {
+    const MAX_APPLIED_BYTES: u64 = 1024 * 1024;
     let old = match &reviewed.projection {
-        Some(old) if old.object.digest == new.object.digest => return Some(PlanDifference::default()),
         Some(old) => Some(read_to_compare(objects, &old.object).await?),
         None if reviewed.status == Status::NoChanges => None,
         None => return None,
     };
     let new = read_to_compare(objects, &new.object).await?;
+    let mut applied = Vec::new();
+    for stored in applies.iter().filter_map(|run| run.projection.as_ref()) {
+        if stored.object.bytes <= MAX_APPLIED_BYTES {
+            applied.extend(read_to_compare(objects, &stored.object).await);
+        }
+    }
+
     let old = old.as_deref().map(ProjectionView::parse).transpose().ok()?;
-    Some(PlanDifference::between(old.as_ref(), &ProjectionView::parse(&new).ok()?))
+    let applied = Vec::from_iter(applied.iter().filter_map(|bytes| ProjectionView::parse(bytes).ok()));
+    Some(PlanDifference::between(old.as_ref(), &applied, &ProjectionView::parse(&new).ok()?))
 }
 
 /// Renders the plan document, and stores the projection.

@@ -33,9 +33,12 @@ use crate::ports::reviewers::Reviewers;
 use crate::ports::store::{Store, Write};
 use crate::runs::shadow_reviews;
 use crate::steps::guard::{Guarded, Route};
+use crate::table::keys::{lock_key, pause_key};
+use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::{LockRow, RunRow};
 use crate::waiting::freeze_state::active_freeze;
+use crate::workspaces::pauses::{self, WorkspacePause};
 
 /// The most bytes of a projection that is reviewed. A larger one makes the run ineligible before (`R27`).
 pub(crate) const PROJECTION_LIMIT: u64 = 192 * 1024;
@@ -102,7 +105,9 @@ pub async fn review(
             return Ok(Attempt::Done(Guarded::by(route, &row.run, now)));
         }
         let ground = match &verdict {
-            Some(verdict) => ground(store, &row.run, &eligible, verdict, most_per_day, now).await?,
+            Some(verdict) => {
+                ground(&StepContext { now, ..*context }, &row.run, &eligible, verdict, most_per_day).await?
+            }
             None => Ground::AskPerson(Cause::Escalated),
         };
         let mut record = record.clone();
@@ -179,20 +184,20 @@ pub(crate) fn record_of(
 
 /// Whether a reviewed run is approved automatically.
 enum Ground {
-    /// With the writes that count the approval.
+    /// With the writes that count the approval, on condition that no pause has begun.
     Approve(Box<AutomaticGround>, Vec<Write>),
     AskPerson(Cause),
 }
 
 /// Checks everything that an automatic approval needs.
 async fn ground(
-    store: &dyn Store,
+    context: &StepContext<'_>,
     run: &Run,
     eligible: &Eligible,
     verdict: &Verdict,
     most_per_day: Option<NonZeroU32>,
-    now: Timestamp,
 ) -> Result<Ground, Error> {
+    let StepContext { store, format, now, .. } = *context;
     if verdict.decision() != Judgement::Approve {
         return Ok(Ground::AskPerson(Cause::Escalated));
     }
@@ -203,6 +208,7 @@ async fn ground(
     let Some(proof) = AutomaticApproval::of(eligible, verdict, workspace.approves_automatically()) else {
         return Ok(Ground::AskPerson(Cause::AutomaticApprovalOff));
     };
+    let store: &dyn Store = &PrefetchedStore::of(store, &[lock_key(&run.workspace), pause_key(&run.workspace)]).await?;
     let lock = LockRow::load(store, &run.workspace).await?;
     if active_freeze(store, &lock).await?.is_some() {
         return Ok(Ground::AskPerson(Cause::Frozen));
@@ -211,8 +217,14 @@ async fn ground(
     if run.pinned.as_ref().is_none_or(|pinned| pinned.etag != etag) {
         return Ok(Ground::AskPerson(Cause::ConfigurationChanged));
     }
-    let Some(spent) = approval_budget::spend(store, run, &workspace, most_per_day, now).await? else {
+    let pause = WorkspacePause::load(store, &run.workspace).await?;
+    if pauses::why_not_auto_approved(store, &pause, run).await?.is_some() {
+        let cause = if format.allows(Feature::Pauses) { Cause::Paused } else { Cause::AutomaticApprovalOff };
+        return Ok(Ground::AskPerson(cause));
+    }
+    let Some(mut writes) = approval_budget::spend(store, run, &workspace, most_per_day, now).await? else {
         return Ok(Ground::AskPerson(Cause::BudgetUsed));
     };
-    Ok(Ground::Approve(Box::new(AutomaticGround { proof, unchanged: [unchanged, lock.check()] }), spent))
+    writes.push(pause.check());
+    Ok(Ground::Approve(Box::new(AutomaticGround { proof, unchanged: [unchanged, lock.check()] }), writes))
 }

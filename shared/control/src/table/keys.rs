@@ -157,6 +157,24 @@ pub(crate) fn stops_key(workspace: &WorkspaceId) -> Key {
     Key::new(workspace_partition(workspace), "STOPS")
 }
 
+/// The key of what pauses auto-approval in a workspace. Releases before 0.6 never read it.
+pub(crate) fn pause_key(workspace: &WorkspaceId) -> Key {
+    Key::new(workspace_partition(workspace), "PAUSE")
+}
+
+/// What the sort keys of news for Slack begin with. `notify` follows the table's stream and posts them.
+pub const NEWS: &str = "NEWS#";
+
+/// The key of news that begin in a workspace. Every function that ends runs may write there.
+pub(crate) fn news_key(workspace: &WorkspaceId, name: &str) -> Key {
+    Key::new(workspace_partition(workspace), format!("{NEWS}{name}"))
+}
+
+/// The key of the upstream runs that have to stand for the runs of a commit. Releases before 0.6 never read it.
+pub(crate) fn upstream_changes_key(workspace: &WorkspaceId, commit: &CommitId) -> Key {
+    Key::new(workspace_partition(workspace), format!("UPSTREAM#{}", commit.as_str()))
+}
+
 /// The key of the release that created a workspace. Releases before 0.5 neither write nor read it.
 pub(crate) fn creation_key(workspace: &WorkspaceId) -> Key {
     Key::new(workspace_partition(workspace), "CREATED")
@@ -462,6 +480,11 @@ pub fn pull_request_of_key(key: &Key) -> Option<PullRequestId> {
     let id = [REPORTS, PULL_REQUEST_EVENTS, PULL_REQUESTS].iter().find_map(|kind| key.pk.strip_prefix(kind))?;
     let (repository, number) = id.rsplit_once('#')?;
     Some(PullRequestId { repository: repository.parse().ok()?, number: number.parse().ok()? })
+}
+
+/// The key of the dependency order of a repository. IAM allows only `api` to write it, and releases before 0.6 never read it.
+pub(crate) fn dependency_order_key(repository: &RepositoryName) -> Key {
+    Key::new(format!("{REPORTS}{}", repository.as_str().to_ascii_lowercase()), "ORDER")
 }
 
 /// The key of the report about a commit of a pull request. IAM allows only `api` to write it.

@@ -26,6 +26,9 @@ pub(crate) fn write<T: Serialize>(what: &'static str, value: &T) -> Result<Strin
     serde_json::to_string(value).map_err(|error| Error::RecordInvalid { what, error: error.to_string() })
 }
 
+/// Holds [`Run::late_findings`]. Older releases would refuse a body with it, and approvals need it in every record format.
+const LATE_FINDINGS: &str = "late_findings";
+
 /// A run in the table.
 #[derive(Debug, Clone)]
 pub struct RunRow {
@@ -61,7 +64,8 @@ impl RunRow {
     /// # Errors
     /// The item is corrupt.
     pub fn from_item(item: &Item) -> Result<Self, Error> {
-        let run: Run = read(item)?;
+        let mut run: Run = read(item)?;
+        run.late_findings = item.attributes.get(LATE_FINDINGS).and_then(|number| number.parse().ok());
         let token_at = item.attributes.get("token_at").and_then(|at| at.parse().ok());
         Ok(Self { run, version: item.version, token: item.attributes.get("token").cloned(), token_at })
     }
@@ -86,7 +90,9 @@ impl RunRow {
     /// The write that stores the run.
     pub(crate) fn put(&self) -> Result<Write, Error> {
         let run = &self.run;
-        let mut item = Item::new(run_key(&run.id), write("a run", run)?);
+        let without_late = run.late_findings.map(|_| Run { late_findings: None, ..run.clone() });
+        let mut item = Item::new(run_key(&run.id), write("a run", without_late.as_ref().unwrap_or(run))?);
+        item.attributes.extend(run.late_findings.map(|number| (LATE_FINDINGS.to_owned(), number.to_string())));
         item.version = self.version;
         item.lists = Some((runs_list(&run.workspace), run.id.to_string()));
         let shown = [

@@ -14,11 +14,12 @@ use super::current_configuration::proposes;
 use super::reviews::review::{APPROVES, StubReviewer, automatic};
 use super::world::{BUCKET, CREATES, World, at};
 use crate::actions::cancel::cancel_if_open;
+use crate::actions::dismiss::dismiss;
 use crate::actions::propose::propose;
 use crate::error::Error;
 use crate::ports::objects::{bundle_key, projection_key};
 use crate::steps::guard::Route;
-use crate::workspaces::stops::{Stops, dismiss};
+use crate::workspaces::stops::Stops;
 use crate::workspaces::workspace_overview::statuses;
 
 /// A workspace that approves automatically. Each run has a bundle of its own.
@@ -82,10 +83,11 @@ impl Shop {
         let run = self.proposes(json!({})).await;
         let route = self.world.to_judgement(&run, &changing(names)).await.route;
         let record = self.world.run(&run).await;
-        assert!(record.findings().iter().all(|finding| finding.reason == "stopped-change"), "{:?}", record.findings());
+        let stops = Vec::from_iter(record.findings().iter().filter(|finding| finding.reason != "workspace-paused"));
+        assert!(stops.iter().all(|finding| finding.reason == "stopped-change"), "{stops:?}");
         assert_eq!(route, if record.findings().is_empty() { Route::Review } else { Route::Ask });
         cancel_if_open(&self.world.context(at(7)), &Actor::gate("pull-requests"), &run, "replaced").await.unwrap();
-        record.findings().iter().map(|finding| finding.path.clone().unwrap()).collect()
+        stops.iter().map(|finding| finding.path.clone().unwrap()).collect()
     }
 
     async fn open(&self) -> usize {

@@ -636,7 +636,11 @@ impl World {
     pub(crate) async fn dismisses_stops(&self) {
         let caller = self.caller("cleo").await;
         for stop in stops::Stops::load(self, &self.workspace).await.unwrap().open() {
-            assert!(stops::dismiss(&self.context(at(6)), &caller, &stop.run, "it may come again").await.unwrap());
+            assert!(
+                crate::actions::dismiss::dismiss(&self.context(at(6)), &caller, &stop.run, "it may come again")
+                    .await
+                    .unwrap()
+            );
         }
     }
 

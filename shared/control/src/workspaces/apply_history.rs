@@ -106,6 +106,16 @@ impl ApplyHistory {
         self.stored.applies.iter().rev().map(|one| &one.run)
     }
 
+    /// The newest remembered apply that a pull request has proposed.
+    pub(crate) async fn last_of_pull_request(&self, store: &dyn Store) -> Result<Option<Run>, Error> {
+        for id in self.newest_first() {
+            if let Some(row) = RunRow::find(store, id).await?.filter(|row| row.run.pull_request().is_some()) {
+                return Ok(Some(row.run));
+            }
+        }
+        Ok(None)
+    }
+
     /// Whether older applies may have been forgotten.
     pub(crate) const fn is_truncated(&self) -> bool {
         self.stored.applies.len() >= REMEMBERED

@@ -18,7 +18,7 @@ use crate::table::rows;
 
 const RETENTION_SECONDS: i64 = 90 * 24 * 3600;
 
-/// How long an apply waits for a running check, or for the plan of a later merge. After that, a person decides.
+/// How long an apply waits for a running check, or for the job of a later merge or push. After that, a person decides.
 const MAX_PENDING_SECONDS: u32 = 30 * 60;
 
 /// How a change came to the branch.
@@ -71,7 +71,7 @@ pub enum BranchHead {
     Ahead,
     /// It reverts at least a part of the run.
     Reverts,
-    /// The pipeline has not planned it yet.
+    /// The pipeline has not planned it yet, or has not reported whether a later push affects the workspace.
     Planning,
     /// The two cannot be compared.
     #[default]
@@ -138,10 +138,7 @@ impl BranchFacts {
 
     fn pending(&self) -> Option<&BranchChange> {
         let running = self.included.iter().find(|change| change.arrival == Arrival::ChecksRunning);
-        running.or(self
-            .later
-            .first()
-            .filter(|change| self.head == BranchHead::Planning && change.arrival != Arrival::Pushed))
+        running.or(self.later.first().filter(|_| self.head == BranchHead::Planning))
     }
 
     /// The change for whose checks or plan the apply of `run` waits. An urgent run waits for none.
@@ -150,4 +147,16 @@ impl BranchFacts {
         let is_in_time = self.pending_since.is_some_and(|since| since.seconds_until(now) < MAX_PENDING_SECONDS);
         self.pending().filter(|_| is_in_time && run.urgent().is_none())
     }
+}
+
+/// Whether the run of a pull request would apply the pull request `id`, as its own or as an earlier merge.
+pub(crate) async fn contains_pull_request(store: &dyn Store, run: &Run, id: &PullRequestId) -> Result<bool, Error> {
+    let Some(source) = run.pull_request().filter(|source| source.id.repository.is_same(&id.repository)) else {
+        return Ok(false);
+    };
+    if source.id.number == id.number {
+        return Ok(true);
+    }
+    let included = BranchFacts::find(store, run).await?.unwrap_or_default().included;
+    Ok(included.iter().any(|change| change.pull_request == Some(id.number)))
 }

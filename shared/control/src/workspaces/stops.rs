@@ -1,20 +1,22 @@
 //! What people have stopped in a workspace. A merge applies all that its branch has, so without this memory the next unrelated
-//! merge would bring a stopped change back. See docs/guides/stops.md.
+//! merge would bring a stopped change back. See docs/guides/findings.md#stopped-changes.
 
 mod changes;
 mod findings;
 mod run_end;
 mod stop;
 
-use plangate_base::ids::WorkspaceId;
+use plangate_base::ids::{Person, WorkspaceId};
 use plangate_base::purpose::PullRequestId;
+use plangate_base::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
 pub(crate) use self::changes::end_overruled;
-pub use self::changes::{dismiss, end_absent, end_recovered, note_merge};
+pub use self::changes::{end_absent, end_recovered, note_merge};
 pub(crate) use self::findings::{ComparedStop, compare};
-pub(crate) use self::run_end::record_end;
+pub(crate) use self::run_end::{overrules, record_end};
 pub use self::stop::{Cause, Stop, StoppedMerge, UpstreamGap};
+pub(crate) use self::stop::{change_name, people_behind, permit_approver, permit_dismissal, proposer_of, rolls_back};
 use crate::error::Error;
 use crate::ports::store::{Item, MOST_KEYS, Store, Write};
 use crate::table::keys::stops_key;
@@ -90,7 +92,7 @@ impl Stops {
     }
 
     /// Ends the stops for which `has_ended` holds, and returns them.
-    fn end(&mut self, has_ended: impl Fn(&Stop) -> bool) -> Vec<Stop> {
+    pub(crate) fn end(&mut self, has_ended: impl Fn(&Stop) -> bool) -> Vec<Stop> {
         let ended: Vec<Stop> = self.stored.open.extract_if(.., |stop| has_ended(stop)).collect();
         let merges = &mut self.stored.ended_merges;
         merges.extend(ended.iter().filter_map(Stop::merge));
@@ -109,6 +111,23 @@ impl Stops {
         is_new
     }
 
+    /// Adds the stop of a merge that `by` has canceled without a run, unless it is canceled already. Returns whether it is new.
+    pub(crate) fn add_canceled_merge(
+        &mut self,
+        id: &PullRequestId,
+        merge: &StoppedMerge,
+        by: &Person,
+        now: Timestamp,
+    ) -> bool {
+        let is_new = !self.open().iter().any(|stop| stop.cancels(id.number));
+        if is_new {
+            let mut stop = Stop::of_merge(id, Cause::Canceled, merge, now);
+            stop.by = by.to_string();
+            self.add(stop);
+        }
+        is_new
+    }
+
     /// Takes back the stop of a merge whose cause is gone, such as a missing review. Returns whether it was open.
     fn withdraw_merge(&mut self, id: &PullRequestId, cause: Cause) -> bool {
         let (merge, before) = (Some((id.clone(), cause)), self.open().len());
@@ -121,7 +140,7 @@ impl Stops {
         Write::Check(stops_key(workspace), self.version)
     }
 
-    fn put(&self, workspace: &WorkspaceId) -> Result<Write, Error> {
+    pub(crate) fn put(&self, workspace: &WorkspaceId) -> Result<Write, Error> {
         let item = Item::new(stops_key(workspace), rows::write("the stops", &self.stored)?);
         Ok(Write::Put(Item { version: self.version, ..item }))
     }

@@ -9,9 +9,10 @@ use crate::ports::store::Store;
 use crate::table::rows::RunRow;
 use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::branch_facts::BranchFacts;
-use crate::workspaces::plan_comparison::{Touched, undoes};
+use crate::workspaces::plan_comparison::{Touched, is_carried_out, undoes};
 use crate::workspaces::state_origin::has_ended_after;
 use crate::workspaces::state_tracker::StateTrackerRow;
+use crate::workspaces::upstream_changes::UpstreamChange;
 
 /// What has become of a change.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
@@ -25,7 +26,7 @@ pub enum UpstreamState {
     Overwritten(RunId),
     /// This run noticed a later write of the state outside plangate.
     WrittenOutside(RunId),
-    /// It never succeeded, or too many applies have followed.
+    /// No apply is known to have made it, or too many applies have followed.
     Unconfirmed,
 }
 
@@ -34,12 +35,36 @@ pub enum UpstreamState {
 /// # Errors
 /// The table does not respond, or an item is corrupt.
 pub async fn upstream_state(store: &dyn Store, objects: &dyn Objects, id: &RunId) -> Result<UpstreamState, Error> {
+    replay(store, objects, id, false).await
+}
+
+/// The same for a merge that the reconciler has listed.
+pub(crate) async fn state_of_change(
+    store: &dyn Store,
+    objects: &dyn Objects,
+    change: &UpstreamChange,
+) -> Result<UpstreamState, Error> {
+    match &change.run {
+        Some(run) => replay(store, objects, run, change.is_in_applied_commit).await,
+        None => Ok(UpstreamState::Unconfirmed),
+    }
+}
+
+async fn replay(
+    store: &dyn Store,
+    objects: &dyn Objects,
+    id: &RunId,
+    is_in_applied_commit: bool,
+) -> Result<UpstreamState, Error> {
     let Some(RunRow { run: earlier, .. }) = RunRow::find(store, id).await? else {
         return Ok(UpstreamState::Unconfirmed);
     };
     let (later, is_complete) = later_applies(store, &earlier).await?;
-    let mut state =
-        if earlier.has_succeeded() && is_complete { UpstreamState::Applied } else { UpstreamState::Unconfirmed };
+    let is_confirmed = earlier.has_succeeded() && (is_complete || is_in_applied_commit);
+    let mut state = if is_confirmed { UpstreamState::Applied } else { UpstreamState::Unconfirmed };
+    // A commit can contain a merge together with its revert, and then no apply shows either.
+    let was_skipped =
+        earlier.apply.is_none() && earlier.projection.is_some() && !is_carried_out(objects, &earlier, &later).await;
 
     // Without changes of its own, the run relied on everything that was applied before.
     let touched = match earlier.projection.is_some() && !earlier.makes_current() && !later.is_empty() {
@@ -55,7 +80,11 @@ pub async fn upstream_state(store: &dyn Store, objects: &dyn Objects, id: &RunId
             continue;
         } else if run.options.destroy || undoes(objects, &earlier, run).await {
             state = UpstreamState::RolledBack(run.id.clone());
-        } else if run.was_fully_applied() && contains_merge(store, run, &earlier).await? {
+        } else if run.was_fully_applied()
+            && !was_skipped
+            && (is_in_applied_commit && state == UpstreamState::Unconfirmed
+                || contains_merge(store, run, &earlier).await?)
+        {
             state = UpstreamState::Applied;
         } else if run.is_rollback() {
             state = UpstreamState::RolledBack(run.id.clone());

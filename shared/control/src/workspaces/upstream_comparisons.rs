@@ -3,6 +3,7 @@
 
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
+use plangate_guardrails::Reason;
 use plangate_overview::upstream_differences;
 use plangate_projection::ProjectionView;
 use plangate_records::run::upstream_comparison::UpstreamComparison;
@@ -132,7 +133,9 @@ pub(crate) fn put(run: &RunId, comparisons: &[UpstreamComparison], now: Timestam
 /// # Errors
 /// The table does not respond, or the item is corrupt.
 pub async fn find(store: &dyn Store, run: &Run) -> Result<Vec<UpstreamComparison>, Error> {
-    if run.upstream_runs().next().is_none() || run.projection.is_none() {
+    // What an upstream workspace once applied says nothing after it has lost the change.
+    let is_outdated = run.findings().iter().any(|finding| finding.reason == Reason::UpstreamChanged.code());
+    if is_outdated || run.upstream_runs().next().is_none() || run.projection.is_none() {
         return Ok(Vec::new());
     }
     Ok(store.get(&upstream_comparisons_key(&run.id)).await?.as_ref().map(rows::read).transpose()?.unwrap_or_default())

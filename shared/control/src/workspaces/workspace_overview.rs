@@ -1,4 +1,4 @@
-//! What a list of workspaces shows besides their documents: lock, freezes, last run, failed apply, drift and stops. The number of reads grows with the workspaces, a
+//! What a list of workspaces shows besides their documents: lock, freezes, last run, failed apply, drift, stops and pause. The number of reads grows with the workspaces, a
 //! hundred at a time, and not with their runs.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -14,20 +14,22 @@ use plangate_records::run::drift::Drift;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::{Lock, LockState};
 use plangate_records::run::state_tracker::StateTracker;
-use plangate_wire::{FreezeScope, LastRun, OpenStop, WorkspaceStatus};
+use plangate_wire::{FreezeScope, LastRun, OpenPauseCause, OpenStop, WorkspaceStatus};
 use serde::de::DeserializeOwned;
 
 use crate::access::Caller;
+use crate::actions::dismiss::Dismissed;
 use crate::credentials::RefusedCredentials;
 use crate::error::Error;
 use crate::ports::store::{Item, Key, MOST_KEYS, Store};
 use crate::table::keys::{
-    apply_history_key, chain_head_key, drift_key, lock_key, run_key, state_tracker_key, stops_key,
+    apply_history_key, chain_head_key, drift_key, lock_key, pause_key, run_key, state_tracker_key, stops_key,
 };
 use crate::table::rows::{self, ChainRow, RunRow};
 use crate::waiting::freeze_state::GlobalFreezeRow;
 use crate::workspaces::apply_history::ApplyHistory;
-use crate::workspaces::stops::{Stop, Stops};
+use crate::workspaces::pauses::WorkspacePause;
+use crate::workspaces::stops::Stops;
 
 /// The attribute of a ledger's head that has the last run. The transaction of a proposal writes the head anyway.
 const LAST_RUN: &str = "last_run";
@@ -73,7 +75,7 @@ pub(crate) async fn statuses(
             drift,
             drift_checked_at,
             failed_check,
-            stops,
+            stopped,
             reserved_for,
             current_pull_request,
             cannot_roll_back,
@@ -105,13 +107,9 @@ pub(crate) async fn statuses(
             drift,
             drift_checked_at,
             failed_check,
-            stops: stops
-                .iter()
-                .flat_map(|all| {
-                    all.open().iter().filter(|stop| !stop.is_corrected()).map(|stop| view(stop, all, workspace, caller))
-                })
-                .collect(),
-            stops_unreadable: stops.is_none(),
+            stops: stopped.iter().flat_map(|(stops, pause)| open_stops(stops, pause, caller)).collect(),
+            paused: stopped.iter().flat_map(|(stops, pause)| open_causes(stops, pause, caller)).collect(),
+            stops_unreadable: stopped.is_none(),
             refused_credentials: credentials.for_workspace(workspace),
             renewable: None,
             last_approver: None,
@@ -149,11 +147,24 @@ fn status_of(head: &Item) -> Option<Status> {
     Status::ALL.iter().copied().find(|known| known.as_str() == status)
 }
 
-fn view(stop: &Stop, all: &Stops, workspace: &WorkspaceId, caller: &Caller) -> OpenStop {
-    // A dismissal ends all stops that one run names.
-    let mut named = all.open().iter().filter(|one| one.run == stop.run);
-    let can_dismiss = named.all(|one| one.permit_dismissal(caller, workspace).is_ok());
-    OpenStop { run: stop.run.clone(), text: stop.to_string(), can_dismiss }
+fn open_stops(stops: &Stops, pause: &WorkspacePause, caller: &Caller) -> Vec<OpenStop> {
+    let views = stops.open().iter().filter(|stop| !stop.is_corrected()).map(|stop| OpenStop {
+        run: stop.run.clone(),
+        text: stop.to_string(),
+        can_dismiss: Dismissed::Run(stop.run.clone()).permit(caller, stops, pause).is_ok(),
+    });
+    views.collect()
+}
+
+fn open_causes(stops: &Stops, pause: &WorkspacePause, caller: &Caller) -> Vec<OpenPauseCause> {
+    let views = pause.causes().iter().map(|cause| {
+        let pull_request = cause.pull_request.clone();
+        let name =
+            cause.run.clone().map(Dismissed::Run).or(pull_request.as_ref().map(|id| Dismissed::Merge(id.number)));
+        let can_dismiss = name.is_some_and(|name| name.permit(caller, stops, pause).is_ok());
+        OpenPauseCause { run: cause.run.clone(), pull_request, text: cause.to_string(), can_dismiss }
+    });
+    views.collect()
 }
 
 /// The runs that show what is wrong in a workspace.
@@ -165,8 +176,8 @@ struct Problems {
     drift: Option<RunId>,
     drift_checked_at: Option<Timestamp>,
     failed_check: Option<RunId>,
-    /// `None` if their item is damaged.
-    stops: Option<Stops>,
+    /// `None` if one of their items is damaged.
+    stopped: Option<(Stops, WorkspacePause)>,
     reserved_for: Option<PullRequestId>,
     current_pull_request: Option<PullRequestId>,
     cannot_roll_back: bool,
@@ -175,11 +186,12 @@ struct Problems {
 
 /// The problems of workspaces. Records of runs are read only where there may be one.
 async fn problems(store: &dyn Store, workspaces: &[WorkspaceId]) -> Result<BTreeMap<WorkspaceId, Problems>, Error> {
-    let (trackers, histories, drifts, stops) = futures_util::future::try_join4(
+    let (trackers, histories, drifts, stops, pauses) = futures_util::future::try_join5(
         read(store, workspaces, state_tracker_key),
         read(store, workspaces, apply_history_key),
         read(store, workspaces, drift_key),
         read(store, workspaces, stops_key),
+        read(store, workspaces, pause_key),
     )
     .await?;
     let mut suspects = Vec::new();
@@ -214,7 +226,9 @@ async fn problems(store: &dyn Store, workspaces: &[WorkspaceId]) -> Result<BTree
             drift,
             drift_checked_at: looked_at,
             failed_check: failing.map(|failing| failing.run),
-            stops: Stops::of(stops.get(workspace)).ok(),
+            stopped: Stops::of(stops.get(workspace))
+                .ok()
+                .zip(WorkspacePause::from_item(workspace, pauses.get(workspace)).ok()),
         };
         (workspace.clone(), problems)
     });

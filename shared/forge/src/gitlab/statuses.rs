@@ -8,9 +8,9 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use super::GitLab;
-use crate::checks::{Check, CheckState, sum_up};
+use crate::checks::{Check, CheckState};
 use crate::error::CallError;
-use crate::facts::{Checks, PullRequestFacts};
+use crate::facts::PullRequestFacts;
 use crate::http::Request;
 use crate::status::{ShownStatus, State, Status, newest};
 
@@ -57,8 +57,8 @@ struct ListedPipeline {
 }
 
 impl GitLab {
-    pub(super) async fn other_checks(&self, pull_request: &PullRequestFacts) -> Result<Checks, CallError> {
-        Ok(sum_up(to_checks(self.statuses_in(pull_request).await?)))
+    pub(super) async fn other_checks(&self, pull_request: &PullRequestFacts) -> Result<Vec<Check>, CallError> {
+        Ok(to_checks(self.statuses_in(pull_request).await?))
     }
 
     /// The newest status of each name in the pipelines that check the merged commit.

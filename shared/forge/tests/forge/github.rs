@@ -382,7 +382,7 @@ async fn readiness_counts_reviews_of_the_newest_commit_by_people_who_can_write()
     let readiness = github.readiness(&facts()).await.unwrap();
     assert_eq!(readiness.approved_by, [account(2, "bob")]);
     assert!(!readiness.changes_requested && readiness.is_behind);
-    assert_eq!(readiness.checks, Checks::Pending(vec!["ci/old".to_owned(), "lint".to_owned()]));
+    assert_eq!(Checks::sum_up(&readiness.checks, None), Checks::Pending(vec!["ci/old".to_owned(), "lint".to_owned()]));
 }
 
 #[tokio::test]
@@ -484,7 +484,7 @@ async fn a_failed_check_is_replaced_only_by_its_own_workflow_and_the_planning_jo
             .map(|(suite, id)| json!({ "workflow_id": id, "event": "pull_request", "check_suite_id": suite }));
         let runs = list(&format!("/actions/runs?head_sha={}&", commit('a')), json!({ "workflow_runs": runs }));
         let (github, _server) = reviewed(&checks, vec![decision(json!("APPROVED")), runs]);
-        assert_eq!(github.readiness(&facts()).await.unwrap().checks, expected);
+        assert_eq!(Checks::sum_up(&github.readiness(&facts()).await.unwrap().checks, None), expected);
     }
 }
 

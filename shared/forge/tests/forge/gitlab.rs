@@ -149,7 +149,8 @@ async fn after_the_merge_the_newest_status_of_each_name_counts_and_no_schedule()
         answers.extend(numbered.map(|(id, (_, name, status))| job(id, name, status)));
         let (gitlab, _server) = gitlab(answers);
         let merged = PullRequestFacts { is_open: false, merged_as: Some(commit(merged_as)), ..facts() };
-        assert_eq!(gitlab.readiness(&merged).await.unwrap().checks, failed("lint"), "the merge request's own pipeline");
+        let own = Checks::sum_up(&gitlab.readiness(&merged).await.unwrap().checks, None);
+        assert_eq!(own, failed("lint"), "the merge request's own pipeline");
 
         let checks = gitlab.merge_checks(&merged, &commit(merged_as)).await.unwrap();
         let unpassed = checks.iter().find(|check| check.state != CheckState::Passed);
@@ -313,7 +314,7 @@ async fn an_approval_counts_for_the_commit_that_was_the_newest_then() {
         let readiness = gitlab.readiness(&facts()).await.unwrap();
         assert_eq!(readiness.approved_by.len(), usize::from(expected), "{by} {time:?}");
         assert!(readiness.is_behind && !readiness.changes_requested);
-        assert_eq!(readiness.checks, Checks::Passed);
+        assert_eq!(Checks::sum_up(&readiness.checks, None), Checks::Passed);
     }
 }
 
@@ -347,7 +348,7 @@ async fn statuses_stand_in_the_pipeline_of_the_merge_request() {
     let shown: Vec<_> = shown.iter().map(|each| (each.name.as_str(), each.state, each.summary.as_str())).collect();
     assert_eq!(shown, [("plangate", State::Waiting, "1 of 2"), ("plangate/production", State::Passed, "No changes")]);
     let readiness = gitlab.readiness(&facts()).await.unwrap();
-    assert_eq!(readiness.checks, Checks::Pending(vec!["build".to_owned()]));
+    assert_eq!(Checks::sum_up(&readiness.checks, None), Checks::Pending(vec!["build".to_owned()]));
     assert!(readiness.review_required);
     assert!(readiness.changes_requested && !readiness.is_behind && readiness.approved_by.is_empty());
 }

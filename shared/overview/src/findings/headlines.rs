@@ -47,6 +47,8 @@ fn specific_headline(reason: Reason, record: &FindingRecord) -> Option<String> {
             Some(format!("This corrects {stopped}. The values of that stopped change are not applied again"))
         }
         (Reason::StoppedChange, None) => Some(format!("This may bring back {path}")),
+        // Real drift has an address. Without one, the code stands in for another that the record format lacks.
+        (Reason::WorkspacePaused | Reason::DriftPresent, _) if record.address.is_none() => Some(capital(&path)),
         (Reason::Rollback, _) => Some(format!("This is a rollback, which can undo {path}")),
         (Reason::StateWrittenOutside, _) if path == UNKNOWN_STATE_ORIGIN => Some(
             "plangate has applied no full plan since the state was migrated, or since an apply whose result is unknown"
@@ -134,6 +136,7 @@ const fn headline(reason: Reason) -> &'static str {
         Reason::MergeOutdated => "The target branch has changed since this merge",
         Reason::CommitUnreviewed => "This run may contain commits that did not meet the pull request requirements",
         Reason::MergedByBot => "A bot opened and merged a pull request in this run",
+        Reason::WorkspacePaused => "Auto-approval is paused in this workspace",
         Reason::MadeCurrent => "No resource changes, but drift checks and break-glass will use this configuration",
         Reason::ReplacementRequested => "The proposer requested a replacement",
         Reason::RefreshOnly => "The state will accept changes that were made outside the configuration",

@@ -28,7 +28,7 @@ impl Surveyor<'_> {
         let applies = ApplyHistory::load(self.store, workspace).await?;
         let included = self.included_landings(situation, workspace, &applies).await?;
         let mut facts = BranchFacts {
-            included: self.changes(situation, workspace, &included).await?,
+            included: Box::pin(self.unapplied_changes(situation, workspace, &applies, &included)).await?,
             is_complete: included.is_complete,
             head: BranchHead::Unmerged,
             ..BranchFacts::default()
@@ -51,9 +51,46 @@ impl Surveyor<'_> {
                 // The apply was proposed before the merge.
                 None => BranchHead::Ahead,
             };
+            facts.head = with_pushes(facts.head, &later);
             facts.ended_pull_requests = self.ended_pull_requests(workspace, &applies).await?;
         }
+        Box::pin(self.record_upstream_changes(situation, workspace)).await?;
         Ok(facts.record(self.store, workspace, commit, situation.now).await?)
+    }
+
+    /// The changes of `landings` that count against an apply, newest first.
+    async fn unapplied_changes(
+        &mut self,
+        situation: &Situation,
+        workspace: &WorkspaceId,
+        applies: &ApplyHistory,
+        landings: &Landings,
+    ) -> Result<Vec<BranchChange>, ReconcileError> {
+        let changes = self.changes(situation, workspace, landings).await?;
+        if changes.len() < 2 && landings.list.iter().all(|landing| !landing.has_no_changes) {
+            return Ok(changes);
+        }
+        let applied = self.run(applies.current.as_ref()).await?;
+
+        let mut kept: Vec<(&Landing, BranchChange, Option<Run>)> = Vec::new();
+        for (landing, change) in landings.list.iter().zip(changes).rev() {
+            let plan = self.plan_of_landing(landing, workspace).await?;
+            // A reviewed merge that restores an earlier configuration byte for byte leaves nothing of what came in between.
+            if let Some(plan) = plan.as_ref().filter(|_| change.arrival == Arrival::Reviewed) {
+                let is_restored = |run: &Option<Run>| run.as_ref().is_some_and(|run| run.has_configuration_of(plan));
+                match kept.iter().rposition(|(.., earlier)| is_restored(earlier)) {
+                    Some(position) => kept.truncate(position + 1),
+                    None if is_restored(&applied) => kept.clear(),
+                    None => {}
+                }
+            }
+            kept.push((landing, change, plan));
+        }
+
+        kept.retain(|(landing, change, _)| {
+            !(landing.has_no_changes && matches!(change.arrival, Arrival::Reviewed | Arrival::ByBot))
+        });
+        Ok(kept.into_iter().rev().map(|(_, change, _)| change).collect())
     }
 
     async fn changes(
@@ -156,4 +193,14 @@ impl Surveyor<'_> {
         }
         Ok(ended)
     }
+}
+
+/// An apply does not wait for the job of the newest push if a push is already known to affect the workspace.
+fn with_pushes(head: BranchHead, later: &Landings) -> BranchHead {
+    let is_push = |landing: &Landing| landing.pull_request.is_none();
+    let is_affected = later.list.iter().any(|landing| is_push(landing) && landing.result.is_some());
+    if head == BranchHead::Planning && is_affected && later.list.first().is_some_and(is_push) {
+        return BranchHead::Unknown;
+    }
+    head
 }

@@ -16,13 +16,12 @@ use plangate_control::workspaces::upstream::{UpstreamState, upstream_state};
 use plangate_forge::PullRequestFacts;
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::run::Run;
-use plangate_records::run::lifecycle::Status;
 use plangate_records::run::merges::IncludedMerge;
 use plangate_records::run::provenance::RepeatedRun;
 use plangate_wire::ReportedResult;
 
 use super::history::{Landing, Landings};
-use super::{ReconcileError, Surveyor, applied_commit, is_overtaken};
+use super::{ReconcileError, Surveyor, applied_commit, has_no_changes, is_overtaken};
 use crate::situation::{Situation, is_open, reported_runs};
 
 /// What an apply of the pull request brings into a workspace.
@@ -341,7 +340,7 @@ impl Surveyor<'_> {
     }
 
     /// What the pipeline has reported about a workspace for a merge, or else for the last commit before it.
-    async fn reported(
+    pub(super) async fn reported(
         &self,
         facts: &PullRequestFacts,
         workspace: &WorkspaceId,
@@ -355,8 +354,4 @@ impl Surveyor<'_> {
         let mut reported = report.into_iter().flat_map(|report| report.workspaces);
         Ok(reported.find(|one| one.workspace == *workspace).map(|one| one.result))
     }
-}
-
-fn has_no_changes(run: &Run) -> bool {
-    run.status == Status::NoChanges && run.has_succeeded()
 }

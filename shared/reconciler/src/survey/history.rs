@@ -5,13 +5,15 @@ use std::sync::Arc;
 
 use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::CommitId;
+use plangate_control::Error;
+use plangate_control::pull_requests::records;
 use plangate_control::pull_requests::reports::{find_push_reports, find_report};
 use plangate_control::workspaces::apply_history::ApplyHistory;
 use plangate_forge::{BranchUpdate, CallError, CommitNode, PullRequestFacts};
 use plangate_wire::{PullRequestReport, ReportedResult};
 
 use super::cache::PushResults;
-use super::{ReconcileError, Surveyor, applied_commit, unless_refused};
+use super::{ReconcileError, Surveyor, applied_commit, has_no_changes, is_overtaken, unless_refused};
 use crate::commit_graph::{children_first, updates_by_commit};
 use crate::situation::Situation;
 
@@ -34,9 +36,11 @@ pub(crate) struct Landing {
     /// What the pipeline reported for the workspace.
     pub(crate) result: Option<ReportedResult>,
     /// The newest commit of the push, if the pipeline reported it.
-    pub(super) reported_commit: Option<CommitId>,
+    pub(crate) reported_commit: Option<CommitId>,
     /// Whether GitHub or GitLab made a merge commit, whose second parent is the reviewed one.
     is_merge_commit: bool,
+    /// Whether it is another merge that had nothing to apply in the workspace. Only included landings know that.
+    pub(super) has_no_changes: bool,
 }
 
 impl Landing {
@@ -45,7 +49,7 @@ impl Landing {
         self.number().map_or_else(|| format!("commit {}", self.commit.short()), |number| format!("#{number}"))
     }
 
-    pub(super) fn number(&self) -> Option<u64> {
+    pub(crate) fn number(&self) -> Option<u64> {
         self.pull_request.as_ref().map(|facts| facts.number)
     }
 
@@ -61,6 +65,18 @@ impl Landing {
 pub(crate) struct Landings {
     pub(crate) list: Vec<Landing>,
     pub(crate) is_complete: bool,
+}
+
+impl Landings {
+    /// Drops what is beyond the limit. Merges without changes do not count, because no apply ever takes them out of the range.
+    fn limited(mut self) -> Self {
+        let beyond = self.list.iter().enumerate().filter(|(_, landing)| !landing.has_no_changes).nth(MAX_LANDINGS);
+        if let Some((position, _)) = beyond {
+            self.list.truncate(position);
+            self.is_complete = false;
+        }
+        self
+    }
 }
 
 /// The commits since a base, children first.
@@ -93,10 +109,46 @@ impl Surveyor<'_> {
             None => self.branch_head(situation).await?,
         };
         let Some(head) = head else { return Ok(Landings::default()) };
-        match self.unapplied_range(applies, &head).await? {
-            Some(range) => Box::pin(self.landings(situation, workspace, &range)).await,
-            None => Ok(Landings::default()),
+        let Some(range) = self.unapplied_range(applies, &head).await? else { return Ok(Landings::default()) };
+
+        let mut landings = Box::pin(self.landings(situation, workspace, &range)).await?;
+        for landing in &mut landings.list {
+            landing.has_no_changes = self.had_nothing_to_apply(landing, workspace, applies).await?;
         }
+        Ok(landings.limited())
+    }
+
+    /// Whether a landing is another merge whose newest full plan has no changes, and has not become outdated since.
+    async fn had_nothing_to_apply(
+        &self,
+        landing: &Landing,
+        workspace: &WorkspaceId,
+        applies: &ApplyHistory,
+    ) -> Result<bool, Error> {
+        let Some(number) = landing.number().filter(|number| *number != self.id.number) else { return Ok(false) };
+        let record = records::find(self.store, &self.sibling(number)).await?;
+        let plan = match (record.runs.get(workspace).filter(|_| record.merged), &landing.result) {
+            (Some(run), _) | (None, Some(ReportedResult::Planned { run })) => self.run(Some(run)).await?,
+            (None, _) => None,
+        };
+        let Some(plan) = plan.filter(has_no_changes) else {
+            return Ok(false);
+        };
+
+        // Only its own reconciliation knows whether outputs that the plan has read were about to change.
+        let is_final = !record.unapplied.contains_key(workspace) && (record.merged || plan.reads().is_empty());
+        Ok(is_final && self.run(applies.latest()).await?.is_none_or(|applied| !is_overtaken(&plan, &applied)))
+    }
+
+    /// The commits before `head` since the workspace's last full apply, with that one, newest first.
+    pub(crate) async fn commits_before(
+        &mut self,
+        applies: &ApplyHistory,
+        head: &CommitId,
+    ) -> Result<Vec<CommitId>, ReconcileError> {
+        let range = self.unapplied_range(applies, head).await?;
+        let commits = range.iter().flat_map(|range| range.commits.iter());
+        Ok(commits.flat_map(|commit| commit.parents.iter().cloned()).collect())
     }
 
     /// The landings after `commit`. They are unknown if the branch does not have that commit, as after a force push.
@@ -110,7 +162,7 @@ impl Surveyor<'_> {
         let has_commit =
             |range: &CommitRange| head == *commit || range.commits.iter().any(|one| one.parents.contains(commit));
         match self.range(Some(commit), &head).await?.filter(has_commit) {
-            Some(range) => Box::pin(self.landings(situation, workspace, &range)).await,
+            Some(range) => Ok(Box::pin(self.landings(situation, workspace, &range)).await?.limited()),
             None => Ok(Landings::default()),
         }
     }
@@ -216,16 +268,14 @@ impl Surveyor<'_> {
                 result,
                 reported_commit,
                 is_merge_commit: false,
+                has_no_changes: false,
             };
             if !add_commit(&mut list, push, commit, related) {
                 on_branch.extend(&commit.parents);
             }
         }
 
-        let mut list = self.without_irrelevant(list, workspace, range).await?;
-        is_complete &= list.len() <= MAX_LANDINGS;
-        list.truncate(MAX_LANDINGS);
-        Ok(Landings { list, is_complete })
+        Ok(Landings { list: self.without_irrelevant(list, workspace, range).await?, is_complete })
     }
 
     /// Drops the pull request that was applied before its merge. Where no push report is about one merge alone, its own report decides.

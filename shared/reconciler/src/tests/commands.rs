@@ -53,7 +53,7 @@ async fn all_missing_requirements_are_in_one_answer() {
         let mut page = world.forge.page();
         page.readiness.approved_by.clear();
         page.readiness.is_behind = true;
-        page.readiness.checks = Checks::Failed(vec!["build".to_owned()]);
+        page.readiness.checks = super::fake_forge::checks_that(&Checks::Failed(vec!["build".to_owned()]));
     }
     world.forge.says(ANA, "/plangate apply", world.now());
     world.reconcile().await.unwrap();
@@ -63,7 +63,7 @@ async fn all_missing_requirements_are_in_one_answer() {
     {
         let mut page = world.forge.page();
         page.readiness.approved_by = vec![Account { id: BOB, login: "bob".to_owned() }];
-        (page.readiness.is_behind, page.readiness.checks) = (false, Checks::Passed);
+        (page.readiness.is_behind, page.readiness.checks) = (false, Vec::new());
     }
     world.forge.says(ANA, "/plangate apply", world.now());
     world.reconcile().await.unwrap();

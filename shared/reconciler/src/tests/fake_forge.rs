@@ -7,8 +7,8 @@ use async_trait::async_trait;
 use plangate_base::purpose::{CommitId, RepositoryName};
 use plangate_base::time::Timestamp;
 use plangate_forge::{
-    Account, BranchUpdate, CallError, Check, Checks, Comment, CommitNode, Forge, PullRequestFacts, Readiness,
-    ShownStatus, State, Status,
+    Account, BranchUpdate, CallError, Check, CheckState, Checks, Comment, CommitNode, Forge, PullRequestFacts,
+    Readiness, ShownStatus, State, Status,
 };
 
 use super::fuse::{Fate, Fuse};
@@ -78,7 +78,7 @@ impl FakeForge {
             review_required: false,
             reviewers_unknown: false,
             is_behind: false,
-            checks: Checks::Passed,
+            checks: Vec::new(),
         };
         let page = Page {
             facts,
@@ -271,4 +271,14 @@ impl Forge for FakeForge {
             Ok(())
         })?
     }
+}
+
+/// Checks with this result.
+pub(super) fn checks_that(result: &Checks) -> Vec<Check> {
+    let (names, state) = match result {
+        Checks::Passed => return Vec::new(),
+        Checks::Pending(names) => (names, CheckState::Pending),
+        Checks::Failed(names) => (names, CheckState::Failed),
+    };
+    names.iter().map(|name| Check { name: name.clone(), state }).collect()
 }

@@ -108,3 +108,50 @@ fn a_stored_press_cannot_approve() {
         assert_eq!(crate::inbox::from_press(serde_json::from_value(press).unwrap()).is_some(), counts);
     }
 }
+
+#[tokio::test]
+async fn the_runs_that_failed_because_of_the_retried_one_follow_it() {
+    let world = World::new(3, before_merge()).await;
+    let mut reported = Vec::new();
+    for (number, after) in [(1, Vec::new()), (2, vec![workspace(1)]), (3, Vec::new())] {
+        let result = plangate_wire::ReportedResult::Planned { run: world.proposes(number, &commit('a')).await };
+        let (workspace, folder) = (workspace(number), String::new());
+        reported.push(plangate_wire::ReportedWorkspace { workspace, folder, result, after });
+    }
+    world.report(&commit('a'), reported).await;
+    world.all_become(Kind::PlanOnly, Status::Planned).await;
+    world.wait(60);
+    world.forge.says(BOB, "/plangate apply", world.now());
+    world.reconcile().await.unwrap();
+    let first = |number| world.applies().into_iter().find(|run| run.workspace == workspace(number)).unwrap().id;
+    world.all_become(Kind::Applicable, Status::Failed).await;
+    let failure = plangate_records::run::failure(plangate_records::failure::FailureReason::EarlierRunFailed, "");
+    plangate_control::memory::fixture::edit_run(&world.store, &first(2), |run| run.failure = Some(failure)).await;
+    world.reconcile().await.unwrap();
+
+    presses_retry(&world, "cleo", &first(1)).await.unwrap();
+    world.reconcile().await.unwrap();
+    let open = |number| {
+        world.applies().into_iter().find(|run| run.workspace == workspace(number) && !run.status.is_terminal())
+    };
+    assert_eq!(open(2).unwrap().after[0].run, open(1).unwrap().id);
+    assert_eq!(open(3), None);
+}
+
+#[tokio::test]
+async fn the_runs_of_the_cli_follow_a_retry_too() {
+    let world = World::new(2, before_merge()).await;
+    let [staging, production] = [1, 2].map(|number| RunId::new(world.now(), [number; 10]));
+    world.propose("ana", &world.proposal(1, workspace(1), b"bundle"), &staging, world.now()).await;
+    world.propose("ana", &world.proposal(2, workspace(2), b"bundle"), &production, world.now()).await;
+    let after = vec![plangate_records::run::EarlierRun { run: staging.clone(), name: "test".to_owned() }];
+    plangate_control::memory::fixture::edit_run(&world.store, &production, |run| run.after = after).await;
+    let admit = async || plangate_control::steps::admit::admit(&world.context(), &production, "token").await.unwrap();
+    admit().await;
+    plangate_control::memory::fixture::edit_run(&world.store, &staging, |run| run.status = Status::Failed).await;
+    admit().await;
+
+    let Retried::Proposed(new) = presses_retry(&world, "cleo", &staging).await.unwrap() else { panic!() };
+    let follower = world.applies().into_iter().rfind(|run| run.workspace == workspace(2)).unwrap();
+    assert_eq!((follower.status, &follower.after[0].run), (Status::Proposed, &new));
+}

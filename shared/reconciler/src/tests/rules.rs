@@ -115,6 +115,7 @@ async fn a_command_depends_on_the_newest_run() {
             let response = match respond(&situation, &ana, verb, None) {
                 CommandResponse::Answer { text, .. } => text,
                 CommandResponse::Accept { actions, .. } => format!("{actions:?}"),
+                CommandResponse::Withdraw(_) => panic!("nothing is merged, so nothing can be withdrawn"),
             };
             assert!(response.contains(expected), "{verb}, {kind}, {status}: {response}");
         }
@@ -152,7 +153,11 @@ fn an_apply_is_accepted_only_if_nothing_speaks_against_it() {
                 changes_requested: false,
                 review_required: false,
                 is_behind,
-                checks: if is_failed { Checks::Failed(vec!["build".to_owned()]) } else { Checks::Passed },
+                checks: if is_failed {
+                    super::fake_forge::checks_that(&Checks::Failed(vec!["build".to_owned()]))
+                } else {
+                    Vec::new()
+                },
             };
             if let CommandResponse::Accept { actions, .. } = respond(&situation, &ana, "apply", Some(&Ok(readiness))) {
                 let newest = situation.newest_run(&workspace(1)).unwrap();

@@ -153,6 +153,8 @@ impl<'a> Announcer<'a> {
             | EventKind::StateUnlocked { .. }
             | EventKind::ReservationEnded { .. }
             | EventKind::StopEnded { .. }
+            | EventKind::PauseCauseAdded { .. }
+            | EventKind::PauseCauseEnded { .. }
             | EventKind::ChangedOutsideGate { .. }
             | EventKind::DriftFound { .. }
             | EventKind::DriftGone { .. }

@@ -302,6 +302,21 @@ pub enum EventKind {
         /// Why the change is no longer tracked.
         note: String,
     },
+    /// Workspace audit log: something happened that pauses auto-approval, in this workspace or in an upstream one.
+    PauseCauseAdded {
+        /// What happened.
+        cause: String,
+        /// The run, if the cause has one.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        run: Option<RunId>,
+    },
+    /// Workspace audit log: an approver dismissed a cause of the pause, or the workspace resumed.
+    PauseCauseEnded {
+        /// The approver's reason, or what resumed the workspace.
+        note: String,
+        /// The number of causes that still pause auto-approval.
+        remaining: u64,
+    },
     /// Workspace audit log: a plan read a state that differs from the last recorded state, and that plangate did not
     /// write.
     ChangedOutsideGate {

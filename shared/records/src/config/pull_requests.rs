@@ -21,8 +21,12 @@ pub struct PullRequestRules {
     /// all other checks have passed.
     #[serde(default = "everything")]
     pub require: Vec<Requirement>,
+    /// The names of the pull request's checks that `checks-passed` counts. Each must appear and pass. If omitted, all
+    /// checks count. See docs/guides/pull-requests.md#checks.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub checks: Option<Vec<Label>>,
     /// The names of checks that must also pass on the merged commit when `checks-passed` is required. If omitted, none
-    /// must, except in workspaces created before release 0.5, where all must. See docs/guides/merges.md#checks.
+    /// must, except in workspaces created before release 0.5, where all must. See docs/guides/pull-requests.md#checks.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub merge_checks: Option<Vec<Label>>,
     /// Allows approving and rejecting runs in pull request comments. Anyone who controls your GitHub or GitLab instance
@@ -73,7 +77,7 @@ pub enum Requirement {
     ApprovedReview,
     /// The pull request contains the newest commit of its target branch.
     UpToDate,
-    /// All other checks of the pull request have passed, and those in `merge_checks`.
+    /// The checks of the pull request have passed (all, or those in `checks`), and those in `merge_checks`.
     ChecksPassed,
 }
 

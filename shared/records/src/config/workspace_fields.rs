@@ -80,6 +80,7 @@ const FIELDS: &[(&str, Choice)] = &[
     ("pull_requests.repository", Settable),
     ("pull_requests.apply", Fixed),
     ("pull_requests.require", Fixed),
+    ("pull_requests.checks", Fixed),
     ("pull_requests.merge_checks", Fixed),
     ("pull_requests.decide", Fixed),
     ("pull_requests.branch", Fixed),

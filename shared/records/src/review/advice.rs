@@ -111,6 +111,7 @@ pub fn next_step(binding: &ReviewerBinding, cause: Cause, said: &str) -> Option<
         | Cause::ConfigurationChanged
         | Cause::AutomaticApprovalOff
         | Cause::BudgetUsed
+        | Cause::Paused
         | Cause::PlanExpired
         | Cause::Interrupted => return None,
     };

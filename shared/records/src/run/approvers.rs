@@ -134,6 +134,21 @@ impl Run {
         self.plan.as_ref()?.approvers.as_ref()
     }
 
+    /// Who is `missing`, in words. Where each merge needs its own approvals, one person may not be enough for all.
+    #[must_use]
+    pub fn missing_in_words(&self, missing: &[MissingApproval]) -> String {
+        let is_open = |merge: &&IncludedMerge| {
+            self.agreements
+                .iter()
+                .filter_map(|one| one.decision.by.person())
+                .all(|person| merge.people.contains(person))
+        };
+        match self.merges().iter().filter(is_open).count() {
+            0 | 1 => in_words(missing),
+            merges => format!("{} for each of {merges} merges, other than that merge's authors", in_words(missing)),
+        }
+    }
+
     /// The persons who have approved the run, without the one whose approval was the decision.
     pub fn agreed(&self) -> impl Iterator<Item = &str> {
         self.agreements.iter().map(|one| one.decision.by.name())

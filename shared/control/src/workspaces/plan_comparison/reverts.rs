@@ -78,6 +78,27 @@ pub(crate) async fn undoes(objects: &dyn Objects, earlier: &Run, later: &Run) ->
     compared.await.unwrap_or(true)
 }
 
+/// Whether `applies` have together changed each resource and attribute that `plan` changes. If a plan is unreadable, they have not.
+pub(crate) async fn is_carried_out(objects: &dyn Objects, plan: &Run, applies: &[Run]) -> bool {
+    let Some(mut left) = changed_paths(objects, plan).await else { return false };
+    for apply in applies {
+        left = &left - &changed_paths(objects, apply).await.unwrap_or_default();
+    }
+    left.is_empty()
+}
+
+/// The addresses that a plan changes, and the paths that it updates in them. Computed values follow from the others.
+async fn changed_paths(objects: &dyn Objects, run: &Run) -> Option<BTreeSet<(String, String)>> {
+    let bytes = read(objects, run).await?;
+    let mut found = BTreeSet::new();
+    for resource in parse(&bytes)?.resources.iter().filter(|one| !one.actions.only_reads()) {
+        let attributes = resource.attributes.iter().filter(|one| !one.stays() && one.after != Some(Shown::Unknown));
+        let paths = attributes.map(|one| one.path.as_str()).chain([""]);
+        found.extend(paths.map(|path| (resource.address.to_string(), path.to_owned())));
+    }
+    Some(found)
+}
+
 pub(super) async fn compare(
     objects: &dyn Objects,
     one: &Run,

@@ -1,6 +1,6 @@
-//! How stops begin and end between runs: by merges, by applies upstream, and by dismissal.
+//! How stops begin and end between runs: by merges, and by applies upstream.
 
-use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::PullRequestId;
 use plangate_base::record_format::Feature;
 use plangate_records::audit::EventKind;
@@ -9,10 +9,9 @@ use plangate_records::run::{Actor, Run};
 use super::Stops;
 use super::findings::{ComparedStop, Overlap, shown_overlap, touched_by};
 use super::run_end::overrules;
-use super::stop::{Cause, Stop, StoppedMerge, permit_approver};
-use crate::access::{Caller, hide_missing_run};
+use super::stop::{Cause, Stop, StoppedMerge};
 use crate::context::StepContext;
-use crate::error::{Error, Refusal};
+use crate::error::Error;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::{ChainRow, RunRow};
 use crate::workspaces::plan_comparison::Touched;
@@ -69,9 +68,7 @@ pub async fn end_absent(context: &StepContext<'_>, plan: &Run, candidates: &[&St
         return Ok(());
     }
     let note = format!("{}, the plan of the target branch, no longer contains the stopped change", plan.id);
-    end(context, &plan.workspace, &Actor::gate("pull-requests"), &note, Recurs::Never, |_| Ok(absent.clone()))
-        .await
-        .map(drop)
+    end(context, &plan.workspace, &Actor::gate("pull-requests"), &note, Recurs::Never, &absent).await
 }
 
 /// Ends those of `candidates` that people were shown in `run`, which has the configuration of the branch's newest commit.
@@ -87,9 +84,7 @@ pub(crate) async fn end_overruled(
         .filter(|stop| overrules(run) && *shown_overlap(run, compared, stop) != Overlap::Nothing);
     let shown: Vec<Stop> = shown.cloned().collect();
     let note = format!("{} was approved manually, and has the newest configuration of the target branch", run.id);
-    end(context, &run.workspace, &Actor::gate("pull-requests"), &note, Recurs::Never, |_| Ok(shown.clone()))
-        .await
-        .map(drop)
+    end(context, &run.workspace, &Actor::gate("pull-requests"), &note, Recurs::Never, &shown).await
 }
 
 /// Ends the stops of changes that were missing upstream and are applied there now. Returns the stops that are left.
@@ -113,7 +108,7 @@ pub async fn end_recovered(
     }
 
     let note = "the upstream workspaces have applied the change";
-    end(context, workspace, &Actor::gate(function), note, Recurs::WithItsCause, |_| Ok(recovered.clone())).await?;
+    end(context, workspace, &Actor::gate(function), note, Recurs::WithItsCause, &recovered).await?;
     Stops::load(context.store, workspace).await
 }
 
@@ -134,22 +129,6 @@ async fn has_recovered(context: &StepContext<'_>, stop: &Stop) -> Result<bool, E
     Ok(!upstream.is_empty())
 }
 
-/// Ends the stops that `run` names on behalf of `caller`. Returns whether one was open.
-///
-/// # Errors
-/// A refusal, or the table does not answer.
-pub async fn dismiss(context: &StepContext<'_>, caller: &Caller, run: &RunId, reason: &str) -> Result<bool, Error> {
-    let workspace = RunRow::load(context.store, run).await.map_err(hide_missing_run)?.run.workspace;
-    permit_approver(caller, &workspace)?;
-    Refusal::validate_reason("reason", reason)?;
-    let named = |stops: &Stops| {
-        let named: Vec<Stop> = stops.open().iter().filter(|stop| stop.run == *run).cloned().collect();
-        named.iter().try_for_each(|stop| stop.permit_dismissal(caller, &workspace))?;
-        Ok(named)
-    };
-    end(context, &workspace, caller.actor(), reason, Recurs::Never, named).await
-}
-
 /// Whether the stop of a merge can be recorded again after its end.
 #[derive(Clone, Copy)]
 enum Recurs {
@@ -157,25 +136,24 @@ enum Recurs {
     WithItsCause,
 }
 
-/// Ends the chosen stops with an event in the ledger. Returns whether one was open.
+/// Ends the chosen stops with an event in the ledger.
 async fn end(
     context: &StepContext<'_>,
     workspace: &WorkspaceId,
     by: &Actor,
     note: &str,
     recurs: Recurs,
-    choose: impl Fn(&Stops) -> Result<Vec<Stop>, Refusal>,
-) -> Result<bool, Error> {
+    chosen: &[Stop],
+) -> Result<(), Error> {
     let StepContext { store, now, .. } = *context;
     commit(store, workspace.as_str(), async || {
         let mut stops = Stops::load(store, workspace).await?;
-        let chosen = choose(&stops)?;
         let ended = match recurs {
             Recurs::Never => stops.end(|stop| chosen.contains(stop)),
             Recurs::WithItsCause => stops.stored.open.extract_if(.., |stop| chosen.contains(stop)).collect(),
         };
         if ended.is_empty() {
-            return Ok(Attempt::Done(false));
+            return Ok(Attempt::Done(()));
         }
         let mut ledger = ChainRow::of_workspace(store, workspace).await?;
         for stop in &ended {
@@ -183,7 +161,7 @@ async fn end(
         }
         let mut writes = ledger.writes()?;
         writes.push(stops.put(workspace)?);
-        Ok(Attempt::Write(writes, true))
+        Ok(Attempt::Write(writes, ()))
     })
     .await
 }

@@ -81,7 +81,7 @@ pub(crate) async fn record_end(
 }
 
 /// Whether people approved the whole configuration, and it was applied.
-pub(super) fn overrules(run: &Run) -> bool {
+pub(crate) fn overrules(run: &Run) -> bool {
     run.status == Status::Applied
         && is_full(run)
         && run.decision.as_ref().is_some_and(|decision| decision.by.person().is_some())

@@ -112,7 +112,7 @@ pub struct Stop {
     /// The person who has stopped it, or the workspaces in which it has not succeeded.
     pub(super) by: String,
     /// Who cannot dismiss the stop. `None` is somebody without a principal, who could be anybody.
-    proposers: BTreeSet<Option<Person>>,
+    pub(crate) proposers: BTreeSet<Option<Person>>,
     /// Whether it also stands for older stops, so that it concerns every resource.
     pub(super) has_older: bool,
     /// The addresses that it still concerns, after people have approved changes of the others. This needs record format 5.
@@ -127,10 +127,6 @@ impl Stop {
     /// The stop of a run that has ended. `undone` is what the workspace ran before a rollback.
     pub(super) fn of_run(run: &Run, cause: Cause, by: &Actor, undone: Option<&Run>, now: Timestamp) -> Self {
         let stopped = undone.unwrap_or(run);
-        let change = match stopped.pull_request() {
-            Some(source) => format!("#{}", source.id.number),
-            None => format!("a change by {}", proposer_of(stopped)),
-        };
         let by = match cause {
             Cause::EarlierRunFailed => run.earlier_names(),
             Cause::RolledBack | Cause::UrgentFix => proposer_of(run).to_string(),
@@ -141,7 +137,7 @@ impl Stop {
             pull_request: stopped.pull_request().map(|source| source.id.clone()),
             cause,
             at: now,
-            change,
+            change: change_name(stopped),
             by,
             proposers: people_behind(run).chain(people_behind(stopped)).collect(),
             has_older: false,
@@ -195,21 +191,9 @@ impl Stop {
         self.remaining.is_some()
     }
 
-    /// Requires that `caller` is an approver who is not behind the stopped change.
-    pub(crate) fn permit_dismissal(&self, caller: &Caller, workspace: &WorkspaceId) -> Result<(), Refusal> {
-        permit_approver(caller, workspace)?;
-        let who = if self.proposers.contains(&Some(caller.person().clone())) {
-            format!("`{}`", caller.person())
-        } else if self.proposers.contains(&None) {
-            "someone without a principal".to_owned()
-        } else {
-            return Ok(());
-        };
-        let message = format!(
-            "{who} is a proposer or author of the stopped change, or of the run that undid it, so you cannot dismiss it; \
-             a stopped change is also cleared when a run that shows it is approved manually"
-        );
-        Err(Refusal::new(Reason::DistinctApproverRequired, message))
+    /// Whether a person has canceled the pull request with this number.
+    pub(crate) fn cancels(&self, number: u64) -> bool {
+        self.cause == Cause::Canceled && self.pull_request.as_ref().is_some_and(|id| id.number == number)
     }
 
     /// Whether `plan` is a full one that was made after the stop. Before a rollback, the branch agreed with the workspace.
@@ -218,6 +202,27 @@ impl Stop {
         let has_ended = matches!(plan.status, Status::Planned | Status::NoChanges);
         has_ended && is_full(plan) && plan.proposed_at > self.at
     }
+}
+
+/// Requires that `caller` is an approver who is not among the `proposers` of a stopped change.
+pub(crate) fn permit_dismissal(
+    proposers: &BTreeSet<Option<Person>>,
+    caller: &Caller,
+    workspace: &WorkspaceId,
+) -> Result<(), Refusal> {
+    permit_approver(caller, workspace)?;
+    let who = if proposers.contains(&Some(caller.person().clone())) {
+        format!("`{}`", caller.person())
+    } else if proposers.contains(&None) {
+        "someone without a principal".to_owned()
+    } else {
+        return Ok(());
+    };
+    let message = format!(
+        "{who} is a proposer or author of the stopped change, or of the run that undid it, so you cannot dismiss it; \
+         a stopped change is also cleared when a run that shows it is approved manually"
+    );
+    Err(Refusal::new(Reason::DistinctApproverRequired, message))
 }
 
 /// Requires that `caller` is a person who may approve in a workspace.
@@ -246,7 +251,7 @@ impl fmt::Display for Stop {
 
 /// Two kinds of runs can be marked as rollbacks and stop nothing: one that undoes drift with the bundle of a rollback, and one that
 /// brings back what was rolled back.
-fn rolls_back(run: &Run) -> bool {
+pub(crate) fn rolls_back(run: &Run) -> bool {
     if run.undoes_drift() {
         return false;
     }
@@ -254,10 +259,18 @@ fn rolls_back(run: &Run) -> bool {
     run.is_proposed_as_rollback() || run.is_rollback() && !overrules
 }
 
-fn proposer_of(run: &Run) -> &Person {
+/// What a team calls the change of a run: `#42`, or `a change by ana`.
+pub(crate) fn change_name(run: &Run) -> String {
+    match run.pull_request() {
+        Some(source) => format!("#{}", source.id.number),
+        None => format!("a change by {}", proposer_of(run)),
+    }
+}
+
+pub(crate) fn proposer_of(run: &Run) -> &Person {
     run.proposer.on_behalf_of.as_ref().unwrap_or(&run.proposer.person)
 }
 
-fn people_behind(run: &Run) -> impl Iterator<Item = Option<Person>> {
+pub(crate) fn people_behind(run: &Run) -> impl Iterator<Item = Option<Person>> {
     run.proposer.people().cloned().map(Some).chain(run.proposer.unknown_person.then_some(None))
 }

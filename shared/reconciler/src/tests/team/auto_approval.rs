@@ -43,7 +43,7 @@ impl Team {
 
     pub(super) fn has_applied_main(&self) -> bool {
         let repository = self.host.get();
-        self.estate == repository.resources(&repository.tip())
+        self.estate == repository.configuration(&repository.tip(), false)
     }
 
     pub(super) fn resource_of(&self, number: u64) -> (u64, usize) {
@@ -67,7 +67,7 @@ impl Team {
     }
 
     /// Closes or opens the apply hours of production.
-    async fn sets_night(&mut self, is_night: bool) {
+    pub(super) async fn sets_night(&mut self, is_night: bool) {
         if is_night {
             let hours = json!({ "time_zone": "UTC", "windows": [{ "days": ["mon"], "from": "23:00", "to": "23:30" }] });
             let policy = json!({ "schema": "plangate.policy.v1", "apply_hours": hours });
@@ -78,20 +78,20 @@ impl Team {
     }
 
     /// Merges a release whose run is auto-approved, and then waits because the forge is unreachable.
-    async fn approved_release_waits(&mut self) -> u64 {
+    pub(super) async fn approved_release_waits(&mut self) -> u64 {
         self.goes_down_at_approval = true;
         let number = self.lands(ANA, BOB).await;
         assert_eq!(self.last_production_run().status, Status::Approved);
         number
     }
 
-    async fn forge_returns(&mut self) {
+    pub(super) async fn forge_returns(&mut self) {
         self.host.get().is_down = false;
         self.waits(5).await;
     }
 
     #[track_caller]
-    fn assert_lapsed(&self, why: &str) {
+    pub(super) fn assert_lapsed(&self, why: &str) {
         let failure = self.world.applies().into_iter().find_map(|run| run.failure).unwrap();
         assert_eq!((failure.reason, self.applies.len()), (FailureReason::ApprovalsLapsed, 1));
         has(&failure.detail, why);
@@ -201,7 +201,10 @@ async fn a_pushed_revert_is_noticed_behind_a_readme_whether_or_not_its_job_runs(
         team.forge_returns().await;
         match runs_job {
             true => has(&team.host.get().status(number), "Reverted by commit"),
-            false => team.assert_lapsed("was pushed without a pull request"),
+            false => {
+                team.waits(31).await;
+                team.assert_lapsed("was pushed without a pull request");
+            }
         }
         assert_eq!(team.estate.len(), 1);
     }
@@ -249,6 +252,7 @@ async fn a_human_approval_lapses_if_a_push_was_not_shown() {
     let number = team.lands(ANA, BOB).await;
     team.pushes_revert(BOB, team.resource_of(number));
     assert!(team.approves(DAN).await);
+    team.waits(31).await;
     team.assert_lapsed("was pushed without a pull request");
 }
 

@@ -6,6 +6,7 @@ use plangate_records::run::Choice;
 use super::auto_approval::{auto_approval, reasons, releasing_team};
 use super::cases::has;
 use super::gate::{Mishap, STAGING, Team};
+use super::pauses::PAUSED;
 use super::repository::{Method, Resources};
 use crate::tests::world::{ANA, BOB, DAN, workspace};
 
@@ -30,7 +31,7 @@ impl Team {
         let unwanted = self.resource_of(rejected);
         self.host.get().removes = Some(unwanted);
         self.lands(ANA, BOB).await;
-        assert_eq!(reasons(&self.waiting().await.unwrap()), ["stopped-change"]);
+        assert_eq!(reasons(&self.waiting().await.unwrap()), ["stopped-change", PAUSED]);
     }
 }
 
@@ -50,7 +51,7 @@ async fn approving_an_older_commit_does_not_end_it() {
     team.rejects_and_corrects().await;
     team.lands(ANA, BOB).await;
     assert!(team.approves(BOB).await);
-    assert_eq!(reasons(&team.waiting().await.unwrap()), ["stopped-change"]);
+    assert_eq!(reasons(&team.waiting().await.unwrap()), ["stopped-change", PAUSED]);
 }
 
 #[tokio::test]
@@ -123,7 +124,12 @@ async fn a_later_apply_in_staging_ends_the_stop_in_production() {
             team.opens(BOB).await;
             team.lands(ANA, BOB).await;
         }
-        assert!(team.has_applied_main(), "{:?}", team.waiting().await.as_ref().map(reasons));
+        // The failed apply has paused both workspaces, but production shows no stop.
+        while let Some(run) = team.waiting().await {
+            assert!(run.workspace == workspace(STAGING) || reasons(&run) == [PAUSED], "{:?}", reasons(&run));
+            assert!(team.approves(DAN).await);
+        }
+        assert!(team.has_applied_main());
         assert_eq!(team.listed_stops().await, "");
     }
 }

@@ -48,6 +48,10 @@ pub(super) struct Team {
     pub(super) loses_webhooks: bool,
     /// Whether the pipeline cannot plan staging.
     pub(super) cannot_plan_staging: bool,
+    /// Whether applicable runs move only by [`Team::step`].
+    pub(super) is_stepping: bool,
+    /// Each apply that was ordered, in any workspace.
+    pub(super) begun: Vec<BegunApply>,
     /// Whether applies take their time.
     pub(super) holds_applies: bool,
     /// Whether the job of a merge hands its bundles over, as jobs do since 0.4.
@@ -64,6 +68,14 @@ pub(super) struct Team {
     /// The serial of each state.
     pub(super) serials: BTreeMap<WorkspaceId, usize>,
     requests: u32,
+}
+
+/// An apply at the moment of its order.
+pub(super) struct BegunApply {
+    pub(super) run: Run,
+    pub(super) before: Resources,
+    pub(super) after: Resources,
+    pub(super) staging: Option<Resources>,
 }
 
 /// The number of the workspace that comes before the first.
@@ -93,6 +105,8 @@ impl Team {
             staging: None,
             cannot_plan_staging: false,
             tried: Resources::new(),
+            is_stepping: false,
+            begun: Vec::new(),
             holds_applies: false,
             plans_once: true,
             goes_down_at_approval: false,
@@ -324,7 +338,7 @@ impl Team {
         let caller = self.caller(by).await;
         let request = DecisionRequest {
             decision,
-            projection: run.projection.unwrap().object.digest,
+            projection: run.digest_to_approve(run.projection.as_ref().unwrap().object.digest),
             reason: Some("I have read it".to_owned()),
             signed: None,
         };

@@ -41,8 +41,8 @@ use plangate_reviewer::{Reviewer, Rules};
 use plangate_wire::{ProposeRequest, PullRequestReport, Push, ReportedResult, ReportedWorkspace};
 use serde_json::{Value, json};
 
-use super::gate::{Mishap, STAGING, Team};
-use super::repository::{Pull, Resources, Withheld};
+use super::gate::{BegunApply, Mishap, STAGING, Team};
+use super::repository::{Pull, REVERT_IN_PRODUCTION, REVERT_IN_STAGING, Resources, Withheld};
 use crate::reconciler::Worker;
 use crate::tests::world::{id, workspace};
 
@@ -84,30 +84,32 @@ fn address(resource: &(u64, usize)) -> String {
 
 impl Team {
     pub(super) async fn job(&mut self, commit: CommitId, number: Option<u64>, push: Option<Push>) {
-        let resources = self.host.get().resources(&commit);
         let only_in_production = self.host.get().only_in_production();
         let commits: Vec<&CommitId> = push.iter().flat_map(|push| &push.earlier).chain([&commit]).collect();
         let is_changed = |pull: &Pull| match number {
             Some(number) => pull.facts.number == number,
             None => pull.facts.merged_as.as_ref().is_some_and(|merged| commits.contains(&merged)),
         };
+        let changed: Resources =
+            self.host.get().pulls.values().filter(|pull| is_changed(pull)).flat_map(|pull| pull.own.clone()).collect();
+        let is_push = self.host.get().authors.contains_key(&commit);
         let affects_staging =
-            self.host.get().pulls.values().any(|pull| is_changed(pull) && !pull.own.is_subset(&only_in_production));
-        let affects_staging = affects_staging || self.host.get().authors.contains_key(&commit);
+            is_push || changed.difference(&only_in_production).any(|(author, _)| *author != REVERT_IN_PRODUCTION);
+        let affects_production = changed.is_empty() || changed.iter().any(|(author, _)| *author != REVERT_IN_STAGING);
         let address = number.and_then(|number| self.host.get().pull(number).facts.address.as_ref()?.parse().ok());
         let purpose = Some(Purpose { commit: Some(commit.clone()), pull_request: address, ..Purpose::default() });
         let (mut workspaces, mut requests) = (Vec::<ReportedWorkspace>::new(), BTreeMap::new());
         for place in self.staging.is_some().then(|| workspace(STAGING)).into_iter().chain([workspace(1)]) {
             let after = workspaces.iter().map(|earlier| earlier.workspace.clone()).collect();
             let is_staging = place == workspace(STAGING);
-            if is_staging && (!affects_staging || self.cannot_plan_staging) {
+            let is_affected = if is_staging { affects_staging } else { affects_production };
+            if !is_affected || is_staging && self.cannot_plan_staging {
                 let failed = ReportedResult::Failed { message: "no lock file".to_owned() };
-                let result = if affects_staging { failed } else { ReportedResult::Unaffected {} };
+                let result = if is_affected { failed } else { ReportedResult::Unaffected {} };
                 workspaces.push(ReportedWorkspace { workspace: place, folder: String::new(), result, after });
                 continue;
             }
-            let bundle =
-                json!(if is_staging { &resources - &only_in_production } else { resources.clone() }).to_string();
+            let bundle = json!(self.host.get().configuration(&commit, is_staging)).to_string();
             let (request, world) = (self.request(), &self.world);
             let request = ProposeRequest {
                 kind: Kind::PlanOnly,
@@ -157,9 +159,10 @@ impl Team {
     /// The job of the newest commit of the main branch finds no affected workspace.
     pub(super) async fn reports_no_change(&mut self) {
         let places = self.staging.is_some().then(|| workspace(STAGING)).into_iter().chain([workspace(1)]);
-        let workspaces = Vec::from_iter(
-            places.map(|id| json!({ "workspace": id, "folder": "", "result": { "kind": "unaffected" } })),
-        );
+        let workspaces = Vec::from_iter(places.map(|id| {
+            let after = Vec::from_iter((self.staging.is_some() && id == workspace(1)).then(|| workspace(STAGING)));
+            json!({ "workspace": id, "folder": "", "result": { "kind": "unaffected" }, "after": after })
+        }));
         let push = json!({ "repository": id().repository, "branch": "main", "earlier": [] });
         let report = json!({ "push": push, "commit": self.host.get().tip(), "workspaces": workspaces });
         put_report(&self.world.context(), &self.world.pipeline().await, &serde_json::from_value(report).unwrap())
@@ -214,59 +217,92 @@ impl Team {
         panic!("the machines never rest");
     }
 
-    /// The next steps of a run.
-    async fn advance(&mut self, id: &RunId) -> Result<(), Error> {
-        self.forget_withheld().await;
-        let (run, context, tasks) = (self.run(id).await, self.world.context(), MemoryTasks::default());
-        match run.status {
-            status if status.is_terminal() => Err(Error::Ended { status }),
-            _ if run.cancel.is_some() => conclude::conclude(&context, &tasks, id, None, "conclude").await.map(drop),
-            Status::Proposed | Status::Queued | Status::Planning => {
-                if admit::admit(&context, id, "admit").await? == admit::Admission::Parked {
-                    return Ok(());
-                }
-                prepare::prepare(&context, id).await?;
-                let changed = &self.resources_of(&run).await ^ self.estate_of(&run.workspace);
-                self.runner(&run, Phase::Plan, None).await;
-                intake::intake(&context, id, 3600).await?;
-                if project::project(&context, id).await? == project::Projected::Changes {
-                    self.forget_withheld().await;
-                    let guarded = guard::guard(
-                        &context,
-                        &NoRuleEngine,
-                        &Installation::new("plangate", &["arn:aws:kms:eu-central-1:111122223333:key/0f0f"]),
-                        id,
-                    )
-                    .await?;
-                    if run.workspace == workspace(1) && run.kind == Kind::Applicable {
-                        self.host.get().is_down |= std::mem::take(&mut self.goes_down_at_approval);
-                    }
-                    if guarded.route == guard::Route::Review {
-                        review::review(
-                            &context,
-                            &AcceptsAll(
-                                changed
-                                    .iter()
-                                    .map(address)
-                                    .chain(self.has_service.then(|| SERVICE.to_owned()))
-                                    .collect(),
-                            ),
-                            id,
-                            None,
-                        )
-                        .await?;
-                    }
-                    if let Err(error) = request_approval::request_approval(&context, id, "ask").await {
-                        conclude::conclude(&context, &tasks, id, Some(error.name()), "conclude").await?;
-                    }
-                }
-                Ok(())
+    /// While the team `is_stepping`, lets the first of `runs` that can do so make one step. Returns whether there was one.
+    pub(super) async fn step(&mut self, runs: Vec<Run>) -> bool {
+        for run in runs {
+            match Box::pin(self.next_step(&run)).await {
+                Ok(()) | Err(Error::Frozen | Error::NotApproved | Error::Ended { .. }) => {}
+                Err(error) => panic!("{}: {error}", run.id),
             }
-            _ => {
-                authorize::authorize(&context, &OrderKey, &LocalTrials(context), id).await?;
-                if self.holds_applies { Ok(()) } else { Box::pin(self.apply(run)).await }
+            if self.run(&run.id).await.status != run.status {
+                self.settle().await;
+                return true;
             }
         }
+        false
+    }
+
+    /// The next steps of a run, up to one that the reconciler sees before the run goes on.
+    async fn advance(&mut self, id: &RunId) -> Result<(), Error> {
+        let mut run = self.run(id).await;
+        if self.is_stepping && run.kind == Kind::Applicable && !run.status.is_terminal() {
+            return Ok(());
+        }
+        loop {
+            Box::pin(self.next_step(&run)).await?;
+            let before = std::mem::replace(&mut run, self.run(id).await).status;
+            let goes_on = matches!(run.status, Status::Evaluating | Status::Reviewing | Status::Applying);
+            if !goes_on || run.status == before {
+                return Ok(());
+            }
+        }
+    }
+
+    /// Plans and checks a run, reviews it, orders its apply, or applies it.
+    async fn next_step(&mut self, run: &Run) -> Result<(), Error> {
+        self.forget_withheld().await;
+        let (id, context) = (&run.id, self.world.context());
+        match run.status {
+            status if status.is_terminal() => Err(Error::Ended { status }),
+            _ if run.cancel.is_some() => {
+                conclude::conclude(&context, &MemoryTasks::default(), id, None, "conclude").await.map(drop)
+            }
+            Status::Proposed | Status::Queued | Status::Planning => Box::pin(self.plan(run)).await,
+            Status::Evaluating | Status::Reviewing => {
+                if run.status == Status::Reviewing {
+                    let changed = &self.resources_of(run).await ^ self.estate_of(&run.workspace);
+                    let accepted = changed.iter().map(address).chain(self.has_service.then(|| SERVICE.to_owned()));
+                    review::review(&context, &AcceptsAll(accepted.collect()), id, None).await?;
+                }
+                self.asks_for_approval(id).await
+            }
+            Status::Applying if self.holds_applies => Ok(()),
+            Status::Applying => Box::pin(self.apply(run.clone())).await,
+            _ => {
+                authorize::authorize(&context, &OrderKey, &LocalTrials(context), id).await?;
+                let (before, after) = (self.estate_of(&run.workspace).clone(), self.resources_of(run).await);
+                self.begun.push(BegunApply { run: run.clone(), before, after, staging: self.staging.clone() });
+                Ok(())
+            }
+        }
+    }
+
+    async fn plan(&self, run: &Run) -> Result<(), Error> {
+        let (id, context) = (&run.id, self.world.context());
+        if admit::admit(&context, id, "admit").await? == admit::Admission::Parked {
+            return Ok(());
+        }
+        prepare::prepare(&context, id).await?;
+        self.runner(run, Phase::Plan, None).await;
+        intake::intake(&context, id, 3600).await?;
+        if project::project(&context, id).await? == project::Projected::Changes {
+            self.forget_withheld().await;
+            let installation = Installation::new("plangate", &["arn:aws:kms:eu-central-1:111122223333:key/0f0f"]);
+            guard::guard(&context, &NoRuleEngine, &installation, id).await?;
+        }
+        Ok(())
+    }
+
+    /// What the state machine does after the review, or when the reviewer fails.
+    pub(super) async fn asks_for_approval(&mut self, id: &RunId) -> Result<(), Error> {
+        if self.run(id).await.workspace == workspace(1) {
+            self.host.get().is_down |= std::mem::take(&mut self.goes_down_at_approval);
+        }
+        let context = self.world.context();
+        if let Err(error) = request_approval::request_approval(&context, id, "ask").await {
+            conclude::conclude(&context, &MemoryTasks::default(), id, Some(error.name()), "conclude").await?;
+        }
+        Ok(())
     }
 
     /// The task of an apply that is ordered, and the end of its run.
@@ -321,6 +357,8 @@ impl Team {
                         .unwrap()
                         .retain(|stop| !causes.iter().any(|cause| stop["cause"] == json!(cause)));
                 }
+                Withheld::Withdrawals if item.key.sk == "STOPS" => body["open"] = json!([]),
+                Withheld::Withdrawals if item.key.sk == "PAUSE" => body["causes"] = json!([]),
                 Withheld::BranchFacts if item.key.sk.starts_with("BRANCH#") => {
                     (body["included"], body["later"]) = (json!([]), json!([]))
                 }

@@ -4,10 +4,10 @@ use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::types::Kind;
 use plangate_control::actions::acknowledge::acknowledge;
 use plangate_control::actions::cancel::cancel;
+use plangate_control::actions::dismiss::{Dismissed, dismiss_in};
 use plangate_control::advice::{adviser, next_steps, statuses};
 use plangate_control::documents::known_workspace;
 use plangate_control::renewals::renew;
-use plangate_control::workspaces::stops::dismiss;
 use plangate_records::advice::{NextStep, StepKind};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
@@ -64,7 +64,11 @@ impl Team {
             StepKind::Cancel => {
                 Box::pin(cancel(&context, &caller, run.unwrap(), &CancelRequest::default())).await.map(drop)
             }
-            StepKind::Dismiss => dismiss(&context, &caller, run.unwrap(), "it may come back").await.map(drop),
+            StepKind::Dismiss => {
+                let merge = || Dismissed::Merge(step.pull_request.as_ref().unwrap().number);
+                let name = run.cloned().map_or_else(merge, Dismissed::Run);
+                dismiss_in(&context, &caller, &step.workspace, &name, "it may come back").await.map(drop)
+            }
             StepKind::Repeat => self.repeats(by, &self.run(run.unwrap()).await, false).await.map(drop),
             StepKind::RollBack => {
                 let former = self.before_last_apply(&step.workspace).map(|run| run.id);

@@ -13,10 +13,15 @@ use plangate_forge::{
 };
 
 use crate::forges::Forges;
+use crate::tests::fake_forge::checks_that;
 use plangate_control::Pause;
 
 /// Resources, each as its author and a number.
 pub(super) type Resources = BTreeSet<(u64, usize)>;
+
+/// The "authors" of resources that only say that the resource with the same number is reverted in one environment.
+pub(super) const REVERT_IN_STAGING: u64 = 9_001;
+pub(super) const REVERT_IN_PRODUCTION: u64 = 9_002;
 
 /// Knowledge that is kept from plangate. This takes a protection out without a switch in the product.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -35,6 +40,8 @@ pub(super) enum Withheld {
     BranchFacts,
     /// The table forgets writes of the state outside plangate.
     OutsideWrites,
+    /// The table forgets all stops and pauses.
+    Withdrawals,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -67,6 +74,8 @@ pub(super) struct Repository {
     pub(super) authors: BTreeMap<CommitId, u64>,
     /// The updates of the main branch, oldest first.
     pub(super) updates: Vec<BranchUpdate>,
+    /// The checks that each pull request has besides its own.
+    pub(super) further_checks: Vec<Check>,
     /// The checks that each merged commit has.
     pub(super) merge_checks: Vec<Check>,
     /// The resources whose revert was pushed to the main branch.
@@ -84,6 +93,8 @@ pub(super) struct Repository {
     pub(super) reverts: bool,
     /// The resource that new commits take back.
     pub(super) removes: Option<(u64, usize)>,
+    /// Whether every third pull request is for both environments too.
+    pub(super) has_equal_environments: bool,
 }
 
 pub(super) fn account(id: u64) -> Account {
@@ -106,6 +117,24 @@ impl Repository {
 
     pub(super) fn resources(&self, commit: &CommitId) -> Resources {
         self.commits[commit].1.clone()
+    }
+
+    /// The resources that a commit has for one environment.
+    pub(super) fn configuration(&self, commit: &CommitId, is_staging: bool) -> Resources {
+        let all = self.resources(commit);
+        let revert = if is_staging { REVERT_IN_STAGING } else { REVERT_IN_PRODUCTION };
+        let kept =
+            all.iter().filter(|(author, number)| *author < REVERT_IN_STAGING && !all.contains(&(revert, *number)));
+        let kept: Resources = kept.copied().collect();
+        if is_staging { &kept - &self.only_in_production() } else { kept }
+    }
+
+    /// Opens a pull request with exactly these resources.
+    pub(super) fn open_with(&mut self, author: u64, own: Resources) -> u64 {
+        let number = self.open(author);
+        self.pull(number).facts.head = self.commit(&[self.tip()], own.clone());
+        self.pull(number).own = own;
+        number
     }
 
     pub(super) fn tip(&self) -> CommitId {
@@ -207,7 +236,11 @@ impl Repository {
 
     /// The resources that staging does not have: those of every third pull request.
     pub(super) fn only_in_production(&self) -> Resources {
-        self.pulls.iter().filter(|(number, _)| *number % 3 == 0).flat_map(|(_, pull)| pull.own.clone()).collect()
+        self.pulls
+            .iter()
+            .filter(|(number, _)| *number % 3 == 0 && !self.has_equal_environments)
+            .flat_map(|(_, pull)| pull.own.clone())
+            .collect()
     }
 
     /// Whether the status for all workspaces has passed.
@@ -272,7 +305,7 @@ impl Forge for Host {
             review_required: pull.review_required,
             reviewers_unknown: false,
             is_behind: facts.is_open && !repository.commits[&facts.head].0.contains(&repository.tip()),
-            checks: pull.checks.clone(),
+            checks: [checks_that(&pull.checks), repository.further_checks.clone()].concat(),
         })
     }
 
@@ -313,7 +346,7 @@ impl Forge for Host {
         let repository = self.request();
         let pushed =
             repository.pulls[&facts.number].own.iter().filter(|_| repository.withheld != Some(Withheld::Pushers));
-        Ok(pushed.map(|(by, _)| account(*by)).collect())
+        Ok(pushed.filter(|(by, _)| *by < REVERT_IN_STAGING).map(|(by, _)| account(*by)).collect())
     }
 
     async fn contains(&self, commit: &CommitId, ancestor: &CommitId) -> Result<bool, CallError> {

@@ -326,7 +326,7 @@ impl Day {
         repository.pulls.keys().find(is_false).map_or(Ok(()), |number| Err(Harm::FalseStatus(*number)))
     }
 
-    /// Everybody is back, and only takes the steps that plangate offers, until `plangate status` has only stops, which block nothing. Then readers must be free,
+    /// Everybody is back, and only takes the steps that plangate offers, until `plangate status` has only stops and pauses, which block nothing. Then readers must be free,
     /// and one more pull request must make the main branch what runs.
     async fn finish(&mut self) -> Result<(), Harm> {
         (self.team.loses_webhooks, self.team.mishaps) = Default::default();
@@ -384,7 +384,7 @@ impl Day {
                 {
                     return Err(Harm::AdviceRefused(format!("{step}: {refusal}")));
                 }
-            } else if self.team.problems(DAN).await.iter().all(|problem| problem.state == "stop")
+            } else if self.team.problems(DAN).await.iter().all(|problem| matches!(problem.state, "stop" | "paused"))
                 && self.team.world.applies().iter().all(|run| run.status.is_terminal())
             {
                 return Ok(());
@@ -404,6 +404,8 @@ impl Day {
         for (person, _) in people {
             let mut problems = self.team.problems(person).await;
             problems.retain(|problem| self.kind == DayKind::Ordinary || problem.state != "stop");
+            // The last release has to end a pause, without a dismissal that would excuse later applies.
+            problems.retain(|problem| problem.state != "paused");
             self.random.shuffle(&mut problems);
             for Problem { state, run, mut steps, .. } in problems {
                 if let Some(run) = run.filter(|_| steps.len() == 1 && state.ends_with("failed")) {

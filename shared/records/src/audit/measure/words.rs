@@ -126,6 +126,7 @@ impl Outcome {
             Some(
                 Cause::Frozen
                 | Cause::BudgetUsed
+                | Cause::Paused
                 | Cause::ConfigurationChanged
                 | Cause::AutomaticApprovalOff
                 | Cause::PlanExpired,

@@ -252,6 +252,7 @@ fn weaker_pull_requests(before: Option<&PullRequestRules>, after: &PullRequestRu
         repository,
         apply,
         require,
+        checks,
         merge_checks,
         decide,
         branch,
@@ -273,10 +274,16 @@ fn weaker_pull_requests(before: Option<&PullRequestRules>, after: &PullRequestRu
         // Without a list, an older workspace counts every check.
         None => after.merge_checks.is_some(),
     };
+    // Without a list, a check that does not appear is not missed.
+    let other_checks = match checks {
+        Some(names) => names.iter().any(|name| !after.checks.iter().flatten().any(|kept| kept == name)),
+        None => after.checks.is_some(),
+    };
     let decides = after.decide && !decide;
     let parts = [
         (earlier, "be applied before their merge"),
         (fewer, "be applied with fewer requirements"),
+        (other_checks, "be applied with other checks"),
         (fewer_checks, "be applied with other checks of the merged commit"),
         (decides, "be approved in comments"),
         (after.branch != *branch, "be applied with another target branch"),

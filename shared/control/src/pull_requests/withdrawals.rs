@@ -1,0 +1,124 @@
+//! Withdraws a merged pull request from a workspace, whether or not it has a run there.
+
+use std::collections::BTreeSet;
+
+use plangate_base::ids::{Person, RunId, WorkspaceId};
+use plangate_base::purpose::PullRequestId;
+use plangate_base::record_format::Feature;
+use plangate_records::config::grant::Action;
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::lock::LockState;
+use plangate_wire::PullRequestReport;
+
+use crate::access::Caller;
+use crate::actions::cancel::{cancel_if_open, may_cancel};
+use crate::conditions::show_late_findings;
+use crate::context::StepContext;
+use crate::error::Error;
+use crate::ports::store::Store;
+use crate::table::retry::{Attempt, commit};
+use crate::table::rows::{ChainRow, LockRow, RunRow};
+use crate::workspaces::branch_facts::contains_pull_request;
+use crate::workspaces::pauses::{self, AffectedWorkspaces, PauseCause, PauseEvent, WorkspacePause};
+use crate::workspaces::stops::{StoppedMerge, Stops};
+
+/// A merged pull request, as one workspace sees it.
+#[derive(Debug)]
+pub struct MergeToWithdraw<'a> {
+    /// The pull request.
+    pub id: &'a PullRequestId,
+    /// The workspace.
+    pub workspace: &'a WorkspaceId,
+    /// The newest report about its change.
+    pub report: Option<&'a PullRequestReport>,
+    /// Its apply, if one is proposed and has not begun.
+    pub pending_apply: Option<&'a Run>,
+    /// The run that shows its change.
+    pub plan: Option<&'a RunId>,
+    /// The people behind it. `None` has no principal.
+    pub people: &'a BTreeSet<Option<Person>>,
+    /// Whether the caller has opened or merged it.
+    pub is_callers_own: bool,
+}
+
+/// What has become of a withdrawal.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Withdrawal {
+    /// No apply with the merge begins without a new manual approval.
+    Done,
+    /// An apply with the merge has begun.
+    TooLate,
+    /// The caller may not cancel in the workspace.
+    NotPermitted,
+}
+
+/// Pauses the workspace, records the stopped change, and cancels the merge's run. It can be repeated.
+///
+/// # Errors
+/// AWS does not respond.
+pub async fn withdraw(
+    context: &StepContext<'_>,
+    caller: &Caller,
+    merge: &MergeToWithdraw<'_>,
+) -> Result<Withdrawal, Error> {
+    let store = context.store;
+    let may = merge.is_callers_own
+        || merge.pending_apply.is_some_and(|run| may_cancel(caller, run))
+        || [Action::Approve, Action::Administer].into_iter().any(|action| caller.may(action, Some(merge.workspace)));
+    if !may {
+        return Ok(Withdrawal::NotPermitted);
+    }
+    if holder_with(store, merge).await?.is_some_and(|run| run.status == Status::Applying) {
+        return Ok(Withdrawal::TooLate);
+    }
+
+    // `authorize` orders an apply on condition that the pause has not changed. So one that has not begun after this write never will.
+    Box::pin(pause_and_stop(context, caller, merge)).await?;
+    if let Some(run) = merge.pending_apply {
+        let why = format!("canceled in the pull request {}", merge.id);
+        Box::pin(cancel_if_open(context, caller.actor(), &run.id, &why)).await?;
+    }
+
+    match holder_with(store, merge).await? {
+        Some(run) if run.status == Status::Applying => return Ok(Withdrawal::TooLate),
+        Some(run) => drop(show_late_findings(context, &run, "pull-requests").await?),
+        None => {}
+    }
+    Ok(Withdrawal::Done)
+}
+
+/// The run that holds the workspace's lock, if it contains the merge. It can be the run of a later merge.
+async fn holder_with(store: &dyn Store, merge: &MergeToWithdraw<'_>) -> Result<Option<Run>, Error> {
+    let LockState::Held { run } = LockRow::load(store, merge.workspace).await?.lock.lock else { return Ok(None) };
+    let run = RunRow::load(store, &run).await?.run;
+    Ok(contains_pull_request(store, &run, merge.id).await?.then_some(run))
+}
+
+async fn pause_and_stop(context: &StepContext<'_>, caller: &Caller, merge: &MergeToWithdraw<'_>) -> Result<(), Error> {
+    let StepContext { store, format, now, .. } = *context;
+    let MergeToWithdraw { id, workspace, people, .. } = *merge;
+    let run = merge.pending_apply.map(|run| &run.id).or(merge.plan).cloned();
+    let mut affected = AffectedWorkspaces::default();
+    affected.add(merge.report);
+    let cause = PauseCause::canceled_merge(id, run, people.clone(), caller.person(), now);
+    let event = PauseEvent { cause, affected, by: caller.actor().clone() };
+
+    commit(store, workspace.as_str(), async || {
+        let pause = WorkspacePause::load(store, workspace).await?;
+        let mut ledger = ChainRow::of_workspace(store, workspace).await?;
+        let mut writes = pauses::begin(context, pause, &mut ledger, &event).await?;
+        writes.extend(ledger.writes()?);
+
+        // A run that is canceled records its stop itself.
+        if let Some(plan) = merge.plan.filter(|_| merge.pending_apply.is_none() && format.allows(Feature::Stops)) {
+            let stopped = StoppedMerge { plan: plan.clone(), people: people.clone(), gaps: Vec::new(), push: None };
+            let mut stops = Stops::load(store, workspace).await?;
+            if stops.add_canceled_merge(id, &stopped, caller.person(), now) {
+                writes.push(stops.put(workspace)?);
+            }
+        }
+        Ok(if writes.is_empty() { Attempt::Done(()) } else { Attempt::Write(writes, ()) })
+    })
+    .await
+}
