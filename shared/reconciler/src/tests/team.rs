@@ -5,6 +5,7 @@ mod cases;
 mod checks;
 mod dead_ends;
 mod ending_stops;
+mod every_step;
 mod false_alarms;
 mod gate;
 mod late_findings;
