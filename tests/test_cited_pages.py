@@ -4,7 +4,7 @@ import json
 import subprocess
 
 from generate.__main__ import PROGRAM
-from tests.test_manual import RELEASED, ROOT
+from tests.test_manual import MERGED, RELEASED, ROOT
 
 
 def printed(cited):
@@ -17,4 +17,5 @@ def test_each_citation_gives_its_page_or_section():
     command = ["git", "grep", "-hoIP", r"(?<![\w/.-])docs/[a-z/-]+\.md(#[\w-]+)?", "--", ":!releases"]
     cited = set(subprocess.check_output(command, cwd=ROOT, text=True).split()) | {f"docs/{name}" for name in RELEASED}
     answers = {each: printed(each) for each in cited}
-    assert [each for each, (text, said) in answers.items() if not text.startswith("##" if "#" in each else "# ") or "no section" in said] == []
+    sections = {each for each in cited if "#" in each or ROOT / each in MERGED}
+    assert [each for each, (text, said) in answers.items() if not text.startswith("##" if each in sections else "# ") or "no section" in said] == []

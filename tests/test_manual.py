@@ -18,6 +18,7 @@ RELEASED = [
 # What those of later releases name.
 CITED = (ROOT / "tests/cited_by_releases.txt").read_text().split()
 FORWARDING = {ROOT / "docs" / name.partition("#")[0] for name in RELEASED}
+MERGED = {page for page in (ROOT / "docs/guides").glob("*.md") if page.read_text().startswith("Moved to ")}
 INDEX = ROOT / "docs/README.md"
 
 
@@ -52,7 +53,7 @@ def exists(page: pathlib.Path, link: str) -> bool:
 
 
 def is_current(page: pathlib.Path, link: str) -> bool:
-    return exists(page, link) and target(page, link) not in FORWARDING
+    return exists(page, link) and target(page, link) not in FORWARDING | MERGED
 
 
 def test_every_link_leads_somewhere():
@@ -60,7 +61,7 @@ def test_every_link_leads_somewhere():
 
 
 def test_code_and_templates_name_current_pages():
-    command = ["git", "grep", "-oIP", r"(?<![\w/.-])docs/[a-z/-]+\.md(#[\w-]+)?", "--", ":!releases"]
+    command = ["git", "grep", "-oIP", r"(?<![\w/.-])docs/[a-z/-]+\.md(#[\w-]+)?", "--", ":!releases", ":!tests/cited_by_releases.txt"]
     named = [line.split(":") for line in subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=True).stdout.splitlines()]
     assert [f"{file}: {link}" for file, link in named if not is_current(ROOT / "README.md", link)] == []
 
@@ -77,7 +78,7 @@ def test_the_pages_and_sections_that_released_binaries_name_still_exist():
 
 def test_the_index_has_every_page():
     listed = {target(INDEX, link) for link in links(INDEX.read_text())}
-    assert [page for page in pages() if page.parent.name in ("guides", "operate", "develop", "reference") and page not in listed] == []
+    assert [page for page in pages() if page.parent.name in ("guides", "operate", "develop", "reference") and page not in listed | MERGED] == []
 
 
 def test_of_the_pages_for_users_only_the_upgrade_page_mentions_earlier_releases():

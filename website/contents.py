@@ -45,7 +45,9 @@ def summary(root: pathlib.Path, pages: list[str]) -> str:
 def redirects(root: pathlib.Path) -> dict[str, str]:
     """The present address of each page and section that released programs name."""
     found = {}
-    for page in sorted(set((root / "docs").glob("*.md")) - {root / INDEX}):
-        for anchor, target in re.findall(r'^(?:Moved to |- <a name="(.+?)"></a>)\[.*?\]\((.+?)\)', page.read_text(), re.M):
-            found[f"/docs/{page.stem}.html{'#' if anchor else ''}{anchor}"] = target.replace(".md", ".html")
+    for page in sorted((root / "docs").rglob("*.md")):
+        text, address = page.read_text(), page.relative_to(root).with_suffix(".html").as_posix()
+        if text.startswith("Moved to "):
+            for anchor, target in re.findall(r'^(?:Moved to |- <a name="(.+?)"></a>)\[.*?\]\((.+?)\)', text, re.M):
+                found[f"/{address}{'#' if anchor else ''}{anchor}"] = target.replace(".md", ".html")
     return found
