@@ -14,6 +14,7 @@ use crate::context::StepContext;
 use crate::error::Error;
 use crate::ports::store::Store;
 use crate::table::rows::RunRow;
+use crate::workspaces::branch_facts::{BranchFacts, BranchHead};
 use crate::workspaces::plan_comparison::{StoppedSide, Touched, may_return};
 
 /// How much of a stopped change a run may bring back.
@@ -56,7 +57,7 @@ pub(crate) async fn compare(
 ) -> Result<Vec<Finding>, Error> {
     compared.retain(|known| stops.open().iter().any(|stop| known.is_about(stop)));
     let is_new = |stop: &&Stop| !compared.iter().any(|known| known.is_about(stop));
-    let new: Vec<&Stop> = stops
+    let mut new: Vec<&Stop> = stops
         .open()
         .iter()
         .filter(is_new)
@@ -64,6 +65,11 @@ pub(crate) async fn compare(
         .collect();
     if run.kind != Kind::Applicable || run.unlocks() || new.is_empty() {
         return Ok(Vec::new());
+    }
+
+    if new.iter().any(|stop| stop.cause == Cause::Canceled) {
+        let facts = BranchFacts::find(context.store, run).await?;
+        new.retain(|stop| stop.cause != Cause::Canceled || !is_of_later_merge(facts.as_ref(), stop));
     }
 
     let touched = Touched::by_run(context.objects, run).await;
@@ -101,6 +107,15 @@ pub(crate) async fn compare(
         });
     }
     Ok(findings)
+}
+
+/// Whether the stopped change came to the branch after the commit that `facts` are about. A run of that commit does not contain it,
+/// even if it changes the same resources.
+pub(super) fn is_of_later_merge(facts: Option<&BranchFacts>, stop: &Stop) -> bool {
+    let Some((facts, id)) = facts.zip(stop.pull_request.as_ref()) else { return false };
+    !stop.has_older
+        && facts.head != BranchHead::Same
+        && facts.later.iter().any(|change| change.pull_request == Some(id.number))
 }
 
 /// Whether `run` is known to set none of the stopped values.

@@ -6,7 +6,7 @@ use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, Run};
 
 use super::Stops;
-use super::findings::{ComparedStop, Overlap, contains_fix, shown_overlap};
+use super::findings::{ComparedStop, Overlap, contains_fix, is_of_later_merge, shown_overlap};
 use super::stop::{Cause, Stop, UpstreamGap};
 use crate::context::StepContext;
 use crate::error::Error;
@@ -38,8 +38,10 @@ pub(crate) async fn record_end(
 
     let mut approved_head = None;
     if overrules(run) {
-        approved_head = BranchFacts::find(store, run).await?.filter(|facts| facts.head == BranchHead::Same);
+        let facts = BranchFacts::find(store, run).await?;
+        approved_head = facts.clone().filter(|facts| facts.head == BranchHead::Same);
         stops.end(|stop| match shown_overlap(run, compared, stop) {
+            _ if is_of_later_merge(facts.as_ref(), stop) => false,
             Overlap::Nothing => false,
             Overlap::Part(_) => approved_head.as_ref().is_some_and(|facts| has_ended_pull_request(facts, stop)),
             Overlap::Whole => true,

@@ -5,6 +5,7 @@ use plangate_control::pull_requests::records;
 use plangate_records::config::DocumentKind;
 use plangate_records::failure::FailureReason;
 use plangate_records::pull_request::{CommandAnswer, PullRequestId};
+use plangate_records::run::Choice;
 use plangate_records::run::lifecycle::Status;
 use plangate_wire::{ReportedResult, ReportedWorkspace};
 use serde_json::json;
@@ -13,7 +14,7 @@ use super::auto_approval::{auto_approval, reasons, releasing_team};
 use super::cases::has;
 use super::gate::Team;
 use super::pauses::{PAUSED, is_paused, two_environments};
-use super::repository::Method;
+use super::repository::{Method, Resources};
 use crate::tests::fake_forge::commit;
 use crate::tests::world::{ANA, BOB, CLEO, DAN, EVE, World, id, spec, workspace};
 
@@ -34,13 +35,42 @@ async fn a_merge_that_waits_for_its_turn_is_withdrawn_and_stays_a_stopped_change
     assert!(!team.host.get().passes(withdrawn));
 
     team.sets_night(false).await;
-    assert!(reasons(&team.waiting().await.unwrap()).contains(&PAUSED));
+    assert_eq!(reasons(&team.waiting().await.unwrap()), [PAUSED]);
     assert!(team.approves(DAN).await);
     assert!(team.estate.contains(&team.resource_of(earlier)) && !team.estate.contains(&team.resource_of(withdrawn)));
     assert_eq!(team.waiting().await, None);
 
     team.lands(CLEO, BOB).await;
     assert_eq!(reasons(&team.waiting().await.unwrap()), ["stopped-change", PAUSED]);
+}
+
+#[tokio::test]
+async fn approving_an_earlier_merge_of_the_same_resources_leaves_the_later_one_stopped() {
+    for is_reviewed in [true, false] {
+        let mut team = releasing_team(false).await;
+        team.configures(1, auto_approval(false)).await;
+        let first = team.opens(CLEO).await;
+        team.pushes(first, CLEO).await;
+        team.reviews(first, DAN).await;
+        team.merges(&[first], CLEO, Method::Squash).await;
+        let earlier = team.waiting().await.unwrap().id;
+
+        // Its plan has one of the two resources of the earlier run, and nothing else.
+        let later = team.host.get().open_with(ANA, Resources::new());
+        team.reviews(later, BOB).await;
+        team.host.get().pull(later).changes_requested = !is_reviewed;
+        let removed = team.resource_of(first);
+        team.host.get().removes = Some(removed);
+        team.merges(&[later], ANA, Method::Squash).await;
+        assert!(team.cancels(later, ANA).await.done);
+        team.webhook(first).await;
+
+        let (stops, earlier) = (team.listed_stops().await, team.run(&earlier).await);
+        has(&stops, "which ana canceled");
+        assert_eq!(reasons(&earlier).contains(&"stopped-change"), !is_reviewed);
+        assert!(team.decides_on(DAN, earlier.clone(), Choice::Approve).await);
+        assert_eq!((team.run(&earlier.id).await.status, team.listed_stops().await), (Status::Applied, stops));
+    }
 }
 
 #[tokio::test]
