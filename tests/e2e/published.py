@@ -292,7 +292,9 @@ def printed(command, text):
     """Raises Unpublished unless the command line tool may print this for a command that went well."""
     if command in PRINTED and not _is_of_a_forgery(text):
         answers = json.loads(text) if command == "approve" and text.startswith("[") else [json.loads(text)]
-        errors = [error for answer in answers for error in component(PRINTED[command]).iter_errors(answer)]
+        # `dismiss --workspace` calls another route.
+        name = "DismissCauseAnswer" if command == "dismiss" and "run" not in answers[0] else PRINTED[command]
+        errors = [error for answer in answers for error in component(name).iter_errors(answer)]
         problems = [f"{'/'.join(map(str, error.instance_path))}: {error.message[:400]}" for error in errors]
         if problems:
             raise Unpublished("\n  ".join([f"`plangate {command}` printed what is not as docs/openapi.json says:", *problems]))

@@ -146,7 +146,7 @@ impl WorkspaceStatus {
         }
         for cause in &self.paused {
             let text = format!(
-                "auto-approval is paused since {}; to resume, approve a full run of the newest commit",
+                "auto-approval is paused since {}; to resume, approve a full run of the newest commit, or revert",
                 cause.text
             );
             let dismiss = adviser.dismiss_cause(cause.run.as_ref(), cause.pull_request.as_ref());

@@ -43,9 +43,12 @@ pub(crate) fn dismiss(api: &Api<'_>, console: &Console, args: Dismiss) -> Result
 
     console.note(&match is_dismissed {
         true => format!(
-            "the stopped change of {subject} is dismissed; later runs can make the same change without a finding about it"
+            "{subject} is dismissed: it no longer pauses auto-approval in that workspace, and later runs can make the \
+             same change without a finding about it; `plangate status` lists what remains"
         ),
-        false => format!("{subject} has no stopped change to dismiss; `plangate status` lists the stopped changes"),
+        false => format!(
+            "nothing is dismissed for {subject}; `plangate status` prints the command for each stopped change and pause"
+        ),
     });
     Ok(Exit::Success)
 }
