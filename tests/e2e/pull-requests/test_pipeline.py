@@ -21,6 +21,11 @@ ACTION = yaml.safe_load((ROOT / "action.yml").read_text())
 def role(world):
     """A role that trusts the identity tokens of one repository's pull requests, as docs/guides/ci.md says, and may call the API."""
     iam = world.stack.client("iam")
+    # The tests of this file are in two groups, so a process can come back to it with the same stack.
+    for known in iam.list_roles()["Roles"]:
+        if known["RoleName"] == "pipeline":
+            return known["Arn"]
+
     provider = iam.create_open_id_connect_provider(Url=f"https://{ISSUER}", ClientIDList=["sts.amazonaws.com"])["OpenIDConnectProviderArn"]
     guide = (ROOT / "docs/guides/ci.md").read_text()
     trust = re.search(r"```json\n(.*?)```", guide, re.S)[1]
