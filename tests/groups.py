@@ -69,7 +69,8 @@ ALSO_SAFETY = [
 # Slow Rust tests that guard one feature, as modules or names. `make test` runs all others.
 SLOW_RUST_TESTS = {
     "engines": ["pinned_providers::", "recorded_schemas::"],
-    "pull-requests": ["the_simulation_notices_each_protection_that_is_taken_out", "no_single_interference"],
+    "pull-requests": ["the_simulation_notices_each_protection_that_is_taken_out",
+                      "no_single_interference_does_harm_while_production_lags", "no_single_interference_does_harm_while_production_keeps_up"],
     "repositories": ["same_plan::"],
 }
 
