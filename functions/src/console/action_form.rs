@@ -5,7 +5,7 @@ use askama::filters::HtmlSafe;
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_control::Refusal;
-use plangate_control::actions::dismiss::Dismissed;
+use plangate_control::workspaces::dismissal::Dismissed;
 
 use super::visit::Visit;
 use crate::secret::Secret;

@@ -1,4 +1,5 @@
-//! The actions of people: propose, retry, check for drift, decide, cancel, interrupt, annotate, freeze, acknowledge, adopt, unlock and purge.
+//! The actions of people: propose, retry, check for drift, decide, cancel, withdraw, dismiss, interrupt, annotate, freeze,
+//! acknowledge, adopt, unlock and purge.
 
 pub mod acknowledge;
 pub mod adopt;
@@ -13,3 +14,4 @@ pub mod interrupt;
 pub mod propose;
 pub mod purge;
 mod unlock;
+pub mod withdraw;

@@ -10,7 +10,6 @@ pub mod document_write;
 pub mod grant_warnings;
 pub mod held_changes;
 pub(crate) mod loosening;
-pub mod principals;
 pub(crate) mod profiles;
 pub mod revision;
 pub mod revocation;

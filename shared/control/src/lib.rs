@@ -23,6 +23,7 @@ pub mod documents;
 mod error;
 mod limits;
 mod pause;
+pub mod principals;
 pub mod pull_requests;
 pub mod refused_callers;
 pub mod retry_run;

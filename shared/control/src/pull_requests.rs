@@ -1,13 +1,11 @@
 //! Pull requests: what pipelines report about them, what wakes their function, its record of each, and the runs that it proposes.
 
-pub(crate) mod dependency_order;
 pub mod events;
 pub mod proposals;
 pub mod records;
 pub mod reports;
 pub mod retries;
 pub mod uploads;
-pub mod withdrawals;
 
 /// How long reports, and records without a run, are kept after their last change, in seconds. Some pull requests stay open for a year.
 const KEPT_SECONDS: i64 = 400 * 24 * 3600;

@@ -3,6 +3,8 @@
 pub mod apply_history;
 pub mod branch_facts;
 pub mod creation;
+pub(crate) mod dependency_order;
+pub mod dismissal;
 pub mod drift_results;
 pub mod last_applied;
 pub mod news;

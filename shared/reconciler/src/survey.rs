@@ -17,7 +17,7 @@ use plangate_base::record_format::RecordFormat;
 use plangate_control::approvals::candidates::Candidates;
 use plangate_control::ports::objects::Objects;
 use plangate_control::ports::store::Store;
-use plangate_control::pull_requests::reports::find_report;
+use plangate_control::table::reports::find_report;
 use plangate_control::table::rows::{LockRow, RunRow};
 use plangate_control::workspaces::apply_history::ApplyHistory;
 use plangate_control::workspaces::pauses::WorkspacePause;

@@ -1,6 +1,6 @@
 //! Reports about pull requests.
 
-use plangate_control::pull_requests::reports::find_report;
+use plangate_control::table::reports::find_report;
 use plangate_records::pull_request::PullRequestId;
 use plangate_wire::ReportedResult;
 

@@ -7,7 +7,7 @@ use plangate_base::ids::RunId;
 use plangate_base::record_format::Feature;
 use plangate_control::Refusal;
 use plangate_control::actions::cancel::{may_cancel, may_interrupt};
-use plangate_control::actions::dismiss::Dismissed;
+use plangate_control::workspaces::dismissal::Dismissed;
 use plangate_records::advice::{NextStep, StepKind};
 use plangate_records::failure::FailureReason;
 use plangate_records::pull_request::command::{Command, Verb};

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::display::list_some;
 use plangate_base::ids::{RunId, WorkspaceId};
-use plangate_base::purpose::{CommitId, Message, RepositoryName};
+use plangate_base::purpose::Message;
 use plangate_base::record_format::Feature;
 use plangate_base::types::Kind;
 use plangate_records::config::grant::Action;
@@ -17,11 +17,12 @@ use crate::context::StepContext;
 use crate::documents::{of_workspaces, workspace_spec};
 use crate::error::{Error, Refusal};
 use crate::ports::store::{Item, MOST_KEYS, Store, Write};
-use crate::pull_requests::{KEPT_SECONDS, dependency_order, records};
+use crate::pull_requests::{KEPT_SECONDS, records};
 use crate::table::keys::{push_report_key, report_key, run_key};
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::{self, RunRow};
 use crate::workspaces::apply_history::ApplyHistory;
+use crate::workspaces::dependency_order;
 
 /// The most characters of the path of a folder.
 const FOLDER_LIMIT: usize = 1_000;
@@ -117,75 +118,6 @@ pub async fn applied_before(store: &dyn Store, report: &PullRequestReport) -> Re
         applied.extend(is_meant.then(|| workspace.clone()));
     }
     Ok(applied)
-}
-
-/// The report about the push that has brought a commit to a branch, if there is one.
-///
-/// # Errors
-/// The table does not answer, or the item is corrupt.
-pub async fn find_push_report(
-    store: &dyn Store,
-    repository: &RepositoryName,
-    branch: &str,
-    commit: &CommitId,
-) -> Result<Option<PullRequestReport>, Error> {
-    let mut commit = commit.clone();
-    // The item of an earlier commit names the newest one.
-    for _ in 0..2 {
-        let Some(item) = store.get(&push_report_key(repository, branch, &commit)).await? else { break };
-        match serde_json::from_str(&item.body) {
-            Ok(newest) => commit = newest,
-            Err(_) => return Ok(Some(rows::read(&item)?)),
-        }
-    }
-    Ok(None)
-}
-
-/// Finds the report of the push that brought each of `commits` to a branch, and keeps what `extract` makes of it. A history can have
-/// thousands of large reports.
-///
-/// # Errors
-/// The table does not respond, or an item is corrupt.
-pub async fn find_push_reports<T: Clone>(
-    store: &dyn Store,
-    repository: &RepositoryName,
-    branch: &str,
-    commits: &[CommitId],
-    extract: impl Fn(PullRequestReport) -> T,
-) -> Result<BTreeMap<CommitId, T>, Error> {
-    let mut found = BTreeMap::new();
-    let mut pushed_with: Vec<(&CommitId, CommitId)> = Vec::new();
-    for commits in commits.chunks(MOST_KEYS) {
-        let keys: Vec<_> = commits.iter().map(|commit| push_report_key(repository, branch, commit)).collect();
-        for (commit, item) in commits.iter().zip(store.get_all(&keys).await?) {
-            let Some(item) = item else { continue };
-            match serde_json::from_str(&item.body) {
-                Ok(newest) => pushed_with.push((commit, newest)),
-                Err(_) => drop(found.insert(commit.clone(), extract(rows::read(&item)?))),
-            }
-        }
-    }
-
-    for (commit, newest) in pushed_with {
-        let report = match found.get(&newest).cloned() {
-            None => find_push_report(store, repository, branch, &newest).await?.map(&extract),
-            known => known,
-        };
-        found.extend(report.map(|report| (commit.clone(), report)));
-    }
-    Ok(found)
-}
-
-/// The report about a commit, if there is one.
-///
-/// # Errors
-/// The table does not answer, or the item is corrupt.
-pub async fn find_report(
-    store: &dyn Store,
-    id: &PullRequestId,
-    commit: &CommitId,
-) -> Result<Option<PullRequestReport>, Error> {
-    Ok(store.get(&report_key(id, commit)).await?.as_ref().map(rows::read).transpose()?)
 }
 
 fn invalid(message: impl Into<String>) -> Refusal {

@@ -27,9 +27,10 @@ use crate::ports::store::Store;
 use crate::pull_requests::events::{Press, presses, put_press, wake};
 use crate::pull_requests::proposals::{ApplyRequest, Basis, apply, end_replaced, plan_again};
 use crate::pull_requests::records::{due, keep, lease, release};
-use crate::pull_requests::reports::{find_report, put_report};
+use crate::pull_requests::reports::put_report;
 use crate::steps::guard::Route;
 use crate::table::keys::{REPORTS, pull_request_of_key};
+use crate::table::reports::find_report;
 use crate::tests::approvals::decisions::reason;
 
 const COMMIT: &str = "0123456789abcdef0123456789abcdef01234567";

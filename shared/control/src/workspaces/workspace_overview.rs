@@ -18,7 +18,6 @@ use plangate_wire::{FreezeScope, LastRun, OpenPauseCause, OpenStop, WorkspaceSta
 use serde::de::DeserializeOwned;
 
 use crate::access::Caller;
-use crate::actions::dismiss::Dismissed;
 use crate::credentials::RefusedCredentials;
 use crate::error::Error;
 use crate::ports::store::{Item, Key, MOST_KEYS, Store};
@@ -28,6 +27,7 @@ use crate::table::keys::{
 use crate::table::rows::{self, ChainRow, RunRow};
 use crate::waiting::freeze_state::GlobalFreezeRow;
 use crate::workspaces::apply_history::ApplyHistory;
+use crate::workspaces::dismissal::Dismissed;
 use crate::workspaces::pauses::WorkspacePause;
 use crate::workspaces::stops::Stops;
 

@@ -7,7 +7,7 @@ use plangate_base::purpose::CommitId;
 use plangate_base::types::Kind;
 use plangate_control::Error;
 use plangate_control::pull_requests::records::{self, PullRequestRecord, followed};
-use plangate_control::pull_requests::reports::{find_push_report, find_report};
+use plangate_control::table::reports::{find_push_report, find_report};
 use plangate_control::workspaces::apply_history::ApplyHistory;
 use plangate_control::workspaces::branch_facts::Arrival;
 use plangate_control::workspaces::plan_comparison::{Revert, revert};

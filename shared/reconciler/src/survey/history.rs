@@ -7,7 +7,7 @@ use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::CommitId;
 use plangate_control::Error;
 use plangate_control::pull_requests::records;
-use plangate_control::pull_requests::reports::{find_push_reports, find_report};
+use plangate_control::table::reports::{find_push_reports, find_report};
 use plangate_control::workspaces::apply_history::ApplyHistory;
 use plangate_forge::{BranchUpdate, CallError, CommitNode, PullRequestFacts};
 use plangate_wire::{PullRequestReport, ReportedResult};

@@ -10,10 +10,10 @@ use crate::access::Caller;
 use crate::configuration::administrators::{Administrators, Subject};
 use crate::configuration::document_write::ConfigurationRules;
 use crate::configuration::held_changes::record::{Change, HeldDocument};
-use crate::configuration::principals::person_named;
 use crate::context::StepContext;
 use crate::error::{Error, Refusal};
 use crate::ports::store::Store;
+use crate::principals::person_named;
 
 /// One day, in seconds.
 const DAY: u32 = 24 * 3600;

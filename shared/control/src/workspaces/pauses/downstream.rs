@@ -11,10 +11,10 @@ use plangate_wire::{PullRequestReport, ReportedResult};
 use crate::documents::{each_of_workspaces, workspace_spec};
 use crate::error::Error;
 use crate::ports::store::Store;
-use crate::pull_requests::dependency_order;
-use crate::pull_requests::reports::{find_push_report, find_report};
+use crate::table::reports::{find_push_report, find_report};
 use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::branch_facts::BranchFacts;
+use crate::workspaces::dependency_order;
 
 /// What is known about the workspaces that a change affects.
 #[derive(Debug, Clone, Default)]

@@ -12,10 +12,10 @@ use plangate_records::run::{Actor, Run};
 
 use super::events::{has_head_of_branch, is_rollback};
 use super::record::{Resumption, WorkspacePause};
-use crate::configuration::principals;
 use crate::context::StepContext;
 use crate::error::Error;
 use crate::ports::store::{Store, Write};
+use crate::principals;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::ChainRow;
 use crate::workspaces::apply_history::ApplyHistory;

@@ -10,7 +10,6 @@ use super::downstream::AffectedWorkspaces;
 use crate::context::StepContext;
 use crate::error::Error;
 use crate::ports::store::Store;
-use crate::pull_requests::records;
 use crate::table::rows::RunRow;
 use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::branch_facts::{BranchFacts, BranchHead};
@@ -73,10 +72,8 @@ pub(super) async fn has_head_of_branch(store: &dyn Store, run: &Run) -> Result<b
 
 /// A run that was proposed before the merge learns of the merge only after its approval.
 async fn is_merged(store: &dyn Store, run: &Run) -> Result<bool, Error> {
-    match run.pull_request() {
-        Some(source) => Ok(source.merged || records::find(store, &source.id).await?.merged),
-        None => Ok(false),
-    }
+    let Some(source) = run.pull_request() else { return Ok(false) };
+    Ok(source.merged || BranchFacts::find(store, run).await?.is_some_and(|facts| facts.head != BranchHead::Unmerged))
 }
 
 async fn event(context: &StepContext<'_>, run: &Run, kind: PauseKind, by: &Actor) -> Result<PauseEvent, Error> {

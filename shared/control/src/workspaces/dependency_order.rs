@@ -17,7 +17,7 @@ pub(crate) async fn find(store: &dyn Store, repository: &RepositoryName) -> Resu
 }
 
 /// Stores the order in the report of a push. Only a bot can remove entries, because a person could report anything.
-pub(super) async fn update(store: &dyn Store, report: &PullRequestReport, is_from_bot: bool) -> Result<(), Error> {
+pub(crate) async fn update(store: &dyn Store, report: &PullRequestReport, is_from_bot: bool) -> Result<(), Error> {
     let Some(push) = &report.push else { return Ok(()) };
     let key = dependency_order_key(&push.repository);
 

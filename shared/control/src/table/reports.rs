@@ -1,0 +1,80 @@
+//! Reads what the CI jobs have reported about a commit. `pull_requests::reports` checks and stores it.
+
+use std::collections::BTreeMap;
+
+use plangate_base::purpose::{CommitId, PullRequestId, RepositoryName};
+use plangate_wire::PullRequestReport;
+
+use super::keys::{push_report_key, report_key};
+use super::rows;
+use crate::error::Error;
+use crate::ports::store::{MOST_KEYS, Store};
+
+/// The report about the push that has brought a commit to a branch, if there is one.
+///
+/// # Errors
+/// The table does not answer, or the item is corrupt.
+pub async fn find_push_report(
+    store: &dyn Store,
+    repository: &RepositoryName,
+    branch: &str,
+    commit: &CommitId,
+) -> Result<Option<PullRequestReport>, Error> {
+    let mut commit = commit.clone();
+    // The item of an earlier commit names the newest one.
+    for _ in 0..2 {
+        let Some(item) = store.get(&push_report_key(repository, branch, &commit)).await? else { break };
+        match serde_json::from_str(&item.body) {
+            Ok(newest) => commit = newest,
+            Err(_) => return Ok(Some(rows::read(&item)?)),
+        }
+    }
+    Ok(None)
+}
+
+/// Finds the report of the push that brought each of `commits` to a branch, and keeps what `extract` makes of it. A history can have
+/// thousands of large reports.
+///
+/// # Errors
+/// The table does not respond, or an item is corrupt.
+pub async fn find_push_reports<T: Clone>(
+    store: &dyn Store,
+    repository: &RepositoryName,
+    branch: &str,
+    commits: &[CommitId],
+    extract: impl Fn(PullRequestReport) -> T,
+) -> Result<BTreeMap<CommitId, T>, Error> {
+    let mut found = BTreeMap::new();
+    let mut pushed_with: Vec<(&CommitId, CommitId)> = Vec::new();
+    for commits in commits.chunks(MOST_KEYS) {
+        let keys: Vec<_> = commits.iter().map(|commit| push_report_key(repository, branch, commit)).collect();
+        for (commit, item) in commits.iter().zip(store.get_all(&keys).await?) {
+            let Some(item) = item else { continue };
+            match serde_json::from_str(&item.body) {
+                Ok(newest) => pushed_with.push((commit, newest)),
+                Err(_) => drop(found.insert(commit.clone(), extract(rows::read(&item)?))),
+            }
+        }
+    }
+
+    for (commit, newest) in pushed_with {
+        let report = match found.get(&newest).cloned() {
+            None => find_push_report(store, repository, branch, &newest).await?.map(&extract),
+            known => known,
+        };
+        found.extend(report.map(|report| (commit.clone(), report)));
+    }
+    Ok(found)
+}
+
+/// The report about a commit, if there is one.
+///
+/// # Errors
+/// The table does not answer, or the item is corrupt.
+pub async fn find_report(
+    store: &dyn Store,
+    id: &PullRequestId,
+    commit: &CommitId,
+) -> Result<Option<PullRequestReport>, Error> {
+    Ok(store.get(&report_key(id, commit)).await?.as_ref().map(rows::read).transpose()?)
+}
