@@ -1,4 +1,4 @@
-"""The states that a workspace reads in place while another tool applies them (docs/guides/side-by-side.md)."""
+"""The states that a workspace reads in place while another tool applies them (docs/guides/migrating.md#side-by-side-mode)."""
 
 from typing import Any
 

@@ -130,7 +130,7 @@ Parameters:
     Description: >-
       For side-by-side mode, the S3 objects with the states that your current tool manages, which the plan role can read. While this is set, the apply role, the
       break-glass role and the role for migrating state are denied everything. `plangate-install` sets this from the workspace settings `beside` and `reads`.
-      See docs/guides/side-by-side.md.
+      See docs/guides/migrating.md#side-by-side-mode.
   BesideBucketArns:
     Type: CommaDelimitedList
     Default: ""

@@ -70,8 +70,9 @@ ALSO_SAFETY = [
 SLOW_RUST_TESTS = {
     "engines": ["pinned_providers::", "recorded_schemas::"],
     "pull-requests": ["the_simulation_notices_each_protection_that_is_taken_out",
-                      "no_single_interference_does_harm_while_production_lags", "no_single_interference_does_harm_while_production_keeps_up"],
-    "repositories": ["same_plan::"],
+                      "no_single_interference_does_harm_while_production_lags", "no_single_interference_does_harm_while_production_keeps_up",
+                      "no_pair_of_interferences_does_harm_while_production_lags", "no_pair_of_interferences_does_harm_while_production_keeps_up"],
+    "repositories": ["same_plan::", "with_a_third_change_no_order_of_steps_loses_a_state_either"],
 }
 
 NEEDS_REAL_TOOLS = (

@@ -180,6 +180,9 @@ fn description(event: &EventKind, moment: fn(Timestamp) -> String) -> String {
         EventKind::StateAdopted { lineage, serial, .. } => {
             format!("state adopted: serial {serial} of lineage {}", inert(lineage))
         }
+        EventKind::MigrationRecorded { migration } => {
+            format!("migration: {}", migration.map_or("started empty", |status| status.in_words()))
+        }
         EventKind::ChangedOutsideGate { run, before, after } => {
             let (before, after) = (inert(&before.state.to_string()), inert(&after.state.to_string()));
             format!("state changed outside plangate, detected by {run}: was {before}; is {after}")

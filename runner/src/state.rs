@@ -55,8 +55,7 @@ pub(crate) fn read_planned(cloud: &dyn Cloud, order: &WorkOrder, limit: u64) -> 
 pub(crate) fn fetch_foreign(cloud: &dyn Cloud, place: Place<'_>, limit: u64) -> Result<Option<Fetched>> {
     cloud.fetch(place, limit).map_err(|error| {
         let cause = error.for_receipt().detail;
-        let detail =
-            format!("the plan role cannot read a state ({cause}); see docs/guides/side-by-side.md#permissions");
+        let detail = format!("the plan role cannot read a state ({cause}); see docs/guides/migrating.md#permissions");
         RunnerError::failed(FailureReason::InitFailed, detail)
     })
 }

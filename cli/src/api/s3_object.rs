@@ -87,6 +87,14 @@ impl Bucket {
         }
     }
 
+    /// Returns all keys that begin with `prefix`.
+    pub(crate) fn list(&self, prefix: &str) -> Result<Vec<String>, String> {
+        let pages = self.client.list_objects_v2().bucket(&self.name).prefix(prefix).into_paginator().send();
+        let pages = self.runtime.block_on(pages.try_collect());
+        let pages = pages.map_err(|error| format!("cannot list `{}` ({})", self.url(prefix), error_code(&error)))?;
+        Ok(pages.into_iter().flat_map(|page| page.contents).flatten().filter_map(|object| object.key).collect())
+    }
+
     pub(crate) fn delete(&self, key: &str) -> Result<(), String> {
         let deleted = self.runtime.block_on(self.client.delete_object().bucket(&self.name).key(key).send());
         deleted.map(drop).map_err(|error| format!("cannot delete `{}` ({})", self.url(key), error_code(&error)))

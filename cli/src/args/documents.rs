@@ -116,19 +116,16 @@ pub(crate) enum WorkspaceCommand {
 #[derive(Debug, Subcommand)]
 pub(crate) enum StateCommand {
     /// Migrate an existing state file into a workspace that has no state yet (docs/guides/migrating.md)
-    Adopt {
+    Adopt(StateAdopt),
+    /// Record that you have retired a workspace's old state by hand (docs/guides/migrating.md#migrate-by-hand)
+    Retire {
         /// Workspace name or ID
         workspace: String,
-        /// State file; `-` reads standard input, such as the output of `tofu state pull` or `terraform state pull`
-        file: PathBuf,
-        /// Accept a state that OpenTofu encrypted. The configuration must be able to decrypt it
-        #[arg(long)]
-        encrypted: bool,
-        /// Replace a state that was migrated earlier, if the workspace has not applied yet. Uses the break-glass role
-        #[arg(long)]
-        replace: bool,
-        #[command(flatten)]
-        login: BreakGlassLogin,
+    },
+    /// Stop a workspace from applying until a new adoption, so that you can move its state back by hand
+    Leave {
+        /// Workspace name or ID
+        workspace: String,
     },
     /// Start a run that removes a stale state lock. The run requires approval, like an apply (docs/operate/recovery.md#remove-a-stale-state-lock)
     Unlock {
@@ -142,6 +139,30 @@ pub(crate) enum StateCommand {
         /// Workspace name or ID
         workspace: String,
     },
+}
+
+/// `state adopt`
+#[derive(Debug, Args)]
+pub(crate) struct StateAdopt {
+    /// Workspace name or ID
+    pub(crate) workspace: String,
+    /// State file; `-` reads standard input, such as the output of `tofu state pull` or `terraform state pull`
+    #[arg(required_unless_present = "empty")]
+    pub(crate) file: Option<PathBuf>,
+    /// Accept a state that OpenTofu encrypted. The configuration must be able to decrypt it
+    #[arg(long)]
+    pub(crate) encrypted: bool,
+    /// Replace a state that was migrated earlier, if plangate has applied no change to it. Uses the break-glass role
+    #[arg(long)]
+    pub(crate) replace: bool,
+    /// Copy nothing: record that you have brought this state into the workspace yourself
+    #[arg(long, conflicts_with = "replace")]
+    pub(crate) by_hand: bool,
+    /// After side-by-side mode, start without the old state. The first run then creates everything
+    #[arg(long, conflicts_with_all = ["file", "replace", "by_hand", "encrypted"])]
+    empty: bool,
+    #[command(flatten)]
+    pub(crate) login: BreakGlassLogin,
 }
 
 /// `output`

@@ -18,7 +18,7 @@ use super::propose::person;
 pub(crate) enum RepoCommand {
     /// List each root module with its workspaces, anything that prevents plangate from running it, and the fix. Works offline
     Check(RepoCheck),
-    /// Assign workspaces to the root modules in `plangate.yaml`, and add their settings to `deploy.json`. Works offline
+    /// Assign workspaces to the root modules in `plangate.yaml`, and add their settings to `deploy.json`. Does not use the API
     Init(RepoInit),
     /// Summarize a side-by-side trial: plans, failures, findings, and what the rule sets would have auto-approved
     Report(RepoReport),
@@ -26,7 +26,7 @@ pub(crate) enum RepoCommand {
     Adopt(RepoAdopt),
     /// Finish a migration: back up each old S3 state and replace it with a marker, so that the old tool fails
     Retire(RepoRetire),
-    /// Stop using plangate: freeze the workspaces, and write each state back to its S3 backend
+    /// Stop using plangate: end all applies in the workspaces, and write each state back to its S3 backend
     Leave(RepoLeave),
     /// In a CI pipeline, plan the workspaces that a pull request or push affects
     Plan(RepoPlan),
@@ -141,9 +141,12 @@ pub(crate) struct RepoAdopt {
     /// With `--verify`: exit with code 8 instead of waiting for approvals. Run the command again to continue
     #[arg(long, requires = "verify")]
     pub(crate) no_wait: bool,
-    /// Copy a state again if plangate's copy is out of date and has not been applied yet. Uses the workspaces' break-glass roles
+    /// Copy a state again, if plangate has applied no change to its copy, or after `repo leave`. Uses the workspaces' break-glass roles
     #[arg(long)]
     pub(crate) replace: bool,
+    /// Copy nothing into this workspace: record that you have brought its old state's resources there yourself. Can be repeated
+    #[arg(long, value_name = "WORKSPACE")]
+    pub(crate) by_hand: Vec<String>,
     #[command(flatten)]
     pub(crate) login: BreakGlassLogin,
     /// Polling interval in seconds

@@ -28,6 +28,9 @@ pub(crate) fn add_status(sheet: &mut Sheet, document: &Document) {
             add_next(sheet, &adviser.reserved(holder));
         }
     }
+    if let Some(status) = document.migration {
+        sheet.row("migration", status.in_words());
+    }
     if let Some(known) = &document.known {
         add_state(sheet, known);
     }

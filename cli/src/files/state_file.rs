@@ -7,6 +7,7 @@ use plangate_bundle::encoding::without_mark;
 use plangate_plan::provider_target::account_of;
 use plangate_plan::state::State;
 use plangate_records::config::plain;
+use plangate_records::config::workspace::EngineName;
 
 /// How to get the state of a configuration from any backend.
 const PULL: &str = "to get the state, run `tofu state pull` or `terraform state pull` in the root module's directory";
@@ -23,6 +24,10 @@ pub(crate) struct StateFile {
     pub(crate) has_outputs: bool,
     /// The AWS accounts in the ARNs of its managed resources.
     pub(crate) accounts: BTreeSet<String>,
+    /// The engine that wrote it, if the state shows that.
+    pub(crate) engine: Option<EngineName>,
+    /// The version of that engine.
+    pub(crate) engine_version: Option<String>,
 }
 
 impl StateFile {
@@ -66,7 +71,44 @@ impl StateFile {
         let accounts = managed
             .filter_map(|object| account_of(object.stored_attributes().get("arn").text()?).map(str::to_owned))
             .collect();
-        Ok(Self { lineage: lineage.to_owned(), bytes, serial, resources, has_outputs, accounts })
+        let engine_version = state.engine_version.as_deref().map(str::to_owned);
+        let engine = writer(&bytes, engine_version.as_deref());
+        Ok(Self {
+            lineage: lineage.to_owned(),
+            bytes,
+            serial,
+            resources,
+            has_outputs,
+            accounts,
+            engine,
+            engine_version,
+        })
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.resources == Some(0) && !self.has_outputs
+    }
+
+    /// Whether this is the state `earlier`, or a later version of it.
+    pub(crate) fn succeeds(&self, earlier: &[u8]) -> bool {
+        State::parse(earlier)
+            .identity()
+            .is_some_and(|(lineage, serial)| lineage == self.lineage && serial <= self.serial)
+    }
+}
+
+/// Both engines call themselves Terraform in a state. But each writes its own registry into the addresses of providers, and OpenTofu
+/// began with version 1.6.
+fn writer(bytes: &[u8], version: Option<&str>) -> Option<EngineName> {
+    let text = String::from_utf8_lossy(bytes);
+    let has_provider_of = |registry: &str| text.contains(&format!(r#"provider[\"{registry}/"#));
+    let mut numbers = version.unwrap_or_default().split('.').map(|number| number.parse::<u32>().ok());
+    let is_before_opentofu = numbers.next().flatten().zip(numbers.next().flatten()).is_some_and(|found| found < (1, 6));
+
+    if has_provider_of("registry.opentofu.org") {
+        Some(EngineName::Opentofu)
+    } else {
+        (has_provider_of("registry.terraform.io") || is_before_opentofu).then_some(EngineName::Terraform)
     }
 }
 
@@ -140,6 +182,20 @@ mod tests {
         }
         let damaged = StateFile::parse(b"\xff\xfe\x00\xd8".to_vec(), false).unwrap_err();
         assert!(damaged.contains("invalid UTF-16"), "{damaged}");
+    }
+
+    #[test]
+    fn the_engine_is_told_by_the_registry_of_a_provider_or_by_an_early_version() {
+        let engine = |version: &str, provider: &str| {
+            let resource = format!(r#""provider":"module.a.provider[\"{provider}\"].east","type":"a""#);
+            StateFile::parse(STATE.replace("1.11.4", version).replace(r#""type":"a""#, &resource).into(), false)
+                .unwrap()
+                .engine
+        };
+        assert_eq!(engine("1.11.4", "registry.opentofu.org/hashicorp/aws"), Some(EngineName::Opentofu));
+        assert_eq!(engine("1.11.4", "registry.terraform.io/hashicorp/aws"), Some(EngineName::Terraform));
+        assert_eq!(engine("1.5.7", "terraform.io/builtin/terraform"), Some(EngineName::Terraform));
+        assert_eq!(engine("1.11.4", "terraform.io/builtin/terraform"), None);
     }
 
     #[test]

@@ -1,32 +1,28 @@
 //! `plangate repo adopt`
 
 use std::collections::BTreeSet;
-use std::path::Path;
 
-use plangate_records::state::StateIdentity;
-use plangate_wire::Reason;
 use serde::Serialize;
 
+use super::advice;
+use super::engines::Writers;
+use super::handover::{self, Adoption, Mode, Obstacle};
 use super::layers::Layers;
 use super::local_workspace::listed;
 use super::migration::{Migration, Workspace};
-use super::old_state;
-use super::outcome::{Outcome, Status, summarize};
-use super::verify::{CopiedState, OUT_OF_DATE, Verifier};
+use super::old_state::OldBackend;
+use super::outcome::{LeftBehind, Outcome, Status, summarize};
+use super::own_state::OwnState;
+use super::verify::Verifier;
 use crate::api::Api;
 use crate::api::parallel::in_parallel;
-use crate::api::s3_object::PutOutcome;
 use crate::args::repo::RepoAdopt;
 use crate::error::CliError;
 use crate::exit::Exit;
 use crate::files::state_file::StateFile;
 use crate::format::{count, inert, shell_word};
-use crate::operations::state;
 use crate::operations::state_roles::BreakGlassUser;
 use crate::output::console::Console;
-use crate::repository::shown;
-
-const COMPLETE: &str = "already verified";
 
 /// Adopts the states of the workspaces in `plangate.yaml` from the backends of their folders.
 ///
@@ -35,34 +31,41 @@ const COMPLETE: &str = "already verified";
 pub(crate) fn adopt(api: &Api<'_>, console: &Console, args: &RepoAdopt) -> Result<Exit, CliError> {
     let migration = Migration::read(api, console, &args.folders)?;
     let chosen = migration.chosen();
+    if let Some(name) =
+        args.by_hand.iter().find(|name| migration.repository.chosen().all(|one| one.workspace != **name))
+    {
+        return Err(CliError::Usage(format!("`--by-hand {}` is no workspace of these directories", inert(name))));
+    }
     let replacer = chosen.first().filter(|_| args.replace);
     let replacer = replacer
         .map(|first| BreakGlassUser::sign_in(console, &args.login, &first.remote.spec.state.region))
         .transpose()?;
 
-    let copier = Copier { api, console, top: &migration.repository.top, replacer, verifies: args.verify };
-    let (mut outcomes, copies): (Vec<_>, Vec<_>) =
-        in_parallel(&chosen, |workspace| copier.copy(workspace)).into_iter().unzip();
+    let copier = Copier { api, console, migration: &migration, args, replacer, writers: Writers::default() };
+    let mut outcomes = in_parallel(&chosen, |workspace| copier.copy(workspace));
+    let is_unverified = |outcome: &Outcome| matches!(outcome.status, Status::Adopted | Status::Present);
+    let unverified = chosen.iter().zip(&outcomes).filter(|(_, outcome)| is_unverified(outcome));
+    let unverified = Vec::from_iter(unverified.map(|(workspace, _)| *workspace));
     outcomes.extend(migration.failures.iter().cloned());
     outcomes.sort_by(|one, other| one.folder.cmp(&other.folder));
+    let left_behind = LeftBehind::find(console, &migration);
 
     if args.verify {
-        outcomes.retain(|outcome| matches!(outcome.status, Status::Complete | Status::Failed));
-        outcomes.extend(
-            Verifier::new(api, console, &migration, args).verify(&Vec::from_iter(copies.into_iter().flatten())),
-        );
+        outcomes.retain(|outcome| !is_unverified(outcome));
+        let outcomes = Verifier::new(api, console, &migration, args).verify(&unverified, outcomes);
         return summarize(
             console,
             &outcomes,
+            &left_behind,
             (Status::Complete, "verified"),
             "To stop the old tool from using the old states, run: plangate repo retire",
         );
     }
-    let next = NextSteps::of(&migration, &outcomes);
+    let next = NextSteps::of(&migration, &unverified);
     if console.json {
-        console.out_json(&serde_json::json!({ "workspaces": outcomes, "next": next }))?;
+        console.out_json(&serde_json::json!({ "workspaces": outcomes, "next": next, "left_behind": left_behind }))?;
     } else {
-        console.out(&next.text(&outcomes))?;
+        console.out(&(left_behind.summary() + &next.text(&outcomes)))?;
     }
     Ok(if outcomes.iter().any(|outcome| outcome.status == Status::Failed) { Exit::Error } else { Exit::Success })
 }
@@ -70,73 +73,61 @@ pub(crate) fn adopt(api: &Api<'_>, console: &Console, args: &RepoAdopt) -> Resul
 struct Copier<'a> {
     api: &'a Api<'a>,
     console: &'a Console,
-    top: &'a Path,
+    migration: &'a Migration,
+    args: &'a RepoAdopt,
     /// Present with `--replace`.
     replacer: Option<BreakGlassUser>,
-    verifies: bool,
+    writers: Writers,
 }
 
 impl Copier<'_> {
-    /// Returns the outcome, and what is left to verify.
-    fn copy<'w>(&self, workspace: &'w Workspace) -> (Outcome, Option<CopiedState<'w>>) {
-        let (from, state) = match old_state::read(self.top, workspace) {
-            Ok(found) => found,
-            // The old backend can be retired or gone by then.
-            Err(_) if workspace.is_verified() => {
-                return (workspace.report(self.console, Ok((Status::Complete, COMPLETE.to_owned()))), None);
-            }
-            Err(cause) => return (workspace.report(self.console, Err(cause)), None),
+    fn copy(&self, workspace: &Workspace) -> Outcome {
+        let top = &self.migration.repository.top;
+        let writer = |state: &StateFile| self.writers.of(top, &workspace.local, &workspace.remote.spec.engine, state);
+        let own = OwnState::new(self.api, self.console, &workspace.remote);
+        let own = OwnState { user: self.replacer.as_ref(), writer: &writer, ..own };
+        let mode = match self.args.by_hand.iter().any(|name| name == workspace.name()) {
+            true => Mode::ByHand,
+            false if self.args.replace => Mode::Replace,
+            false => Mode::Create,
         };
 
-        let outcome = workspace.report(self.console, self.write(workspace, &from, &state));
-        if !matches!(outcome.status, Status::Adopted | Status::Present) {
-            return (outcome, None);
+        match handover::adopt(&own, &OldBackend::new(self.console, top, workspace), mode) {
+            Ok(adoption) => {
+                let outcome = workspace.report(self.console, Ok(describe(workspace, &adoption)));
+                if let Adoption::Copied(state) = &adoption {
+                    workspace.remote.account_warning(state).iter().for_each(|warning| self.console.note(warning));
+                }
+                outcome
+            }
+            Err(Obstacle::NoOldState | Obstacle::EmptyOldState) if self.migration.is_spare_default(workspace) => {
+                let message = "skipped, because the `default` workspace of this root module is empty. If you do not use it, remove it \
+                    from `plangate.yaml` and `deploy.json`";
+                workspace.report(self.console, Ok((Status::Skipped, message.to_owned())))
+            }
+            Err(obstacle) => advice::report(self.console, workspace, obstacle),
         }
-        workspace.remote.account_warning(&state).iter().for_each(|warning| self.console.note(warning));
-        (outcome, Some(CopiedState { workspace, lineage: state.lineage, serial: state.serial }))
     }
+}
 
-    fn write(&self, workspace: &Workspace, from: &str, state: &StateFile) -> Result<(Status, String), String> {
-        let replacer = self.replacer.as_ref().filter(|_| !workspace.is_verified());
-        let same = (Status::Present, format!("already has the state from `{from}`"));
-        if let (Some(StateIdentity::Present { lineage, serial, .. }), None) = (workspace.remote.seen(), replacer) {
-            if *lineage != state.lineage || *serial < state.serial {
-                return Err(format!(
-                    "the workspace already has a state, but the state at `{from}` is different or newer. {OUT_OF_DATE}"
-                ));
-            }
-            return Ok(if workspace.is_verified() { (Status::Complete, COMPLETE.to_owned()) } else { same });
-        }
+fn describe(workspace: &Workspace, adoption: &Adoption) -> (Status, String) {
+    let from = workspace.old_location();
+    let unread = |cause: &Option<String>| {
+        cause.as_ref().map(|cause| format!(", but the old state could not be read again: {cause}")).unwrap_or_default()
+    };
 
-        let written = match replacer {
-            Some(user) => state::replace(self.api, &workspace.remote, state, user),
-            None => state::adopt(self.api, &workspace.remote.id, state),
-        };
-        let spec = &workspace.remote.spec;
-        let is_busy = written.as_ref().is_err_and(|error| error.is(Reason::NotAdoptable))
-            && replacer.is_none()
-            && spec.state.bucket == spec.sealed_bucket;
-        if is_busy && self.verifies {
-            // After an interruption, the first verifying run can still be planning. Its plan tells which state it has found.
-            return Ok((
-                Status::Present,
-                "a run is already in progress in this workspace; waiting for that run to verify the state".to_owned(),
-            ));
+    match adoption {
+        Adoption::Copied(state) => {
+            let resources =
+                state.resources.map_or("an encrypted state".to_owned(), |number| count(number as u64, "resource"));
+            (Status::Adopted, format!("adopted {resources} from `{from}`, serial {}", state.serial))
         }
-        let resources =
-            state.resources.map_or("an encrypted state".to_owned(), |number| count(number as u64, "resource"));
-        Ok(match written.map_err(|error| error.to_string())? {
-            PutOutcome::Written(_) => {
-                (Status::Adopted, format!("adopted {resources} from `{from}`, serial {}", state.serial))
-            }
-            PutOutcome::ConditionFailed if replacer.is_some() => same,
-            PutOutcome::ConditionFailed => (
-                Status::Present,
-                "the workspace already has a state, so nothing was copied. That is expected if you ran this command before; \
-                 check the next plan for unexpected changes"
-                    .to_owned(),
-            ),
-        })
+        Adoption::RecordedByHand => (Status::Adopted, format!("recorded that the workspace accounts for `{from}`")),
+        Adoption::Unverified { unchecked } => {
+            (Status::Present, format!("already has the state from `{from}`{}", unread(unchecked)))
+        }
+        Adoption::Verified { unchecked } => (Status::Complete, format!("already verified{}", unread(unchecked))),
+        Adoption::NothingToCopy => (Status::Complete, format!("has a state of its own, and there is none at `{from}`")),
     }
 }
 
@@ -151,15 +142,15 @@ struct NextSteps {
 }
 
 impl NextSteps {
-    fn of(migration: &Migration, outcomes: &[Outcome]) -> Self {
-        let graph = migration.dependencies();
+    fn of(migration: &Migration, unverified: &[&Workspace]) -> Self {
+        let adopted = BTreeSet::from_iter(unverified.iter().map(|workspace| workspace.name()));
+        let graph = migration.dependencies(&adopted);
         let Layers { layers, cycles } = Layers::of(graph.clone());
-        let has_state = |name: &str| outcomes.iter().any(|one| one.workspace == name && one.status != Status::Failed);
+        let has_state = |name: &str| adopted.contains(name);
         let (mut next, mut stuck) = (Self { layers: Vec::new(), waiting: BTreeSet::new(), cycles }, BTreeSet::new());
-        let current = std::env::current_dir().unwrap_or_default();
         for layer in layers {
             let mut commands = Vec::new();
-            for Workspace { local, .. } in
+            for Workspace { local, directory, .. } in
                 layer.iter().filter_map(|own| migration.workspaces.iter().find(|one| one.name() == own))
             {
                 let name = local.name();
@@ -170,11 +161,9 @@ impl NextSteps {
                     stuck.insert(name);
                     continue;
                 }
-                let folder = migration.repository.top.join(&local.folder);
-                let folder = folder.strip_prefix(&current).unwrap_or(&folder).to_string_lossy();
-                let (folder, name) = (shell_word(shown(&folder)), shell_word(name));
+                let name = shell_word(name);
                 commands.push(format!(
-                    "plangate propose {folder} --workspace {name} --plan-only --watch && plangate propose --again latest --make-current"
+                    "plangate propose {directory} --workspace {name} --plan-only --watch && plangate propose --again latest --make-current"
                 ));
             }
             next.layers.extend((!commands.is_empty()).then_some(commands));

@@ -1,13 +1,16 @@
-//! Chooses the engine of a new workspace.
+//! Chooses the engine of a new workspace, and tells which one has written a state.
 
 use std::path::Path;
 use std::process::{Command, Stdio};
+use std::sync::OnceLock;
 
 use plangate_bundle::{RootModule, engine_fits};
 use plangate_records::config::workspace::{Engine, EngineName};
 
-use super::local_workspace::listed;
+use super::local_workspace::{LocalWorkspace, listed};
+use super::version_files::{PinnedEngine, pinned_engines};
 use crate::error::CliError;
+use crate::files::state_file::StateFile;
 use crate::proposals::engine::local_engine;
 
 /// The engine that another tool uses for a folder, as far as its settings name it.
@@ -15,12 +18,62 @@ use crate::proposals::engine::local_engine;
 pub(super) struct Pin {
     pub(super) name: Option<EngineName>,
     pub(super) version: Option<String>,
+    /// The version file that it comes from. Otherwise it is from `atlantis.yaml`.
+    pub(super) file: Option<String>,
+}
+
+impl Pin {
+    /// Completes the pin of Atlantis from the version files around a workspace. A lock file of the other engine overrules them.
+    pub(super) fn or_version_file(&self, top: &Path, workspace: &LocalWorkspace, usual: Option<EngineName>) -> Self {
+        let wanted = self.name.or(workspace.root.engine);
+        let mut pinned = pinned_engines(top, &workspace.folder);
+        pinned.retain(|engine| self.version.is_none() && wanted.is_none_or(|name| name == engine.name));
+
+        match pinned.into_iter().min_by_key(|engine| Some(engine.name) != usual) {
+            Some(PinnedEngine { name, version, file }) => Self { name: Some(name), version, file: Some(file) },
+            None => self.clone(),
+        }
+    }
+
+    fn source(&self) -> &str {
+        self.file.as_deref().unwrap_or("atlantis.yaml")
+    }
+}
+
+/// Tells which engine has written a state.
+#[derive(Debug, Default)]
+pub(super) struct Writers {
+    installed: OnceLock<Vec<Engine>>,
+}
+
+impl Writers {
+    /// `own` is the engine of the plangate workspace. A state without providers shows only a version, so the repository and this machine help.
+    pub(super) fn of(
+        &self,
+        top: &Path,
+        workspace: &LocalWorkspace,
+        own: &Engine,
+        state: &StateFile,
+    ) -> Option<EngineName> {
+        let version = state.engine_version.as_ref().filter(|version| **version != own.version);
+        let pinned = || match pinned_engines(top, &workspace.folder).as_slice() {
+            [only] => Some(only.name),
+            _ => None,
+        };
+        let installed = || {
+            let mut engines = self.installed.get_or_init(installed_engines).iter();
+            engines.find(|engine| Some(&engine.version) == version).map(|engine| engine.name)
+        };
+        state.engine.or_else(|| version.and_then(|_| pinned().or_else(installed)))
+    }
 }
 
 /// The engines to choose from: those of the settings, then those of this machine.
 #[derive(Debug)]
 pub(super) struct Engines {
     known: Vec<Engine>,
+    /// How many of them are from the settings.
+    in_settings: usize,
     has_asked_machine: bool,
     /// The engine that all lock files of the repository show. A root without one prefers it.
     usual: Option<EngineName>,
@@ -28,7 +81,7 @@ pub(super) struct Engines {
 
 impl Engines {
     pub(super) const fn new(of_settings: Vec<Engine>, usual: Option<EngineName>) -> Self {
-        Self { known: of_settings, has_asked_machine: false, usual }
+        Self { in_settings: of_settings.len(), known: of_settings, has_asked_machine: false, usual }
     }
 
     /// The first engine that can plan `root`. A pinned version that can do so wins, even if it is not installed yet.
@@ -46,6 +99,27 @@ impl Engines {
             self.ask_machine();
         }
         self.known.iter().filter(|engine| fits(engine)).min_by_key(|engine| Some(engine.name) != self.usual).cloned()
+    }
+
+    /// Why `choose` has returned `engine`.
+    pub(super) fn explain(&self, engine: &Engine, root: &RootModule, pin: &Pin) -> String {
+        let origin = if self.known.iter().take(self.in_settings).any(|known| known == engine) {
+            "the first suitable version in the settings file"
+        } else {
+            "the version on this machine"
+        };
+        match (&pin.version, pin.name, root.engine) {
+            (Some(version), ..) if *version == engine.version => format!("pinned in `{}`", pin.source()),
+            (Some(version), ..) => {
+                format!("{origin}, because {version} in `{}` is too old or not allowed", pin.source())
+            }
+            (None, Some(_), _) => format!("named in `{}`, with {origin}", pin.source()),
+            (None, None, Some(_)) => format!("required by its lock file or `.tofu` files, with {origin}"),
+            (None, None, None) if self.usual == Some(engine.name) => {
+                format!("used by the repository's other lock files, with {origin}")
+            }
+            (None, None, None) => format!("{origin}; no lock file or version file names an engine"),
+        }
     }
 
     /// Why `choose` has found none, and what to do.
@@ -73,10 +147,14 @@ impl Engines {
             return;
         }
         self.has_asked_machine = true;
-        for name in [EngineName::Opentofu, EngineName::Terraform] {
-            self.known.extend(local_engine(Some(name)).and_then(|program| version(&program)));
-        }
+        self.known.extend(installed_engines());
     }
+}
+
+fn installed_engines() -> Vec<Engine> {
+    let programs =
+        [EngineName::Opentofu, EngineName::Terraform].into_iter().filter_map(|name| local_engine(Some(name)));
+    programs.filter_map(|program| version(&program)).collect()
 }
 
 /// Whether `engine` can plan `root` as it is.
@@ -87,7 +165,9 @@ pub(super) fn can_plan(engine: &Engine, root: &RootModule) -> bool {
 /// The engine that `root` needs, for people.
 pub(super) fn needs(root: &RootModule, pin: &Pin) -> String {
     let mut text = match (pin.name, root.engine) {
-        (Some(name), _) => format!("{} (by `terraform_distribution`)", name.as_str()),
+        (Some(name), _) => {
+            format!("{} (by `{}`)", name.as_str(), pin.file.as_deref().unwrap_or("terraform_distribution"))
+        }
         (None, Some(name)) => format!("{} (by its lock file or `.tofu` files)", name.as_str()),
         (None, None) => "OpenTofu or Terraform".to_owned(),
     };

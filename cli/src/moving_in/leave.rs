@@ -1,28 +1,24 @@
-//! `plangate repo leave`: freezes the workspaces, and writes each state back to the S3 backend of its root module.
+//! `plangate repo leave`: ends all applies in the workspaces, and writes each state back to the S3 backend of its root module.
 
 use std::time::Duration;
 
-use http::Method;
-use plangate_records::run::lifecycle::Status as RunStatus;
-use plangate_wire::{FreezeRequest, LockView, Reason};
+use plangate_records::migration::MigrationStatus;
 
-use super::marker::RetirementMarker;
+use super::handover::{self, Obstacle, OldHolder as _, OldState};
 use super::migration::{Migration, Workspace};
-use super::outcome::{Status, confirm, summarize};
+use super::old_state::OldBackend;
+use super::outcome::{LeftBehind, Outcome, Status, confirm, summarize};
+use super::own_state::{OwnState, refuse_quarantined};
 use super::s3_backend::S3Backend;
+use super::{advice, manual_steps};
+use crate::api::Api;
 use crate::api::parallel::in_parallel;
-use crate::api::s3_object::S3Object;
-use crate::api::{Api, RetryPolicy, random_ids};
 use crate::args::repo::RepoLeave;
 use crate::error::CliError;
 use crate::exit::Exit;
 use crate::format::{count, inert};
-use crate::operations::state::RemoteWorkspace;
 use crate::operations::state_roles::BreakGlassUser;
 use crate::output::console::Console;
-
-const FREEZE_REASON: &str =
-    "`plangate repo leave` gives the state back to its own backend. Unfreezing would make two states live";
 
 /// Gives the states of the repository's workspaces back.
 ///
@@ -30,21 +26,18 @@ const FREEZE_REASON: &str =
 /// The repository assigns no workspace, or nobody can confirm. A workspace that fails is a part of the result.
 pub(crate) fn leave(api: &Api<'_>, console: &Console, args: &RepoLeave) -> Result<Exit, CliError> {
     let migration = Migration::read(api, console, &args.folders)?;
+    let old = |workspace| OldBackend::new(console, &migration.repository.top, workspace);
     let mut outcomes = migration.failures.clone();
     let mut ready = Vec::new();
     for workspace in migration.chosen() {
-        let result = if workspace.remote.spec.beside.is_some() {
-            (
-                Status::Present,
-                "this workspace is in side-by-side mode, so plangate has no state to give back".to_owned(),
-            )
-        } else if let Err(cause) = S3Backend::new(&workspace.local) {
-            (Status::Manual, format!("{cause}. {}", steps_by_hand(&workspace.remote)))
+        if workspace.record.is(MigrationStatus::Beside) {
+            let message = "this workspace is in side-by-side mode, so plangate has no state to give back";
+            outcomes.push(workspace.report(console, Ok((Status::Present, message.to_owned()))));
+        } else if let Err(cause) = S3Backend::supported_object(&workspace.local) {
+            outcomes.push(leave_by_hand(console, workspace, &old(workspace), &cause));
         } else {
             ready.push(workspace);
-            continue;
-        };
-        outcomes.push(workspace.report(console, Ok(result)));
+        }
     }
 
     if let Some(first) = ready.first() {
@@ -53,28 +46,55 @@ pub(crate) fn leave(api: &Api<'_>, console: &Console, args: &RepoLeave) -> Resul
             return Ok(Exit::Canceled);
         }
         let user = BreakGlassUser::sign_in(console, &args.login, &first.remote.spec.state.region)?;
-        let leaver = Leaver { api, console, user, interval: Duration::from_secs_f64(args.interval) };
+        let interval = Duration::from_secs_f64(args.interval);
+        let own = |remote| OwnState { user: Some(&user), interval, ..OwnState::new(api, console, remote) };
 
-        // All are frozen before the first wait, so that no further apply begins.
-        let frozen = in_parallel(&ready, |workspace| (*workspace, leaver.freeze(workspace)));
-        outcomes.extend(in_parallel(&frozen, |(workspace, frozen)| {
-            workspace.report(console, frozen.clone().and_then(|()| leaver.give_back(workspace)))
+        // All have left before the first wait, so that no further apply begins.
+        let begun = in_parallel(&ready, |workspace| {
+            let allowed = refuse_quarantined(&workspace.remote).map_err(Obstacle::Failed);
+            (*workspace, allowed.and_then(|()| handover::begin_leave(&own(&workspace.remote), &old(workspace))))
+        });
+        outcomes.extend(in_parallel(&begun, |(workspace, begun)| {
+            match begun.clone().and_then(|()| handover::finish_leave(&own(&workspace.remote), &old(workspace))) {
+                Ok(()) => workspace.report(console, Ok(returned(workspace))),
+                Err(Obstacle::Unreadable(cause)) => workspace.report(console, Err(cause)),
+                Err(obstacle) => advice::report(console, workspace, obstacle),
+            }
         }));
     }
-    let next = match ready.is_empty() {
+    let next = match outcomes.iter().all(|outcome| outcome.status == Status::Present) {
         true => "To stop a side-by-side trial, remove its CI job.",
-        false => "Your own tool can apply again. Leave the workspaces frozen, or delete them.",
+        false => "Your own tool can apply again, and plangate cannot. You can delete the workspaces.",
     };
-    summarize(console, &outcomes, (Status::Returned, "given back"), next)
+    summarize(console, &outcomes, &LeftBehind::default(), (Status::Returned, "given back"), next)
+}
+
+fn returned(workspace: &Workspace) -> (Status, String) {
+    (Status::Returned, format!("has left plangate; its live state is at `{}`", workspace.old_location()))
+}
+
+/// Prints the steps, unless they would overwrite something that the old tool has applied.
+fn leave_by_hand(console: &Console, workspace: &Workspace, old: &OldBackend<'_>, cause: &str) -> Outcome {
+    let record = &workspace.record;
+    match old.read() {
+        Ok(OldState::Present(state)) if !old.has_digest(&state, record.adopted) => {
+            return match record.is(MigrationStatus::Left) {
+                true => workspace.report(console, Ok(returned(workspace))),
+                false => advice::report(console, workspace, Obstacle::OutOfDate),
+            };
+        }
+        Ok(_) | Err(Obstacle::Unreadable(_)) => {}
+        Err(obstacle) => return advice::report(console, workspace, obstacle),
+    }
+
+    let outcome = workspace.outcome(Status::Manual, format!("{cause}. Move the state back manually:"));
+    Outcome { steps: manual_steps::leave(workspace), ..outcome }.print(console)
 }
 
 fn preview(ready: &[&Workspace]) -> String {
-    let mut text = "These workspaces will be frozen, and their states written back:".to_owned();
+    let mut text = "These workspaces will stop applying, and their states will be written back:".to_owned();
     for workspace in ready {
-        text += &format!(
-            "\n  {}",
-            inert(&format!("{}: {}", workspace.name(), workspace.local.location().unwrap_or_default()))
-        );
+        text += &format!("\n  {}", inert(&format!("{}: {}", workspace.name(), workspace.old_location())));
         if workspace
             .remote
             .spec
@@ -86,108 +106,4 @@ fn preview(ready: &[&Workspace]) -> String {
         }
     }
     text
-}
-
-fn steps_by_hand(RemoteWorkspace { id, spec, .. }: &RemoteWorkspace) -> String {
-    format!(
-        "Move the state back manually: 1. run `plangate freeze {id} --reason leaving`, and wait for any running apply; 2. download \
-         `s3://{}/{}` using the break-glass role; 3. run `init` and `state push` with your backend; 4. delete the downloaded file, \
-         which contains secrets",
-        spec.state.bucket, spec.state.key
-    )
-}
-
-struct Leaver<'a> {
-    api: &'a Api<'a>,
-    console: &'a Console,
-    user: BreakGlassUser,
-    interval: Duration,
-}
-
-impl Leaver<'_> {
-    /// Freezes a workspace, unless it is already clear that its state cannot be given back.
-    fn freeze(&self, workspace: &Workspace) -> Result<(), String> {
-        let remote = &workspace.remote;
-        refuse_quarantined(remote)?;
-        if let Some(state) = self.user.open(&remote.id, &remote.spec)?.get(&remote.spec.state.key)? {
-            replaceable_object(&S3Backend::new(&workspace.local)?, remote, &state)?;
-        }
-
-        let request_id = random_ids::request_id().map_err(|error| error.to_string())?;
-        let request = FreezeRequest { request_id, reason: FREEZE_REASON.to_owned() };
-        let path = ["v1", "workspaces", remote.id.as_str(), "freeze"];
-        match self.api.send::<LockView>(&Method::POST, &path, &request, RetryPolicy::Idempotent) {
-            Err(error) if !error.is(Reason::AlreadyFrozen) => Err(error.to_string()),
-            _ => Ok(()),
-        }
-    }
-
-    fn give_back(&self, workspace: &Workspace) -> Result<(Status, String), String> {
-        let remote = self.wait_for_apply(workspace).map_err(|error| error.to_string())?;
-        refuse_quarantined(&remote)?;
-        if remote.lock.frozen.is_empty() {
-            return Err(
-                "someone unfroze the workspace during this command, so its state was not written back: find out why, then run the command again".to_owned()
-            );
-        }
-
-        let own = self.user.open(&remote.id, &remote.spec)?;
-        if own.get(&remote.spec.state.lock_key())?.is_some() {
-            return Err("the workspace's state is locked, so someone may be applying manually (docs/operate/recovery.md#remove-a-stale-state-lock)".to_owned());
-        }
-        let backend = S3Backend::new(&workspace.local)?;
-        let Some(state) = own.get(&remote.spec.state.key)? else {
-            return match workspace.is_verified() {
-                true => Err("the workspace's state is missing: restore an earlier version of the state (docs/operate/recovery.md)".to_owned()),
-                false => Ok((Status::Returned, "frozen; the workspace has no state to give back".to_owned())),
-            };
-        };
-
-        backend.with_lock(|| backend.write(&state.bytes, replaceable_object(&backend, &remote, &state)?.as_ref()))?;
-        Ok((Status::Returned, format!("frozen; its state is at `{}`", backend.url())))
-    }
-
-    /// Returns the workspace once no apply is running in it.
-    fn wait_for_apply(&self, workspace: &Workspace) -> Result<RemoteWorkspace, CliError> {
-        let id = workspace.remote.id.as_str();
-        if let Some(holder) = RemoteWorkspace::read(self.api, id)?.lock.run {
-            let is_applying = || self.api.run(&holder).map(|view| view.run.status == RunStatus::Applying);
-            if is_applying()? {
-                self.console.note(&format!("{}: waiting for the apply of {holder}", inert(workspace.name())));
-            }
-            while is_applying()? {
-                std::thread::sleep(self.interval);
-            }
-        }
-        // That apply can have ended in a quarantine.
-        RemoteWorkspace::read(self.api, id)
-    }
-}
-
-fn refuse_quarantined(workspace: &RemoteWorkspace) -> Result<(), String> {
-    if workspace.lock.state == "quarantined" {
-        return Err(format!(
-            "the workspace is quarantined, so its state may be missing resources from an unfinished apply: see `plangate workspace get {}`",
-            workspace.id
-        ));
-    }
-    Ok(())
-}
-
-/// Returns what the old backend has, if that is nothing, this workspace's marker, or `state` itself.
-fn replaceable_object(
-    backend: &S3Backend,
-    workspace: &RemoteWorkspace,
-    state: &S3Object,
-) -> Result<Option<S3Object>, String> {
-    let is_own_marker =
-        |bytes: &[u8]| RetirementMarker::parse(bytes).is_some_and(|marker| marker.plangate_workspace == workspace.id);
-    match backend.read()? {
-        Some(old) if old.bytes != state.bytes && !is_own_marker(&old.bytes) => Err(format!(
-            "`{}` has a state that differs from plangate's, and was not overwritten. If you already moved this state back and your tool \
-             has applied since, there is nothing left to do. If the old state was never retired, run `plangate repo retire` first",
-            backend.url()
-        )),
-        old => Ok(old),
-    }
 }

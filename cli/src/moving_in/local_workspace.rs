@@ -12,6 +12,10 @@ use super::location::location;
 use crate::error::CliError;
 use crate::repository::assigned_values;
 
+/// The advice for units that Terragrunt has given the same state.
+pub(super) const ONCE_PER_ACCOUNT: &str = "Terragrunt computes that location, probably from your AWS account: run the command once for \
+    each account's directory, with the credentials of that account";
+
 /// The fields of a workspace that decide what its configuration evaluates to.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Setup {
@@ -33,6 +37,10 @@ impl Setup {
         let engine_workspace = if name == DEFAULT_WORKSPACE { None } else { Some(name.to_owned()) };
         Self { engine_workspace, ..Self::default() }
     }
+
+    pub(super) fn with_terragrunt(self, program: PathBuf) -> Self {
+        Self { terragrunt: Some(program), ..self }
+    }
 }
 
 /// A folder with one of its workspaces.
@@ -47,6 +55,8 @@ pub(super) struct LocalWorkspace {
     pub(super) unit_sources: Option<BTreeSet<String>>,
     /// The outputs that a unit uses by name, each with the folder that has it.
     pub(super) unit_outputs: BTreeSet<(String, String)>,
+    /// Whether only Terragrunt could tell where its state is.
+    pub(super) has_computed_location: bool,
 }
 
 impl LocalWorkspace {
@@ -65,15 +75,19 @@ impl LocalWorkspace {
         let source = source.with_env(assignment.env.clone());
         let workspace = engine_workspace.as_deref().unwrap_or(DEFAULT_WORKSPACE);
         let unit = TerragruntUnit::read(&source, &limits)?;
-        let root = match &unit {
-            Some(unit) => unit.root_module(workspace, terragrunt.as_deref(), &limits)?,
-            None => RootModule::read(&source, workspace, &backend_config, &limits)?,
+        let read = |terragrunt: Option<&Path>| match &unit {
+            Some(unit) => unit.root_module(workspace, &backend_config, terragrunt, &limits),
+            None => RootModule::read(&source, workspace, &backend_config, &limits),
         };
+        let root = read(terragrunt.as_deref())?;
+        let has_computed_location =
+            unit.is_some() && terragrunt.is_some() && read(None)?.backend.state(workspace).is_err();
         Ok(Self {
             folder: folder.to_owned(),
             assignment,
             engine_workspace,
             root,
+            has_computed_location,
             unit_outputs: unit.as_ref().map(TerragruntUnit::used_outputs).unwrap_or_default(),
             unit_sources: unit.as_ref().map(TerragruntUnit::output_sources),
         })
@@ -98,6 +112,11 @@ impl LocalWorkspace {
 
     /// Returns the state that a side-by-side trial reads.
     pub(super) fn beside(&self) -> Result<StateLocation, String> {
+        if let (Err(cause), "s3") = (self.location(), self.root.backend.kind.as_str()) {
+            return Err(format!(
+                "cannot locate the state, because {cause}: pass it with `--backend-config NAME=VALUE`"
+            ));
+        }
         let (bucket, key) = self
             .s3_object()
             .ok_or("`--beside` needs a state in S3. To try plangate with another backend, use `plangate review`, which reviews a plan that you made locally")?;

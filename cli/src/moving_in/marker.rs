@@ -1,6 +1,7 @@
 //! The file that takes the place of a retired state.
 
 use plangate_base::ids::WorkspaceId;
+use plangate_plan::state::State;
 use serde::{Deserialize, Serialize};
 
 /// Engines refuse a state version that they do not know. An empty or missing file would make them plan to create everything.
@@ -24,6 +25,11 @@ impl RetirementMarker {
 
     pub(super) fn parse(bytes: &[u8]) -> Option<Self> {
         serde_json::from_slice(bytes).ok().filter(|marker: &Self| marker.version == UNSUPPORTED_VERSION)
+    }
+
+    /// Whether these bytes are a marker, also one that somebody has written by hand, without a workspace.
+    pub(super) fn is_any(bytes: &[u8]) -> bool {
+        State::parse(bytes).version == Some(UNSUPPORTED_VERSION.into())
     }
 
     pub(super) fn to_bytes(&self) -> Vec<u8> {

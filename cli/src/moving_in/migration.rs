@@ -1,18 +1,21 @@
 //! The workspaces of a repository that a migration command works on.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
 use plangate_base::ordering::Graph;
 use plangate_bundle::{Limits, configuration_folders};
 use plangate_records::config::repository::{Assignment, RepositorySettings};
+use plangate_records::migration::MigrationRecord;
 
-use super::local_workspace::{LocalWorkspace, Setup, by_location, listed};
+use super::local_workspace::{LocalWorkspace, ONCE_PER_ACCOUNT, Setup, by_location, listed};
 use super::outcome::{Outcome, Status};
+use super::own_state;
 use super::selection::Selection;
 use crate::api::Api;
 use crate::api::parallel::in_parallel;
 use crate::error::CliError;
+use crate::format::shell_word;
 use crate::operations::state::RemoteWorkspace;
 use crate::output::console::Console;
 use crate::proposals::terragrunt::local_terragrunt;
@@ -24,6 +27,10 @@ use crate::repository::{shown, top};
 pub(super) struct Workspace {
     pub(super) local: LocalWorkspace,
     pub(super) remote: RemoteWorkspace,
+    /// As of the start of the command.
+    pub(super) record: MigrationRecord,
+    /// Its directory, as a word for the caller's shell.
+    pub(super) directory: String,
     is_chosen: bool,
 }
 
@@ -32,9 +39,19 @@ impl Workspace {
         self.local.name()
     }
 
-    /// Whether a full run has been applied.
-    pub(super) fn is_verified(&self) -> bool {
-        self.remote.known.as_ref().is_some_and(|known| known.current.is_some())
+    /// Whether plangate applies there, and has published the outputs of the live state.
+    pub(super) fn is_live(&self) -> bool {
+        let has_applied = self.remote.known.as_ref().is_some_and(|known| known.current.is_some());
+        self.record.is_verified() || self.record.status.is_none() && has_applied
+    }
+
+    /// Where the old tool has its state, or else the type of its backend.
+    pub(super) fn old_location(&self) -> String {
+        self.local.location().unwrap_or_else(|_| format!("the {} backend", self.local.root.backend.kind))
+    }
+
+    pub(super) fn outcome(&self, status: Status, message: String) -> Outcome {
+        Outcome::new(&self.local.folder, self.name(), status, message)
     }
 
     /// Prints what a command has done with it.
@@ -89,12 +106,16 @@ pub(super) struct Migration {
 impl Migration {
     pub(super) fn read(api: &Api<'_>, console: &Console, named: &[PathBuf]) -> Result<Self, CliError> {
         let repository = Assignments::read(named)?;
+        let current = std::env::current_dir().unwrap_or_default();
         let results = in_parallel(&repository.all, |(folder, assignment)| {
             let is_chosen = repository.selection.covers(folder);
             let remote = RemoteWorkspace::read(api, &assignment.workspace)?;
             let setup = Setup::of(&remote.spec, is_chosen.then(local_terragrunt));
             let local = LocalWorkspace::read(&repository.top, folder, assignment.clone(), setup)?;
-            Ok::<_, CliError>(Workspace { local, remote, is_chosen })
+            let record = own_state::migration(api, &remote.id)?;
+            let path = repository.top.join(folder);
+            let directory = shell_word(shown(&path.strip_prefix(&current).unwrap_or(&path).to_string_lossy()));
+            Ok::<_, CliError>(Workspace { local, remote, record, directory, is_chosen })
         });
 
         let mut workspaces = Vec::new();
@@ -121,11 +142,19 @@ impl Migration {
         self.workspaces.iter().filter(|workspace| workspace.is_chosen).collect()
     }
 
-    /// Returns each unverified workspace with the unverified ones that it reads. Only an apply publishes outputs.
-    pub(super) fn dependencies(&self) -> Graph<String> {
-        let open = BTreeMap::from_iter(
-            self.workspaces.iter().filter(|one| !one.is_verified()).map(|one| (&one.remote.id, one)),
-        );
+    /// Whether `workspace` is the default engine workspace of a directory that has others. Teams often leave that one empty.
+    pub(super) fn is_spare_default(&self, workspace: &Workspace) -> bool {
+        let local = &workspace.local;
+        let is_sibling =
+            |other: &Workspace| other.local.folder == local.folder && other.local.engine_workspace.is_some();
+        local.engine_workspace.is_none() && self.workspaces.iter().any(is_sibling)
+    }
+
+    /// Returns each unverified workspace with the unverified ones that it reads. Only an apply publishes outputs. `adopted` are the
+    /// names of those that this command has adopted.
+    pub(super) fn dependencies(&self, adopted: &BTreeSet<&str>) -> Graph<String> {
+        let is_open = |one: &&Workspace| !one.is_live() || adopted.contains(one.name());
+        let open = BTreeMap::from_iter(self.workspaces.iter().filter(is_open).map(|one| (&one.remote.id, one)));
         let sources = |one: &Workspace| {
             one.remote.spec.reads.iter().filter_map(|read| Some(open.get(&read.workspace)?.name().to_owned())).collect()
         };
@@ -146,7 +175,11 @@ fn conflicts(workspaces: &[Workspace]) -> Vec<Option<String>> {
             ));
         }
         let location = one.local.location().ok()?;
-        let names = listed(owners.get(&location).filter(|owners| owners.len() > 1)?.iter().map(|owner| owner.name()));
+        let owners = owners.get(&location).filter(|owners| owners.len() > 1)?;
+        let names = listed(owners.iter().map(|owner| owner.name()));
+        if owners.iter().any(|owner| owner.has_computed_location) {
+            return Some(format!("{names} would share the state `{location}`. {ONCE_PER_ACCOUNT}"));
+        }
         Some(format!("{names} would share the state `{location}`: correct their backends or their `engine_workspace`"))
     };
     workspaces.iter().map(conflict).collect()

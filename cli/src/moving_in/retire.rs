@@ -1,33 +1,27 @@
 //! `plangate repo retire`: replaces each old S3 state with a marker, so that only one state is live.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::Path;
 
-use plangate_base::digest::Digest;
-use plangate_records::state::StateIdentity;
+use plangate_records::migration::MigrationStatus;
 
+use super::handover::{self, Obstacle, OldHolder as _, OldState};
 use super::local_workspace::LocalWorkspace;
 use super::location::location;
-use super::marker::RetirementMarker;
 use super::migration::{Migration, Workspace};
-use super::old_state::pull_with_engine;
-use super::outcome::{Status, confirm, summarize};
+use super::old_state::OldBackend;
+use super::outcome::{LeftBehind, Outcome, Status, confirm, summarize};
+use super::own_state::OwnState;
 use super::s3_backend::S3Backend;
 use super::shared_outputs::{in_any_workspace, own_state, read_roots};
+use super::{advice, manual_steps};
 use crate::api::Api;
 use crate::api::parallel::in_parallel;
-use crate::api::s3_object::S3Object;
 use crate::args::repo::RepoRetire;
 use crate::error::CliError;
 use crate::exit::Exit;
 use crate::format::{count, inert};
 use crate::output::console::Console;
 use crate::repository::shown;
-use crate::runs::run_list::{self, RunFilter};
-
-const BY_HAND: &str = "Retire the old state manually: 1. save the output of `state pull` as a backup; 2. stop every job that applies or reads the \
- state; 3. overwrite the state with `{\"version\": 9999}`, or in HCP Terraform lock the workspace and turn off its state \
- sharing. Do not delete or empty the state: the old tool would plan to create everything again";
 
 /// Retires the old states of the verified workspaces.
 ///
@@ -35,23 +29,15 @@ const BY_HAND: &str = "Retire the old state manually: 1. save the output of `sta
 /// The repository assigns no workspace, or nobody can confirm. A workspace that fails is a part of the result.
 pub(crate) fn retire(api: &Api<'_>, console: &Console, args: &RepoRetire) -> Result<Exit, CliError> {
     let migration = Migration::read(api, console, &args.folders)?;
+    let retire_one = |workspace: &&Workspace| retire_one(api, console, &migration, workspace);
+
+    // Only a state that plangate overwrites needs a confirmation.
+    let (ready, others): (Vec<_>, Vec<_>) = migration.chosen().into_iter().partition(|workspace| {
+        handover::check_retirement(&workspace.record).is_ok() && S3Backend::supported_object(&workspace.local).is_ok()
+    });
     let mut outcomes = migration.failures.clone();
-    let mut ready = Vec::new();
-    for workspace in migration.chosen() {
-        let result = if !is_migrated(workspace) {
-            Err("the workspace's migrated state is not verified yet: run `plangate repo adopt --verify` first"
-                .to_owned())
-        } else if !workspace.remote.lock.frozen.is_empty() {
-            // After `repo leave`, the old backend has the live state.
-            Err("the workspace is frozen, so neither plangate nor the old tool could apply after the old state is retired: the old state was not retired. `plangate workspace get` shows who froze the workspace, and why".to_owned())
-        } else if let Err(cause) = S3Backend::new(&workspace.local) {
-            Ok((Status::Manual, format!("{cause}. {BY_HAND}")))
-        } else {
-            ready.push(workspace);
-            continue;
-        };
-        outcomes.push(workspace.report(console, result));
-    }
+    outcomes.extend(in_parallel(&others, retire_one));
+    let left_behind = LeftBehind::find(console, &migration);
 
     if !ready.is_empty() {
         console.note(&preview(&migration, &ready));
@@ -59,19 +45,50 @@ pub(crate) fn retire(api: &Api<'_>, console: &Console, args: &RepoRetire) -> Res
             return Ok(Exit::Canceled);
         }
     }
-    outcomes.extend(in_parallel(&ready, |workspace| {
-        workspace.report(console, retire_one(api, &migration.repository.top, workspace))
-    }));
+    outcomes.extend(in_parallel(&ready, retire_one));
     summarize(
         console,
         &outcomes,
+        &left_behind,
         (Status::Retired, "retired"),
         "Only plangate can use these states now. To move them back, run `plangate repo leave`.",
     )
 }
 
-fn is_migrated(workspace: &Workspace) -> bool {
-    workspace.is_verified() && workspace.remote.spec.beside.is_none()
+fn retire_one(api: &Api<'_>, console: &Console, migration: &Migration, workspace: &Workspace) -> Outcome {
+    let old = OldBackend::new(console, &migration.repository.top, workspace);
+    let from = workspace.old_location();
+
+    let (status, message) = match handover::retire(&OwnState::new(api, console, &workspace.remote), &old) {
+        Ok(()) => match old.backup.get() {
+            Some(backup) => (Status::Retired, format!("retired `{from}`; its backup is `{backup}`")),
+            None => (Status::Retired, format!("`{from}` is retired")),
+        },
+        Err(Obstacle::Unsupported) if workspace.record.is(MigrationStatus::Retired) => {
+            (Status::Retired, format!("`{from}` was retired by hand"))
+        }
+        Err(Obstacle::Unsupported) => {
+            let cause = S3Backend::supported_object(&workspace.local).err().unwrap_or_default();
+            let outcome = workspace.outcome(Status::Manual, format!("{cause}. Retire the old state manually:"));
+            return Outcome { steps: manual_steps::retire(workspace), ..outcome }.print(console);
+        }
+        Err(Obstacle::NotVerified) if has_nothing_to_retire(migration, workspace, &old) => {
+            (Status::Skipped, format!("skipped, because there is no state to retire at `{from}`"))
+        }
+        Err(obstacle) => return advice::report(console, workspace, obstacle),
+    };
+    workspace.report(console, Ok((status, message)))
+}
+
+/// Whether `repo adopt` has nothing to do in a workspace either.
+fn has_nothing_to_retire(migration: &Migration, workspace: &Workspace, old: &OldBackend<'_>) -> bool {
+    let may_lack_state = workspace.is_live() || migration.is_spare_default(workspace);
+    may_lack_state
+        && old.read().is_ok_and(|found| match found {
+            OldState::Missing => true,
+            OldState::Marker => false,
+            OldState::Present(state) => state.is_empty(),
+        })
 }
 
 fn preview(migration: &Migration, ready: &[&Workspace]) -> String {
@@ -111,7 +128,7 @@ fn unmigrated_readers(migration: &Migration, ready: &[&Workspace]) -> BTreeSet<S
         let by_unit = ready
             .iter()
             .filter(|source| reader.unit_sources.as_ref().is_some_and(|all| all.contains(&source.local.folder)));
-        let mapped = workspace.filter(|one| is_migrated(one)).map_or(&[][..], |one| &one.remote.spec.reads);
+        let mapped = workspace.filter(|one| one.is_live()).map_or(&[][..], |one| &one.remote.spec.reads);
 
         for source in
             by_block.chain(by_unit).filter(|source| mapped.iter().all(|read| read.workspace != source.remote.id))
@@ -128,66 +145,4 @@ fn unmigrated_readers(migration: &Migration, ready: &[&Workspace]) -> BTreeSet<S
     migration.workspaces.iter().for_each(|workspace| add(&workspace.local, Some(workspace)));
     others.iter().for_each(|root| add(root, None));
     lines
-}
-
-fn retire_one(api: &Api<'_>, top: &Path, workspace: &Workspace) -> Result<(Status, String), String> {
-    let backend = S3Backend::new(&workspace.local)?;
-    let url = backend.url();
-    let copies = applied_states(api, workspace).map_err(|error| error.to_string())?;
-    let is_copied = |bytes: &[u8]| copies.contains(&Digest::of(bytes));
-
-    let backup = backend.with_lock(|| {
-        let old = backend.read()?.ok_or_else(|| {
-            format!("there is no state at `{url}`, so there is nothing to retire: check the backend settings")
-        })?;
-        let marker = match RetirementMarker::parse(&old.bytes) {
-            Some(marker) if marker.plangate_workspace == workspace.remote.id => marker,
-            Some(marker) => {
-                return Err(format!("`{url}` was retired for another workspace, {}", marker.plangate_workspace));
-            }
-            // A copy can also be the output of `state pull`.
-            None if is_copied(&old.bytes)
-                || pull_with_engine(top, workspace).ok().flatten().is_some_and(|pulled| is_copied(&pulled)) =>
-            {
-                RetirementMarker::new(&workspace.remote.id, back_up(&backend, &old)?)
-            }
-            None => {
-                return Err(format!(
-                    "the state `{url}` has changed since it was copied to plangate, so it was not retired \
-                     (docs/guides/migrating.md#if-the-old-tool-applies-again)"
-                ));
-            }
-        };
-        backend.write(&marker.to_bytes(), Some(&old)).map(|()| marker.backup)
-    })?;
-    Ok((Status::Retired, format!("retired `{url}`; its backup is `{}`", backend.bucket.url(&backup))))
-}
-
-/// Returns the digests of the states on which the workspace has applied a run. The first one is the copy.
-fn applied_states(api: &Api<'_>, workspace: &Workspace) -> Result<BTreeSet<Digest>, CliError> {
-    let statuses = vec!["applied".to_owned(), "failed".to_owned()];
-    let filter = RunFilter { workspace: Some(workspace.remote.id.clone()), statuses, ..RunFilter::default() };
-    let runs = run_list::list(api, &filter, usize::MAX)?.runs;
-
-    let states = runs.into_iter().filter(|view| !view.run.unlocks()).filter_map(|view| view.run.apply?.state_before);
-    Ok(states
-        .filter_map(|state| if let StateIdentity::Present { digest, .. } = state { Some(digest) } else { None })
-        .collect())
-}
-
-/// Writes a backup, reads it again, and returns its key.
-fn back_up(backend: &S3Backend, state: &S3Object) -> Result<String, String> {
-    let key = format!("{}.plangate-backup-{:.12}", backend.key, Digest::of(&state.bytes).hex());
-    backend.bucket.put(&key, &state.bytes, None, &state.encryption)?;
-
-    // S3 now encrypts every new object, also the backup of one from before 2023.
-    let has_same_encryption =
-        |backup: &S3Object| state.encryption.algorithm.is_none() || backup.encryption == state.encryption;
-    match backend.bucket.get(&key)? {
-        Some(backup) if backup.bytes == state.bytes && has_same_encryption(&backup) => Ok(key),
-        _ => Err(format!(
-            "the backup `{}` differs from the state, so the state was not retired",
-            backend.bucket.url(&key)
-        )),
-    }
 }

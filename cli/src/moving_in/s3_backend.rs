@@ -17,9 +17,10 @@ use crate::api::s3_object::{Bucket, Encryption, PutOutcome, S3Object, error_code
 use crate::clock;
 
 /// The settings that this client follows or can ignore, besides those that begin with `skip_`.
-const KNOWN_SETTINGS: [&str; 24] = [
+const KNOWN_SETTINGS: [&str; 26] = [
     "access_key",
     "acl",
+    "allowed_account_ids",
     "assume_role",
     "bucket",
     "dynamodb_endpoint",
@@ -28,6 +29,7 @@ const KNOWN_SETTINGS: [&str; 24] = [
     "endpoint",
     "endpoints",
     "external_id",
+    "forbidden_account_ids",
     "force_path_style",
     "key",
     "kms_key_id",
@@ -58,8 +60,8 @@ pub(super) struct S3Backend {
 }
 
 impl S3Backend {
-    /// Creates the clients, without a request. The error says why only the engine can use this backend.
-    pub(super) fn new(workspace: &LocalWorkspace) -> Result<Self, String> {
+    /// Returns the bucket and the key of the state. The error says why only the engine can use this backend.
+    pub(super) fn supported_object(workspace: &LocalWorkspace) -> Result<(String, String), String> {
         let backend = &workspace.root.backend;
         let (name, key) = workspace.s3_object().ok_or_else(|| {
             format!("the `{}` backend of this root module does not point to an S3 object", backend.kind)
@@ -74,9 +76,16 @@ impl S3Backend {
         if std::env::var_os("AWS_SSE_CUSTOMER_KEY").is_some_and(|key| !key.is_empty()) {
             return Err("plangate does not support AWS_SSE_CUSTOMER_KEY".to_owned());
         }
+        Ok((name, key))
+    }
 
-        let settings = Settings(json!(backend.config));
+    /// Creates the clients, if the caller's account is one that the backend allows.
+    pub(super) fn open(workspace: &LocalWorkspace) -> Result<Self, String> {
+        let (name, key) = Self::supported_object(workspace)?;
+        let settings = Settings(json!(workspace.root.backend.config));
         let (runtime, config) = settings.sign_in()?;
+        settings.check_account(&runtime, &config)?;
+
         let mut s3 = aws_sdk_s3::config::Builder::from(&config)
             .force_path_style(settings.is_on("use_path_style") || settings.is_on("force_path_style"));
         if let Some(url) = settings.text(&["/endpoints/s3", "/endpoint"]) {
@@ -109,6 +118,24 @@ impl S3Backend {
 
     pub(super) fn read(&self) -> Result<Option<S3Object>, String> {
         self.bucket.get(&self.key)
+    }
+
+    /// Whether another tool holds a lock that the backend is configured to take. It writes nothing.
+    pub(super) fn is_locked(&self) -> Result<bool, String> {
+        let is_foreign = |info: &[u8]| {
+            serde_json::from_slice::<Value>(info).ok().is_none_or(|info| info.get("ID").is_none_or(|id| id != LOCK_ID))
+        };
+        if self.uses_lock_file && self.bucket.get(&self.lock_key())?.is_some_and(|lock| is_foreign(&lock.bytes)) {
+            return Ok(true);
+        }
+
+        let Some((client, table)) = &self.table else { return Ok(false) };
+        let request = client.get_item().table_name(table).key("LockID", AttributeValue::S(self.lock_path()));
+        let found = self.bucket.runtime.block_on(request.consistent_read(true).send());
+        let found = found.map_err(|error| format!("cannot read the table `{table}` ({})", error_code(&error)))?;
+        Ok(found.item.is_some_and(|item| {
+            item.get("Info").and_then(|info| info.as_s().ok()).is_none_or(|info| is_foreign(info.as_bytes()))
+        }))
     }
 
     /// Replaces exactly the `present` object, under the same encryption, and updates the digest.
@@ -145,7 +172,7 @@ impl S3Backend {
         if !self.uses_lock_file {
             return work();
         }
-        let key = format!("{}.tflock", self.key);
+        let key = self.lock_key();
         if self.bucket.put(&key, info.as_bytes(), None, &self.configured_encryption)? == PutOutcome::ConditionFailed {
             let holder = self.bucket.get(&key)?.and_then(|lock| serde_json::from_slice::<Value>(&lock.bytes).ok());
             if holder.is_none_or(|holder| holder.get("ID").is_none_or(|id| id != LOCK_ID)) {
@@ -185,6 +212,10 @@ impl S3Backend {
         }
     }
 
+    fn lock_key(&self) -> String {
+        format!("{}.tflock", self.key)
+    }
+
     fn lock_path(&self) -> String {
         format!("{}/{}", self.bucket.name, self.key)
     }
@@ -220,6 +251,30 @@ impl Settings {
             }),
             kms_key,
         }
+    }
+
+    fn check_account(&self, runtime: &Runtime, config: &SdkConfig) -> Result<(), String> {
+        let listed = |name: &str| self.0.get(name).and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
+        let (allowed, forbidden) = (listed("allowed_account_ids"), listed("forbidden_account_ids"));
+        if allowed.is_empty() && forbidden.is_empty() {
+            return Ok(());
+        }
+
+        let mut sts = aws_sdk_sts::config::Builder::from(config);
+        if let Some(url) = self.text(&["/endpoints/sts"]) {
+            sts = sts.endpoint_url(with_scheme(url));
+        }
+        let caller = runtime.block_on(aws_sdk_sts::Client::from_conf(sts.build()).get_caller_identity().send());
+        let caller = caller.map_err(|error| format!("cannot find out your AWS account ({})", error_code(&error)))?;
+        let account = caller.account().unwrap_or_default();
+
+        let has_account = |ids: &[Value]| ids.iter().any(|id| id == account);
+        if has_account(forbidden) || !allowed.is_empty() && !has_account(allowed) {
+            return Err(format!(
+                "the backend's `allowed_account_ids` or `forbidden_account_ids` exclude your AWS account {account}"
+            ));
+        }
+        Ok(())
     }
 
     fn sign_in(&self) -> Result<(Runtime, SdkConfig), String> {

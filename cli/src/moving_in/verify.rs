@@ -3,25 +3,30 @@
 //!
 //! The control plane never auto-approves the first run on an adopted state.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use plangate_base::digest::Digest;
 use plangate_base::types::{Kind, PlanOptions};
 use plangate_bundle::{Limits, Source};
 use plangate_records::run::lifecycle::Status as RunStatus;
 use plangate_records::run::{Origin, Run};
-use plangate_records::state::StateIdentity;
-use plangate_wire::{ProposeRequest, RunView};
+use plangate_wire::{ProposeRequest, Reason, RunView};
 
+use super::advice;
+use super::handover::{self, Obstacle};
 use super::layers::Layers;
 use super::migration::{Migration, Workspace};
+use super::old_state::OldBackend;
 use super::outcome::{Outcome, Status};
+use super::own_state::{self, OwnState};
 use crate::api::Api;
 use crate::api::configuration::proposed_workspace;
 use crate::api::parallel::in_parallel;
 use crate::args::repo::RepoAdopt;
 use crate::error::CliError;
 use crate::format::{count, inert};
+use crate::operations::state::RemoteWorkspace;
 use crate::output::console::Console;
 use crate::proposals::again::repetition;
 use crate::proposals::proposal::{self, Proposal};
@@ -31,15 +36,6 @@ use crate::runs::run_list::{self, RunFilter};
 
 /// The message of a verifying run.
 const MESSAGE: &str = "Verify the migrated state";
-pub(super) const OUT_OF_DATE: &str = "Stop the old tool from applying. Until plangate's first apply, you can copy the state again with `--replace` \
- (docs/guides/migrating.md#if-the-old-tool-applies-again)";
-
-/// A workspace, and the identity of the state in its old backend.
-pub(super) struct CopiedState<'a> {
-    pub(super) workspace: &'a Workspace,
-    pub(super) lineage: String,
-    pub(super) serial: u64,
-}
 
 pub(super) struct Verifier<'a> {
     api: &'a Api<'a>,
@@ -54,23 +50,25 @@ impl<'a> Verifier<'a> {
         Self { api, console, migration, args, background: Background::of(&migration.repository.top) }
     }
 
-    pub(super) fn verify(&self, copies: &[CopiedState<'_>]) -> Vec<Outcome> {
-        let graph = self.migration.dependencies();
+    /// Verifies the `adopted` workspaces, and returns their outcomes after the `others`.
+    pub(super) fn verify(&self, adopted: &[&Workspace], others: Vec<Outcome>) -> Vec<Outcome> {
+        let graph =
+            self.migration.dependencies(&adopted.iter().map(|workspace| workspace.name()).collect::<BTreeSet<_>>());
         let Layers { layers, cycles } = Layers::of(graph.clone());
         cycles.iter().for_each(|cycle| self.console.note(&format!("note: {}", inert(cycle))));
 
         let mut outcomes: BTreeMap<String, Outcome> = BTreeMap::new();
         for (number, layer) in (1..).zip(&layers) {
             let mut ready = Vec::new();
-            for copy in copies.iter().filter(|copy| layer.iter().any(|name| name == copy.workspace.name())) {
+            for workspace in adopted.iter().copied().filter(|one| layer.iter().any(|name| name == one.name())) {
                 let status = |source: &String| outcomes.get(source).map(|outcome| outcome.status);
-                let mut sources = graph.get(copy.workspace.name()).into_iter().flatten();
+                let mut sources = graph.get(workspace.name()).into_iter().flatten();
                 let Some(source) = sources.find(|source| status(source) != Some(Status::Complete)) else {
-                    ready.push(copy);
+                    ready.push(workspace);
                     continue;
                 };
                 let status = status(source).unwrap_or(Status::Failed);
-                let outcome = copy.workspace.report(
+                let outcome = workspace.report(
                     self.console,
                     Ok((status, format!("this workspace reads the outputs of `{source}`, which is not verified yet"))),
                 );
@@ -86,20 +84,36 @@ impl<'a> Verifier<'a> {
                     .extend(self.verify_layer(&ready).into_iter().map(|outcome| (outcome.workspace.clone(), outcome)));
             }
         }
-        outcomes.into_values().collect()
+        let outcomes = [others, outcomes.into_values().collect()].concat();
+
+        // Approvals can take hours, in which the old tool may have applied in a workspace that was finished earlier.
+        let has_waited = outcomes.iter().any(|outcome| outcome.run.is_some() && outcome.status == Status::Complete);
+        in_parallel(&outcomes, |outcome| {
+            let workspace = self.migration.workspaces.iter().find(|one| one.name() == outcome.workspace);
+            let is_verified = |one: &&Workspace| {
+                outcome.status == Status::Complete && (one.record.is_verified() || outcome.run.is_some())
+            };
+            match workspace.filter(is_verified).filter(|_| has_waited).map(|one| (one, self.confirm(one))) {
+                Some((workspace, Err(obstacle))) => advice::report(self.console, workspace, obstacle),
+                _ => outcome.clone(),
+            }
+        })
     }
 
-    fn verify_layer(&self, layer: &[&CopiedState<'_>]) -> Vec<Outcome> {
-        let mut latest = in_parallel(layer, |copy| (*copy, self.start(copy.workspace)));
+    fn verify_layer(&self, layer: &[&Workspace]) -> Vec<Outcome> {
+        let mut latest = in_parallel(layer, |workspace| (*workspace, self.start(workspace)));
         let mut outcomes = Vec::new();
         let mut has_asked = false;
         loop {
             let mut open = Vec::new();
-            for (copy, view) in latest {
-                match view.map(|view| (result_of(copy, &view.run), view)) {
-                    Ok((None, view)) => open.push((copy, view)),
-                    Ok((Some(result), view)) => outcomes.push(self.report(copy, &view.run, result)),
-                    Err(error) => outcomes.push(copy.workspace.report(self.console, Err(error.to_string()))),
+            for (workspace, view) in latest {
+                match view {
+                    Ok(view) if view.run.status.is_terminal() && view.run.status != RunStatus::NoChanges => {
+                        outcomes
+                            .push(Outcome { run: Some(view.run.id.clone()), ..self.conclude(workspace, &view.run) });
+                    }
+                    Ok(view) => open.push((workspace, view)),
+                    Err(obstacle) => outcomes.push(advice::report(self.console, workspace, obstacle)),
                 }
             }
             if open.is_empty() {
@@ -119,26 +133,41 @@ impl<'a> Verifier<'a> {
                 open.len() - waiting
             ));
             std::thread::sleep(Duration::from_secs_f64(self.args.interval));
-            latest = in_parallel(&open, |(copy, view)| (*copy, self.advance(view)));
+            latest = in_parallel(&open, |(workspace, view)| (*workspace, self.advance(workspace, view)));
         }
     }
 
-    fn report(&self, copy: &CopiedState<'_>, run: &Run, result: Result<(Status, String), String>) -> Outcome {
-        let mut outcome = copy.workspace.report(self.console, result);
-        outcome.run = Some(run.id.clone());
-        outcome
+    /// Prints how a verification has ended.
+    fn conclude(&self, workspace: &Workspace, run: &Run) -> Outcome {
+        if run.status != RunStatus::Applied {
+            let ended = || format!("the verification run ended as `{}`", run.status);
+            let cause = run.failure.as_ref().map_or_else(ended, |failure| failure.detail.clone());
+            return workspace.report(self.console, Err(format!("{cause}. See: plangate show {}", run.id)));
+        }
+
+        let message = match self.confirm(workspace) {
+            Ok(None) => format!("verified by {}", run.id),
+            Ok(Some(cause)) => format!("verified by {}, but the old state could not be read again: {cause}", run.id),
+            Err(obstacle) => return advice::report(self.console, workspace, obstacle),
+        };
+        workspace.report(self.console, Ok((Status::Complete, message)))
+    }
+
+    fn confirm(&self, workspace: &Workspace) -> Result<Option<String>, Obstacle> {
+        let old = OldBackend::new(self.console, &self.migration.repository.top, workspace);
+        handover::confirm(&OwnState::new(self.api, self.console, &workspace.remote), &old)
     }
 
     /// Runs with changes are left out of the common command, so that nobody approves one by accident.
-    fn ask_for_approval(&self, open: &[(&CopiedState<'_>, RunView)]) -> Vec<Outcome> {
-        let outcomes = Vec::from_iter(open.iter().map(|(copy, RunView { run, .. })| {
+    fn ask_for_approval(&self, open: &[(&Workspace, RunView)]) -> Vec<Outcome> {
+        let outcomes = Vec::from_iter(open.iter().map(|(workspace, RunView { run, .. })| {
             let message = match run.makes_current() {
                 true => "no changes; awaiting approval".to_owned(),
                 false => {
                     format!("the verification plan has CHANGES, and approving the run would apply them. Review them: plangate show {}", run.id)
                 }
             };
-            self.report(copy, run, Ok((Status::Waiting, message)))
+            Outcome { run: Some(run.id.clone()), ..workspace.report(self.console, Ok((Status::Waiting, message))) }
         }));
 
         let unchanged = Vec::from_iter(
@@ -154,29 +183,61 @@ impl<'a> Verifier<'a> {
     }
 
     /// Returns the open verifying run of a workspace, or proposes one.
-    fn start(&self, Workspace { local, remote, .. }: &Workspace) -> Result<RunView, CliError> {
-        if !remote.lock.frozen.is_empty() || remote.lock.state == "quarantined" {
-            return Err(CliError::Usage(format!(
-                "the workspace is frozen or quarantined: see `plangate workspace get {}`",
-                remote.id
-            )));
+    fn start(&self, workspace: &Workspace) -> Result<RunView, Obstacle> {
+        // The adoption may have lifted a freeze.
+        let RemoteWorkspace { id, lock, .. } = RemoteWorkspace::read(self.api, workspace.remote.id.as_str())?;
+        if !lock.frozen.is_empty() || lock.state == "quarantined" {
+            return Err(format!("the workspace is frozen or quarantined: see `plangate workspace get {id}`").into());
         }
-        let filter =
-            RunFilter { workspace: Some(remote.id.clone()), statuses: run_list::open(), ..RunFilter::default() };
-        let open = run_list::list(self.api, &filter, usize::MAX)?.runs;
-        // Any full run verifies the state, and a further one would wait behind it.
-        if let Some(view) =
-            open.into_iter().rfind(|view| view.run.kind == Kind::Applicable && view.run.cancel.is_none())
-        {
-            return match view.run.options.is_default() {
-                true => Ok(view),
-                false => Err(CliError::Usage(format!(
-                    "{} is still in progress in this workspace: finish or cancel that run first",
-                    view.run.id
-                ))),
-            };
+        self.join_or_propose(workspace, || self.first_request(workspace))
+    }
+
+    /// Any full run verifies the state, and a further one would wait behind it.
+    fn open_run(&self, workspace: &Workspace) -> Result<Option<RunView>, Obstacle> {
+        let workspace = Some(workspace.remote.id.clone());
+        let filter = RunFilter { workspace, statuses: run_list::open(), ..RunFilter::default() };
+        let open = run_list::list(self.api, &filter, usize::MAX)?.runs.into_iter().rev();
+        let open = open.filter(|view| view.run.kind == Kind::Applicable && view.run.cancel.is_none());
+
+        match open.min_by_key(|view| (view.run.fence == 0, view.run.queued_as)) {
+            Some(view) if !view.run.options.is_default() => Err(Obstacle::Failed(format!(
+                "{} is still in progress in this workspace: finish or cancel that run first",
+                view.run.id
+            ))),
+            first => Ok(first),
+        }
+    }
+
+    /// The id of the request follows from the workspace's last run, so two commands at the same time get the same new run.
+    fn join_or_propose(
+        &self,
+        workspace: &Workspace,
+        request: impl Fn() -> Result<ProposeRequest, CliError>,
+    ) -> Result<RunView, Obstacle> {
+        let id = &workspace.remote.id;
+        let filter = RunFilter { workspace: Some(id.clone()), ..RunFilter::default() };
+        let last = run_list::list(self.api, &filter, 1)?.runs.pop().map(|view| view.run.id.to_string());
+        if let Some(view) = self.open_run(workspace)? {
+            return Ok(view);
         }
 
+        let mut request = request()?;
+        let shared_id = Digest::of(format!("verify {id} after {}", last.unwrap_or_default()).as_bytes()).hex().parse();
+        let own_id = request.request_id.clone();
+        request.request_id = shared_id.unwrap_or(request.request_id);
+        let console = self.console.about(&inert(workspace.name()));
+
+        match proposal::send(self.api, &console, request.clone()) {
+            // The other command has sent another request.
+            Err(error) if error.is(Reason::RequestIdReused) => match self.open_run(workspace)? {
+                Some(view) => Ok(view),
+                None => Ok(proposal::send(self.api, &console, ProposeRequest { request_id: own_id, ..request })?.run),
+            },
+            answer => Ok(answer?.run),
+        }
+    }
+
+    fn first_request(&self, Workspace { local, remote, .. }: &Workspace) -> Result<ProposeRequest, CliError> {
         let repository = &self.migration.repository;
         let source = Source::of_repository(&repository.top, &local.folder, &Limits::default())?;
         let source = source.including(included(&repository.settings)).with_settings(&repository.settings);
@@ -191,40 +252,26 @@ impl<'a> Verifier<'a> {
             on_behalf_of: None,
             derived_from: None,
         };
-        let console = self.console.about(&inert(local.name()));
-        Ok(proposal::send(self.api, &console, proposal.upload(self.api, &console, &self.background)?)?.run)
+        proposal.upload(self.api, &self.console.about(&inert(local.name())), &self.background)
     }
 
     /// Reads a run again. One without changes is repeated for approval, because only an apply publishes outputs.
-    fn advance(&self, view: &RunView) -> Result<RunView, CliError> {
-        if view.run.status != RunStatus::NoChanges {
-            return self.api.run(&view.run.id);
+    fn advance(&self, workspace: &Workspace, view: &RunView) -> Result<RunView, Obstacle> {
+        match view.run.status {
+            RunStatus::NoChanges => {
+                self.require_adopted_state(workspace, &view.run)?;
+                let request = || Ok(ProposeRequest { make_current: true, ..repetition(self.api, view, None)? });
+                self.join_or_propose(workspace, request)
+            }
+            // Somebody else's run has come first.
+            RunStatus::Queued => self.open_run(workspace)?.map_or_else(|| Ok(self.api.run(&view.run.id)?), Ok),
+            _ => Ok(self.api.run(&view.run.id)?),
         }
-        let request = ProposeRequest { make_current: true, ..repetition(self.api, view, None)? };
-        Ok(proposal::send(self.api, self.console, request)?.run)
-    }
-}
-
-/// Returns how a verification has ended, if it has.
-fn result_of(copy: &CopiedState<'_>, run: &Run) -> Option<Result<(Status, String), String>> {
-    // A verifying run that failed halfway has raised the serial.
-    let is_copy = |state: &StateIdentity| matches!(state, StateIdentity::Present { lineage, serial, .. } if *lineage == copy.lineage && *serial >= copy.serial);
-    if run.plan.as_ref().is_some_and(|plan| !is_copy(&plan.state)) {
-        return Some(Err(format!(
-            "the state in the old backend is different from or newer than plangate's copy, so do not approve {}. {OUT_OF_DATE}",
-            run.id
-        )));
     }
 
-    match run.status {
-        RunStatus::Applied => Some(Ok((Status::Complete, format!("verified by {}", run.id)))),
-        RunStatus::NoChanges => None,
-        status => status.is_terminal().then(|| {
-            let cause = run
-                .failure
-                .as_ref()
-                .map_or_else(|| format!("the verification run ended as `{status}`"), |failure| failure.detail.clone());
-            Err(format!("{cause}. See: plangate show {}", run.id))
-        }),
+    /// The control plane would refuse the next run too, but could not say which command helps.
+    fn require_adopted_state(&self, workspace: &Workspace, run: &Run) -> Result<(), Obstacle> {
+        let planned = run.plan.as_ref().and_then(|plan| plan.state.digest());
+        own_state::migration(self.api, &workspace.remote.id)?.permit_apply(planned).map_err(|_| Obstacle::OutOfDate)
     }
 }

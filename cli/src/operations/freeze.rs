@@ -1,6 +1,8 @@
 //! `plangate freeze` and `plangate unfreeze`
 
 use http::Method;
+use plangate_records::config::DocumentKind;
+use plangate_records::migration::MigrationStatus;
 use plangate_terminal::style::Tone;
 use plangate_wire::{FreezeRequest, GateAnswer, LockView};
 
@@ -32,12 +34,25 @@ pub(crate) fn freeze(api: &Api<'_>, console: &Console, args: FreezeArgs) -> Resu
 /// # Errors
 /// The API refuses or does not respond.
 pub(crate) fn unfreeze(api: &Api<'_>, console: &Console, args: FreezeArgs) -> Result<Exit, CliError> {
+    let workspace = args.workspace.clone();
     let (target, still_frozen) = change(api, console, args, "unfreeze")?;
     console.note(&format!("the freeze of {target} is lifted; waiting runs continue"));
+    if workspace.is_some_and(|name| has_left(api, &name)) {
+        console.note(&format!(
+            "{target} has left plangate, so no run can be applied there until its state is adopted again"
+        ));
+    }
     if still_frozen {
         console.note("the whole installation is still frozen, so runs cannot start yet");
     }
     Ok(Exit::Success)
+}
+
+/// Lifting a freeze needs no permission to read the workspace, so this can be unknown.
+fn has_left(api: &Api<'_>, name: &str) -> bool {
+    let id = configuration::workspace_id(api, name);
+    let answer = id.and_then(|id| configuration::document(api, DocumentKind::Workspace, id.as_str()));
+    answer.is_ok_and(|answer| answer.document.migration == Some(MigrationStatus::Left))
 }
 
 /// Sends the request. Returns the name of what was changed, and whether a freeze still applies to it.

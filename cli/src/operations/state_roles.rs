@@ -58,7 +58,7 @@ impl BreakGlassUser {
 }
 
 /// Returns the bucket of a state, under the `role` that can only create it.
-pub(super) fn open_to_adopt(role: &str, state: &StateLocation) -> Result<Bucket, String> {
+pub(crate) fn open_to_adopt(role: &str, state: &StateLocation) -> Result<Bucket, String> {
     let caller = credentials::load(Some(&state.region)).map_err(|error| error.to_string())?;
     open_as(role, "plangate-state-adopt", caller, state).map_err(|cause| {
         format!("{cause}: add your IAM role to the parameter AdoptPrincipalArns of the workspace's stack")

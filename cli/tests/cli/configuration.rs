@@ -42,6 +42,7 @@ fn workspace() -> Document {
             unapplied: Vec::new(),
             current_pull_request: None,
             cannot_roll_back: false,
+            migration: None,
             destroyed: false,
         }),
         kind: DocumentKind::Workspace,
@@ -59,6 +60,7 @@ fn workspace() -> Document {
             ..LockView::default()
         }),
         known: None,
+        migration: None,
         drift: None,
         automatic_approvals: None,
         shadow_reviews: None,

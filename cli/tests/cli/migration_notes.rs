@@ -93,3 +93,58 @@ fn only_a_state_in_s3_is_observed() {
     init(&repository, &["app", "--end-beside"]);
     assert_eq!(workspaces(&repository)["app"].get("beside"), Some(&Value::Null));
 }
+
+/// The engine of `app` and the output, with these files beside its configuration.
+fn chosen_engine(files: &[(&str, &str)]) -> (String, String) {
+    let main = backend("bucket = \"old\"; key = \"app\"");
+    let repository = repository(&[&[("app/main.tf", main.as_str())], files].concat());
+    let said = init(&repository, &[]);
+    let engine = &workspaces(&repository)["app"]["engine"];
+    (format!("{} {}", engine["name"].as_str().unwrap(), engine["version"].as_str().unwrap()), said.out)
+}
+
+#[test]
+fn a_version_file_chooses_the_engine_and_the_output_says_so() {
+    let tofu_lock = "provider \"registry.opentofu.org/hashicorp/aws\" {}\n";
+    for (files, engine, cause) in [
+        (&[][..], "opentofu 1.11.5", "no lock file or version file"),
+        (&[(".terraform-version", "1.15.5\n")], "terraform 1.15.5", "`.terraform-version`"),
+        (&[(".terraform-version", "\u{feff}# ours\r\nv1.15.5 \r\n")], "terraform 1.15.5", "`.terraform-version`"),
+        (&[(".terraform-version", "latest:^1.1")], "terraform 1.11.4", "`.terraform-version`"),
+        (&[(".terraform-version", "1.5.7")], "terraform 1.11.4", "1.5.7 in `.terraform-version`"),
+        (
+            &[(".tool-versions", "terraform-docs 0.19.0\nterraform\t1.12.2 1.11.0 # new")],
+            "terraform 1.12.2",
+            "`.tool-versions`",
+        ),
+        (
+            &[(".tool-versions", "terraform 1.12.2"), ("app/.opentofu-version", "1.10.6")],
+            "opentofu 1.10.6",
+            "`app/.opentofu-version`",
+        ),
+        (
+            &[(".terraform-version", "1.15.5"), ("app/.terraform.lock.hcl", tofu_lock)],
+            "opentofu 1.11.5",
+            "its lock file",
+        ),
+    ] {
+        let (chosen, out) = chosen_engine(files);
+        let line = out.lines().find(|line| line.starts_with("Engine")).unwrap().to_lowercase();
+        assert_eq!(chosen, engine, "{files:?}");
+        assert!(line.contains(engine) && line.contains(cause), "{files:?}: {line}");
+    }
+}
+
+#[test]
+fn a_unit_with_a_computed_bucket_names_the_unknown_setting_and_takes_it_from_the_option() {
+    let unit = "remote_state {\n  backend = \"s3\"\n  config = {\n    bucket = \"states-${get_aws_account_id()}\"\n    key = \"db\"\n    \
+        region = \"us-west-2\"\n  }\n}\n";
+    let repository = repository(&[("db/terragrunt.hcl", unit), ("db/main.tf", "")]);
+    let said = init(&repository, &["--beside"]);
+    assert!(said.code == 3 && said.out.contains("`bucket`") && !said.out.contains("needs a state in S3"), "{said:?}");
+
+    let said = init(&repository, &["db", "--beside", "--backend-config", "bucket=states-111122223333"]);
+    assert_eq!(said.code, 0, "{said:?}");
+    let beside = json!({"bucket": "states-111122223333", "key": "db", "region": "us-west-2"});
+    assert_eq!(workspaces(&repository)["db"]["beside"], beside);
+}

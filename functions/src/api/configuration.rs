@@ -4,7 +4,7 @@ use plangate_base::ids::{RequestId, WorkspaceId};
 use plangate_control::Error;
 use plangate_control::Refusal;
 use plangate_control::access::{Caller, not_permitted};
-use plangate_control::actions::{acknowledge, adopt};
+use plangate_control::actions::{acknowledge, adopt, migrate};
 use plangate_control::approvals::approval_budget;
 use plangate_control::configuration::change_document;
 use plangate_control::configuration::configure;
@@ -16,11 +16,14 @@ use plangate_control::runs::shadow_reviews;
 use plangate_control::waiting::apply_hours;
 use plangate_control::workspaces::apply_history::ApplyHistory;
 use plangate_control::workspaces::last_applied::last_applied;
+use plangate_control::workspaces::migration::MigrationRow;
 use plangate_control::workspaces::state_tracker::StateTrackerRow;
 use plangate_records::config::grant::Action;
 use plangate_records::config::{DocumentKind, published_schema};
+use plangate_records::migration::LEAVE_FREEZE_REASON;
 use plangate_wire::{
-    AcknowledgeRequest, AdoptRequest, Document, DocumentAnswer, DocumentDelete, DocumentPut, Reason, TransferRequest,
+    AcknowledgeRequest, AdoptRequest, Document, DocumentAnswer, DocumentDelete, DocumentPut, MigrationAnswer,
+    MigrationRequest, Reason, TransferRequest,
 };
 
 use crate::api::context::RequestContext;
@@ -74,6 +77,9 @@ pub(crate) async fn read(
             let histories = ApplyHistory::load_all(context.store, &[&workspace]).await?;
             lock.reserved_for = histories.first().and_then(|history| history.reserved_for(&spec)).cloned();
         }
+        let has_left = lock.frozen.iter().any(|freeze| freeze.reason == LEAVE_FREEZE_REASON);
+        let migration = MigrationRow::load(context.store, &workspace).await?;
+        document.migration = migration.status(spec.beside.is_some(), has_left, &known);
         document.lock = Some(lock);
         reassembly = policy.and_then(|policy| policy.reassembly);
         document.drift = workspace_status::drift(context, &workspace, &spec, &known).await?;
@@ -217,6 +223,25 @@ pub(crate) async fn adopt(
     let request: AdoptRequest = event.json()?;
     let workspace: WorkspaceId = id.parse().map_err(|_| not_permitted())?;
     Ok(HttpAnswer::of(200, &adopt::adopt(&context.step(), caller, &workspace, &request).await?)?)
+}
+
+/// `GET /v1/workspaces/{id}/migration`.
+pub(crate) async fn migration(context: &RequestContext<'_>, caller: &Caller, id: &str) -> Result<HttpAnswer, Error> {
+    let workspace: WorkspaceId = id.parse().map_err(|_| not_permitted())?;
+    Ok(HttpAnswer::of(200, &MigrationAnswer { migration: migrate::read(context.store, caller, &workspace).await? })?)
+}
+
+/// `POST /v1/workspaces/{id}/migration`.
+pub(crate) async fn record_migration(
+    context: &RequestContext<'_>,
+    event: &HttpRequest,
+    caller: &Caller,
+    id: &str,
+) -> Result<HttpAnswer, Error> {
+    let request: MigrationRequest = event.json()?;
+    let workspace: WorkspaceId = id.parse().map_err(|_| not_permitted())?;
+    let migration = Box::pin(migrate::record(&context.step(), caller, &workspace, &request)).await?;
+    Ok(HttpAnswer::of(200, &MigrationAnswer { migration })?)
 }
 
 /// `POST /v1/workspaces/{id}/acknowledge`.

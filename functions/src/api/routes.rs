@@ -84,6 +84,8 @@ async fn route(context: &RequestContext<'_>, event: &HttpRequest, caller: &Calle
         Route::ReportPullRequest => pull_requests::report(context, event, caller).await,
         Route::Acknowledge => configuration::acknowledge(context, event, caller, id).await,
         Route::Adopt => configuration::adopt(context, event, caller, id).await,
+        Route::GetMigration => configuration::migration(context, caller, id).await,
+        Route::RecordMigration => configuration::record_migration(context, event, caller, id).await,
         Route::GetOutputs => outputs::get(context, caller, id).await,
         Route::FreezeWorkspace => freezes::change(context, event, caller, Some(id), Change::Freeze).await,
         Route::UnfreezeWorkspace => freezes::change(context, event, caller, Some(id), Change::Lift).await,

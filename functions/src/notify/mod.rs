@@ -33,6 +33,7 @@ mod replies;
 mod run_message;
 #[cfg(test)]
 mod tests;
+mod verification_message;
 
 use messenger::{Backoff, SlackMessenger};
 

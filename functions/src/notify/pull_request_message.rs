@@ -15,7 +15,7 @@ use plangate_guardrails::policy::Limits;
 use plangate_records::advice::NextStep;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_slack::{CallError, ListedRun, Message, PullRequestRuns, Subject, Surroundings};
+use plangate_slack::{CallError, ListedRun, Message, PullRequestMessage, PullRequestRuns, Subject, Surroundings};
 
 use crate::notify::Notifier;
 use crate::notify::messenger::Messenger;
@@ -36,12 +36,12 @@ struct RunDetails {
 }
 
 /// What to send.
-struct Update {
-    message: Message,
-    short: Message,
+pub(super) struct Update {
+    pub(super) message: Message,
+    pub(super) short: Message,
     /// A reply that notifies the channel.
-    news: Option<Message>,
-    announcements: BTreeMap<RunId, Announcement>,
+    pub(super) news: Option<Message>,
+    pub(super) announcements: BTreeMap<RunId, Announcement>,
 }
 
 impl<C> Notifier<'_, C> {
@@ -114,17 +114,8 @@ impl<C> Notifier<'_, C> {
             return Ok(None);
         }
 
-        let details = self.read_details(&runs, &notice.channel, |run| runs.len() == 1 || waits(run)).await?;
-        let listed = Vec::from_iter(runs.iter().zip(&details).map(|(ChannelRun { run, workspace }, details)| {
-            let RunDetails { projection, limits, next, surroundings } = details;
-            let subject =
-                Subject { run, workspace: &workspace.name, projection: projection.as_deref(), limits: *limits, next };
-            ListedRun { subject, surroundings, is_held: is_held(run) }
-        }));
         let console = self.console.map(|urls| urls.pull_request(id));
-        let all =
-            PullRequestRuns { number: id.number, channel: &notice.channel, console: console.as_deref(), runs: &listed };
-        let built = all.to_message();
+        let (built, short) = self.build(&runs, &notice.channel, Some(id.number), console.as_deref(), is_held).await?;
         if notice.shown == Some(built.message.digest()) && notice.runs == announcements {
             return Ok(None);
         }
@@ -144,7 +135,29 @@ impl<C> Notifier<'_, C> {
             &reaching(Announcement::Announced),
             &reaching(Announcement::Reminded),
         );
-        Ok(Some(Update { message: built.message, short: all.to_short_message().message, news, announcements }))
+        Ok(Some(Update { message: built.message, short, news, announcements }))
+    }
+
+    /// Returns the message about `runs`, and its short form. Without the `number` of a pull request, they verify migrated states.
+    pub(super) async fn build(
+        &self,
+        runs: &[ChannelRun],
+        channel: &str,
+        number: Option<u64>,
+        console: Option<&str>,
+        is_held: impl Fn(&Run) -> bool,
+    ) -> Result<(PullRequestMessage, Message), Error> {
+        let waits = |run: &Run| run.status == Status::AwaitingApproval && !is_held(run);
+        let details = self.read_details(runs, channel, |run| runs.len() == 1 || waits(run)).await?;
+        let listed = Vec::from_iter(runs.iter().zip(&details).map(|(ChannelRun { run, workspace }, details)| {
+            let RunDetails { projection, limits, next, surroundings } = details;
+            let subject =
+                Subject { run, workspace: &workspace.name, projection: projection.as_deref(), limits: *limits, next };
+            ListedRun { subject, surroundings, is_held: is_held(run) }
+        }));
+
+        let all = PullRequestRuns { number, channel, console, runs: &listed };
+        Ok((all.to_message(), all.to_short_message().message))
     }
 
     async fn read_details(
@@ -184,7 +197,7 @@ impl<C> Notifier<'_, C> {
         Ok(details)
     }
 
-    async fn send<M: Messenger>(&self, mut leased: LeasedNotice<'_>, update: Update) -> Result<(), Error>
+    pub(super) async fn send<M: Messenger>(&self, mut leased: LeasedNotice<'_>, update: Update) -> Result<(), Error>
     where
         C: AsyncFn() -> Result<M, CallError>,
     {

@@ -36,6 +36,9 @@ impl<C> Notifier<'_, C> {
         if let (None, Some(source)) = (&known, run.pull_request()) {
             return Box::pin(self.update_pull_request_message(&source.id, run)).await;
         }
+        if known.is_none() && Box::pin(self.update_verification_message(run)).await? {
+            return Ok(());
+        }
         if known.is_none() && run.status != Status::AwaitingApproval {
             return Ok(());
         }

@@ -68,6 +68,7 @@ pub enum Feature {
     RepositoryFiles,
     RemoteOutputs,
     Pauses,
+    Migrations,
 }
 
 impl Feature {
@@ -119,6 +120,7 @@ impl Feature {
             Self::RepositoryFiles => (RecordFormat::V5, "recording whether an upload includes the repository's files"),
             Self::RemoteOutputs => (RecordFormat::V6, "recording that a redacted value comes from another state"),
             Self::Pauses => (RecordFormat::V6, "the finding and the audit events of a paused workspace"),
+            Self::Migrations => (RecordFormat::V6, "the codes and the audit events of a migration's status"),
             Self::Readers => (RecordFormat::V4, "recording which workspaces read changed outputs"),
             Self::Layers => (RecordFormat::V3, "sharing outputs between workspaces, or a dependency order"),
             Self::Targets => (RecordFormat::V4, "recording the target branch of a pull request's plans"),

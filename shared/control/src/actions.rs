@@ -11,6 +11,7 @@ pub mod decide;
 pub mod dismiss;
 pub mod freeze;
 pub mod interrupt;
+pub mod migrate;
 pub mod propose;
 pub mod purge;
 mod unlock;

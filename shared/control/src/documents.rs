@@ -81,6 +81,7 @@ fn document(item: &Item, stored: StoredDocument) -> Document {
         status: None,
         lock: None,
         known: None,
+        migration: None,
         drift: None,
         automatic_approvals: None,
         shadow_reviews: None,

@@ -69,6 +69,7 @@ const fn is_about_the_plan(reason: Reason) -> bool {
                 | Reason::Rollback
                 | Reason::StoppedChange
                 | Reason::MadeCurrent
+                | Reason::EngineChanged
                 | Reason::RefreshOnly
                 | Reason::PartialPlan
                 | Reason::CheckFailed

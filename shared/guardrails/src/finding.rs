@@ -110,6 +110,9 @@ coded_enum! {
         /// No resource changes, but applying the run makes its configuration the workspace's current one, which drift
         /// checks and emergency (break-glass) applies then use.
         MadeCurrent = "made-current" => None,
+        /// The run verifies a migrated state that Terraform wrote while the workspace uses OpenTofu, or the reverse. Its
+        /// apply converts the state.
+        EngineChanged = "engine-changed" => None,
         /// The proposer requested the replacement of a resource with `--replace`.
         ReplacementRequested = "replacement-requested" => None,
         /// The run is refresh-only: its apply updates the state to accept changes that were made outside the

@@ -83,7 +83,7 @@ const MAX_RECORDED_BYTES: usize = 64 * 1024;
 const MAX_RANKED_BYTES: usize = 4 * 1024 * 1024;
 
 /// The version of the rules. Increase it with each change that could affect the result for any plan.
-const VERSION: &str = "11";
+const VERSION: &str = "12";
 
 /// The identity of the built-in rules. The record of a run names the rules that evaluated it (`R33`).
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -366,6 +366,7 @@ impl<'a> Adviser<'a> {
                 | Reason::ModuleNotCaptured
                 | Reason::BackendMismatch
                 | Reason::PolicyForbidden
+                | Reason::StateNotAdopted
                 | Reason::DestroyNotPermitted,
             ) => Vec::new(),
             Some(Reason::WorkspaceReserved) => now.reserved_for.map_or_else(again, |id| self.reserved(id)),

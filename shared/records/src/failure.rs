@@ -97,6 +97,10 @@ coded_enum! {
         PolicyForbidden = "policy-forbidden" => "change the configuration, or ask the policy's owner to change the rule",
         /// The workspace is reserved for a pull request that was applied but is not merged yet.
         WorkspaceReserved = "workspace-reserved" => "merge that pull request or comment `/plangate unlock` on it, then propose again",
+        /// plangate does not have the workspace's live state: it is not adopted yet, or the workspace has left. See
+        /// docs/guides/migrating.md#migration-status.
+        StateNotAdopted = "state-not-adopted" =>
+            "an administrator must run `plangate repo adopt --verify` in the repository; then propose again",
         /// The workspace's list of people who can sign approvals is invalid or cannot be read.
         ApproversInvalid = "approvers-invalid" => "run `plangate approvers show`, and fix the version of the approver list named in the error; if Parameter Store did not respond, propose again",
         /// The workspace requires signed approvals, and the run has too few, or its plan file was not made from the

@@ -5,6 +5,7 @@ pub mod advice;
 pub mod audit;
 pub mod config;
 pub mod failure;
+pub mod migration;
 pub mod protocol;
 pub mod pull_request;
 pub mod review;

@@ -27,6 +27,17 @@ pub enum StateIdentity {
     },
 }
 
+impl StateIdentity {
+    /// The digest of the state object, if there is one.
+    #[must_use]
+    pub const fn digest(&self) -> Option<Digest> {
+        match self {
+            Self::None => None,
+            Self::Present { digest, .. } => Some(*digest),
+        }
+    }
+}
+
 impl std::fmt::Display for StateIdentity {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {

@@ -1,4 +1,5 @@
-//! The one message about all runs of a pull request in a channel. Its Approve button covers only runs whose whole change it shows.
+//! The one message about all runs of a pull request in a channel, or about all that verify migrated states. Its Approve button
+//! covers only runs whose whole change it shows.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -35,8 +36,8 @@ pub struct ListedRun<'a> {
 /// The runs of a pull request whose workspaces post to one channel.
 #[derive(Debug, Clone, Copy)]
 pub struct PullRequestRuns<'a> {
-    /// The number of the pull request.
-    pub number: u64,
+    /// The number of the pull request. Without one, the runs verify migrated states.
+    pub number: Option<u64>,
     /// The channel.
     pub channel: &'a str,
     /// The URL of the pull request in the console.
@@ -140,9 +141,10 @@ impl Layout<'_> {
 
     fn assemble(&self, facts: Vec<Value>, changes: Vec<Value>, covered: &[&RunSummary<'_>]) -> PullRequestMessage {
         let PullRequestRuns { number, console, runs, .. } = self.all;
+        let about = number.map_or("Verifying migrated states".to_owned(), |number| format!("Pull request {number}"));
         let title = match self.waiting.len() {
-            0 => format!("Pull request {number}: {}", count(runs.len() as u64, "run")),
-            waiting => format!("Pull request {number}: {} awaiting approval", count(waiting as u64, "run")),
+            0 => format!("{about}: {}", count(runs.len() as u64, "run")),
+            waiting => format!("{about}: {} awaiting approval", count(waiting as u64, "run")),
         };
 
         let mut blocks = [vec![header(&title)], facts, changes].concat();
@@ -163,10 +165,8 @@ impl Layout<'_> {
         others.sort_by_key(|summary| Reverse(summary.severities()));
 
         let runs = count(others.len() as u64, "run");
-        let mut parts = vec![text(&format!(
-            "{runs} cannot be approved here. Use plangate approve --pull-request {}",
-            self.all.number
-        ))];
+        let selection = self.all.number.map(|number| format!(" --pull-request {number}")).unwrap_or_default();
+        let mut parts = vec![text(&format!("{runs} cannot be approved here. Use plangate approve{selection}"))];
         for summary in others.iter().take(MAX_LINKED_RUNS) {
             let Surroundings { page, console, .. } =
                 self.all.runs.iter().find(|run| run.subject.run.id == summary.run.id)?.surroundings;

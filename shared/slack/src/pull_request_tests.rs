@@ -23,7 +23,7 @@ fn built(count: u8, value: impl Fn(u8) -> String, edit: impl Fn(u8, &mut Run)) -
         is_held: false,
     }));
 
-    let request = PullRequestRuns { number: 42, channel: "C1", console: None, runs: &listed };
+    let request = PullRequestRuns { number: Some(42), channel: "C1", console: None, runs: &listed };
     assert!(!json!(request.to_short_message().message).to_string().contains(APPROVE));
     let PullRequestMessage { message, batches } = request.to_message();
     within_limits(&message);

@@ -85,13 +85,14 @@ impl TerragruntUnit {
     }
 
     /// Reads the unit's module, if it is in the repository, with the unit's backend. Without the `terragrunt` binary,
-    /// values that come from a command or from AWS are unknown.
+    /// values that come from a command or from AWS are unknown. `backend_config` overrides the unit's settings.
     ///
     /// # Errors
     /// A file cannot be read, or Terragrunt fails.
     pub fn root_module(
         &self,
         engine_workspace: &str,
+        backend_config: &[Value],
         terragrunt: Option<&Path>,
         limits: &Limits,
     ) -> Result<RootModule, BundleError> {
@@ -113,6 +114,7 @@ impl TerragruntUnit {
             root.backend =
                 if root.backend.kind == backend.kind { root.backend.overridden_by(backend) } else { backend };
         }
+        root.override_backend(backend_config, limits)?;
         if let Some(role) = role.filter(|role| !role.is_empty() && root.backend.kind == "s3") {
             root.backend.config.entry("assume_role".to_owned()).or_insert_with(|| json!({ "role_arn": role }));
         }

@@ -7,6 +7,7 @@ use plangate_records::config::DocumentKind;
 use plangate_records::config::approval_budget::SpentBudget;
 use plangate_records::config::profile::ProfileUse;
 use plangate_records::config::source::Source;
+use plangate_records::migration::MigrationStatus;
 use plangate_records::run::shadow_review::ShadowComparison;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -92,6 +93,9 @@ pub struct Document {
     /// The last recorded state of a workspace.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub known: Option<KnownView>,
+    /// The stage of a workspace's migration from another tool.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub migration: Option<MigrationStatus>,
     /// The drift of a workspace.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub drift: Option<DriftView>,

@@ -6,6 +6,7 @@ use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::types::Kind;
 use plangate_records::advice::{Adviser, NextStep};
 use plangate_records::config::pull_requests::PullRequestRules;
+use plangate_records::migration::MigrationStatus;
 use plangate_records::pull_request::Unapplied;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
@@ -79,7 +80,11 @@ impl WorkspaceStatus {
             let proposed = open.iter().find(|run| run.kind == Kind::Applicable && is_it(run));
             proposed.map_or(steps, |run| vec![adviser.show(&run.id)])
         };
-        let mut found = Vec::new();
+        let mut found = Vec::from_iter(self.migration.and_then(migration_problem));
+        // Nothing else matters any more, and lifting the freeze is no remedy.
+        if self.migration == Some(MigrationStatus::Left) {
+            return found;
+        }
         let is_quarantined = self.lock == "quarantined";
         if is_quarantined {
             let text = "quarantined, because the result of an apply is unknown";
@@ -199,6 +204,26 @@ impl WorkspaceStatus {
         let text = format!("#{} is merged but not applied{remark}", pull_request.number);
         Problem::of_run("unapplied", run, &text, adviser, steps)
     }
+}
+
+fn migration_problem(status: MigrationStatus) -> Option<Problem> {
+    let (state, text) = match status {
+        MigrationStatus::Beside | MigrationStatus::Retired => return None,
+        MigrationStatus::AwaitingState => (
+            "awaiting-state",
+            "awaiting its state, so no run can be applied; an administrator must run `plangate repo adopt --verify`",
+        ),
+        MigrationStatus::Adopted => {
+            ("adopted", "its state is adopted but not verified; continue with `plangate repo adopt --verify`")
+        }
+        MigrationStatus::Verified => {
+            ("verified", "the old tool can still use the old state; finish the migration with `plangate repo retire`")
+        }
+        MigrationStatus::Left => {
+            ("left", "has left plangate; delete it, or come back with `plangate repo adopt --replace --verify`")
+        }
+    };
+    Some(Problem::new(state, None, text, Vec::new()))
 }
 
 const fn can_be_applied(why: &Unapplied) -> bool {

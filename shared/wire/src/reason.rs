@@ -84,6 +84,8 @@ plangate_base::coded_enum! {
         NothingToAcknowledge = "nothing-to-acknowledge" => (409, "see the lock with `plangate workspace get`, and specify a plan-only run made since the quarantine started"),
         /// State cannot be migrated into the workspace, because it already has a state or a run is in progress.
         NotAdoptable = "not-adoptable" => (409, "migrate state only into a workspace with no state and no runs in progress; see `plangate workspace get`"),
+        /// The step is not possible at this stage of the workspace's migration.
+        WrongMigrationStatus = "wrong-migration-status" => (409, "see the status of the migration with `plangate workspace get`"),
         /// The state lock cannot be removed, because an apply is running in the workspace and may hold that lock.
         StateLockInUse = "state-lock-in-use" => (409, "wait for the apply to finish, or interrupt it with `plangate cancel --interrupt`"),
         /// The run cannot be renewed, because it has not expired, or because something has changed since it was

@@ -172,6 +172,16 @@ plangate_base::coded_enum! {
             .takes(of::<state::AdoptRequest>)
             .answers(200, of::<state::AdoptAnswer>)
             .refuses(&[NotFound, NoSuchRoute, RequestIdReused, NotAdoptable]),
+        /// Returns the stage of the workspace's migration from another tool. See docs/guides/migrating.md#migration-status.
+        GetMigration = "GET /v1/workspaces/{workspace}/migration" => |_| iam("configuration", "the `read` permission")
+            .answers(200, of::<state::MigrationAnswer>)
+            .refuses(&[NotFound, NoSuchRoute]),
+        /// Records that the workspace starts empty, that its old state is retired, or that it leaves plangate. See
+        /// docs/guides/migrating.md#migration-status.
+        RecordMigration = "POST /v1/workspaces/{workspace}/migration" => |_| iam("configuration", "the `administer` permission")
+            .takes(of::<state::MigrationRequest>)
+            .answers(200, of::<state::MigrationAnswer>)
+            .refuses(&[NotFound, NoSuchRoute, RequestIdReused, WrongMigrationStatus]),
         /// Returns the outputs and resource addresses that the workspace's last apply published. See
         /// docs/guides/layers.md#outputs.
         GetOutputs = "GET /v1/workspaces/{workspace}/outputs" => |_| iam("configuration", "the `read-outputs` permission")

@@ -5,7 +5,8 @@ use plangate_base::ids::{RequestId, RunId};
 use plangate_base::outputs::Outputs;
 use plangate_base::purpose::CommitId;
 use plangate_base::schema;
-use plangate_records::config::workspace::StateLocation;
+use plangate_records::config::workspace::{EngineName, StateLocation};
+use plangate_records::migration::{MigrationRecord, MigrationStep};
 use plangate_records::run::state_tracker::ObservedState;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -76,10 +77,35 @@ pub struct AdoptRequest {
     pub serial: u64,
     /// The digest of the state file.
     pub digest: Digest,
-    /// The digest of a previously migrated state to replace, using the break-glass role. Not allowed after the first
-    /// apply. Unfinished runs are canceled.
+    /// The digest of the workspace's state, to replace it using the break-glass role. That state must be a copy to which
+    /// no change was applied, or the one that the workspace has left with. Unfinished runs are canceled.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub replaces: Option<Digest>,
+    /// Whether nothing will be uploaded, because an administrator has brought this state into the workspace by hand.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub by_hand: bool,
+    /// The engine that wrote the state. If it is not the workspace's, the verifying run gets a finding.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub engine: Option<EngineName>,
+}
+
+/// `POST /v1/workspaces/{id}/migration`: records a step of the workspace's migration.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "api.MigrationRequest")]
+pub struct MigrationRequest {
+    /// A repeated request with the same id has no further effect.
+    pub request_id: RequestId,
+    /// The step.
+    pub step: MigrationStep,
+}
+
+/// Who holds the live state of a workspace.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "api.MigrationAnswer")]
+pub struct MigrationAnswer {
+    /// The workspace's migration.
+    pub migration: MigrationRecord,
 }
 
 /// How to write the state.

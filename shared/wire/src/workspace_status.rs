@@ -3,6 +3,7 @@
 use plangate_base::ids::{Person, RunId};
 use plangate_base::purpose::PullRequestId;
 use plangate_base::time::Timestamp;
+use plangate_records::migration::MigrationStatus;
 use plangate_records::pull_request::Unapplied;
 use plangate_records::run::lifecycle::Status;
 use schemars::JsonSchema;
@@ -78,6 +79,9 @@ pub struct WorkspaceStatus {
     /// With `failed_apply`: whether `plangate rollback` has nothing to go back to.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub cannot_roll_back: bool,
+    /// The stage of the workspace's migration from another tool.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub migration: Option<MigrationStatus>,
     /// Whether the last apply has destroyed everything.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub destroyed: bool,

@@ -1,8 +1,9 @@
 //! What `plangate repo init` has found and written.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
+use plangate_records::config::workspace::Engine;
 use plangate_terminal::style::Tone;
 use serde::Serialize;
 
@@ -40,6 +41,9 @@ struct Workspace<'a> {
     /// Where its state is now.
     state: Option<String>,
     reads: BTreeSet<&'a str>,
+    /// Absent for a workspace that is assigned by its id.
+    engine: Option<&'a Engine>,
+    engine_reason: Option<&'a str>,
 }
 
 #[derive(Debug, Serialize)]
@@ -54,6 +58,8 @@ impl<'a> Report<'a> {
             folder: shown(&local.folder),
             name: local.name(),
             new,
+            engine: survey.engine_choices.get(local.name()).map(|(engine, _)| engine),
+            engine_reason: survey.engine_choices.get(local.name()).map(|(_, reason)| reason.as_str()),
             state: local.location().ok(),
             reads: readers.reads.get(local.name()).into_iter().flatten().map(|read| read.workspace.as_str()).collect(),
         };
@@ -83,6 +89,7 @@ impl<'a> Report<'a> {
         let rows: Vec<Vec<String>> = self.workspaces.iter().map(row).collect();
         let (cell, heading) = (|_, _, cell: &str| cell.to_owned(), |name: &str| console.paint.tone(Tone::Dim, name));
         let mut text = table(&["DIRECTORY", "WORKSPACE", "STATE", "READS"], &rows, cell, heading);
+        text += &self.engines();
         if !self.modules.is_empty() {
             let modules = inert(&listed(self.modules.iter().map(|folder| shown(folder))));
             text += &format!(
@@ -109,6 +116,23 @@ impl<'a> Report<'a> {
         text.extend((!self.workspaces.is_empty()).then(|| next_steps(args, is_installed)));
         console.out(&text)
     }
+
+    /// One line for each engine and reason.
+    fn engines(&self) -> String {
+        let mut groups = BTreeMap::<_, Vec<_>>::new();
+        for workspace in &self.workspaces {
+            if let Some((engine, reason)) = workspace.engine.zip(workspace.engine_reason) {
+                groups.entry((engine.name.product(), &engine.version, reason)).or_default().push(workspace.name);
+            }
+        }
+
+        let is_common = groups.len() == 1;
+        let lines = groups.iter().map(|((product, version, reason), names)| {
+            let whose = if is_common { String::new() } else { format!(" of {}", listed(names.iter().copied())) };
+            format!("{}\n", inert(&format!("Engine{whose}: {product} {version} ({reason})")))
+        });
+        if groups.is_empty() { String::new() } else { format!("\n{}", String::from_iter(lines)) }
+    }
 }
 
 fn next_steps(args: &RepoInit, is_installed: bool) -> String {
@@ -123,7 +147,7 @@ fn next_steps(args: &RepoInit, is_installed: bool) -> String {
         .filter(|(is_missing, _)| *is_missing && !args.beside)
         .map(|(_, how)| format!("  If not yet set for the workspaces: {how}\n"));
     let last = if args.beside {
-        "Add the CI job (docs/guides/side-by-side.md). After a week: plangate repo report"
+        "Add the CI job (docs/guides/migrating.md#side-by-side-mode). After a week: plangate repo report"
     } else {
         "plangate repo adopt --verify"
     };

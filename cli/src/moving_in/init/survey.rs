@@ -9,13 +9,15 @@ use plangate_records::config::repository::Assignment;
 use plangate_records::config::workspace::Engine;
 use plangate_terragrunt::read_usage;
 
+use crate::api::parallel::in_parallel;
 use crate::error::CliError;
 use crate::moving_in::atlantis::{Atlantis, Project};
 use crate::moving_in::deployment::Deployment;
 use crate::moving_in::discovery::{self, Hints, words};
 use crate::moving_in::engines::{self, Engines, Pin};
-use crate::moving_in::local_workspace::{LocalWorkspace, Setup, by_location, listed};
+use crate::moving_in::local_workspace::{LocalWorkspace, ONCE_PER_ACCOUNT, Setup, by_location, listed};
 use crate::moving_in::selection::Selection;
+use crate::proposals::terragrunt::local_terragrunt;
 use crate::repository::roots::{Role, Roles};
 use crate::repository::settings::SettingsFile;
 use crate::repository::shown;
@@ -44,6 +46,8 @@ pub(super) struct Survey {
     pub(super) new: Vec<LocalWorkspace>,
     /// The engines of the workspaces that the settings lack, by their names.
     pub(super) engines: BTreeMap<String, Engine>,
+    /// The engine of each workspace with the reason for it, by their names.
+    pub(super) engine_choices: BTreeMap<String, (Engine, String)>,
     /// The folders that get no workspace or no settings yet, with the causes.
     pub(super) left_out: BTreeMap<String, String>,
     /// The folders that nothing calls, and that look like modules or shared files.
@@ -70,6 +74,7 @@ impl Survey {
             assigned: Vec::new(),
             new: Vec::new(),
             engines: BTreeMap::new(),
+            engine_choices: BTreeMap::new(),
             left_out: BTreeMap::new(),
             modules: Vec::new(),
             notes: BTreeSet::new(),
@@ -83,12 +88,15 @@ impl Survey {
                 survey.left_out.insert(folder.clone(), cause);
             }
         }
+        if inputs.is_beside {
+            survey.locate_units(inputs);
+        }
         survey.leave_out_shared_states();
         if inputs.is_beside {
             survey.leave_out_unobservable(inputs.deployment);
         }
         survey.name_workspaces(repository, inputs);
-        survey.choose_engines(inputs.deployment)?;
+        survey.choose_engines(inputs.top, inputs.deployment)?;
         survey.order_workspaces(inputs.selection);
         Ok(survey)
     }
@@ -139,16 +147,43 @@ impl Survey {
         Ok(())
     }
 
+    /// Asks Terragrunt for the backends that a unit's files do not show, as `repo adopt` does.
+    fn locate_units(&mut self, inputs: &Inputs<'_>) {
+        let is_unknown = |one: &LocalWorkspace| {
+            one.unit_sources.is_some() && inputs.selection.covers(&one.folder) && one.beside().is_err()
+        };
+        let is_set_up = |one: &LocalWorkspace| inputs.deployment.engine(one.name()).is_some();
+        let units = self.assigned.iter_mut().filter(|one| !is_set_up(one)).chain(&mut self.new);
+        let units = Vec::from_iter(units.filter(|one| is_unknown(one)));
+
+        let rendered = in_parallel(&units, |unit| {
+            let setup = Setup::of_engine_workspace(unit.engine_workspace()).with_terragrunt(local_terragrunt());
+            LocalWorkspace::read(inputs.top, &unit.folder, unit.assignment.clone(), setup)
+        });
+        for (unit, result) in units.into_iter().zip(rendered) {
+            match result {
+                Ok(located) => *unit = located,
+                Err(error) => {
+                    let cause = unit.beside().err().unwrap_or_default();
+                    self.left_out.insert(unit.folder.clone(), format!("{cause}. Terragrunt could not tell: {error}"));
+                }
+            }
+        }
+    }
+
     /// Two workspaces with copies of one state would both manage its resources.
     fn leave_out_shared_states(&mut self) {
         let mut shared = BTreeMap::new();
         for (location, owners) in by_location(self.workspaces()) {
             if owners.len() > 1 {
                 let folders = listed(owners.iter().map(|owner| shown(&owner.folder)));
-                let cause = format!(
-                    "`{location}` is the state of more than one workspace, in {folders}: keep one directory and assign `[]` to the others in \
-                     `plangate.yaml`, or correct their backends"
-                );
+                let shares = format!("`{location}` is the state of more than one workspace, in {folders}");
+                let cause = match owners.iter().any(|owner| owner.has_computed_location) {
+                    true => format!("{shares}. {ONCE_PER_ACCOUNT}"),
+                    false => format!(
+                        "{shares}: keep one directory and assign `[]` to the others in `plangate.yaml`, or correct their backends"
+                    ),
+                };
                 shared.extend(owners.iter().map(|owner| (owner.folder.clone(), cause.clone())));
             }
         }
@@ -160,7 +195,7 @@ impl Survey {
     /// A workspace that cannot read its state in place must not become one that can apply.
     fn leave_out_unobservable(&mut self, deployment: &Deployment<'_>) {
         let mut is_observable = |workspace: &LocalWorkspace| {
-            workspace.beside().map_err(|cause| self.left_out.insert(workspace.folder.clone(), cause)).is_ok()
+            workspace.beside().map_err(|cause| self.left_out.entry(workspace.folder.clone()).or_insert(cause)).is_ok()
         };
         self.new.retain(&mut is_observable);
         self.assigned.retain(|workspace| deployment.engine(workspace.name()).is_some() || is_observable(workspace));
@@ -191,7 +226,7 @@ impl Survey {
     }
 
     /// Gives an engine to each workspace that the settings lack, or leaves its folder out.
-    fn choose_engines(&mut self, deployment: &Deployment<'_>) -> Result<(), CliError> {
+    fn choose_engines(&mut self, top: &Path, deployment: &Deployment<'_>) -> Result<(), CliError> {
         let mut shown_engines = self.workspaces().filter_map(|workspace| workspace.root.engine);
         let usual = shown_engines.next().filter(|first| shown_engines.all(|other| other == *first));
         drop(shown_engines);
@@ -202,10 +237,19 @@ impl Survey {
         {
             let project = self.atlantis.project_of(workspace).cloned().unwrap_or_default();
             let known = deployment.engine(workspace.name());
-            let Some(engine) = known.cloned().or_else(|| engines.choose(&workspace.root, &project.pin)) else {
-                without_engine.insert(workspace.folder.clone(), engines.explain_none(&workspace.root, &project.pin)?);
+            let pin = project.pin.or_version_file(top, workspace, usual);
+            let Some(engine) = known.cloned().or_else(|| engines.choose(&workspace.root, &pin)) else {
+                without_engine.insert(workspace.folder.clone(), engines.explain_none(&workspace.root, &pin)?);
                 continue;
             };
+            let reason = match (known, pin.file.as_ref().filter(|_| pin.name != Some(engine.name))) {
+                (None, _) => engines.explain(&engine, &workspace.root, &pin),
+                (Some(_), None) => "already in the settings file".to_owned(),
+                (Some(_), Some(file)) => {
+                    format!("already in the settings file, although `{file}` names the other engine")
+                }
+            };
+            self.engine_choices.insert(workspace.name().to_owned(), (engine.clone(), reason));
             if project.pin.version.as_ref().is_some_and(|version| *version != engine.version) {
                 let what = format!("`terraform_version`, because the workspace has {engine}");
                 self.atlantis.add_unused(&what, &project.label());

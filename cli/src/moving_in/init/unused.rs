@@ -81,10 +81,6 @@ fn unused_backend_entry(entry: &str) -> Unused {
 fn sets_backend(top: &Path, workspace: &LocalWorkspace, entry: &str) -> bool {
     let entries = &workspace.assignment.backend_config;
     let Some(position) = entries.iter().rposition(|own| own == entry) else { return false };
-    // Terragrunt alone decides the backend of a unit.
-    if workspace.unit_sources.is_some() {
-        return false;
-    }
     if position + 1 == entries.len() {
         return true;
     }

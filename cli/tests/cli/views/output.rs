@@ -147,6 +147,7 @@ fn configured(request: &Request) -> Reply {
         spec,
         lock: None,
         known: None,
+        migration: None,
         drift: None,
         automatic_approvals: None,
         shadow_reviews: None,

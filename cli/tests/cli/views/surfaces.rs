@@ -121,7 +121,7 @@ fn slack_messages(runs: &[(&str, &Waiting)]) -> [String; 2] {
         };
         ListedRun { subject, surroundings, is_held: false }
     }));
-    let request = PullRequestRuns { number: 1, channel: "C1", console: None, runs: &listed };
+    let request = PullRequestRuns { number: Some(1), channel: "C1", console: None, runs: &listed };
     [request.to_message(), request.to_short_message()].map(|built| json!(built.message.blocks).to_string())
 }
 

@@ -85,6 +85,35 @@ async fn twenty_workspaces_get_one_message_and_one_reminder() {
 }
 
 #[tokio::test]
+async fn twenty_verifying_runs_get_one_message_and_a_later_migration_another() {
+    let (world, runs) = World::with_pull_request(&["C0CHANGES"; 21]).await;
+    for id in &runs {
+        edit_run(&world.store, id, |run| {
+            run.provenance = serde_json::from_value(json!({ "makes_current": true })).unwrap()
+        })
+        .await;
+        let workspace = RunRow::load(&world.store, id).await.unwrap().run.workspace;
+        world.store_item(Key::new(format!("WS#{workspace}"), "MIGRATION"), json!({ "status": "adopted" })).await;
+    }
+    let posts = || Vec::from_iter(world.wall.calls().into_iter().filter(|call| !call.starts_with("update ")));
+
+    // Two layers, with the approvals of the first in between.
+    for layer in runs[..20].chunks(10) {
+        for run in layer {
+            world.reaches(run, Status::AwaitingApproval, 1).await.unwrap();
+        }
+        assert_eq!(world.approvable().await, layer);
+        for run in layer {
+            world.reaches(run, Status::Applied, 2).await.unwrap();
+        }
+    }
+    assert_eq!(posts().len(), 1);
+
+    world.reaches(&runs[20], Status::AwaitingApproval, 24 * 3600).await.unwrap();
+    assert_eq!(posts().len(), 1);
+}
+
+#[tokio::test]
 async fn a_slow_plan_holds_the_others_for_five_minutes_and_then_notifies_the_channel() {
     let (world, runs) = World::with_pull_request(&["C0CHANGES"; 2]).await;
     world.reaches(&runs[0], Status::AwaitingApproval, 299).await.unwrap();

@@ -93,6 +93,27 @@ impl RootModule {
             required_versions,
         })
     }
+
+    /// Gives the backend these settings, as `-backend-config` does.
+    ///
+    /// # Errors
+    /// A file is invalid.
+    pub fn override_backend(&mut self, backend_config: &[Value], limits: &Limits) -> Result<(), BundleError> {
+        for value in backend_config {
+            for Attribute { key, value, .. } in body(value, limits)?.attributes {
+                self.backend.set(&key, constant(&value));
+            }
+        }
+        Ok(())
+    }
+}
+
+/// The value of a literal. Numbers and booleans are texts, as in the other settings.
+fn constant(expression: &Expression) -> Option<serde_json::Value> {
+    match expression {
+        Expression::Bool(flag) => Some(flag.to_string().into()),
+        other => other.as_str().map(Into::into),
+    }
 }
 
 /// Settings of a backend. A file can have blocks, too.

@@ -29,6 +29,8 @@ use crate::table::rows::{ChainRow, LockRow, RunRow};
 use crate::waiting::apply_hours::{Admits, queue_admits};
 use crate::waiting::freeze_state::{GlobalFreezeRow, already_frozen};
 use crate::waiting::queue::{QueueEntry, grant_to_next, wake, wake_holder};
+use crate::workspaces::migration::{MigrationRow, has_leave_freeze};
+use crate::workspaces::state_tracker::StateTrackerRow;
 
 /// How many of a workspace's newest runs are resumed when a freeze is lifted. The sweeper resumes the others.
 const RESUMED: usize = 100;
@@ -118,8 +120,14 @@ pub async fn lift(
         let (active, mut writes, chain) = match scope {
             Some(workspace) => {
                 let mut lock = LockRow::load(store, workspace).await?;
+                let mut writes = Vec::new();
+                // After the `repo leave` of an older CLI, the freeze is the only record that the workspace has left.
+                if has_leave_freeze(&lock.lock) {
+                    let tracker = StateTrackerRow::load(store, workspace).await?.tracker;
+                    writes.push(MigrationRow::load_or_derive(store, &lock.lock, &tracker).await?.put()?);
+                }
                 let active = lock.lock.frozen.take();
-                let mut writes = grant_if_free(store, &mut lock, actor, now).await?;
+                writes.extend(grant_if_free(store, &mut lock, actor, now).await?);
                 writes.push(lock.put()?);
                 (active, writes, Chain::Workspace(workspace.clone()))
             }

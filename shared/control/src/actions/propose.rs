@@ -145,7 +145,7 @@ pub fn require_own_state(spec: &WorkspaceSpec) -> Result<(), Refusal> {
     }
     let message = format!(
         "`{}` is in side-by-side mode, where plangate makes only plan-only runs and cannot apply or write the state. \
-         To allow that, end side-by-side mode (docs/guides/side-by-side.md#end-the-trial)",
+         To allow that, end side-by-side mode (docs/guides/migrating.md#end-side-by-side-mode)",
         spec.name
     );
     Err(Refusal::new(Reason::InvalidRequest, message))

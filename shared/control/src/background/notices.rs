@@ -94,6 +94,13 @@ pub enum Topic<'a> {
         /// The run that has changed. A failure is recorded in its chain.
         run: &'a RunId,
     },
+    /// All runs without changes that verify migrated states, in one channel.
+    Verification {
+        /// The channel.
+        channel: &'a str,
+        /// The run that has changed. A failure is recorded in its chain.
+        run: &'a RunId,
+    },
     /// A state change outside plangate that the run has detected.
     ExternalChange(&'a RunId),
     /// The drift that the run has found.
@@ -129,6 +136,7 @@ impl<'a> Topic<'a> {
         match self {
             Self::Run(run)
             | Self::PullRequest { run, .. }
+            | Self::Verification { run, .. }
             | Self::ExternalChange(run)
             | Self::Drift(run)
             | Self::StateLock(run)
@@ -148,6 +156,7 @@ impl<'a> Topic<'a> {
             Self::Run(run) => notice_key(run.as_str(), "NOTICE"),
             Self::ExternalChange(run) => notice_key(run.as_str(), "OUTSIDE"),
             Self::PullRequest { id, channel, .. } => notice_key(&id.to_string().to_ascii_lowercase(), channel),
+            Self::Verification { channel, .. } => notice_key("verification", channel),
             Self::Drift(run) => notice_key(run.as_str(), "DRIFT"),
             Self::StateLock(run) => notice_key(run.as_str(), "LOCK"),
             Self::FailedApply(run) => notice_key(run.as_str(), "FAILED"),

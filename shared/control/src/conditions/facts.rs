@@ -2,17 +2,19 @@
 
 use futures_util::future::try_join_all;
 use plangate_base::types::Kind;
+use plangate_records::migration::MigrationStatus;
 use plangate_records::run::Run;
 
 use super::rule::{RecordedFacts, Violation, violations};
 use crate::context::StepContext;
 use crate::error::Error;
 use crate::ports::store::Store as _;
-use crate::table::keys::{apply_history_key, state_tracker_key, upstream_changes_key};
+use crate::table::keys::{apply_history_key, migration_key, state_tracker_key, upstream_changes_key};
 use crate::table::prefetch::PrefetchedStore;
 use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::branch_facts::BranchFacts;
-use crate::workspaces::state_origin::state_origin;
+use crate::workspaces::migration::MigrationRow;
+use crate::workspaces::state_origin::{StateOrigin, state_origin};
 use crate::workspaces::state_tracker::StateTrackerRow;
 use crate::workspaces::upstream::state_of_change;
 use crate::workspaces::upstream_changes::{self, UpstreamChange};
@@ -31,14 +33,19 @@ async fn load(context: &StepContext<'_>, run: &Run) -> Result<RecordedFacts, Err
     let StepContext { store, objects, now, .. } = *context;
 
     let history_key = apply_history_key(&run.workspace);
-    let mut keys = vec![history_key.clone(), state_tracker_key(&run.workspace)];
+    let mut keys = vec![history_key.clone(), state_tracker_key(&run.workspace), migration_key(&run.workspace)];
     keys.extend(
         run.commit().filter(|_| run.is_from_forge()).map(|commit| upstream_changes_key(&run.workspace, commit)),
     );
     let prefetched = PrefetchedStore::of(store, &keys).await?;
     let tracker = StateTrackerRow::load(&prefetched, &run.workspace).await?.tracker;
     let history = ApplyHistory::of(prefetched.get(&history_key).await?.as_ref(), tracker.applied.clone())?;
-    let state = state_origin(store, run, &tracker, &history).await?;
+    let migration = MigrationRow::load(&prefetched, &run.workspace).await?.migration;
+    let state = match state_origin(store, run, &tracker, &history).await? {
+        // A new adoption can follow full applies.
+        StateOrigin::Plangate if migration.is(MigrationStatus::Adopted) => StateOrigin::Unknown,
+        origin => origin,
+    };
 
     let awaited = run.after.iter().map(|earlier| UpstreamChange {
         name: earlier.name.clone(),

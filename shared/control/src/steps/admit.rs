@@ -1,6 +1,7 @@
 //! Step `admit`: an applicable run takes its workspace's lock or a place in its queue, a plan-only run needs neither (`R3`).
 //! While a freeze is active no run is admitted: applicable runs are queued, plan-only runs stay `proposed`. Outside of the hours
 //! of applies, applicable runs are queued too, unless they are urgent. A run that comes after others stays `proposed` until they have succeeded.
+//! An applicable run fails if another tool has the workspace's live state.
 
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
@@ -18,7 +19,7 @@ use crate::error::Error;
 use crate::ports::objects::Objects;
 use crate::ports::store::Write;
 use crate::runs::terminate::{Termination, terminate};
-use crate::table::keys::{config_key, lock_key};
+use crate::table::keys::{config_key, lock_key, migration_key};
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::{LockRow, RunRow};
@@ -26,6 +27,7 @@ use crate::waiting::apply_hours::{Admits, queue_admits, run_must_wait};
 use crate::waiting::earlier_runs::{self, Earlier};
 use crate::waiting::freeze_state::active_freeze;
 use crate::waiting::queue::QueueEntry;
+use crate::workspaces::migration::MigrationRow;
 
 /// The result of an admission.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -56,7 +58,7 @@ pub async fn admit(context: &StepContext<'_>, run: &RunId, token: &str) -> Resul
                 Ok(ended.map(|_| Admission::Admitted))
             }
             Status::Proposed => match earlier_runs::of(&store, &row.run).await? {
-                Earlier::Succeeded => admit_proposed(&store, row, token, now).await,
+                Earlier::Succeeded => admit_proposed(context, &store, row, token).await,
                 Earlier::Open(open) => {
                     let notes = earlier_runs::notes(&store, &open, run).await?;
                     Ok(park_and_repeat(waiting(row, token, now)?.into_iter().chain(notes)))
@@ -87,15 +89,22 @@ pub async fn admit(context: &StepContext<'_>, run: &RunId, token: &str) -> Resul
 
 /// Admits or queues a run that was just proposed.
 async fn admit_proposed(
+    context: &StepContext<'_>,
     store: &PrefetchedStore<'_>,
     mut row: RunRow,
     token: &str,
-    now: Timestamp,
 ) -> Result<Attempt<Admission>, Error> {
+    let now = context.now;
     let workspace = row.run.workspace.clone();
     // The hours of applies follow from the workspace.
     let document = config_key(DocumentKind::Workspace, workspace.as_str());
-    store.prefetch(&[lock_key(&workspace), document]).await?;
+    store.prefetch(&[lock_key(&workspace), migration_key(&workspace), document]).await?;
+    let migration = MigrationRow::load(store, &workspace).await?;
+    if let Some(failure) = migration.failure_of(store, &row.run, context.format).await? {
+        let ended =
+            Box::pin(terminate(store, row, Termination::failed(failure, Actor::gate("admit")), context)).await?;
+        return Ok(ended.map(|_| Admission::Admitted));
+    }
     let mut lock = LockRow::load(store, &workspace).await?;
     let mut writes = Vec::new();
     if row.run.kind == Kind::PlanOnly {

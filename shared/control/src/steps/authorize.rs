@@ -32,12 +32,14 @@ use crate::runs::orders::{self, TaskParameters};
 use crate::runs::task_ahead;
 use crate::runs::terminate::{Termination, terminate};
 use crate::table::keys::{
-    apply_history_key, decision_key, lock_key, pause_key, policy_key, shown_reasons_key, state_tracker_key, stops_key,
+    apply_history_key, decision_key, lock_key, migration_key, pause_key, policy_key, shown_reasons_key,
+    state_tracker_key, stops_key,
 };
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::{self, ChainRow, LockRow, write};
 use crate::waiting::apply_hours::{self, must_wait};
+use crate::workspaces::migration::MigrationRow;
 use crate::workspaces::pauses::{self, WorkspacePause};
 use crate::workspaces::stops::{self, Stops};
 
@@ -101,6 +103,7 @@ pub async fn authorize(
         // The transaction checks the lock; decisions and pinned policies never change.
         let mut keys = vec![lock_key(&row.run.workspace), pause_key(&row.run.workspace), shown_reasons_key(run)];
         keys.extend([apply_history_key(&row.run.workspace), state_tracker_key(&row.run.workspace)]);
+        keys.push(migration_key(&row.run.workspace));
         keys.extend(row.run.decision.as_ref().map(|decision| decision_key(run, &decision.by)));
         keys.extend(row.run.pinned.as_ref().map(|pinned| policy_key(&pinned.policy)));
         keys.extend(row.run.automatically_approved().then(|| stops_key(&row.run.workspace)));
@@ -123,6 +126,8 @@ pub async fn authorize(
         }
         let approvals = signed_approvals::load(&store, &row.run).await?;
         let forbidden = forbidden::check(&store, trials, &row.run, &policy).await?;
+        let migration = MigrationRow::load(&store, &row.run.workspace).await?;
+        let forbidden = forbidden.or(migration.failure_of(&store, &row.run, context.format).await?);
         if let Some(failure) = forbidden.or(lapsed(&store, &row.run, approvals.as_deref(), context).await?) {
             let termination = Termination::failed(failure, Actor::gate("authorize"));
             return Ok(terminate(&store, row, termination, context).await?.map(|_| Authorized::Ended(Status::Failed)));
@@ -164,8 +169,8 @@ pub async fn authorize(
         let (artifact, projection) = approved_digests(&row.run)?;
         let event = EventKind::ApplyOrdered { order, artifact, projection };
         let mut writes = row.put_with_event(&store, now, &Actor::gate("authorize"), event).await?;
-        // The run still holds the lock, and no freeze began meanwhile.
-        writes.push(lock.check());
+        // The run still holds the lock, no freeze began meanwhile, and the workspace has not left.
+        writes.extend([lock.check(), migration.check()]);
         writes.extend(unchanged_stops);
         writes.extend(Box::pin(begin_or_check_pause(step, &row.run, pause)).await?);
         Ok(Attempt::Write(writes, Authorized::Ordered(Box::new(row.run), ApplyFiles { order: bytes, approvals })))

@@ -34,12 +34,13 @@ use crate::runs::task_ahead::TaskAhead;
 use crate::runs::terminate::{Termination, terminate};
 use crate::steps::project::{StoredDocument, guard_context, read_document, redactions};
 use crate::steps::stored_summary::StoredSummary;
-use crate::table::keys::{apply_history_key, pause_key, state_tracker_key, stops_key};
+use crate::table::keys::{apply_history_key, migration_key, pause_key, state_tracker_key, stops_key};
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::RunRow;
 use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::last_applied::{last_applied, offered_paths};
+use crate::workspaces::migration::MigrationRow;
 use crate::workspaces::owned_objects::{self, Match};
 use crate::workspaces::pauses::{self, WorkspacePause};
 use crate::workspaces::readers::{self, Impact};
@@ -104,15 +105,17 @@ pub async fn guard(
     }
     let workspace = &row.run.workspace;
     let keys = [apply_history_key(workspace), state_tracker_key(workspace), stops_key(workspace), pause_key(workspace)];
-    store.prefetch(&keys).await?;
+    store.prefetch(&[&keys[..], &[migration_key(workspace)]].concat()).await?;
     let history = ApplyHistory::load(&store, &row.run.workspace).await?;
+    let migration = MigrationRow::load(&store, &row.run.workspace).await?;
     let Evaluation { outcome, mut approvals, setup, paths, targets, readers, matches, shown, summary } =
-        evaluate(&store, context, engine, installation, &row.run, &history).await?;
+        evaluate(&store, context, engine, installation, &row.run, &history, &migration).await?;
     add_people(&mut approvals, &row.run);
     let refusal = match row.run.kind == Kind::Applicable && context.format.allows(Feature::TeamRules) {
         true => refusal(&store, &row.run, &history, &outcome, now).await?,
         false => None,
     };
+    let refusal = migration.failure_of(&store, &row.run, context.format).await?.or(refusal);
     let mut first = Some(row);
     let guarded = commit(&store, run.as_str(), async || {
         let mut row = match first.take() {
@@ -237,6 +240,7 @@ async fn evaluate(
     installation: &Installation,
     run: &Run,
     history: &ApplyHistory,
+    migration: &MigrationRow,
 ) -> Result<Evaluation, Error> {
     let (Some(plan), Some(pinned), Some(recorded)) = (&run.plan, &run.pinned, &run.projection) else {
         return Err(Error::not_ready(run.status));
@@ -278,6 +282,7 @@ async fn evaluate(
         if targets.is_empty() { Vec::new() } else { providers::findings(&targets, &former_targets, context.format) };
     provider_findings.extend(providers::version_findings(&setup.providers, context.format));
     let mut history_findings = history.findings(store, run, context.format).await?;
+    history_findings.extend(migration.engine_finding(&pinned.spec, context.format));
     let mut shown = ShownReasons::default();
     if run.kind == Kind::Applicable {
         let stops = Stops::load(store, &run.workspace).await?;

@@ -162,6 +162,11 @@ pub(crate) fn pause_key(workspace: &WorkspaceId) -> Key {
     Key::new(workspace_partition(workspace), "PAUSE")
 }
 
+/// The key of the status of a workspace's migration. Releases before 0.6 never read it.
+pub(crate) fn migration_key(workspace: &WorkspaceId) -> Key {
+    Key::new(workspace_partition(workspace), "MIGRATION")
+}
+
 /// What the sort keys of news for Slack begin with. `notify` follows the table's stream and posts them.
 pub const NEWS: &str = "NEWS#";
 

@@ -15,7 +15,8 @@ use plangate_records::config::DocumentKind;
 use crate::error::Error;
 use crate::ports::store::{Item, Key, OpenPage, Store, StoreError, StoredEvent, Write};
 use crate::table::keys::{
-    chain_head_key, config_key, drift_check_key, drift_key, global_freeze_key, lock_key, run_key, state_tracker_key,
+    chain_head_key, config_key, drift_check_key, drift_key, global_freeze_key, lock_key, migration_key, run_key,
+    state_tracker_key,
 };
 use crate::table::rows::RunRow;
 
@@ -32,6 +33,7 @@ pub fn workspace_keys(workspace: &WorkspaceId) -> Vec<Key> {
         config_key(DocumentKind::Workspace, workspace.as_str()),
         lock_key(workspace),
         state_tracker_key(workspace),
+        migration_key(workspace),
         global_freeze_key(),
         drift_check_key(workspace),
         drift_key(workspace),

@@ -19,6 +19,7 @@ mod layer;
 mod limits;
 mod logs;
 mod metered;
+mod migration;
 mod owned_objects;
 mod partial_plans;
 mod providers;

@@ -65,9 +65,17 @@ async fn a_state_that_was_changed_around_the_gate_is_told_once_with_both_identit
 }
 
 /// A request that names the state with this text.
-fn adoption(id: &str, text: &str) -> AdoptRequest {
+pub(super) fn adoption(id: &str, text: &str) -> AdoptRequest {
     let digest = Digest::of(text.as_bytes());
-    AdoptRequest { request_id: id.parse().unwrap(), lineage: "l".into(), serial: 1, digest, replaces: None }
+    AdoptRequest {
+        request_id: id.parse().unwrap(),
+        lineage: "l".into(),
+        serial: 1,
+        digest,
+        replaces: None,
+        by_hand: false,
+        engine: None,
+    }
 }
 
 #[tokio::test]
@@ -137,7 +145,8 @@ async fn only_an_unchanged_copy_is_replaced_and_its_open_runs_are_canceled() {
     world.write_state(&world.workspace, "newer");
     world.applied_run(2).await;
     assert_eq!(told(&world).await, []);
-    assert!(is_refused(replace("adoption-4", "newer").await), "after the first apply");
+    let applied = world.run(&RunId::new(at(1), [2; 10])).await.id;
+    assert!(is_refused(replace("adoption-4", applied.as_str()).await), "after the first change");
 }
 
 #[tokio::test]

@@ -220,6 +220,7 @@ pub(crate) fn recorded_findings(run: &Run) -> Vec<Finding> {
     let known = run.findings().iter().filter_map(|one| Some((Reason::of_code(&one.reason)?, one)));
     let ours = known.filter(|(reason, one)| {
         matches!(reason, Reason::Rollback | Reason::MadeCurrent | Reason::StoppedChange | Reason::OutputRemoved)
+            || *reason == Reason::EngineChanged
             || reason.is_broken_condition()
             || plangate_guardrails::objects::is_of_other_workspace(one)
     });

@@ -16,6 +16,7 @@ use crate::ports::store::{Item, Store, Write};
 use crate::table::keys::{apply_history_key, state_tracker_key};
 use crate::table::rows::{LockRow, RunRow, read, write};
 use crate::workspaces::apply_history::ApplyHistory;
+use crate::workspaces::migration;
 
 /// A workspace's last recorded state in the table.
 #[derive(Debug, Clone)]
@@ -130,6 +131,7 @@ pub(crate) async fn record_apply(
         }
     }
     writes.push(row.put()?);
+    writes.extend(migration::record_apply(store, run, unknown).await?);
     Ok(writes)
 }
 

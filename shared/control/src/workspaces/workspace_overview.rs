@@ -9,6 +9,7 @@ use plangate_base::record_format::{Feature, RecordFormat};
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_records::audit::Chain;
+use plangate_records::migration::MigrationStatus;
 use plangate_records::run::Run;
 use plangate_records::run::drift::Drift;
 use plangate_records::run::lifecycle::Status;
@@ -19,15 +20,18 @@ use serde::de::DeserializeOwned;
 
 use crate::access::Caller;
 use crate::credentials::RefusedCredentials;
+use crate::documents::each_of_workspaces;
 use crate::error::Error;
 use crate::ports::store::{Item, Key, MOST_KEYS, Store};
 use crate::table::keys::{
-    apply_history_key, chain_head_key, drift_key, lock_key, pause_key, run_key, state_tracker_key, stops_key,
+    apply_history_key, chain_head_key, drift_key, lock_key, migration_key, pause_key, run_key, state_tracker_key,
+    stops_key,
 };
 use crate::table::rows::{self, ChainRow, RunRow};
 use crate::waiting::freeze_state::GlobalFreezeRow;
 use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::dismissal::Dismissed;
+use crate::workspaces::migration::{MigrationRow, has_leave_freeze};
 use crate::workspaces::pauses::WorkspacePause;
 use crate::workspaces::stops::Stops;
 
@@ -80,6 +84,7 @@ pub(crate) async fn statuses(
             current_pull_request,
             cannot_roll_back,
             destroyed,
+            migration,
         } = problems.remove(workspace).unwrap_or_default();
         let lock = match locks.get(workspace).map(rows::read::<Lock>) {
             Some(Ok(lock)) => lock,
@@ -89,6 +94,7 @@ pub(crate) async fn statuses(
                 continue;
             }
         };
+        let migration = migration.and_then(|(row, tracker)| row.status(false, has_leave_freeze(&lock), &tracker));
         let own = lock.frozen.is_some().then_some(FreezeScope::Workspace);
         let (state, run) = match lock.lock {
             LockState::Free => ("free", None),
@@ -117,9 +123,19 @@ pub(crate) async fn statuses(
             unapplied: Vec::new(),
             current_pull_request,
             cannot_roll_back,
+            migration,
             destroyed,
         };
         found.insert(workspace.clone(), status);
+    }
+
+    // Only the settings know of side-by-side mode. They are large, so they are read only where it may be on.
+    let migrating = Vec::from_iter(found.iter().filter(|(_, one)| one.migration.is_some()).map(|(id, _)| id.clone()));
+    for (workspace, document) in migrating.iter().zip(each_of_workspaces(store, &migrating).await?) {
+        let is_beside = document.is_ok_and(|one| one.spec.get("beside").is_some_and(|beside| !beside.is_null()));
+        if let Some(status) = found.get_mut(workspace).filter(|_| is_beside) {
+            status.migration = Some(MigrationStatus::Beside);
+        }
     }
     Ok(found)
 }
@@ -182,6 +198,8 @@ struct Problems {
     current_pull_request: Option<PullRequestId>,
     cannot_roll_back: bool,
     destroyed: bool,
+    /// `None` if its item is damaged.
+    migration: Option<(MigrationRow, StateTracker)>,
 }
 
 /// The problems of workspaces. Records of runs are read only where there may be one.
@@ -194,6 +212,7 @@ async fn problems(store: &dyn Store, workspaces: &[WorkspaceId]) -> Result<BTree
         read(store, workspaces, pause_key),
     )
     .await?;
+    let migrations = read(store, workspaces, migration_key).await?;
     let mut suspects = Vec::new();
     for workspace in workspaces {
         let current = trackers.get(workspace).and_then(parsed::<StateTracker>).and_then(|tracker| tracker.applied);
@@ -215,7 +234,9 @@ async fn problems(store: &dyn Store, workspaces: &[WorkspaceId]) -> Result<BTree
         let failed = latest.as_ref().filter(|run| run.status == Status::Failed);
         let partial = latest.as_ref().filter(|run| run.status == Status::Applied && run.options.is_partial());
         let drift = finding.filter(|_| applied_at <= looked_at).map(|finding| finding.run);
+        let tracker = trackers.get(workspace).and_then(parsed).unwrap_or_else(|| StateTracker::new(workspace.clone()));
         let problems = Problems {
+            migration: MigrationRow::from_item(workspace, migrations.get(workspace)).ok().map(|row| (row, tracker)),
             last_apply: history.latest().cloned(),
             failed_apply: failed.map(|run| run.id.clone()),
             partial_apply: partial.map(|run| run.id.clone()),

@@ -19,6 +19,9 @@ use crate::sides;
 const SERVING_SUFFIXES: &str = "_alb _api _autoscaling_group _cluster _deployment _distribution _eip _elb _endpoint _function \
     _gateway _instance _lb _listener _listener_rule _node_group _record _route _route_table_association _service _stage \
     _source_mapping _subnet _subscription _target_group _vpc";
+/// Types whose secret no import can read back.
+const STATE_ONLY_TYPES: &str =
+    "aws_iam_access_key aws_iam_user_login_profile random_bytes random_password tls_private_key";
 const RULE_PEERS: &str = "cidr_blocks cidr_ipv4 cidr_ipv6 ipv6_cidr_blocks prefix_list_id prefix_list_ids \
     referenced_security_group_id source_security_group_id";
 const MAX_NAMED_USERS: usize = 3;
@@ -105,7 +108,15 @@ fn removal(resource: &Resource<'_>, changed_users: &[&str]) -> Description {
     let serves_traffic = SERVING_SUFFIXES.split(' ').any(|suffix| resource.kind.ends_with(suffix));
     let is_outage = users.is_some() || has_gap && serves_traffic;
     description.details.extend(users);
-    description.with_severity(if is_outage { Severity::High } else { Severity::Medium })
+
+    let is_lost = resource.actions == Actions::Forget && STATE_ONLY_TYPES.split(' ').any(|kind| resource.kind == kind);
+    if is_lost {
+        description.text =
+            format!("{OBJECT} will be removed from the state, which is the only place that has its secret");
+        description.remedy =
+            Some("Move its state entry instead (docs/guides/state-surgery.md#move-keys-and-passwords)".to_owned());
+    }
+    description.with_severity(if is_outage || is_lost { Severity::High } else { Severity::Medium })
 }
 
 /// Describes a security group rule, whose address rarely says what it is for.

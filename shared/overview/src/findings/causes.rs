@@ -39,6 +39,7 @@ pub(super) fn describe<'a>(records: &'a [FindingRecord], judged: &Judged<'a>) ->
     let by_cause = split(parts.into_iter().enumerate().collect(), |(index, part)| part.cause.ok_or(*index));
     let joined = by_cause.into_iter().filter_map(|parts| join(parts.into_iter().map(|(_, part)| part).collect()));
     let mut findings = Vec::from_iter(joined);
+    headlines::join_verification(&mut findings, records);
     findings.sort_by_key(|finding| finding.severity);
     findings
 }

@@ -38,6 +38,24 @@ pub(super) fn from_record(record: &FindingRecord, judged: &Judged<'_>) -> Findin
     finding
 }
 
+/// Joins the two findings of a run without changes on a state that plangate did not write. Together they have one meaning.
+pub(super) fn join_verification(findings: &mut Vec<Finding>, records: &[FindingRecord]) {
+    let outside = Reason::StateWrittenOutside.code();
+    let position = |findings: &[Finding], code| findings.iter().position(|finding| finding.reasons == [code]);
+    let is_migrated =
+        records.iter().any(|record| record.reason == outside && record.path.as_deref() == Some(UNKNOWN_STATE_ORIGIN));
+    let made_current = position(findings, Reason::MadeCurrent.code());
+
+    if let Some((state, made_current)) = position(findings, outside).zip(made_current).filter(|_| is_migrated) {
+        if let Some(finding) = findings.get_mut(state) {
+            "No resource changes. A person must confirm the first run on a migrated or repaired state"
+                .clone_into(&mut finding.headline);
+            finding.reasons.push(Reason::MadeCurrent.code().to_owned());
+        }
+        findings.remove(made_current);
+    }
+}
+
 /// The path of these findings names a change, a version or a cause.
 fn specific_headline(reason: Reason, record: &FindingRecord) -> Option<String> {
     let path = inert(record.path.as_ref()?);
@@ -48,7 +66,9 @@ fn specific_headline(reason: Reason, record: &FindingRecord) -> Option<String> {
         }
         (Reason::StoppedChange, None) => Some(format!("This may bring back {path}")),
         // Real drift has an address. Without one, the code stands in for another that the record format lacks.
-        (Reason::WorkspacePaused | Reason::DriftPresent, _) if record.address.is_none() => Some(capital(&path)),
+        (Reason::WorkspacePaused | Reason::EngineChanged | Reason::DriftPresent, _) if record.address.is_none() => {
+            Some(capital(&path))
+        }
         (Reason::Rollback, _) => Some(format!("This is a rollback, which can undo {path}")),
         (Reason::StateWrittenOutside, _) if path == UNKNOWN_STATE_ORIGIN => Some(
             "plangate has applied no full plan since the state was migrated, or since an apply whose result is unknown"
@@ -138,6 +158,7 @@ const fn headline(reason: Reason) -> &'static str {
         Reason::MergedByBot => "A bot opened and merged a pull request in this run",
         Reason::WorkspacePaused => "Auto-approval is paused in this workspace",
         Reason::MadeCurrent => "No resource changes, but drift checks and break-glass will use this configuration",
+        Reason::EngineChanged => "The migrated state was written by another engine than this workspace uses",
         Reason::ReplacementRequested => "The proposer requested a replacement",
         Reason::RefreshOnly => "The state will accept changes that were made outside the configuration",
         Reason::PartialPlan => "This partial plan applies only a part of the configuration",
@@ -160,6 +181,7 @@ const fn remedy(reason: Reason) -> Option<&'static str> {
         Reason::ProviderVersionUnlocked => "Commit `.terraform.lock.hcl`",
         Reason::CredentialInPlainText => "Use the ARN or path of a secret, or a sensitive variable",
         Reason::PolicyPatternUseless => "Ask an administrator to correct the policy",
+        Reason::EngineChanged => "Unless you mean to switch, correct the workspace's `engine` before you approve",
         Reason::OutputRemoved => "Change the workspaces that read it first",
         _ => return None,
     })

@@ -150,6 +150,7 @@ impl<'a> Announcer<'a> {
             | EventKind::LockQuarantined { .. }
             | EventKind::LockAcknowledged { .. }
             | EventKind::StateAdopted { .. }
+            | EventKind::MigrationRecorded { .. }
             | EventKind::StateUnlocked { .. }
             | EventKind::ReservationEnded { .. }
             | EventKind::StopEnded { .. }

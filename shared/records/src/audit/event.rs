@@ -18,6 +18,7 @@ use crate::config::DocumentKind;
 use crate::config::effect::Effect;
 use crate::config::source::Source;
 use crate::failure::FailureReason;
+use crate::migration::MigrationStatus;
 use crate::protocol::order::Roles;
 use crate::protocol::receipt::PhaseFailure;
 use crate::review::ReviewRecord;
@@ -278,6 +279,13 @@ pub enum EventKind {
         serial: u64,
         /// The digest of the state file.
         digest: Digest,
+    },
+    /// Workspace audit log: an administrator recorded an adoption by hand, a retirement, an empty start, or that the
+    /// workspace has left.
+    MigrationRecorded {
+        /// The new status. Absent if the workspace starts empty.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        migration: Option<MigrationStatus>,
     },
     /// Workspace audit log: a run removed the state lock. That run did not read the infrastructure.
     StateUnlocked {

@@ -62,6 +62,15 @@ impl EngineName {
             Self::Terraform => "terraform",
         }
     }
+
+    /// The name, as people write it.
+    #[must_use]
+    pub const fn product(self) -> &'static str {
+        match self {
+            Self::Opentofu => "OpenTofu",
+            Self::Terraform => "Terraform",
+        }
+    }
 }
 
 /// OpenTofu or Terraform, and its exact version.
@@ -215,7 +224,7 @@ pub struct WorkspaceSpec {
     /// Where the workspace's state is stored in S3.
     pub state: StateLocation,
     /// Turns on side-by-side mode: the location of a state that another tool still applies. While this is set, the
-    /// workspace plans against that state and cannot apply. See docs/guides/side-by-side.md.
+    /// workspace plans against that state and cannot apply. See docs/guides/migrating.md#side-by-side-mode.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub beside: Option<StateLocation>,
     /// The region for AWS providers that do not set one. `none` gives them no default. If omitted, they get the region

@@ -132,6 +132,12 @@ impl StateTracker {
         }
     }
 
+    /// The digest of the last recorded state, unless the workspace had none.
+    #[must_use]
+    pub fn seen_digest(&self) -> Option<Digest> {
+        self.seen.as_ref()?.state.digest()
+    }
+
     /// Records that a person brings a state into the workspace, which has none. The next plan that finds a state compares it with
     /// this one.
     pub fn adopt(&mut self, adopted: AdoptedState) {

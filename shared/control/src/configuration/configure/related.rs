@@ -9,7 +9,7 @@ use plangate_guardrails::policy::Policy;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::GrantSpec;
 use plangate_records::config::principal::PrincipalSpec;
-use plangate_records::config::workspace::WorkspaceSpec;
+use plangate_records::config::workspace::{StateLocation, WorkspaceSpec};
 use plangate_records::run::Actor;
 use plangate_wire::Reason;
 use serde_json::Value;
@@ -23,6 +23,7 @@ use crate::error::{Error, Refusal};
 use crate::ports::store::{Store, Write};
 use crate::table::keys::{config_key, grant_key, state_value};
 use crate::workspaces::creation;
+use crate::workspaces::migration::{MigrationRow, url};
 
 /// The writes for a document that becomes `spec`.
 pub(super) async fn of_change(
@@ -40,6 +41,11 @@ pub(super) async fn of_change(
             writes.extend(list_workspace(store, id).await?);
             writes.extend(reservations::writes(store, id, old.as_ref(), Some(new)).await?);
             let workspace = workspace_id(id)?;
+            // A deleted workspace can come back without the setting.
+            let last: Option<WorkspaceSpec> = parsed(change.stored.as_ref().map(|stored| &stored.spec));
+            if let Some(beside) = last.and_then(|last| last.beside).filter(|_| new.beside.is_none()) {
+                writes.push(end_beside(store, &workspace, &beside).await?);
+            }
             match old {
                 Some(old) if state_value(&old.state) != state_value(&new.state) => {
                     writes.extend(retirement::leave_state(store, &workspace, &old).await?);
@@ -135,4 +141,11 @@ async fn exists(store: &dyn Store, kind: DocumentKind, id: &str) -> Result<Write
         Some(item) => Ok(Write::Check(key, item.version)),
         None => Err(Refusal::new(Reason::MissingReference, format!("there is no {} `{id}`", kind.as_str())).into()),
     }
+}
+
+/// The write after which a workspace awaits the state that it has read in side-by-side mode.
+async fn end_beside(store: &dyn Store, workspace: &WorkspaceId, beside: &StateLocation) -> Result<Write, Error> {
+    let mut row = MigrationRow::load(store, workspace).await?;
+    row.migration.end_beside(url(beside));
+    row.put()
 }

@@ -95,6 +95,7 @@ impl Class {
             | F::DestroyNotPermitted
             | F::PolicyForbidden
             | F::WorkspaceReserved
+            | F::StateNotAdopted
             | F::OutputsChanged
             | F::EarlierRunFailed
             | F::ApprovalsLapsed => Self::Overtaken,

@@ -1,0 +1,114 @@
+//! The steps of a migration that write no state: starting empty, retiring the old state, and leaving.
+
+use plangate_base::ids::WorkspaceId;
+use plangate_base::record_format::Feature;
+use plangate_records::audit::EventKind;
+use plangate_records::config::grant::Action;
+use plangate_records::migration::{LEAVE_FREEZE_REASON, MigrationRecord, MigrationStatus, MigrationStep};
+use plangate_records::run::freeze::Frozen;
+use plangate_wire::{MigrationRequest, Reason};
+
+use crate::access::Caller;
+use crate::actions::cancel::cancel_if_open;
+use crate::context::StepContext;
+use crate::documents::known_workspace;
+use crate::error::{Error, Refusal};
+use crate::ports::store::Store;
+use crate::runs::open_runs;
+use crate::table::requests::IdempotentRequest;
+use crate::table::retry::{Attempt, commit};
+use crate::table::rows::{ChainRow, LockRow};
+use crate::workspaces::migration::{MigrationRow, url};
+use crate::workspaces::state_tracker::StateTrackerRow;
+
+/// Returns the migration of a workspace.
+///
+/// # Errors
+/// A refusal, or the table does not respond.
+pub async fn read(store: &dyn Store, caller: &Caller, workspace: &WorkspaceId) -> Result<MigrationRecord, Error> {
+    caller.require(Action::Read, Some(workspace))?;
+    Ok(load(store, workspace).await?.2.migration)
+}
+
+/// Records a step on behalf of `caller`. Once a workspace has left, no further apply is ordered there.
+///
+/// # Errors
+/// A refusal, or AWS does not respond. The same request can be repeated.
+pub async fn record(
+    context: &StepContext<'_>,
+    caller: &Caller,
+    workspace: &WorkspaceId,
+    request: &MigrationRequest,
+) -> Result<MigrationRecord, Error> {
+    let StepContext { store, now, format, .. } = *context;
+    caller.require(Action::Administer, Some(workspace))?;
+    let idempotent = IdempotentRequest::new(caller.person(), &request.request_id, &(workspace, request), now)?;
+
+    let migration = commit(store, workspace.as_str(), async || {
+        let (mut lock, known, mut row) = load(store, workspace).await?;
+        if idempotent.first_answer(store).await?.is_some() {
+            return Ok(Attempt::Done(row.migration));
+        }
+        let before = row.migration.status;
+        let recorded = row.migration.record(request.step, known.tracker.seen_digest().is_some());
+        recorded.map_err(|error| Refusal::new(Reason::WrongMigrationStatus, error.to_string()))?;
+
+        let mut events = Vec::new();
+        if row.migration.status != before && format.allows(Feature::Migrations) {
+            events.push(EventKind::MigrationRecorded { migration: row.migration.status });
+        }
+        // The freeze also stops plans of the outdated state, and still holds after a downgrade.
+        if matches!(request.step, MigrationStep::Leave { .. }) && lock.lock.frozen.is_none() {
+            let reason = LEAVE_FREEZE_REASON.to_owned();
+            lock.lock.frozen = Some(Frozen { by: caller.actor().clone(), at: now, reason: reason.clone() });
+            events.push(EventKind::Frozen { reason });
+        }
+
+        let mut writes = vec![row.put()?, lock.put()?, known.check(), idempotent.write("recorded")?];
+        if !events.is_empty() {
+            let mut ledger = ChainRow::of_workspace(store, workspace).await?;
+            events.into_iter().try_for_each(|event| ledger.append(now, caller.actor(), event).map(drop))?;
+            writes.extend(ledger.writes()?);
+        }
+        Ok(Attempt::Write(writes, row.migration))
+    })
+    .await?;
+
+    if migration.is(MigrationStatus::Left) {
+        cancel_open_runs(context, caller, workspace, "the workspace has left plangate").await?;
+    }
+    Ok(migration)
+}
+
+/// Reads the migration with the items that it can be derived from.
+pub(super) async fn load(
+    store: &dyn Store,
+    workspace: &WorkspaceId,
+) -> Result<(LockRow, StateTrackerRow, MigrationRow), Error> {
+    let spec = known_workspace(store, workspace).await?;
+    let lock = LockRow::load(store, workspace).await?;
+    let known = StateTrackerRow::load(store, workspace).await?;
+    let mut row = MigrationRow::load_or_derive(store, &lock.lock, &known.tracker).await?;
+
+    // The setting is the record of this status, so it is never stored.
+    if let Some(beside) = &spec.beside {
+        row.migration.status = Some(MigrationStatus::Beside);
+        row.migration.source = Some(url(beside));
+    }
+    Ok((lock, known, row))
+}
+
+pub(super) async fn cancel_open_runs(
+    context: &StepContext<'_>,
+    caller: &Caller,
+    workspace: &WorkspaceId,
+    why: &str,
+) -> Result<(), Error> {
+    // The queue ends first, so that none of its runs gets the lock.
+    let mut open = open_runs::of_workspace(context.store, workspace).await?;
+    open.sort_by_key(|row| row.run.fence);
+    for row in open {
+        Box::pin(cancel_if_open(context, caller.actor(), &row.run.id, why)).await?;
+    }
+    Ok(())
+}
