@@ -237,9 +237,9 @@ def build_image(stack, outputs, engines, profile, provider_mirror=None, limits=N
     return directory
 
 
-def quick_engine(stack, prelude="", folder="engine"):
+def quick_engine(stack, prelude="", folder="engine", engine=None):
     """The engine behind a script of its name, which begins with `prelude`. The runner hashes its engine before each task, which takes a second for 90 MB."""
-    engine = find_engine()
+    engine = engine or find_engine()
     script = stack.directory / folder / pathlib.Path(engine.path).name
     script.parent.mkdir(exist_ok=True)
     # With Go's default, the engine spends a third of a small plan on collecting garbage.
@@ -248,12 +248,13 @@ def quick_engine(stack, prelude="", folder="engine"):
     return dataclasses.replace(engine, path=str(script), sha256=hashlib.sha256(script.read_bytes()).hexdigest())
 
 
-def confined_engine(stack: Stack) -> Engine:
+def confined_engine(stack: Stack, engine: Engine | None = None) -> Engine:
     """The engine with providers that reach only the emulator (launcher/proxy.py). `init` starts none, and has to reach their registries."""
     proxy = (stack.directory / "proxy.url").read_text()
     variables = [f"{name}={proxy}" for name in ("HTTP_PROXY", "HTTPS_PROXY", "http_proxy", "https_proxy")]
     # The path of a provider's socket can have 107 bytes, and the runner's folder in most clones is too deep for that.
-    return quick_engine(stack, f'[ "$1" = init ] || export {" ".join(variables)} PLUGIN_UNIX_SOCKET_DIR=/tmp\n', "confined-engine")
+    prelude = f'[ "$1" = init ] || export {" ".join(variables)} PLUGIN_UNIX_SOCKET_DIR=/tmp\n'
+    return quick_engine(stack, prelude, f"confined-{engine.name}-{engine.version}" if engine else "confined-engine", engine)
 
 
 def deploy_gate(stack, profile="dev", name="plangate", engine=None, provider_mirror=None, limits=None, review_models=(), say=lambda line: None, slack=None,

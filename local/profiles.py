@@ -20,11 +20,13 @@ def environment(stack: Stack, name: str, role_arn: str) -> dict[str, str]:
     key = stack.user(PEOPLE, MAY_ASSUME_ROLES).get_credentials()
     path = stack.directory / f"{name}.profile"
     path.touch(mode=0o600)
+    # The AWS CLI caches a session by the profile's settings. `external_id` keeps it from using that of an earlier sandbox.
     path.write_text(f"""\
 [profile {name}]
 region = {REGION}
 role_arn = {role_arn}
 role_session_name = {name}-session
+external_id = {key.access_key}
 source_profile = {PEOPLE}
 endpoint_url = {stack.endpoint}
 
@@ -46,8 +48,10 @@ def equip_administrator(stack: Stack) -> None:
         iam.create_role(RoleName=role, Path="/aws-reserved/sso.amazonaws.com/",
                         AssumeRolePolicyDocument=json.dumps({"Version": "2012-10-17", "Statement": [trust]}))
         iam.put_role_policy(RoleName=role, PolicyName="assume", PolicyDocument=json.dumps(MAY_ASSUME_ROLES))
-    with open(stack.directory / "administrator.profile", "a") as file:
-        file.write(f"\n[profile {BREAK_GLASS}]\nrole_arn = {iam.get_role(RoleName=role)['Role']['Arn']}\nsource_profile = {PEOPLE}\n")
+    path = stack.directory / "administrator.profile"
+    shared = "".join(line for line in path.read_text().splitlines(keepends=True) if line.startswith(("external_id", "source_profile")))
+    with open(path, "a") as file:
+        file.write(f"\n[profile {BREAK_GLASS}]\nrole_arn = {iam.get_role(RoleName=role)['Role']['Arn']}\n{shared}")
 
 
 def exports(variables: dict[str, str]) -> str:

@@ -16,7 +16,7 @@ from deploy.install import steps, workspaces
 from deploy.journal import Journal
 from deploy.release import Release
 
-from . import deploy, play, profiles, shop
+from . import deploy, engines, play, profiles, shop
 from .stack import REGION, ROOT, StackError
 
 GRANTED = ["read", "read-logs", "read-outputs", "propose", "destroy", "approve"]
@@ -58,9 +58,7 @@ def _for_sandbox(gate: deploy.Gate, path: pathlib.Path) -> settings.Settings:
     if unknown := [each for name in told.workspaces for each in told.workspace(name).get("parameters", {}) if each not in declared]:
         raise DeployError(f"{path}: `{unknown[0]}` is not a known workspace parameter (docs/reference/parameters.md)")
 
-    engine = {"name": gate.engine.name, "version": gate.engine.version}
-    if others := [name for name in told.workspaces if told.workspace(name)["engine"] != engine]:
-        raise DeployError(f"the sandbox has only {gate.engine.name} {gate.engine.version}: set it as the `engine` of {', '.join(others)}")
+    engines.provide(gate, {name: told.workspace(name)["engine"] for name in told.workspaces})
     parameters = {**play.ROLES, "AdoptPrincipalArns": gate.administrator, "BreakGlassPermissionSet": profiles.BREAK_GLASS}
     return dataclasses.replace(told, slack={}, workspace_defaults=workspace_fields.with_defaults({"parameters": parameters}, told.workspace_defaults))
 
