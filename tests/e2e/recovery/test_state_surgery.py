@@ -125,7 +125,8 @@ def the_recipes_keep_every_object(world: Any, root: pathlib.Path, mirror: pathli
         is_handed_over(repository.play(recipes.pop("Move a resource between workspaces")), [ORDERS])
         is_handed_over(repository.play(recipes.pop("Split a workspace")), BILLING)
 
-    assert recipes == {}, "a recipe is not played"
+    # tests/real/test_state_entries.py plays these with the real providers.
+    assert set(recipes) == {"Move keys and passwords", "Generate the configuration of an import"}, "a recipe is not played"
     assert repository.objects("shop") == {}
     assert repository.objects("platform") == {"/shop/orders": "ready"}
     assert repository.objects("billing") == {"/billing/invoices": "ready", "/billing/refunds": "ready"}

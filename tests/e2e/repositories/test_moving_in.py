@@ -100,7 +100,7 @@ def test_layers_move_in_from_their_backend_and_their_first_plans_change_nothing(
     assert "changed-outside-gate" not in [event["what"]["type"] for event in world.chain(f"ws/{ids['network-live']}")]
     assert statuses(move.types("plangate --json repo adopt", expect=1)) == {"app": "complete", "network-live": "complete", "network-never": "failed"}
     world.stack.client("s3").put_object(Bucket=move.bucket, Key="app.tfstate", Body=json.dumps({**QUEUE, "serial": 0}))
-    assert "is different or newer" in move.types("plangate repo adopt app", expect=1).err
+    assert "is different from or newer than" in move.types("plangate repo adopt app", expect=1).err
     world.scan_for_secrets()
 
 
@@ -122,7 +122,7 @@ def test_each_workspace_is_reported_and_no_error_shows_a_credential(world, move)
     move.types("plangate propose file --plan-only --watch --interval 0.2", by="alice")
     assert statuses(move.types("plangate --json repo adopt file")) == {"file": "present"}
     move.write({"file/terraform.tfstate": json.dumps({**local, "serial": 4})})
-    assert "is different or newer" in move.types("plangate repo adopt file", expect=1).err
+    assert "is different from or newer than" in move.types("plangate repo adopt file", expect=1).err
 
     move.write({"broken/main.tf": block.format("queue", "")})
     assert "`broken`, `queue` would share the state" in move.types("plangate repo adopt broken", expect=1).err

@@ -74,12 +74,9 @@ def test_two_layers_move_in_and_are_changed_in_their_order(world, tmp_path, monk
     alice.commit("Begin")
 
     with Examples("moving-in") as examples:
-        examples.given("network", "hcl", NETWORK)
         examples.given("app", "hcl", APP)
-        examples.console("init", administrator.run(f"plangate repo init --settings ../deploy.json --adopter {world.admin.arn}"))
-        examples.block("assignment", "yaml", (move.top / "plangate.yaml").read_text())
-        engine = world.gate.engine
-        examples.block("settings", "json", move.settings.read_text().replace(f'"{engine.name}"', '"opentofu"').replace(engine.version, "1.11.5"))
+        printed = administrator.run(f"plangate repo init --settings ../deploy.json --adopter {world.admin.arn}")
+        examples.console("init", re.sub(r"Engine: \w+ \S+", "Engine: OpenTofu 1.11.5", printed))
         alice.commit("Move into plangate")
         ids = move.installs()
         world.grant("administrator", list(ids.values()), ["read", "propose"])

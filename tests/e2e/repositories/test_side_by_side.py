@@ -149,7 +149,7 @@ def migrate(world, team, ids):
     # Somebody has not heard of the migration.
     team.write({"network/late.tf": 'resource "terraform_data" "late" {}\n'})
     team.applies("network")
-    assert "is different or newer" in team.types(f"{verify} --no-wait", by="carol", expect=1).err
+    assert "is different from or newer than" in team.types(f"{verify} --no-wait", by="carol", expect=1).err
     assert "cannot assume" in team.types(f"{verify} --no-wait --replace", by="carol", expect=1).err
     replaced = team.types(team.with_mfa(f"{verify} --no-wait --replace"), by="carol", expect=8)
     assert world.item(f"RUN#{first[0]}", "RUN")[0]["status"] == "canceled"
@@ -176,7 +176,7 @@ def retire(team):
     encrypted = {"Bucket": team.bucket, "Key": "network.tfstate", "ServerSideEncryption": "aws:kms", "SSEKMSKeyId": team.key}
     team.s3.put_object(**encrypted, Body=json.dumps({**json.loads(originals["network"][0]), "serial": 99}))
     refused = team.types("plangate repo retire --yes", by="carol", expect=1)
-    assert "is locked" in refused.err and "has changed since it was copied" in refused.err
+    assert "is locked" in refused.err and "is different from or newer than" in refused.err
     assert team.object("app.tfstate") == originals["app"]
     team.dynamodb.delete_item(TableName=team.table, Key={"LockID": lock["Item"]["LockID"]})
     team.s3.put_object(**encrypted, Body=originals["network"][0])
@@ -217,7 +217,7 @@ def leave(world, team, ids):
     assert team.engine_plan("network") == {}
     assert team.engine_plan("app") == {"terraform_data.app": (["update"], "vpc-third")}
     team.applies("app")
-    assert "frozen" in team.types("plangate repo retire app --yes", by="carol", expect=1).err
+    assert "has left" in team.types("plangate repo retire app --yes", by="carol", expect=1).err
 
 
 def test_a_team_tries_plangate_beside_its_tool_migrates_and_leaves(world, team, capsys):

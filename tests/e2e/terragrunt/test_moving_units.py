@@ -1,11 +1,12 @@
 """Units that the real Terragrunt has applied move in with their states."""
 
+import json
 import os
 
 import pytest
 
 from gate import gate_of_its_own
-from local.stack import REGION
+from local.stack import ACCOUNT, REGION
 from moving_in import Move
 
 TERRAGRUNT = os.environ.get("PLANGATE_TERRAGRUNT", "")
@@ -66,3 +67,22 @@ def test_units_move_in_from_their_backend_and_their_first_plans_change_nothing(w
     adopted = move.types("plangate repo adopt")
     assert "2 adopted" in adopted.out and move.untouched() == before
     assert move.completes(adopted.out) == ["network", "app"]
+
+
+def test_a_trial_locates_a_state_whose_bucket_depends_on_the_account(world, tmp_path, monkeypatch):
+    move = Move(world, tmp_path, monkeypatch)
+    move.variables["PLANGATE_TERRAGRUNT"] = TERRAGRUNT
+    root = ROOT.replace('run_cmd("echo", "BUCKET")', '"states-${get_aws_account_id()}"').replace("REGION", REGION)
+    for account in ("staging", "prod"):
+        move.write({f"{account}/root.hcl": root, f"{account}/db/terragrunt.hcl": NETWORK.replace("../modules", "../../modules")})
+    move.write({"modules/layer/main.tf": LAYER})
+
+    init = f"plangate repo init --settings {move.settings}"
+    assert "once for each account's directory" in move.types(f"{init} --beside", expect=3).out
+    move.types(f"{init} --beside staging")
+    beside = json.loads(move.settings.read_text())["workspaces"]["staging-db"]["beside"]
+    assert beside == {"bucket": f"states-{ACCOUNT}", "key": "db/terraform.tfstate", "region": REGION}
+
+    move.types(f"{init} --end-beside")
+    move.installs()
+    assert "once for each account's directory" in move.types("plangate repo adopt", expect=1).err
