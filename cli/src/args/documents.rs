@@ -126,6 +126,9 @@ pub(crate) enum StateCommand {
     Leave {
         /// Workspace name or ID
         workspace: String,
+        /// Record that you have moved the state, so that `adopt --replace` can overwrite it later
+        #[arg(long)]
+        moved: bool,
     },
     /// Start a run that removes a stale state lock. The run requires approval, like an apply (docs/operate/recovery.md#remove-a-stale-state-lock)
     Unlock {

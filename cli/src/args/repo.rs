@@ -105,6 +105,12 @@ fn region(text: &str) -> Result<String, &'static str> {
     Some(text.trim().to_owned()).filter(|text| is_region(text)).ok_or("expected a region like us-west-2")
 }
 
+fn reconciled(text: &str) -> Result<(String, u64), &'static str> {
+    let parts =
+        text.rsplit_once('=').and_then(|(name, serial)| Some((name.trim().to_owned(), serial.trim().parse().ok()?)));
+    parts.ok_or("expected a workspace and the `serial` of its old state, like network=42; `--replace` prints this option if it is needed")
+}
+
 fn principal(text: &str) -> Result<String, String> {
     let expected = "expected a role or user ARN like arn:aws:iam::111122223333:role/platform, not a session ARN";
     iam_arn(text, &["role/", "user/"]).ok_or_else(|| expected.to_owned())
@@ -144,9 +150,10 @@ pub(crate) struct RepoAdopt {
     /// Copy a state again, if plangate has applied no change to its copy, or after `repo leave`. Uses the workspaces' break-glass roles
     #[arg(long)]
     pub(crate) replace: bool,
-    /// Copy nothing into this workspace: record that you have brought its old state's resources there yourself. Can be repeated
-    #[arg(long, value_name = "WORKSPACE")]
-    pub(crate) by_hand: Vec<String>,
+    /// Copy nothing into this workspace: record that you bring the resources of its old state with this serial there yourself. Can be
+    /// repeated
+    #[arg(long, value_name = "WORKSPACE=SERIAL", value_parser = reconciled)]
+    pub(crate) by_hand: Vec<(String, u64)>,
     #[command(flatten)]
     pub(crate) login: BreakGlassLogin,
     /// Polling interval in seconds

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use plangate_records::migration::MigrationStatus;
 use serde::Serialize;
 
 use super::advice;
@@ -31,8 +32,8 @@ use crate::output::console::Console;
 pub(crate) fn adopt(api: &Api<'_>, console: &Console, args: &RepoAdopt) -> Result<Exit, CliError> {
     let migration = Migration::read(api, console, &args.folders)?;
     let chosen = migration.chosen();
-    if let Some(name) =
-        args.by_hand.iter().find(|name| migration.repository.chosen().all(|one| one.workspace != **name))
+    if let Some((name, _)) =
+        args.by_hand.iter().find(|(name, _)| migration.repository.chosen().all(|one| one.workspace != *name))
     {
         return Err(CliError::Usage(format!("`--by-hand {}` is no workspace of these directories", inert(name))));
     }
@@ -86,10 +87,10 @@ impl Copier<'_> {
         let writer = |state: &StateFile| self.writers.of(top, &workspace.local, &workspace.remote.spec.engine, state);
         let own = OwnState::new(self.api, self.console, &workspace.remote);
         let own = OwnState { user: self.replacer.as_ref(), writer: &writer, ..own };
-        let mode = match self.args.by_hand.iter().any(|name| name == workspace.name()) {
-            true => Mode::ByHand,
-            false if self.args.replace => Mode::Replace,
-            false => Mode::Create,
+        let mode = match self.args.by_hand.iter().find(|(name, _)| name == workspace.name()) {
+            Some((_, serial)) => Mode::ByHand { serial: *serial },
+            None if self.args.replace => Mode::Replace,
+            None => Mode::Create,
         };
 
         match handover::adopt(&own, &OldBackend::new(self.console, top, workspace), mode) {
@@ -125,6 +126,9 @@ fn describe(workspace: &Workspace, adoption: &Adoption) -> (Status, String) {
         Adoption::RecordedByHand => (Status::Adopted, format!("recorded that the workspace accounts for `{from}`")),
         Adoption::Unverified { unchecked } => {
             (Status::Present, format!("already has the state from `{from}`{}", unread(unchecked)))
+        }
+        Adoption::Verified { .. } if workspace.record.is(MigrationStatus::Retired) => {
+            (Status::Complete, "already verified and retired".to_owned())
         }
         Adoption::Verified { unchecked } => (Status::Complete, format!("already verified{}", unread(unchecked))),
         Adoption::NothingToCopy => (Status::Complete, format!("has a state of its own, and there is none at `{from}`")),

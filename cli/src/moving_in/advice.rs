@@ -17,7 +17,7 @@ pub(super) fn report(console: &Console, workspace: &Workspace, obstacle: Obstacl
     match obstacle {
         Obstacle::Diverged(differences) => {
             outcome.details = list_differences(&differences);
-            outcome.steps = manual_steps::reconcile(workspace);
+            outcome.steps = manual_steps::reconcile(workspace, differences.old_serial);
             outcome.differences = Some(differences);
         }
         Obstacle::Unreadable(_) => outcome.steps = manual_steps::adopt(workspace),
@@ -58,7 +58,7 @@ fn message(workspace: &Workspace, obstacle: &Obstacle) -> String {
         }
         Obstacle::Unsupported => format!("plangate cannot write to `{from}`"),
         Obstacle::NotGivenBack => format!(
-            "`{from}` is retired, so only plangate has the state, but it does not apply there: run `plangate repo leave {directory}`. \
+            "only plangate has the current state, and it has stopped applying. To write the state to `{from}`, run `plangate repo leave {directory}`. \
              To continue with plangate, then run `{adopt} --replace --verify`"
         ),
         Obstacle::NoOwnState => {
@@ -88,7 +88,7 @@ fn message(workspace: &Workspace, obstacle: &Obstacle) -> String {
 
 /// One line for each resource that differs.
 pub(super) fn list_differences(differences: &Differences) -> Vec<String> {
-    let Differences { only_in_old_state, only_in_plangate, changed, unreadable } = differences;
+    let Differences { only_in_old_state, only_in_plangate, changed, unreadable, .. } = differences;
     let groups = [
         ("only in the old state", only_in_old_state),
         ("only in plangate", only_in_plangate),

@@ -8,6 +8,8 @@ use serde_json::Value;
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
 pub(super) struct Differences {
+    /// The version of the old state that was compared.
+    pub(super) old_serial: u64,
     pub(super) only_in_old_state: Vec<String>,
     pub(super) only_in_plangate: Vec<String>,
     /// Both states have these, with other attributes.
@@ -18,11 +20,11 @@ pub(super) struct Differences {
 
 impl Differences {
     pub(super) fn between(old: &[u8], own: &[u8]) -> Self {
+        let mut found = Self { old_serial: State::parse(old).serial.unwrap_or_default(), ..Self::default() };
         let Some((old, mut own)) = resources(old).zip(resources(own)) else {
-            return Self { unreadable: true, ..Self::default() };
+            return Self { unreadable: true, ..found };
         };
 
-        let mut found = Self::default();
         for (address, attributes) in old {
             match own.remove(&address) {
                 None => found.only_in_old_state.push(address),

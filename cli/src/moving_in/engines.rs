@@ -60,11 +60,20 @@ impl Writers {
             [only] => Some(only.name),
             _ => None,
         };
+        // PLANGATE_ENGINE would hide the other one.
+        let all = || {
+            ["tofu", "terraform"]
+                .map(Path::new)
+                .into_iter()
+                .filter_map(self::version)
+                .chain(installed_engines())
+                .collect()
+        };
         let installed = || {
-            let mut engines = self.installed.get_or_init(installed_engines).iter();
+            let mut engines = self.installed.get_or_init(all).iter();
             engines.find(|engine| Some(&engine.version) == version).map(|engine| engine.name)
         };
-        state.engine.or_else(|| version.and_then(|_| pinned().or_else(installed)))
+        state.engine.or_else(|| version.and_then(|_| installed().or_else(pinned)))
     }
 }
 

@@ -67,7 +67,7 @@ pub(super) enum Obstacle {
     ForeignMarker(WorkspaceId),
     /// plangate cannot write to this backend.
     Unsupported,
-    /// Neither tool can apply: the old backend has the marker, and plangate has stopped.
+    /// plangate has stopped applying, but only its state has everything.
     NotGivenBack,
     NoOwnState,
     /// plangate's state is not a copy of the present old state.
@@ -92,8 +92,10 @@ impl From<String> for Obstacle {
 pub(super) enum Mode {
     Create,
     Replace,
-    /// An administrator has brought its resources into plangate's state.
-    ByHand,
+    /// An administrator has brought the resources of the old state with this serial into plangate's state.
+    ByHand {
+        serial: u64,
+    },
 }
 
 /// What `adopt` has found or done.
@@ -135,12 +137,16 @@ pub(super) fn adopt(new: &impl NewHolder, old: &impl OldHolder, mode: Mode) -> R
     // Until a run has been applied, the copy can be missing or overwritten.
     let may_lack_copy = migration.is(MigrationStatus::Adopted) && migration.expected == migration.adopted;
     match mode {
-        Mode::ByHand if is_current && migration.expected.is_none() => Ok(as_before(None)),
-        Mode::ByHand => new.record_by_hand(&state).map(|()| Adoption::RecordedByHand),
+        // The command is repeated until the run is approved, and must not accept what the old tool has applied meanwhile.
+        Mode::ByHand { serial } if serial != state.serial => Err(Obstacle::OutOfDate),
+        Mode::ByHand { .. } if is_current && migration.expected.is_none() => Ok(as_before(None)),
+        Mode::ByHand { .. } => new.record_by_hand(&state).map(|()| Adoption::RecordedByHand),
         _ if is_current && !may_lack_copy => Ok(as_before(None)),
-        Mode::Replace => match replace(new, &migration, &state)? {
-            true => Ok(Adoption::Copied(state)),
-            false => Ok(as_before(None)),
+        Mode::Replace => match replace(new, &migration, &state) {
+            Ok(true) => Ok(Adoption::Copied(state)),
+            Ok(false) => Ok(as_before(None)),
+            Err(Obstacle::Diverged(_)) if is_only_behind(old, &state, &migration) => Err(Obstacle::NotGivenBack),
+            Err(obstacle) => Err(obstacle),
         },
         Mode::Create if new.has_state() && is_current => Ok(as_before(None)),
         Mode::Create if new.has_state() && migration.is(MigrationStatus::Left) => Err(Obstacle::HasLeft),
@@ -156,6 +162,12 @@ pub(super) fn adopt(new: &impl NewHolder, old: &impl OldHolder, mode: Mode) -> R
             Err(obstacle) => Err(obstacle),
         },
     }
+}
+
+/// Whether the workspace has left, and only plangate has changed anything since the verification.
+fn is_only_behind(old: &impl OldHolder, state: &StateFile, migration: &MigrationRecord) -> bool {
+    let was_verified = !migration.by_hand && migration.expected.is_none();
+    migration.is(MigrationStatus::Left) && was_verified && old.has_digest(state, migration.adopted)
 }
 
 /// Makes `state` plangate's state, if that loses nothing. Returns false if it is the adopted state already.

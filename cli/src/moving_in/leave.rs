@@ -16,7 +16,7 @@ use crate::api::parallel::in_parallel;
 use crate::args::repo::RepoLeave;
 use crate::error::CliError;
 use crate::exit::Exit;
-use crate::format::{count, inert};
+use crate::format::{count, inert, shell_word};
 use crate::operations::state_roles::BreakGlassUser;
 use crate::output::console::Console;
 
@@ -78,9 +78,15 @@ fn leave_by_hand(console: &Console, workspace: &Workspace, old: &OldBackend<'_>,
     let record = &workspace.record;
     match old.read() {
         Ok(OldState::Present(state)) if !old.has_digest(&state, record.adopted) => {
-            return match record.is(MigrationStatus::Left) {
-                true => workspace.report(console, Ok(returned(workspace))),
-                false => advice::report(console, workspace, Obstacle::OutOfDate),
+            let (name, directory) = (shell_word(workspace.name()), &workspace.directory);
+            let unknown = format!(
+                "the old state has changed. If you have moved plangate's state there, run `plangate state leave {name} --moved`. \
+                 Otherwise `plangate repo adopt {directory} --replace` compares the two"
+            );
+            return match (record.is(MigrationStatus::Left), record.replaceable.is_empty()) {
+                (true, false) => workspace.report(console, Ok(returned(workspace))),
+                (true, true) => workspace.report(console, Err(unknown)),
+                (false, _) => advice::report(console, workspace, Obstacle::OutOfDate),
             };
         }
         Ok(_) | Err(Obstacle::Unreadable(_)) => {}

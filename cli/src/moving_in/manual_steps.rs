@@ -7,6 +7,7 @@ use super::marker::RetirementMarker;
 use super::migration::Workspace;
 use super::outcome::Step;
 use crate::format::shell_word;
+use crate::operations::state_roles::break_glass_role;
 
 /// For a backend that the CLI cannot read.
 pub(super) fn adopt(workspace: &Workspace) -> Vec<Step> {
@@ -16,19 +17,22 @@ pub(super) fn adopt(workspace: &Workspace) -> Vec<Step> {
 }
 
 /// For two states of which each may have something that the other lacks.
-pub(super) fn reconcile(workspace: &Workspace) -> Vec<Step> {
+pub(super) fn reconcile(workspace: &Workspace, old_serial: u64) -> Vec<Step> {
     let (directory, name) = (&workspace.directory, shell_word(workspace.name()));
     vec![
         Step::text("stop the old tool from applying"),
         Step::text(
             "make the configuration describe the changes of both tools. Add an `import` block for each object that only the old tool \
-             has created or replaced (docs/guides/migrating.md#if-both-tools-have-applied)",
+             has created or replaced. If both tools have created the same resource, two objects exist: choose one (docs/guides/migrating.md#if-both-tools-have-applied)",
         ),
         Step::run(
             "keep plangate's state, and have its run approved. That plan must create nothing that already exists",
-            format!("plangate repo adopt {directory} --by-hand {name} --verify"),
+            format!("plangate repo adopt {directory} --by-hand {name}={old_serial} --verify"),
         ),
-        Step::run("retire the old state, which keeps a backup of it", format!("plangate repo retire {directory}")),
+        Step::run(
+            "retire the old state, which keeps a backup of it. After that, `repo leave` works too",
+            format!("plangate repo retire {directory}"),
+        ),
     ]
 }
 
@@ -70,11 +74,13 @@ pub(super) fn retire(workspace: &Workspace) -> Vec<Step> {
 pub(super) fn leave(workspace: &Workspace) -> Vec<Step> {
     let (id, spec) = (&workspace.remote.id, &workspace.remote.spec);
     let file = format!("~/{id}.tfstate");
+    let role = break_glass_role(id, spec);
+    let leave = format!("plangate state leave {}", shell_word(workspace.name()));
     let own = shell_word(&format!("s3://{}/{}", spec.state.bucket, spec.state.key));
     let mut steps = vec![
-        Step::run("stop plangate from applying", format!("plangate state leave {}", shell_word(workspace.name()))),
+        Step::run("stop plangate from applying", leave.clone()),
         Step::run(
-            &format!("download its state, with an AWS profile that assumes the role `{id}-break-glass`"),
+            &format!("download its state, with an AWS profile that assumes the role `{role}`"),
             format!("aws s3 cp {own} {file} --profile PROFILE"),
         ),
     ];
@@ -95,6 +101,10 @@ pub(super) fn leave(workspace: &Workspace) -> Vec<Step> {
             Step::run("after `init`, push the state", engine(workspace, &format!("state push {file}"))),
         ]),
     }
+    steps.push(Step::run(
+        "record that the state has moved, so that you can come back later",
+        format!("{leave} --moved"),
+    ));
     steps.push(Step::run("delete the file, which contains secrets", format!("rm {file}")));
     steps
 }

@@ -5,7 +5,7 @@ use std::path::Path;
 use plangate_base::digest::Digest;
 use plangate_base::display::shell_word;
 use plangate_base::ids::WorkspaceId;
-use plangate_records::migration::MigrationStep;
+use plangate_records::migration::{MigrationStatus, MigrationStep};
 use plangate_wire::{AdoptRequest, Reason};
 
 use super::advice::list_differences;
@@ -74,18 +74,24 @@ pub(crate) fn retire(api: &Api<'_>, console: &Console, workspace: &str) -> Resul
     record(api, console, workspace, MigrationStep::Retire {}, "has finished its migration: its old state is retired")
 }
 
-/// Stops a workspace from applying, so that its state can be moved back by hand.
+/// Stops a workspace from applying, so that its state can be moved back by hand. Afterwards, `is_moved` records that.
 ///
 /// # Errors
 /// The API refuses or does not respond, or the workspace is quarantined.
-pub(crate) fn leave(api: &Api<'_>, console: &Console, workspace: &str) -> Result<Exit, CliError> {
+pub(crate) fn leave(api: &Api<'_>, console: &Console, workspace: &str, is_moved: bool) -> Result<Exit, CliError> {
     let remote = RemoteWorkspace::read(api, workspace)?;
     refuse_quarantined(&remote).map_err(not_written)?;
+    if is_moved && !own_state::migration(api, &remote.id)?.is(MigrationStatus::Left) {
+        let next = "run the command without `--moved` first, and then move the state";
+        return Err(CliError::Usage(format!("plangate can still apply in this workspace: {next}")));
+    }
     own_state::record(api, &remote.id, MigrationStep::Leave { exported: None })?;
     OwnState::new(api, console, &remote).wait_for_apply().map_err(to_error)?;
 
-    let exported = RemoteWorkspace::read(api, remote.id.as_str())?.seen_digest();
-    let done = "has left plangate, and applies nothing any more. You can now move its state";
+    let (exported, done) = match is_moved {
+        true => (remote.seen_digest(), "has left plangate with its state"),
+        false => (None, "applies nothing any more. Move its state now, and then repeat the command with `--moved`"),
+    };
     record(api, console, workspace, MigrationStep::Leave { exported }, done)
 }
 

@@ -41,8 +41,7 @@ impl BreakGlassUser {
 
     /// Returns the bucket of a workspace's state.
     pub(crate) fn open(&self, id: &WorkspaceId, spec: &WorkspaceSpec) -> Result<Bucket, String> {
-        let account = spec.apply_role.split(":role/").next().unwrap_or_default();
-        let role = format!("{account}:role/plangate/break-glass/{id}-break-glass");
+        let role = break_glass_role(id, spec);
         let loaded = credentials::load_profile(Some(&spec.state.region), self.profile.as_deref());
         let (runtime, mut config) = loaded.map_err(|error| error.to_string())?;
         if let Some(session) = &self.mfa_session {
@@ -55,6 +54,12 @@ impl BreakGlassUser {
         open_as(&role, "plangate-state-move", (runtime, config), &spec.state)
             .map_err(|cause| format!("{cause}: {remedy}"))
     }
+}
+
+/// The ARN of a workspace's break-glass role.
+pub(crate) fn break_glass_role(id: &WorkspaceId, spec: &WorkspaceSpec) -> String {
+    let account = spec.apply_role.split(":role/").next().unwrap_or_default();
+    format!("{account}:role/plangate/break-glass/{id}-break-glass")
 }
 
 /// Returns the bucket of a state, under the `role` that can only create it.

@@ -111,6 +111,8 @@ impl DocumentFile {
         };
         // Only the objects that `get` prints are ignored. A text such as `profile: standard` is a mistake.
         fields.retain(|name, value| !(value.is_object() && READ_ONLY.contains(&name.as_str())));
+        // `get` prints this one as a text, and no spec has such a field.
+        fields.remove("migration");
         let mut text = |name: &str| match fields.remove(name) {
             None | Some(Value::Null) => Ok(None),
             Some(Value::String(text)) => Ok(Some(text)),
@@ -460,7 +462,8 @@ mod tests {
     #[test]
     fn what_get_prints_beside_the_spec_is_ignored_and_what_people_write_there_is_not() {
         let document = |more: &str| format!("id: w\nnamespace: n\nowner: o\nspec: {{}}\n{more}\n");
-        let printed = "lock: {state: free}\nsource: {channel: folder, name: a}\nprofile: {profile: a, set: {}}";
+        let printed =
+            "lock: {state: free}\nsource: {channel: folder, name: a}\nprofile: {profile: a, set: {}}\nmigration: left";
         assert_eq!(read(DocumentKind::Workspace, &document(printed)).spec, json!({}));
         for (more, next) in [
             ("etag: e\nprofile: standard", "move it under `spec`"),

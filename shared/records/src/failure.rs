@@ -100,7 +100,7 @@ coded_enum! {
         /// plangate does not have the workspace's live state: it is not adopted yet, or the workspace has left. See
         /// docs/guides/migrating.md#migration-status.
         StateNotAdopted = "state-not-adopted" =>
-            "an administrator must run `plangate repo adopt --verify` in the repository; then propose again",
+            "an administrator must run `plangate repo adopt --verify` in the repository, with `--replace` if the workspace has left; then propose again",
         /// The workspace's list of people who can sign approvals is invalid or cannot be read.
         ApproversInvalid = "approvers-invalid" => "run `plangate approvers show`, and fix the version of the approver list named in the error; if Parameter Store did not respond, propose again",
         /// The workspace requires signed approvals, and the run has too few, or its plan file was not made from the

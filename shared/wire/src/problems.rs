@@ -216,12 +216,14 @@ fn migration_problem(status: MigrationStatus) -> Option<Problem> {
         MigrationStatus::Adopted => {
             ("adopted", "its state is adopted but not verified; continue with `plangate repo adopt --verify`")
         }
-        MigrationStatus::Verified => {
-            ("verified", "the old tool can still use the old state; finish the migration with `plangate repo retire`")
-        }
-        MigrationStatus::Left => {
-            ("left", "has left plangate; delete it, or come back with `plangate repo adopt --replace --verify`")
-        }
+        MigrationStatus::Verified => (
+            "verified",
+            "the old tool can still use the old state; finish with `plangate repo retire`, or record that with `plangate state retire`",
+        ),
+        MigrationStatus::Left => (
+            "left",
+            "has left plangate; once `plangate repo leave` has succeeded, you can delete it, or come back with `plangate repo adopt --replace --verify`",
+        ),
     };
     Some(Problem::new(state, None, text, Vec::new()))
 }

@@ -167,3 +167,23 @@ def test_the_steps_for_diverged_states_keep_the_resources_of_both(team):
     team.types(f"{retire} --yes", by="carol")
     assert names(own_state(team, ids["both"])) == ["one", "ours", "theirs"] and theirs.encode() in own_state(team, ids["both"])
     assert team.engine("both", "plan").returncode == 1
+
+
+def test_a_state_that_was_not_moved_after_state_leave_is_not_taken_for_given_back(team):
+    team.write({"halfway/main.tf": team.backend("halfway") + resource("one")})
+    team.applies("halfway")
+    ids = init(team)
+    verify(team)
+    team.write({"halfway/ours.tf": resource("ours")})
+    approve(team, propose(team, "halfway")["id"])
+    team.types("plangate state leave halfway --moved", by="carol", expect=2)
+    team.types("plangate state leave halfway", by="carol")
+
+    (team.top / "halfway/ours.tf").unlink()
+    for name in ("theirs", "more", "still_more"):
+        team.write({f"halfway/{name}.tf": resource(name)})
+        team.applies("halfway")
+    for command in ("plangate --json repo leave --yes", f"{VERIFY} --replace"):
+        outcome, = team.types(team.with_mfa(command), by="carol", expect=1).json["workspaces"]
+        assert outcome["differences"]["only_in_plangate"] == ["terraform_data.ours"]
+    assert names(own_state(team, ids["halfway"])) == ["one", "ours"]

@@ -52,6 +52,8 @@ struct Situation {
     old: Option<Stored>,
     /// The resources for which the configuration has `import` blocks.
     imports: BTreeSet<usize>,
+    /// The serial in the last `--by-hand` that somebody has typed.
+    reconciled: Option<u64>,
     /// The resources `0..existing` exist.
     existing: usize,
     /// How often the two tools together apply a change.
@@ -185,6 +187,8 @@ enum Step {
     Replace,
     /// The steps that are printed for diverged states, up to the verifying run.
     Reconcile,
+    /// Their command is typed again.
+    RepeatByHand,
     /// The verifying run is approved, and the command reads the old state again.
     Verify,
     Retire,
@@ -194,9 +198,21 @@ enum Step {
     OldToolApplies,
 }
 
-const STEPS: [Step; 10] = {
+const STEPS: [Step; 11] = {
     use Step::*;
-    [EndBeside, Adopt, Replace, Reconcile, Verify, Retire, Leave, Unfreeze, PlangateApplies, OldToolApplies]
+    [
+        EndBeside,
+        Adopt,
+        Replace,
+        Reconcile,
+        RepeatByHand,
+        Verify,
+        Retire,
+        Leave,
+        Unfreeze,
+        PlangateApplies,
+        OldToolApplies,
+    ]
 };
 
 impl World {
@@ -216,6 +232,10 @@ impl World {
             Step::Adopt => self.adopt(Mode::Create),
             Step::Replace => self.adopt(Mode::Replace),
             Step::Reconcile => self.reconcile(),
+            Step::RepeatByHand => {
+                let serial = self.now.borrow().reconciled;
+                serial.map_or(Ok(()), |serial| self.adopt(Mode::ByHand { serial }))
+            }
             Step::Verify => self.verify(),
             Step::Retire => retire(self, self).map(|()| assert!(self.now.borrow().only_plangate_is_live())),
             Step::Leave => {
@@ -225,7 +245,10 @@ impl World {
                 assert!(self.now.borrow().only_the_old_tool_is_live());
                 Ok(())
             }
-            Step::Unfreeze => self.write(|now| Ok(now.is_frozen = false)),
+            Step::Unfreeze => {
+                self.now.borrow_mut().is_frozen = false;
+                Ok(())
+            }
             Step::PlangateApplies => self.plangate_applies(true),
             Step::OldToolApplies => self.write(|now| {
                 if let Some(old) = now.old.as_mut().filter(|_| now.existing <= now.max_changes) {
@@ -254,7 +277,8 @@ impl World {
         // People import exactly what the command has listed.
         let listed = differences.only_in_old_state.iter().map(|address| address["t.r".len()..].parse().unwrap());
         self.now.borrow_mut().imports = listed.collect();
-        self.adopt(Mode::ByHand)
+        self.now.borrow_mut().reconciled = Some(differences.old_serial);
+        self.adopt(Mode::ByHand { serial: differences.old_serial })
     }
 
     fn verify(&self) -> Result<(), Obstacle> {
@@ -351,6 +375,7 @@ fn explore(is_beside: bool, max_changes: usize) {
         own: None,
         old: Some(Stored { lineage: "old", serial: 1, writer: "1.9.0", resources: BTreeSet::from([0]) }),
         imports: BTreeSet::new(),
+        reconciled: None,
         existing: 1,
         max_changes,
         belongs_to_old_tool: is_beside,

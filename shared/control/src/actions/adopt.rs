@@ -115,7 +115,9 @@ async fn after_adoption(
     }
     if request.replaces.is_none() {
         if lock.lock.lock != LockState::Free || !QueueEntry::first(store, &tracker.workspace, 1).await?.is_empty() {
-            return refuse("a run is in progress");
+            return refuse(
+                "a run is in progress, which was planned without this state: find it with `plangate status`, and cancel it",
+            );
         }
         if let Some(StateIdentity::Present { serial, .. }) = tracker.seen.as_ref().map(|seen| &seen.state) {
             return refuse(&format!(

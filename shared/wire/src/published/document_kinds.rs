@@ -9,8 +9,18 @@ use crate::documents::{Document, DocumentAnswer, DocumentPut, DocumentsAnswer};
 use crate::routes::operation::{id_of, with_kind};
 
 /// The fields of [`Document`] and [`DocumentAnswer`] that only workspaces have.
-const OF_WORKSPACES: [&str; 9] =
-    ["profile", "status", "lock", "known", "drift", "automatic_approvals", "shadow_reviews", "platform", "reassembly"];
+const OF_WORKSPACES: [&str; 10] = [
+    "profile",
+    "status",
+    "lock",
+    "known",
+    "migration",
+    "drift",
+    "automatic_approvals",
+    "shadow_reviews",
+    "platform",
+    "reassembly",
+];
 
 pub(super) fn add(catalog: &mut Catalog) {
     for kind in DocumentKind::ALL {
