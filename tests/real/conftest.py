@@ -16,7 +16,7 @@ def mirror(tmp_path_factory):
     """A mirror of scripts that start the real providers. Engine and runner would otherwise hash a gigabyte four times in each phase."""
     named = os.environ.get("PLANGATE_PROVIDER_MIRROR") or pytest.skip("PLANGATE_PROVIDER_MIRROR is not set: use `make test-real`")
     folder, scripts = tmp_path_factory.mktemp("providers"), tmp_path_factory.mktemp("mirror")
-    required = {name: {"source": f"hashicorp/{name}"} for name in ("archive", "aws", "cloudinit", "random")}
+    required = {name: {"source": f"hashicorp/{name}"} for name in ("archive", "aws", "cloudinit", "random", "tls")}
     (folder / "main.tf.json").write_text(json.dumps({"terraform": {"required_providers": required}}))
     engine(folder, "init", f"-plugin-dir={pathlib.Path(named).resolve()}")  # it unpacks what is packed
     installed = folder / ".terraform/providers"

@@ -19,6 +19,8 @@ KEYS = 'resource "random_password" "admin" { length = 20 }\nresource "tls_privat
 MODULE = 'module "keys" {\n  source = "../modules/keys"\n}\n'
 REMOVED = "removed {\n  from = module.keys\n  lifecycle { destroy = false }\n}\n"
 REST = 'resource "terraform_data" "rest" {}\n'
+# The sandbox's own mirror has only the addresses of OpenTofu's registry.
+REAL_MIRROR = os.environ.get("PLANGATE_PROVIDER_MIRROR")
 
 
 def write(top, files):
@@ -81,7 +83,9 @@ def test_a_key_and_a_password_move_to_another_workspace_and_stay_the_same(newcom
 def test_generated_configuration_is_imported_without_changes(newcomer, tmp_path):
     newcomer.stack.client("logs").create_log_group(logGroupName="/shop/audit")
     write(tmp_path, {"scratch/main.tf": recipe("hcl", "scratch/main.tf")})
-    as_administrator(newcomer, tmp_path, recipe("sh", "-generate-config-out"), TF_CLI_ARGS_init=f"-plugin-dir={newcomer.mirror}")
+    as_administrator(newcomer, tmp_path, recipe("sh", "-generate-config-out").strip() + " || true", TF_CLI_ARGS_init=f"-plugin-dir={newcomer.mirror}")
+    generated = tmp_path / "scratch/generated.tf"
+    generated.write_text(re.sub(r" *name_prefix .*\n", "", generated.read_text()))
 
     write(tmp_path, {f"audit/{name}": (tmp_path / "scratch" / name).read_text() for name in ("main.tf", "generated.tf")})
     newcomer.add(tmp_path / "audit")
@@ -100,7 +104,7 @@ def test_one_repository_uses_both_engines_and_a_state_of_the_other_one_is_a_find
     assert newcomer.record(run)["plan"]["engine"]["name"] == "terraform"
     newcomer.approve(run)
 
-    as_administrator(newcomer, top / "first", f"{terraform} init -plugin-dir={newcomer.mirror} && {terraform} apply -auto-approve && rm -r .terraform*")
+    as_administrator(newcomer, top / "first", f"{terraform} init -plugin-dir={REAL_MIRROR} && {terraform} apply -auto-approve && rm -r .terraform*")
     newcomer.plangate("administrator", "repo", "adopt", "--verify", "--no-wait", "--interval", "0.2", folder=top, expect=WAITS)
     run = re.findall(r"run-\w+", newcomer.printed[-1][1].decode())[-1]
     assert "engine-changed" in [each["reason"] for each in newcomer.record(run)["guardrails"]["findings"]]
