@@ -49,6 +49,7 @@ OUT_OF_REACH = {
     "POST /v1/workspaces/{workspace}/acknowledge", "POST /v1/workspaces/{workspace}/adopt", "POST /v1/runs/{run}/purge-bundle", "PUT /v1/profiles/{id}"}
 # What needs the etag of a document, or a report that fits a run. The last test does it, once each.
 PLAYED = {label for label in IAM if label.startswith("DELETE ")} | {"POST /v1/{kind}/{id}/transfer", "PUT /v1/pull-requests", "PUT /v1/workspaces/{workspace}"}
+PLAYED |= {"POST /v1/workspaces/{workspace}/dismiss"}
 # Callers without a principal get an answer too.
 FOR_EVERYBODY = {"GET /v1/whoami"}
 
@@ -214,7 +215,7 @@ def ask(estate, label, mode, turn=0):
             estate.etags[path.split("/")[2], document["id"]] = document["etag"]
         if mode == GenerationMode.POSITIVE and answer.status_code == 400:
             # Only what must agree with something else is refused of what is as the description wants it.
-            assert answer.json()["error"]["reason"] == "invalid-document" or re.search("unknown query parameter|`corrects` must be the number of|the directory defines the .+ twice|can be made current|has no applied configuration to compare with|only an urgent run can|a run that removes a state lock must|in `after` must be a run that can be applied", answer.text), f"{what}: {answer.text}"
+            assert answer.json()["error"]["reason"] == "invalid-document" or re.search("unknown query parameter|`corrects` must be the number of|the directory defines the .+ twice|can be made current|has no applied configuration to compare with|only an urgent run can|set either `run` or `pull_request`|a run that removes a state lock must|in `after` must be a run that can be applied", answer.text), f"{what}: {answer.text}"
 
     asked()
 
@@ -307,6 +308,9 @@ def test_each_route_was_asked_well_and_badly_and_the_gate_still_stands(estate):
     status, answer = estate.people["operator"].call("PUT", "/v1/pull-requests", report)
     assert status == 200, answer
     estate.seen["PUT /v1/pull-requests", status] += 1
+    status, answer = estate.people["operator"].call("POST", f"{place}/dismiss", {"pull_request": 1, "reason": "nothing is paused"})
+    assert status == 200, answer
+    estate.seen["POST /v1/workspaces/{workspace}/dismiss", status] += 1
     throwaway = {"/v1/workspaces/{workspace}": estate.workspaces[1]}
     for kind, plural, spec in (
             ("policy", "policies", {"schema": "plangate.policy.v1"}), ("grant", "grants", {"person": "carol", "workspaces": ["*"], "actions": ["read"]}),
