@@ -105,7 +105,7 @@ def test_a_change_of_a_module_is_reviewed_applied_at_the_second_attempt_and_merg
 
     # All that is missing is named at once.
     github.report(change, "tests", None)
-    github.comment(change, AUTHOR, "/plangate apply")
+    shop.refuses(github.comment(change, AUTHOR, "/plangate apply"))
     shop.comment(change, "needs a review", "`tests`")
     github.report(change, "tests", "success")
     github.review(change, REVIEWER)
