@@ -122,9 +122,6 @@ impl S3Backend {
 
     /// Whether another tool holds a lock that the backend is configured to take. It writes nothing.
     pub(super) fn is_locked(&self) -> Result<bool, String> {
-        let is_foreign = |info: &[u8]| {
-            serde_json::from_slice::<Value>(info).ok().is_none_or(|info| info.get("ID").is_none_or(|id| id != LOCK_ID))
-        };
         if self.uses_lock_file && self.bucket.get(&self.lock_key())?.is_some_and(|lock| is_foreign(&lock.bytes)) {
             return Ok(true);
         }
@@ -173,11 +170,10 @@ impl S3Backend {
             return work();
         }
         let key = self.lock_key();
-        if self.bucket.put(&key, info.as_bytes(), None, &self.configured_encryption)? == PutOutcome::ConditionFailed {
-            let holder = self.bucket.get(&key)?.and_then(|lock| serde_json::from_slice::<Value>(&lock.bytes).ok());
-            if holder.is_none_or(|holder| holder.get("ID").is_none_or(|id| id != LOCK_ID)) {
-                return Err(self.locked());
-            }
+        if self.bucket.put(&key, info.as_bytes(), None, &self.configured_encryption)? == PutOutcome::ConditionFailed
+            && self.bucket.get(&key)?.is_none_or(|lock| is_foreign(&lock.bytes))
+        {
+            return Err(self.locked());
         }
 
         let result = work();
@@ -296,6 +292,11 @@ impl Settings {
         }
         Ok((runtime, config))
     }
+}
+
+/// Whether the lock with this description belongs to anything but a migration command.
+fn is_foreign(info: &[u8]) -> bool {
+    serde_json::from_slice::<Value>(info).ok().is_none_or(|info| info.get("ID").is_none_or(|id| id != LOCK_ID))
 }
 
 fn with_scheme(endpoint: &str) -> String {
