@@ -31,7 +31,6 @@ use plangate_base::schema_tag;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Kind, LockFile, Phase, PlanExit, PlanOptions, ProjectionRecord, StoredObject};
 use plangate_base::untrusted;
-use plangate_guardrails::Eligible;
 use plangate_guardrails::SeverityCounts;
 use plangate_guardrails::forbid::ForbidMatch;
 use plangate_guardrails::record::{FindingRecord, GuardrailRecord, RequiredApproval};
@@ -46,7 +45,6 @@ use crate::failure::FailureReason;
 use crate::protocol::approvers::ApproversSummary;
 use crate::protocol::receipt::{Isolation, PhaseFailure, StateLockEvidence};
 use crate::review::ReviewRecord;
-use crate::review::verdict::Judgement;
 use crate::run::drift::DriftStatus;
 use crate::run::lifecycle::{Status, TransitionError};
 pub use crate::run::provenance::EarlierRun;
@@ -780,28 +778,6 @@ impl Run {
         let in_shadow_mode = self.pinned.as_ref().is_some_and(|pinned| pinned.spec.shadow_review);
         let eligible = self.guardrails.as_ref().is_some_and(|outcome| outcome.eligible);
         in_shadow_mode && eligible && self.kind == Kind::Applicable
-    }
-
-    /// Whether the record proves an automatic approval (`R34`-`R37`): the current rules found the run eligible, a reviewer
-    /// approved exactly this projection, and the workspace allowed automatic approval. The status `approved` alone proves
-    /// none of that, so every step that acts on an automatic approval checks this again.
-    #[must_use]
-    pub fn automatically_approved(&self) -> bool {
-        let Some(decision) = &self.decision else { return false };
-        let projection = self.projection.as_ref().map(|projection| projection.object.digest);
-        let reviewed = self.review.as_ref().is_some_and(|review| {
-            review.decision == Judgement::Approve && review.cause.is_none() && Some(review.projection) == projection
-        });
-        decision.by == Actor::Automatic
-            && decision.choice == Choice::Approve
-            && Some(decision.projection) == projection
-            && reviewed
-            && self.required_approvals.is_empty()
-            && !self.proposer.has_unknown_author()
-            && self.approvers().is_none()
-            && !self.is_exception()
-            && self.guardrails.as_ref().and_then(Eligible::recorded).is_some()
-            && self.pinned.as_ref().is_some_and(|pinned| pinned.spec.approves_automatically())
     }
 
     /// Whether the run waits for a decision, and its plan has reached the last quarter of its life.

@@ -4,13 +4,14 @@
 //! compares the plan documents before and after the change.
 
 use fastrand::Rng;
+use plangate_auto_approval::AutomaticApproval;
 use plangate_guardrails::policy::Policy;
 use plangate_guardrails::{GuardContext, Guardrails, Outcome};
 use plangate_plan::document::PlanDocument;
 use plangate_projection::{Projection, ProjectionView};
 use plangate_records::review::rules::{Circumstances, input, verdict};
 use plangate_records::review::sample::sample;
-use plangate_records::review::verdict::{AutomaticApproval, Judgement, Verdict};
+use plangate_records::review::verdict::{Judgement, Verdict};
 use plangate_records::rule_sets::ReviewRules;
 use plangate_secrets::RedactionPolicy;
 use serde_json::{Map, Value, json};

@@ -1,6 +1,7 @@
 //! Approving and rejecting a run: one function for the API and for Slack, and one for every approval, automatic ones included
 //! (`R45`-`R48`, `R51`).
 
+use plangate_auto_approval::{AutomaticApproval, is_auto_approved};
 use plangate_base::digest::Digest;
 use plangate_base::display::list_some;
 use plangate_base::ids::{DocumentId, RunId};
@@ -10,7 +11,6 @@ use plangate_records::audit::{ChainHead, EventKind};
 use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::Action;
 use plangate_records::protocol::approvers::SignedApproval;
-use plangate_records::review::verdict::AutomaticApproval;
 use plangate_records::run::approval_rights::{ApprovalRights, Approver};
 use plangate_records::run::approvers::MissingApproval;
 use plangate_records::run::lifecycle::Status;
@@ -18,8 +18,8 @@ use plangate_records::run::{Actor, Choice, DecisionRecord, Run, Surface};
 use plangate_wire::{DecisionRequest, Reason};
 
 use crate::access::{Caller, hide_missing_run};
-use crate::approvals::agreements::{self, Count};
-use crate::approvals::{candidates, signed_approvals};
+use crate::approvals::agreements::Count;
+use crate::approvals::{agreements, candidates, signed_approvals};
 use crate::context::StepContext;
 use crate::documents::workspace_and_check;
 use crate::error::{Error, Refusal};
@@ -28,9 +28,11 @@ use crate::runs::terminate::{Termination, terminate};
 use crate::table::keys::{config_key, decision_key, global_freeze_key, lock_key};
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
-use crate::table::rows::{self, ChainRow, LockRow, RunRow};
+use crate::table::rows;
+use crate::table::rows::{ChainRow, LockRow, RunRow};
 use crate::waiting::apply_hours::applies_from;
-use crate::waiting::freeze_state::{self, active_freeze};
+use crate::waiting::freeze_state;
+use crate::waiting::freeze_state::active_freeze;
 use crate::waiting::queue::wake;
 
 /// Decides on a run on behalf of `caller`. The first decision that the table accepts is effective (`R46`); a later one is
@@ -259,7 +261,7 @@ pub(crate) async fn approve_automatically(
     // `authorize` makes the same check.
     let mut after = row.run.clone();
     after.decision = Some(decision.clone());
-    if !after.automatically_approved() {
+    if !is_auto_approved(&after) {
         return Err(invalid("it does not meet the conditions for auto-approval"));
     }
     let approval = Approval { decision: &decision, signature: None, reviewed: Some(reviewed), unchanged };

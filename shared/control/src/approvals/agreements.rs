@@ -1,6 +1,7 @@
 //! Approvals of runs for which the policy asks for several people or for a group. The approval that completes the number is the
 //! decision (`R46`); those before it are agreements.
 
+use plangate_auto_approval::is_auto_approved;
 use plangate_base::ids::{DocumentId, Person};
 use plangate_base::time::Timestamp;
 use plangate_records::audit::EventKind;
@@ -12,12 +13,14 @@ use plangate_records::run::{Agreement, DecisionRecord, Run};
 use plangate_wire::Reason;
 
 use crate::access::{Caller, may_still_approve};
-use crate::approvals::candidates::{self, Groups};
+use crate::approvals::candidates;
+use crate::approvals::candidates::Groups;
 use crate::error::{Error, Refusal};
 use crate::ports::store::{Item, Store, Write};
 use crate::table::keys::agreement_key;
 use crate::table::retry::Attempt;
-use crate::table::rows::{self, RunRow};
+use crate::table::rows;
+use crate::table::rows::RunRow;
 
 /// A new approval of a run, together with the earlier ones.
 pub(crate) struct Count {
@@ -141,7 +144,7 @@ pub(crate) async fn are_enough(store: &dyn Store, run: &Run, now: Timestamp) -> 
         }
     }
     if persons.is_empty() {
-        return Ok(run.automatically_approved());
+        return Ok(is_auto_approved(run));
     }
     let groups = Groups::load(store, run).await?;
     let persons: Vec<(&Person, Vec<DocumentId>)> =

@@ -1,6 +1,7 @@
 //! Step `authorize`: checks that the run is approved, unexpired and holds the lock, then signs the apply order (`R3`, `R7`,
 //! `R9`, `R13`).
 
+use plangate_auto_approval::is_auto_approved;
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::record_format::Feature;
@@ -22,26 +23,30 @@ use crate::conditions::forbidden;
 use crate::conditions::rule::Violation;
 use crate::conditions::shown::ShownReasons;
 use crate::context::StepContext;
-use crate::documents::{self, pinned_policy};
+use crate::documents;
+use crate::documents::pinned_policy;
 use crate::error::Error;
 use crate::ports::objects::{Objects, approvals_key, put_same, signatures_key};
 use crate::ports::signer::Signer;
 use crate::ports::store::{Store, Write};
 use crate::ports::trials::Trials;
-use crate::runs::orders::{self, TaskParameters};
-use crate::runs::task_ahead;
+use crate::runs::orders::TaskParameters;
 use crate::runs::terminate::{Termination, terminate};
+use crate::runs::{orders, task_ahead};
 use crate::table::keys::{
     apply_history_key, decision_key, lock_key, migration_key, pause_key, policy_key, shown_reasons_key,
     state_tracker_key, stops_key,
 };
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
-use crate::table::rows::{self, ChainRow, LockRow, write};
-use crate::waiting::apply_hours::{self, must_wait};
+use crate::table::rows;
+use crate::table::rows::{ChainRow, LockRow, write};
+use crate::waiting::apply_hours;
+use crate::waiting::apply_hours::must_wait;
 use crate::workspaces::migration::MigrationRow;
-use crate::workspaces::pauses::{self, WorkspacePause};
-use crate::workspaces::stops::{self, Stops};
+use crate::workspaces::pauses::WorkspacePause;
+use crate::workspaces::stops::Stops;
+use crate::workspaces::{pauses, stops};
 
 /// What one call has done with the run.
 enum Authorized {
@@ -106,7 +111,7 @@ pub async fn authorize(
         keys.push(migration_key(&row.run.workspace));
         keys.extend(row.run.decision.as_ref().map(|decision| decision_key(run, &decision.by)));
         keys.extend(row.run.pinned.as_ref().map(|pinned| policy_key(&pinned.policy)));
-        keys.extend(row.run.automatically_approved().then(|| stops_key(&row.run.workspace)));
+        keys.extend(is_auto_approved(&row.run).then(|| stops_key(&row.run.workspace)));
         keys.extend(apply_hours::keys(&row.run.workspace, row.run.pinned.as_ref().map(|pinned| &pinned.spec.policy)));
         store.prefetch(&keys).await?;
         let lock = LockRow::load(&store, &row.run.workspace).await?;
@@ -138,7 +143,7 @@ pub async fn authorize(
             return Ok(terminate(&store, row, termination, context).await?.map(|_| Authorized::Ended(Status::Failed)));
         }
         let mut unchanged_stops = None;
-        if row.run.automatically_approved() {
+        if is_auto_approved(&row.run) {
             // The lock does not keep people from canceling a queued run, or from merging.
             let stops = Stops::load(&store, &row.run.workspace).await?;
             if let Some(finding) = stops::compare(context, &stops, &row.run, &mut Vec::new()).await?.pop() {
@@ -211,7 +216,7 @@ async fn check_decision(store: &dyn Store, run: &Run) -> Result<(), Error> {
     }
     if decision.by == Actor::Automatic || decision.surface == Surface::Automatic {
         let (_, workspace) = documents::workspace(store, &run.workspace).await?;
-        if !run.automatically_approved() || !workspace.approves_automatically() {
+        if !is_auto_approved(run) || !workspace.approves_automatically() {
             return Err(invalid("it does not meet the conditions for auto-approval"));
         }
     }

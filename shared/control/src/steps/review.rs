@@ -9,7 +9,7 @@ mod ask_once;
 use std::num::NonZeroU32;
 use std::time::{Duration, Instant};
 
-use ask_once::ask_once;
+use plangate_auto_approval::AutomaticApproval;
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::record_format::Feature;
@@ -18,7 +18,7 @@ use plangate_guardrails::Eligible;
 use plangate_plan::provider_target::common_account;
 use plangate_projection::ProjectionView;
 use plangate_records::audit::EventKind;
-use plangate_records::review::verdict::{AutomaticApproval, Judgement, Verdict};
+use plangate_records::review::verdict::{Judgement, Verdict};
 use plangate_records::review::{Cause, ModelRecord, ReviewRecord};
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, Run};
@@ -38,7 +38,9 @@ use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::{LockRow, RunRow};
 use crate::waiting::freeze_state::active_freeze;
-use crate::workspaces::pauses::{self, WorkspacePause};
+use crate::workspaces::pauses;
+use crate::workspaces::pauses::WorkspacePause;
+use ask_once::ask_once;
 
 /// The most bytes of a projection that is reviewed. A larger one makes the run ineligible before (`R27`).
 pub(crate) const PROJECTION_LIMIT: u64 = 192 * 1024;

@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 
 use plangate_base::schema_type;
 use plangate_base::untrusted::{self, UntrustedError};
-use plangate_guardrails::Eligible;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -163,20 +162,6 @@ impl Verdict {
     #[must_use]
     pub fn findings(&self) -> &[Remark] {
         &self.findings
-    }
-}
-
-/// Proof that a run may be approved automatically: the guardrails found it eligible, the workspace allows automatic
-/// approval (`R34`), and the reviewer approved.
-#[derive(Debug, PartialEq, Eq)]
-pub struct AutomaticApproval(());
-
-impl AutomaticApproval {
-    /// Returns the proof if all three conditions are met. The verdict can only withhold it, because no field of a
-    /// verdict replaces one of the other two (`R37`, `R44`).
-    #[must_use]
-    pub fn of(_eligible: &Eligible, verdict: &Verdict, workspace_enabled: bool) -> Option<Self> {
-        (workspace_enabled && verdict.decision == Judgement::Approve).then_some(Self(()))
     }
 }
 

@@ -9,5 +9,4 @@
     reason = "a test fails in the shortest way"
 )]
 
-mod automatic_approval;
 mod loosening;

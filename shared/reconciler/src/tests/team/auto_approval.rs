@@ -1,5 +1,6 @@
 //! The four conditions of auto-approval, each in both directions.
 
+use plangate_auto_approval::is_auto_approved;
 use plangate_records::config::DocumentKind;
 use plangate_records::failure::FailureReason;
 use plangate_records::run::lifecycle::Status;
@@ -38,7 +39,7 @@ impl Team {
     pub(super) async fn release_is_auto_approved(&mut self) {
         self.lands(ANA, BOB).await;
         assert_eq!(self.waiting().await.map(|run| told(&run)), None);
-        assert!(self.has_applied_main() && self.applies.last().unwrap().0.automatically_approved());
+        assert!(self.has_applied_main() && is_auto_approved(&self.applies.last().unwrap().0));
     }
 
     pub(super) fn has_applied_main(&self) -> bool {

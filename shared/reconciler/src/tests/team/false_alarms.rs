@@ -1,5 +1,6 @@
 //! Routine work that needs no person, and trouble that somebody has to hear of.
 
+use plangate_auto_approval::is_auto_approved;
 use plangate_control::workspaces::news::NewsEvent;
 use plangate_forge::{Check, CheckState, Checks};
 use plangate_records::config::DocumentKind;
@@ -94,7 +95,7 @@ async fn an_apply_waits_for_the_job_of_a_push_and_goes_on_only_if_that_affects_n
         }
 
         match report {
-            "unaffected" => assert!(team.has_applied_main() && team.last_production_run().automatically_approved()),
+            "unaffected" => assert!(team.has_applied_main() && is_auto_approved(&team.last_production_run())),
             _ => team.assert_lapsed("was pushed without a pull request"),
         }
     }

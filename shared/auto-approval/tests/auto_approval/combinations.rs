@@ -1,11 +1,12 @@
 //! Tries all combinations of plan, policy, guardrail result, reviewer answer and workspace setting. Exactly one leads
 //! to an automatic approval (`R34`, `R36`, `R37`, `R41`, `R44`).
 
+use plangate_auto_approval::AutomaticApproval;
 use plangate_guardrails::policy::Policy;
 use plangate_guardrails::{GuardContext, Guardrails, Outcome};
 use plangate_plan::document::{DocumentError, PlanDocument};
 use plangate_projection::Projection;
-use plangate_records::review::verdict::{AutomaticApproval, Verdict};
+use plangate_records::review::verdict::Verdict;
 use plangate_secrets::RedactionPolicy;
 
 const CLEAN: &str = r#"{"format_version":"1.2","resource_changes":[{"address":"random_pet.name","type":"random_pet","change":{"actions":["update"],"before":{"prefix":"a"},"after":{"prefix":"b"}}}]}"#;

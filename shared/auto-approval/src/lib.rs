@@ -1,0 +1,6 @@
+//! Decides whether a run can be applied without a person. This is where the result of the policy checks (`guardrails`) meets the
+//! automated reviewer's verdict (`records`). Neither of those crates knows the other.
+
+mod proof;
+
+pub use proof::{AutomaticApproval, is_auto_approved};
