@@ -305,7 +305,7 @@ fmt: ## format the Rust code
 .PHONY: bench
 bench: bench-core bench-growth bench-run bench-page bench-review ## run all benchmarks: the decision core, large control planes, the cost of a run, the page, and `plangate review`
 
-BENCH_CORE := cargo bench --locked --quiet --package plangate-records --bench core --
+BENCH_CORE := cargo bench --locked --quiet --package plangate-overview --bench core --
 
 .PHONY: bench-core
 bench-core: setup ## measure the decision core on plan JSON of 5 to 200 MB and on audit logs, and compare the release binary with jq; check their limits

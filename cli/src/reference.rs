@@ -28,7 +28,7 @@ pub(crate) fn print(console: &Console) -> Result<Exit, CliError> {
         "command": command(&program),
         "refusals": rows(Reason::ALL, |each| json!([each, each.status(), each.meaning(), each.next_step()])),
         "failures": rows(FailureReason::ALL, |each| json!([each, each.meaning(), each.next_step()])),
-        "findings": rows(plangate_guardrails::Reason::ALL, |each| json!([each, each.meaning(), each.setting()])),
+        "findings": rows(plangate_findings::Reason::ALL, |each| json!([each, each.meaning(), each.setting()])),
         "causes": rows(Cause::ALL, |each| json!([each, each.meaning()])),
         "metrics": { "namespace": NAMESPACE, "gate": GATE, "metrics": rows(Metric::ALL, metric) },
     }))?;

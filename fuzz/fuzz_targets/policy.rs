@@ -2,7 +2,7 @@
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
-use plangate_guardrails::policy::Policy;
+use plangate_policy::Policy;
 
 fuzz_target!(|bytes: &[u8]| {
     if let Ok(policy) = Policy::parse_untrusted(bytes) {

@@ -8,16 +8,17 @@ use plangate_base::digest::Digest;
 use plangate_base::display::{inert, inert_json};
 use plangate_files::FileError;
 use plangate_files::policy_file::read_policy;
+use plangate_findings::Reason;
 use plangate_guardrails::forbid::recorded_matches;
-use plangate_guardrails::{Reason, never_applies};
 use plangate_overview::{Judged, PlanSummary, ReviewSummary};
+use plangate_policy::never_applies;
 use plangate_projection::ProjectionView;
 
 use crate::arguments::ReviewArguments;
-use crate::inputs::{self, PlanInput};
+use crate::inputs::PlanInput;
 use crate::judge::{Judge, JudgedPlan, default_policy, to_record};
 use crate::output::{json, sarif, text};
-use crate::overwrites;
+use crate::{inputs, overwrites};
 
 /// The exit codes, which [`crate::HELP`] describes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

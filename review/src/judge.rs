@@ -5,13 +5,12 @@ use std::path::PathBuf;
 
 use plangate_bundle::WorkingDirectory;
 use plangate_files::FileError;
-use plangate_guardrails::forbid::ForbidMatch;
-use plangate_guardrails::policy::{MaxChanges, Policy};
-use plangate_guardrails::record::FindingRecord;
-use plangate_guardrails::{Finding, GuardContext, Guardrails, Reason, providers};
+use plangate_findings::{Finding, FindingRecord, ForbidMatch, Reason};
+use plangate_guardrails::{GuardContext, Guardrails, providers};
 use plangate_overview::{Fact, FactKind, Judged, KnownSeverity, Weight, redaction_notes};
 use plangate_plan::document::PlanDocument;
 use plangate_plan::provider_target::{ProviderTarget, Setting};
+use plangate_policy::{MaxChanges, Policy};
 use plangate_projection::{FORMAT, Projection};
 use plangate_rules::Sandbox;
 use plangate_secrets::{PlanOutline, RedactionNote, RedactionPolicy};

@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use plangate_guardrails::Finding;
+use plangate_findings::Finding;
 use plangate_guardrails::objects::{Claim, claims, managed_after_apply};
 use plangate_plan::document::PlanDocument;
 use plangate_projection::Projection;

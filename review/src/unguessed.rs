@@ -4,8 +4,7 @@
 
 use std::collections::HashMap;
 
-use plangate_guardrails::forbid::ForbidMatch;
-use plangate_guardrails::record::FindingRecord;
+use plangate_findings::{FindingRecord, ForbidMatch};
 use plangate_overview::{Judged, KnownSeverity, explain};
 use plangate_plan::address::block_of_address;
 use plangate_plan::path::is_name;

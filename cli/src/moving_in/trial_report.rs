@@ -2,9 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_guardrails::Reason;
+use plangate_auto_approval::rules;
+use plangate_auto_approval::rules::Circumstances;
+use plangate_findings::Reason;
 use plangate_plan::provider_target::{Setting, common_account};
-use plangate_records::review::rules::{self, Circumstances};
 use plangate_records::review::verdict::{Judgement, Verdict};
 use plangate_records::rule_sets::{NamedSet, ReviewRules};
 use plangate_records::run::Run;
@@ -22,8 +23,9 @@ use crate::error::CliError;
 use crate::exit::Exit;
 use crate::format::{count, inert, table};
 use crate::output::console::Console;
-use crate::runs::projection::{self, VerifiedProjection};
-use crate::runs::run_list::{self, RunFilter};
+use crate::runs::projection::VerifiedProjection;
+use crate::runs::run_list::RunFilter;
+use crate::runs::{projection, run_list};
 
 /// The usual choices of rule sets, from the narrowest to the widest.
 const CHOICES: [&[NamedSet]; 4] = [

@@ -5,16 +5,13 @@ use std::sync::{Mutex, PoisonError};
 
 use plangate_base::record_format::RecordFormat;
 use plangate_files::policy_file::read_policy;
+use plangate_findings::{FindingRecord, Grade, GuardrailRecord, RequiredApproval, Severity, SeverityCounts};
 use plangate_guardrails::objects::moved_blocks;
-use plangate_guardrails::policy::CustomRules;
-use plangate_guardrails::record::{FindingRecord, GuardrailRecord, RequiredApproval};
-use plangate_guardrails::{
-    Described, Grade, GuardContext, Guardrails, RuleEngine, RuleResult, Severity, SeverityCounts, describe,
-    never_applies, providers,
-};
+use plangate_guardrails::{Described, GuardContext, Guardrails, RuleEngine, RuleResult, describe, providers};
 use plangate_overview::{Judged, UnreviewableWarning};
 use plangate_plan::document::PlanDocument;
 use plangate_plan::provider_target::Setting;
+use plangate_policy::{CustomRules, never_applies};
 use plangate_projection::{FORMAT, Projection, ProjectionView, Proof};
 use plangate_records::run::approvers::{in_words, missing};
 use plangate_rules::{Explanation, Sandbox};

@@ -3,12 +3,11 @@
 use std::collections::BTreeMap;
 
 use http::Method;
+use plangate_auto_approval::rules;
+use plangate_auto_approval::rules::Circumstances;
 use plangate_files::policy_file::{read_policy, read_rules};
-use plangate_projection::FORMAT;
-use plangate_projection::Projection;
-use plangate_projection::own_account;
+use plangate_projection::{FORMAT, Projection, own_account};
 use plangate_records::review::Cause;
-use plangate_records::review::rules::{self, Circumstances};
 use plangate_records::review::verdict::{Judgement, Verdict};
 use plangate_records::rule_sets::{NamedSet, ReviewRules, as_one_module};
 use plangate_rules::{Explanation, Sandbox};
@@ -26,7 +25,6 @@ use crate::files::plan_file::read_plan;
 use crate::files::text_file::invalid;
 use crate::format::{inert, remark};
 use crate::output::console::Console;
-
 use crate::runs::{projection, run_view};
 
 /// Has the control plane ask the reviewer of a workspace about a made-up plan.

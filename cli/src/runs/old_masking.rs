@@ -1,6 +1,6 @@
 //! Warns of runs that release 0.2 or 0.3 has projected, because they left some secrets readable.
 
-use plangate_guardrails::record::GuardrailRecord;
+use plangate_findings::GuardrailRecord;
 
 /// Follows the runs that a warning names.
 pub(crate) const WARNING: &str = "redacted by release 0.2 or 0.3, which left some secrets readable: redacted plans, findings and reviews can contain passwords, \

@@ -547,7 +547,7 @@ fn the_example_is_valid() {
             DocumentKind::Workspace => {
                 serde_json::from_str::<plangate_records::config::workspace::WorkspaceSpec>(&text).map(|_| ())
             }
-            DocumentKind::Policy => serde_json::from_str::<plangate_guardrails::policy::Policy>(&text).map(|_| ()),
+            DocumentKind::Policy => serde_json::from_str::<plangate_policy::Policy>(&text).map(|_| ()),
             DocumentKind::Grant => {
                 serde_json::from_str::<plangate_records::config::grant::GrantSpec>(&text).map(|_| ())
             }

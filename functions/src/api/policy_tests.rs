@@ -6,7 +6,7 @@ use plangate_base::display::and_more;
 use plangate_conformance::policy_tests;
 use plangate_control::Refusal;
 use plangate_guardrails::RuleEngine;
-use plangate_guardrails::policy::Policy;
+use plangate_policy::Policy;
 use plangate_wire::Reason;
 
 /// How many failed cases a refusal names.

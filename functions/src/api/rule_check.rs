@@ -2,7 +2,7 @@
 //! workspace or a profile. A rule that can never match would have no effect, and no finding of a run would show it.
 
 use plangate_control::{Error, Refusal};
-use plangate_guardrails::policy::{CustomRules, Policy};
+use plangate_policy::{CustomRules, Policy};
 use plangate_records::config::DocumentKind;
 use plangate_records::config::reviewer::ReviewerBinding;
 use plangate_rules::{Explanation, Sandbox};

@@ -4,7 +4,7 @@ use plangate_base::ids::RunId;
 use plangate_control::access::{Caller, not_permitted};
 use plangate_control::table::rows::RunRow;
 use plangate_control::{Error, Refusal};
-use plangate_guardrails::policy::Policy;
+use plangate_policy::Policy;
 use plangate_records::config::grant::Action;
 use plangate_wire::{Reason, TrialRequest};
 

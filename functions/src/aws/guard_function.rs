@@ -8,7 +8,7 @@ use plangate_aws::{Post, Service};
 use plangate_base::ids::RunId;
 use plangate_control::ports::trials::Trials;
 use plangate_control::ports::workflow::WorkflowError;
-use plangate_guardrails::policy::Policy;
+use plangate_policy::Policy;
 use plangate_wire::{NotJudged, TrialAnswer};
 use serde_json::json;
 

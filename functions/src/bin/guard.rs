@@ -9,7 +9,7 @@ use plangate_control::background::trial::try_policy;
 use plangate_control::steps::guard::{Guarded, guard};
 use plangate_functions::runtime::{Clients, FunctionError, installation_name, optional_env, run_step, run_with_rules};
 use plangate_guardrails::Installation;
-use plangate_guardrails::policy::Policy;
+use plangate_policy::Policy;
 use plangate_rules::Sandbox;
 use plangate_wire::TrialAnswer;
 use serde::de::IgnoredAny;

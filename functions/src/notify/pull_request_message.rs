@@ -7,19 +7,19 @@ use plangate_base::ids::RunId;
 use plangate_base::purpose::PullRequestId;
 use plangate_base::types::Kind;
 use plangate_control::Error;
-use plangate_control::background::notices::{self, Announcement, LeasedNotice, Topic};
-use plangate_control::background::run_batches;
+use plangate_control::background::notices::{Announcement, LeasedNotice, Topic};
+use plangate_control::background::{notices, run_batches};
 use plangate_control::documents::{find_workspace, judged_limits};
 use plangate_control::pull_requests::records;
-use plangate_guardrails::policy::Limits;
+use plangate_policy::Limits;
 use plangate_records::advice::NextStep;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_slack::{CallError, ListedRun, Message, PullRequestMessage, PullRequestRuns, Subject, Surroundings};
 
-use crate::notify::Notifier;
 use crate::notify::messenger::Messenger;
-use crate::notify::pull_request_runs::{self, ChannelRun};
+use crate::notify::pull_request_runs::ChannelRun;
+use crate::notify::{Notifier, pull_request_runs};
 
 /// For the redacted plans of one message. Parsed, they take several times as much memory.
 const MAX_PLAN_BYTES: u64 = 4 * 1024 * 1024;

@@ -3,6 +3,7 @@
 use std::num::NonZeroU32;
 
 use aws_config::SdkConfig;
+use plangate_auto_approval::rules::AcceptanceEngine;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::record_format::RecordFormat;
 use plangate_base::time::Timestamp;
@@ -10,11 +11,11 @@ use plangate_control::StepContext;
 use plangate_control::configuration::document_write::ConfigurationRules;
 use plangate_control::table::metered::MeteredStore;
 use plangate_records::config::workspace::LONGEST_PLAN_EXPIRY;
-use plangate_records::review::rules::AcceptanceEngine;
 use plangate_reviewer::Network;
 
+use crate::aws;
 use crate::aws::{
-    self, AsyncFunction, AwsReviewers, CloudWatchLogs, DynamoStore, EcsTasks, EventBridge, GuardFunction, KmsAppKey,
+    AsyncFunction, AwsReviewers, CloudWatchLogs, DynamoStore, EcsTasks, EventBridge, GuardFunction, KmsAppKey,
     KmsPageKey, KmsSigner, S3Objects, SsmParameters, StepFunctions,
 };
 use crate::runtime::env::{InvalidEnv, limit_env, optional_env, required_env, seconds_env};

@@ -1,8 +1,7 @@
 //! The output of `--json`. docs/guides/review.md lists its fields.
 
 use plangate_files::FileError;
-use plangate_guardrails::forbid::ForbidMatch;
-use plangate_guardrails::record::FindingRecord;
+use plangate_findings::{FindingRecord, ForbidMatch};
 use plangate_overview::{Finding, PlanSummary, ReviewSummary, SeverityCounts};
 use serde::Serialize;
 use serde_json::value::RawValue;

@@ -2,9 +2,9 @@
 
 use plangate_base::digest::Digest;
 use plangate_base::types::{LockFile, PlanExit};
-use plangate_guardrails::policy::Policy;
 use plangate_guardrails::{GuardContext, Guardrails};
 use plangate_plan::document::PlanDocument;
+use plangate_policy::Policy;
 use plangate_projection::Projection;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::Isolation;

@@ -2,5 +2,7 @@
 //! automated reviewer's verdict (`records`). Neither of those crates knows the other.
 
 mod proof;
+pub mod rules;
+pub mod sample;
 
 pub use proof::{AutomaticApproval, is_auto_approved};

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use plangate_guardrails::policy::Policy;
-use plangate_guardrails::test_case::TestCase;
-use plangate_guardrails::{Finding, GuardContext, Guardrails, Reason, RuleEngine};
+use plangate_findings::{Finding, Reason};
+use plangate_guardrails::{GuardContext, Guardrails, RuleEngine};
 use plangate_plan::document::PlanDocument;
+use plangate_policy::{Policy, TestCase};
 use plangate_projection::Projection;
 
 /// A test case that failed.

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::digest::Digest;
 use plangate_base::ids::{DocumentId, Person, WorkspaceId};
-use plangate_guardrails::policy::{Limits, Policy};
+use plangate_policy::{Limits, Policy};
 use plangate_records::config::grant::GrantSpec;
 use plangate_records::config::group::GroupSpec;
 use plangate_records::config::profile::ProfileUse;

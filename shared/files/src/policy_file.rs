@@ -3,8 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use plangate_guardrails::policy::{CUSTOM_RULES_LIMIT, CustomRules, Policy};
-use plangate_guardrails::useless_patterns;
+use plangate_policy::{CUSTOM_RULES_LIMIT, CustomRules, Policy, useless_patterns};
 use plangate_records::config::DocumentKind;
 
 use crate::document_file::{DocumentFile, FILE_LIMIT};

@@ -29,18 +29,18 @@ mod unset;
 
 use std::cell::LazyCell;
 
+use plangate_findings::{Finding, Reason};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::{PlanDocument, Row, RowChange};
 use plangate_plan::value::Value;
+use plangate_policy::{AccessWidening, Policy};
 
 use crate::access::diff::{AttributeDiff, ResourceDiff};
 use crate::access::evaluate::AccessFinding;
 use crate::access::iam::IamPolicy;
 use crate::access::plan_role::PlanRoles;
 use crate::access::unset::Unset;
-use crate::finding::{Finding, Reason};
 use crate::plangate_resources::GuardContext;
-use crate::policy::{AccessWidening, Policy};
 use crate::resolved_policies::ResolvedPolicies;
 
 pub(super) use existing_rules::ExistingRules;

@@ -3,10 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::ids::DocumentId;
+use plangate_findings::{Finding, FindingRecord, RequiredApproval};
+use plangate_policy::Policy;
 
-use crate::finding::Finding;
-use crate::policy::Policy;
-use crate::record::{FindingRecord, RequiredApproval};
 use crate::selection::Found;
 
 /// Whether the approvals that a run records include all that follow from its recorded findings. They do not if a function evaluated the
@@ -40,7 +39,7 @@ pub(super) fn required(policy: &Policy, found: &[Found<'_>]) -> Vec<RequiredAppr
     let mut groups: BTreeMap<Option<&DocumentId>, (u8, BTreeSet<&str>)> = BTreeMap::new();
     for rule in &policy.approvals {
         let reasons: BTreeSet<&str> =
-            found.iter().filter(|one| rule.selector().may_match(one, policy)).map(|one| one.reason.code()).collect();
+            found.iter().filter(|one| one.may_match(rule.selector(), policy)).map(|one| one.reason.code()).collect();
         if !reasons.is_empty() {
             let (people, all) = groups.entry(rule.group.as_ref()).or_default();
             *people = rule.people.max(*people);
@@ -58,11 +57,12 @@ pub(super) fn required(policy: &Policy, found: &[Found<'_>]) -> Vec<RequiredAppr
 
 #[cfg(test)]
 mod tests {
+    use plangate_findings::Reason;
     use plangate_plan::address::type_of_address;
     use plangate_plan::document::PlanDocument;
+    use plangate_policy::never_applies;
 
     use super::*;
-    use crate::{Reason, never_applies};
 
     fn policy(approvals: &str) -> Policy {
         let text = format!(r#"{{"schema":"plangate.policy.v1","approvals":{approvals}}}"#);

@@ -5,15 +5,10 @@
 
 use std::collections::BTreeSet;
 
+use plangate_findings::{Finding, Reason};
 use plangate_plan::document::PlanDocument;
+use plangate_policy::{CustomRules, UNNAMED_RULE, is_valid_id};
 use plangate_projection::{Projection, ProjectionView, rule_input};
-
-use crate::finding::{Finding, Reason};
-use crate::policy::CustomRules;
-use crate::selector::is_valid_id;
-
-/// The id of a denial that has none of its own.
-pub(super) const UNNAMED_RULE: &str = "deny";
 
 /// A denial by a custom rule. The message of the rule is dropped, because a finding never contains a value.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -4,13 +4,12 @@
 
 use std::collections::BTreeSet;
 
+use plangate_findings::{Finding, Reason};
 use plangate_plan::address::{block_of_address, is_managed};
 use plangate_plan::document::{PlanDocument, Row};
 use plangate_plan::drift;
 use plangate_plan::provider_target::{Setting, is_region};
 use plangate_plan::value::Value;
-
-use crate::finding::{Finding, Reason};
 
 /// The finding's path is this, followed by the region.
 pub const PATH_PREFIX: &str = "default region ";

@@ -3,17 +3,15 @@
 use std::cell::LazyCell;
 use std::collections::BTreeMap;
 
+use plangate_findings::{FindingRecord, Grade, Reason, Severity};
 use plangate_projection::ProjectionView;
 
-use crate::access::{self, ExistingRules, Origins, StepBudget};
-use crate::description::{Description, Grade, OBJECT};
-use crate::finding::Reason;
+use crate::access::{ExistingRules, Origins, StepBudget};
+use crate::description::{Description, OBJECT};
 use crate::object_name::ObjectName;
 use crate::objects::Sentences;
-use crate::record::FindingRecord;
 use crate::revisions::is_revision;
-use crate::severity::Severity;
-use crate::{harm, permissions, sides};
+use crate::{access, harm, permissions, sides};
 
 const PLAN_ROLE: &str = "The plan role gains permissions, which every plan can use before it is reviewed";
 const PLAN_ROLE_REMEDY: &str = "Name the apply role or your administrators instead of `aws_caller_identity`";

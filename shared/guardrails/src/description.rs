@@ -2,33 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use plangate_base::coded_enum;
-use plangate_base::display::{and_more, capital, inert};
-use schemars::JsonSchema;
-
-use crate::severity::Severity;
+use plangate_base::display::{and_more, capital};
+use plangate_findings::{Grade, Severity, code};
 
 /// Stands for the resource in a sentence until [`Description::name_object`] replaces it. Text from a plan is escaped, so it
 /// cannot contain this.
 pub(super) const OBJECT: &str = "\u{1}";
 
 const UNSEEN_VALUE: &str = "An unknown or redacted value";
-
-coded_enum! {
-    /// The kind of access that a change adds, from most to least severe. See docs/guides/findings.md#grades.
-    #[derive(JsonSchema)]
-    #[schemars(inline)]
-    pub enum Grade {
-        /// Anyone, or the internet, gains access.
-        Public = "public",
-        /// A principal can do everything in a service, or can grant permissions.
-        Administrative = "administrative",
-        /// A principal or network outside the account gains access.
-        OtherAccount = "other-account",
-        /// Any other new action, resource, principal or port.
-        FurtherActions = "further-actions",
-    }
-}
 
 /// What happens at the place of a finding. It is made of the projection only, and no record stores it.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -57,8 +38,8 @@ pub struct Description {
     pub(super) is_of_references: bool,
 }
 
-/// How many names or effects a sentence lists, and the most characters of a name.
-const LISTED: (usize, usize) = (3, 120);
+/// How many names or effects a sentence lists.
+const MAX_LISTED: usize = 3;
 
 impl Description {
     pub(super) fn graded(text: impl Into<String>, grades: impl IntoIterator<Item = Grade>) -> Self {
@@ -176,24 +157,11 @@ impl Description {
     }
 }
 
-impl Grade {
-    fn includes(self, other: Self) -> bool {
-        self == other || (self, other) == (Self::Public, Self::OtherAccount)
-    }
-}
-
 /// A list with the grades of both.
 fn both(one: &'static [Grade], other: &'static [Grade]) -> &'static [Grade] {
     let lists = [one, other, &[Grade::Administrative, Grade::OtherAccount]];
     let has_both = |list: &&[Grade]| one.iter().chain(other).all(|grade| list.contains(grade));
     lists.into_iter().find(has_both).unwrap_or(Grade::ALL)
-}
-
-/// A name from a plan, set off from the sentence around it.
-#[must_use]
-pub fn code(name: &str) -> String {
-    let short: String = name.chars().take(LISTED.1).collect();
-    format!("`{}{}`", inert(&short).replace('`', "'"), if short.len() < name.len() { "…" } else { "" })
 }
 
 /// The first of some names, and the number of the others.
@@ -203,6 +171,6 @@ pub(super) fn codes(names: impl IntoIterator<Item = impl AsRef<str>>) -> String 
 
 /// The first of some texts, and the number of the others.
 pub(super) fn listed(texts: &[String], separator: &str) -> String {
-    let (shown, omitted) = texts.split_at(texts.len().min(LISTED.0));
+    let (shown, omitted) = texts.split_at(texts.len().min(MAX_LISTED));
     and_more(&shown.join(separator), omitted.len())
 }

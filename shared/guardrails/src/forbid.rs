@@ -6,17 +6,12 @@ mod tests;
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::display::truncate;
+use plangate_findings::{Certainty, FindingRecord, ForbidEffect, ForbidMatch, Reason};
 use plangate_plan::document::Row;
+use plangate_policy::{ForbidEntry, ForbidMode, Policy, Selector};
 use plangate_projection::Projection;
 
-use crate::finding::Reason;
-use crate::policy::Policy;
-use crate::record::FindingRecord;
 use crate::selection::Found;
-use crate::selector::Selector;
-
-pub use crate::forbid_entry::{ForbidEntry, ForbidMode};
-pub use crate::forbid_match::{Certainty, ForbidEffect, ForbidMatch};
 
 const MAX_ADDRESS_CHARS: usize = 200;
 
@@ -66,19 +61,19 @@ pub fn recorded_matches(policy: &Policy, findings: &[FindingRecord]) -> Vec<Forb
 
 fn certainty(selector: Selector<'_>, found: &Found<'_>, policy: &Policy) -> Option<Certainty> {
     if !selector.is_about_reasons() {
-        let has_failed = found.reason == Reason::GuardrailError && selector.may_match(found, policy);
+        let has_failed = found.reason == Reason::GuardrailError && found.may_match(selector, policy);
         return has_failed.then_some(Certainty::RuleFailed);
     }
-    if !selector.may_match(found, policy) {
+    if !found.may_match(selector, policy) {
         // A denial that names no resource may be about any.
         let anywhere = Selector { types: &[], addresses: &[], ..selector };
-        return (found.address.is_none() && anywhere.may_match(found, policy)).then_some(Certainty::Open);
+        return (found.address.is_none() && found.may_match(anywhere, policy)).then_some(Certainty::Open);
     }
 
     // A plan must not escape an entry by being too large for its rule.
     let has_failed = found.is_over_budget
         || matches!(found.reason, Reason::GuardrailError | Reason::CustomRuleError | Reason::ProjectionOverBudget);
-    Some(match selector.is_definite(found) {
+    Some(match found.is_definite(selector) {
         true => Certainty::Definite,
         false if has_failed => Certainty::RuleFailed,
         false => Certainty::Open,

@@ -12,18 +12,19 @@ mod tls;
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_findings::{Finding, Reason};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::value::Value;
+use plangate_policy::{AccessWidening, Policy};
 
 use crate::access::StepBudget;
 use crate::description::Description;
-use crate::finding::{Finding, Reason};
 use crate::harm::direction::{Direction, Owner};
 use crate::harm::table::{Entries, Entry};
-use crate::policy::{AccessWidening, Policy};
 use crate::resolved_policies::ResolvedPolicies;
-use crate::sides::{self, Change, UNKNOWN, has_unseen, is_unseen};
+use crate::sides;
+use crate::sides::{Change, UNKNOWN, has_unseen, is_unseen};
 
 pub(super) use table::{Tables, digest_lines};
 

@@ -7,56 +7,43 @@
 #![allow(clippy::disallowed_methods, reason = "rules judge the values of a plan, and report only addresses and paths")]
 
 mod access;
-pub mod apply_hours;
-pub mod approval_rules;
 mod approvals;
 pub mod consequences;
 mod custom_rules;
-mod dead_entries;
 pub mod default_region;
 mod describe;
 mod description;
 mod empty_blocks;
-mod finding;
 pub mod forbid;
-mod forbid_entry;
-mod forbid_match;
 mod harm;
 mod object_name;
 pub mod objects;
 pub mod permissions;
 mod plan_rules;
 mod plangate_resources;
-pub mod policy;
 pub mod policy_documents;
 pub mod policy_preview;
 pub mod providers;
-pub mod reassembly;
-pub mod record;
 mod resolved_policies;
 pub mod revisions;
 mod selection;
-pub mod selector;
-mod severity;
 mod sides;
-pub mod test_case;
-pub mod toggles;
-mod trial;
-mod type_patterns;
 pub mod unknown_values;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
 use plangate_base::digest::Digest;
+use plangate_findings::{
+    Finding, FindingRecord, ForbidMatch, GuardrailRecord, MAX_RECORDED_FINDINGS, Reason, RequiredApproval,
+    RuleSetRecord,
+};
 use plangate_plan::address::type_of_address;
 use plangate_plan::document::{DocumentError, PlanDocument, Row};
+use plangate_policy::{Policy, useless_patterns};
 use plangate_projection::{Projection, ProjectionView};
 use plangate_secrets::plain_credentials;
 
-use crate::forbid::ForbidMatch;
-use crate::policy::Policy;
-use crate::record::{FindingRecord, GuardrailRecord, RequiredApproval, RuleSetRecord};
 use crate::resolved_policies::ResolvedPolicies;
 use crate::selection::Found;
 
@@ -64,21 +51,12 @@ pub use access::is_about_access;
 pub use access::tags::DESCRIBING_TAGS;
 pub use approvals::{add_required_approvals, are_recorded};
 pub use custom_rules::{Denial, NoRuleEngine, RuleEngine, RuleResult};
-pub use dead_entries::never_applies;
 pub use describe::{Described, describe};
-pub use description::{Description, Grade, code};
-pub use finding::{Finding, Reason, UNKNOWN_STATE_ORIGIN};
+pub use description::Description;
 pub use object_name::ObjectName;
 pub use plan_rules::kept_replacements;
 pub use plangate_resources::{GuardContext, Installation};
-pub use severity::{CORRECTION_PREFIX, Severity, SeverityCounts};
-pub use trial::policy_for_trial;
-pub use type_patterns::{UselessPattern, useless_patterns};
 
-/// The most findings that the record of a run keeps. The record also has their total number.
-const MAX_RECORDED_FINDINGS: usize = 100;
-/// The most bytes of these findings, as JSON. Long or escaped names must not make the record too large.
-const MAX_RECORDED_BYTES: usize = 64 * 1024;
 /// The largest projection that is read again only to choose the gravest findings. That takes several times its size in memory.
 const MAX_RANKED_BYTES: usize = 4 * 1024 * 1024;
 
@@ -375,55 +353,8 @@ impl Outcome {
     /// The record that the run keeps. `policy` is the digest of the policy, `own_rules` that of its custom rules.
     #[must_use]
     pub fn record(&self, policy: Digest, own_rules: Option<Digest>) -> GuardrailRecord {
-        let mut findings: Vec<(usize, &Finding)> = self.findings().iter().enumerate().collect();
-        findings.sort_by_key(|(_, finding)| !is_always_recorded(finding.reason));
-        let mut bytes = 0;
-        let fits = |(_, finding): &(usize, FindingRecord)| {
-            bytes += serde_json::to_string(finding).map_or(0, |text| text.len());
-            bytes <= MAX_RECORDED_BYTES
-        };
-        let records =
-            findings.iter().take(MAX_RECORDED_FINDINGS).map(|(place, one)| (*place, FindingRecord::from(*one)));
-        let recorded: BTreeMap<_, _> = records.take_while(fits).collect();
-        GuardrailRecord {
-            rule_set: Guardrails::rule_set().into(),
-            policy,
-            own_rules,
-            eligible: self.is_eligible(),
-            findings: recorded.into_values().collect(),
-            findings_total: findings.len() as u64,
-            forbid: self.forbid().to_vec(),
-        }
-    }
-}
-
-/// These say most about a plan, so no number of other findings may displace them.
-const fn is_always_recorded(reason: Reason) -> bool {
-    reason.is_broken_condition()
-        || matches!(reason, Reason::DestroyRequested | Reason::Rollback | Reason::StoppedChange)
-}
-
-impl GuardrailRecord {
-    /// Returns the first entry of `forbid` because of which the plan cannot be applied.
-    #[must_use]
-    pub fn forbidden_by(&self) -> Option<&ForbidMatch> {
-        self.forbid.iter().find(|one| one.is_blocking())
-    }
-
-    /// Adds a finding that arose after the evaluation. It comes first, because summaries show only the first findings of each reason.
-    pub fn add_finding(&mut self, finding: &Finding) {
-        let record = FindingRecord::from(finding);
-        if self.findings.contains(&record) {
-            return;
-        }
-        if self.findings.len() >= MAX_RECORDED_FINDINGS {
-            let is_displaced = |one: &FindingRecord| !Reason::of_code(&one.reason).is_some_and(is_always_recorded);
-            self.findings.remove(self.findings.iter().rposition(is_displaced).unwrap_or(MAX_RECORDED_FINDINGS - 1));
-        }
-
-        self.findings.insert(0, record);
-        self.findings_total += 1;
-        self.eligible = false;
+        let rule_set = Guardrails::rule_set().into();
+        GuardrailRecord::new(rule_set, policy, own_rules, self.is_eligible(), self.findings(), self.forbid())
     }
 }
 

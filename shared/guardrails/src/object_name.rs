@@ -2,10 +2,10 @@
 
 use std::fmt;
 
+use plangate_findings::code;
 use plangate_plan::value::Value;
 use plangate_projection::{Attribute, Shown};
 
-use crate::description::code;
 use crate::policy_documents::{Resource, proven};
 
 const NAME_ATTRIBUTES: [&str; 9] = [

@@ -15,15 +15,14 @@ mod sentences;
 use std::collections::BTreeSet;
 
 use plangate_base::digest::Digest;
+use plangate_findings::{Finding, FindingRecord, Reason};
 use plangate_plan::document::{PlanDocument, Row};
 use plangate_plan::state::State;
 use plangate_projection::{Excerpts, Projection};
 use plangate_secrets::{RedactionPolicy, SecretSearch};
 
-use crate::finding::{Finding, Reason};
 use crate::objects::names::Namer;
 use crate::objects::same_object::{OTHER_WORKSPACE, SAME_AS};
-use crate::record::FindingRecord;
 
 pub use remains::{Remains, remains};
 pub(super) use sentences::Sentences;

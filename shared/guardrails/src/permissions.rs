@@ -8,14 +8,13 @@ mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_findings::{Finding, FindingRecord, Reason, code};
 use plangate_plan::address::block_of_address;
 use plangate_plan::document::{PlanDocument, RolePolicies, Row, WORKSPACE_ROLE};
 use plangate_plan::provider_target::Setting;
 
 use crate::access::{AllowedActions, StepBudget};
-use crate::description::{Description, code};
-use crate::finding::{Finding, Reason};
-use crate::record::FindingRecord;
+use crate::description::Description;
 
 pub(crate) use needs::digest_lines;
 

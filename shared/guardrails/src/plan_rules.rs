@@ -4,15 +4,15 @@ use std::borrow::Cow;
 use std::collections::BTreeSet;
 
 use plangate_base::pattern::Pattern;
+use plangate_findings::{Finding, Reason};
 use plangate_plan::actions::Actions;
 use plangate_plan::address::block_of_address;
 use plangate_plan::document::{PlanDocument, Row};
 use plangate_plan::drift;
+use plangate_policy::{Policy, Protect, ProtectedFrom};
 use plangate_projection::count;
 
 use crate::empty_blocks::EmptyBlocks;
-use crate::finding::{Finding, Reason};
-use crate::policy::{Policy, Protect, ProtectedFrom};
 use crate::revisions;
 
 /// Resource types that run a program when they are read, opened or created. The backend of a remote state can run one

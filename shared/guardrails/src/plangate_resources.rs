@@ -4,11 +4,10 @@
 use plangate_base::ids::WorkspaceId;
 use plangate_base::pattern::Pattern;
 use plangate_base::record_format::RecordFormat;
+use plangate_findings::{Finding, Reason};
 use plangate_plan::document::PlanDocument;
 use plangate_plan::value::Value;
-
-use crate::finding::{Finding, Reason};
-use crate::policy::Policy;
+use plangate_policy::Policy;
 
 /// What the guardrails need to know about a run in addition to its plan document and its policy. It comes from the
 /// records and the settings of the control plane, never from the proposer.

@@ -3,13 +3,11 @@
 use std::collections::BTreeSet;
 
 use plangate_base::record_format::{Feature, RecordFormat};
+use plangate_findings::{Finding, FindingRecord, Reason};
 use plangate_plan::document::PlanDocument;
 use plangate_plan::provider_target::{MAX_TARGETS, ProviderTarget, Setting, account_of};
 use plangate_plan::setup::ProviderVersion;
 use plangate_secrets::{RedactionPolicy, SecretSearch};
-
-use crate::finding::{Finding, Reason};
-use crate::record::FindingRecord;
 
 /// The first version of the rule set with this rule.
 pub const SINCE: u32 = 7;

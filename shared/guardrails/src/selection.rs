@@ -2,15 +2,13 @@
 
 use std::collections::BTreeMap;
 
+use plangate_findings::{Finding, FindingRecord, Grade, Reason};
 use plangate_plan::address::type_of_address;
 use plangate_plan::document::PlanDocument;
+use plangate_policy::{Policy, Selector};
 
 use crate::describe::Described;
-use crate::description::{Description, Grade};
-use crate::finding::{Finding, Reason};
-use crate::policy::Policy;
-use crate::record::FindingRecord;
-use crate::selector::Selector;
+use crate::description::Description;
 
 /// A finding, as a selector sees it.
 pub(super) struct Found<'f> {
@@ -72,42 +70,42 @@ impl<'f> Found<'f> {
     }
 }
 
-impl Selector<'_> {
+impl Found<'_> {
     /// Whether the finding is selected, or may hide one that is.
-    pub(super) fn may_match(self, found: &Found<'_>, policy: &Policy) -> bool {
-        let has_grade = self.grades.is_empty() || self.grades.iter().any(|grade| found.grades.contains(grade));
-        let has_rule = self.rules.is_empty() || self.rules.iter().any(|id| found.path == Some(id));
-        if self.counts_as_widened(found) && !has_grade || found.reason == Reason::CustomRuleDenied && !has_rule {
+    pub(super) fn may_match(&self, selector: Selector<'_>, policy: &Policy) -> bool {
+        let has_grade = selector.grades.is_empty() || selector.grades.iter().any(|grade| self.grades.contains(grade));
+        let has_rule = selector.rules.is_empty() || selector.rules.iter().any(|id| self.path == Some(id));
+        if self.counts_as_widened(selector) && !has_grade || self.reason == Reason::CustomRuleDenied && !has_rule {
             return false;
         }
 
         let hides_another =
-            || self.selected_reasons().any(|reason| reason != found.reason && may_hide(found.reason, reason, policy));
-        if self.is_about_resources() {
-            if found.address.and_then(type_of_address).is_none() {
+            || selector.selected_reasons().any(|reason| reason != self.reason && may_hide(self.reason, reason, policy));
+        if selector.is_about_resources() {
+            if self.address.and_then(type_of_address).is_none() {
                 return hides_another();
             }
-            if !found.address.into_iter().chain(found.previous).any(|address| self.covers(address)) {
+            if !self.address.into_iter().chain(self.previous).any(|address| selector.covers(address)) {
                 return false;
             }
         }
-        self.has_reason(found.reason) || hides_another()
+        selector.has_reason(self.reason) || hides_another()
     }
 
     /// For a finding that [may match](Self::may_match): whether the visible part of the plan settles it.
-    pub(super) fn is_definite(self, found: &Found<'_>) -> bool {
-        let certain = found.description.filter(|description| description.is_certain);
-        if self.counts_as_widened(found) {
-            let widening = certain.filter(|one| found.reason == Reason::AccessWidened || !one.grades.is_empty());
+    pub(super) fn is_definite(&self, selector: Selector<'_>) -> bool {
+        let certain = self.description.filter(|description| description.is_certain);
+        if self.counts_as_widened(selector) {
+            let widening = certain.filter(|one| self.reason == Reason::AccessWidened || !one.grades.is_empty());
             return widening
-                .is_some_and(|one| self.grades.is_empty() || self.grades.iter().any(|grade| one.has(*grade)));
+                .is_some_and(|one| selector.grades.is_empty() || selector.grades.iter().any(|grade| one.has(*grade)));
         }
-        self.has_reason(found.reason) && (!found.reason.is_harm() || certain.is_some())
+        selector.has_reason(self.reason) && (!self.reason.is_harm() || certain.is_some())
     }
 
-    fn counts_as_widened(self, found: &Found<'_>) -> bool {
-        found.reason == Reason::AccessWidened
-            || found.reason == Reason::AccessNotUnderstood && !self.has_reason(found.reason)
+    fn counts_as_widened(&self, selector: Selector<'_>) -> bool {
+        self.reason == Reason::AccessWidened
+            || self.reason == Reason::AccessNotUnderstood && !selector.has_reason(self.reason)
     }
 }
 

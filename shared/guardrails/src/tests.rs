@@ -2,10 +2,10 @@
 
 mod module_idioms;
 
+use plangate_policy::{AccessWidening, MaxChanges};
 use plangate_secrets::RedactionPolicy;
 
 use super::*;
-use crate::policy::{AccessWidening, MaxChanges};
 
 fn plan(rows: &str, more: &str) -> String {
     format!(r#"{{"format_version":"1.2","resource_changes":[{rows}]{more}}}"#)
@@ -519,15 +519,16 @@ fn clearly_widened_access_is_reported_as_widened() {
 #[test]
 fn a_record_restores_eligibility_only_if_it_is_clean_and_of_the_current_rules() {
     let policy = Policy::default();
-    let record = evaluate(&plan(&row("random_pet", UPDATE), ""), &policy).record(policy.digest(), None);
+    let mut record = evaluate(&plan(&row("random_pet", UPDATE), ""), &policy).record(policy.digest(), None);
     assert_eq!(Eligible::recorded(&record).map(|eligible| eligible.policy()), Some(policy.digest()));
-    let ineligible =
+    let mut ineligible =
         evaluate(&plan(&row("random_pet", r#""actions":["delete"]"#), ""), &policy).record(policy.digest(), None);
     assert_eq!((ineligible.eligible, ineligible.findings_total), (false, 1));
     assert_eq!(Eligible::recorded(&ineligible), None);
-    assert_eq!(Eligible::recorded(&GuardrailRecord { eligible: true, ..ineligible }), None);
-    let other = RuleSetRecord { version: "0".to_owned(), ..record.rule_set.clone() };
-    assert_eq!(Eligible::recorded(&GuardrailRecord { rule_set: other, ..record }), None);
+    ineligible.eligible = true;
+    assert_eq!(Eligible::recorded(&ineligible), None);
+    record.rule_set.version = "0".to_owned();
+    assert_eq!(Eligible::recorded(&record), None);
 }
 
 #[test]
@@ -542,7 +543,7 @@ fn a_changed_table_changes_the_digest_of_the_rule_set() {
 struct FixedResult(Option<Vec<Denial>>);
 
 impl RuleEngine for FixedResult {
-    fn evaluate(&self, _rules: &policy::CustomRules, input: &[u8]) -> Option<RuleResult> {
+    fn evaluate(&self, _rules: &plangate_policy::CustomRules, input: &[u8]) -> Option<RuleResult> {
         assert!(String::from_utf8_lossy(input).contains("random_pet.x"));
         Some(RuleResult { denials: self.0.clone()?, missing_fields: Vec::new() })
     }
@@ -551,7 +552,7 @@ impl RuleEngine for FixedResult {
 #[test]
 fn custom_rules_only_add_findings_and_no_result_is_a_finding() {
     let modules = [("a.rego".to_owned(), "package main".to_owned())].into();
-    let own = Policy { own_rules: Some(policy::CustomRules { modules }), ..lenient() };
+    let own = Policy { own_rules: Some(plangate_policy::CustomRules { modules }), ..lenient() };
     let text = plan(&row("random_pet", UPDATE), "");
     let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
     let projection = Projection::from_plan(&document, &RedactionPolicy::default());

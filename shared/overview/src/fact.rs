@@ -1,8 +1,7 @@
 //! One line of a first screen.
 
 use plangate_base::time::Timestamp;
-use plangate_guardrails::Severity;
-use plangate_guardrails::forbid::ForbidMatch;
+use plangate_findings::{ForbidMatch, Severity};
 
 /// How much a fact matters for the decision.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

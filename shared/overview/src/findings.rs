@@ -10,8 +10,8 @@ mod model;
 use std::collections::BTreeMap;
 
 use plangate_base::display::inert;
-use plangate_guardrails::SeverityCounts;
-use plangate_guardrails::record::FindingRecord;
+use plangate_findings::FindingRecord;
+use plangate_findings::SeverityCounts;
 
 use crate::group::split;
 pub use model::{Finding, Judged, KnownSeverity, SourceLine, Subject};

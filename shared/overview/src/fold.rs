@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::display::inert;
+use plangate_findings::FindingRecord;
 use plangate_guardrails::is_about_access;
-use plangate_guardrails::record::FindingRecord;
 use plangate_plan::value::Value;
 use plangate_projection::{ResourceChange, Shown};
 

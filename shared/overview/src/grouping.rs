@@ -15,7 +15,7 @@ mod workspace_names;
 
 use std::cmp::Reverse;
 
-use plangate_guardrails::{Severity, SeverityCounts};
+use plangate_findings::{Severity, SeverityCounts};
 
 use crate::fact::{Fact, FactKind};
 use crate::findings::{Finding, abridge};

@@ -1,14 +1,13 @@
 //! Cuts a plan into the items that are compared between workspaces.
 
 use plangate_base::display::truncate;
-use plangate_guardrails::code;
-use plangate_guardrails::record::FindingRecord;
+use plangate_findings::{FindingRecord, code};
 use plangate_projection::ProjectionView;
 
 use crate::compare::UNKNOWN;
-use crate::group;
 use crate::model::{Content, Invocation, Line, Mark, Overview, Row, Unreadable};
-use crate::resource::{self, Resource};
+use crate::resource::Resource;
+use crate::{group, resource};
 
 const MAX_QUOTED_CHARS: usize = 110;
 

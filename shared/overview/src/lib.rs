@@ -49,8 +49,8 @@ mod unreviewable;
 mod upstream;
 
 use plangate_base::parallel;
+use plangate_findings::FindingRecord;
 use plangate_guardrails::objects::moved_blocks;
-use plangate_guardrails::record::FindingRecord;
 use plangate_guardrails::unknown_values::UnknownValues;
 use plangate_projection::ProjectionView;
 use plangate_records::run::Run;
@@ -65,8 +65,8 @@ pub use model::{
     Content, Effect, Folded, Group, InstanceRefresh, Invocation, Line, Mark, Member, Overview, Row, Unreadable,
 };
 pub use plan_summary::PlanSummary;
+pub use plangate_findings::{Severity, SeverityCounts};
 pub use plangate_guardrails::revisions::is_revision;
-pub use plangate_guardrails::{Severity, SeverityCounts};
 pub use redaction_notes::redaction_notes;
 pub use review_summary::ReviewSummary;
 pub use run_summary::{RunContext, RunSummary, explain_run};

@@ -1,15 +1,15 @@
 //! What a reader sees of a plan that belongs to no run.
 
 use plangate_base::display::inert;
-use plangate_guardrails::record::FindingRecord;
+use plangate_findings::FindingRecord;
 use plangate_projection::ProjectionView;
 use plangate_secrets::RedactionNote;
 
 use crate::counts::Tense;
 use crate::fact::{Fact, FactKind};
-use crate::findings::{self, Finding, Judged, KnownSeverity, SourceLine};
+use crate::findings::{Finding, Judged, KnownSeverity, SourceLine};
 use crate::model::Overview;
-use crate::plan_facts;
+use crate::{findings, plan_facts};
 
 /// The summary of a plan. Its text is safe to print.
 #[derive(Debug, Clone)]

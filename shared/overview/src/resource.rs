@@ -1,25 +1,23 @@
 //! The change of one resource.
 
 use std::borrow::Cow;
-use std::collections::BTreeMap;
-
-use std::collections::HashSet;
+use std::collections::{BTreeMap, HashSet};
 
 use plangate_base::display::inert;
 use plangate_base::parallel;
+use plangate_findings::FindingRecord;
 use plangate_guardrails::policy_preview::PolicyPreview;
-use plangate_guardrails::record::FindingRecord;
 use plangate_guardrails::revisions::is_revision;
 use plangate_plan::actions::Actions;
 use plangate_plan::display::inline;
 use plangate_plan::value::Value;
 use plangate_projection::{Attribute, Origin, ProjectionView, Proof, ResourceChange, Shown};
 
-use crate::compare::{self, UNKNOWN, borrow, is_below, top};
-use crate::fold::{self, Found};
+use crate::compare::{UNKNOWN, borrow, is_below, top};
+use crate::fold::Found;
 use crate::heading::{action, because, origin};
 use crate::model::{Content, Effect, Folded, Line, Loss, Mark, Member};
-use crate::{hidden, losses, replacement};
+use crate::{compare, fold, hidden, losses, replacement};
 
 /// The attributes that identify an object to people.
 const IDENTIFYING: [&str; 4] = ["arn", "id", "name", "tags.Name"];

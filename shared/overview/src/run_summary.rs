@@ -1,8 +1,8 @@
 //! Everything that an approver sees of one run. The terminal, Slack, comments, pages and the console only lay it out.
 
 use plangate_base::display::inert;
-use plangate_guardrails::SeverityCounts;
-use plangate_guardrails::policy::Limits;
+use plangate_findings::SeverityCounts;
+use plangate_policy::Limits;
 use plangate_projection::ProjectionView;
 use plangate_records::run::Run;
 use plangate_records::run::upstream_comparison::UpstreamComparison;
@@ -10,9 +10,9 @@ use plangate_records::run::upstream_comparison::UpstreamComparison;
 use crate::counts::Tense;
 use crate::decision::{Waiting, facts};
 use crate::fact::Fact;
-use crate::findings::{self, Finding, Judged};
+use crate::findings::{Finding, Judged};
 use crate::model::Overview;
-use crate::upstream;
+use crate::{findings, upstream};
 
 /// What the record of a run does not contain.
 #[derive(Debug, Clone, Copy, Default)]

@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use plangate_guardrails::{Severity, SeverityCounts};
+use plangate_findings::{Severity, SeverityCounts};
 use plangate_projection::ProjectionView;
 use plangate_records::run::Run;
 

@@ -3,14 +3,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::display::{capital, count, inert, list_some, truncate};
-use plangate_guardrails::code;
+use plangate_findings::code;
 use plangate_projection::ProjectionView;
 use plangate_records::run::upstream_comparison::UpstreamComparison;
 
 use crate::compare::UNKNOWN;
 use crate::coverage::NOT_COMPARED;
 use crate::fact::{Fact, FactKind, Weight};
-use crate::items::{self, Item, quote_line};
+use crate::items;
+use crate::items::{Item, quote_line};
 use crate::model::{Content, Effect, Line, Mark, Overview};
 
 const MAX_DIFFERENCE_CHARS: usize = 500;

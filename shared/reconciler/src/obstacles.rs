@@ -2,7 +2,7 @@
 
 use plangate_base::ids::WorkspaceId;
 use plangate_control::workspaces::branch_facts::Arrival;
-use plangate_guardrails::Reason;
+use plangate_findings::Reason;
 use plangate_records::advice::Adviser;
 use plangate_records::config::pull_requests::{ApplyTime, Requirement};
 use plangate_records::pull_request::command::listed;

@@ -1,6 +1,6 @@
 //! Configuration documents: workspaces, policies, grants, principals, groups and profiles. Each has the form `{kind, id, namespace,
 //! owner, etag, spec}`. This module has what their specs share; policies are in
-//! [`guardrails::policy`](plangate_guardrails::policy).
+//! [`plangate_policy`].
 
 pub mod approval_budget;
 pub mod aws_roles;

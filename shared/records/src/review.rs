@@ -4,8 +4,6 @@
 //! The raw messages are not stored.
 
 pub mod advice;
-pub mod rules;
-pub mod sample;
 pub mod verdict;
 
 use plangate_base::coded_enum;

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::coded_enum;
 use plangate_base::digest::Digest;
-use plangate_guardrails::policy::CustomRules;
+use plangate_policy::CustomRules;
 use schemars::JsonSchema;
 
 coded_enum! {
@@ -24,7 +24,7 @@ coded_enum! {
 }
 
 /// The rules of `releases`, which accept something that they cannot read.
-pub(crate) const RELEASE_RULES: [&str; 2] = ["release-code", "release-image"];
+pub const RELEASE_RULES: [&str; 2] = ["release-code", "release-image"];
 
 /// A Rego module, with its file name.
 type Module = (&'static str, &'static str);

@@ -31,9 +31,9 @@ use plangate_base::schema_tag;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Kind, LockFile, Phase, PlanExit, PlanOptions, ProjectionRecord, StoredObject};
 use plangate_base::untrusted;
-use plangate_guardrails::SeverityCounts;
-use plangate_guardrails::forbid::ForbidMatch;
-use plangate_guardrails::record::{FindingRecord, GuardrailRecord, RequiredApproval};
+use plangate_findings::ForbidMatch;
+use plangate_findings::SeverityCounts;
+use plangate_findings::{FindingRecord, GuardrailRecord, RequiredApproval};
 use plangate_plan::provider_target::{ProviderTarget, account_of, common_account};
 use plangate_plan::setup::{CheckoutPaths, EngineWarnings, ProviderVersion, RepositoryFiles};
 use plangate_secrets::RedactionNote;
@@ -64,7 +64,7 @@ pub enum Origin {
     Ci,
     /// The drift schedule.
     Drift,
-    /// The search for a variant of another run (see [`plangate_guardrails::reassembly`]).
+    /// The search for a variant of another run (see [`plangate_policy::reassembly`]).
     Reassembly,
 }
 

@@ -1,9 +1,9 @@
 //! The reviewer without a model. It evaluates the rules of the workspace.
 
 use async_trait::async_trait;
+use plangate_auto_approval::rules::{AcceptanceEngine, Circumstances, review};
 use plangate_guardrails::Eligible;
 use plangate_records::review::Cause;
-use plangate_records::review::rules::{AcceptanceEngine, Circumstances, review};
 use plangate_records::rule_sets::ReviewRules;
 
 use crate::{Report, Reviewer, Submission};

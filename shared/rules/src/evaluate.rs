@@ -5,18 +5,18 @@ use std::cell::Cell;
 use std::num::NonZeroU32;
 use std::time::Duration;
 
+use plangate_auto_approval::rules::Acceptance;
 use plangate_guardrails::Denial;
-use plangate_guardrails::policy::CustomRules;
-use plangate_records::review::rules::Acceptance;
+use plangate_policy::CustomRules;
 use regorus::unstable::{Module, Ref, Rule};
 use regorus::utils::limits::{ExecutionTimerConfig, TimeSource, set_time_source};
 use regorus::{Engine, Value};
 
 use crate::error::RuleError;
-use crate::fields::{self, MissingFields};
+use crate::fields::MissingFields;
 use crate::mistake::Mistake;
-use crate::nesting;
 use crate::rule_set::RuleSet;
+use crate::{fields, nesting};
 
 /// How often the engine may read the clock. With [`CHECK_INTERVAL`] this limits an evaluation to five million steps.
 const MAX_READINGS: u64 = 5_000;

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use plangate_guardrails::policy::CustomRules;
+use plangate_auto_approval::rules::{Acceptance, AcceptanceEngine, Circumstances, review};
 use plangate_plan::document::PlanDocument;
+use plangate_policy::CustomRules;
 use plangate_projection::Projection;
-use plangate_records::review::rules::{Acceptance, AcceptanceEngine, Circumstances, review};
-use plangate_records::rule_sets::NamedSet::{self, Basic, Everyday, Releases};
-use plangate_records::rule_sets::{ReviewRules, as_one_module};
+use plangate_records::rule_sets::NamedSet::{Basic, Everyday, Releases};
+use plangate_records::rule_sets::{NamedSet, ReviewRules, as_one_module};
 use plangate_secrets::RedactionPolicy;
 use serde_json::{Value, json};
 

@@ -1,16 +1,16 @@
 //! Evaluates rules in a separate process. The program starts itself again, with limited memory, an empty environment
 //! and a timeout.
 
-use std::io::{self, Read, Write};
+use std::io::{Read, Write};
 use std::path::PathBuf;
 use std::process::{Child, Command, ExitCode, Stdio};
 use std::sync::mpsc;
-use std::thread;
 use std::time::Duration;
+use std::{io, thread};
 
-use plangate_guardrails::policy::CustomRules;
+use plangate_auto_approval::rules::{Acceptance, AcceptanceEngine};
 use plangate_guardrails::{Denial, RuleEngine, RuleResult};
-use plangate_records::review::rules::{Acceptance, AcceptanceEngine};
+use plangate_policy::CustomRules;
 use rustix::process::{Resource, Rlimit, setrlimit};
 use serde::{Deserialize, Serialize};
 

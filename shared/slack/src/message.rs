@@ -3,10 +3,10 @@
 
 use plangate_base::digest::Digest;
 use plangate_base::display::{capital, inert};
-use plangate_guardrails::policy::Limits;
 use plangate_overview::{
     Fact, Finding, Overview, RunContext, RunSummary, TextStyle, Waiting, Weight, settings, summary,
 };
+use plangate_policy::Limits;
 use plangate_projection::ProjectionView;
 use plangate_records::advice::{NextStep, StepKind, either};
 use plangate_records::review::verdict::Remark;
@@ -16,10 +16,9 @@ use plangate_records::run::upstream_comparison::UpstreamComparison;
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use crate::facts;
-use crate::failure_reason;
 use crate::interaction::{APPROVE, About, REJECT, RENEW, Target};
 use crate::text::{cut, header, length, pieces, plain, preformatted, section, timed};
+use crate::{facts, failure_reason};
 
 /// The most bytes of a projection that a message is made from. A larger one is never shown.
 pub const PROJECTION_LIMIT: u64 = 1024 * 1024;

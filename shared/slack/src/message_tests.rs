@@ -523,7 +523,7 @@ fn a_signed_approval_is_given_by_a_command_and_a_rejection_by_a_button() {
 
 #[test]
 fn the_hours_and_the_link_are_told_and_the_confirmation_does_not_say_at_once() {
-    use plangate_guardrails::apply_hours::HoursStatus::{Closed, Open};
+    use plangate_policy::apply_hours::HoursStatus::{Closed, Open};
     let projection = projection(&[("terraform_data.x", "1")]);
     let (soon, late) = (now().plus_seconds(60), now().plus_seconds(9000));
     for (status, hours, told) in [
@@ -551,7 +551,7 @@ fn the_hours_and_the_link_are_told_and_the_confirmation_does_not_say_at_once() {
 fn every_finding_at_once_and_a_long_name_keep_the_limits() {
     let projection = projection(&[("terraform_data.x", "1")]);
     let mut run = run(Status::AwaitingApproval, &projection);
-    let reasons = plangate_guardrails::Reason::ALL.iter();
+    let reasons = plangate_findings::Reason::ALL.iter();
     let findings = reasons.map(|reason| json!({"reason": reason.code(), "address": "\"".repeat(512)})).collect();
     run.guardrails.as_mut().unwrap().findings = serde_json::from_value(findings).unwrap();
     let subject =

@@ -2,12 +2,13 @@
 //! Takes lines `{"schema", "document", "workspace"}`: a schema's file, a document's text, and of a workspace's configuration
 //! the id that it is for. Answers each with a line: `null`, or in words why it is refused.
 
-use std::io::{self, BufRead as _, Write as _};
+use std::io;
+use std::io::{BufRead as _, Write as _};
 
 use plangate_approval::{ApproversParameter, SignedApproval};
 use plangate_base::ids::WorkspaceId;
 use plangate_base::untrusted;
-use plangate_guardrails::policy::Policy;
+use plangate_policy::Policy;
 use plangate_projection::ProjectionView;
 use plangate_records::audit::AuditEvent;
 use plangate_records::audit::announce::Announcement;

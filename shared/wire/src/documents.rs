@@ -2,7 +2,7 @@
 
 use plangate_base::ids::{ChangeId, RequestId};
 use plangate_base::schema;
-use plangate_guardrails::toggles::ReassemblyRules;
+use plangate_policy::ReassemblyRules;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::approval_budget::SpentBudget;
 use plangate_records::config::profile::ProfileUse;

@@ -3,11 +3,10 @@
 use plangate_base::digest::Digest;
 use plangate_base::ids::{Person, RequestId, RunId, WorkspaceId};
 use plangate_base::purpose::{Message, Purpose};
-use plangate_base::schema;
-use plangate_base::schema_type;
 use plangate_base::types::{Kind, PlanOptions};
-use plangate_guardrails::policy::Limits;
+use plangate_base::{schema, schema_type};
 use plangate_overview::Waiting;
+use plangate_policy::Limits;
 use plangate_projection::FORMAT;
 use plangate_records::advice::NextStep;
 use plangate_records::run::approvers::MissingApproval;

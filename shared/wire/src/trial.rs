@@ -2,7 +2,7 @@
 
 use plangate_base::coded_enum;
 use plangate_base::ids::RunId;
-use plangate_guardrails::record::GuardrailRecord;
+use plangate_findings::GuardrailRecord;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 #[schemars(rename = "api.TrialRequest")]
 pub struct TrialRequest {
     /// The `spec` of the policy.
-    #[schemars(with = "plangate_guardrails::policy::Policy")]
+    #[schemars(with = "plangate_policy::Policy")]
     pub policy: serde_json::Value,
 }
 

@@ -3,7 +3,7 @@
 use plangate_base::ids::{Person, RunId};
 use plangate_base::schema;
 use plangate_base::time::Timestamp;
-use plangate_guardrails::apply_hours::{Calendar, HoursStatus};
+use plangate_policy::apply_hours::{Calendar, HoursStatus};
 use plangate_records::run::lifecycle::Status;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

@@ -3,23 +3,23 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::ids::WorkspaceId;
-use plangate_guardrails::record::FindingRecord;
-use plangate_guardrails::toggles::ReassemblyRules;
+use plangate_findings::FindingRecord;
 use plangate_plan::address::type_of_address;
+use plangate_policy::ReassemblyRules;
 use plangate_records::config::DocumentKind;
 use plangate_terminal::style::Tone;
 use plangate_wire::RunView;
 use serde::Serialize;
 
-use crate::api::Api;
-use crate::api::configuration;
+use crate::api::{Api, configuration};
 use crate::args::policies::PolicyGaps;
 use crate::clock;
 use crate::error::CliError;
 use crate::exit::Exit;
 use crate::format::{inert, table};
 use crate::output::console::Console;
-use crate::runs::run_list::{self, RunFilter};
+use crate::runs::run_list;
+use crate::runs::run_list::RunFilter;
 
 /// How many runs are read at most.
 const READ: usize = 20_000;

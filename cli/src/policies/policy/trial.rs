@@ -4,8 +4,7 @@ use std::collections::BTreeMap;
 
 use http::Method;
 use plangate_files::policy_file::PolicyFile;
-use plangate_guardrails::forbid::ForbidMatch;
-use plangate_guardrails::record::FindingRecord;
+use plangate_findings::{FindingRecord, ForbidMatch};
 use plangate_overview::Judged;
 use plangate_terminal::style::Tone;
 use plangate_wire::{NotJudged, RunView, TrialAnswer, TrialRequest, TrialResult};
@@ -19,7 +18,8 @@ use crate::exit::Exit;
 use crate::files::text_file::invalid;
 use crate::format::{count, inert};
 use crate::output::console::Console;
-use crate::runs::run_list::{self, RunFilter};
+use crate::runs::run_list;
+use crate::runs::run_list::RunFilter;
 
 /// How many runs are read to find those with the policy.
 const READ: usize = 5_000;

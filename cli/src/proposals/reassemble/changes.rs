@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use plangate_bundle::{Limits, Source, Value, VariableFile};
-use plangate_guardrails::toggles::Toggle;
+use plangate_policy::Toggle;
 use plangate_records::config::repository::Assignment;
 use similar::TextDiff;
 

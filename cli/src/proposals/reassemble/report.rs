@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 
 use plangate_base::ids::RunId;
 use plangate_comment::{SuggestedChange, of_variant};
-use plangate_guardrails::reassembly::Stop;
-use plangate_guardrails::record::FindingRecord;
-use plangate_guardrails::toggles::{ReassemblyRules, Toggle};
+use plangate_findings::FindingRecord;
 use plangate_overview::Judged;
+use plangate_policy::reassembly::Stop;
+use plangate_policy::{ReassemblyRules, Toggle};
 use plangate_records::config::workspace::Variants;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;

@@ -5,9 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::ids::RunId;
 use plangate_comment::{PullRequestComment, Section, SectionContent, of_pull_request};
-use plangate_guardrails::policy::Policy;
 use plangate_guardrails::{GuardContext, Guardrails};
 use plangate_plan::document::PlanDocument;
+use plangate_policy::Policy;
 use plangate_projection::Projection;
 use plangate_records::run::lifecycle::Status;
 use plangate_secrets::RedactionPolicy;

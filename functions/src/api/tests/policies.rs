@@ -4,7 +4,7 @@ use plangate_base::digest::Digest;
 use plangate_control::ports::objects::document_key;
 use plangate_control::ports::store::{Item, Key, Store, Write};
 use plangate_control::table::keys::run_key;
-use plangate_guardrails::policy::Policy;
+use plangate_policy::Policy;
 use plangate_records::run::Run;
 use serde_json::{Value, json};
 

@@ -2,9 +2,9 @@
 //! to an automatic approval (`R34`, `R36`, `R37`, `R41`, `R44`).
 
 use plangate_auto_approval::AutomaticApproval;
-use plangate_guardrails::policy::Policy;
 use plangate_guardrails::{GuardContext, Guardrails, Outcome};
 use plangate_plan::document::{DocumentError, PlanDocument};
+use plangate_policy::Policy;
 use plangate_projection::Projection;
 use plangate_records::review::verdict::Verdict;
 use plangate_secrets::RedactionPolicy;

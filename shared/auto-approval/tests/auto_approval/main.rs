@@ -10,3 +10,4 @@
 )]
 
 mod combinations;
+mod weaker_policies;

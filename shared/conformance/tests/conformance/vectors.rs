@@ -4,7 +4,8 @@
 use std::fs;
 
 use plangate_conformance::CaseFiles;
-use plangate_guardrails::{NoRuleEngine, Reason};
+use plangate_findings::Reason;
+use plangate_guardrails::NoRuleEngine;
 use plangate_test_inputs::files::cases;
 
 #[test]

@@ -2,13 +2,13 @@
 
 use std::time::Duration;
 
+use plangate_auto_approval::sample::{largest_sample, sample};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_records::config::grant::Action;
 use plangate_records::config::reviewer::{Budgets, ReviewerBinding};
 use plangate_records::review::Cause;
 use plangate_records::review::advice::next_step;
-use plangate_records::review::sample::{largest_sample, sample};
 use plangate_reviewer::{Report, Submission};
 use plangate_wire::ReviewerTest;
 

@@ -1,10 +1,10 @@
 //! Trying a policy on a past run. The function `guard` does it, because few functions may open plan documents. It records nothing.
 
 use plangate_base::ids::RunId;
-use plangate_guardrails::policy::{CustomRules, Policy};
-use plangate_guardrails::record::GuardrailRecord;
-use plangate_guardrails::{GuardContext, Guardrails, Installation, RuleEngine, policy_for_trial, providers};
+use plangate_findings::GuardrailRecord;
+use plangate_guardrails::{GuardContext, Guardrails, Installation, RuleEngine, providers};
 use plangate_plan::document::PlanDocument;
+use plangate_policy::{CustomRules, Policy, policy_for_trial};
 use plangate_projection::{FORMAT, Projection};
 use plangate_secrets::RulesVersion;
 use plangate_wire::{NotJudged, TrialAnswer, TrialResult};

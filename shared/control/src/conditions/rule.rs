@@ -4,7 +4,7 @@ use std::fmt;
 
 use plangate_base::ids::RunId;
 use plangate_base::record_format::{Feature, RecordFormat};
-use plangate_guardrails::{Finding, Reason, UNKNOWN_STATE_ORIGIN};
+use plangate_findings::{Finding, Reason, UNKNOWN_STATE_ORIGIN};
 use serde::{Deserialize, Serialize};
 
 use crate::workspaces::branch_facts::{Arrival, BranchChange, BranchFacts, BranchHead};

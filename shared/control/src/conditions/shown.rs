@@ -1,7 +1,7 @@
 //! The violations, stops and pause behind the findings of a run. Later decisions read these, and never the text of a finding.
 
 use plangate_base::ids::RunId;
-use plangate_guardrails::Finding;
+use plangate_findings::Finding;
 use plangate_records::run::Run;
 use serde::{Deserialize, Serialize};
 
@@ -12,8 +12,9 @@ use crate::error::Error;
 use crate::ports::store::{Item, Store, Write};
 use crate::table::keys::shown_reasons_key;
 use crate::table::rows;
-use crate::workspaces::pauses::{self, WorkspacePause};
-use crate::workspaces::stops::{self, ComparedStop, Stop, Stops};
+use crate::workspaces::pauses::WorkspacePause;
+use crate::workspaces::stops::{ComparedStop, Stop, Stops};
+use crate::workspaces::{pauses, stops};
 
 /// Release 0.5 reads the body strictly, so [`ShownReasons::pause`] is an attribute of the item.
 const PAUSE_ATTRIBUTE: &str = "pause";

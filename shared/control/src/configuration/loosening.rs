@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use plangate_base::ids::WorkspaceId;
 use plangate_base::time::Timestamp;
-use plangate_guardrails::policy::Policy;
+use plangate_policy::Policy;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::effect::Effect;
 use plangate_records::config::grant::{Action, GrantSpec, Scope};
@@ -17,8 +17,9 @@ use plangate_records::config::workspace::WorkspaceSpec;
 use serde::de::DeserializeOwned;
 
 use crate::access::{first_administrator, grants_of, groups, person_of_role};
+use crate::documents;
 use crate::documents::live_workspaces::{is_any_live, is_live, live_among};
-use crate::documents::{self, StoredDocument, parse_spec};
+use crate::documents::{StoredDocument, parse_spec};
 use crate::error::Error;
 use crate::ports::store::{Key, Store};
 use crate::table::keys::config_key;

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use plangate_base::ids::{DocumentId, Person, WorkspaceId};
 use plangate_base::time::Timestamp;
-use plangate_guardrails::policy::Policy;
+use plangate_policy::Policy;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::Action;
 use plangate_records::config::workspace::WorkspaceSpec;
@@ -14,7 +14,8 @@ use plangate_wire::Document;
 use serde::de::DeserializeOwned;
 
 use crate::approvals::candidates::Candidates;
-use crate::documents::{self, Pages};
+use crate::documents;
+use crate::documents::Pages;
 use crate::error::Error;
 use crate::ports::store::Store;
 

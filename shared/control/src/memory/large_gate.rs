@@ -5,7 +5,7 @@ use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Kind, StoredObject};
-use plangate_guardrails::policy::Policy;
+use plangate_policy::Policy;
 use plangate_records::audit::{Chain, EventKind, GuardrailStatus};
 use plangate_records::config::DocumentKind;
 use plangate_records::config::source::Source;

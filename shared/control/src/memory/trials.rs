@@ -2,8 +2,8 @@
 
 use async_trait::async_trait;
 use plangate_base::ids::RunId;
-use plangate_guardrails::policy::Policy;
 use plangate_guardrails::{Installation, NoRuleEngine};
+use plangate_policy::Policy;
 use plangate_wire::TrialAnswer;
 
 use crate::background::trial::try_policy;

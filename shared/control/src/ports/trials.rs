@@ -2,7 +2,7 @@
 
 use async_trait::async_trait;
 use plangate_base::ids::RunId;
-use plangate_guardrails::policy::Policy;
+use plangate_policy::Policy;
 use plangate_wire::TrialAnswer;
 
 use crate::ports::workflow::WorkflowError;

@@ -5,14 +5,12 @@ use plangate_base::outputs::Readers;
 use plangate_base::record_format::Feature;
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
-use plangate_guardrails::policy::{CustomRules, Policy};
-use plangate_guardrails::record::{GuardrailRecord, RequiredApproval};
-use plangate_guardrails::{
-    Finding, GuardContext, Guardrails, Installation, Outcome, Reason, RuleEngine, objects, providers,
-};
+use plangate_findings::{Finding, GuardrailRecord, Reason, RequiredApproval};
+use plangate_guardrails::{GuardContext, Guardrails, Installation, Outcome, RuleEngine, objects, providers};
 use plangate_plan::document::PlanDocument;
 use plangate_plan::provider_target::{ProviderTarget, common_account};
 use plangate_plan::setup::{CheckoutPaths, PlanSetup};
+use plangate_policy::{CustomRules, Policy};
 use plangate_projection::Projection;
 use plangate_records::audit::EventKind;
 use plangate_records::config::grant::Action;
@@ -41,11 +39,11 @@ use crate::table::rows::RunRow;
 use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::last_applied::{last_applied, offered_paths};
 use crate::workspaces::migration::MigrationRow;
-use crate::workspaces::owned_objects::{self, Match};
-use crate::workspaces::pauses::{self, WorkspacePause};
-use crate::workspaces::readers::{self, Impact};
-use crate::workspaces::stops::{self, Stops};
-use crate::workspaces::upstream_comparisons;
+use crate::workspaces::owned_objects::Match;
+use crate::workspaces::pauses::WorkspacePause;
+use crate::workspaces::readers::Impact;
+use crate::workspaces::stops::Stops;
+use crate::workspaces::{owned_objects, pauses, readers, stops, upstream_comparisons};
 
 /// The next state of the run's execution.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]

@@ -1,11 +1,11 @@
 //! The function `review-workspace`, which a workspace has if its model needs an API key: it reads the projection and the key, asks
 //! the model, and returns the answer to the step `review`. It has no access to the tables (`R21`, `R39`).
 
+use plangate_auto_approval::sample::{largest_sample, sample};
 use plangate_base::digest::Digest;
 use plangate_base::ids::WorkspaceId;
 use plangate_records::config::reviewer::{Budgets, ReviewerBinding};
 use plangate_records::review::Cause;
-use plangate_records::review::sample::{largest_sample, sample};
 use plangate_reviewer::function::{ReviewAnswer, ReviewRequest};
 use plangate_reviewer::{Anthropic, Model, Network, OpenAi, Report, Submission, Surroundings, ask};
 

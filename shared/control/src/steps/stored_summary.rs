@@ -1,8 +1,7 @@
 //! What the step `guard` stores for display, so that lists and messages need no plan. No decision depends on it.
 
 use plangate_base::record_format::Feature;
-use plangate_guardrails::SeverityCounts;
-use plangate_guardrails::record::FindingRecord;
+use plangate_findings::{FindingRecord, SeverityCounts};
 use plangate_overview::{Judged, explain, severities};
 use plangate_plan::document::PlanDocument;
 use plangate_projection::Projection;

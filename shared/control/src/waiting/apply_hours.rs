@@ -6,8 +6,8 @@
 
 use plangate_base::ids::{DocumentId, WorkspaceId};
 use plangate_base::time::Timestamp;
-use plangate_guardrails::apply_hours::Calendar;
-use plangate_guardrails::policy::Policy;
+use plangate_policy::Policy;
+use plangate_policy::apply_hours::Calendar;
 use plangate_records::config::DocumentKind;
 use plangate_records::run::Run;
 use plangate_wire::ApplyHoursView;

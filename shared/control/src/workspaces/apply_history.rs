@@ -5,7 +5,7 @@ use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::{CommitId, PullRequestId};
 use plangate_base::record_format::{Feature, RecordFormat};
 use plangate_base::types::Kind;
-use plangate_guardrails::{Finding, Reason};
+use plangate_findings::{Finding, Reason};
 use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::Run;
 use plangate_records::run::state_tracker::StateTracker;
@@ -14,7 +14,8 @@ use serde::{Deserialize, Serialize};
 use crate::error::Error;
 use crate::ports::store::{Item, MOST_KEYS, Store, Write};
 use crate::table::keys::{apply_history_key, state_tracker_key};
-use crate::table::rows::{self, RunRow};
+use crate::table::rows;
+use crate::table::rows::RunRow;
 
 /// How many applies are remembered.
 const REMEMBERED: usize = 20;

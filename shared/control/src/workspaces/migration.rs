@@ -6,7 +6,7 @@
 use plangate_base::ids::WorkspaceId;
 use plangate_base::record_format::{Feature, RecordFormat};
 use plangate_base::types::Kind;
-use plangate_guardrails::{Finding, Reason};
+use plangate_findings::{Finding, Reason};
 use plangate_records::audit::{AuditEvent, Chain, EventKind};
 use plangate_records::config::workspace::{StateLocation, WorkspaceSpec};
 use plangate_records::failure::FailureReason;
@@ -22,7 +22,8 @@ use plangate_records::run::{Run, failure};
 use crate::error::Error;
 use crate::ports::store::{Item, Store, Write};
 use crate::table::keys::{migration_key, state_tracker_key};
-use crate::table::rows::{self, RunRow};
+use crate::table::rows;
+use crate::table::rows::RunRow;
 
 const EVENTS_PER_PAGE: usize = 500;
 

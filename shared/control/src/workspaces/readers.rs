@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use plangate_base::ids::WorkspaceId;
 use plangate_base::outputs::{ReaderEffect, Readers};
-use plangate_guardrails::{Finding, Reason};
+use plangate_findings::{Finding, Reason};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::value::Value;

@@ -3,7 +3,7 @@
 
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
-use plangate_guardrails::Reason;
+use plangate_findings::Reason;
 use plangate_overview::upstream_differences;
 use plangate_projection::ProjectionView;
 use plangate_records::run::upstream_comparison::UpstreamComparison;
@@ -14,7 +14,8 @@ use crate::error::Error;
 use crate::ports::objects::read_to_compare;
 use crate::ports::store::{Item, Store, Write};
 use crate::table::keys::upstream_comparisons_key;
-use crate::table::rows::{self, RunRow};
+use crate::table::rows;
+use crate::table::rows::RunRow;
 use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::plan_comparison::Touched;
 

@@ -4,9 +4,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_findings::{Grade, code};
 use plangate_plan::value::Value;
 
-use crate::description::{Description, Grade, code, codes};
+use crate::description::{Description, codes};
 use crate::sides::{Change, has_unseen, is_unseen};
 
 /// The types, and their attributes that define containers.

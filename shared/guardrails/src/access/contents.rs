@@ -2,16 +2,17 @@
 
 use std::collections::BTreeSet;
 
+use plangate_findings::{Finding, Reason};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::{PlanDocument, Row};
 use plangate_plan::references::Unproven;
+use plangate_policy::{AccessWidening, Policy};
 use plangate_projection::Excerpts;
 use plangate_secrets::SecretSearch;
 
 use crate::access::{containers, destinations, pods};
-use crate::finding::{Finding, Reason};
-use crate::policy::{AccessWidening, Policy};
-use crate::sides::{self, Change, UNKNOWN};
+use crate::sides;
+use crate::sides::{Change, UNKNOWN};
 
 /// Adds a finding for each such attribute, unless it or its resource has one about access.
 pub(crate) fn check(document: &PlanDocument<'_>, policy: &Policy, account: Option<&str>, findings: &mut Vec<Finding>) {

@@ -2,16 +2,18 @@
 
 use std::collections::BTreeSet;
 
+use plangate_findings::{Grade, code};
 use plangate_plan::actions::Actions;
 use plangate_plan::value::Value;
 
 use crate::access::evaluate::merged_policies;
-use crate::access::iam::{self, IamPolicy};
-use crate::access::network::{self, Rule};
+use crate::access::iam::IamPolicy;
+use crate::access::network::Rule;
 use crate::access::row_shape::permission;
 use crate::access::step_budget::StepBudget;
-use crate::access::table::{self, AccessType, AttributeRule, RowShape};
-use crate::description::{Description, Grade, OBJECT, code, codes};
+use crate::access::table::{AccessType, AttributeRule, RowShape};
+use crate::access::{iam, network, table};
+use crate::description::{Description, OBJECT, codes};
 use crate::sides::{Change, has_unseen, is_unseen};
 
 /// Attributes with the ARNs of attached policies.

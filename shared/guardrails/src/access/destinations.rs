@@ -5,13 +5,14 @@
 
 use std::collections::BTreeSet;
 
+use plangate_findings::Grade;
 use plangate_plan::document::Row;
 use plangate_plan::references::Unproven;
 use plangate_plan::value::Value;
 use plangate_projection::{Excerpts, Shown};
 
 use crate::access::outsiders;
-use crate::description::{Description, Grade};
+use crate::description::Description;
 use crate::sides::{Change, is_hidden};
 
 const NOTIFICATIONS: &str = "notifications";

@@ -2,16 +2,15 @@
 
 use std::collections::BTreeSet;
 
+use plangate_findings::Reason;
 use plangate_plan::value::Value;
 
 use crate::access::diff::{AttributeDiff, ResourceDiff, is_unset};
-use crate::access::iam::{self, IamPolicy, Unclear};
-use crate::access::name_heuristics;
-use crate::access::network::{self, AddressRange, Rule, allows_more};
-use crate::access::row_shape;
+use crate::access::iam::{IamPolicy, Unclear};
+use crate::access::network::{AddressRange, Rule, allows_more};
 use crate::access::step_budget::StepBudget;
 use crate::access::table::{AccessType, AttributeRule, Presence, WithoutPolicy};
-use crate::finding::Reason;
+use crate::access::{iam, name_heuristics, network, row_shape};
 
 /// A reason, and the name of the attribute if the finding is about one.
 pub(super) type AccessFinding<'c> = (Reason, Option<&'c str>);

@@ -2,13 +2,15 @@
 
 use std::collections::BTreeSet;
 
+use plangate_findings::Severity;
 use plangate_plan::value::Value;
 
-use crate::access::table::{self, RowShape};
+use crate::access::table;
+use crate::access::table::RowShape;
 use crate::description::Description;
 use crate::policy_documents::Resource;
-use crate::severity::Severity;
-use crate::sides::{self, Change, UNKNOWN, has_unseen};
+use crate::sides;
+use crate::sides::{Change, UNKNOWN, has_unseen};
 
 /// The rules that the changed resources of a plan have before the apply.
 pub(crate) struct ExistingRules(BTreeSet<Vec<String>>);

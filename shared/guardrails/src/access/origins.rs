@@ -8,6 +8,7 @@ mod stand_ins;
 
 use std::collections::BTreeMap;
 
+use plangate_findings::{Grade, code};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::Reference;
 use plangate_plan::value::Value;
@@ -16,10 +17,12 @@ use plangate_projection::{Attribute, ProjectionView, Proof, Shown};
 use crate::access::describe::describe;
 use crate::access::origins::stand_ins::{StandIns, is_group, made_from, name_of};
 use crate::access::step_budget::StepBudget;
-use crate::access::table::{self, AttributeRule, RowShape};
-use crate::description::{Description, Grade, OBJECT, code, codes};
+use crate::access::table;
+use crate::access::table::{AttributeRule, RowShape};
+use crate::description::{Description, OBJECT, codes};
 use crate::policy_documents::{PolicyDocuments, Resource, by_address, proven};
-use crate::sides::{self, Change};
+use crate::sides;
+use crate::sides::Change;
 
 /// Blocks that connect a workload to a network. Their flags open access only while they are true.
 const NETWORK_BLOCKS: [&str; 4] = ["network_configuration", "network_interfaces", "vpc_config", "vpc_options"];

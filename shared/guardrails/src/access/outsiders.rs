@@ -2,11 +2,12 @@
 
 use std::collections::BTreeSet;
 
+use plangate_findings::code;
 use plangate_plan::provider_target::account_of;
 use plangate_plan::value::Value;
 
 use crate::access::network::AddressRange;
-use crate::description::{code, listed};
+use crate::description::listed;
 use crate::sides::{Change, is_unseen};
 
 /// Ends of hosts that belong to no other party: private names, and identifiers of the clouds' own APIs.

@@ -2,9 +2,10 @@
 
 use std::collections::BTreeSet;
 
+use plangate_findings::{Grade, code};
 use plangate_plan::value::Value;
 
-use crate::description::{Description, Grade, code};
+use crate::description::Description;
 use crate::sides::{is_hidden, is_unseen};
 
 const TYPES: [&str; 8] =

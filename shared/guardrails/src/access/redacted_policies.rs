@@ -3,6 +3,7 @@
 //! The input is the redacted plan, and all its masks are made equal first. So a sentence depends neither on a redacted
 //! value nor on whether that value changes.
 
+use plangate_findings::Grade;
 use plangate_plan::value::Value;
 use plangate_projection::Shown;
 use serde_json::Value as Json;
@@ -10,10 +11,12 @@ use serde_json::Value as Json;
 use crate::access::describe::describe;
 use crate::access::iam::REDACTED;
 use crate::access::step_budget::StepBudget;
-use crate::access::table::{self, AttributeRule};
-use crate::description::{Description, Grade};
+use crate::access::table;
+use crate::access::table::AttributeRule;
+use crate::description::Description;
 use crate::policy_documents::Resource;
-use crate::sides::{self, Change};
+use crate::sides;
+use crate::sides::Change;
 
 /// Describes what the policy in the attribute `name` visibly gains. `None` if nothing of it is redacted, or if the
 /// visible part gains nothing.

@@ -11,14 +11,14 @@ mod wording;
 
 use std::collections::BTreeSet;
 
+use plangate_findings::{Grade, Severity};
 use plangate_plan::actions::Actions;
 use plangate_plan::value::Value;
 
-use crate::access::outsiders::{self, Outsider};
+use crate::access::outsiders::Outsider;
 use crate::access::step_budget::StepBudget;
-use crate::access::{containers, describe as by_rules, destinations, table};
-use crate::description::{Description, Grade};
-use crate::severity::Severity;
+use crate::access::{containers, describe as by_rules, destinations, outsiders, table};
+use crate::description::Description;
 use crate::sides::{Change, is_unseen};
 
 pub(super) use sources::ADDRESS_LISTS;

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
+use plangate_findings::Reason;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::value::Value;
 
 use crate::access::diff::{AttributeDiff, ResourceDiff};
 use crate::access::evaluate::AccessFinding;
-use crate::finding::Reason;
 
 /// The keys, in lower case. The default rules of the reviewer accept the same.
 pub const DESCRIBING_TAGS: [&str; 12] = [

@@ -3,16 +3,16 @@
 use std::collections::BTreeMap;
 
 use plangate_base::display::{capital, list_some};
+use plangate_findings::{Severity, code};
 use plangate_plan::actions::Actions;
 use plangate_projection::Names;
 
 use super::{Consequence, ConsequenceKind};
-use crate::description::{Description, OBJECT, code, codes};
+use crate::description::{Description, OBJECT, codes};
 use crate::object_name::ObjectName;
 use crate::objects::{Remains, remains};
 use crate::policy_documents::Resource;
 use crate::revisions::is_revision;
-use crate::severity::Severity;
 use crate::sides;
 
 /// The ends of types that serve or route traffic.

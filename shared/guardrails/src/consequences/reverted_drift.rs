@@ -1,16 +1,17 @@
 //! Describes applies that undo a change that was made outside the configuration.
 
+use plangate_findings::{Severity, code};
 use plangate_plan::actions::Actions;
 use plangate_plan::path;
 use plangate_plan::value::Value;
 use plangate_projection::ProjectionView;
 
 use super::{Consequence, ConsequenceKind};
-use crate::description::{Description, OBJECT, code};
+use crate::description::{Description, OBJECT};
 use crate::object_name::ObjectName;
 use crate::policy_documents::{Resource, by_address};
-use crate::severity::Severity;
-use crate::sides::{self, has_unseen, is_unseen};
+use crate::sides;
+use crate::sides::{has_unseen, is_unseen};
 
 /// A longer value is left to the diff.
 const MAX_VALUE_BYTES: usize = 60;

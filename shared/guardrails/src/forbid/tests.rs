@@ -1,12 +1,12 @@
 use plangate_plan::document::PlanDocument;
+use plangate_policy::{CustomRules, Policy, never_applies};
 use plangate_projection::Projection;
 use serde_json::{Value, json};
 
 use super::Certainty::{Definite, Open, RuleFailed};
 use super::ForbidEffect::{Forbidden, ManualApproval, Warning};
 use super::{Certainty, ForbidEffect};
-use crate::policy::{CustomRules, Policy};
-use crate::{Denial, GuardContext, Guardrails, Outcome, RuleEngine, RuleResult, never_applies};
+use crate::{Denial, GuardContext, Guardrails, Outcome, RuleEngine, RuleResult};
 
 struct Engine(Option<RuleResult>);
 

@@ -2,12 +2,14 @@
 
 use std::collections::BTreeSet;
 
+use plangate_findings::code;
 use plangate_plan::value::Value;
 
-use crate::access::{self, StepBudget};
-use crate::description::{code, codes};
-use crate::harm::quantity::{self, amount, number};
-use crate::harm::{expiry, images, tls};
+use crate::access;
+use crate::access::StepBudget;
+use crate::description::codes;
+use crate::harm::quantity::{amount, number};
+use crate::harm::{expiry, images, quantity, tls};
 use crate::sides::{has_unseen, is_unseen};
 
 const ON: [&str; 12] =

@@ -1,8 +1,7 @@
 //! Reads numbers, durations and instance sizes, and writes how they fall.
 
+use plangate_findings::code;
 use plangate_plan::value::Value;
-
-use crate::description::code;
 
 const DAY: f64 = 86_400.0;
 

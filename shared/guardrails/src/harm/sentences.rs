@@ -1,10 +1,10 @@
 //! Puts a harmful change into words, and gives it a severity.
 
-use crate::description::{Description, OBJECT, code};
-use crate::finding::Reason;
+use plangate_findings::{Reason, Severity, code};
+
+use crate::description::{Description, OBJECT};
 use crate::harm::direction::Direction;
 use crate::harm::table::Entry;
-use crate::severity::Severity;
 
 /// `loss` is what [`Direction::loss`] has found, such as `90 days → 7 days`.
 pub(super) fn describe(entry: &Entry, kind: &str, path: &[&str], loss: &str) -> Description {

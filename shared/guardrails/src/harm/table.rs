@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 use plangate_base::pattern::Pattern;
+use plangate_findings::Reason;
 
-use crate::finding::Reason;
 use crate::harm::direction::Direction;
 
 /// The tables, by the prefix of their types.

@@ -3,14 +3,15 @@
 use std::collections::HashMap;
 use std::sync::LazyLock;
 
+use plangate_findings::{Finding, Reason};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::Row;
 use plangate_plan::value::Value;
 use plangate_projection::{Excerpt, Excerpts};
 
-use crate::finding::{Finding, Reason};
 use crate::objects::conditions::{Conditions, lines};
-use crate::sides::{self, is_unseen};
+use crate::sides;
+use crate::sides::is_unseen;
 
 pub(super) const TABLE: &str = include_str!("failures.txt");
 

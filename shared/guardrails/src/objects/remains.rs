@@ -4,12 +4,13 @@ use std::collections::HashMap;
 use std::sync::LazyLock;
 
 use plangate_base::parallel;
+use plangate_findings::code;
 use plangate_plan::value::Value;
 use plangate_projection::{Attribute, NameSearch, Names, ResourceChange, Shown};
 
-use crate::description::code;
 use crate::objects::conditions::{Conditions, lines, scalar, values_at};
-use crate::sides::{self, is_unseen};
+use crate::sides;
+use crate::sides::is_unseen;
 
 /// How the text about a snapshot with a chosen name begins.
 const NAMED_SNAPSHOT: &str = "final snapshot `";

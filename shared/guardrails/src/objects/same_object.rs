@@ -2,11 +2,11 @@
 
 use std::collections::{HashMap, HashSet};
 
+use plangate_findings::{Finding, Reason};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::Row;
 use plangate_projection::Projection;
 
-use crate::finding::{Finding, Reason};
 use crate::objects::names::{Collision, Name, Namer, collision, family, policy_type};
 use crate::sides;
 

@@ -4,15 +4,15 @@ use std::cell::OnceCell;
 use std::collections::BTreeMap;
 
 use plangate_base::display::inert;
+use plangate_findings::{FindingRecord, Reason, code};
 use plangate_plan::actions::Actions;
 use plangate_projection::{Excerpt, Names, ProjectionView};
 
-use crate::description::{Description, OBJECT, code, codes};
-use crate::finding::Reason;
-use crate::objects::failures::{self, Cause, Obstacle};
+use crate::description::{Description, OBJECT, codes};
+use crate::objects::failures;
+use crate::objects::failures::{Cause, Obstacle};
 use crate::objects::names::{Collision, collision};
 use crate::objects::same_object::{CREATED_FIRST, FREED_BY, OTHER_WORKSPACE, SAME_AS};
-use crate::record::FindingRecord;
 use crate::sides;
 
 const RENAME: &str = "Remove `create_before_destroy`, or change the name";

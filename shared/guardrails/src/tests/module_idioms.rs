@@ -1,9 +1,9 @@
 //! What public modules bring into a plan.
 
+use plangate_policy::Policy;
 use serde_json::{Value, json};
 
 use super::{lenient, plan, policy, reasons, row};
-use crate::policy::Policy;
 
 fn runs_program(block: &Value, is_module_counted: bool, more: &Value) -> bool {
     let mut call = json!({ "module": { "resources": [block] } });

@@ -4,9 +4,9 @@
 
 use std::cell::Cell;
 
-use plangate_guardrails::policy::Policy;
 use plangate_guardrails::{GuardContext, Guardrails};
 use plangate_plan::document::PlanDocument;
+use plangate_policy::Policy;
 use plangate_projection::Projection;
 use plangate_secrets::RedactionPolicy;
 use proptest::prelude::*;

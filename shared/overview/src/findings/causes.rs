@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::display::{inert, list_some};
+use plangate_findings::{FindingRecord, Reason, Severity, code};
 use plangate_guardrails::consequences::{Consequence, ConsequenceKind, consequences};
-use plangate_guardrails::record::FindingRecord;
-use plangate_guardrails::{Described, Description, ObjectName, Reason, Severity, code};
+use plangate_guardrails::{Described, Description, ObjectName};
 use plangate_plan::actions::Actions;
 
 use super::headlines;

@@ -1,9 +1,8 @@
 //! What a finding says if the plan has no sentence for it.
 
 use plangate_base::display::{capital, inert};
+use plangate_findings::{CORRECTION_PREFIX, FindingRecord, Reason, Severity, UNKNOWN_STATE_ORIGIN, code};
 use plangate_guardrails::default_region;
-use plangate_guardrails::record::FindingRecord;
-use plangate_guardrails::{CORRECTION_PREFIX, Reason, Severity, UNKNOWN_STATE_ORIGIN, code};
 use plangate_plan::actions::Actions;
 
 use super::model::{Finding, Judged};

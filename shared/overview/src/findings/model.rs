@@ -4,8 +4,9 @@ use std::collections::{BTreeSet, HashSet};
 use std::hash::Hash;
 
 use plangate_base::display::{capital, inert, list_some};
-use plangate_guardrails::policy::Limits;
-use plangate_guardrails::{Grade, ObjectName, Severity};
+use plangate_findings::{Grade, Severity};
+use plangate_guardrails::ObjectName;
+use plangate_policy::Limits;
 use plangate_projection::ProjectionView;
 
 use crate::fact::{Fact, FactKind, Weight};

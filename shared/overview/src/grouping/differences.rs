@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::collections::{BTreeSet, HashMap, HashSet};
 
 use plangate_base::display::{capital, count, list_some};
-use plangate_guardrails::code;
+use plangate_findings::code;
 
 use super::input::GroupInput;
 use super::shared::{SharedItem, VaryingLine, variants};

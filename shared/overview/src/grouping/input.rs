@@ -1,6 +1,6 @@
 //! What grouping needs of a run, or of a plan without one.
 
-use plangate_guardrails::record::FindingRecord;
+use plangate_findings::FindingRecord;
 use plangate_projection::ProjectionView;
 
 use crate::fact::Fact;

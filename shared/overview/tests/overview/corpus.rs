@@ -3,10 +3,10 @@
 use std::fs;
 
 use plangate_base::types::PlanExit;
-use plangate_guardrails::policy::Policy;
 use plangate_guardrails::{GuardContext, Guardrails};
 use plangate_overview::{Overview, TextStyle};
 use plangate_plan::document::PlanDocument;
+use plangate_policy::Policy;
 use plangate_projection::{Projection, ProjectionView};
 use plangate_secrets::RedactionPolicy;
 use plangate_test_inputs::files::real_plans;

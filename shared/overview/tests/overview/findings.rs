@@ -12,10 +12,10 @@ mod sentences;
 mod unreviewable;
 mod unset;
 
-use plangate_guardrails::policy::Policy;
 use plangate_guardrails::{GuardContext, Guardrails, Outcome};
 use plangate_overview::{Finding, Judged, explain};
 use plangate_plan::document::PlanDocument;
+use plangate_policy::Policy;
 use plangate_projection::{Projection, ProjectionView};
 use serde_json::{Value, json};
 

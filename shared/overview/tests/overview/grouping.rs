@@ -1,7 +1,7 @@
 //! Equal changes of several workspaces are shown once, and no difference is lost.
 
-use plangate_guardrails::policy::Policy;
 use plangate_overview::{GroupSummary, TextStyle};
+use plangate_policy::Policy;
 use plangate_test_inputs::files::fifty_workspaces;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;

@@ -1,10 +1,10 @@
 //! What people read of plans with secrets: no secret, and everything else.
 
+use plangate_auto_approval::rules;
 use plangate_base::types::RedactionRule;
 use plangate_overview::{Overview, TextStyle};
 use plangate_plan::document::PlanDocument;
 use plangate_projection::{Projection, ProjectionView};
-use plangate_records::review::rules;
 use plangate_secrets::{RedactionPolicy, RulesVersion, SecretInputs, SecretSearch, SensitiveText, find_secrets};
 use serde_json::{Value, json};
 

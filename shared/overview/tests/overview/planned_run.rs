@@ -1,9 +1,9 @@
 //! A run that awaits approval of a plan.
 
-use plangate_guardrails::policy::Policy;
 use plangate_guardrails::{GuardContext, Guardrails};
 use plangate_overview::{GroupSummary, RunContext, RunSummary};
 use plangate_plan::document::PlanDocument;
+use plangate_policy::Policy;
 use plangate_projection::Projection;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;

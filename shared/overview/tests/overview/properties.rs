@@ -2,10 +2,11 @@
 //! cases.
 
 use plangate_base::types::PlanExit;
-use plangate_guardrails::policy::{CustomRules, Policy};
-use plangate_guardrails::{GuardContext, Guardrails, Reason, RuleEngine, RuleResult};
+use plangate_findings::Reason;
+use plangate_guardrails::{GuardContext, Guardrails, RuleEngine, RuleResult};
 use plangate_overview::{Overview, TextStyle};
 use plangate_plan::document::PlanDocument;
+use plangate_policy::{CustomRules, Policy};
 use plangate_projection::{Projection, ProjectionView};
 use plangate_secrets::{RedactionPolicy, RulesVersion};
 use proptest::prelude::*;

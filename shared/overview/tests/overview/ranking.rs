@@ -1,10 +1,10 @@
 //! What comes first, what looks grave, and what is folded.
 
-use plangate_guardrails::policy::Policy;
-use plangate_guardrails::record::FindingRecord;
+use plangate_findings::FindingRecord;
 use plangate_guardrails::{GuardContext, Guardrails};
 use plangate_overview::{Content, Effect, Group, Overview, RunContext, RunSummary, Tense, TextStyle};
 use plangate_plan::document::PlanDocument;
+use plangate_policy::Policy;
 use plangate_projection::{Projection, ProjectionView};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;

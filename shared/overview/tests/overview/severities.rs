@@ -1,11 +1,10 @@
 //! Severities and headlines, and which findings are shown as one.
 
-use plangate_guardrails::policy::Policy;
-use plangate_guardrails::record::FindingRecord;
-use plangate_guardrails::{Grade, Reason};
+use plangate_findings::{FindingRecord, Grade, Reason};
 use plangate_overview::{
     Finding, Judged, RunContext, RunSummary, Severity, TopFinding, explain, explain_run, severities,
 };
+use plangate_policy::Policy;
 use serde_json::{Value, json};
 
 use crate::planned_run::{PlannedRun, resource, update};

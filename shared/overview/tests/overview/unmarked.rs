@@ -8,11 +8,11 @@ use flate2::Compression;
 use flate2::write::GzEncoder;
 use plangate_base::record_format::RecordFormat;
 use plangate_base::types::RedactionRule;
-use plangate_guardrails::policy::Policy;
 use plangate_guardrails::{GuardContext, Guardrails};
 use plangate_overview::{Overview, TextStyle};
 use plangate_plan::document::PlanDocument;
 use plangate_plan::state::State;
+use plangate_policy::Policy;
 use plangate_projection::{Projection, ProjectionView, redact_state};
 use plangate_secrets::{
     Explainer, HiddenPlaces, RedactionPolicy, RedactionReason, RulesVersion, SecretCause, SecretInputs, SecretSearch,

@@ -2,13 +2,11 @@
 
 use plangate_base::digest::Digest;
 use plangate_base::ids::{ChangeId, Person, RunId};
-use plangate_base::purpose::PullRequestId;
-use plangate_base::purpose::Purpose;
-use plangate_base::schema;
-use plangate_base::schema_tag;
+use plangate_base::purpose::{PullRequestId, Purpose};
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Counts, Kind};
-use plangate_guardrails::record::{GuardrailRecord, RequiredApproval};
+use plangate_base::{schema, schema_tag};
+use plangate_findings::{GuardrailRecord, RequiredApproval};
 use plangate_plan::provider_target::ProviderTarget;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

@@ -8,8 +8,8 @@ use plangate_base::pattern::Pattern;
 use plangate_base::schema::catalog::{Catalog, Side};
 use plangate_base::schema::files::{SchemaFiles, Subschema};
 use plangate_base::schema_type;
-use plangate_guardrails::Reason;
-use plangate_guardrails::policy::Policy;
+use plangate_findings::Reason;
+use plangate_policy::Policy;
 use schemars::json_schema;
 use serde_json::{Map, Value, json};
 

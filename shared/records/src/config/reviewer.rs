@@ -4,9 +4,8 @@ use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 
 use plangate_base::ids::WorkspaceId;
-use plangate_base::schema;
-use plangate_base::untrusted;
-use plangate_guardrails::policy::{CUSTOM_RULES_LIMIT, CustomRules};
+use plangate_base::{schema, untrusted};
+use plangate_policy::{CUSTOM_RULES_LIMIT, CustomRules};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

@@ -2,7 +2,7 @@
 
 use plangate_base::display::{capital, count, inert};
 use plangate_base::types::Kind;
-use plangate_guardrails::Severity;
+use plangate_findings::Severity;
 
 use crate::config::pull_requests::ApplyTime;
 use crate::pull_request::requirements::Stage;

@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 
 use plangate_base::ids::{DocumentId, Person};
-use plangate_guardrails::record::RequiredApproval;
+use plangate_findings::RequiredApproval;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

@@ -4,14 +4,13 @@ use plangate_base::digest::Digest;
 use plangate_base::purpose::{CommitId, Message, PullRequestId};
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
-use plangate_guardrails::Reason;
+use plangate_findings::Reason;
 use plangate_plan::setup::RepositoryFiles;
 
-use crate::run::EarlierRun;
 use crate::run::lifecycle::Status;
 use crate::run::merges::IncludedMerge;
 use crate::run::provenance::{PullRequestSource, Renewal, RepeatedRun};
-use crate::run::{Actor, Run};
+use crate::run::{Actor, EarlierRun, Run};
 
 /// How long the forge's answer about an approved run counts, in seconds.
 const VERIFIED_SECONDS: u32 = 120;

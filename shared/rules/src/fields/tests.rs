@@ -1,6 +1,6 @@
 //! Rules that can never match are found, and no other rule is.
 
-use plangate_guardrails::policy::CustomRules;
+use plangate_policy::CustomRules;
 
 use super::MissingFields;
 use crate::evaluate::Rules;

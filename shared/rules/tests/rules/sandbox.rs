@@ -2,9 +2,9 @@
 
 #![allow(clippy::unwrap_used, reason = "a test fails in the shortest way")]
 
-use plangate_guardrails::policy::{AccessWidening, CustomRules, Policy};
 use plangate_guardrails::{GuardContext, Guardrails, RuleEngine as _};
 use plangate_plan::document::PlanDocument;
+use plangate_policy::{AccessWidening, CustomRules, Policy};
 use plangate_projection::Projection;
 use plangate_rules::Sandbox;
 use plangate_secrets::RedactionPolicy;

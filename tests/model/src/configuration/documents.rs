@@ -2,7 +2,7 @@
 
 use plangate_base::ids::{Person, WorkspaceId};
 use plangate_base::time::Timestamp;
-use plangate_guardrails::policy::Policy;
+use plangate_policy::Policy;
 use plangate_records::config::grant::{Action, GrantSpec};
 use plangate_records::config::group::GroupSpec;
 use plangate_records::config::principal::PrincipalSpec;

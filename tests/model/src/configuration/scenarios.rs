@@ -4,7 +4,7 @@
 
 use plangate_base::ids::WorkspaceId;
 use plangate_base::untrusted;
-use plangate_guardrails::policy::Policy;
+use plangate_policy::Policy;
 use plangate_records::config::workspace::WorkspaceSpec;
 
 use super::documents::{Content, Document, Library, SHARED_ROLE, Workspace};

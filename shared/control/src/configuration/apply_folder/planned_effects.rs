@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use plangate_base::ids::{DocumentId, WorkspaceId};
 use plangate_base::time::Timestamp;
-use plangate_guardrails::policy::Policy;
+use plangate_policy::Policy;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::effect::{Effect, EffectKind};
 use plangate_records::config::grant::{GrantSpec, Scope};

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use plangate_base::ids::{DocumentId, WorkspaceId};
 use plangate_base::record_format::RecordFormat;
 use plangate_base::time::Timestamp;
-use plangate_guardrails::policy::Policy;
+use plangate_policy::Policy;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::GrantSpec;
 use plangate_records::config::principal::PrincipalSpec;

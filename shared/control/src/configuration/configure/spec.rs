@@ -2,8 +2,7 @@
 
 use plangate_base::ids::{DocumentId, WorkspaceId};
 use plangate_base::untrusted;
-use plangate_guardrails::policy::Policy;
-use plangate_guardrails::{never_applies, useless_patterns};
+use plangate_policy::{Policy, never_applies, useless_patterns};
 use plangate_records::config::grant::GrantSpec;
 use plangate_records::config::group::GroupSpec;
 use plangate_records::config::principal::PrincipalSpec;

@@ -1,12 +1,12 @@
 //! The reviewer without a model, and tests of a reviewer.
 
+use plangate_auto_approval::rules::{Acceptance, AcceptanceEngine};
+use plangate_auto_approval::sample::largest_sample;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::types::{Kind, PlanExit};
-use plangate_guardrails::policy::CustomRules;
+use plangate_policy::CustomRules;
 use plangate_records::config::reviewer::ReviewerBinding;
 use plangate_records::review::Cause;
-use plangate_records::review::rules::{Acceptance, AcceptanceEngine};
-use plangate_records::review::sample::largest_sample;
 use plangate_records::review::verdict::Judgement;
 use plangate_records::rule_sets::ReviewRules;
 use plangate_reviewer::{AlwaysEscalate, Reviewer, Rules};

@@ -2,7 +2,7 @@
 
 use plangate_base::display::count;
 use plangate_base::record_format::{Feature, RecordFormat};
-use plangate_guardrails::{Finding, Reason};
+use plangate_findings::{Finding, Reason};
 use plangate_records::run::Run;
 
 use super::cause::{PauseCause, PauseKind};

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use plangate_base::ids::RunId;
 use plangate_base::types::Kind;
-use plangate_guardrails::{CORRECTION_PREFIX, Finding, Reason};
+use plangate_findings::{CORRECTION_PREFIX, Finding, Reason};
 use plangate_records::run::Run;
 use serde::{Deserialize, Serialize};
 

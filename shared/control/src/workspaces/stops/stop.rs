@@ -255,7 +255,7 @@ pub(crate) fn rolls_back(run: &Run) -> bool {
     if run.undoes_drift() {
         return false;
     }
-    let overrules = run.findings().iter().any(|one| one.reason == plangate_guardrails::Reason::StoppedChange.code());
+    let overrules = run.findings().iter().any(|one| one.reason == plangate_findings::Reason::StoppedChange.code());
     run.is_proposed_as_rollback() || run.is_rollback() && !overrules
 }
 

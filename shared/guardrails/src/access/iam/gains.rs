@@ -1,5 +1,7 @@
 //! Says what a policy newly permits, and to whom.
 
+use plangate_findings::{Grade, Severity};
+
 use crate::access::iam::compare::is_covered;
 use crate::access::iam::glob::Glob;
 use crate::access::iam::name_set::{NamePattern as _, NameSet};
@@ -7,8 +9,7 @@ use crate::access::iam::policy::{IamPolicy, Statement};
 use crate::access::iam::principal::Principal;
 use crate::access::iam::sentences::{ALL_RESOURCES, actions, grant_sentence, lifted_denial_sentence};
 use crate::access::step_budget::StepBudget;
-use crate::description::{Description, Grade};
-use crate::severity::Severity;
+use crate::description::Description;
 
 /// Stands for a redacted value in a policy. It is no evidence of another account.
 pub(in crate::access) const REDACTED: &str = "(sensitive value)";

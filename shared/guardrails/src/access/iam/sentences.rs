@@ -3,11 +3,12 @@
 use std::collections::BTreeSet;
 
 use plangate_base::display::list_some;
+use plangate_findings::{Grade, code};
 
 use crate::access::iam::name_set::{NamePattern as _, NameSet};
 use crate::access::iam::policy::Statement;
 use crate::access::iam::principal::Principal;
-use crate::description::{Grade, OBJECT, code};
+use crate::description::OBJECT;
 
 pub(in crate::access) const ALL_RESOURCES: &str = "all resources (`*`)";
 const MAX_LISTED_NAMES: usize = 4;

@@ -1,11 +1,12 @@
 //! Says which traffic the rules of a security group newly allow.
 
+use plangate_findings::{Grade, code};
 use plangate_plan::value::Value;
 
 use crate::access::network::coverage::Coverage;
 use crate::access::network::rules::{LAST_PORT, Peer, Protocol, Rule};
 use crate::access::step_budget::StepBudget;
-use crate::description::{Description, Grade, code};
+use crate::description::Description;
 use crate::sides::is_unseen;
 
 /// One description for each rule of `after` that allows more than `before`.

@@ -5,17 +5,19 @@
 
 use std::collections::BTreeMap;
 
+use plangate_findings::Grade;
 use plangate_plan::document::{Reference, Referred};
 use plangate_plan::value::Value;
 use plangate_projection::Attribute;
 use serde_json::{Value as Json, json};
 
 use crate::access::describe::describe as describe_known;
-use crate::access::iam::{self, IamPolicy};
+use crate::access::iam::IamPolicy;
 use crate::access::origins::stand_ins::{MARK, StandIns, has_mark, is_list, name_of};
 use crate::access::step_budget::StepBudget;
-use crate::access::table::{self, AttributeRule};
-use crate::description::{Description, Grade};
+use crate::access::table::AttributeRule;
+use crate::access::{iam, table};
+use crate::description::Description;
 use crate::policy_documents::{PolicyDocuments, Resource, render};
 use crate::sides::Change;
 

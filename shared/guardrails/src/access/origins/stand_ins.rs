@@ -1,11 +1,12 @@
 //! Names that stand in for unknown values while the ordinary rules describe a change. The sentence then gets the addresses back.
 
+use plangate_findings::{Grade, code};
 use plangate_plan::address::{is_managed, type_of_address};
 use plangate_plan::document::{Reference, Referred};
 use plangate_plan::value::Value;
 use plangate_projection::Attribute;
 
-use crate::description::{Description, Grade, code, codes};
+use crate::description::{Description, codes};
 use crate::policy_documents::proven;
 
 /// Each stand-in contains it.

@@ -2,11 +2,12 @@
 
 use std::net::Ipv4Addr;
 
+use plangate_findings::{Grade, code};
 use plangate_plan::value::Value;
 
 use crate::access::sentences::sources;
 use crate::access::sentences::wording::{at, named, quoted, visible};
-use crate::description::{Description, Grade, code};
+use crate::description::Description;
 use crate::sides::has_unseen;
 
 /// Built-in roles have the same id in every tenant.

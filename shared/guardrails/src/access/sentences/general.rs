@@ -2,12 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_findings::code;
 use plangate_plan::actions::Actions;
 use plangate_plan::value::Value;
 
 use crate::access::sentences::wording::{all_quoted, in_words, visible};
 use crate::access::{name_heuristics, table};
-use crate::description::{Description, OBJECT, code, listed};
+use crate::description::{Description, OBJECT, listed};
 use crate::sides::{Change, is_unseen};
 
 /// The diff shows more changes than these better than a sentence does.

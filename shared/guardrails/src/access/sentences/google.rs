@@ -1,10 +1,11 @@
 //! What resources of Google grant: roles, and traffic through firewalls.
 
+use plangate_findings::{Grade, code};
 use plangate_plan::value::Value;
 
 use crate::access::sentences::sources;
 use crate::access::sentences::wording::{at, in_words, named, quoted, visible};
-use crate::description::{Description, Grade, code};
+use crate::description::Description;
 use crate::sides::is_unseen;
 
 const EVERYBODY: [(&str, &str); 2] = [

@@ -1,12 +1,13 @@
 //! What resources of Kubernetes grant: roles, their bindings, services and privileges of pods. Blocks and manifests have the
 //! same fields, in two spellings.
 
+use plangate_findings::{Grade, code};
 use plangate_plan::value::Value;
 
 use crate::access::pods;
 use crate::access::sentences::sources;
 use crate::access::sentences::wording::{all_quoted, at, named, visible};
-use crate::description::{Description, Grade, code};
+use crate::description::Description;
 use crate::sides::has_unseen;
 
 const EVERYBODY: [(&str, &str); 3] = [

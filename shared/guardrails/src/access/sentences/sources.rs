@@ -1,10 +1,11 @@
 //! Says from where a network rule or a list of addresses admits traffic.
 
+use plangate_findings::{Grade, code};
 use plangate_plan::value::Value;
 
 use crate::access::network::AddressRange;
 use crate::access::sentences::wording::{named, visible};
-use crate::description::{Description, Grade, code};
+use crate::description::Description;
 
 /// Parts of the names of attributes that list admitted addresses, in any provider.
 pub(in crate::access) const ADDRESS_LISTS: [&str; 10] = [

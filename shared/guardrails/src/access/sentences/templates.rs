@@ -3,11 +3,12 @@
 use std::sync::LazyLock;
 
 use plangate_base::pattern::Pattern;
+use plangate_findings::Grade;
 use plangate_plan::actions::Actions;
 use plangate_plan::value::Value;
 
 use crate::access::sentences::wording::{all_quoted, at, visible};
-use crate::description::{Description, Grade};
+use crate::description::Description;
 use crate::sides::Change;
 
 /// The tables, by the prefix of their types.

@@ -1,9 +1,10 @@
 //! Values of a projection as parts of a sentence.
 
+use plangate_findings::code;
 use plangate_plan::value::Value;
 
 use crate::access::outsiders::host_of;
-use crate::description::{code, listed};
+use crate::description::listed;
 use crate::sides::is_unseen;
 
 /// The values at a path such as `origin.domain_name`, in all blocks. Empty ones are left out.

@@ -1,6 +1,6 @@
 //! The words and grades of wider access, and rights for the plan role.
 
-use plangate_guardrails::Grade;
+use plangate_findings::Grade;
 
 use super::*;
 

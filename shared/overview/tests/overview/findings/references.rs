@@ -1,6 +1,6 @@
 //! Unknown values that refer to resources of the same plan, and policy documents that are read at the apply.
 
-use plangate_guardrails::Grade;
+use plangate_findings::Grade;
 use plangate_plan::document::Reference;
 use plangate_plan::references::{Term, prove};
 use plangate_secrets::{RedactionPolicy, RulesVersion};

@@ -1,6 +1,7 @@
 //! Grants of other providers, ordinary new resources, outsiders, and the general sentence.
 
-use plangate_guardrails::{Grade, describe};
+use plangate_findings::Grade;
+use plangate_guardrails::describe;
 
 use super::*;
 

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
+use plangate_auto_approval::rules::{Acceptance, AcceptanceEngine};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::outputs::{Head, Outputs, Publication};
@@ -21,8 +22,8 @@ use plangate_control::ports::workflow::WorkflowError;
 use plangate_control::pull_requests::reports::put_report;
 use plangate_control::pull_requests::uploads::uploads;
 use plangate_control::steps::{admit, authorize, conclude, guard, intake, prepare, project, request_approval, review};
-use plangate_guardrails::policy::CustomRules;
 use plangate_guardrails::{Installation, NoRuleEngine};
+use plangate_policy::CustomRules;
 use plangate_records::config::reviewer::ReviewerBinding;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::keys::{outputs_head_key, outputs_key};
@@ -32,7 +33,6 @@ use plangate_records::protocol::receipt::{
     StateLockEvidence,
 };
 use plangate_records::pull_request::PullRequestId;
-use plangate_records::review::rules::{Acceptance, AcceptanceEngine};
 use plangate_records::rule_sets::ReviewRules;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Origin, Run, failure};

@@ -4,12 +4,11 @@ use std::collections::BTreeMap;
 
 use plangate_base::ids::WorkspaceId;
 use plangate_base::pattern::Pattern;
-use plangate_guardrails::Reason;
-use plangate_guardrails::apply_hours::ApplyHours;
-use plangate_guardrails::approval_rules::ApprovalRule;
-use plangate_guardrails::forbid::ForbidEntry;
-use plangate_guardrails::policy::{AccessWidening, MaxChanges, Policy, Protect, ProtectedFrom};
-use plangate_guardrails::selector::Selector;
+use plangate_findings::Reason;
+use plangate_policy::apply_hours::ApplyHours;
+use plangate_policy::{
+    AccessWidening, ApprovalRule, ForbidEntry, MaxChanges, Policy, Protect, ProtectedFrom, Selector,
+};
 
 use crate::config::effect::{Effect, EffectKind};
 use crate::config::loosening::in_code;

@@ -1,7 +1,7 @@
 //! Weaker rules of workspaces.
 
 use plangate_base::ids::WorkspaceId;
-use plangate_guardrails::policy::Policy;
+use plangate_policy::Policy;
 
 use crate::config::approval_budget::ApprovalBudget;
 use crate::config::effect::{Effect, EffectKind};

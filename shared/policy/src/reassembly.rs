@@ -6,9 +6,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
+use plangate_findings::{FindingRecord, GuardrailRecord};
 use serde_json::Value;
 
-use crate::record::{FindingRecord, GuardrailRecord};
 use crate::toggles::{ReassemblyRules, Toggle};
 
 /// The most plans that a reassembly makes. The proposer's own plan does not count.

@@ -6,7 +6,7 @@ use plangate_base::coded_enum;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::finding::Reason;
+use crate::reason::Reason;
 use crate::record::FindingRecord;
 
 /// Begins the path of a `stopped-change` finding if none of the stopped values return.

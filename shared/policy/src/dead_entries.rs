@@ -1,11 +1,10 @@
 //! Finds entries of `approvals` and `forbid` that no plan can match, and that so protect nothing.
 
 use plangate_base::pattern::Pattern;
+use plangate_findings::Reason;
 
-use crate::custom_rules::UNNAMED_RULE;
-use crate::finding::Reason;
 use crate::policy::{AccessWidening, Policy, ProtectedFrom};
-use crate::selector::Selector;
+use crate::selector::{Selector, UNNAMED_RULE};
 
 /// Describes the first entry that can never apply, because the policy does not report what it names.
 #[must_use]

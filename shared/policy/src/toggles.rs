@@ -4,13 +4,11 @@ use std::collections::BTreeMap;
 
 use plangate_base::pattern::Pattern;
 use plangate_base::schema;
+use plangate_findings::{FindingRecord, Reason};
 use plangate_plan::address::type_of_address;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
-
-use crate::finding::Reason;
-use crate::record::FindingRecord;
 
 /// The most toggles of a policy.
 const MOST_TOGGLES: usize = 100;

@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 
 use plangate_base::pattern::Pattern;
 use plangate_base::schema;
+use plangate_findings::Grade;
 use plangate_plan::document::Row;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::description::Grade;
 use crate::selector::{Selector, is_valid_id};
 
 const MAX_ENTRIES: usize = 50;
@@ -89,7 +89,8 @@ impl ForbidEntry {
     }
 
     /// Whether the entry is about every change of certain resources, and this is one.
-    pub(crate) fn matches_change(&self, row: &Row<'_>) -> bool {
+    #[must_use]
+    pub fn matches_change(&self, row: &Row<'_>) -> bool {
         let selector = self.selector();
         let previous = row.details.as_deref().and_then(|details| details.previous.as_deref());
         !selector.is_about_reasons()

@@ -2,10 +2,10 @@
 
 use plangate_plan::document::PlanDocument;
 use plangate_projection::Projection;
+use plangate_records::review::verdict::Verdict;
 use plangate_secrets::RedactionPolicy;
 
 use super::*;
-use crate::review::verdict::Verdict;
 
 /// A plan that updates two attributes of a bucket and an output, and the change in `more`.
 fn projection(more: &str) -> Projection {
@@ -127,7 +127,8 @@ fn a_blank_for_null_is_no_change_only_in_a_block_of_aws() {
 
 #[test]
 fn the_default_rules_accept_the_tags_that_the_guardrails_call_describing() {
-    let (_, rest) = include_str!("../../rule_sets/basic.rego").split_once("describing_tags := {").unwrap();
+    let (_, rest) =
+        include_str!("../../../records/src/rule_sets/basic.rego").split_once("describing_tags := {").unwrap();
     let keys: Vec<&str> = rest.split_once('}').unwrap().0.split('"').skip(1).step_by(2).collect();
     assert_eq!(keys, plangate_guardrails::DESCRIBING_TAGS);
 }

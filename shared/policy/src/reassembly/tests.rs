@@ -1,12 +1,12 @@
 use std::cell::Cell;
 
 use plangate_base::digest::Digest;
+use plangate_findings::RuleSetRecord;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 use serde_json::json;
 
 use super::*;
-use crate::record::RuleSetRecord;
 
 fn finding(reason: &str, address: &str) -> FindingRecord {
     FindingRecord { reason: reason.to_owned(), address: Some(address.to_owned()), path: None }
@@ -14,15 +14,11 @@ fn finding(reason: &str, address: &str) -> FindingRecord {
 
 fn judged(findings: Vec<FindingRecord>) -> GuardrailRecord {
     let digest = Digest::of(b"rules");
-    GuardrailRecord {
-        forbid: Vec::new(),
-        rule_set: RuleSetRecord { id: "builtin".to_owned(), version: "1".to_owned(), digest },
-        policy: digest,
-        own_rules: None,
-        eligible: findings.is_empty(),
-        findings_total: findings.len() as u64,
-        findings,
-    }
+    let rule_set = RuleSetRecord { id: "builtin".to_owned(), version: "1".to_owned(), digest };
+    let record = json!({
+        "rule_set": rule_set, "policy": digest, "eligible": findings.is_empty(), "findings_total": findings.len(), "findings": findings,
+    });
+    serde_json::from_value(record).unwrap()
 }
 
 fn rules(value: Value) -> ReassemblyRules {
@@ -105,7 +101,8 @@ fn limits_and_contradictions_end_it() {
     let passes = [own[0], Pass { new: &[0], judged: &more }];
     let rules = rules(json!({ "toggles": [{ "addresses": ["x.a"], "set": { "a": 1 } }] }));
     assert_eq!(next(&rules, &passes, &declared, true), Next::Stop(Stop::MoreFindings { before: 2, now: 3 }));
-    let cut = GuardrailRecord { findings_total: 101, ..plan.clone() };
+    let mut cut = plan.clone();
+    cut.findings_total = 101;
     assert_eq!(next(&rules, &[Pass { new: &[], judged: &cut }], &declared, true), Next::Stop(Stop::TooManyFindings));
 }
 

@@ -3,11 +3,10 @@
 use plangate_base::ids::DocumentId;
 use plangate_base::pattern::Pattern;
 use plangate_base::schema;
+use plangate_findings::{Grade, Reason};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::description::Grade;
-use crate::finding::Reason;
 use crate::selector::Selector;
 
 /// The most rules of a policy.

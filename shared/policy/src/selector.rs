@@ -1,13 +1,13 @@
 //! The fields with which the entries of `approvals` and `forbid` select findings.
 
 use plangate_base::pattern::Pattern;
+use plangate_findings::{Grade, Reason};
 use plangate_plan::address::type_of_address;
-
-use crate::description::Grade;
-use crate::finding::Reason;
 
 /// The longest id of a rule, in bytes.
 const MAX_ID_BYTES: usize = 64;
+/// The id of a custom rule's denial that has none of its own.
+pub const UNNAMED_RULE: &str = "deny";
 
 /// Which findings an entry is about. An empty list selects all.
 #[derive(Debug, Clone, Copy)]
@@ -53,7 +53,9 @@ impl Selector<'_> {
         Reason::ALL.iter().copied().filter(move |reason| self.has_reason(*reason))
     }
 
-    pub(super) fn covers(self, address: &str) -> bool {
+    /// Whether its `types` and `addresses` select the resource.
+    #[must_use]
+    pub fn covers(self, address: &str) -> bool {
         let matches = |patterns: &[Pattern], text: Option<&str>| {
             patterns.is_empty() || text.is_some_and(|text| patterns.iter().any(|one| one.matches(text)))
         };
@@ -65,7 +67,9 @@ impl Selector<'_> {
     }
 }
 
-pub(super) fn is_valid_id(text: &str) -> bool {
+/// Whether a text can be the id of a custom rule, or the name of an entry.
+#[must_use]
+pub fn is_valid_id(text: &str) -> bool {
     let valid = text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"._-".contains(&byte));
     valid && (1..=MAX_ID_BYTES).contains(&text.len())
 }

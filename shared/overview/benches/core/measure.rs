@@ -1,15 +1,16 @@
 //! One measurement. It runs in its own process.
 
-use std::fs::{self, File};
+use std::fs;
+use std::fs::File;
 use std::hint::black_box;
 use std::io::Read as _;
 use std::str::FromStr;
 use std::time::Instant;
 
 use plangate_base::digest::Digest;
-use plangate_guardrails::policy::Policy;
 use plangate_guardrails::{GuardContext, Guardrails};
 use plangate_plan::document::PlanDocument;
+use plangate_policy::Policy;
 use plangate_projection::Projection;
 use plangate_secrets::RedactionPolicy;
 

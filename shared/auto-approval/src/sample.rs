@@ -1,8 +1,8 @@
 //! Made-up plans, with which an administrator tests the reviewer of a workspace.
 
-use plangate_guardrails::policy::{DEFAULT_BUDGET, MaxChanges, Policy};
 use plangate_guardrails::{Eligible, GuardContext, Guardrails, Outcome};
 use plangate_plan::document::PlanDocument;
+use plangate_policy::{DEFAULT_BUDGET, MaxChanges, Policy};
 use plangate_projection::Projection;
 use plangate_secrets::RedactionPolicy;
 

@@ -6,19 +6,18 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::display::list_some;
-use plangate_guardrails::policy::CustomRules;
 use plangate_guardrails::policy_documents::PolicyDocuments;
 use plangate_guardrails::revisions::{is_release_replacement, is_revision};
 use plangate_plan::actions::Actions;
 use plangate_plan::canonical::write_string;
 use plangate_plan::value::Value;
+use plangate_policy::CustomRules;
 use plangate_projection::{Attribute, PlanWide, ProjectionView, ResourceChange, Shown};
+use plangate_records::review::Cause;
+use plangate_records::review::verdict::{Judgement, LONGEST_NOTE, MOST_FINDINGS, Remark, Severity};
+use plangate_records::rule_sets::{RELEASE_RULES, ReviewRules};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
-
-use crate::review::Cause;
-use crate::review::verdict::{Judgement, LONGEST_NOTE, MOST_FINDINGS, Remark, Severity};
-use crate::rule_sets::{RELEASE_RULES, ReviewRules};
 
 /// How many attributes a finding names.
 const NAMED_ATTRIBUTES: usize = 5;

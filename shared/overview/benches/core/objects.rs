@@ -3,9 +3,9 @@
 use std::hint::black_box;
 use std::time::Instant;
 
-use plangate_guardrails::policy::Policy;
 use plangate_guardrails::{GuardContext, Guardrails, objects};
 use plangate_plan::document::PlanDocument;
+use plangate_policy::Policy;
 use plangate_projection::Projection;
 use plangate_secrets::RedactionPolicy;
 
