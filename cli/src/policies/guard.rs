@@ -125,7 +125,7 @@ fn lacks_proof(findings: &[FindingRecord], view: &ProjectionView<'_>) -> bool {
             .filter(|one| one.origin.as_ref().is_some_and(|one| one.proof == Proof::NotSought));
         let paths: Vec<&str> = open.map(|attribute| attribute.path.as_str()).collect();
         let mut own = findings.iter().filter(|finding| finding.address.as_deref() == Some(&resource.address));
-        own.any(|finding| paths.iter().any(|path| path.starts_with(finding.path.as_deref().unwrap_or_default())))
+        own.any(|finding| paths.iter().any(|path| path.starts_with(&finding.attribute().unwrap_or_default())))
     })
 }
 

@@ -5,8 +5,9 @@ use std::collections::BTreeMap;
 use plangate_control::Error;
 use plangate_control::access::Caller;
 use plangate_control::documents::existing_workspace;
-use plangate_control::workspaces::owned_objects::{self, Match};
-use plangate_guardrails::objects::is_of_other_workspace;
+use plangate_control::workspaces::owned_objects;
+use plangate_control::workspaces::owned_objects::Match;
+use plangate_findings::Detail;
 use plangate_records::config::grant::Action;
 use plangate_wire::{OtherOwner, RunView};
 
@@ -14,7 +15,9 @@ use crate::api::context::RequestContext;
 
 pub(super) async fn add_to(context: &RequestContext<'_>, caller: &Caller, view: &mut RunView) -> Result<(), Error> {
     // The record keeps a finding of each reason, but that one can be about two addresses of the plan.
-    if view.run.unrecorded_findings() == 0 && !view.run.findings().iter().any(is_of_other_workspace) {
+    if view.run.unrecorded_findings() == 0
+        && !view.run.findings().iter().any(|finding| finding.detail() == Some(Detail::InOtherWorkspace))
+    {
         return Ok(());
     }
     let mut by_owner: BTreeMap<_, Vec<String>> = BTreeMap::new();

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use plangate_findings::{Finding, Reason};
+use plangate_findings::{Detail, Finding, Reason};
 use plangate_guardrails::{GuardContext, Guardrails, RuleEngine};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::{Policy, TestCase};
@@ -67,7 +67,9 @@ fn has_reason(expected: &str) -> bool {
 /// Whether `expected` is the reason of the finding, or the reason and the path.
 fn names(expected: &str, finding: &Finding) -> bool {
     match expected.split_once(':') {
-        Some((code, path)) => code == finding.reason.code() && finding.path.as_deref() == Some(path),
+        Some((code, path)) => {
+            code == finding.reason.code() && finding.detail.as_ref().map(Detail::to_path).as_deref() == Some(path)
+        }
         None => expected == finding.reason.code(),
     }
 }

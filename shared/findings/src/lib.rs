@@ -1,19 +1,37 @@
-//! What a finding is.
+//! What a finding is: a reason why a run cannot be auto-approved.
+//!
+//! 1. A check in `guardrails` or `control` reports a [`Finding`]: a [`Reason`], an address and a typed [`Detail`].
+//! 2. The run stores it as a [`FindingRecord`], in a [`GuardrailRecord`]. The detail becomes the text `path`.
+//! 3. Readers get the typed finding back, and [`Headline`] gives its words and its [`Severity`]. With the redacted plan at hand,
+//!    `overview` can say more.
+//!
+//! ```
+//! use plangate_findings::{Detail, Finding, FindingRecord, Headline, Reason};
+//!
+//! let finding = Finding::plan(Reason::Rollback).with(Detail::Undoes("#4".into()));
+//! let stored = FindingRecord::from(&finding);
+//! assert_eq!(stored.detail(), finding.detail);
+//! println!("{}", Headline::new(&finding).text);
+//! ```
 
+mod detail;
 mod finding;
 mod forbid_match;
 mod grade;
 mod guardrail_record;
+mod headline;
 mod quote;
 mod reason;
 mod record;
 mod severity;
 
-pub use finding::{Finding, UNKNOWN_STATE_ORIGIN};
+pub use detail::{Detail, MissingPermission, PermissionObstacle, VersionChange};
+pub use finding::Finding;
 pub use forbid_match::{Certainty, ForbidEffect, ForbidMatch};
 pub use grade::Grade;
 pub use guardrail_record::{GuardrailRecord, MAX_RECORDED_FINDINGS, RequiredApproval, RuleSetRecord};
+pub use headline::Headline;
 pub use quote::code;
 pub use reason::Reason;
 pub use record::FindingRecord;
-pub use severity::{CORRECTION_PREFIX, Severity, SeverityCounts};
+pub use severity::{Severity, SeverityCounts};

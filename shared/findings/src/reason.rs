@@ -1,6 +1,7 @@
 //! Why a run cannot be auto-approved, as a stable code.
 
 use plangate_base::coded_enum;
+use plangate_base::record_format::Feature;
 use schemars::JsonSchema;
 
 coded_enum! {
@@ -147,6 +148,20 @@ impl Reason {
     #[must_use]
     pub const fn setting(self) -> Option<&'static str> {
         self.value()
+    }
+
+    /// Returns what a record format must allow to store this reason, and the related reason that older formats store instead.
+    pub(crate) const fn stand_in(self) -> Option<(Feature, Self)> {
+        Some(match self {
+            Self::PlanRoleGranted => (Feature::HarmFindings, Self::TouchesGate),
+            _ if self.is_harm() => (Feature::HarmFindings, Self::ProtectedChanged),
+            Self::CredentialInPlainText => (Feature::MaskingFindings, Self::ProtectedChanged),
+            Self::PolicyPatternUseless => (Feature::MaskingFindings, Self::TypeNotAllowed),
+            _ if self.is_about_objects() => (Feature::Objects, Self::ProtectedChanged),
+            Self::ProviderChanged => (Feature::ProviderTargets, Self::ProviderNotAllowed),
+            Self::OutputRemoved => (Feature::Readers, Self::OutputChanged),
+            _ => return None,
+        })
     }
 
     /// Whether `deny_harm` decides on it.

@@ -3,6 +3,15 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use crate::detail::Detail;
+use crate::finding::Finding;
+use crate::headline::Headline;
+use crate::reason::Reason;
+use crate::severity::Severity;
+
+/// The longest address or path in a record, in characters.
+const MAX_CHARS: usize = 512;
+
 /// A finding: a reason why a run cannot be auto-approved. It contains codes, addresses and paths, never a value.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
@@ -16,4 +25,48 @@ pub struct FindingRecord {
     /// The path of the attribute, if the finding is about one.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub path: Option<String>,
+}
+
+impl FindingRecord {
+    /// Reads the record. Returns `None` for a reason that only a newer release knows.
+    #[must_use]
+    pub fn to_finding(&self) -> Option<Finding> {
+        Some(Finding { reason: Reason::of_code(&self.reason)?, address: self.address.clone(), detail: self.detail() })
+    }
+
+    /// Reads the `path`.
+    #[must_use]
+    pub fn detail(&self) -> Option<Detail> {
+        let path = self.path.as_ref()?;
+        Some(
+            Reason::of_code(&self.reason)
+                .map_or_else(|| Detail::Attribute(path.clone()), |reason| Detail::from_path(reason, path)),
+        )
+    }
+
+    /// Returns the attribute that the finding is about, if it is about one.
+    #[must_use]
+    pub fn attribute(&self) -> Option<String> {
+        self.detail()?.attribute().map(str::to_owned)
+    }
+
+    /// Returns the severity that the finding has if the plan says nothing more about it.
+    #[must_use]
+    pub fn severity(&self) -> Severity {
+        self.to_finding().map_or(Severity::Medium, |finding| Headline::new(&finding).severity)
+    }
+}
+
+impl From<&Finding> for FindingRecord {
+    fn from(finding: &Finding) -> Self {
+        let shorten = |text: &str| match text.char_indices().nth(MAX_CHARS) {
+            Some((end, _)) => format!("{}…", text.get(..end).unwrap_or_default()),
+            None => text.to_owned(),
+        };
+        Self {
+            reason: finding.reason.code().to_owned(),
+            address: finding.address.as_deref().map(shorten),
+            path: finding.detail.as_ref().map(|detail| shorten(&detail.to_path())),
+        }
+    }
 }

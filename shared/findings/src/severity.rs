@@ -6,12 +6,6 @@ use plangate_base::coded_enum;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::reason::Reason;
-use crate::record::FindingRecord;
-
-/// Begins the path of a `stopped-change` finding if none of the stopped values return.
-pub const CORRECTION_PREFIX: &str = "a correction of ";
-
 coded_enum! {
     /// How much a finding matters. The most severe sorts first.
     pub enum Severity {
@@ -23,43 +17,6 @@ coded_enum! {
         Medium = "medium",
         /// Housekeeping.
         Low = "low",
-    }
-}
-
-impl Severity {
-    /// Returns the severity that a finding has if the plan says nothing more about it.
-    #[must_use]
-    pub fn from_record(finding: &FindingRecord) -> Self {
-        let is_correction = finding.path.as_ref().is_some_and(|path| path.starts_with(CORRECTION_PREFIX));
-
-        match Reason::of_code(&finding.reason) {
-            Some(Reason::DestroyRequested | Reason::PlanRoleGranted) => Self::Critical,
-            Some(Reason::StoppedChange) if is_correction => Self::Low,
-            // The plan cannot be trusted, or it changes plangate itself.
-            Some(reason) if reason <= Reason::TouchesGate => Self::High,
-            Some(
-                Reason::ProviderChanged
-                | Reason::CredentialInPlainText
-                | Reason::UnknownAction
-                | Reason::OutputRemoved
-                | Reason::Rollback
-                | Reason::StoppedChange
-                | Reason::UpstreamChanged
-                | Reason::MergeOutdated
-                | Reason::UnlockRequested
-                | Reason::SafeguardRemoved
-                | Reason::ServiceStopped
-                | Reason::SameObject
-                | Reason::ApplyMayFail,
-            ) => Self::High,
-            Some(
-                Reason::ProviderVersionUnlocked
-                | Reason::PolicyPatternUseless
-                | Reason::ChangeCountExceeded
-                | Reason::ProjectionOverBudget,
-            ) => Self::Low,
-            _ => Self::Medium,
-        }
     }
 }
 

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use plangate_findings::{Finding, Reason};
+use plangate_findings::{Detail, Finding, Reason};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::{CustomRules, UNNAMED_RULE, is_valid_id};
 use plangate_projection::{Projection, ProjectionView, rule_input};
@@ -63,16 +63,14 @@ pub(super) fn check(
         findings.push(Finding::plan(Reason::CustomRuleError));
         return;
     };
-    findings.extend(
-        missing_fields.into_iter().map(|field| Finding {
-            path: is_valid_id(&field).then_some(field),
-            ..Finding::plan(Reason::CustomRuleError)
-        }),
-    );
+    findings.extend(missing_fields.into_iter().map(|field| Finding {
+        detail: is_valid_id(&field).then_some(Detail::Attribute(field)),
+        ..Finding::plan(Reason::CustomRuleError)
+    }));
     let known: BTreeSet<&str> = view.resources.iter().map(|resource| resource.address.as_ref()).collect();
     findings.extend(denials.into_iter().map(|denial| Finding {
         address: denial.address.filter(|address| known.contains(address.as_str())),
-        path: Some(if is_valid_id(&denial.rule) { denial.rule } else { UNNAMED_RULE.to_owned() }),
+        detail: Some(Detail::Rule(if is_valid_id(&denial.rule) { denial.rule } else { UNNAMED_RULE.to_owned() })),
         ..Finding::plan(Reason::CustomRuleDenied)
     }));
 }

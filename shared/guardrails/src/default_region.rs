@@ -4,15 +4,12 @@
 
 use std::collections::BTreeSet;
 
-use plangate_findings::{Finding, Reason};
+use plangate_findings::{Detail, Finding, Reason};
 use plangate_plan::address::{block_of_address, is_managed};
 use plangate_plan::document::{PlanDocument, Row};
 use plangate_plan::drift;
 use plangate_plan::provider_target::{Setting, is_region};
 use plangate_plan::value::Value;
-
-/// The finding's path is this, followed by the region.
-pub const PATH_PREFIX: &str = "default region ";
 
 /// Their resources are in the same place whatever the provider's region, unless they have a `region` attribute.
 const GLOBAL_SERVICES: [&str; 4] = ["aws_iam_", "aws_cloudfront_", "aws_organizations_", "aws_route53_"];
@@ -39,7 +36,7 @@ pub(crate) fn check(document: &PlanDocument<'_>, findings: &mut Vec<Finding>) {
 
         if !regions.is_empty() && !regions.contains(default) {
             let finding = Finding::at(Reason::ProviderChanged, format!("provider.{provider}"));
-            findings.push(finding.attribute(&format!("{PATH_PREFIX}{default}")));
+            findings.push(finding.with(Detail::DefaultRegion(default.clone())));
         }
     }
 }

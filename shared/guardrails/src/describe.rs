@@ -56,11 +56,13 @@ pub fn describe<'f>(
             let remedy = [PLAN_ROLE_REMEDY, if has_cluster { EKS } else { "" }].concat();
             return Some(Description::ungraded(PLAN_ROLE).with_remedy(remedy));
         }
-        let (address, path) = (finding.address.as_deref()?, finding.path.as_deref());
+        let address = finding.address.as_deref()?;
         let resource = (*resources.get(address)?)?;
         if reason.is_about_objects() {
             return objects.as_ref()?.describe(finding, resource);
         }
+        let attribute = finding.attribute();
+        let path = attribute.as_deref();
         let origins = origins.as_ref()?;
         last.take_if(|(known, _)| *known != address);
         let (_, [before, after]) = &*last.get_or_insert_with(|| (address, origins.sides(resource)));
@@ -101,7 +103,7 @@ impl Described<'_> {
     #[must_use]
     pub fn severity(&self) -> Severity {
         let described = self.description.as_ref().and_then(Description::severity);
-        described.unwrap_or_else(|| Severity::from_record(self.finding))
+        described.unwrap_or_else(|| self.finding.severity())
     }
 
     /// Returns a key that sorts by severity, and then by how far access reaches.

@@ -9,8 +9,6 @@ use plangate_findings::{Grade, Severity, code};
 /// cannot contain this.
 pub(super) const OBJECT: &str = "\u{1}";
 
-const UNSEEN_VALUE: &str = "An unknown or redacted value";
-
 /// What happens at the place of a finding. It is made of the projection only, and no record stores it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Description {
@@ -32,6 +30,8 @@ pub struct Description {
     pub is_certain: bool,
     /// Whether a part of the effect depends on an unknown or redacted value.
     pub has_unseen_part: bool,
+    /// Whether all that it says is that a value is unknown or redacted.
+    pub is_only_unseen: bool,
     /// Whether somebody may do everything in the account.
     pub(super) is_unlimited: bool,
     /// Whether it is about the resources that unknown values refer to. Its grades then also hold for `access-not-understood`.
@@ -54,6 +54,7 @@ impl Description {
             possible: &[],
             is_certain: true,
             has_unseen_part: false,
+            is_only_unseen: false,
             is_unlimited: false,
             is_of_references: false,
         }
@@ -66,7 +67,12 @@ impl Description {
 
     /// `effect` is possible, such as `widen access`.
     pub(super) fn unseen(effect: &str) -> Self {
-        Self { is_certain: false, has_unseen_part: true, ..Self::ungraded(format!("{UNSEEN_VALUE} may {effect}")) }
+        Self {
+            is_certain: false,
+            has_unseen_part: true,
+            is_only_unseen: true,
+            ..Self::ungraded(format!("An unknown or redacted value may {effect}"))
+        }
     }
 
     /// The same effect, which can also have these grades.
@@ -91,12 +97,6 @@ impl Description {
             Some(Grade::OtherAccount) => Some(Severity::High),
             Some(Grade::FurtherActions) | None => None,
         })
-    }
-
-    /// Whether all that it says is that a value is unknown or redacted.
-    #[must_use]
-    pub fn is_about_unseen_value(&self) -> bool {
-        self.sentences().all(|sentence| sentence.starts_with(UNSEEN_VALUE))
     }
 
     /// Iterates over the headline and the details.
@@ -134,6 +134,7 @@ impl Description {
             is_of_references: all.iter().all(|one| one.is_of_references),
             is_certain: all.iter().any(|one| one.is_certain),
             has_unseen_part: all.iter().any(|one| one.has_unseen_part),
+            is_only_unseen: all.iter().all(|one| one.is_only_unseen),
             text: texts.next()?,
             details: texts.collect(),
             remedy: all.iter().find_map(|one| one.remedy.clone()),

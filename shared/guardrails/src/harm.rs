@@ -12,7 +12,7 @@ mod tls;
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_findings::{Finding, Reason};
+use plangate_findings::{Detail, Finding, Reason};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::value::Value;
@@ -62,7 +62,10 @@ pub(super) fn check<'d>(
         }
         let change = Change { kind: &row.kind, actions: &row.actions, before: &before, after: &after };
         let denied = harms(change, entries, &budget).into_iter().filter(|harm| is_denied(harm.reason));
-        findings.extend(denied.map(|harm| Finding { path: harm.attribute, ..Finding::at(harm.reason, &*row.address) }));
+        findings.extend(denied.map(|harm| Finding {
+            detail: harm.attribute.map(Detail::Attribute),
+            ..Finding::at(harm.reason, &*row.address)
+        }));
     }
 }
 

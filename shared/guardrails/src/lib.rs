@@ -10,7 +10,7 @@ mod access;
 mod approvals;
 pub mod consequences;
 mod custom_rules;
-pub mod default_region;
+mod default_region;
 mod describe;
 mod description;
 mod empty_blocks;
@@ -35,7 +35,7 @@ use std::sync::LazyLock;
 
 use plangate_base::digest::Digest;
 use plangate_findings::{
-    Finding, FindingRecord, ForbidMatch, GuardrailRecord, MAX_RECORDED_FINDINGS, Reason, RequiredApproval,
+    Detail, Finding, FindingRecord, ForbidMatch, GuardrailRecord, MAX_RECORDED_FINDINGS, Reason, RequiredApproval,
     RuleSetRecord,
 };
 use plangate_plan::address::type_of_address;
@@ -201,12 +201,10 @@ impl Guardrails {
                     );
                 }
                 let credentials = plain_credentials(document, &redactions).into_iter();
-                findings.extend(
-                    credentials.map(|one| Finding {
-                        path: one.path,
-                        ..Finding::at(Reason::CredentialInPlainText, one.address)
-                    }),
-                );
+                findings.extend(credentials.map(|one| Finding {
+                    detail: one.path.map(Detail::Attribute),
+                    ..Finding::at(Reason::CredentialInPlainText, one.address)
+                }));
             }
             Err(error) => findings.push(Finding::plan(match error {
                 DocumentError::Unparseable { .. } => Reason::PlanUnparseable,

@@ -15,14 +15,13 @@ mod sentences;
 use std::collections::BTreeSet;
 
 use plangate_base::digest::Digest;
-use plangate_findings::{Finding, FindingRecord, Reason};
+use plangate_findings::{Detail, Finding, Reason};
 use plangate_plan::document::{PlanDocument, Row};
 use plangate_plan::state::State;
 use plangate_projection::{Excerpts, Projection};
 use plangate_secrets::{RedactionPolicy, SecretSearch};
 
 use crate::objects::names::Namer;
-use crate::objects::same_object::{OTHER_WORKSPACE, SAME_AS};
 
 pub use remains::{Remains, remains};
 pub(super) use sentences::Sentences;
@@ -60,20 +59,14 @@ impl Claim {
     /// The finding if another workspace owns the object.
     #[must_use]
     pub fn finding(&self) -> Finding {
-        Finding::at(Reason::SameObject, &self.address).attribute(OTHER_WORKSPACE)
+        Finding::at(Reason::SameObject, &self.address).with(Detail::InOtherWorkspace)
     }
 
     /// Like [`Self::finding`], for a reader who is allowed to know the `owner`.
     #[must_use]
     pub fn finding_with_owner(&self, owner: &str) -> Finding {
-        Finding::at(Reason::SameObject, &self.address).attribute(&format!("{SAME_AS}{owner}"))
+        Finding::at(Reason::SameObject, &self.address).with(Detail::SameAs(owner.to_owned()))
     }
-}
-
-/// Whether a finding comes from the objects of other workspaces, and so not from the plan alone.
-#[must_use]
-pub fn is_of_other_workspace(finding: &FindingRecord) -> bool {
-    finding.reason == Reason::SameObject.code() && finding.path.as_deref() == Some(OTHER_WORKSPACE)
 }
 
 /// The objects of a plan that another workspace must not own.

@@ -8,7 +8,7 @@ mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_findings::{Finding, FindingRecord, Reason, code};
+use plangate_findings::{Detail, Finding, FindingRecord, MissingPermission, PermissionObstacle, Reason, code};
 use plangate_plan::address::block_of_address;
 use plangate_plan::document::{PlanDocument, RolePolicies, Row, WORKSPACE_ROLE};
 use plangate_plan::provider_target::Setting;
@@ -17,12 +17,6 @@ use crate::access::{AllowedActions, StepBudget};
 use crate::description::Description;
 
 pub(crate) use needs::digest_lines;
-
-// The path of a finding is the action and one of these.
-const NOT_IN_APPLY_POLICIES: &str = "is not allowed";
-const NOT_IN_PROVIDER_ROLE: &str = "is not allowed to the provider's role";
-const NOT_IN_BOUNDARY: &str = "is outside the permissions boundary";
-const DENIED: &str = "is denied";
 
 /// Lists the roles whose policies the preflight needs: ARNs, [`WORKSPACE_ROLE`], and `None` if a change has an unknown role.
 #[must_use]
@@ -65,9 +59,9 @@ pub(crate) fn check(document: &PlanDocument<'_>, findings: &mut Vec<Finding>) {
                 continue;
             };
             if let Some(obstacle) = obstacles.entry((name, need.clone())).or_insert_with(|| role.obstacle(&need)) {
-                findings.push(
-                    Finding::at(Reason::ApplyMayFail, row.address.as_ref()).attribute(&format!("{need} {obstacle}")),
-                );
+                let actions = need.split('|').map(str::to_owned).collect();
+                let missing = Detail::MissingPermission(MissingPermission { actions, obstacle: *obstacle });
+                findings.push(Finding::at(Reason::ApplyMayFail, row.address.as_ref()).with(missing));
             }
         }
     }
@@ -91,17 +85,21 @@ impl Role {
     }
 
     /// Returns why none of the alternatives of `need` can be called.
-    fn obstacle(&self, need: &str) -> Option<&'static str> {
+    fn obstacle(&self, need: &str) -> Option<PermissionObstacle> {
         let budget = StepBudget::new();
         let of_action = |action| {
             let is_outside =
                 |boundary: &AllowedActions| boundary.denies(action, &budget) || !boundary.may_allow(action, &budget);
             if self.policies.denies(action, &budget) {
-                Some(DENIED)
+                Some(PermissionObstacle::Denied)
             } else if !self.policies.may_allow(action, &budget) {
-                Some(if self.is_from_template { NOT_IN_APPLY_POLICIES } else { NOT_IN_PROVIDER_ROLE })
+                Some(if self.is_from_template {
+                    PermissionObstacle::NotInApplyPolicies
+                } else {
+                    PermissionObstacle::NotInProviderRole
+                })
             } else {
-                self.boundary.as_ref().is_some_and(is_outside).then_some(NOT_IN_BOUNDARY)
+                self.boundary.as_ref().is_some_and(is_outside).then_some(PermissionObstacle::NotInBoundary)
             }
         };
 
@@ -112,19 +110,24 @@ impl Role {
 
 /// Describes a finding of the preflight. That needs no plan.
 pub(crate) fn describe(finding: &FindingRecord) -> Option<Description> {
-    let (need, obstacle) =
-        finding.path.as_deref().filter(|_| finding.reason == Reason::ApplyMayFail.code())?.split_once(' ')?;
+    let Detail::MissingPermission(MissingPermission { actions, obstacle }) = finding.detail()? else { return None };
     let remedy = match obstacle {
-        NOT_IN_APPLY_POLICIES => "Add a policy that allows it to the workspace's parameter `ApplyPolicyArns`",
-        NOT_IN_PROVIDER_ROLE => "Allow it in a policy of the role that the provider assumes",
-        NOT_IN_BOUNDARY => "Allow it in the role's permissions boundary (parameter `PermissionsBoundaryArn`)",
-        DENIED => "A policy of the role denies it on every resource; check those in `ApplyPolicyArns`",
-        _ => return None,
+        PermissionObstacle::NotInApplyPolicies => {
+            "Add a policy that allows it to the workspace's parameter `ApplyPolicyArns`"
+        }
+        PermissionObstacle::NotInProviderRole => "Allow it in a policy of the role that the provider assumes",
+        PermissionObstacle::NotInBoundary => {
+            "Allow it in the role's permissions boundary (parameter `PermissionsBoundaryArn`)"
+        }
+        PermissionObstacle::Denied => {
+            "A policy of the role denies it on every resource; check those in `ApplyPolicyArns`"
+        }
     };
-    let action = match need.strip_suffix(":*") {
+    let name = |action: &String| match action.strip_suffix(":*") {
         Some(service) => format!("any write action of {}", code(service)),
-        None => Vec::from_iter(need.split('|').map(code)).join(" or "),
+        None => code(action),
     };
+    let action = Vec::from_iter(actions.iter().map(name)).join(" or ");
 
     let text = format!("The apply role cannot call {action}, which {} needs", code(finding.address.as_deref()?));
     Some(Description::graded(text, []).with_remedy(remedy))

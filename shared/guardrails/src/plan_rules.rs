@@ -4,7 +4,7 @@ use std::borrow::Cow;
 use std::collections::BTreeSet;
 
 use plangate_base::pattern::Pattern;
-use plangate_findings::{Finding, Reason};
+use plangate_findings::{Detail, Finding, Reason};
 use plangate_plan::actions::Actions;
 use plangate_plan::address::block_of_address;
 use plangate_plan::document::{PlanDocument, Row};
@@ -78,16 +78,17 @@ fn check_rows(document: &PlanDocument<'_>, policy: &Policy, findings: &mut Vec<F
         let previous = details.and_then(|details| details.previous.as_deref());
         let is_key = |key: &&str| key.bytes().all(|byte| byte.is_ascii_hexdigit());
         let deposed = details.and_then(|details| details.deposed.as_deref());
-        let label = deposed.map(|key| format!("deposed object {}", Some(key).filter(is_key).unwrap_or("?")));
+        let label = deposed.map(|key| Detail::Deposed(Some(key).filter(is_key).unwrap_or("?").to_owned()));
         let relocated = row.is_relocated();
         if relocated && (policy.deny_moves_and_imports || !is_shown) {
             let from = match previous.filter(|old| is_address(old)) {
-                Some(old) => format!("moved from {old}"),
-                None => if details.is_some_and(|details| details.moved) { "moved" } else { "imported" }.to_owned(),
+                Some(old) => Detail::MovedFrom(old.to_owned()),
+                None if details.is_some_and(|details| details.moved) => Detail::Moved,
+                None => Detail::Imported,
             };
-            findings.push(Finding { path: Some(from), ..Finding::at(Reason::MovedOrImported, address) });
+            findings.push(Finding::at(Reason::MovedOrImported, address).with(from));
         }
-        let mut add = |reason| findings.push(Finding { path: label.clone(), ..Finding::at(reason, address) });
+        let mut add = |reason| findings.push(Finding { detail: label.clone(), ..Finding::at(reason, address) });
         if matches!(actions, Actions::Unknown(_)) {
             add(Reason::UnknownAction);
         }
@@ -218,7 +219,7 @@ fn only_changes_tags(row: &Row<'_>) -> bool {
 fn check_facts(document: &PlanDocument<'_>, policy: &Policy, findings: &mut Vec<Finding>) {
     let (facts, additions) = (document.facts(), document.additions());
     if let Some(section) = facts.not_understood {
-        findings.push(Finding { path: Some(section.to_owned()), ..Finding::plan(Reason::GuardrailError) });
+        findings.push(Finding::plan(Reason::GuardrailError).attribute(section));
     }
     if additions.is_incomplete() {
         findings.push(Finding::plan(Reason::PlanIncomplete));
@@ -240,7 +241,7 @@ fn check_facts(document: &PlanDocument<'_>, policy: &Policy, findings: &mut Vec<
         findings.extend(facts.programs.iter().map(|[address, path]| Finding {
             reason: Reason::ProgramExecution,
             address: owned(address),
-            path: owned(path),
+            detail: owned(path).map(Detail::Attribute),
         }));
     }
     if policy.deny_program_execution || !has_changes(document) {

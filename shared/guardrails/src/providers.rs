@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use plangate_base::record_format::{Feature, RecordFormat};
-use plangate_findings::{Finding, FindingRecord, Reason};
+use plangate_findings::{Detail, Finding, FindingRecord, Reason, VersionChange};
 use plangate_plan::document::PlanDocument;
 use plangate_plan::provider_target::{MAX_TARGETS, ProviderTarget, Setting, account_of};
 use plangate_plan::setup::ProviderVersion;
@@ -63,31 +63,32 @@ pub fn targets_without(
 pub fn findings(targets: &[ProviderTarget], applied: &[ProviderTarget], format: RecordFormat) -> Vec<Finding> {
     let [places, former_places] =
         [targets, applied].map(|all| all.iter().map(ProviderTarget::place).collect::<BTreeSet<_>>());
-    let finding = |reason, target: &ProviderTarget, path: Option<String>| {
+    let finding = |reason, target: &ProviderTarget, detail: Option<Detail>| {
         let address = Some(format!("provider.{}", target.provider));
         if format.allows(Feature::ProviderTargets) {
-            return Finding { reason, address, path };
+            return Finding { reason, address, detail };
         }
         // The run cannot record its targets, so the finding names this one.
-        Finding { reason: Reason::ProviderNotAllowed, address, path: Some(target.to_string()) }
+        Finding { reason: Reason::ProviderNotAllowed, address, detail: Some(Detail::Cause(target.to_string())) }
     };
     let mut findings = Vec::new();
     for target in targets {
         findings.extend(match applied.iter().find(|former| former.provider == target.provider) {
             Some(former) if former.place() != target.place() => {
-                Some(finding(Reason::ProviderChanged, target, Some(format!("was {former}"))))
+                Some(finding(Reason::ProviderChanged, target, Some(Detail::FormerTarget(former.to_string()))))
             }
             _ if target.role == Setting::Unknown => Some(finding(Reason::ProviderRoleUnconfirmed, target, None)),
             _ if former_places.contains(&target.place()) => None,
             _ if target.role != Setting::Workspace => Some(finding(Reason::ProviderRoleUnconfirmed, target, None)),
-            _ => (!applied.is_empty()).then(|| finding(Reason::ProviderChanged, target, Some("new".to_owned()))),
+            _ => (!applied.is_empty()).then(|| finding(Reason::ProviderChanged, target, Some(Detail::NewProvider))),
         });
     }
     // The resources of a configuration that is gone can now belong to another one.
     let gone = applied.iter().filter(|former| targets.iter().all(|target| target.provider != former.provider));
     let left = gone.filter(|former| !places.contains(&former.place()));
-    findings
-        .extend(left.map(|former| finding(Reason::ProviderChanged, former, Some(format!("removed, was {former}")))));
+    findings.extend(
+        left.map(|former| finding(Reason::ProviderChanged, former, Some(Detail::RemovedTarget(former.to_string())))),
+    );
     findings
 }
 
@@ -103,30 +104,27 @@ pub fn versions(planned: &[ProviderVersion], applied: &[ProviderVersion]) -> Vec
 pub fn version_findings(versions: &[ProviderVersion], format: RecordFormat) -> impl Iterator<Item = Finding> {
     let reason =
         if format.allows(Feature::PlanSetup) { Reason::ProviderVersionUnlocked } else { Reason::ProviderNotAllowed };
-    versions.iter().filter(|one| !one.committed).filter_map(move |one| {
-        Some(Finding {
-            reason,
-            address: Some(format!("provider.{}", one.provider.rsplit('/').next()?)),
-            path: Some(one.change()?),
-        })
+    let unreviewed = versions.iter().filter(|one| !one.committed && one.applied.as_ref() != Some(&one.version));
+    unreviewed.filter_map(move |one| {
+        let change = VersionChange { version: one.version.clone(), applied: one.applied.clone() };
+        let address = format!("provider.{}", one.provider.rsplit('/').next()?);
+        Some(Finding::at(reason, address).with(Detail::UnpinnedVersion(change)))
     })
 }
 
 /// The findings of this rule among those that a run has recorded.
 #[must_use]
 pub fn recorded(findings: &[FindingRecord]) -> Vec<Finding> {
-    let restored = |one: &FindingRecord| {
-        let reason = Reason::of_code(&one.reason)?;
-        let is_ours = matches!(
-            reason,
+    let is_ours = |finding: &Finding| {
+        matches!(
+            finding.reason,
             Reason::ProviderChanged
                 | Reason::ProviderRoleUnconfirmed
                 | Reason::ProviderVersionUnlocked
                 | Reason::ProviderNotAllowed
-        ) && one.address.as_ref()?.starts_with("provider.");
-        is_ours.then(|| Finding { reason, address: one.address.clone(), path: one.path.clone() })
+        ) && finding.address.as_ref().is_some_and(|address| address.starts_with("provider."))
     };
-    findings.iter().filter_map(restored).collect()
+    findings.iter().filter_map(FindingRecord::to_finding).filter(is_ours).collect()
 }
 
 #[cfg(test)]

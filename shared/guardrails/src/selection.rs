@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use plangate_findings::{Finding, FindingRecord, Grade, Reason};
+use plangate_findings::{Detail, Finding, FindingRecord, Grade, Reason};
 use plangate_plan::address::type_of_address;
 use plangate_plan::document::PlanDocument;
 use plangate_policy::{Policy, Selector};
@@ -14,7 +14,7 @@ use crate::description::Description;
 pub(super) struct Found<'f> {
     pub(super) reason: Reason,
     pub(super) address: Option<&'f str>,
-    path: Option<&'f str>,
+    detail: Option<Detail>,
     /// The address before a move. A move must not avoid an entry.
     previous: Option<&'f str>,
     /// The grades that it may have.
@@ -46,7 +46,7 @@ impl<'f> Found<'f> {
             Self {
                 reason: finding.reason,
                 address,
-                path: finding.path.as_deref(),
+                detail: finding.detail.clone(),
                 previous: address.and_then(|address| moved.get(address).copied()),
                 grades: Grade::ALL.iter().copied().filter(may_have).collect(),
                 description,
@@ -60,7 +60,7 @@ impl<'f> Found<'f> {
         Self {
             reason: Reason::of_code(&finding.reason).unwrap_or(Reason::GuardrailError),
             address: finding.address.as_deref(),
-            path: finding.path.as_deref(),
+            detail: finding.detail(),
             previous: None,
             // A record has no grades, and all wider access counts as this one.
             grades: vec![Grade::FurtherActions],
@@ -74,7 +74,8 @@ impl Found<'_> {
     /// Whether the finding is selected, or may hide one that is.
     pub(super) fn may_match(&self, selector: Selector<'_>, policy: &Policy) -> bool {
         let has_grade = selector.grades.is_empty() || selector.grades.iter().any(|grade| self.grades.contains(grade));
-        let has_rule = selector.rules.is_empty() || selector.rules.iter().any(|id| self.path == Some(id));
+        let has_rule =
+            selector.rules.is_empty() || matches!(&self.detail, Some(Detail::Rule(id)) if selector.rules.contains(id));
         if self.counts_as_widened(selector) && !has_grade || self.reason == Reason::CustomRuleDenied && !has_rule {
             return false;
         }

@@ -13,16 +13,15 @@ use crate::model::{Content, Folded, Line};
 
 /// The attributes that findings are about, by the address of their resource.
 #[derive(Debug, Default)]
-pub(super) struct Found<'f>(BTreeMap<&'f str, Vec<&'f str>>);
+pub(super) struct Found<'f>(BTreeMap<&'f str, Vec<String>>);
 
 impl<'f> Found<'f> {
     pub(super) fn of(findings: &'f [FindingRecord]) -> Self {
         let mut found = Self::default();
         for finding in findings {
-            let (Some(address), Some(path)) = (&finding.address, &finding.path) else { continue };
-            // In older formats of records, the path ends with the real reason: `retention_in_days: safeguard-removed`.
-            let path = path.split_once(": ").map_or(path.as_str(), |(path, _)| path);
-            found.0.entry(address).or_default().push(top(path));
+            if let Some((address, attribute)) = finding.address.as_ref().zip(finding.attribute()) {
+                found.0.entry(address).or_default().push(top(&attribute).to_owned());
+            }
         }
         found
     }
@@ -68,7 +67,7 @@ fn fold(line: &Line, kind: &str, kept: &BTreeSet<String>) -> Option<Fold> {
 fn kept_attributes(resource: &ResourceChange<'_, Value<'_>>, found: &Found<'_>) -> BTreeSet<String> {
     let attributes = resource.attributes.iter();
     let hidden = attributes.filter(|one| one.before == Some(Shown::Sensitive) || one.after == Some(Shown::Sensitive));
-    let with_finding = found.0.get(resource.address.as_ref()).into_iter().flatten().copied();
+    let with_finding = found.0.get(resource.address.as_ref()).into_iter().flatten().map(String::as_str);
     hidden.map(|one| top(&one.path)).chain(with_finding).map(inert).collect()
 }
 

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use plangate_base::pattern::Pattern;
 use plangate_base::schema;
-use plangate_findings::{FindingRecord, Reason};
+use plangate_findings::{Detail, FindingRecord, Reason};
 use plangate_plan::address::type_of_address;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -82,7 +82,7 @@ impl Toggle {
             patterns.is_empty() || text.is_some_and(|text| patterns.iter().any(|pattern| pattern.matches(text)))
         };
         let is_meant = |reason: &String| match reason.split_once(':') {
-            Some((code, rule)) => code == finding.reason && finding.path.as_deref() == Some(rule),
+            Some((code, rule)) => code == finding.reason && finding.detail() == Some(Detail::Rule(rule.to_owned())),
             None => *reason == finding.reason,
         };
         (self.reasons.is_empty() || self.reasons.iter().any(is_meant))

@@ -1,7 +1,6 @@
 //! Shows approvers what has happened since a run was evaluated.
 
 use plangate_base::ids::RunId;
-use plangate_findings::Severity;
 use plangate_guardrails::add_required_approvals;
 use plangate_records::audit::EventKind;
 use plangate_records::run::lifecycle::Status;
@@ -72,7 +71,7 @@ async fn attempt(context: &StepContext<'_>, id: &RunId, function: &str) -> Resul
     add_required_approvals(&policy, &findings, &mut row.run.required_approvals);
     if let Some(mut severities) = row.run.severities {
         let new = outcome.findings.iter().filter(|finding| !row.run.findings().contains(finding));
-        new.for_each(|finding| severities.add(Severity::from_record(finding)));
+        new.for_each(|finding| severities.add(finding.severity()));
         row.run.severities = Some(severities);
     }
     *row.run.late_findings.get_or_insert_default() += outcome.findings_total.saturating_sub(row.run.findings_total());

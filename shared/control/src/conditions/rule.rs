@@ -4,7 +4,7 @@ use std::fmt;
 
 use plangate_base::ids::RunId;
 use plangate_base::record_format::{Feature, RecordFormat};
-use plangate_findings::{Finding, Reason, UNKNOWN_STATE_ORIGIN};
+use plangate_findings::{Detail, Finding, Reason};
 use serde::{Deserialize, Serialize};
 
 use crate::workspaces::branch_facts::{Arrival, BranchChange, BranchFacts, BranchHead};
@@ -120,7 +120,10 @@ impl Violation {
             Self::Included(change) if change.arrival == Arrival::ByBot => Reason::MergedByBot,
             Self::Included(_) | Self::UnknownHistory => Reason::CommitUnreviewed,
         };
-        Finding { reason, address: None, path: Some(self.to_string()) }
+        Finding::plan(reason).with(match self {
+            Self::StateOfUnknownOrigin => Detail::UnknownStateOrigin,
+            _ => Detail::Cause(self.to_string()),
+        })
     }
 }
 
@@ -128,7 +131,7 @@ impl fmt::Display for Violation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::OutsideWrite(run) => write!(f, "{run} found a state that plangate did not write"),
-            Self::StateOfUnknownOrigin => f.write_str(UNKNOWN_STATE_ORIGIN),
+            Self::StateOfUnknownOrigin => f.write_str("no full run has been applied to this state yet"),
             Self::Upstream(name, state) => match state {
                 UpstreamState::RolledBack(run) => write!(f, "the change was rolled back in `{name}` by {run}"),
                 UpstreamState::Overwritten(run) => write!(f, "{run} has since changed the same resources in `{name}`"),

@@ -7,7 +7,7 @@ use plangate_base::ids::RunId;
 use plangate_base::record_format::Feature;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Kind, Phase};
-use plangate_findings::Finding;
+use plangate_findings::{Detail, Finding};
 use plangate_guardrails::are_recorded;
 use plangate_policy::Policy;
 use plangate_records::audit::EventKind;
@@ -284,7 +284,7 @@ fn lapse_reason(context: &StepContext<'_>) -> FailureReason {
 
 /// The end of an automatically approved run that has the finding of a newer stop.
 fn stopped_meanwhile(finding: &Finding) -> PhaseFailure {
-    let stop = finding.path.as_deref().unwrap_or_default();
+    let stop = finding.detail.as_ref().map(Detail::to_path).unwrap_or_default();
     failure(
         FailureReason::ApprovalsLapsed,
         format!("the run requires manual approval, because it may bring back {stop}"),

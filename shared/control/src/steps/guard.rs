@@ -292,7 +292,7 @@ async fn evaluate(
     history_findings.extend(impact.findings);
     // The code of a plan can write its document, so this does not depend on the options that the runner has put there.
     if run.options.is_partial() {
-        history_findings.push(Finding { reason: Reason::PartialPlan, address: None, path: None });
+        history_findings.push(Finding::plan(Reason::PartialPlan));
     }
     let mut matches = Vec::new();
     if let (Ok(document), Some(projection), Ok(withhold)) = (&parsed, &projection, redactions(pinned, &policy))

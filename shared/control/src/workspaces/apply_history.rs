@@ -5,7 +5,7 @@ use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::{CommitId, PullRequestId};
 use plangate_base::record_format::{Feature, RecordFormat};
 use plangate_base::types::Kind;
-use plangate_findings::{Finding, Reason};
+use plangate_findings::{Detail, Finding, FindingRecord, Reason};
 use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::Run;
 use plangate_records::run::state_tracker::StateTracker;
@@ -175,8 +175,7 @@ impl ApplyHistory {
         if run.unlocks() {
             return Ok(Vec::new());
         }
-        let finding = |reason, path| Finding { reason, address: None, path };
-        let mut findings = Vec::from_iter(run.makes_current().then(|| finding(Reason::MadeCurrent, None)));
+        let mut findings = Vec::from_iter(run.makes_current().then(|| Finding::plan(Reason::MadeCurrent)));
         let applies_bundle = run.kind == Kind::Applicable && !run.options.refresh_only && !run.options.destroy;
         // A pull request or a rollback can follow an apply that has failed, and still lack what the workspace runs.
         let may_lack_it = run.pull_request().is_some() || run.is_proposed_as_rollback();
@@ -186,8 +185,9 @@ impl ApplyHistory {
                 && self.is_older(run, &applied)
             {
                 findings.push(match format.allows(Feature::TeamRules) {
-                    true => finding(Reason::Rollback, Some(applied.short_name())),
-                    false => finding(Reason::DriftPresent, Some(format!("a rollback of {}", applied.short_name()))),
+                    true => Finding::plan(Reason::Rollback).with(Detail::Undoes(applied.short_name())),
+                    false => Finding::plan(Reason::DriftPresent)
+                        .with(Detail::Cause(format!("a rollback of {}", applied.short_name()))),
                 });
                 break;
             }
@@ -218,12 +218,11 @@ impl ApplyHistory {
 
 /// The findings of a run that come from the history, the stops and the readers of its workspace.
 pub(crate) fn recorded_findings(run: &Run) -> Vec<Finding> {
-    let known = run.findings().iter().filter_map(|one| Some((Reason::of_code(&one.reason)?, one)));
-    let ours = known.filter(|(reason, one)| {
+    let is_ours = |Finding { reason, detail, .. }: &Finding| {
         matches!(reason, Reason::Rollback | Reason::MadeCurrent | Reason::StoppedChange | Reason::OutputRemoved)
             || *reason == Reason::EngineChanged
             || reason.is_broken_condition()
-            || plangate_guardrails::objects::is_of_other_workspace(one)
-    });
-    ours.map(|(reason, one)| Finding { reason, address: one.address.clone(), path: one.path.clone() }).collect()
+            || *detail == Some(Detail::InOtherWorkspace)
+    };
+    run.findings().iter().filter_map(FindingRecord::to_finding).filter(is_ours).collect()
 }

@@ -6,7 +6,7 @@
 use plangate_base::ids::WorkspaceId;
 use plangate_base::record_format::{Feature, RecordFormat};
 use plangate_base::types::Kind;
-use plangate_findings::{Finding, Reason};
+use plangate_findings::{Detail, Finding, Reason};
 use plangate_records::audit::{AuditEvent, Chain, EventKind};
 use plangate_records::config::workspace::{StateLocation, WorkspaceSpec};
 use plangate_records::failure::FailureReason;
@@ -130,7 +130,7 @@ impl MigrationRow {
         );
 
         let reason = if format.allows(Feature::Migrations) { Reason::EngineChanged } else { Reason::DriftPresent };
-        self.migration.is(MigrationStatus::Adopted).then_some(Finding { reason, address: None, path: Some(text) })
+        self.migration.is(MigrationStatus::Adopted).then_some(Finding::plan(reason).with(Detail::Cause(text)))
     }
 }
 

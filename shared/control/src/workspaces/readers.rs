@@ -100,7 +100,7 @@ pub(crate) async fn impact(
     };
     let total = readers.len() as u64;
     let names = readers.into_iter().take(NAMED).map(|reader| reader.name).collect();
-    let finding = |name| Finding { reason: Reason::OutputRemoved, address: Some(name), path: None };
+    let finding = |name: String| Finding::at(Reason::OutputRemoved, name);
     Ok(Impact { readers: Some(Readers { effect, names, total }), findings: removed.into_iter().map(finding).collect() })
 }
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use plangate_findings::{Finding, Reason};
+use plangate_findings::{Detail, Finding, Reason};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::{PlanDocument, Row};
 use plangate_plan::references::Unproven;
@@ -21,7 +21,9 @@ pub(crate) fn check(document: &PlanDocument<'_>, policy: &Policy, account: Optio
     }
     let of_access =
         findings.iter().filter(|one| matches!(one.reason, Reason::AccessWidened | Reason::AccessNotUnderstood));
-    let reported: BTreeSet<_> = of_access.map(|one| (one.address.clone(), one.path.clone())).collect();
+    let reported: BTreeSet<_> = of_access
+        .map(|one| (one.address.clone(), one.detail.as_ref().and_then(Detail::attribute).map(str::to_owned)))
+        .collect();
     let redactions = policy.withhold().unwrap_or_default();
     // Only the paths of unknown values are read from them.
     let excerpts = Excerpts::new(document, &redactions, SecretSearch::default());

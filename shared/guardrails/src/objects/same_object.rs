@@ -2,23 +2,13 @@
 
 use std::collections::{HashMap, HashSet};
 
-use plangate_findings::{Finding, Reason};
+use plangate_findings::{Detail, Finding, Reason};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::Row;
 use plangate_projection::Projection;
 
 use crate::objects::names::{Collision, Name, Namer, collision, family, policy_type};
 use crate::sides;
-
-/// What begins the path of a finding. The other address follows.
-pub(super) const SAME_AS: &str = "same as ";
-/// The same if a replacement at the other address frees the name.
-pub(super) const FREED_BY: &str = "freed by ";
-/// The path of a finding about an object of another workspace. The record of a run must not name that workspace, because its readers may
-/// have no right there.
-pub(super) const OTHER_WORKSPACE: &str = "also in another workspace";
-/// The path of the finding about a replacement that cannot create its object first.
-pub(super) const CREATED_FIRST: &str = "create_before_destroy";
 
 /// What an address does with an object.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -67,12 +57,12 @@ pub(super) fn findings<'d>(rows: &[Row<'d>], namer: &Namer<'_, 'd>, projection: 
                 collision(&row.kind, &after) == Collision::Fails
             };
             findings.push(if is_replacement && fails() {
-                finding(Reason::ApplyMayFail).attribute(CREATED_FIRST)
+                finding(Reason::ApplyMayFail).with(Detail::CreatedFirst)
             } else {
                 let is_freed = other.role == Role::Destroys && holder.row != other.row && other_row.actions.replaces();
-                let relation = if is_freed { FREED_BY } else { SAME_AS };
+                let relation = if is_freed { Detail::FreedBy } else { Detail::SameAs };
                 let other = projection.addresses().displayed(&other_row.address);
-                finding(Reason::SameObject).attribute(&format!("{relation}{other}"))
+                finding(Reason::SameObject).with(relation(other.to_owned()))
             });
         }
     }

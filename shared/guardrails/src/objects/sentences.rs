@@ -4,7 +4,7 @@ use std::cell::OnceCell;
 use std::collections::BTreeMap;
 
 use plangate_base::display::inert;
-use plangate_findings::{FindingRecord, Reason, code};
+use plangate_findings::{Detail, FindingRecord, Reason, code};
 use plangate_plan::actions::Actions;
 use plangate_projection::{Excerpt, Names, ProjectionView};
 
@@ -12,7 +12,6 @@ use crate::description::{Description, OBJECT, codes};
 use crate::objects::failures;
 use crate::objects::failures::{Cause, Obstacle};
 use crate::objects::names::{Collision, collision};
-use crate::objects::same_object::{CREATED_FIRST, FREED_BY, OTHER_WORKSPACE, SAME_AS};
 use crate::sides;
 
 const RENAME: &str = "Remove `create_before_destroy`, or change the name";
@@ -36,7 +35,7 @@ impl<'v, 'a> Sentences<'v, 'a> {
         if finding.reason == Reason::SameObject.code() {
             Some(self.same_object(finding, resource))
         } else {
-            self.failure(finding.path.as_deref()?, resource)
+            self.failure(&finding.detail()?, resource)
         }
     }
 
@@ -52,12 +51,12 @@ impl<'v, 'a> Sentences<'v, 'a> {
                 .with_remedy(format!("To keep it, write a `moved` block with `from = {from}` and `to = {to}`"));
         }
 
-        let is_own = other_address(finding) == Some(&resource.address);
-        let is_elsewhere = finding.path.as_deref() == Some(OTHER_WORKSPACE);
-        let is_freed = finding.path.as_deref().is_some_and(|path| path.starts_with(FREED_BY));
+        let is_own = other_address(finding).as_deref() == Some(&resource.address);
+        let is_elsewhere = finding.detail() == Some(Detail::InOtherWorkspace);
+        let is_freed = matches!(finding.detail(), Some(Detail::FreedBy(_)));
         let deleted = self.other(finding).filter(|other| other.actions == Actions::Delete && !is_own);
         let unnamed = if is_elsewhere { "another workspace" } else { "another resource" };
-        let other = other_address(finding).map_or_else(|| unnamed.to_owned(), code);
+        let other = other_address(finding).as_deref().map_or_else(|| unnamed.to_owned(), code);
 
         let mut description = match &resource.actions {
             _ if deleted.is_some_and(|other| other.kind != resource.kind) => {
@@ -100,7 +99,7 @@ impl<'v, 'a> Sentences<'v, 'a> {
 
     /// The other address of a finding, if the plan changes it.
     fn other(&self, finding: &FindingRecord) -> Option<&'v Excerpt<'a>> {
-        self.resource(other_address(finding)?)
+        self.resource(&other_address(finding)?)
     }
 
     /// The move that the plan lacks, if it destroys the object of a new address under an old one.
@@ -111,9 +110,10 @@ impl<'v, 'a> Sentences<'v, 'a> {
         if is_new && is_movable { Some(Move { from: inert(&old.address), to: inert(&new.address) }) } else { None }
     }
 
-    fn failure(&self, path: &str, resource: &Excerpt<'_>) -> Option<Description> {
+    fn failure(&self, detail: &Detail, resource: &Excerpt<'_>) -> Option<Description> {
+        let path = detail.attribute().unwrap_or_default();
         let attribute = code(path);
-        let cause = if path == CREATED_FIRST {
+        let cause = if *detail == Detail::CreatedFirst {
             None
         } else {
             Some(failures::of(resource).into_iter().find(|failure| failure.attribute == path)?.cause)
@@ -184,8 +184,8 @@ fn is_destroyed_first(resource: &Excerpt<'_>) -> bool {
     matches!(resource.actions, Actions::Delete | Actions::DeleteThenCreate)
 }
 
-fn other_address(finding: &FindingRecord) -> Option<&str> {
-    finding.path.as_deref().filter(|_| finding.reason == Reason::SameObject.code())?.strip_prefix(SAME_AS)
+fn other_address(finding: &FindingRecord) -> Option<String> {
+    if let Detail::SameAs(address) = finding.detail()? { Some(address) } else { None }
 }
 
 /// Two addresses, safe to print.

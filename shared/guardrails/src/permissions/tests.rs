@@ -31,7 +31,7 @@ fn findings(plan: &Value) -> Vec<Finding> {
 }
 
 fn paths(plan: &Value) -> String {
-    Vec::from_iter(findings(plan).into_iter().filter_map(|finding| finding.path)).join(", ")
+    Vec::from_iter(findings(plan).into_iter().filter_map(|finding| FindingRecord::from(&finding).path)).join(", ")
 }
 
 #[test]

@@ -22,7 +22,7 @@ struct Part<'a> {
     /// Whether another part of the same cause makes its sentences unnecessary.
     is_implied: bool,
     /// The attribute of a replacement about which nothing specific can be said.
-    unassessed: Option<&'a str>,
+    unassessed: Option<String>,
 }
 
 /// Returns one finding for each cause, the most severe first.
@@ -50,8 +50,10 @@ fn join(parts: Vec<Part<'_>>) -> Option<Finding> {
     let stated =
         || std::iter::once(lead).chain(others.iter().filter(|part| !part.is_implied)).map(|part| &part.finding);
     let mut sentences = distinct(stated().flat_map(|one| std::iter::once(&one.headline).chain(&one.details)).cloned());
-    let unassessed =
-        list_some(distinct(others.iter().filter_map(|part| part.unassessed)).into_iter().map(code), MAX_DETAILS);
+    let unassessed = list_some(
+        distinct(others.iter().filter_map(|part| part.unassessed.as_deref())).into_iter().map(code),
+        MAX_DETAILS,
+    );
     sentences.extend((!unassessed.is_empty()).then(|| format!("Unknown or redacted, so not checked: {unassessed}")));
     let remedy =
         distinct(stated().filter_map(|one| one.remedy.clone())).into_iter().reduce(|all, next| all + ". " + &next);
@@ -122,9 +124,9 @@ impl<'a> PlanIndex<'a> {
         let actions = self.actions.get(address).copied();
         let is_about_settings = is_about_access || reason.is_some_and(Reason::is_harm);
         let is_minor = description.as_ref().is_some_and(|description| description.is_minor);
-        let is_vague = description.as_ref().is_some_and(Description::is_about_unseen_value);
+        let is_vague = description.as_ref().is_some_and(|description| description.is_only_unseen);
         let is_replaced = actions.is_some_and(Actions::replaces) && self.removals.get(address) == Some(&None);
-        let unassessed = record.path.as_deref().filter(|_| is_vague && is_replaced);
+        let unassessed = record.attribute().filter(|_| is_vague && is_replaced);
 
         let is_part_of_removal = match reason {
             Some(Reason::ProtectedDeleted | Reason::ProtectedReplaced | Reason::ProtectedForgotten) => {

@@ -2,7 +2,7 @@
 
 use plangate_base::display::count;
 use plangate_base::record_format::{Feature, RecordFormat};
-use plangate_findings::{Finding, Reason};
+use plangate_findings::{Detail, Finding, Reason};
 use plangate_records::run::Run;
 
 use super::cause::{PauseCause, PauseKind};
@@ -128,5 +128,5 @@ fn contains(cause: &PauseCause) -> String {
 fn finding(text: String, format: RecordFormat) -> Finding {
     // Older releases do not know the code.
     let reason = if format.allows(Feature::Pauses) { Reason::WorkspacePaused } else { Reason::DriftPresent };
-    Finding { reason, address: None, path: Some(text) }
+    Finding::plan(reason).with(Detail::Cause(text))
 }

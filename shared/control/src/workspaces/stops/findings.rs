@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use plangate_base::ids::RunId;
 use plangate_base::types::Kind;
-use plangate_findings::{CORRECTION_PREFIX, Finding, Reason};
+use plangate_findings::{Detail, Finding, Reason};
 use plangate_records::run::Run;
 use serde::{Deserialize, Serialize};
 
@@ -90,11 +90,9 @@ pub(crate) async fn compare(
         };
         findings.extend(match overlap {
             Overlap::Nothing => None,
-            _ if Box::pin(is_correction(context, stop, run)).await? => {
-                Some(finding(format!("{CORRECTION_PREFIX}{stop}")))
-            }
-            Overlap::Whole => Some(finding(stop.to_string())),
-            Overlap::Part(_) => Some(finding(format!("a part of {stop}"))),
+            _ if Box::pin(is_correction(context, stop, run)).await? => Some(finding(Detail::CorrectsStopped, stop)),
+            Overlap::Whole => Some(finding(Detail::RepeatsStopped, stop)),
+            Overlap::Part(_) => Some(finding(Detail::RepeatsPartOfStopped, stop)),
         });
 
         let pull_request = stop.pull_request.as_ref().map(|id| id.number);
@@ -134,7 +132,7 @@ pub(super) fn shown_overlap<'a>(run: &Run, compared: &'a [ComparedStop], stop: &
     match compared.iter().find(|known| known.is_about(stop)) {
         Some(known) => &known.overlap,
         // Release 0.4 recorded only the text.
-        None if run.findings().contains(&(&finding(stop.to_string())).into()) => &Overlap::Whole,
+        None if run.findings().contains(&(&finding(Detail::RepeatsStopped, stop)).into()) => &Overlap::Whole,
         None => &Overlap::Nothing,
     }
 }
@@ -170,6 +168,6 @@ pub(super) fn contains_fix(run: &Run, stop: &Stop) -> bool {
     is_fix_of_pull_request && run.pull_request().is_some_and(|source| source.includes.contains(&stop.run))
 }
 
-const fn finding(what: String) -> Finding {
-    Finding { reason: Reason::StoppedChange, address: None, path: Some(what) }
+fn finding(relation: fn(String) -> Detail, stop: &Stop) -> Finding {
+    Finding::plan(Reason::StoppedChange).with(relation(stop.to_string()))
 }

@@ -1,0 +1,217 @@
+//! What a finding says besides its reason and address, and how that is stored in the `path` of its record.
+//!
+//! This is the only module that writes or takes apart a stored path. Every release since 0.1 has stored these texts, and policies'
+//! test cases quote them, so they never change. For other wording, edit [`crate::Headline`].
+
+use std::borrow::Cow;
+
+use crate::reason::Reason;
+
+/// Declares [`Detail`] and both directions of its translation, so that they cannot disagree. A row has the stored text, or what
+/// precedes its value, and the reasons for which it is read. The first row that fits is taken.
+macro_rules! details {
+    (
+        $($(#[doc = $fixed_doc:literal])+ $fixed:ident = $text:literal for $($fixed_reason:ident)|+,)*
+        ---
+        $($(#[doc = $doc:literal])+ $name:ident($type:ty) = $prefix:literal for $($reason:ident)|+,)*
+    ) => {
+        /// What a finding says besides its reason and address. It never has a value from the plan.
+        #[derive(Debug, Clone, PartialEq, Eq)]
+        pub enum Detail {
+            /// The top-level name of an attribute, or a field of the policy or the plan JSON. Names below it are left out, because
+            /// the proposer may choose them. Only a credential has its whole path, if the redacted plan shows that.
+            Attribute(String),
+            /// The real reason and detail, if the record format has no code for that reason. See [`Reason::stand_in`].
+            StandsFor(Reason, Option<Box<Detail>>),
+            $($(#[doc = $fixed_doc])+ $fixed,)*
+            $($(#[doc = $doc])+ $name($type),)*
+        }
+
+        impl Detail {
+            /// Writes the stored path.
+            #[must_use]
+            pub fn to_path(&self) -> Cow<'_, str> {
+                match self {
+                    Self::Attribute(name) => name.into(),
+                    Self::StandsFor(reason, None) => reason.code().into(),
+                    Self::StandsFor(reason, Some(detail)) => format!("{}: {reason}", detail.to_path()).into(),
+                    $(Self::$fixed => $text.into(),)*
+                    $(Self::$name(value) => format!("{}{}", $prefix, value.write()).into(),)*
+                }
+            }
+
+            /// Reads the stored `path` of a finding with this reason. [`Self::to_path`] returns the same bytes, whatever they are.
+            #[must_use]
+            pub fn from_path(reason: Reason, path: &str) -> Self {
+                if let Some(detail) = Self::read_stand_in(reason, path) {
+                    return detail;
+                }
+                $(if matches!(reason, $(Reason::$fixed_reason)|+) && path == $text {
+                    return Self::$fixed;
+                })*
+                $(if matches!(reason, $(Reason::$reason)|+)
+                    && let Some(value) = path.strip_prefix($prefix).and_then(<$type>::read)
+                {
+                    return Self::$name(value);
+                })*
+                Self::Attribute(path.to_owned())
+            }
+        }
+    };
+}
+
+details! {
+    /// The resource is moved from an address that cannot be shown.
+    Moved = "moved" for MovedOrImported,
+    /// The resource is imported.
+    Imported = "imported" for MovedOrImported,
+    /// The provider configuration was not in the last applied run.
+    NewProvider = "new" for ProviderChanged,
+    /// Another workspace manages the object. It is not named, because the run's readers may have no permission there.
+    InOtherWorkspace = "also in another workspace" for SameObject,
+    /// The replacement is created while the old object still has the name.
+    CreatedFirst = "create_before_destroy" for ApplyMayFail,
+    /// No outside write of the state was noticed, but none can be ruled out.
+    UnknownStateOrigin = "no full run has been applied to this state yet" for StateWrittenOutside,
+    ---
+    /// The finding is about the leftover object with this key, and not about the one in use.
+    Deposed(String) = "deposed object " for UnknownAction | GuardrailError | ProtectedDeleted | ProtectedReplaced
+        | ProtectedForgotten | ProtectedChanged | TypeNotAllowed | ProviderNotAllowed | ProgramExecution,
+    /// The resource had this address.
+    MovedFrom(String) = "moved from " for MovedOrImported,
+    /// New resources go to this region, because their provider sets none.
+    DefaultRegion(String) = "default region " for ProviderChanged,
+    /// The provider acted in this account, role and region in the last applied run.
+    FormerTarget(String) = "was " for ProviderChanged,
+    /// The provider configuration that acted there is gone.
+    RemovedTarget(String) = "removed, was " for ProviderChanged,
+    /// The version that no lock file pins.
+    UnpinnedVersion(VersionChange) = "" for ProviderVersionUnlocked,
+    /// This address or workspace manages the same object.
+    SameAs(String) = "same as " for SameObject,
+    /// The replacement at this address frees the object's name.
+    FreedBy(String) = "freed by " for SameObject,
+    /// The role of the apply cannot call an action.
+    MissingPermission(MissingPermission) = "" for ApplyMayFail,
+    /// The id of a custom rule.
+    Rule(String) = "" for CustomRuleDenied,
+    /// The run can undo this applied run or pull request.
+    Undoes(String) = "" for Rollback,
+    /// The run changes what this stopped change touched, but sets none of its values.
+    CorrectsStopped(String) = "a correction of " for StoppedChange,
+    /// The run may bring back a part of this stopped change.
+    RepeatsPartOfStopped(String) = "a part of " for StoppedChange,
+    /// The run may bring back this stopped change.
+    RepeatsStopped(String) = "" for StoppedChange,
+    /// What has happened, in words for people. No decision depends on it. Old record formats use the last two codes in place of others.
+    Cause(String) = "" for StateWrittenOutside | UpstreamChanged | MergeOutdated | CommitUnreviewed | MergedByBot
+        | WorkspacePaused | EngineChanged | DriftPresent | ProviderNotAllowed,
+}
+
+impl Detail {
+    /// Returns the attribute that the finding is about, if it is about one.
+    #[must_use]
+    pub fn attribute(&self) -> Option<&str> {
+        match self {
+            Self::Attribute(name) => Some(name),
+            Self::StandsFor(_, detail) => detail.as_ref()?.attribute(),
+            _ => None,
+        }
+    }
+
+    fn read_stand_in(stored: Reason, path: &str) -> Option<Self> {
+        let (detail, code) = path.rsplit_once(": ").map_or((None, path), |(detail, code)| (Some(detail), code));
+        let real = Reason::of_code(code).filter(|real| real.stand_in().is_some_and(|(_, other)| other == stored))?;
+        Some(Self::StandsFor(real, detail.map(|detail| Box::new(Self::from_path(real, detail)))))
+    }
+}
+
+/// A provider's version, and that of the last applied run.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct VersionChange {
+    pub version: String,
+    pub applied: Option<String>,
+}
+
+/// What a change needs, and why its role lacks that.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct MissingPermission {
+    /// Any one of these IAM actions would do. `service:*` is any write action of the service.
+    pub actions: Vec<String>,
+    pub obstacle: PermissionObstacle,
+}
+
+/// Why a role cannot call an action.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum PermissionObstacle {
+    /// No policy of a role from plangate's templates allows it.
+    NotInApplyPolicies,
+    /// No policy of the role that the provider assumes allows it.
+    NotInProviderRole,
+    /// The permissions boundary does not allow it.
+    NotInBoundary,
+    /// A policy denies it.
+    Denied,
+}
+
+/// The part of a stored path after its prefix.
+trait StoredValue: Sized {
+    fn write(&self) -> Cow<'_, str>;
+
+    fn read(text: &str) -> Option<Self>;
+}
+
+impl StoredValue for String {
+    fn write(&self) -> Cow<'_, str> {
+        self.into()
+    }
+
+    fn read(text: &str) -> Option<Self> {
+        Some(text.to_owned())
+    }
+}
+
+impl StoredValue for VersionChange {
+    fn write(&self) -> Cow<'_, str> {
+        match &self.applied {
+            Some(applied) => format!("{}, was {applied}", self.version).into(),
+            None => format!("{}, new", self.version).into(),
+        }
+    }
+
+    fn read(text: &str) -> Option<Self> {
+        let (version, rest) = text.split_once(", ")?;
+        let applied = if rest == "new" { None } else { Some(rest.strip_prefix("was ")?.to_owned()) };
+        Some(Self { version: version.to_owned(), applied })
+    }
+}
+
+impl PermissionObstacle {
+    const ALL: [Self; 4] = [Self::NotInApplyPolicies, Self::NotInProviderRole, Self::NotInBoundary, Self::Denied];
+
+    const fn stored(self) -> &'static str {
+        match self {
+            Self::NotInApplyPolicies => "is not allowed",
+            Self::NotInProviderRole => "is not allowed to the provider's role",
+            Self::NotInBoundary => "is outside the permissions boundary",
+            Self::Denied => "is denied",
+        }
+    }
+}
+
+impl StoredValue for MissingPermission {
+    fn write(&self) -> Cow<'_, str> {
+        format!("{} {}", self.actions.join("|"), self.obstacle.stored()).into()
+    }
+
+    fn read(text: &str) -> Option<Self> {
+        let (actions, obstacle) = text.split_once(' ')?;
+        Some(Self {
+            actions: actions.split('|').map(str::to_owned).collect(),
+            obstacle: PermissionObstacle::ALL.into_iter().find(|known| known.stored() == obstacle)?,
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,155 @@
+//! What a finding says, and how much it matters, if the plan has no sentence for it.
+
+use plangate_base::display::{capital, inert};
+
+use crate::detail::Detail;
+use crate::finding::Finding;
+use crate::quote::code;
+use crate::reason::Reason;
+use crate::severity::Severity;
+
+/// A finding in words. All text is safe to print, has names in backticks, and no final period.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Headline {
+    pub severity: Severity,
+    /// What will happen.
+    pub text: String,
+    /// What has led to it.
+    pub cause: Option<String>,
+    /// What to do about it.
+    pub remedy: Option<&'static str>,
+    /// Whether the words contain the finding's address, so that it need not be shown beside them.
+    pub names_address: bool,
+    /// The same for the finding's detail.
+    pub names_detail: bool,
+}
+
+impl Headline {
+    /// Describes a finding.
+    #[must_use]
+    pub fn new(finding: &Finding) -> Self {
+        let general = from_reason(finding.reason);
+        from_detail(finding, general.clone()).unwrap_or(general)
+    }
+
+    const fn with_remedy(mut self, remedy: &'static str) -> Self {
+        self.remedy = Some(remedy);
+        self
+    }
+
+    fn saying(self, text: impl Into<String>) -> Self {
+        Self { text: text.into(), names_detail: true, ..self }
+    }
+}
+
+/// Returns `None` if the detail only says where the finding is.
+fn from_detail(finding: &Finding, general: Headline) -> Option<Headline> {
+    let provider = || finding.address.as_ref()?.strip_prefix("provider.");
+
+    Some(match (finding.reason, finding.detail.as_ref()?) {
+        (_, Detail::Rule(id)) => general.saying(format!("Custom rule {} requires manual approval", code(id))),
+        (_, Detail::Undoes(run)) => general.saying(format!("This is a rollback, which can undo {}", inert(run))),
+        (_, Detail::RepeatsStopped(change)) => general.saying(format!("This may bring back {}", inert(change))),
+        (_, Detail::RepeatsPartOfStopped(change)) => {
+            general.saying(format!("This may bring back a part of {}", inert(change)))
+        }
+        (_, Detail::CorrectsStopped(change)) => {
+            let text =
+                format!("This corrects {}. The values of that stopped change are not applied again", inert(change));
+            Headline { severity: Severity::Low, ..general.saying(text) }
+        }
+        (_, Detail::UnknownStateOrigin) => general.saying(
+            "plangate has applied no full plan since the state was migrated, or since an apply whose result is unknown",
+        ),
+        (_, Detail::DefaultRegion(region)) => {
+            let text = format!(
+                "New resources go to the default region {}, but provider {} has all its other resources elsewhere. Set the provider's `region`",
+                inert(region),
+                code(provider()?)
+            );
+            Headline { names_address: true, ..general.saying(text) }
+        }
+        (_, Detail::UnpinnedVersion(change)) => {
+            let text = format!("Provider {} {} is not pinned", inert(provider()?), inert(&change.version));
+            Headline { names_address: true, ..general.saying(text) }
+        }
+        // Real drift has an address. Without one, the code stands in for another that the record format lacks.
+        (Reason::WorkspacePaused | Reason::EngineChanged | Reason::DriftPresent, Detail::Cause(cause))
+            if finding.address.is_none() =>
+        {
+            general.saying(capital(&inert(cause)))
+        }
+        (reason, Detail::Cause(cause)) if reason.is_broken_condition() => {
+            Headline { cause: Some(inert(cause)), names_detail: true, ..general }
+        }
+        _ => return None,
+    })
+}
+
+#[rustfmt::skip]
+fn from_reason(reason: Reason) -> Headline {
+    let [critical, high, medium, low] = [Severity::Critical, Severity::High, Severity::Medium, Severity::Low].map(|severity| {
+        move |text: &str| Headline { severity, text: text.to_owned(), cause: None, remedy: None, names_address: false, names_detail: false }
+    });
+
+    match reason {
+        Reason::PlanUnparseable => high("The plan JSON cannot be read, so nothing was checked"),
+        Reason::PlanFormatUnsupported => high("The plan JSON has an unsupported format, so nothing was checked"),
+        Reason::PlanErrored => high("Planning failed, so this plan is incomplete"),
+        Reason::PlanInconsistent => high("The plan JSON contradicts the exit code of the plan command"),
+        Reason::PlanIncomplete => high("This plan is incomplete, and another run has to follow"),
+        Reason::GuardrailError => high("A rule could not be evaluated, so findings may be missing"),
+        Reason::ManagesGate => high("This workspace manages plangate itself"),
+        Reason::TouchesGate => high("A resource of plangate itself, or one with such a name, will change"),
+        Reason::PlanRoleGranted => critical("The plan role gains permissions, which every plan can use before it is reviewed"),
+        Reason::ProviderChanged => high("A provider uses a different account, role or region than in the last apply"),
+        Reason::ProviderRoleUnconfirmed => medium("A provider assumes a role that is unknown, or new since the last apply"),
+        Reason::ProviderVersionUnlocked => low("A provider version is not pinned")
+            .with_remedy("Commit `.terraform.lock.hcl`"),
+        Reason::CredentialInPlainText => high("A credential is written in plain text")
+            .with_remedy("Use the ARN or path of a secret, or a sensitive variable"),
+        Reason::PolicyPatternUseless => low("A pattern in the policy matches no resource type")
+            .with_remedy("Ask an administrator to correct the policy"),
+        Reason::UnknownAction => high("The plan has an action that plangate does not know"),
+        Reason::ProtectedDeleted => medium("A resource will be destroyed"),
+        Reason::ProtectedReplaced => medium("A resource will be replaced"),
+        Reason::ProtectedForgotten => medium("A resource will be removed from the state, but not destroyed"),
+        Reason::ProtectedChanged => medium("The policy requires manual approval for this change"),
+        Reason::ChangeCountExceeded => low("The plan has too many changes to be auto-approved"),
+        Reason::ProjectionOverBudget => low("The plan is too large to be auto-approved"),
+        Reason::TypeNotAllowed => medium("This resource type cannot be auto-approved"),
+        Reason::ProviderNotAllowed => medium("This provider cannot be auto-approved"),
+        Reason::OutputChanged => medium("An output will change"),
+        Reason::OutputRemoved => high("An output that other workspaces can read will be removed")
+            .with_remedy("Change the workspaces that read it first"),
+        Reason::DriftPresent => medium("A resource was changed outside the configuration"),
+        Reason::MovedOrImported => medium("A resource will be moved or imported"),
+        Reason::ProgramExecution => medium("The configuration can run a program, whose effects the plan does not show"),
+        Reason::DestroyRequested => critical("Every resource of the workspace will be destroyed"),
+        Reason::Rollback => high("This is a rollback, which can undo an applied change"),
+        Reason::StoppedChange => high("This may bring back a stopped change"),
+        Reason::StateWrittenOutside => medium("The state was written outside plangate, and this run may undo that"),
+        Reason::UpstreamChanged => high("An upstream workspace may no longer have this change"),
+        Reason::MergeOutdated => high("The target branch has changed since this merge"),
+        Reason::CommitUnreviewed => medium("This run may contain commits that did not meet the pull request requirements"),
+        Reason::MergedByBot => medium("A bot opened and merged a pull request in this run"),
+        Reason::WorkspacePaused => medium("Auto-approval is paused in this workspace"),
+        Reason::MadeCurrent => medium("No resource changes, but drift checks and break-glass will use this configuration"),
+        Reason::EngineChanged => medium("The migrated state was written by another engine than this workspace uses")
+            .with_remedy("Unless you mean to switch, correct the workspace's `engine` before you approve"),
+        Reason::ReplacementRequested => medium("The proposer requested a replacement"),
+        Reason::RefreshOnly => medium("The state will accept changes that were made outside the configuration"),
+        Reason::PartialPlan => medium("This partial plan applies only a part of the configuration"),
+        Reason::UnlockRequested => high("The state lock will be removed"),
+        Reason::CheckFailed => medium("A check of the configuration failed"),
+        Reason::AccessWidened => medium("Access may be widened"),
+        Reason::AccessNotUnderstood => medium("Access may change in a way that plangate cannot assess"),
+        Reason::SafeguardRemoved => high("A safeguard will be removed or weakened"),
+        Reason::ServiceStopped => high("A service will be stopped or interrupted"),
+        Reason::MonitoringReduced => medium("Monitoring will be reduced"),
+        Reason::SameObject => high("Two resources manage the same object"),
+        Reason::ApplyMayFail => high("The apply may fail halfway"),
+        Reason::CustomRuleDenied => medium("A custom rule requires manual approval"),
+        Reason::CustomRuleError => medium("The custom rules returned no result"),
+    }
+}
