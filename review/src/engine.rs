@@ -1,14 +1,15 @@
 //! Converts a binary plan file with `show -json` of the engine that wrote it.
 
 use std::ffi::OsString;
-use std::io::{self, Read as _};
-use std::path::{Path, PathBuf};
+use std::io;
+use std::io::Read as _;
+use std::path::Path;
 use std::process::{Command, Stdio};
 
 use plangate_base::display::{inert, shell_word};
 use plangate_bundle::LOCK_FILE_NAME;
-use plangate_files::FileError;
 use plangate_files::text_file::PLAN_DOCUMENT_LIMIT;
+use plangate_files::{FileError, locate_engine};
 
 /// These would change the output, or make the engine or its wrapper write the plan to a file.
 const REMOVED_VARIABLES: [&str; 5] =
@@ -71,24 +72,8 @@ fn candidates(directory: &Path) -> Vec<OsString> {
     names.map(OsString::from).into()
 }
 
-/// Resolves the engine before the directory changes. The wrappers of `setup-terraform` and `setup-opentofu` copy its output into the
-/// job, so they are skipped.
-fn locate(engine: &Path) -> io::Result<PathBuf> {
-    let found = if engine.components().count() > 1 {
-        Some(engine.to_owned())
-    } else {
-        let path = std::env::var_os("PATH").unwrap_or_default();
-        std::env::split_paths(&path).map(|directory| directory.join(engine)).find(|file| file.is_file())
-    };
-    let found = std::path::absolute(found.ok_or(io::ErrorKind::NotFound)?)?;
-
-    let mut wrapped = found.clone();
-    wrapped.as_mut_os_string().push("-bin");
-    Ok(if wrapped.is_file() { wrapped } else { found })
-}
-
 fn show(engine: impl AsRef<Path>, plan: &Path, directory: &Path) -> io::Result<Result<Vec<u8>, ShowError>> {
-    let mut command = Command::new(locate(engine.as_ref())?);
+    let mut command = Command::new(locate_engine(engine.as_ref())?);
     command.args(["show", "-json", "-no-color"]).arg(plan).current_dir(directory).env("CHECKPOINT_DISABLE", "1");
     for (name, _) in std::env::vars_os() {
         if REMOVED_VARIABLES.iter().any(|prefix| name.as_encoded_bytes().starts_with(prefix.as_bytes())) {

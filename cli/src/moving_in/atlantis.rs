@@ -7,9 +7,11 @@ mod workflow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+use globset::GlobBuilder;
 use plangate_bundle::DEFAULT_WORKSPACE;
 use plangate_bundle::encoding::to_utf8;
-use plangate_files::yaml::{self, Written};
+use plangate_files::yaml;
+use plangate_files::yaml::Written;
 use plangate_records::config::repository::plain;
 use relative_path::RelativePath;
 use serde_json::Value;
@@ -111,7 +113,7 @@ impl Atlantis {
             let refused = |detail| refused(format!("project {number}: {detail}"));
             let dir = text_of(written, "dir").ok_or_else(|| refused("`dir` is required".to_owned()))?;
             let dir = RelativePath::new(plain(dir)).normalize().into_string();
-            let meant: Vec<&String> = folders.iter().filter(|folder| matches_glob(&dir, folder)).collect();
+            let meant = matching_folders(&dir, folders);
             if meant.is_empty() {
                 atlantis.add_unused("a `dir` that contains no Terraform configuration", shown(&dir));
             }
@@ -220,15 +222,11 @@ fn texts_of(value: &Value, key: &str) -> Vec<String> {
     items(value).chain([value]).filter_map(Value::as_str).map(str::to_owned).collect()
 }
 
-/// Whether a `dir` means `folder`. `*` is a part of a name, and `**` any folders.
-fn matches_glob(dir: &str, folder: &str) -> bool {
-    let Some((start, rest)) = dir.split_once('*') else { return dir == folder };
-    let Some(folder) = folder.strip_prefix(start) else { return false };
-    let is_deep = rest.starts_with('*');
-    let rest = rest.trim_start_matches('*');
-    if is_deep && rest.strip_prefix('/').is_some_and(|rest| matches_glob(rest, folder)) {
-        return true;
-    }
-    let limit = if is_deep { folder.len() } else { folder.find('/').unwrap_or(folder.len()) };
-    (0..=limit).filter_map(|taken| folder.get(taken..)).any(|folder| matches_glob(rest, folder))
+/// Returns the folders that a `dir` means: the one with that name, and those that match it as a glob.
+fn matching_folders<'f>(dir: &str, folders: impl IntoIterator<Item = &'f String>) -> Vec<&'f String> {
+    let glob = GlobBuilder::new(dir).literal_separator(true).build().ok().map(|glob| glob.compile_matcher());
+    folders
+        .into_iter()
+        .filter(|folder| *folder == dir || glob.as_ref().is_some_and(|glob| glob.is_match(folder)))
+        .collect()
 }

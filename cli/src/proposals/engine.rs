@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use plangate_bundle::{
     Bundle, BundleError, CapturedModules, Dialect, Fetcher, Limits, Locker, Source, capture_modules, this_platform,
 };
+use plangate_files::{is_executable, locate_engine};
 use plangate_plan::setup::CheckoutPaths;
 use plangate_records::config::workspace::EngineName;
 
@@ -32,28 +33,11 @@ fn find(configured: Option<PathBuf>, search_path: Option<&OsStr>, workspace: Opt
 /// The engine of this machine. `workspace` is the preferred one.
 pub(crate) fn local_engine(workspace: Option<EngineName>) -> Option<PathBuf> {
     let program = find(setting("PLANGATE_ENGINE"), std::env::var_os("PATH").as_deref(), workspace)?;
-    let program = behind_wrapper(&program).unwrap_or(program);
-    // It is started in other folders.
-    if program.components().count() > 1 { std::path::absolute(program).ok() } else { Some(program) }
-}
-
-/// Returns the real engine, if a setup action of GitHub has put its wrapper in front of it. The wrapper adds to the engine's output,
-/// and copies it into the outputs of the job's step.
-fn behind_wrapper(program: &Path) -> Option<PathBuf> {
-    let name = program.file_name()?.to_str()?;
-    let real = setting(&format!("{}_CLI_PATH", name.to_uppercase()))?.join(format!("{name}-bin"));
-    let is_chosen_elsewhere =
-        setting("PLANGATE_ENGINE").is_some() && program.is_absolute() && program.parent() != real.parent();
-    (is_executable(&real) && !is_chosen_elsewhere).then_some(real)
+    Some(locate_engine(&program).unwrap_or(program))
 }
 
 fn setting(name: &str) -> Option<PathBuf> {
     std::env::var_os(name).filter(|value| !value.is_empty()).map(PathBuf::from)
-}
-
-fn is_executable(file: &Path) -> bool {
-    use std::os::unix::fs::PermissionsExt as _;
-    file.metadata().is_ok_and(|metadata| metadata.is_file() && metadata.permissions().mode() & 0o111 != 0)
 }
 
 /// Builds the bundle of `source` with its remote modules and a complete lock file. If the bundle depends on the paths of the

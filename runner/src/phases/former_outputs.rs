@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use plangate_base::outputs::{Outputs, Withheld};
-use plangate_bundle::without_keys;
+use plangate_plan::address::block_of_address;
 use serde::Deserialize;
 use serde_json::Value;
 
@@ -26,7 +26,7 @@ impl FormerOutputs {
 
         let mut found = Vec::new();
         for block in state.resources.into_iter().filter(|resource| resource.kind == DATA_SOURCE) {
-            let module = block.module.map_or(String::new(), |module| without_keys(&module) + ".");
+            let module = block.module.map_or(String::new(), |module| block_of_address(&module) + ".");
             let address = format!("{module}data.{DATA_SOURCE}.{}", block.name);
             let outputs = block.instances.iter().filter_map(|one| one.attributes.outputs.get("value")?.as_object());
             found.extend(outputs.flatten().map(|(name, value)| (address.clone(), name.clone(), value.clone())));

@@ -3,13 +3,14 @@
 
 use std::path::Path;
 
-use plangate_bundle::{LocalExec, ProviderCommand, without_keys};
-use plangate_plan::address::type_of_address;
+use plangate_bundle::{LocalExec, ProviderCommand};
+use plangate_plan::address::{block_of_address, type_of_address};
 use plangate_records::failure::FailureReason;
 
 use crate::engine::PATH;
 use crate::error::{Result, RunnerError};
-use crate::phases::plan_document::{self, ResourceChanges};
+use crate::phases::plan_document;
+use crate::phases::plan_document::ResourceChanges;
 
 const REMEDY: &str =
     "use the tools image, or add the program to the image's `programs` (docs/guides/repositories.md#programs)";
@@ -30,7 +31,7 @@ fn check_in<'a>(root: &Path, provisioners: impl IntoIterator<Item = &'a LocalExe
     }
     let plan: ResourceChanges = plan_document::read(document)?;
     for resource in &plan.resource_changes {
-        let address = without_keys(&resource.address);
+        let address = block_of_address(&resource.address);
         let runs = |provisioner: &&&LocalExec| {
             provisioner.address == address && resource.plans(if provisioner.on_destroy { "delete" } else { "create" })
         };

@@ -7,9 +7,8 @@ use plangate_base::ids::WorkspaceId;
 use plangate_base::outputs::{HEAD_LIMIT, Head, Offered, Outputs};
 use plangate_base::types::Kind;
 use plangate_base::untrusted;
-use plangate_bundle::{
-    CheckedConfiguration, Dialect, OutputUses, VerifiedBundle, output_file_name, output_files, without_keys,
-};
+use plangate_bundle::{CheckedConfiguration, Dialect, OutputUses, VerifiedBundle, output_file_name, output_files};
+use plangate_plan::address::block_of_address;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::keys::outputs_head_key;
 use plangate_records::protocol::order::{Source, WorkOrder};
@@ -21,7 +20,8 @@ use crate::engine::Ended;
 use crate::error::{Result, RunnerError};
 use crate::folder::Folder;
 use crate::phase_context::PhaseContext;
-use crate::phases::plan_document::{self, ResourceChanges};
+use crate::phases::plan_document;
+use crate::phases::plan_document::ResourceChanges;
 
 /// The `terraform_remote_state` blocks that can read published outputs.
 #[derive(Debug, Default)]
@@ -77,14 +77,14 @@ impl Reads {
             mapped().map(|one| (self.folder.join(output_file_name(one)), one)).collect();
         let changes: ResourceChanges = plan_document::read(document)?;
         let later = changes.resource_changes.iter().filter(|change| change.plans("read"));
-        let later: BTreeSet<String> = later.map(|change| without_keys(&change.address)).collect();
+        let later: BTreeSet<String> = later.map(|change| block_of_address(&change.address)).collect();
         let prior: Prior = plan_document::read(document)?;
         let mut instances: BTreeMap<String, Vec<&Arguments>> = BTreeMap::new();
         let mut modules = vec![&prior.prior_state.values.root_module];
         while let Some(module) = modules.pop() {
             modules.extend(&module.child_modules);
             for resource in &module.resources {
-                instances.entry(without_keys(&resource.address)).or_default().push(&resource.values);
+                instances.entry(block_of_address(&resource.address)).or_default().push(&resource.values);
             }
         }
         for (address, uses) in &self.blocks {
@@ -185,7 +185,7 @@ pub(super) fn unmapped_outputs(document: &[u8], replaced: &BTreeSet<String>) -> 
     while let Some(module) = modules.pop() {
         modules.extend(module.child_modules);
         let blocks = module.resources.into_iter().filter(|resource| resource.kind == "terraform_remote_state");
-        found.extend(blocks.map(|block| (without_keys(&block.address), block.values.outputs)));
+        found.extend(blocks.map(|block| (block_of_address(&block.address), block.values.outputs)));
     }
     found.retain(|(address, _)| !replaced.contains(address));
     Ok(found)

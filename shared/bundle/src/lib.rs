@@ -33,7 +33,7 @@ pub use configuration::config::{Dialect, check_configuration_file};
 pub use configuration::ephemeral_blocks::EphemeralBlock;
 pub use configuration::lock::{LOCK_FILE_NAME, LockFile, LockedProvider};
 pub use configuration::output_uses::OutputUses;
-pub use configuration::programs::{LocalExec, ProviderCommand, without_keys};
+pub use configuration::programs::{LocalExec, ProviderCommand};
 pub use configuration::values::{Value, typed};
 pub use configuration::versions::engine_fits;
 pub use configuration::working_directory::WorkingDirectory;

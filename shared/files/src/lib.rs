@@ -9,10 +9,12 @@
 //! ```
 
 pub mod document_file;
+mod engine;
 mod error;
 pub mod policy_file;
 pub mod text_file;
 pub mod typed_time;
 pub mod yaml;
 
+pub use engine::{is_executable, locate_engine};
 pub use error::FileError;

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use plangate_hcl::{Body, Expression, JsonNode};
+use plangate_plan::address::block_of_address;
 use plangate_plan::document::Program;
 
 /// Arguments of providers that name a program, or a file that can name one. `exec` is an argument of kubernetes
@@ -67,7 +68,7 @@ pub(crate) fn local_execs_of_hcl(body: &Body) -> Vec<LocalExec> {
             ("resource", [kind, name]) => format!("{kind}.{name}"),
             ("removed", _) => {
                 let from = block.body.value("from").map(Expression::address);
-                without_keys(from.as_deref().unwrap_or_default().trim())
+                block_of_address(from.as_deref().unwrap_or_default().trim())
             }
             _ => continue,
         };
@@ -97,7 +98,7 @@ pub(crate) fn local_execs_of_json(json: &JsonNode) -> Vec<LocalExec> {
         }
     }
     for block in json.get_all("removed").flat_map(JsonNode::objects) {
-        blocks.push((without_keys(block.get_all("from").find_map(JsonNode::as_str).unwrap_or_default()), block));
+        blocks.push((block_of_address(block.get_all("from").find_map(JsonNode::as_str).unwrap_or_default()), block));
     }
     let mut found = Vec::new();
     for (address, block) in blocks {
@@ -119,24 +120,6 @@ pub(crate) fn local_execs_of_json(json: &JsonNode) -> Vec<LocalExec> {
 /// Whether a provisioner's `when` is `destroy`, with or without quotes.
 fn is_destroy(when: Option<&str>) -> bool {
     when.is_some_and(|when| when.trim().trim_matches('"') == "destroy")
-}
-
-/// An address without the keys of its instances: `module.a["x"].b.c[0]` becomes `module.a.b.c`.
-#[must_use]
-pub fn without_keys(address: &str) -> String {
-    let (mut kept, mut in_key, mut quoted, mut escaped) = (String::new(), false, false, false);
-    for character in address.chars() {
-        match character {
-            _ if escaped => escaped = false,
-            '\\' if quoted => escaped = true,
-            '"' if in_key => quoted = !quoted,
-            '[' if !quoted => in_key = true,
-            ']' if !quoted => in_key = false,
-            _ if !in_key => kept.push(character),
-            _ => {}
-        }
-    }
-    kept
 }
 
 /// The programs in a file in HCL.
@@ -290,7 +273,7 @@ mod tests {
             ("module.m[0].a.b[1]", "module.m.a.b"),
             (r#"module.m["x].\"]"].a.b["c.d"]"#, "module.m.a.b"),
         ] {
-            assert_eq!(without_keys(address), expected, "{address}");
+            assert_eq!(block_of_address(address), expected, "{address}");
         }
     }
 
