@@ -254,7 +254,7 @@ class Installation:
                 workspaces.register(self.account, self.settings, caller, self.journal, workspace)
             except onboard.CommandFailed as refusal:
                 # The format is raised at the end of the installation, which has to get there.
-                if "--raise-format" not in str(refusal):
+                if "records_of" not in (refusal.answer.get("error", {}).get("details") or {}):
                     raise
                 say(f"`{workspace.name}` cannot be saved until the record format is upgraded: {refusal}")
                 self.waiting.append(f"the workspace {workspace.name}")

@@ -78,7 +78,7 @@ pub(crate) async fn held_change(context: &StepContext<'_>) -> ChangeView {
         take_over: false,
         whole_spec: None,
     };
-    let effect = Effect { kind: EffectKind::NewRight, workspace: None, text: "`ben` can approve runs".to_owned() };
+    let effect = Effect::new(EffectKind::NewRight, "`ben` can approve runs");
     let olga = identify_slack(context.store, SLACK_TEAM, "U0OLGA", context.now).await.unwrap();
     held_changes::hold(context, &SECOND_PERSON, &olga, None, vec![(write, vec![effect])]).await.unwrap()
 }

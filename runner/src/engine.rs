@@ -21,7 +21,7 @@ use rustix::process::{Pid, Signal, WaitId, WaitIdOptions, kill_process, kill_pro
 use crate::config::EngineUser;
 use crate::engine::lines::{Lines, Piece};
 use crate::engine::missing::Missing;
-use crate::engine::output::{Renderer, Stream};
+use crate::engine::output::{ErrorPlace, Renderer, Stream};
 use crate::error::{Result, RunnerError, io};
 use crate::log::Log;
 use crate::stop::Stop;
@@ -110,16 +110,21 @@ pub struct Ended {
     pub denied_action: Option<String>,
     /// Whether it could save its state nowhere, and printed it.
     pub state_dumped: bool,
-    /// The file, line and resource of its first error, if it named any.
-    pub first_error: Option<String>,
+    /// Where its first error is, if it said so.
+    pub(crate) first_error: Option<ErrorPlace>,
     /// Its warnings.
     pub warnings: EngineWarnings,
 }
 
 impl Ended {
+    /// The file of its first error.
+    pub(crate) fn error_file(&self) -> Option<&str> {
+        self.first_error.as_ref()?.file.as_deref()
+    }
+
     /// How it ended, for the detail of a failure.
     pub(crate) fn describe(&self) -> String {
-        let place = self.first_error.as_ref().map_or(String::new(), |place| format!(": error in {place}"));
+        let place = self.first_error.as_ref().map_or(String::new(), |place| format!(": error in {}", place.text));
         let was_killed = self.code == KILLED && self.stopped.is_none();
         let remedy = if was_killed {
             Some(missing::OUT_OF_MEMORY)
@@ -268,7 +273,7 @@ impl Engine {
             provider_denied: heard.renderer.saw_provider_denied(),
             denied_action: heard.renderer.denied_action().map(str::to_owned),
             state_dumped: heard.renderer.saw_state_dump(),
-            first_error: heard.renderer.first_error().map(str::to_owned),
+            first_error: heard.renderer.first_error().cloned(),
             warnings: heard.renderer.warnings.clone(),
         })
     }

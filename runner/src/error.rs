@@ -17,6 +17,8 @@ pub enum RunnerError {
         reason: FailureReason,
         /// One line for people: names, codes and digests, never a value.
         detail: String,
+        /// The file of the engine's first error.
+        file: Option<String>,
     },
     /// An object has more bytes than it may.
     #[error("`{place}` exceeds the size limit of {limit} bytes")]
@@ -37,7 +39,12 @@ pub enum RunnerError {
 impl RunnerError {
     /// A phase's failure for `reason`.
     pub fn failed(reason: FailureReason, detail: impl Display) -> Self {
-        Self::Failed { reason, detail: detail.to_string() }
+        Self::Failed { reason, detail: detail.to_string(), file: None }
+    }
+
+    /// Like [`Self::failed`], if the engine has reported an error in `file`.
+    pub fn failed_in(file: Option<&str>, reason: FailureReason, detail: impl Display) -> Self {
+        Self::Failed { reason, detail: detail.to_string(), file: file.map(str::to_owned) }
     }
 
     /// A failure of something that should not fail: the platform, a file of our own, a service.
@@ -60,8 +67,8 @@ impl RunnerError {
     #[must_use]
     pub fn because(self, reason: FailureReason) -> Self {
         match self {
-            Self::Failed { detail, .. } => Self::Failed { reason, detail },
-            large @ Self::TooLarge { .. } => Self::Failed { reason, detail: large.to_string() },
+            Self::Failed { detail, file, .. } => Self::Failed { reason, detail, file },
+            large @ Self::TooLarge { .. } => Self::failed(reason, large),
             other @ Self::Unusable { .. } => other,
         }
     }
@@ -69,12 +76,12 @@ impl RunnerError {
     /// As it stands in a receipt: one line of at most 500 characters.
     #[must_use]
     pub fn for_receipt(&self) -> PhaseFailure {
-        let (reason, detail) = match self {
-            Self::Failed { reason, detail } => (*reason, detail.clone()),
-            Self::TooLarge { .. } | Self::Unusable { .. } => (FailureReason::GateError, self.to_string()),
+        let (reason, detail, file) = match self {
+            Self::Failed { reason, detail, file } => (*reason, detail.clone(), file.clone()),
+            Self::TooLarge { .. } | Self::Unusable { .. } => (FailureReason::GateError, self.to_string(), None),
         };
         let detail = detail.chars().map(|c| if c.is_control() { ' ' } else { c }).take(500).collect();
-        PhaseFailure { reason, detail }
+        PhaseFailure { reason, detail, file }
     }
 }
 

@@ -17,7 +17,8 @@ use plangate_records::protocol::keys::{log_part_key, receipt_key};
 use plangate_records::protocol::log_parts::next_part_line;
 use plangate_records::protocol::order::{Roles, WorkOrder};
 use plangate_records::protocol::receipt::{
-    Applied, Isolation, Planned, RECEIPT_LIMIT, Receipt, ReceiptAudience, ReceiptSchema, StateLockEvidence,
+    Applied, Isolation, PhaseFailure, Planned, RECEIPT_LIMIT, Receipt, ReceiptAudience, ReceiptSchema,
+    StateLockEvidence,
 };
 
 use crate::cloud::{Cloud, Place, Protection, store, store_receipt};
@@ -155,7 +156,10 @@ pub fn run(task: Task<'_>) -> Result<Option<Receipt>> {
         lock_file: evidence
             .lock_file
             .filter(|_| failure.is_some() && invocation.record_format.allows(Feature::FailedPlan)),
-        failure,
+        failure: failure.map(|failure| PhaseFailure {
+            file: failure.file.filter(|_| invocation.record_format.allows(Feature::ErrorFiles)),
+            ..failure
+        }),
     };
     write(task.cloud, task.config, invocation, &receipt, key.as_deref(), &mut log)?;
     Ok(Some(receipt))

@@ -6,7 +6,7 @@ use plangate_records::config::DocumentKind;
 use plangate_records::config::profile::ProfileUse;
 use plangate_terminal::sheet::Sheet;
 use plangate_terminal::style::{Paint, Tone};
-use plangate_wire::{Document, DocumentAnswer, FreezeScope, WorkspaceStatus};
+use plangate_wire::{Document, DocumentAnswer, FreezeScope, LockStatus, WorkspaceStatus};
 use serde_json::{Map, Value, json};
 
 use crate::configuration::workspace_names::{WorkspaceNames, granted};
@@ -105,7 +105,7 @@ pub(crate) fn documents(
     let painted = |row: usize, column: usize, cell: &str| {
         let status = documents.get(row).and_then(|document| document.status.as_ref());
         let tone = match (columns.get(column), status) {
-            (Some(&"LOCK"), Some(status)) if status.lock == "quarantined" || !status.frozen.is_empty() => {
+            (Some(&"LOCK"), Some(status)) if status.lock == LockStatus::Quarantined || !status.frozen.is_empty() => {
                 Some(Tone::Bad)
             }
             (Some(&"LAST RUN"), Some(status)) => status.last_run.as_ref().map(|run| Tone::of(run.status)),
@@ -155,5 +155,5 @@ fn lock(status: &WorkspaceStatus) -> String {
         [FreezeScope::Gate] => ", gate frozen",
         _ => ", frozen",
     };
-    format!("{}{freeze}", inert(&status.lock))
+    format!("{}{freeze}", status.lock)
 }

@@ -6,10 +6,13 @@ use plangate_records::run::state_tracker::ObservedState;
 use plangate_records::state::StateIdentity;
 use plangate_terminal::sheet::Sheet;
 use plangate_terminal::style::Tone;
-use plangate_wire::{AdvisedWorkspace, ApplyHoursView, Document, DriftView, KnownView, LockView, SuggestedCommand};
+use plangate_wire::{
+    AdvisedWorkspace, ApplyHoursView, Document, DriftView, KnownView, LockStatus, LockView, SuggestedCommand,
+};
 
 use crate::configuration::automatic_approval_view;
-use crate::format::{self, inert, moment};
+use crate::format;
+use crate::format::{inert, moment};
 
 /// Adds what the document contains besides configuration.
 pub(crate) fn add_status(sheet: &mut Sheet, document: &Document) {
@@ -61,11 +64,11 @@ fn add_steps(sheet: &mut Sheet, steps: &[SuggestedCommand]) {
 }
 
 fn add_lock(sheet: &mut Sheet, lock: &LockView) {
-    let blocked = lock.reason.is_some() || lock.state == "quarantined";
+    let blocked = lock.reason.is_some() || lock.state == LockStatus::Quarantined;
     let tone = if blocked { Tone::Bad } else { Tone::Good };
     let holder = lock.run.as_ref().map_or(String::new(), |run| format!(" by {run}"));
     let waiting = if lock.waiting > 0 { format!(", {} waiting", lock.waiting) } else { String::new() };
-    let state = sheet.tone(tone, &inert(&lock.state));
+    let state = sheet.tone(tone, lock.state.code());
     sheet.row("lock", &format!("{state}{holder}{waiting}, fence {}", lock.fence));
     for freeze in &lock.frozen {
         let text = sheet.tone(Tone::Bad, &format::freeze(freeze));

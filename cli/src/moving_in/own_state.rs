@@ -9,7 +9,7 @@ use plangate_base::ids::WorkspaceId;
 use plangate_records::config::workspace::EngineName;
 use plangate_records::migration::{MigrationRecord, MigrationStep};
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{AdoptAnswer, AdoptRequest, MigrationAnswer, MigrationRequest, Reason};
+use plangate_wire::{AdoptAnswer, AdoptRequest, LockStatus, MigrationAnswer, MigrationRequest, Reason};
 
 use super::handover::{NewHolder, Obstacle};
 use crate::api::configuration::proposed_workspace;
@@ -19,7 +19,8 @@ use crate::error::CliError;
 use crate::files::state_file::StateFile;
 use crate::format::inert;
 use crate::operations::state::RemoteWorkspace;
-use crate::operations::state_roles::{self, BreakGlassUser};
+use crate::operations::state_roles;
+use crate::operations::state_roles::BreakGlassUser;
 use crate::output::console::Console;
 
 pub(super) const NOTHING_TO_ADOPT: &str = "the state has no resources, so there is nothing to adopt";
@@ -135,7 +136,7 @@ impl NewHolder for OwnState<'_> {
 }
 
 pub(super) fn refuse_quarantined(workspace: &RemoteWorkspace) -> Result<(), String> {
-    if workspace.lock.state == "quarantined" {
+    if workspace.lock.state == LockStatus::Quarantined {
         return Err(format!(
             "the workspace is quarantined, so its state may be missing resources from an unfinished apply: see `plangate workspace get {}`",
             workspace.id

@@ -11,15 +11,15 @@ use plangate_base::types::{Kind, PlanOptions};
 use plangate_bundle::{Limits, Source};
 use plangate_records::run::lifecycle::Status as RunStatus;
 use plangate_records::run::{Origin, Run};
-use plangate_wire::{ProposeRequest, Reason, RunView};
+use plangate_wire::{LockStatus, ProposeRequest, Reason, RunView};
 
-use super::advice;
-use super::handover::{self, Obstacle};
+use super::handover::Obstacle;
 use super::layers::Layers;
 use super::migration::{Migration, Workspace};
 use super::old_state::OldBackend;
 use super::outcome::{Outcome, Status};
-use super::own_state::{self, OwnState};
+use super::own_state::OwnState;
+use super::{advice, handover, own_state};
 use crate::api::Api;
 use crate::api::configuration::proposed_workspace;
 use crate::api::parallel::in_parallel;
@@ -29,10 +29,12 @@ use crate::format::{count, inert};
 use crate::operations::state::RemoteWorkspace;
 use crate::output::console::Console;
 use crate::proposals::again::repetition;
-use crate::proposals::proposal::{self, Proposal};
+use crate::proposals::proposal;
+use crate::proposals::proposal::Proposal;
 use crate::proposals::purpose::Background;
 use crate::repository::{assigned_values, included};
-use crate::runs::run_list::{self, RunFilter};
+use crate::runs::run_list;
+use crate::runs::run_list::RunFilter;
 
 /// The message of a verifying run.
 const MESSAGE: &str = "Verify the migrated state";
@@ -186,7 +188,7 @@ impl<'a> Verifier<'a> {
     fn start(&self, workspace: &Workspace) -> Result<RunView, Obstacle> {
         // The adoption may have lifted a freeze.
         let RemoteWorkspace { id, lock, .. } = RemoteWorkspace::read(self.api, workspace.remote.id.as_str())?;
-        if !lock.frozen.is_empty() || lock.state == "quarantined" {
+        if !lock.frozen.is_empty() || lock.state == LockStatus::Quarantined {
             return Err(format!("the workspace is frozen or quarantined: see `plangate workspace get {id}`").into());
         }
         self.join_or_propose(workspace, || self.first_request(workspace))

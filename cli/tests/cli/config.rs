@@ -99,7 +99,8 @@ fn apply(gate: &mut Documents, request: &ConfigurationRequest) -> ConfigurationA
         result.before = before.filter(|_| request.validate_only);
         if name.0 == DocumentKind::Grant {
             let text = "`ana` can approve runs of `payments`".to_owned();
-            result.effects = vec![Effect { kind: EffectKind::NewRight, workspace: Some(workspace_id()), text }];
+            result.effects =
+                vec![Effect { workspace: Some(workspace_id()), ..Effect::new(EffectKind::NewRight, text) }];
             result.waits = true;
             if !request.validate_only {
                 result.progress = DocumentProgress::Waiting { change: CHANGE.parse().unwrap() };

@@ -8,7 +8,7 @@ use plangate_records::config::DocumentKind;
 use plangate_records::config::profile::ProfileUse;
 use plangate_records::config::source::Source;
 use plangate_wire::{
-    Document, DocumentAnswer, DocumentsAnswer, FreezeScope, LockView, Reason, RunsAnswer, WorkspaceStatus,
+    Document, DocumentAnswer, DocumentsAnswer, FreezeScope, LockStatus, LockView, Reason, RunsAnswer, WorkspaceStatus,
 };
 use serde_json::json;
 
@@ -31,7 +31,7 @@ fn workspace() -> Document {
             drift: None,
             failed_check: None,
             stops: Vec::new(),
-            lock: "quarantined".to_owned(),
+            lock: LockStatus::Quarantined,
             run: Some(run_id()),
             frozen: vec![FreezeScope::Workspace],
             last_run: None,
@@ -52,7 +52,7 @@ fn workspace() -> Document {
         etag: "e-7".to_owned(),
         spec: json!({"name": "payments", "engine": {"name": "opentofu", "version": "1.11.6"}}),
         lock: Some(LockView {
-            state: "quarantined".to_owned(),
+            state: LockStatus::Quarantined,
             run: Some(run_id()),
             fence: 4,
             waiting: 2,

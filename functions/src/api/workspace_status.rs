@@ -11,7 +11,7 @@ use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::Run;
 use plangate_records::run::lock::LockState;
 use plangate_records::run::state_tracker::StateTracker;
-use plangate_wire::{CurrentView, DriftView, Evidence, KnownView, LockView, OutsideView, SuggestedCommand};
+use plangate_wire::{CurrentView, DriftView, Evidence, KnownView, LockStatus, LockView, OutsideView, SuggestedCommand};
 
 use crate::api::context::RequestContext;
 use crate::api::trail;
@@ -22,11 +22,11 @@ pub(crate) async fn lock(context: &RequestContext<'_>, workspace: &WorkspaceId) 
     let row = LockRow::load(context.store, workspace).await?;
     let frozen = freeze_state::views(context.store, &row).await?;
     let (waiting, _) = queue::count(context.store, &row.lock, None).await?;
-    let mut view = LockView { state: "free".to_owned(), fence: row.lock.fence, waiting, frozen, ..LockView::default() };
+    let mut view = LockView { state: LockStatus::Free, fence: row.lock.fence, waiting, frozen, ..LockView::default() };
     match row.lock.lock {
         LockState::Free => {}
         LockState::Held { run } => {
-            "held".clone_into(&mut view.state);
+            view.state = LockStatus::Held;
             let record = RunRow::find(context.store, &run).await?.map(|row| row.run);
             view.run = Some(run.clone());
             // An ended run holds a lock only if the table was edited outside plangate.
@@ -40,7 +40,7 @@ pub(crate) async fn lock(context: &RequestContext<'_>, workspace: &WorkspaceId) 
             }
         }
         LockState::Quarantined { run, since } => {
-            "quarantined".clone_into(&mut view.state);
+            view.state = LockStatus::Quarantined;
             let record = RunRow::find(context.store, &run).await?.map(|row| row.run);
             let failure = record.as_ref().and_then(|run| run.failure.as_ref());
             view.run = Some(run.clone());
@@ -79,7 +79,7 @@ fn add_release(
         "plangate does not know which changes `{run}` applied: check the infrastructure, propose a plan-only run, \
          then run `plangate workspace acknowledge {workspace} --run RUN --note TEXT`"
     ));
-    if view.state == "held" {
+    if view.state == LockStatus::Held {
         view.next_step = Some(format!(
             "`{run}` has finished but still holds the workspace's lock: check the infrastructure, propose a \
              plan-only run, then run `plangate workspace acknowledge {workspace} --run RUN --note TEXT`"

@@ -47,9 +47,17 @@ pub(crate) struct Renderer {
     remote_state_denied: bool,
     provider_denied: bool,
     denied_action: Option<String>,
-    first_error: Option<String>,
+    first_error: Option<ErrorPlace>,
     pub(super) warnings: EngineWarnings,
     pub(super) missing: Missing,
+}
+
+/// Where an error is. It has none of the error's text, which can contain values.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct ErrorPlace {
+    /// The file, line and resource, for people.
+    pub(crate) text: String,
+    pub(crate) file: Option<String>,
 }
 
 /// A line of a stream that comes in parts.
@@ -67,8 +75,8 @@ const PRINTED_LINE: usize = 8 * 1024;
 
 impl Renderer {
     /// The file, line and resource of the first error, if it names any.
-    pub(crate) fn first_error(&self) -> Option<&str> {
-        self.first_error.as_deref()
+    pub(crate) const fn first_error(&self) -> Option<&ErrorPlace> {
+        self.first_error.as_ref()
     }
 
     /// Whether an error was about the lock file.
@@ -120,8 +128,8 @@ impl Renderer {
                 count_warning(&text, log.masker(), &mut self.warnings);
                 let Some(shown) = log.filter.apply(&text, log.masker()) else { return };
                 if self.first_error.is_none() && is_error(&text) {
-                    self.first_error =
-                        place_of_error(&shown, log.masker()).map(|place| place + &cause_of_error(&shown));
+                    self.first_error = place_of_error(&shown, log.masker())
+                        .map(|place| ErrorPlace { text: place.text + &cause_of_error(&shown), ..place });
                 }
                 if log.holds_diagnostics() && is_diagnostic(&text) {
                     log.hold(text.into_owned());
@@ -182,7 +190,7 @@ pub(crate) fn print_held(log: &mut Log, knows_values: bool) {
         let shown = if knows_values {
             render(&line, log.masker())
         } else {
-            let place = place_of_error(&line, log.masker()).unwrap_or_else(|| "no file".to_owned());
+            let place = place_of_error(&line, log.masker()).map_or_else(|| "no file".to_owned(), |place| place.text);
             format!(
                 "Error or warning in {place} (its text was omitted, because it may repeat a sensitive value from the state)"
             )
@@ -266,19 +274,22 @@ fn cause_of_error(line: &str) -> String {
     summary.filter(|summary| is_fixed_headline(summary)).map_or_else(String::new, |summary| format!(" ({summary})"))
 }
 
-/// Where an error is, without its text, which can have values.
-fn place_of_error(line: &str, masker: &Masker) -> Option<String> {
+fn place_of_error(line: &str, masker: &Masker) -> Option<ErrorPlace> {
     const SHOWN: usize = 200;
     let message: Value = serde_json::from_str(line).ok()?;
     let text = |pointer: &str| message.pointer(pointer).and_then(Value::as_str).map(|text| plain(&masker.mask(text)));
-    let file = text("/diagnostic/range/filename").map(|file| {
+    let file = text("/diagnostic/range/filename");
+    let position = file.as_ref().map(|file| {
         let line = message.pointer("/diagnostic/range/start/line").and_then(Value::as_u64).unwrap_or_default();
         format!("{file} line {line}")
     });
     // A failed condition has no address, but the head of its block.
     let mut resource = ["/diagnostic/address", "/diagnostic/snippet/context"].into_iter().filter_map(text);
-    let places: Vec<String> = file.into_iter().chain(resource.find(|text| !text.is_empty())).collect();
-    (!places.is_empty()).then(|| places.join(", ").replace('\n', " ").chars().take(SHOWN).collect())
+    let places: Vec<String> = position.into_iter().chain(resource.find(|text| !text.is_empty())).collect();
+    let shown: String = places.join(", ").replace('\n', " ").chars().take(SHOWN).collect();
+    // A name that the text cuts or alters is not recorded either.
+    let file = file.filter(|file| shown.starts_with(file));
+    (!places.is_empty()).then(|| ErrorPlace { text: shown, file })
 }
 
 /// One line of the engine as people read it. Secrets are hidden before anything is laid out anew, since that could
@@ -431,10 +442,11 @@ mod tests {
         ] {
             renderer.piece(Stream::Out, Piece::Line(line.as_bytes().to_vec()), &mut log);
         }
-        assert_eq!(renderer.first_error(), Some("main.tf line 3, a.b"));
+        let expected = ErrorPlace { text: "main.tf line 3, a.b".into(), file: Some("main.tf".into()) };
+        assert_eq!(renderer.first_error(), Some(&expected));
         let condition = r#"{"diagnostic":{"range":{"filename":"main.tf","start":{"line":3}},"snippet":{"context":"resource \"a\" \"b\""}}}"#;
         let place = place_of_error(condition, log.masker()).unwrap();
-        assert_eq!(place, r#"main.tf line 3, resource "a" "b""#);
+        assert_eq!(place.text, r#"main.tf line 3, resource "a" "b""#);
     }
 
     #[test]

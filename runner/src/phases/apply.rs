@@ -472,7 +472,7 @@ fn failure(ended: &Result<Ended>, unsaved: &UnsavedState) -> Option<RunnerError>
                     "; AWS denied {action}: allow it in the workspace's ApplyPolicyArns (docs/guides/permissions.md)"
                 );
             }
-            Some(RunnerError::failed(FailureReason::ApplyErrored, detail))
+            Some(RunnerError::failed_in(ended.error_file(), FailureReason::ApplyErrored, detail))
         }
     }
 }

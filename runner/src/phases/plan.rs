@@ -255,7 +255,8 @@ fn run(
         } else {
             String::new()
         };
-        RunnerError::failed(FailureReason::PlanErrored, format!("`plan` ended with {}{hint}", ended.describe()))
+        let detail = format!("`plan` ended with {}{hint}", ended.describe());
+ RunnerError::failed_in(ended.error_file(), FailureReason::PlanErrored, detail)
     })?;
     let missing = || RunnerError::failed(FailureReason::PlanErrored, "OpenTofu/Terraform did not write a plan file");
     Ok((exit_code, artifact?.ok_or_else(missing)?))

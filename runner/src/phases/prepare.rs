@@ -214,7 +214,8 @@ impl Prepared {
             if ended.lock_error {
                 return Err(self.lock_rejected("init"));
             }
-            return Err(RunnerError::failed(
+            return Err(RunnerError::failed_in(
+                ended.error_file(),
                 FailureReason::InitFailed,
                 format!("`init` ended with {}", ended.describe()),
             ));

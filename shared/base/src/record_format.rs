@@ -69,6 +69,8 @@ pub enum Feature {
     RemoteOutputs,
     Pauses,
     Migrations,
+    EffectCodes,
+    ErrorFiles,
 }
 
 impl Feature {
@@ -121,6 +123,8 @@ impl Feature {
             Self::RemoteOutputs => (RecordFormat::V6, "recording that a redacted value comes from another state"),
             Self::Pauses => (RecordFormat::V6, "the finding and the audit events of a paused workspace"),
             Self::Migrations => (RecordFormat::V6, "the codes and the audit events of a migration's status"),
+            Self::EffectCodes => (RecordFormat::V6, "recording the codes of a configuration change's effects"),
+            Self::ErrorFiles => (RecordFormat::V6, "recording the file of a failure's first error"),
             Self::Readers => (RecordFormat::V4, "recording which workspaces read changed outputs"),
             Self::Layers => (RecordFormat::V3, "sharing outputs between workspaces, or a dependency order"),
             Self::Targets => (RecordFormat::V4, "recording the target branch of a pull request's plans"),

@@ -75,6 +75,17 @@ pub struct NextStep {
     /// Whether this step follows the previous step. If `false`, it is an alternative to the previous step.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub follows: bool,
+    /// What the comment in `command` does. The API does not return this.
+    #[serde(skip)]
+    pub comment: Option<CommentCommand>,
+}
+
+/// A command that a next step advises for a pull request.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct CommentCommand {
+    pub verb: Verb,
+    /// Whether it is for the step's workspace alone.
+    pub is_alone: bool,
 }
 
 impl NextStep {
@@ -423,7 +434,7 @@ impl<'a> Adviser<'a> {
     fn comment(&self, id: &PullRequestId, verb: Verb, is_alone: bool) -> NextStep {
         let name = if is_alone { format!(" {}", self.name) } else { String::new() };
         let step = self.step(StepKind::Comment, None, format!("/plangate {}{name}", verb.code()));
-        NextStep { pull_request: Some(id.clone()), ..step }
+        NextStep { pull_request: Some(id.clone()), comment: Some(CommentCommand { verb, is_alone }), ..step }
     }
 
     fn on_run(&self, action: StepKind, command: &str, run: &RunId) -> NextStep {
@@ -441,6 +452,15 @@ impl<'a> Adviser<'a> {
 
     fn step(&self, action: StepKind, run: Option<&RunId>, command: String) -> NextStep {
         let (workspace, run) = (self.workspace.clone(), run.cloned());
-        NextStep { action, workspace, run, pull_request: None, command: Some(command), by: None, follows: false }
+        NextStep {
+            action,
+            workspace,
+            run,
+            pull_request: None,
+            command: Some(command),
+            by: None,
+            follows: false,
+            comment: None,
+        }
     }
 }

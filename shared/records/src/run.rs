@@ -801,7 +801,7 @@ impl Run {
 pub fn failure(reason: FailureReason, detail: impl Into<String>) -> PhaseFailure {
     let detail: String = detail.into();
     let detail = detail.chars().map(|c| if c.is_control() { ' ' } else { c }).take(500).collect();
-    PhaseFailure { reason, detail }
+    PhaseFailure { reason, detail, file: None }
 }
 
 #[cfg(test)]

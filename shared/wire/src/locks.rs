@@ -8,13 +8,31 @@ use serde::{Deserialize, Serialize};
 
 use crate::{ApplyHoursView, FreezeView};
 
+plangate_base::coded_enum! {
+    /// Whether a workspace's lock lets runs start.
+    pub enum LockStatus {
+        /// No run holds it.
+        Free = "free",
+        /// A run holds it.
+        Held = "held",
+        /// An administrator has to release it, because the result of an apply is unknown.
+        Quarantined = "quarantined",
+    }
+}
+
+impl Default for LockStatus {
+    fn default() -> Self {
+        Self::Free
+    }
+}
+
 /// The lock of a workspace.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "api.Lock")]
 pub struct LockView {
     /// `free`, `held` or `quarantined`.
-    #[schemars(extend("enum" = ["free", "held", "quarantined"]))]
-    pub state: String,
+    #[schemars(with = "String", extend("enum" = ["free", "held", "quarantined"]))]
+    pub state: LockStatus,
     /// The run that holds the lock, or that caused the quarantine.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub run: Option<RunId>,

@@ -12,7 +12,7 @@ use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use serde::Deserialize;
 
-use crate::{Document, FreezeScope, UnappliedMerge, WorkspaceStatus};
+use crate::{Document, FreezeScope, LockStatus, UnappliedMerge, WorkspaceStatus};
 
 /// The text of a freeze.
 pub const FROZEN: &str = "frozen: no run can be planned or applied until an administrator lifts the freeze";
@@ -85,7 +85,7 @@ impl WorkspaceStatus {
         if self.migration == Some(MigrationStatus::Left) {
             return found;
         }
-        let is_quarantined = self.lock == "quarantined";
+        let is_quarantined = self.lock == LockStatus::Quarantined;
         if is_quarantined {
             let text = "quarantined, because the result of an apply is unknown";
             found.push(Problem::new("quarantined", self.run.as_ref(), text, vec![adviser.inspect()]));

@@ -9,15 +9,15 @@ use plangate_records::run::lifecycle::Status;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::{FreezeScope, OpenPauseCause, OpenStop, RefusedCredential};
+use crate::{FreezeScope, LockStatus, OpenPauseCause, OpenStop, RefusedCredential};
 
 /// Whether a workspace can start runs, and what needs attention in it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "api.WorkspaceStatus")]
 pub struct WorkspaceStatus {
     /// The lock: `free`, `held` or `quarantined`.
-    #[schemars(extend("enum" = ["free", "held", "quarantined"]))]
-    pub lock: String,
+    #[schemars(with = "String", extend("enum" = ["free", "held", "quarantined"]))]
+    pub lock: LockStatus,
     /// The run that holds the lock, or that caused the quarantine.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub run: Option<RunId>,

@@ -31,8 +31,7 @@ fn changed(
 }
 
 fn change(status: ChangeStatus) -> ChangeView {
-    let effect =
-        |text: &str| Effect { kind: EffectKind::NewRight, workspace: Some(workspace_id()), text: text.to_owned() };
+    let effect = |text: &str| Effect { workspace: Some(workspace_id()), ..Effect::new(EffectKind::NewRight, text) };
     let policy =
         |total: u32| document(DocumentKind::Policy, "strict", json!({ "deny_drift": true, "max_changes": total }));
     let grant = document(DocumentKind::Grant, "bob-in-shop", json!({ "person": "bob" }));

@@ -3,7 +3,7 @@
 use plangate_control::memory::large_gate::fill;
 use plangate_control::table::keys::lock_key;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{DocumentsAnswer, FreezeScope, WhoamiAnswer, WorkspaceStatus};
+use plangate_wire::{DocumentsAnswer, FreezeScope, LockStatus, WhoamiAnswer, WorkspaceStatus};
 
 use super::*;
 
@@ -64,7 +64,7 @@ async fn a_list_shows_lock_freezes_and_last_run() {
         drift: None,
         failed_check: None,
         stops: Vec::new(),
-        lock: "free".to_owned(),
+        lock: LockStatus::Free,
         run: None,
         frozen: Vec::new(),
         last_run: None,
@@ -86,7 +86,7 @@ async fn a_list_shows_lock_freezes_and_last_run() {
     lock.body = body.to_string();
     world.store.transact(vec![Write::Put(lock)]).await.unwrap();
     let found = status().await;
-    assert_eq!((found.lock.as_str(), found.run), ("quarantined", Some(run.id)));
+    assert_eq!((found.lock, found.run), (LockStatus::Quarantined, Some(run.id)));
     assert_eq!(found.frozen, [FreezeScope::Workspace, FreezeScope::Gate]);
     assert_eq!(world.reason("ana", "GET", "/v1/workspaces?status=yes", None).await, "invalid-request");
 }

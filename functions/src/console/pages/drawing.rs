@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use askama::Template;
 use askama::filters::HtmlSafe;
 use plangate_base::display::inert;
-use plangate_wire::{Document, WorkspaceOrder};
+use plangate_wire::{Document, LockStatus, WorkspaceOrder};
 
 use super::words::Link;
 
@@ -112,11 +112,11 @@ fn connected<'a>(
 
 fn node(workspace: &Document, by_id: &BTreeMap<&str, &Document>, x: usize, y: usize) -> Node {
     let (class, state) = match &workspace.status {
-        Some(status) if status.failed_apply.is_some() || status.lock == "quarantined" => {
+        Some(status) if status.failed_apply.is_some() || status.lock == LockStatus::Quarantined => {
             ("bad", "its last apply has failed")
         }
         Some(status) if status.drift.is_some() => ("warn", "drifted"),
-        Some(status) if status.lock == "held" => ("busy", "a run holds its lock"),
+        Some(status) if status.lock == LockStatus::Held => ("busy", "a run holds its lock"),
         Some(status) if status.last_apply.is_some() => ("good", "applied"),
         _ => ("none", "never applied"),
     };

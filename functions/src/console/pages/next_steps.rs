@@ -10,7 +10,7 @@ use plangate_control::actions::cancel::{may_cancel, may_interrupt};
 use plangate_control::workspaces::dismissal::Dismissed;
 use plangate_records::advice::{NextStep, StepKind};
 use plangate_records::failure::FailureReason;
-use plangate_records::pull_request::command::{Command, Verb};
+use plangate_records::pull_request::command::Verb;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_wire::RunView;
@@ -82,14 +82,13 @@ impl NextSteps {
 
 /// Whether the step proposes the configuration of `run` again.
 fn is_retry(visit: &Visit<'_>, step: &NextStep, run: &Run) -> bool {
-    let command = step.command.as_deref().and_then(|line| Command::parse(line).ok());
     match step.action {
         StepKind::Repeat => step.run.as_ref() == Some(&run.id),
         StepKind::Comment => {
             // The button begins with this workspace. While an upstream one has to come first, the command names none.
             let needs_upstream = run.failure.as_ref().is_some_and(|one| one.reason == FailureReason::EarlierRunFailed)
-                && command.as_ref().is_none_or(|command| !command.names_workspaces());
-            command.is_some_and(|command| matches!(command.verb, Verb::Plan | Verb::Apply))
+                && step.comment.is_none_or(|command| !command.is_alone);
+            step.comment.is_some_and(|command| matches!(command.verb, Verb::Plan | Verb::Apply))
                 && !needs_upstream
                 && step.pull_request == run.pull_request_id()
                 && visit.api.format.allows(Feature::ConsoleRetries)

@@ -15,14 +15,14 @@ use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::Action;
 use plangate_records::protocol::keys::resources_key;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{CurrentView, Document, DocumentAnswer, FreezeView, OutputsAnswer, Reason};
+use plangate_wire::{CurrentView, Document, DocumentAnswer, FreezeView, LockStatus, OutputsAnswer, Reason};
 use serde_json::Value;
 
 use super::problems::Problems;
 use super::run_lines::{Ranked, RunLines};
 use super::words::Link;
-use crate::api::run_list::{self, Filter};
-use crate::api::{configuration, document_list, outputs};
+use crate::api::run_list::Filter;
+use crate::api::{configuration, document_list, outputs, run_list};
 use crate::browser::PROJECTION_LIMIT;
 use crate::console::action_form::{ActionForm, ConsoleAction};
 use crate::console::answers::{Answer, Area, Page};
@@ -53,7 +53,7 @@ struct History {
     id: WorkspaceId,
     current: Option<CurrentView>,
     current_pull_request: Option<Link>,
-    lock: String,
+    lock: LockStatus,
     holder: Option<RunId>,
     queued: u64,
     freezes: Vec<FreezeView>,

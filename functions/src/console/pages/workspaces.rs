@@ -11,7 +11,7 @@ use plangate_control::Error;
 use plangate_page::{Badge, Time};
 use plangate_records::run::Run;
 use plangate_records::run::wording::State;
-use plangate_wire::{Document, WorkspaceStatus};
+use plangate_wire::{Document, LockStatus, WorkspaceStatus};
 
 use super::drawing::Drawing;
 use super::words::Link;
@@ -29,7 +29,7 @@ const FILTERS: [(&str, &str, Condition); 6] = [
     ("failed", "Last apply failed", |status| status.failed_apply.is_some()),
     ("unapplied", "Never applied", |status| status.last_apply.is_none()),
     ("drifted", "Drifted", |status| status.drift.is_some()),
-    ("locked", "Locked", |status| status.lock != "free"),
+    ("locked", "Locked", |status| status.lock != LockStatus::Free),
     ("frozen", "Frozen", |status| !status.frozen.is_empty()),
     ("stops", "With stopped changes", |status| !status.stops.is_empty()),
 ];
@@ -148,9 +148,9 @@ fn row(workspace: &Document, last_apply: Option<&Run>, now: Timestamp) -> Row {
         (None, None) => None,
     };
     let lock = |status: &WorkspaceStatus| {
-        let badge = match status.lock.as_str() {
-            "held" => Badge::new(State::Running, "lock held"),
-            other => Badge::new(State::Failed, other),
+        let badge = match status.lock {
+            LockStatus::Held => Badge::new(State::Running, "lock held"),
+            other => Badge::new(State::Failed, other.code()),
         };
         Some((status.run.clone()?, badge))
     };

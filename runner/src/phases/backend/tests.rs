@@ -30,7 +30,7 @@ fn initialised(change: impl FnOnce(&mut Value)) -> Vec<u8> {
 fn the_initialised_backend_must_say_exactly_what_the_order_says() {
     check(Some(&initialised(|_| ())), &order()).unwrap();
     let detail = |record: Option<&[u8]>| match check(record, &order()) {
-        Err(RunnerError::Failed { reason: FailureReason::BackendMismatch, detail }) => detail,
+        Err(RunnerError::Failed { reason: FailureReason::BackendMismatch, detail, .. }) => detail,
         other => panic!("{other:?}"),
     };
     type Change = fn(&mut Value);

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use plangate_base::display::{and_more, capital, count, inert, truncate};
 use plangate_overview::{RunSummary, SeverityCounts, severity_sign};
+use plangate_records::protocol::receipt::PhaseFailure;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::wording::State;
@@ -127,7 +128,7 @@ fn run_status(run: &Run, section: &Section<'_>) -> String {
             format!("{words}, approved by {}", Vec::from_iter(people).join(", "))
         }
         (Status::Failed, _, Some(failure)) => {
-            let detail = from_top(&failure.detail, section.folder).unwrap_or_else(|| failure.detail.clone());
+            let detail = from_top(failure, section.folder).unwrap_or_else(|| failure.detail.clone());
             format!("{words}: {}", sentences(&truncate(&detail, TEXT)))
         }
         _ => sentences(&run.status_in_words()),
@@ -135,12 +136,8 @@ fn run_status(run: &Run, section: &Section<'_>) -> String {
 }
 
 /// A failure with the path of its file in the repository. The engine begins at the planned folder.
-fn from_top(detail: &str, folder: &str) -> Option<String> {
-    let (before, place) = detail.split_once(": error in ")?;
-    let (file, after) = place.split_once(" line ").filter(|(file, _)| !file.starts_with('/'))?;
+fn from_top(failure: &PhaseFailure, folder: &str) -> Option<String> {
+    let file = failure.error_file().filter(|file| !file.starts_with('/'))?;
     let path = RelativePath::new(folder).join_normalized(file);
-    if path.starts_with("..") {
-        return None;
-    }
-    Some(format!("{before}: error in {path} line {after}"))
+    (!path.starts_with("..")).then(|| failure.detail.replacen(file, path.as_str(), 1))
 }

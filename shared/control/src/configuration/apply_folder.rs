@@ -186,7 +186,11 @@ impl Folder<'_> {
         for (result, effects) in
             answer.results.iter_mut().zip(planned_effects::of(store, accepted, changes, now).await?)
         {
-            bytes += effects.iter().map(|effect| effect.text.len()).sum::<usize>();
+            bytes += effects
+                .iter()
+                .flat_map(|effect| effect.parameters.iter().chain([&effect.text]))
+                .map(String::len)
+                .sum::<usize>();
             match bytes <= EFFECT_BYTES {
                 true => result.effects = effects,
                 false => left_out += 1,

@@ -11,6 +11,7 @@ mod spec;
 mod transfer;
 mod warnings;
 
+use plangate_base::record_format::Feature;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::effect::Effect;
 use plangate_records::run::Actor;
@@ -21,18 +22,18 @@ use crate::configuration::configure::change::Change;
 use crate::configuration::configure::spec::checked;
 use crate::configuration::configure_rights::WriteRight;
 use crate::configuration::document_write::{ConfigurationRules, Content, DocumentWrite, Outcome, Writer};
-use crate::configuration::profiles::{self, Expanded};
+use crate::configuration::profiles::Expanded;
 use crate::configuration::revision::RevisionRow;
-use crate::configuration::{administrators, loosening, source_documents};
+use crate::configuration::{administrators, loosening, profiles, source_documents};
 use crate::context::StepContext;
-use crate::documents::StoredDocument;
-use crate::documents::live_workspaces;
+use crate::documents::{StoredDocument, live_workspaces};
 use crate::error::{Error, Refusal};
 use crate::limits;
 use crate::ports::store::{Store, Write};
 use crate::table::requests::IdempotentRequest;
 use crate::table::retry::{Attempt, commit};
-use crate::table::rows::{self, ChainRow};
+use crate::table::rows;
+use crate::table::rows::ChainRow;
 
 pub use spec::check_plan_expiry;
 pub use transfer::transfer;
@@ -119,10 +120,13 @@ async fn attempt(
     change.check_format(context.format)?;
 
     let needs_effects = validate_only || rules.second_person || right == WriteRight::WithSecondPerson;
-    let effects = match needs_effects {
+    let mut effects = match needs_effects {
         true => loosening::effects(store, change.stored.as_ref(), change.after.as_ref(), now).await?,
         false => Vec::new(),
     };
+    if !context.format.allows(Feature::EffectCodes) {
+        effects = effects.into_iter().map(Effect::without_code).collect();
+    }
     if let Writer::Accepted { effects: accepted, .. } = writer {
         require_accepted(accepted, &effects)?;
     }
@@ -171,7 +175,7 @@ async fn attempt(
 
 /// Requires that a document makes nothing possible that was not accepted.
 fn require_accepted(accepted: &[Effect], effects: &[Effect]) -> Result<(), Refusal> {
-    match effects.iter().find(|effect| !accepted.contains(effect)) {
+    match effects.iter().find(|effect| !accepted.iter().any(|known| known.covers(effect))) {
         Some(effect) => Err(Refusal::new(
             Reason::ChangeMoved,
             format!("the change would now have an effect that was not accepted: {}", effect.text),

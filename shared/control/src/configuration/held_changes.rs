@@ -206,8 +206,8 @@ fn id_of(writes: &[(DocumentWrite, Vec<Effect>)]) -> Result<ChangeId, Error> {
 }
 
 fn held(id: &ChangeId, documents: &[HeldDocument], on_behalf_of: Option<Person>) -> EventKind {
-    let mut effects = effects(documents);
-    effects.truncate(EFFECTS_IN_EVENT);
+    // Nothing is compared with an event, and its size is limited.
+    let effects = effects(documents).into_iter().take(EFFECTS_IN_EVENT).map(Effect::without_code).collect();
     let document =
         |document: &HeldDocument| ChangedDocument { kind: document.write.kind, id: document.write.id.clone() };
     EventKind::ChangeHeld {

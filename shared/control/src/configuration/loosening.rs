@@ -99,7 +99,9 @@ async fn of_group(
     for grant in groups::all_grants(store).await? {
         if grant.group.as_ref().is_some_and(|group| group.as_str() == after.id) {
             let rights = of_grant(store, None, &grant, now).await?.into_iter();
-            effects.extend(rights.map(|right| Effect { text: format!("the new members of {}", right.text), ..right }));
+            effects.extend(rights.map(|right| {
+                Effect { text: format!("the new members of {}", right.text), ..right }.coded("members-grant", &[])
+            }));
         }
     }
     Ok(effects)

@@ -15,7 +15,7 @@ use plangate_records::run::drift::Drift;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::{Lock, LockState};
 use plangate_records::run::state_tracker::StateTracker;
-use plangate_wire::{FreezeScope, LastRun, OpenPauseCause, OpenStop, WorkspaceStatus};
+use plangate_wire::{FreezeScope, LastRun, LockStatus, OpenPauseCause, OpenStop, WorkspaceStatus};
 use serde::de::DeserializeOwned;
 
 use crate::access::Caller;
@@ -27,7 +27,8 @@ use crate::table::keys::{
     apply_history_key, chain_head_key, drift_key, lock_key, migration_key, pause_key, run_key, state_tracker_key,
     stops_key,
 };
-use crate::table::rows::{self, ChainRow, RunRow};
+use crate::table::rows;
+use crate::table::rows::{ChainRow, RunRow};
 use crate::waiting::freeze_state::GlobalFreezeRow;
 use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::dismissal::Dismissed;
@@ -97,13 +98,13 @@ pub(crate) async fn statuses(
         let migration = migration.and_then(|(row, tracker)| row.status(false, has_leave_freeze(&lock), &tracker));
         let own = lock.frozen.is_some().then_some(FreezeScope::Workspace);
         let (state, run) = match lock.lock {
-            LockState::Free => ("free", None),
-            LockState::Held { run } => ("held", Some(run)),
-            LockState::Quarantined { run, .. } => ("quarantined", Some(run)),
+            LockState::Free => (LockStatus::Free, None),
+            LockState::Held { run } => (LockStatus::Held, Some(run)),
+            LockState::Quarantined { run, .. } => (LockStatus::Quarantined, Some(run)),
         };
         let status = WorkspaceStatus {
-            lock: state.to_owned(),
-            holder_has_ended: (state == "held").then(|| stuck.contains(workspace)),
+            lock: state,
+            holder_has_ended: (state == LockStatus::Held).then(|| stuck.contains(workspace)),
             run,
             frozen: own.into_iter().chain(gate_is_frozen.then_some(FreezeScope::Gate)).collect(),
             last_run: last_runs.get(workspace).cloned(),

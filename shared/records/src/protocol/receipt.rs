@@ -75,12 +75,22 @@ pub struct PhaseFailure {
     /// A one-line description of at most 500 characters. It contains names, codes and digests, never a value from the
     /// plan.
     pub detail: String,
+    /// The file of the first error, relative to the planned directory, as `detail` names it. Absent before record format 6.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub file: Option<String>,
 }
 
 /// What to do about a runner's image that is too old.
 pub const NEW_IMAGE: &str = "an administrator has to run `plangate-install`; then propose again";
 
 impl PhaseFailure {
+    /// Returns the file of the first error, if the engine named one.
+    #[must_use]
+    pub fn error_file(&self) -> Option<&str> {
+        // Before format 6, runners record it only in this sentence.
+        self.file.as_deref().or_else(|| Some(self.detail.split_once(": error in ")?.1.split_once(" line ")?.0))
+    }
+
     /// Names the real cause if a runner of release 0.1 has refused a link that the command line adds to the bundle.
     #[must_use]
     pub fn explained(mut self) -> Self {

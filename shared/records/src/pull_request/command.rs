@@ -153,12 +153,6 @@ pub fn command_line(comment: &str) -> Option<String> {
 }
 
 impl Command {
-    /// Whether the command is for some workspaces only.
-    #[must_use]
-    pub fn names_workspaces(&self) -> bool {
-        !self.rest.trim().is_empty()
-    }
-
     /// Parses a line from [`command_line`].
     ///
     /// # Errors

@@ -122,6 +122,21 @@ fn each_protection_of_a_workspace_counts() {
 }
 
 #[test]
+fn effects_with_different_texts_have_different_codes_or_parameters() {
+    let of_workspaces = looser_workspaces().into_iter().flat_map(|(before, after, _)| between(&before, &after));
+    let live =
+        Live { any: true, named: [1, 2].map(|number| (id(number), (format!("w{number}"), "n".to_owned()))).into() };
+    let now = "2026-01-01T00:00:00Z".parse().unwrap();
+    let of_grants = grants().into_iter().flat_map(|grant| new_rights(None, &grant, &live, now));
+
+    let mut texts = std::collections::BTreeMap::new();
+    for Effect { workspace, code, parameters, text, .. } in of_workspaces.chain(of_grants) {
+        assert_eq!(*texts.entry((workspace, code.unwrap(), parameters)).or_insert(text.clone()), text);
+    }
+    assert!(texts.len() > 30, "{}", texts.len());
+}
+
+#[test]
 fn other_changes_of_a_workspace_are_harmless() {
     for (before, after) in [
         (

@@ -183,7 +183,7 @@ impl<'a> Comparison<'a> {
                 "`{}`: people with permissions in the namespace `{}` lose them in this workspace",
                 before.name, former.namespace
             );
-            effects.push(Effect { kind: EffectKind::EndedRight, workspace: Some(id), text });
+            effects.push(Effect { workspace: Some(id), ..Effect::new(EffectKind::EndedRight, text) });
         }
         Ok(effects)
     }

@@ -51,7 +51,7 @@ async fn grant(world: &World, name: &str, workspaces: Value) {
 }
 
 fn effect() -> Effect {
-    Effect { kind: EffectKind::WeakerPolicy, workspace: None, text: "the policy `default` allows more changes".into() }
+    Effect::new(EffectKind::WeakerPolicy, "the policy `default` allows more changes")
 }
 
 /// The policy `default` with another limit.
@@ -537,6 +537,43 @@ async fn nobody_gets_more_than_the_second_person_has_accepted() {
     assert_eq!(done.status, ChangeStatus::Lapsed, "{:?}", done.reason);
     assert!(done.reason.unwrap().contains("would now have an effect that was not accepted"));
     assert!(max_changes(&world).await.is_null());
+}
+
+#[tokio::test]
+async fn an_accepted_effect_is_recognized_by_its_code_or_in_older_formats_by_its_text() {
+    type Edit = fn(&mut Effect);
+    let reword: Edit = |effect| effect.text = "as another release words it".into();
+    let cases: [(u32, Edit, ChangeStatus); 5] = [
+        (5, |_| (), ChangeStatus::Written),
+        (5, reword, ChangeStatus::Lapsed),
+        (6, reword, ChangeStatus::Written),
+        (6, |effect| effect.parameters.truncate(2), ChangeStatus::Lapsed),
+        (6, |effect| effect.code = Some("another".into()), ChangeStatus::Lapsed),
+    ];
+
+    for (format, edit, expected) in cases {
+        let world = gate(&["ana", "bob"]).await;
+        make_live(&world, &world.workspace).await;
+        let (ana, context) = (world.caller("ana").await, world.context_at_format(format, at(10)));
+        let (write, _) = weaker_policy(&world, 50).await.remove(0);
+        let request = plangate_wire::DocumentPut {
+            request_id: "weaker-policy".parse().unwrap(),
+            etag: write.etag.clone(),
+            validate_only: true,
+            namespace: "default".into(),
+            owner: "platform".into(),
+            spec: write.content.clone().unwrap().spec,
+        };
+        let asked = change_document::put(&context, &RULES, &ana, DocumentKind::Policy, "default", &request).await;
+        let mut effects = asked.unwrap().effects;
+        assert_eq!(Vec::from_iter(effects.iter().map(|effect| effect.code.is_some())), [format == 6]);
+
+        effects.iter_mut().for_each(edit);
+        let change = hold(&context, &RULES, &ana, None, vec![(write, effects)]).await.unwrap();
+        decide_at(&world, at(11), "bob", &change, &accept(&change)).await.unwrap();
+        let done = carry_out(&world.context(at(11)), &RULES, &change.id).await.unwrap();
+        assert_eq!(done.status, expected, "format {format}: {:?}", change.effects);
+    }
 }
 
 #[tokio::test]

@@ -19,21 +19,28 @@ pub fn new_identities(before: Option<&PrincipalSpec>, after: &PrincipalSpec) -> 
     let had_slack = |identity: &&SlackMatch| same.is_some_and(|same| same.slack.contains(identity));
     let had_forge = |identity: &&ForgeMatch| same.is_some_and(|same| same.forge.contains(identity));
     let had_oidc = |identity: &&OidcMatch| same.is_some_and(|same| same.oidc.contains(identity));
-    let mut new = Vec::new();
-    new.extend(iam.iter().filter(|identity| !had_iam(identity)).map(role));
-    let slack = slack.iter().filter(|identity| !had_slack(identity));
-    new.extend(slack.map(|SlackMatch { team, user }| format!("the Slack user `{user}` of the team `{team}`")));
-    let forge = forge.iter().filter(|identity| !had_forge(identity));
-    new.extend(forge.map(|ForgeMatch { host, user }| format!("the account {user} on `{host}`")));
-    let oidc = oidc.iter().filter(|identity| !had_oidc(identity));
-    new.extend(oidc.map(|OidcMatch { issuer, subject }| format!("the user `{subject}` of `{issuer}`")));
     let whom = if *bot { "the bot " } else { "" };
-    let effect = |identity| Effect {
-        kind: EffectKind::NewIdentity,
-        workspace: None,
-        text: format!("{identity} can act as {whom}`{person}`"),
+    let effect = |identity: String, code| {
+        Effect::new(EffectKind::NewIdentity, format!("{identity} can act as {whom}`{person}`"))
+            .coded(code, &[person, bot])
     };
-    new.into_iter().map(effect).collect()
+
+    let iam = iam.iter().filter(|identity| !had_iam(identity));
+    let iam = iam.map(|identity| effect(role(identity), "iam-identity").with_parameters(role_parameters(identity)));
+    let slack = slack.iter().filter(|identity| !had_slack(identity)).map(|SlackMatch { team, user }| {
+        effect(format!("the Slack user `{user}` of the team `{team}`"), "slack-identity").with_parameters([team, user])
+    });
+    let forge = forge.iter().filter(|identity| !had_forge(identity)).map(|ForgeMatch { host, user }| {
+        effect(format!("the account {user} on `{host}`"), "forge-identity")
+            .with_parameters([host])
+            .with_parameters([user])
+    });
+    let oidc = oidc.iter().filter(|identity| !had_oidc(identity)).map(|OidcMatch { issuer, subject }| {
+        effect(format!("the user `{subject}` of `{issuer}`"), "oidc-identity")
+            .with_parameters([issuer])
+            .with_parameters([subject])
+    });
+    iam.chain(slack).chain(forge).chain(oidc).collect()
 }
 
 /// The identities that could act as the person of `before`, and no longer can.
@@ -53,7 +60,13 @@ pub fn lost_roles<'a>(before: &'a PrincipalSpec, after: Option<&PrincipalSpec>) 
 #[must_use]
 pub fn takes_over(heir: &Person, lost: &IamMatch) -> Effect {
     let text = format!("{} acts as `{heir}`, because it belongs to nobody else any more", role(lost));
-    Effect { kind: EffectKind::NewIdentity, workspace: None, text }
+    Effect::new(EffectKind::NewIdentity, text)
+        .coded("inherited-identity", &[heir])
+        .with_parameters(role_parameters(lost))
+}
+
+fn role_parameters(identity: &IamMatch) -> impl Iterator<Item = &String> {
+    [&identity.account, &identity.role].into_iter().chain(&identity.session)
 }
 
 fn role(IamMatch { account, role, role_id: _, session }: &IamMatch) -> String {
@@ -78,7 +91,11 @@ pub fn new_members(id: &str, before: Option<&GroupSpec>, after: &GroupSpec) -> V
         return Vec::new();
     }
     let text = format!("{} can use the grants and give the approvals of the group `{id}`", listed(&new));
-    vec![Effect { kind: EffectKind::WeakerPolicy, workspace: None, text }]
+    vec![
+        Effect::new(EffectKind::WeakerPolicy, text)
+            .coded("members", &[&id])
+            .with_parameters(members.iter().filter(is_new)),
+    ]
 }
 
 /// The people who were members of the group `id`, and no longer are.
@@ -92,7 +109,7 @@ fn ended(effects: Vec<Effect>) -> Vec<Effect> {
     let ended = |effect: Effect| Effect {
         kind: EffectKind::EndedRight,
         text: effect.text.replacen(" can ", " can no longer ", 1),
-        ..effect
+        ..effect.without_code()
     };
     effects.into_iter().map(ended).collect()
 }

@@ -22,15 +22,14 @@ pub fn weaker_policy_for(
     after: &Policy,
     users: &BTreeMap<WorkspaceId, String>,
 ) -> Vec<Effect> {
-    let what = match before.map(|before| weaker_policy(before, after)) {
+    let (what, code, fields) = match before.map(|before| weaker_policy(before, after)) {
         Some(fields) if fields.is_empty() => return Vec::new(),
-        Some(fields) => format!("is weaker in {}", in_code(&fields)),
-        None => "replaces one that cannot be read".to_owned(),
+        Some(fields) => (format!("is weaker in {}", in_code(&fields)), "policy-fields", fields),
+        None => ("replaces one that cannot be read".to_owned(), "unreadable-policy", Vec::new()),
     };
-    let effect = |(workspace, name): (&WorkspaceId, &String)| Effect {
-        kind: EffectKind::WeakerPolicy,
-        workspace: Some(workspace.clone()),
-        text: format!("`{name}`: the policy `{id}` {what}"),
+    let effect = |(workspace, name): (&WorkspaceId, &String)| {
+        let effect = Effect::new(EffectKind::WeakerPolicy, format!("`{name}`: the policy `{id}` {what}"));
+        Effect { workspace: Some(workspace.clone()), ..effect.coded(code, &[name, &id]).with_parameters(&fields) }
     };
     users.iter().map(effect).collect()
 }

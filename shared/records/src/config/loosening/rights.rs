@@ -74,10 +74,14 @@ pub fn new_rights(before: Option<&GrantSpec>, after: &GrantSpec, live: &Live, no
         })
     };
     let end = until.map(|until| format!(" until {until}")).unwrap_or_default();
-    let effect = |(workspace, rights)| Effect {
-        kind: EffectKind::NewRight,
-        workspace,
-        text: format!("{} can {rights}{end}", after.holder()),
+    let holder = after.holder();
+    let effect = |rights: AreaRights| {
+        let effect = Effect::new(EffectKind::NewRight, format!("{holder} can {}{end}", rights.text));
+        let until = until.map(|until| until.to_string()).unwrap_or_default();
+        let person = after.person.as_ref().map(ToString::to_string).unwrap_or_default();
+        let group = after.group.as_ref().map(ToString::to_string).unwrap_or_default();
+        let effect = effect.coded("grant", &[&person, &group, &until]).with_parameters(rights.parameters);
+        Effect { workspace: rights.workspace, ..effect }
     };
     rights_without(after, live, has).into_iter().map(effect).collect()
 }
@@ -92,20 +96,23 @@ pub fn ended_rights(before: &GrantSpec, after: &[GrantSpec], live: &Live, now: T
         let gives = |grant: &GrantSpec| grant.has_holder_of(before) && grant.actions.contains(&action);
         after.iter().any(|grant| gives(grant) && !grant.has_ended(now) && area.is_covered_by(grant))
     };
-    let effect = |(workspace, rights)| Effect {
-        kind: EffectKind::EndedRight,
-        workspace,
-        text: format!("{} can no longer {rights}", before.holder()),
+    let effect = |rights: AreaRights| Effect {
+        workspace: rights.workspace,
+        ..Effect::new(EffectKind::EndedRight, format!("{} can no longer {}", before.holder(), rights.text))
     };
     rights_without(before, live, has).into_iter().map(effect).collect()
 }
 
-/// The rights of a grant without those that its person `has` otherwise: for each area the workspace, if it is one, and the rights in words.
-fn rights_without(
-    grant: &GrantSpec,
-    live: &Live,
-    has: impl Fn(Action, &Area<'_>) -> bool,
-) -> Vec<(Option<WorkspaceId>, String)> {
+/// Some rights in one area.
+struct AreaRights {
+    workspace: Option<WorkspaceId>,
+    text: String,
+    /// The area, and the actions.
+    parameters: Vec<String>,
+}
+
+/// The rights of a grant without those that its person `has` otherwise.
+fn rights_without(grant: &GrantSpec, live: &Live, has: impl Fn(Action, &Area<'_>) -> bool) -> Vec<AreaRights> {
     let GrantSpec { workspaces, namespaces, actions, .. } = grant;
     let named = workspaces.iter().filter_map(|scope| match scope {
         Scope::Everywhere(_) => live.any.then_some(Area::Everything),
@@ -118,16 +125,18 @@ fn rights_without(
     let mut found = Vec::new();
     for area in named.chain(namespaces) {
         let rights = CONTROL.iter().filter(|(action, _)| actions.contains(action) && !has(*action, &area));
-        let rights: Vec<&str> = rights.map(|(_, words)| *words).collect();
+        let (actions, rights): (Vec<Action>, Vec<&str>) = rights.copied().unzip();
         if rights.is_empty() {
             continue;
         }
-        let (workspace, place) = match area {
-            Area::Everything => (None, "in all workspaces".to_owned()),
-            Area::Namespace(namespace) => (None, format!("in the namespace `{namespace}`")),
-            Area::Workspace { id, name, .. } => (Some(id.clone()), format!("in `{name}`")),
+        let (workspace, place, name) = match area {
+            Area::Everything => (None, "in all workspaces".to_owned(), "*"),
+            Area::Namespace(namespace) => (None, format!("in the namespace `{namespace}`"), namespace),
+            Area::Workspace { id, name, .. } => (Some(id.clone()), format!("in `{name}`"), name),
         };
-        found.push((workspace, format!("{} {place}", listed(&rights))));
+        let code = |action: &Action| Some(serde_json::json!(action).as_str()?.to_owned());
+        let parameters = [name.to_owned()].into_iter().chain(actions.iter().filter_map(code)).collect();
+        found.push(AreaRights { workspace, text: format!("{} {place}", listed(&rights)), parameters });
     }
     found
 }

@@ -38,14 +38,15 @@ pub fn weaker_workspace(id: &WorkspaceId, before: Option<Governed<'_>>, after: G
             if before.namespace != after.namespace {
                 let text =
                     format!("people with rights in the namespace `{}` get them in this workspace", after.namespace);
-                effects.push((EffectKind::NewRight, text));
+                effects.push(Effect::new(EffectKind::NewRight, text).coded("namespace", &[&after.namespace]));
             }
             let (old, new) = (&before.spec.policy, &after.spec.policy);
             let weaker_policy = weaker_policy_of(before, after);
             if !effects.is_empty() && weaker_policy.is_none() && old != new {
                 // People accept the other effects because of the new policy.
                 let text = format!("the policy `{new}` replaces `{old}`, version {version}");
-                effects.push((EffectKind::WeakerWorkspace, text));
+                effects
+                    .push(Effect::new(EffectKind::WeakerWorkspace, text).coded("other-policy", &[new, old, &version]));
             }
             effects.extend(weaker_policy);
             effects
@@ -55,7 +56,10 @@ pub fn weaker_workspace(id: &WorkspaceId, before: Option<Governed<'_>>, after: G
                 "everybody with rights in it or in the namespace `{}` can change its infrastructure again, under the policy `{}`, version {version}",
                 after.namespace, after.spec.policy
             );
-            let mut effects = vec![(EffectKind::WeakerWorkspace, text)];
+            let mut effects = vec![
+                Effect::new(EffectKind::WeakerWorkspace, text)
+                    .coded("live-again", &[&after.namespace, &after.spec.policy, &version]),
+            ];
             effects.extend(weaker_spec(&strictest(after.spec), after.spec));
             effects
         }
@@ -69,8 +73,11 @@ pub fn rules_for_one_person(id: &WorkspaceId, spec: &WorkspaceSpec) -> Vec<Effec
     effects_in(id, &spec.name, weaker_spec(&strictest(spec), spec))
 }
 
-fn effects_in(id: &WorkspaceId, name: &str, effects: Vec<(EffectKind, String)>) -> Vec<Effect> {
-    let effect = |(kind, text)| Effect { kind, workspace: Some(id.clone()), text: format!("`{name}`: {text}") };
+fn effects_in(id: &WorkspaceId, name: &str, effects: Vec<Effect>) -> Vec<Effect> {
+    let effect = |effect: Effect| {
+        Effect { workspace: Some(id.clone()), text: format!("`{name}`: {}", effect.text), ..effect }
+            .with_parameters([name])
+    };
     effects.into_iter().map(effect).collect()
 }
 
@@ -79,7 +86,7 @@ fn strictest(spec: &WorkspaceSpec) -> WorkspaceSpec {
     WorkspaceSpec { automatic_approval: false, distinct_approver: true, pull_requests: None, ..spec.clone() }
 }
 
-fn weaker_spec(before: &WorkspaceSpec, after: &WorkspaceSpec) -> Vec<(EffectKind, String)> {
+fn weaker_spec(before: &WorkspaceSpec, after: &WorkspaceSpec) -> Vec<Effect> {
     let WorkspaceSpec {
         name,
         state,
@@ -127,14 +134,23 @@ fn weaker_spec(before: &WorkspaceSpec, after: &WorkspaceSpec) -> Vec<(EffectKind
     } = before;
     let mut effects = Vec::new();
     if pull_requests.as_ref().is_some_and(|rules| rules.only) && after.pull_requests.is_none() {
-        effects.push((EffectKind::WeakerWorkspace, "pull requests can be bypassed".to_owned()));
+        effects.push(
+            Effect::new(EffectKind::WeakerWorkspace, "pull requests can be bypassed")
+                .coded("bypass-pull-requests", &[]),
+        );
     }
     if beside.is_some() && after.beside.is_none() {
-        effects.push((EffectKind::WeakerWorkspace, "it stops only observing, and can apply changes".to_owned()));
+        effects.push(
+            Effect::new(EffectKind::WeakerWorkspace, "it stops only observing, and can apply changes")
+                .coded("ends-side-by-side", &[]),
+        );
     }
     // People decide on runs and on changes by the name.
     if after.name != *name {
-        effects.push((EffectKind::WeakerWorkspace, format!("it is called `{}` from now on", after.name)));
+        effects.push(
+            Effect::new(EffectKind::WeakerWorkspace, format!("it is called `{}` from now on", after.name))
+                .coded("name", &[&after.name]),
+        );
     }
     // The engine runs the programs that a mirror returns, so it can do whatever the roles may do.
     let mirror = |spec: &WorkspaceSpec| spec.providers.as_ref().and_then(|providers| providers.network_mirror.clone());
@@ -156,68 +172,98 @@ fn weaker_spec(before: &WorkspaceSpec, after: &WorkspaceSpec) -> Vec<(EffectKind
     let replaced: Vec<&str> =
         replaced.iter().filter(|(_, is_replaced)| *is_replaced).map(|(field, _)| *field).collect();
     if !replaced.is_empty() {
-        effects.push((EffectKind::WeakerWorkspace, format!("{} changes", in_code(&replaced))));
+        effects.push(
+            Effect::new(EffectKind::WeakerWorkspace, format!("{} changes", in_code(&replaced)))
+                .coded("replaced-settings", &[])
+                .with_parameters(replaced),
+        );
     }
     let readers = after.output_readers.iter().filter(|reader| !output_readers.contains(reader));
     let readers: Vec<&str> = readers.map(WorkspaceId::as_str).collect();
     if !readers.is_empty() {
-        effects.push((EffectKind::NewRight, format!("{} can read its outputs", in_code(&readers))));
+        effects.push(
+            Effect::new(EffectKind::NewRight, format!("{} can read its outputs", in_code(&readers)))
+                .coded("output-readers", &[])
+                .with_parameters(readers),
+        );
     }
     // Their values reach plans that may be approved automatically.
     let sources = after.reads.iter().filter(|read| !reads.contains(read));
     let sources: Vec<&str> = sources.map(|read| read.workspace.as_str()).collect();
     if !sources.is_empty() {
-        effects.push((EffectKind::WeakerWorkspace, format!("it takes values from {}", in_code(&sources))));
+        effects.push(
+            Effect::new(EffectKind::WeakerWorkspace, format!("it takes values from {}", in_code(&sources)))
+                .coded("reads", &[])
+                .with_parameters(sources),
+        );
     }
     if after.plan_expiry_seconds > *plan_expiry_seconds {
         let text = format!(
             "a plan can be approved for {} seconds instead of {plan_expiry_seconds}",
             after.plan_expiry_seconds
         );
-        effects.push((EffectKind::LongerPlans, text));
+        effects.push(
+            Effect::new(EffectKind::LongerPlans, text)
+                .coded("plan-expiry", &[&after.plan_expiry_seconds, plan_expiry_seconds]),
+        );
     }
     if let Some(minutes) = after.apply_ahead_minutes.filter(|minutes| Some(*minutes) > *apply_ahead_minutes) {
         let text = format!("a task with the apply role waits for up to {minutes} minutes before an approval");
-        effects.push((EffectKind::WeakerWorkspace, text));
+        effects.push(Effect::new(EffectKind::WeakerWorkspace, text).coded("apply-ahead", &[&minutes]));
     }
     let added = added_sets(reviewer, after);
     if !added.is_empty() {
-        effects.push((EffectKind::AutomaticApproval, format!("its reviewer gets the rule sets {}", in_code(&added))));
+        effects.push(
+            Effect::new(EffectKind::AutomaticApproval, format!("its reviewer gets the rule sets {}", in_code(&added)))
+                .coded("rule-sets", &[])
+                .with_parameters(added),
+        );
     }
     if after.automatic_approval {
         let same_reviewer = differs_only_in_sets(reviewer, &after.reviewer) && after.review_policy == *review_policy;
         if !automatic_approval {
-            effects.push((EffectKind::AutomaticApproval, "runs can be approved without a person".to_owned()));
+            effects.push(
+                Effect::new(EffectKind::AutomaticApproval, "runs can be approved without a person")
+                    .coded("auto-approval", &[]),
+            );
         } else if !same_reviewer {
             let text = "another reviewer, or one with other instructions, approves runs without a person".to_owned();
-            effects.push((EffectKind::AutomaticApproval, text));
+            effects.push(Effect::new(EffectKind::AutomaticApproval, text).coded("reviewer", &[]));
         }
         if *automatic_approval
             && !keeps_budget(automatic_approval_budget.as_ref(), after.automatic_approval_budget.as_ref())
         {
-            effects.push((EffectKind::AutomaticApproval, "more runs can be approved without a person".to_owned()));
+            effects.push(
+                Effect::new(EffectKind::AutomaticApproval, "more runs can be approved without a person")
+                    .coded("auto-approval-budget", &[]),
+            );
         }
     }
     if *manages_gate && !after.manages_gate {
-        effects.push((EffectKind::WeakerWorkspace, "it no longer counts as one that manages plangate".to_owned()));
+        effects.push(
+            Effect::new(EffectKind::WeakerWorkspace, "it no longer counts as one that manages plangate")
+                .coded("manages-gate", &[]),
+        );
     }
     if *distinct_approver && !after.distinct_approver {
-        effects.push((EffectKind::NoSecondPerson, "one person alone can propose and approve a run".to_owned()));
+        effects.push(
+            Effect::new(EffectKind::NoSecondPerson, "one person alone can propose and approve a run")
+                .coded("distinct-approver", &[]),
+        );
     }
     if *known_proposer && !after.known_proposer {
-        effects.push((
-            EffectKind::WeakerWorkspace,
-            "a bot can propose for somebody whom plangate does not know".to_owned(),
-        ));
+        effects.push(
+            Effect::new(EffectKind::WeakerWorkspace, "a bot can propose for somebody whom plangate does not know")
+                .coded("known-proposer", &[]),
+        );
     }
     if *confirm_applies && !after.confirm_applies {
-        effects.push((EffectKind::WeakerWorkspace, "no plan confirms its applies any more".to_owned()));
+        effects.push(
+            Effect::new(EffectKind::WeakerWorkspace, "no plan confirms its applies any more")
+                .coded("confirm-applies", &[]),
+        );
     }
-    if let Some(text) =
-        after.pull_requests.as_ref().and_then(|after| weaker_pull_requests(pull_requests.as_ref(), after))
-    {
-        effects.push((EffectKind::WeakerWorkspace, text));
-    }
+    effects.extend(after.pull_requests.as_ref().and_then(|after| weaker_pull_requests(pull_requests.as_ref(), after)));
     effects
 }
 
@@ -247,7 +293,8 @@ fn differs_only_in_sets(before: &ReviewerBinding, after: &ReviewerBinding) -> bo
 }
 
 /// What pull requests can do more, if anything.
-fn weaker_pull_requests(before: Option<&PullRequestRules>, after: &PullRequestRules) -> Option<String> {
+fn weaker_pull_requests(before: Option<&PullRequestRules>, after: &PullRequestRules) -> Option<Effect> {
+    let effect = |text: String| Effect::new(EffectKind::WeakerWorkspace, text);
     let Some(PullRequestRules {
         repository,
         apply,
@@ -262,10 +309,12 @@ fn weaker_pull_requests(before: Option<&PullRequestRules>, after: &PullRequestRu
         always_status: _,
     }) = before
     else {
-        return Some(format!("pull requests of `{}` can be applied", after.repository));
+        let text = format!("pull requests of `{}` can be applied", after.repository);
+        return Some(effect(text).coded("repository", &[&after.repository]));
     };
     if after.repository != *repository {
-        return Some(format!("pull requests of `{}` instead of `{repository}` can be applied", after.repository));
+        let text = format!("pull requests of `{}` instead of `{repository}` can be applied", after.repository);
+        return Some(effect(text).coded("repository", &[&after.repository, repository]));
     }
     let earlier = after.apply == ApplyTime::BeforeMerge && *apply == ApplyTime::AfterMerge;
     let fewer = !require.iter().all(|one| after.require.contains(one));
@@ -281,39 +330,47 @@ fn weaker_pull_requests(before: Option<&PullRequestRules>, after: &PullRequestRu
     };
     let decides = after.decide && !decide;
     let parts = [
-        (earlier, "be applied before their merge"),
-        (fewer, "be applied with fewer requirements"),
-        (other_checks, "be applied with other checks"),
-        (fewer_checks, "be applied with other checks of the merged commit"),
-        (decides, "be approved in comments"),
-        (after.branch != *branch, "be applied with another target branch"),
+        (earlier, "apply", "be applied before their merge"),
+        (fewer, "require", "be applied with fewer requirements"),
+        (other_checks, "checks", "be applied with other checks"),
+        (fewer_checks, "merge_checks", "be applied with other checks of the merged commit"),
+        (decides, "decide", "be approved in comments"),
+        (after.branch != *branch, "branch", "be applied with another target branch"),
         (
             matches!((reserve, after.reserve), (Some(true), None) | (Some(true) | None, Some(false))),
+            "reserve",
             "replace each other before their merge",
         ),
-        (*only && !after.only, "be bypassed"),
-        (after.propose_on_merge && !propose_on_merge, "be applied without a command"),
+        (*only && !after.only, "only", "be bypassed"),
+        (after.propose_on_merge && !propose_on_merge, "propose_on_merge", "be applied without a command"),
     ];
-    let parts: Vec<&str> = parts.iter().filter(|(holds, _)| *holds).map(|(_, text)| *text).collect();
-    (!parts.is_empty()).then(|| format!("pull requests can {}", listed(&parts)))
+    let (fields, parts): (Vec<&str>, Vec<&str>) =
+        parts.iter().filter(|(holds, ..)| *holds).map(|(_, field, text)| (field, text)).unzip();
+    let text = format!("pull requests can {}", listed(&parts));
+    (!parts.is_empty()).then(|| effect(text).coded("pull-request-settings", &[]).with_parameters(fields))
 }
 
-fn weaker_policy_of(before: Governed<'_>, after: Governed<'_>) -> Option<(EffectKind, String)> {
+fn weaker_policy_of(before: Governed<'_>, after: Governed<'_>) -> Option<Effect> {
     let (old, new) = (&before.spec.policy, &after.spec.policy);
     if old == new {
         return None;
     }
-    let text = match (before.policy, after.policy) {
-        (Some(before), Some(after)) => {
-            let fields = weaker_policy(before, after);
-            if fields.is_empty() {
-                return None;
-            }
-            format!("the policy `{new}` is weaker than `{old}` in {}, version {}", in_code(&fields), version(after))
-        }
-        _ => format!("the policy `{new}` replaces `{old}`, and one of them cannot be read"),
+    let Some((before, after)) = before.policy.zip(after.policy) else {
+        let text = format!("the policy `{new}` replaces `{old}`, and one of them cannot be read");
+        return Some(Effect::new(EffectKind::WeakerPolicy, text).coded("other-unreadable-policy", &[new, old]));
     };
-    Some((EffectKind::WeakerPolicy, text))
+
+    let fields = weaker_policy(before, after);
+    if fields.is_empty() {
+        return None;
+    }
+    let version = version(after);
+    let text = format!("the policy `{new}` is weaker than `{old}` in {}, version {version}", in_code(&fields));
+    Some(
+        Effect::new(EffectKind::WeakerPolicy, text)
+            .coded("other-weaker-policy", &[new, old, &version])
+            .with_parameters(fields),
+    )
 }
 
 /// The version of a policy to which a workspace changes. One person can edit the policy until that change takes effect, and then its effect is
