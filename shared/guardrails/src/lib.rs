@@ -8,6 +8,7 @@
 
 mod access;
 mod approvals;
+mod change_limits;
 pub mod consequences;
 mod custom_rules;
 mod default_region;
@@ -50,11 +51,11 @@ use crate::selection::Found;
 pub use access::is_about_access;
 pub use access::tags::DESCRIBING_TAGS;
 pub use approvals::{add_required_approvals, are_recorded};
+pub use change_limits::{ExceededLimit, kept_replacements};
 pub use custom_rules::{Denial, NoRuleEngine, RuleEngine, RuleResult};
 pub use describe::{Described, describe};
 pub use description::Description;
 pub use object_name::ObjectName;
-pub use plan_rules::kept_replacements;
 pub use plangate_resources::{GuardContext, Installation};
 
 /// The largest projection that is read again only to choose the gravest findings. That takes several times its size in memory.

@@ -7,11 +7,11 @@ use plangate_base::pattern::Pattern;
 use plangate_findings::{Detail, Finding, Reason};
 use plangate_plan::actions::Actions;
 use plangate_plan::address::block_of_address;
-use plangate_plan::document::{PlanDocument, Row};
+use plangate_plan::document::PlanDocument;
 use plangate_plan::drift;
 use plangate_policy::{Policy, Protect, ProtectedFrom};
-use plangate_projection::count;
 
+use crate::change_limits::ExceededLimit;
 use crate::empty_blocks::EmptyBlocks;
 use crate::revisions;
 
@@ -30,7 +30,9 @@ pub(super) fn check(document: &PlanDocument<'_>, policy: &Policy, findings: &mut
         findings.push(Finding::plan(Reason::DestroyRequested));
     }
     check_rows(document, policy, findings);
-    check_counts(document, policy, findings);
+    if ExceededLimit::in_plan(document, policy.limits()).is_some() {
+        findings.push(Finding::plan(Reason::ChangeCountExceeded));
+    }
     check_facts(document, policy, findings);
     if policy.deny_output_changes {
         let changed = document.planned().outputs.iter().filter(|output| !output.actions.is_no_op());
@@ -171,49 +173,6 @@ fn protection_reason(on: &[ProtectedFrom], actions: &Actions) -> Option<Reason> 
 /// Whether `name` matches one of the patterns. Without a list every name is allowed.
 fn is_allowed(patterns: Option<&[Pattern]>, name: Option<&str>) -> bool {
     patterns.is_none_or(|patterns| name.is_some_and(|name| patterns.iter().any(|pattern| pattern.matches(name))))
-}
-
-/// Counts the replacements with `destroy = false`. Each adds an object, which the counts of a projection leave out.
-#[must_use]
-pub fn kept_replacements(document: &PlanDocument<'_>) -> u64 {
-    document.planned().rows.iter().filter(|row| row.actions.replaces() && row.actions.forgets()).count() as u64
-}
-
-fn check_counts(document: &PlanDocument<'_>, policy: &Policy, findings: &mut Vec<Finding>) {
-    let max = &policy.max_changes;
-    let actions = || document.planned().rows.iter().map(|row| &row.actions);
-    // An ephemeral object is opened in each plan, and is no object of the infrastructure.
-    let changes = || actions().filter(|actions| !matches!(actions, Actions::NoOp | Actions::Open));
-    let counts = count(changes());
-    let total = changes().count() as u64;
-    let beside_old = kept_replacements(document);
-    let tag_updates =
-        document.planned().rows.iter().filter(|row| policy.count_tag_updates_once && only_changes_tags(row));
-    let uncounted = tag_updates.skip(1).count() as u64;
-    let limits = [
-        (max.total, total - uncounted),
-        (max.create, counts.create + beside_old),
-        (max.update, counts.update - uncounted),
-        (max.delete, counts.delete),
-        (max.replace, counts.replace + beside_old),
-    ];
-    if limits.iter().any(|(max, count)| max.is_some_and(|max| *count > max)) {
-        findings.push(Finding::plan(Reason::ChangeCountExceeded));
-    }
-}
-
-fn only_changes_tags(row: &Row<'_>) -> bool {
-    if row.actions != Actions::Update || row.is_relocated() {
-        return false;
-    }
-    let change = row.difference();
-    let (Some(before), Some(after)) = (&change.before, &change.after) else { return false };
-    let mut changed = Vec::from_iter(before.differing(after));
-    changed.extend(change.after_unknown.keys().iter().map(|(name, _)| name.as_ref()));
-    !changed.is_empty()
-        && changed
-            .iter()
-            .all(|name| matches!((&*row.kind, *name), (_, "tags" | "tags_all") | ("aws_autoscaling_group", "tag")))
 }
 
 fn check_facts(document: &PlanDocument<'_>, policy: &Policy, findings: &mut Vec<Finding>) {

@@ -111,6 +111,9 @@ pub struct Limits {
     /// The maximum size in bytes of a redacted plan that can be auto-approved.
     #[schemars(range(min = 1, max = LARGEST_BUDGET))]
     pub projection_budget_bytes: u64,
+    /// Whether all updates that change only tags together count as one change.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub count_tag_updates_once: bool,
 }
 
 /// Whether a change that may widen access raises a finding.
@@ -431,7 +434,11 @@ impl Policy {
     /// The limits that are numbers, for texts about findings.
     #[must_use]
     pub const fn limits(&self) -> Limits {
-        Limits { max_changes: self.max_changes, projection_budget_bytes: self.projection_budget_bytes }
+        Limits {
+            max_changes: self.max_changes,
+            projection_budget_bytes: self.projection_budget_bytes,
+            count_tag_updates_once: self.count_tag_updates_once,
+        }
     }
 
     /// The canonical bytes, as the policy is stored.

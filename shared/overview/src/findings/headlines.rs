@@ -2,7 +2,7 @@
 
 use plangate_base::display::inert;
 use plangate_findings::{Detail, FindingRecord, Headline, Reason, Severity};
-use plangate_plan::actions::Actions;
+use plangate_guardrails::ExceededLimit;
 
 use super::model::{Finding, Judged};
 use crate::places::attribute_place;
@@ -56,28 +56,21 @@ pub(super) fn join_verification(findings: &mut Vec<Finding>, records: &[FindingR
 /// Returns the setting of the first exceeded limit, and a headline with the numbers.
 fn exceeded_limit(reason: Reason, judged: &Judged<'_>) -> Option<(&'static str, String)> {
     let limits = judged.limits?;
-    let candidates = match reason {
+    let over =
+        |what: &str, count: String, max: u64| format!("{what} ({count}) is over the auto-approval limit of {max}");
+
+    match reason {
         Reason::ProjectionOverBudget => {
-            vec![(reason.setting()?, "The plan's size in bytes", judged.bytes?, Some(limits.projection_budget_bytes))]
+            let max = limits.projection_budget_bytes;
+            let bytes = judged.bytes.filter(|bytes| *bytes > max)?;
+            Some((reason.setting()?, over("The plan's size in bytes", bytes.to_string(), max)))
         }
         Reason::ChangeCountExceeded => {
-            let plan = judged.change?;
-            let max = limits.max_changes;
-            let total =
-                plan.resources.iter().filter(|one| !matches!(one.actions, Actions::NoOp | Actions::Open)).count();
-            vec![
-                ("max_changes.total", "The number of affected resources", total as u64, max.total),
-                ("max_changes.create", "The number of new resources", plan.counts.create, max.create),
-                ("max_changes.update", "The number of updates", plan.counts.update, max.update),
-                ("max_changes.delete", "The number of deletions", plan.counts.delete, max.delete),
-                ("max_changes.replace", "The number of replacements", plan.counts.replace, max.replace),
-            ]
+            let limit = ExceededLimit::in_projection(judged.change?, limits)?;
+            let tags = if limit.counts_tags_once { ", with all tag updates as one" } else { "" };
+            let count = format!("{}{tags}", limit.count);
+            Some((limit.setting, over(&format!("The number of {}", limit.subject), count, limit.max)))
         }
-        _ => return None,
-    };
-
-    candidates.into_iter().find_map(|(setting, what, count, max)| {
-        let max = max.filter(|max| count > *max)?;
-        Some((setting, format!("{what} ({count}) is over the auto-approval limit of {max}")))
-    })
+        _ => None,
+    }
 }
