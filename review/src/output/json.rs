@@ -2,7 +2,7 @@
 
 use plangate_files::FileError;
 use plangate_findings::{FindingRecord, ForbidMatch};
-use plangate_overview::{Finding, PlanSummary, ReviewSummary, SeverityCounts};
+use plangate_overview::{Finding, PlanSummary, ReviewSummary, SeverityCounts, SharedFinding};
 use serde::Serialize;
 use serde_json::value::RawValue;
 use serde_json::{Value, json};
@@ -13,6 +13,7 @@ use crate::judge::JudgedPlan;
 struct JsonReview<'a> {
     notice: &'static str,
     severities: SeverityCounts,
+    findings: Vec<Value>,
     /// The first error, where every other command has it.
     #[serde(skip_serializing_if = "Option::is_none")]
     error: Option<Value>,
@@ -27,6 +28,7 @@ struct JsonPlan<'a> {
     changes: Value,
     unreviewable: bool,
     notes: Vec<&'a str>,
+    severities: SeverityCounts,
     findings: Vec<Value>,
     #[serde(skip_serializing_if = "<[_]>::is_empty")]
     forbid: &'a [ForbidMatch],
@@ -38,6 +40,7 @@ pub(crate) fn write(review: &ReviewSummary<'_>, plans: &[JudgedPlan], errors: &[
     let output = JsonReview {
         notice: ReviewSummary::NOTICE,
         severities: review.group.severities,
+        findings: review.group.findings.iter().map(|shared| to_shared_finding(shared, review)).collect(),
         error: errors.first().map(to_error),
         errors: errors.iter().map(to_error).collect(),
         plans: review.plans.iter().zip(plans).map(|(summary, plan)| to_plan(summary, plan)).collect(),
@@ -62,11 +65,17 @@ fn to_plan<'a>(summary: &'a PlanSummary<'_>, plan: &'a JudgedPlan) -> JsonPlan<'
         changes: json!({ "add": counts.add, "change": counts.change, "destroy": counts.destroy }),
         unreviewable: summary.has_unreviewable_access(),
         notes: summary.facts.iter().filter(|fact| fact.needs_attention()).map(|fact| fact.text.as_str()).collect(),
+        severities: summary.severities(),
         findings: summary.findings().map(to_finding).collect(),
         forbid: &plan.forbid,
         records: &plan.records,
         projection: serde_json::from_slice(&plan.projection).ok(),
     }
+}
+
+fn to_shared_finding(shared: &SharedFinding, review: &ReviewSummary<'_>) -> Value {
+    let plans = shared.runs.iter().filter_map(|position| Some(&review.plans.get(*position)?.name));
+    json!({ "severity": shared.finding.severity, "headline": shared.finding.headline, "plans": Vec::from_iter(plans) })
 }
 
 fn to_finding(finding: &Finding) -> Value {

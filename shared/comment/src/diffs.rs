@@ -24,9 +24,9 @@ pub(crate) struct Diffs {
 pub(crate) fn diffs(sections: &[DiffSection], mut room: usize) -> Diffs {
     let style = TextStyle { marks: Marks::Diff, narrow: true, ..TextStyle::default() };
     let mut wholes = Vec::from_iter(sections.iter().enumerate().map(|(index, section)| {
-        let text = section.text(&style);
+        let text = section.text_with(&style, |table| table.has_new_values);
         let is_open = sections.len() == 1 && text.lines().nth(MAX_OPEN_LINES).is_none();
-        (index, section, fold(&html_code(&section.title), is_open, &fenced("diff", &text)))
+        (index, section, fold(&html_code(&section.title), is_open, &(fenced("diff", &text) + &old_values(section))))
     }));
     wholes.sort_by_key(|(.., whole)| whole.len());
 
@@ -53,6 +53,15 @@ pub(crate) fn diffs(sections: &[DiffSection], mut room: usize) -> Diffs {
         );
     }
     Diffs { text, incomplete }
+}
+
+fn old_values(section: &DiffSection) -> String {
+    let tables = Vec::from_iter(section.tables.iter().filter(|table| !table.has_new_values).map(ToString::to_string));
+    if tables.is_empty() {
+        String::new()
+    } else {
+        fold("Old values by workspace", false, &fenced("text", &tables.join("\n\n")))
+    }
 }
 
 fn outline(section: &DiffSection, lines: usize) -> String {

@@ -1,16 +1,28 @@
 //! The summary of a run as a pull request may see it, and its rows in Markdown.
 
-use plangate_base::display::{capital, moment_utc};
-use plangate_overview::{Fact, FactKind, Finding, RunContext, RunSummary, Weight, settings};
+use plangate_base::display::{capital, moment_utc, truncate};
+use plangate_overview::{Fact, FactKind, Finding, RunContext, RunSummary, Weight, describe_omitted, settings};
 use plangate_projection::ProjectionView;
 use plangate_wire::RunView;
 
-use crate::markdown::{code, sentences};
+use crate::markdown::{code, sentences, take_fitting};
+
+/// One finding with many sentences must not displace the others.
+const MAX_DETAIL_CHARS: usize = 3_000;
 
 /// Leaves out what the readers of a repository are not known to be allowed to see.
 pub(crate) fn summarize<'a>(view: &'a RunView, plan: Option<&'a ProjectionView<'a>>) -> RunSummary<'a> {
     let upstream = Vec::from_iter(view.upstream.iter().filter(|comparison| comparison.from_same_repository).cloned());
     RunSummary::new(&view.run, plan, RunContext { upstream: &upstream, ..view.context() })
+}
+
+/// Writes as many of the first `facts` as fit into `room`, and then what is missing. Also returns whether nothing is.
+pub(crate) fn fitting_rows(facts: &[&Fact], room: usize) -> (String, bool) {
+    let (rows, missing) = take_fitting(facts.iter().copied().map(fact_row), room);
+    match facts.split_at(facts.len() - missing) {
+        (_, []) => (rows, true),
+        (_, omitted) => (format!("{rows}- **Left out to fit a comment:** {}.\n", describe_omitted(omitted)), false),
+    }
 }
 
 /// Writes one item of a list.
@@ -35,7 +47,7 @@ pub(crate) fn fact_row(fact: &Fact) -> String {
         row += &format!(" ({})", location.join(": "));
     }
     if !fact.detail.is_empty() {
-        row += &format!(". {}", sentences(&fact.detail));
+        row += &format!(". {}", sentences(&truncate(&fact.detail, MAX_DETAIL_CHARS)));
     }
     row + "\n"
 }

@@ -15,7 +15,7 @@ pub use self::model::{PullRequestComment, Section, SectionContent};
 use self::next_steps::NextSteps;
 use crate::LIMIT;
 use crate::diffs::{diffs, fold};
-use crate::facts::{fact_row, settings_line, summarize};
+use crate::facts::{fact_row, fitting_rows, settings_line, summarize};
 use crate::markdown::{code, length, link, sentences, take_fitting};
 
 /// The hidden beginning. `ci/propose.py` replaces the comment that begins with its first line. This is also the case for a comment about
@@ -44,10 +44,7 @@ pub fn of_pull_request(comment: &PullRequestComment<'_>) -> String {
     let facts = group.facts.iter().filter(|fact| !matches!(fact.kind, FactKind::Source | FactKind::Expiry));
     let (alerts, context): (Vec<_>, Vec<_>) =
         facts.partition(|fact| fact.needs_attention() || fact.kind == FactKind::Highlight);
-    let (mut alerts, missing_alerts) = take_fitting(alerts.into_iter().map(fact_row), LIMIT / 4);
-    if missing_alerts > 0 {
-        alerts += &format!("- **This is a summary:** {missing_alerts} more lines do not fit into a comment.\n");
-    }
+    let (alerts, has_all_alerts) = fitting_rows(&alerts, LIMIT / 4);
     let top = [head(comment, group.severities), table::write(&entries, LIMIT / 8), alerts].concat();
 
     let steps = NextSteps::new(comment.workspaces);
@@ -62,7 +59,7 @@ pub fn of_pull_request(comment: &PullRequestComment<'_>) -> String {
         .saturating_sub(MARGIN + [&top, &context, &errors, &end].into_iter().map(|part| length(part)).sum::<usize>());
     let reserved = length(&details::runs(&entries, &steps.others, |_| true, room / 2));
     let diffs = diffs(&group.sections, room.saturating_sub(reserved + MARGIN));
-    let is_shown = |position| missing_alerts == 0 && !diffs.incomplete.contains(&position);
+    let is_shown = |position| has_all_alerts && !diffs.incomplete.contains(&position);
     let runs = details::runs(&entries, &steps.others, is_shown, room.saturating_sub(length(&diffs.text)));
 
     let runs = if entries.is_empty() { runs } else { fold("Runs and commands", false, &(runs + &context)) };

@@ -3,11 +3,11 @@
 use std::cmp::Reverse;
 
 use plangate_base::display::{capital, count};
-use plangate_overview::{PlanSummary, ReviewSummary, SeverityCounts, severity_sign};
+use plangate_overview::{PlanSummary, ReviewSummary, severity_sign};
 
 use crate::LIMIT;
 use crate::diffs::{diffs, fold};
-use crate::facts::fact_row;
+use crate::facts::fitting_rows;
 use crate::markdown::{cell, code, length, take_fitting};
 
 /// Room for the lines that say what is left out, and for a marker or a heading that a pipeline adds.
@@ -20,24 +20,20 @@ const MAX_OPEN_ROWS: usize = 5;
 pub fn of_review(review: &ReviewSummary<'_>) -> String {
     let mut text = format!("### plangate review: {}\n\n{}", review.verdict(), table(&review.plans));
 
-    let (facts, missing_facts) = take_fitting(review.group.facts.iter().map(fact_row), LIMIT / 2);
+    let (facts, has_all_facts) = fitting_rows(&Vec::from_iter(&review.group.facts), LIMIT / 2);
     text += &facts;
-    if missing_facts > 0 {
-        text += &format!("- **Left out:** {} of findings and notes.\n", count(missing_facts as u64, "more line"));
-    }
 
     let diffs = diffs(&review.group.sections, LIMIT.saturating_sub(MARGIN + length(&text)));
     text += &diffs.text;
-    if missing_facts > 0 || !diffs.incomplete.is_empty() {
+    if !has_all_facts || !diffs.incomplete.is_empty() {
         let part = if diffs.incomplete.is_empty() { "Some findings are" } else { "Parts of the diff are" };
-        text += &format!("\n**{part} left out to fit a comment.** The text and `--html` outputs have everything.\n");
+        text += &format!("\n**{part} left out to fit a comment.** The text and `--html` outputs have no such limit.\n");
     }
     text + &format!("\n_{}_\n", ReviewSummary::NOTICE)
 }
 
 fn table(plans: &[PlanSummary<'_>]) -> String {
-    let severities = |plan: &PlanSummary<'_>| SeverityCounts::from_iter(plan.findings().map(|one| one.severity));
-    let mut sorted = Vec::from_iter(plans.iter().map(|plan| (severities(plan), plan)));
+    let mut sorted = Vec::from_iter(plans.iter().map(|plan| (plan.severities(), plan)));
     sorted.sort_by_key(|(severities, _)| Reverse(*severities));
 
     let rows = sorted.iter().map(|(severities, plan)| {

@@ -8,7 +8,7 @@ use plangate_records::run::lifecycle::Status;
 use plangate_wire::RunView;
 
 use crate::LIMIT;
-use crate::facts::{fact_row, settings_line, summarize};
+use crate::facts::{fitting_rows, settings_line, summarize};
 use crate::markdown::{code, fenced, length, link};
 
 /// The maximum number of lines in the summary of a long change.
@@ -26,17 +26,18 @@ fn marker(run: &Run) -> String {
 #[must_use]
 pub fn of_run(view: &RunView, change: Option<&ProjectionView<'_>>) -> String {
     let summary = summarize(view, change);
-    let head = head(view, &summary);
+    let (facts, has_all_facts) = fitting_rows(&Vec::from_iter(&summary.facts), LIMIT / 2);
+    let head = head(view, &summary, &facts);
     let RunSummary { overview: Some(overview), findings, .. } = summary else { return bounded(&head, "") };
     let text = overview.text(&TextStyle { marks: Marks::Diff, narrow: true, ..TextStyle::default() });
     let whole = format!("{head}\n{}{}{}", folded(&text), settings_line(&findings), commands(view));
-    if length(&whole) <= LIMIT {
+    if has_all_facts && length(&whole) <= LIMIT {
         return whole;
     }
     summarized(&view.run, &head, &overview)
 }
 
-fn head(view: &RunView, summary: &RunSummary<'_>) -> String {
+fn head(view: &RunView, summary: &RunSummary<'_>, facts: &str) -> String {
     let run = &view.run;
     let name = inert(run.workspace_name());
     let mut text =
@@ -44,7 +45,7 @@ fn head(view: &RunView, summary: &RunSummary<'_>) -> String {
     if run.projection.is_some() {
         text += &format!("{}\n\n", summary.tally());
     }
-    text.extend(summary.facts.iter().map(fact_row));
+    text += facts;
     let mut row = |label: &str, value: &str| text += &format!("- {}: {value}\n", capital(label));
     if let Some(failure) = &run.failure {
         row("failure", &format!("{} {}", code(failure.reason.code()), code(&inert(&failure.detail))));
@@ -107,17 +108,11 @@ fn summarized(run: &Run, head: &str, overview: &Overview) -> String {
     )
 }
 
-/// The head with the rest, or a shortened head if both are too long. Only very long findings make the head that long.
+/// The head with the rest, unless both are too long.
 fn bounded(head: &str, rest: &str) -> String {
     let whole = format!("{head}{rest}");
     if length(&whole) <= LIMIT {
         return whole;
     }
-    let mut used = 0;
-    let fits = |line: &&str| {
-        used += length(line) + 1;
-        used <= LIMIT / 2
-    };
-    let kept: Vec<&str> = head.lines().take_while(fits).collect();
-    format!("{}\n\n**The rest is too long for a comment.** Read it with `plangate show`.\n", kept.join("\n"))
+    format!("{head}\n**The rest is too long for a comment.** Read it with `plangate show`.\n")
 }

@@ -95,6 +95,8 @@ details! {
     MissingPermission(MissingPermission) = "" for ApplyMayFail,
     /// The id of a custom rule.
     Rule(String) = "" for CustomRuleDenied,
+    /// This run was applied without a pull request, and its commit is not in the history of the pull request's.
+    MayUndo(String) = "an apply from outside the branch: " for Rollback,
     /// The run can undo this applied run or pull request.
     Undoes(String) = "" for Rollback,
     /// The run changes what this stopped change touched, but sets none of its values.

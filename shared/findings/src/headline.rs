@@ -49,6 +49,12 @@ fn from_detail(finding: &Finding, general: Headline) -> Option<Headline> {
     Some(match (finding.reason, finding.detail.as_ref()?) {
         (_, Detail::Rule(id)) => general.saying(format!("Custom rule {} requires manual approval", code(id))),
         (_, Detail::Undoes(run)) => general.saying(format!("This is a rollback, which can undo {}", inert(run))),
+        (_, Detail::MayUndo(run)) => Headline {
+            cause: Some(
+                "that run was applied without a pull request, and from no commit in this branch's history".to_owned(),
+            ),
+            ..general.saying(format!("plangate cannot tell whether this undoes {}", inert(run)))
+        },
         (_, Detail::RepeatsStopped(change)) => general.saying(format!("This may bring back {}", inert(change))),
         (_, Detail::RepeatsPartOfStopped(change)) => {
             general.saying(format!("This may bring back a part of {}", inert(change)))

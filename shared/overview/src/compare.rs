@@ -26,6 +26,8 @@ use sequence::gaps;
 
 /// A hidden value of which the projection does not say whether it changes.
 pub(super) const MAY_CHANGE: &str = "(sensitive value, may change)";
+/// A value of a grouped diff that is in a table. No value of a plan prints like this, because strings have quotes.
+pub(super) const DIFFERS: &str = "(differs by workspace)";
 /// The remark on an unchanged element that passes others.
 pub(super) const ONLY_MOVES: &str = "only its position changes";
 

@@ -19,7 +19,7 @@ use plangate_records::run::{CancelRecord, Run};
 use crate::counts::Tense;
 use crate::coverage::NOT_COMPARED;
 use crate::fact::{Fact, FactKind, Weight};
-use crate::findings::{Finding, abridge};
+use crate::findings::{Finding, to_facts};
 use crate::group::split;
 use crate::model::Overview;
 use crate::notes::HOLDER_UNKNOWN;
@@ -76,7 +76,7 @@ pub fn facts(run: &Run, overview: Option<&Overview>, findings: &[Finding], waiti
 
 /// What is lost, and what the rules have found.
 fn dangers(run: &Run, overview: Option<&Overview>, findings: &[Finding]) -> Vec<Fact> {
-    let mut facts = Vec::from_iter(abridge(findings).iter().map(Finding::to_fact));
+    let mut facts = to_facts(findings.iter().map(|finding| (finding.clone(), String::new())).collect());
     let more = run.unrecorded_findings();
     facts.extend(
         (more > 0).then(|| Fact::new("findings", format!("{more} more findings are not shown"), Weight::Notice)),
@@ -390,7 +390,7 @@ fn why_without_findings(run: &Run) -> Option<String> {
         Some(cause) => cause.meaning().trim(),
         None if !is_automatic => "Auto-approval is off in this workspace.",
         None if run.urgent().is_some() => "This run is urgent, so it requires manual approval.",
-        None if run.is_rollback() => "This run is a rollback, so it requires manual approval.",
+        None if run.is_known_rollback() => "This run is a rollback, so it requires manual approval.",
         None if run.undoes_drift() => "This run undoes drift, so it requires manual approval.",
         None => "No automated review was recorded, so this run requires manual approval.",
     };

@@ -1,7 +1,8 @@
 //! One line of a first screen.
 
+use plangate_base::display::count;
 use plangate_base::time::Timestamp;
-use plangate_findings::{ForbidMatch, Severity};
+use plangate_findings::{ForbidMatch, Severity, SeverityCounts};
 
 /// How much a fact matters for the decision.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -66,6 +67,8 @@ pub struct Fact {
     pub detail: String,
     /// The workspaces that it holds for, in a summary of several runs.
     pub workspaces: String,
+    /// How many findings it stands for.
+    pub finding_count: u64,
     /// How much it matters.
     pub weight: Weight,
     /// A time behind the text. Each surface writes it in its own way.
@@ -85,6 +88,7 @@ impl Fact {
             addresses: Vec::new(),
             detail: String::new(),
             workspaces: String::new(),
+            finding_count: 0,
             weight,
             at: None,
             is_link: false,
@@ -149,6 +153,27 @@ impl From<&ForbidMatch> for Fact {
         let (label, weight) =
             if entry.is_blocking() { ("forbidden", Weight::Danger) } else { ("policy", Weight::Notice) };
         Self::new(label, entry.to_string(), weight).with_kind(FactKind::Forbidden)
+    }
+}
+
+/// Counts the findings that rows stand for.
+fn count_findings<'f>(facts: impl IntoIterator<Item = &'f Fact>) -> SeverityCounts {
+    let severities = facts.into_iter().filter_map(|fact| match fact.kind {
+        FactKind::Finding(severity) => Some((0..fact.finding_count).map(move |_| severity)),
+        _ => None,
+    });
+    severities.flatten().collect()
+}
+
+/// Says what a comment or a message is missing without these rows: `12 findings (3 critical, 9 high) and 2 other lines`.
+pub fn describe_omitted(facts: &[&Fact]) -> String {
+    let findings = count_findings(facts.iter().copied());
+    let others = facts.iter().filter(|fact| fact.finding_count == 0).count() as u64;
+
+    match (findings.total(), others) {
+        (0, _) => count(others, "line"),
+        (total, 0) => format!("{} ({findings})", count(total, "finding")),
+        (total, _) => format!("{} ({findings}) and {}", count(total, "finding"), count(others, "other line")),
     }
 }
 

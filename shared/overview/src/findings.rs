@@ -10,13 +10,13 @@ mod model;
 use std::collections::BTreeMap;
 
 use plangate_base::display::inert;
-use plangate_findings::FindingRecord;
-use plangate_findings::SeverityCounts;
+use plangate_findings::{FindingRecord, Severity, SeverityCounts};
 
+use crate::fact::Fact;
 use crate::group::split;
 pub use model::{Finding, Judged, KnownSeverity, SourceLine, Subject};
 
-/// Further findings with the same reason and severity share one entry on a first screen.
+/// Further medium or low findings with the same reason share one entry on a first screen.
 const MAX_SIMILAR_FINDINGS: usize = 6;
 
 /// Writes a record on one line: reason, address, path.
@@ -67,19 +67,28 @@ fn merge(findings: Vec<Finding>) -> Vec<Finding> {
     split(findings, Finding::merge_key).into_iter().filter_map(Finding::merge).collect()
 }
 
-/// Shortens a long list. What is cut keeps its severity and its resources.
-pub(crate) fn abridge(findings: &[Finding]) -> Vec<Finding> {
-    let kind = |finding: &Finding| (finding.severity, finding.reasons.first().cloned());
+/// Converts findings, each with the names of its workspaces, to the rows of a first screen. Many similar ones share a row, unless they
+/// are critical or high. Such a row keeps their severity, number and resources.
+pub(crate) fn to_facts(findings: Vec<(Finding, String)>) -> Vec<Fact> {
+    let kind = |(finding, workspaces): &(Finding, String)| {
+        (finding.severity, finding.reasons.first().cloned(), workspaces.clone())
+    };
     let mut seen = BTreeMap::<_, usize>::new();
-    let (mut kept, cut): (Vec<_>, Vec<_>) = findings.iter().cloned().partition(|finding| {
-        let count = seen.entry(kind(finding)).or_default();
+    let (kept, folded): (Vec<_>, Vec<_>) = findings.into_iter().partition(|one| {
+        let count = seen.entry(kind(one)).or_default();
         *count += 1;
-        *count <= MAX_SIMILAR_FINDINGS
+        one.0.severity <= Severity::High || *count <= MAX_SIMILAR_FINDINGS
     });
 
-    kept.extend(split(cut, kind).into_iter().filter_map(Finding::summarize));
-    kept.sort_by_key(|finding| finding.severity);
-    kept
+    let rows = kept.into_iter().map(|one| vec![one]).chain(split(folded, kind)).filter_map(|similar| {
+        let (findings, mut workspaces): (Vec<_>, Vec<_>) = similar.into_iter().unzip();
+        let finding_count = findings.iter().filter(|finding| finding.is_recorded()).count() as u64;
+        let finding = Finding::summarize(findings)?;
+        Some((finding.severity, Fact { workspaces: workspaces.pop()?, finding_count, ..finding.to_fact() }))
+    });
+    let mut rows = Vec::from_iter(rows);
+    rows.sort_by_key(|(severity, _)| *severity);
+    rows.into_iter().map(|(_, fact)| fact).collect()
 }
 
 /// Counts findings by severity.

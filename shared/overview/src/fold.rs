@@ -1,4 +1,4 @@
-//! Folds the lines of a created or destroyed resource that have no value to read into one line that names them.
+//! Folds the lines of a created, replaced or destroyed resource that have no value to read into one line that names them.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,7 +9,7 @@ use plangate_plan::value::Value;
 use plangate_projection::{ResourceChange, Shown};
 
 use crate::compare::{UNKNOWN, top};
-use crate::model::{Content, Folded, Line};
+use crate::model::{Content, Folded, Line, Mark};
 
 /// The attributes that findings are about, by the address of their resource.
 #[derive(Debug, Default)]
@@ -50,6 +50,38 @@ pub(super) fn take(resource: &ResourceChange<'_, Value<'_>>, found: &Found<'_>, 
     folded
 }
 
+/// Takes the lines out of a replacement that only follow from making a new object. What causes it, and what the configuration
+/// changes, stays.
+pub(super) fn take_side_effects(
+    resource: &ResourceChange<'_, Value<'_>>,
+    found: &Found<'_>,
+    lines: &mut Vec<Line>,
+) -> Folded {
+    let mut kept = kept_attributes(resource, found);
+    kept.extend(resource.details.replaced_by.iter().map(|cause| inert(top(cause))));
+    let configured = resource.attributes.iter().filter(|one| one.origin.is_some());
+    kept.extend(configured.map(|one| inert(top(&one.path))));
+
+    let mut folded = Folded::default();
+    for line in std::mem::take(lines) {
+        let is_kept =
+            kept.contains(top(&line.path)) || kept.contains("") || is_about_access(&resource.kind, &line.path);
+        // A provider stores these for what is not set. A key that a map loses is a change.
+        let is_unset = |old: &str| {
+            line.mark == Mark::Remove
+                && top(&line.path) == line.path
+                && (line.is_empty() || matches!(old, "false" | "0"))
+        };
+        match &line.content {
+            _ if is_kept => lines.push(line),
+            Content::Change(_, new) | Content::Value(new) if new == UNKNOWN => folded.unknown.push(line.path),
+            Content::Value(old) if is_unset(old) => folded.unset.push(line.path),
+            _ => lines.push(line),
+        }
+    }
+    folded
+}
+
 /// Whether a line is folded. `false` and `0` are values, and so is the text `"[]"`, which has quotes.
 fn fold(line: &Line, kind: &str, kept: &BTreeSet<String>) -> Option<Fold> {
     // The empty path is the whole resource.
@@ -74,14 +106,18 @@ fn kept_attributes(resource: &ResourceChange<'_, Value<'_>>, found: &Found<'_>) 
 impl Folded {
     /// The number of paths.
     pub(super) const fn count(&self) -> usize {
-        self.empty.len() + self.unknown.len()
+        self.empty.len() + self.unset.len() + self.unknown.len()
     }
 
     /// The line that names them: `empty: replica, tags; known after apply: arn, id`.
     #[must_use]
     pub fn text(&self) -> Option<String> {
         let mut parts = Vec::new();
-        for (label, paths) in [("empty", &self.empty), ("known after apply", &self.unknown)] {
+        for (label, paths) in [
+            ("empty", &self.empty),
+            ("not set (was false, 0 or empty)", &self.unset),
+            ("known after apply", &self.unknown),
+        ] {
             if !paths.is_empty() {
                 parts.push(format!("{label}: {}", paths.join(", ")));
             }

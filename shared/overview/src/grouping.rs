@@ -18,7 +18,7 @@ use std::cmp::Reverse;
 use plangate_findings::{Severity, SeverityCounts};
 
 use crate::fact::{Fact, FactKind};
-use crate::findings::{Finding, abridge};
+use crate::findings::{Finding, to_facts};
 use crate::group::split;
 use crate::plan_summary::PlanSummary;
 use crate::run_summary::RunSummary;
@@ -33,12 +33,21 @@ const MAX_NAMED_WORKSPACES: usize = 5;
 pub struct GroupSummary {
     /// The rows of the first screen. What several runs have in common is one row.
     pub facts: Vec<Fact>,
-    /// The findings by severity. One that several workspaces share counts once.
+    /// All findings, the most severe first. One that several workspaces share is listed once.
+    pub findings: Vec<SharedFinding>,
+    /// The numbers of these findings.
     pub severities: SeverityCounts,
     /// The diffs, which together contain every change of every available plan.
     pub sections: Vec<DiffSection>,
     /// The positions of the runs whose change is not the common one.
     pub outliers: Vec<usize>,
+}
+
+/// A finding, and the positions of the runs that have it.
+#[derive(Debug, Clone)]
+pub struct SharedFinding {
+    pub finding: Finding,
+    pub runs: Vec<usize>,
 }
 
 impl GroupSummary {
@@ -60,16 +69,19 @@ impl GroupSummary {
         let differences = differences::find(&items, runs, &names);
         let sections = sections::build(&items, &names);
 
-        let findings = merged_findings(runs, &names);
-        let recorded = findings.iter().filter(|(finding, _)| finding.is_recorded());
-        let severities = recorded.map(|(finding, _)| finding.severity).collect();
+        let findings = merged_findings(runs);
+        let recorded = findings.iter().filter(|merged| merged.finding.is_recorded());
+        let recorded = Vec::from_iter(recorded.cloned());
+        let severities = recorded.iter().map(|merged| merged.finding.severity).collect();
 
+        let workspaces =
+            |at: &[usize]| if runs.len() > 1 { names.list(at, MAX_NAMED_WORKSPACES) } else { String::new() };
         let mut facts =
-            Vec::from_iter(findings.into_iter().map(|(finding, workspaces)| Fact { workspaces, ..finding.to_fact() }));
+            to_facts(findings.into_iter().map(|merged| (merged.finding, workspaces(&merged.runs))).collect());
         facts.extend(differences.facts);
         facts.extend(merged_facts(runs, &names));
         facts.sort_by_key(position);
-        Self { facts, severities, sections, outliers: differences.outliers }
+        Self { facts, findings: recorded, severities, sections, outliers: differences.outliers }
     }
 }
 
@@ -86,17 +98,15 @@ fn position(fact: &Fact) -> u8 {
 }
 
 /// Within a severity, the finding of the fewest workspaces comes first.
-fn merged_findings(runs: &[GroupInput<'_>], names: &WorkspaceNames<'_>) -> Vec<(Finding, String)> {
-    let all =
-        runs.iter().enumerate().flat_map(|(index, run)| abridge(run.effects).into_iter().map(move |one| (index, one)));
+fn merged_findings(runs: &[GroupInput<'_>]) -> Vec<SharedFinding> {
+    let all = runs.iter().enumerate().flat_map(|(index, run)| run.effects.iter().map(move |one| (index, one.clone())));
     // With other addresses, the row would claim resources for workspaces that do not have them.
     let mut equal = split(all.collect(), |(_, finding)| (finding.merge_key(), finding.resources.clone()));
     equal.sort_by_key(|same| (same.first().map(|(_, finding)| finding.severity), same.len()));
 
     let merged = equal.into_iter().filter_map(|same| {
-        let (workspaces, findings): (Vec<_>, Vec<_>) = same.into_iter().unzip();
-        let workspaces = if runs.len() > 1 { names.list(&workspaces, MAX_NAMED_WORKSPACES) } else { String::new() };
-        Some((Finding::merge(findings)?, workspaces))
+        let (runs, findings) = same.into_iter().unzip();
+        Some(SharedFinding { finding: Finding::merge(findings)?, runs })
     });
     merged.collect()
 }

@@ -3,8 +3,9 @@
 use std::cmp::Reverse;
 use std::collections::HashSet;
 
-use crate::compare::UNKNOWN;
-use crate::compare::top;
+use plangate_base::display::list_some;
+
+use crate::compare::{DIFFERS, UNKNOWN, top};
 use crate::group::split;
 use crate::hidden::PARTLY;
 use crate::model::{Content, Effect, Group, Line, Mark, Overview};
@@ -26,8 +27,33 @@ impl Overview {
 
     /// The most common changes of the resources with an effect. The last text counts the others.
     pub(super) fn common_changes(&self, effect: Effect) -> Vec<String> {
+        let (kinds, silent) = self.kinds_of_change(&[effect]);
+        let mut texts: Vec<String> = kinds.iter().take(NAMED).filter_map(|kind| in_words(kind)).collect();
+        let more = kinds.iter().skip(NAMED).map(|kind| kind.len()).sum::<usize>() + silent;
+        // A text of its own, because these changes need not be of the resource that was named last.
+        match more {
+            0 => {}
+            _ if texts.is_empty() => texts.push(format!("{more} × no value that can be shown")),
+            1 => texts.push("1 more change in this plan".to_owned()),
+            _ => texts.push(format!("{more} more changes in this plan")),
+        }
+        texts
+    }
+
+    /// Names what the configuration changes in the resources with these effects, on one line.
+    pub(super) fn main_changes(&self, effects: &[Effect]) -> Option<String> {
+        let (mut kinds, _) = self.kinds_of_change(effects);
+        let is_set = |kind: &Vec<Changed<'_>>| kind.iter().any(|(_, line)| !line.is_side_effect());
+        if kinds.iter().any(is_set) {
+            kinds.retain(is_set);
+        }
+        Some(list_some(kinds.iter().filter_map(|kind| in_words(kind)), 2)).filter(|text| !text.is_empty())
+    }
+
+    /// Returns equal changes together, the most common first, and the number of resources that have none to show.
+    fn kinds_of_change(&self, effects: &[Effect]) -> (Vec<Vec<Changed<'_>>>, usize) {
         let (mut changed, mut silent) = (Vec::<Changed<'_>>::new(), 0);
-        for group in self.with_effect(effect) {
+        for group in effects.iter().flat_map(|effect| self.with_effect(*effect)) {
             for member in &group.members {
                 let lines = group.lines.iter().chain(&member.lines).filter(|line| line.mark != Mark::None);
                 let lines = lines.filter(|line| !matches!(&line.content, Content::Value(text) if text == PARTLY));
@@ -50,20 +76,12 @@ impl Overview {
         }
         // One resource with many changes must not displace the others.
         let mut seen = HashSet::new();
-        let repeats = |kind: &[Changed<'_>]| kind.first().is_some_and(|(address, _)| !seen.insert(address.to_string()));
-        let mut kinds: Vec<_> = kinds.iter().zip(kinds.iter().map(Vec::as_slice).map(repeats)).collect();
-        kinds.sort_by_key(|(kind, repeats)| (Reverse(kind.len()), *repeats));
+        let mut repeats =
+            |kind: &[Changed<'_>]| kind.first().is_some_and(|(address, _)| !seen.insert(address.to_string()));
+        let mut kinds: Vec<_> = kinds.into_iter().map(|kind| (repeats(&kind), kind)).collect();
+        kinds.sort_by_key(|(repeats, kind)| (Reverse(kind.len()), *repeats));
 
-        let mut texts: Vec<String> = kinds.iter().take(NAMED).filter_map(|(kind, _)| in_words(kind)).collect();
-        let more = kinds.iter().skip(NAMED).map(|(kind, _)| kind.len()).sum::<usize>() + silent;
-        // A text of its own, because these changes need not be of the resource that was named last.
-        match more {
-            0 => {}
-            _ if texts.is_empty() => texts.push(format!("{more} × no value that can be shown")),
-            1 => texts.push("1 more change in this plan".to_owned()),
-            _ => texts.push(format!("{more} more changes in this plan")),
-        }
-        texts
+        (kinds.into_iter().map(|(_, kind)| kind).collect(), silent)
     }
 
     /// The new resources: the most common types, and the address of a resource that is the only one of its type.
@@ -117,6 +135,7 @@ fn in_words(changes: &[Changed<'_>]) -> Option<String> {
             return Some(format!("{subject} {} (values differ)", line.path));
         }
         _ if line.remark.is_some() => String::new(),
+        Content::Change(before, after) if before == DIFFERS && is_short(&[after]) => format!(" → {after}"),
         Content::Change(before, after) => {
             let [before, after] =
                 if is_image(line) { without_registry(before, after) } else { [before.clone(), after.clone()] };

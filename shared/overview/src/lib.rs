@@ -58,9 +58,9 @@ use plangate_records::run::Run;
 pub use counts::{Tense, summary};
 pub use coverage::NOT_COMPARED;
 pub use decision::{Waiting, facts};
-pub use fact::{Fact, FactKind, Weight, severity_sign};
+pub use fact::{Fact, FactKind, Weight, describe_omitted, severity_sign};
 pub use findings::{Finding, Judged, KnownSeverity, SourceLine, Subject, explain, finding, settings, severities};
-pub use grouping::{DiffSection, GroupSummary, ValueRow, ValueTable};
+pub use grouping::{DiffSection, GroupSummary, SharedFinding, ValueRow, ValueTable};
 pub use model::{
     Content, Effect, Folded, Group, InstanceRefresh, Invocation, Line, Mark, Member, Overview, Row, Unreadable,
 };
@@ -73,7 +73,7 @@ pub use run_summary::{RunContext, RunSummary, explain_run};
 pub use text::{Marks, TextStyle};
 pub use top_finding::TopFinding;
 pub use unreviewable::UnreviewableWarning;
-pub use upstream::upstream_differences;
+pub use upstream::{already_followed, upstream_differences};
 
 impl Overview {
     /// The overview of a projection that was not judged.

@@ -1,7 +1,7 @@
 //! What a reader sees of a plan that belongs to no run.
 
 use plangate_base::display::inert;
-use plangate_findings::FindingRecord;
+use plangate_findings::{FindingRecord, SeverityCounts};
 use plangate_projection::ProjectionView;
 use plangate_secrets::RedactionNote;
 
@@ -56,6 +56,12 @@ impl<'a> PlanSummary<'a> {
     /// Iterates over the findings, the most severe first.
     pub fn findings(&self) -> impl Iterator<Item = &Finding> {
         self.effects.iter().filter(|effect| effect.is_recorded())
+    }
+
+    /// Counts the findings by severity.
+    #[must_use]
+    pub fn severities(&self) -> SeverityCounts {
+        self.findings().map(|finding| finding.severity).collect()
     }
 
     /// Whether an access change is redacted or unknown until apply.

@@ -1,12 +1,11 @@
 //! The lines of a replacement: its cause first, and last what only follows from making a new object.
 
 use plangate_base::display::inert;
-use plangate_guardrails::is_about_access;
 use plangate_plan::value::Value;
 use plangate_projection::{Attribute, Shown};
 
 use crate::compare::{MAY_CHANGE, ONLY_MOVES, is_below, top};
-use crate::model::{Content, Effect, Group, Line, Mark};
+use crate::model::{Content, Line, Mark};
 
 /// The attributes without the differences between null and `""`. A provider stores `""` for a text that is not set, and plans null for
 /// it in the new object. In a cause of the replacement, that difference can be all there is to see.
@@ -66,16 +65,6 @@ pub(super) fn mark_causes(lines: &mut [Line], causes: &[String]) {
             _ => "causes the replacement",
         };
         line.remark = Some(remark.to_owned());
-    }
-}
-
-impl Group {
-    /// Whether a line only follows from making a new object, such as its `arn`, so that a surface can tone it down.
-    #[must_use]
-    pub fn is_minor(&self, line: &Line) -> bool {
-        let is_replaced = matches!(self.effect, Effect::Replace | Effect::Revise);
-        let is_in_cause = self.causes.iter().any(|cause| top(cause) == top(&line.path));
-        is_replaced && line.is_side_effect() && !is_in_cause && !is_about_access(&self.kind, &line.path)
     }
 }
 

@@ -73,12 +73,22 @@ fn with_values(resource: &ResourceChange<'_, Value<'_>>, found: &Found<'_>) -> R
     }
     let mut one = read(resource, &replacement::without_unset_texts(&resource.attributes, causes), by_element);
     one.lines = replacement::cause_first(&one.lines, causes);
+    let old_id = old_id(&one);
+    one.heading.folded = fold::take_side_effects(resource, found, &mut one.lines);
     if is_revision(resource) {
         one.heading = as_revision(one.heading, resource);
     } else {
+        one.member.identity.extend(old_id.filter(|id| one.heading.folded.unknown.contains(&id.path)));
         replacement::mark_causes(&mut one.lines, causes);
     }
     one
+}
+
+/// Tells which object a replacement destroys, unless its name does.
+fn old_id(resource: &Resource) -> Option<Line> {
+    let Content::Change(old, _) = &resource.lines.iter().find(|line| line.path == "id")?.content else { return None };
+    let id = Line { remark: Some("of the old object".to_owned()), ..Line::value(Mark::None, "id", old) };
+    resource.member.identity.iter().all(|known| known.content != id.content).then_some(id)
 }
 
 /// A resource that was changed outside. The projection has only its changed parts, which make no whole elements.

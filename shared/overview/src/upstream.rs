@@ -16,6 +16,8 @@ use crate::model::{Content, Effect, Line, Mark, Overview};
 
 const MAX_DIFFERENCE_CHARS: usize = 500;
 const MAX_NAMED_RUNS: usize = 3;
+/// Each further one is compared with all later ones again.
+const MAX_GUESSED_RUNS: usize = 6;
 
 /// What one plan, or several in a row, do to a resource.
 struct NetChange {
@@ -47,6 +49,14 @@ pub fn upstream_differences(plan: &ProjectionView<'_>, applied: &[ProjectionView
 
     found.sort_by_key(|(rank, effect, _)| (*rank, effect.unwrap_or(Effect::Read)));
     found.into_iter().map(|(.., text)| truncate(&text, MAX_DIFFERENCE_CHARS)).collect()
+}
+
+/// Returns how many of the oldest `applied` plans the workspace of `plan` seems to have already: without them, the fewest differences
+/// remain. This is for the first comparison of two workspaces, before which nothing recorded what one has taken over from the other.
+#[must_use]
+pub fn already_followed(plan: &ProjectionView<'_>, applied: &[ProjectionView<'_>]) -> usize {
+    let starts = (0..applied.len()).rev().take(MAX_GUESSED_RUNS);
+    starts.min_by_key(|start| upstream_differences(plan, applied.split_at(*start).1).len()).unwrap_or(0)
 }
 
 /// The number in a key tells a deposed object from the one in use.

@@ -1,7 +1,7 @@
 //! The facts of a decision as lines below each other, which a phone can show. Slack reads no markup in rich text.
 
 use plangate_base::display::{capital, truncate};
-use plangate_overview::{Fact, Weight};
+use plangate_overview::{Fact, Weight, describe_omitted};
 use serde_json::{Value, json};
 
 use crate::text::{TEXT_LIMIT, date, length};
@@ -20,7 +20,8 @@ pub(crate) fn blocks(facts: &[Fact]) -> Vec<Value> {
     let (alerts, context): (Vec<_>, Vec<_>) = facts.iter().cloned().partition(Fact::needs_attention);
     let attempts = [24, 16, 8, 4, 2, 1].into_iter().filter_map(|max| {
         let mut kept = Vec::from_iter(alerts.iter().take(max).chain(context.iter().take(max)).cloned());
-        kept.push(Fact::new("not shown", format!("{} more lines", facts.len() - kept.len()), Weight::Danger));
+        let omitted = Vec::from_iter(alerts.iter().skip(max).chain(context.iter().skip(max)));
+        kept.push(Fact::new("not shown", describe_omitted(&omitted), Weight::Danger));
         complete_blocks(&kept)
     });
     attempts.take(1).flatten().collect()

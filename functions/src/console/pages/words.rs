@@ -37,7 +37,7 @@ pub(super) fn title(run: &Run) -> String {
         _ if run.looks_for_drift() => "Check for drift",
         _ if run.unlocks() => "Unlock the state",
         _ if run.options.destroy => "Destroy everything",
-        _ if run.is_rollback() => "Roll back",
+        _ if run.is_known_rollback() => "Roll back",
         _ if run.undoes_drift() => "Undo drift",
         _ => "Run without a message",
     };

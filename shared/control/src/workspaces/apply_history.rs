@@ -184,8 +184,13 @@ impl ApplyHistory {
             if let Some(RunRow { run: applied, .. }) = RunRow::find(store, applied).await?
                 && self.is_older(run, &applied)
             {
+                // The changes of a migration or a hotfix can be in the branch although their commit is not.
+                let is_open = run.pull_request().is_some()
+                    && !run.is_proposed_as_rollback()
+                    && applied.pull_request_id().is_none();
+                let undoes = if is_open { Detail::MayUndo } else { Detail::Undoes };
                 findings.push(match format.allows(Feature::TeamRules) {
-                    true => Finding::plan(Reason::Rollback).with(Detail::Undoes(applied.short_name())),
+                    true => Finding::plan(Reason::Rollback).with(undoes(applied.short_name())),
                     false => Finding::plan(Reason::DriftPresent)
                         .with(Detail::Cause(format!("a rollback of {}", applied.short_name()))),
                 });

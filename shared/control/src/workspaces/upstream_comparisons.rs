@@ -4,7 +4,7 @@
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
 use plangate_findings::Reason;
-use plangate_overview::upstream_differences;
+use plangate_overview::{already_followed, upstream_differences};
 use plangate_projection::ProjectionView;
 use plangate_records::run::upstream_comparison::UpstreamComparison;
 use plangate_records::run::{EarlierRun, Run};
@@ -40,10 +40,16 @@ pub(crate) async fn compare(
         let is_layer = run.reads().iter().any(|read| read.workspace == followed.workspace);
         if followed.has_succeeded() && !is_layer {
             let applies = applies_since(context.store, &followed, previous).await?;
-            comparisons.extend(compare_with(context, run, plan, earlier, &applies).await);
+            let is_first = previous.is_some_and(|previous| last_followed(previous, &followed).is_none());
+            comparisons.extend(compare_with(context, run, plan, earlier, &applies, is_first).await);
         }
     }
     Ok(comparisons)
+}
+
+/// Returns the run in the workspace of `upstream` that `previous` has followed.
+fn last_followed<'r>(previous: &'r Run, upstream: &Run) -> Option<&'r EarlierRun> {
+    previous.upstream_runs().find(|one| one.name == upstream.workspace_name())
 }
 
 /// Returns the upstream applies that the workspace has not followed yet, up to `followed`, oldest first.
@@ -54,8 +60,7 @@ async fn applies_since(store: &dyn Store, followed: &Run, previous: Option<&Run>
     let position = |run: &RunId| {
         ids.iter().position(|id| *id == run).unwrap_or_else(|| ids.iter().take_while(|id| **id > run).count())
     };
-    let known =
-        previous.and_then(|previous| previous.upstream_runs().find(|one| one.name == followed.workspace_name()));
+    let known = previous.and_then(|previous| last_followed(previous, followed));
     let end = known.map_or(ids.len(), |known| position(&known.run));
     let since = previous.filter(|_| known.is_none()).map(|previous| previous.proposed_at);
 
@@ -78,6 +83,7 @@ async fn compare_with(
     plan: &ProjectionView<'_>,
     earlier: &EarlierRun,
     applies: &[Run],
+    is_first_comparison: bool,
 ) -> Option<UpstreamComparison> {
     let stored = Vec::from_iter(applies.iter().filter_map(|apply| Some((apply, &apply.projection.as_ref()?.object))));
     if stored.iter().map(|(_, object)| object.bytes).sum::<u64>() > MAX_COMPARED_BYTES {
@@ -100,6 +106,12 @@ async fn compare_with(
             runs.push(*apply);
             plans.push(applied);
         }
+    }
+
+    if is_first_comparison {
+        let followed = already_followed(plan, &plans);
+        runs.drain(..followed);
+        plans.drain(..followed);
     }
 
     let workspace = runs.first().filter(|_| has_overlap)?.workspace.clone();

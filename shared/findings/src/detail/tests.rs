@@ -4,7 +4,6 @@ use proptest::test_runner::RngSeed;
 use super::*;
 use crate::{Finding, FindingRecord, Headline};
 
-/// The paths as releases 0.1 to 0.5 store them.
 fn stored_paths() -> Vec<(Reason, &'static str, Detail)> {
     use Detail::*;
     use PermissionObstacle::*;
@@ -38,6 +37,7 @@ fn stored_paths() -> Vec<(Reason, &'static str, Detail)> {
         (Reason::ApplyMayFail, "a:B|c:* is denied", missing(Denied)),
         (Reason::CustomRuleDenied, "no-large", Rule("no-large".into())),
         (Reason::Rollback, "#4", Undoes("#4".into())),
+        (Reason::Rollback, "an apply from outside the branch: run-1", MayUndo("run-1".into())),
         (Reason::StoppedChange, "#4, which bob rejected", RepeatsStopped("#4, which bob rejected".into())),
         (Reason::StoppedChange, "a part of #4", RepeatsPartOfStopped("#4".into())),
         (Reason::StoppedChange, "a correction of #4", CorrectsStopped("#4".into())),

@@ -6,20 +6,23 @@
 mod open_policy;
 mod stand_ins;
 
-use std::collections::BTreeMap;
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_findings::{Grade, code};
+use plangate_findings::{Grade, Severity, code};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::Reference;
 use plangate_plan::value::Value;
 use plangate_projection::{Attribute, ProjectionView, Proof, Shown};
 
 use crate::access::describe::describe;
+use crate::access::origins::open_policy::OldArn;
 use crate::access::origins::stand_ins::{StandIns, is_group, made_from, name_of};
 use crate::access::step_budget::StepBudget;
 use crate::access::table;
 use crate::access::table::{AttributeRule, RowShape};
 use crate::description::{Description, OBJECT, codes};
+use crate::objects::arn_of_namesake;
 use crate::policy_documents::{PolicyDocuments, Resource, by_address, proven};
 use crate::sides;
 use crate::sides::Change;
@@ -76,9 +79,7 @@ impl<'v, 'a> Origins<'v, 'a> {
                 self.with_stand_ins(resource, change, name, &unknown)
             }
             None => self.attachment(change, &unknown),
-            Some(name) if open_policy::is_policy(change.kind, name) => {
-                open_policy::describe(&self.documents, resource, first, change, self.account, self.budget)
-            }
+            Some(name) if open_policy::is_policy(change.kind, name) => self.policy(resource, first, change),
             Some(name) => self.memberships(resource, change, name, &unknown),
         };
         specific.map(|one| Description { is_of_references: true, ..one }).or_else(|| {
@@ -86,6 +87,41 @@ impl<'v, 'a> Origins<'v, 'a> {
             let unseen = Description::unseen("widen access");
             if ordinary.is_some_and(|one| one.sentences().eq(unseen.sentences())) { only_names(&unknown) } else { None }
         })
+    }
+
+    /// Describes a policy with unknown parts. A statement that only follows a replaced resource grants nothing new.
+    fn policy(&self, resource: &Resource<'a>, attribute: Unknown<'_, 'a>, change: Change<'_>) -> Option<Description> {
+        let followed = RefCell::new(BTreeSet::new());
+        let old_arn = |reference: &Reference| {
+            let target = self.resources.get(reference.address.as_str()).filter(|_| reference.attribute == "arn")?;
+            let arn = arn_of_namesake(target, self.account)?;
+            followed.borrow_mut().insert(reference.address.clone());
+            Some(arn.to_owned())
+        };
+        let gains = |old_arn: OldArn<'_>| {
+            open_policy::gains(&self.documents, resource, attribute, change, old_arn, self.account, self.budget)
+        };
+        let or_only_denials = |gains: Option<Description>| {
+            gains.unwrap_or_else(|| further("Sets a policy whose new statements only deny".to_owned()))
+        };
+
+        let real = gains(&old_arn);
+        let followed = followed.take();
+        if followed.is_empty() {
+            return real.map(or_only_denials);
+        }
+
+        // The grades stay those of an unknown resource, because approvals and `forbid` depend on them.
+        let graded = or_only_denials(gains(&|_| None)?);
+        let Some(real) = real else { return Some(graded) };
+        let words = real.unwrap_or_else(|| {
+            further(format!(
+                "The policy of {OBJECT} refers to the replacement of {}, which has the same name",
+                codes(followed)
+            ))
+        });
+        let severity = words.severity().or(Some(Severity::Medium));
+        Some(Description { text: words.text, details: words.details, severity, ..graded })
     }
 
     /// The ordinary description of a rule in which names stand in for the unknown values.

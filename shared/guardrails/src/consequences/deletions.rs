@@ -149,11 +149,17 @@ fn users_sentence(resource: &Resource<'_>, changed_users: &[&str]) -> Option<Str
     let named = recorded.map_or(&[][..], |users| &users.addresses);
     let unnamed = recorded.map_or(0, |users| usize::try_from(users.total).unwrap_or(0).saturating_sub(named.len()));
 
-    let others = changed_users.iter().copied().filter(|user| named.iter().all(|known| known != user));
-    let all =
-        named.iter().map(String::as_str).chain(others).map(code).chain(std::iter::repeat_n(String::new(), unnamed));
-    let list = list_some(all, MAX_NAMED_USERS);
-    (!list.is_empty()).then(|| format!("It is used by {list}"))
+    // The diff lists those that will still name it. The others get the new object's values.
+    let staying = named.iter().map(|user| code(user)).chain(std::iter::repeat_n(String::new(), unnamed));
+    let staying = list_some(staying, MAX_NAMED_USERS);
+    let changed = changed_users.iter().copied().filter(|user| named.iter().all(|known| known != user));
+    let changed = list_some(changed.map(code), MAX_NAMED_USERS);
+
+    match (staying.is_empty(), changed.is_empty()) {
+        (true, true) => None,
+        (false, false) => Some(format!("It is still used by {staying}. This plan changes how it is used by {changed}")),
+        _ => Some(format!("It is used by {staying}{changed}")),
+    }
 }
 
 /// Makes lost data the headline.

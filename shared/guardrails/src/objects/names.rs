@@ -137,6 +137,21 @@ fn wants(kind: Option<&Kind>, attribute: &str) -> bool {
     decides || matches!(attribute, "arn" | "region") || kind.parts.iter().any(|part| part.attribute == attribute)
 }
 
+/// Returns the old ARN of a resource that is replaced under the same name, in the same account and region.
+pub(crate) fn arn_of_namesake<'e>(resource: &'e Excerpt<'_>, account: Option<&str>) -> Option<&'e str> {
+    let kind =
+        KINDS.get(resource.kind.as_ref()).filter(|_| resource.actions.replaces() && !resource.actions.forgets())?;
+    let stays = |name| match [Side::Before, Side::After].map(|side| shown(resource, name, side)) {
+        [Some(Shown::Known(old)), Some(Shown::Known(new))] => old == new || old.is_empty() && new.is_empty(),
+        [old, new] => old.is_none() && new.is_none(),
+    };
+
+    let arn = known(resource, "arn", Side::Before)?;
+    let owner = arn.split(':').nth(4)?;
+    let is_in_account = owner.is_empty() || account.is_none_or(|account| account == owner);
+    (is_in_account && kind.parts.iter().map(|part| part.attribute).chain(["region"]).all(stays)).then_some(arn)
+}
+
 /// What the creation of a resource with these values does to an existing object.
 pub(super) fn collision(kind: &str, after: &Value<'_>) -> Collision {
     match KINDS.get(kind).map(|kind| &kind.second_creation) {

@@ -155,7 +155,8 @@ impl<'a> PlanIndex<'a> {
 
 fn from_description(severity: Severity, description: &Description, object: Option<&ObjectName>) -> Finding {
     let mut details = description.details.clone();
-    if details.len() > MAX_DETAILS + 1 {
+    // The last sentence of a critical finding can be as grave as its headline.
+    if severity > Severity::High && details.len() > MAX_DETAILS + 1 {
         let more = details.split_off(MAX_DETAILS).len();
         details.push(format!("The diff shows {more} more such changes"));
     }

@@ -138,6 +138,7 @@ impl Finding {
             resources,
             addresses: addresses.into_iter().map(|address| inert(address)).collect(),
             detail: self.detail(),
+            finding_count: self.is_recorded().into(),
             ..fact
         }
     }

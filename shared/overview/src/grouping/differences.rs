@@ -1,20 +1,20 @@
 //! Names the workspaces whose change is not the common one, and how it differs.
 
-use std::cmp::Reverse;
+use std::cmp::{Ordering, Reverse};
 use std::collections::{BTreeSet, HashMap, HashSet};
 
-use plangate_base::display::{capital, count, list_some};
-use plangate_findings::code;
+use plangate_base::display::{capital, count, inert, list_some};
+use plangate_findings::{Reason, Severity, code};
 
 use super::input::GroupInput;
 use super::shared::{SharedItem, VaryingLine, variants};
 use super::workspace_names::WorkspaceNames;
-use crate::compare::UNKNOWN;
 use crate::coverage::NOT_COMPARED;
 use crate::fact::{Fact, FactKind, Weight};
+use crate::findings::Finding;
 use crate::group::split;
 use crate::items::{Item, quote, quote_line};
-use crate::model::{Content, Line};
+use crate::model::{Content, Line, Mark};
 
 /// The sections have all differences. The first screen names this many.
 const MAX_NAMED_DIFFERENCES: usize = 6;
@@ -32,7 +32,9 @@ pub(super) fn find(items: &[SharedItem], runs: &[GroupInput<'_>], names: &Worksp
         return Differences::default();
     }
 
-    let mut search = Search { names, compared, unusual: Vec::new(), varying: Vec::new(), has_common_item: false };
+    let severities = runs.iter().map(|run| severities_by_address(run.effects)).collect();
+    let mut search =
+        Search { names, compared, severities, unusual: Vec::new(), varying: Vec::new(), has_common_item: false };
     let changes = items.iter().filter(|shared| shared.item.action().is_some());
     for mut forms in split(changes.collect(), |shared| shared.item.name()) {
         forms.sort_by_key(|form| Reverse(form.workspaces.len()));
@@ -68,6 +70,8 @@ fn not_compared(runs: &[GroupInput<'_>]) -> String {
 struct Search<'s> {
     names: &'s WorkspaceNames<'s>,
     compared: Vec<usize>,
+    /// For each run, how grave the change of each resource is.
+    severities: Vec<HashMap<String, Severity>>,
     /// What only some workspaces do.
     unusual: Vec<(Vec<usize>, String)>,
     /// The values of common items that differ, without one being usual.
@@ -88,7 +92,11 @@ impl Search<'_> {
                 let other = forms.get(usize::from(index == 0)).map(|other| &other.item);
                 self.unusual.push((form.workspaces.clone(), describe(form, other)));
             }
+            let known = self.unusual.len();
             form.varying_lines().for_each(|line| self.compare_values(&form.item, &line));
+            if self.unusual.len() == known && form.varying_lines().next().is_some() {
+                self.compare_severities(form);
+            }
         }
 
         if let Some(common) = common.filter(|_| absent > 0) {
@@ -99,31 +107,69 @@ impl Search<'_> {
 
     fn compare_values(&mut self, item: &Item, varying: &VaryingLine<'_>) {
         let place = code(&item.place(varying.line));
-        // The provider computes the new value, and the old ones are in the table.
-        if varying.cells.iter().all(|(_, value)| matches!(value, Content::Change(_, after) if after == UNKNOWN)) {
+        if varying.shared_new_value().is_some() {
+            return self.compare_directions(&place, &varying.cells);
+        }
+        // Without the attribute or the resource, all end alike. A list does not, if it loses another element.
+        if varying.line.mark == Mark::Remove && !varying.line.path.ends_with(']') {
             return;
         }
 
         let (usual, unusual) = self.split_usual(&varying.cells);
-        let usual = variants(&usual);
-        let elsewhere = match usual.as_slice() {
+        let elsewhere = match by_new_value(&usual).as_slice() {
             [] => return,
-            [(value, _)] => quote(value),
+            [(value, _)] => value.clone(),
             all @ [(value, _), ..] => {
-                let values = all.iter().map(|(value, at)| format!("{} in {}", quote(value), self.names.list(at, 1)));
-                self.varying.push(format!("{place} is {}", list_some(values, 2)));
-                format!("like {}", quote(value))
+                let values = all.iter().map(|(value, at)| format!("{value} in {}", self.names.list(at, 1)));
+                self.varying
+                    .extend(varying.has_different_new_values().then(|| format!("{place} is {}", list_some(values, 2))));
+                format!("like {value}")
             }
         };
-        for (value, workspaces) in variants(&unusual) {
-            self.unusual.push((workspaces, format!("{place} is {} (usually {elsewhere})", quote(value))));
+        for (value, workspaces) in by_new_value(&unusual) {
+            self.unusual.push((workspaces, format!("{place} is {value} (usually {elsewhere})")));
         }
+    }
+
+    /// The same new value is an increase in one workspace, and a decrease or a downgrade in another.
+    fn compare_directions(&mut self, place: &str, cells: &[Cell<'_>]) {
+        let going = |way| Vec::from_iter(cells.iter().copied().filter(|(_, value)| direction(value) == Some(way)));
+        let (rising, falling) = (going(Ordering::Less), going(Ordering::Greater));
+        if rising.is_empty() || falling.is_empty() {
+            return;
+        }
+
+        let (unusual, elsewhere) = if rising.len() < falling.len() { (rising, "falls") } else { (falling, "rises") };
+        for (value, workspaces) in variants(&unusual) {
+            self.unusual.push((workspaces, format!("{place} is {} (elsewhere it {elsewhere})", quote(value))));
+        }
+    }
+
+    /// The same new value can open one workspace's resource, and leave another's as it is.
+    fn compare_severities(&mut self, form: &SharedItem) {
+        let address = form.item.name();
+        let severity = |workspace: &usize| self.severities.get(*workspace)?.get(&address).copied();
+        let mut groups = split(form.workspaces.clone(), severity);
+        // Of two equally common ones, the graver is the unusual one.
+        groups.sort_by_key(|group| Reverse((group.len(), group.first().and_then(severity).ok_or(()))));
+
+        let words = |group: &[usize]| match group.first().and_then(severity) {
+            Some(severity) => format!("a {severity} finding"),
+            None => "no finding".to_owned(),
+        };
+        let Some((usual, others)) = groups.split_first() else { return };
+        let texts = others.iter().map(|group| {
+            (
+                group.clone(),
+                format!("the change of {} has {} (elsewhere {})", code(&address), words(group), words(usual)),
+            )
+        });
+        self.unusual.extend(Vec::from_iter(texts));
     }
 
     /// Separates the values that follow the strictest pattern which many of them follow. Without one, none is unusual.
     fn split_usual<'c>(&self, cells: &[Cell<'c>]) -> (Vec<Cell<'c>>, Vec<Cell<'c>>) {
-        let patterns: [fn(&str, &str, &str) -> String; 4] = [
-            |_, before, after| format!("{before}\n{after}"),
+        let patterns: [fn(&str, &str, &str) -> String; 3] = [
             |_, _, after| after.to_owned(),
             |workspace, _, after| after.replace(workspace, "\n"),
             |_, before, after| new_words(before, after),
@@ -193,6 +239,53 @@ impl Search<'_> {
 }
 
 type Cell<'c> = (usize, &'c Content);
+
+/// Leaves out the findings that depend only on a workspace's policy.
+fn severities_by_address(findings: &[Finding]) -> HashMap<String, Severity> {
+    let is_described = |code: &String| Reason::of_code(code).is_some_and(Reason::is_described);
+    let mut severities = HashMap::new();
+    // The most severe finding comes first.
+    for finding in findings.iter().filter(|finding| finding.reasons.iter().any(is_described)) {
+        for subject in &finding.subjects {
+            severities.entry(inert(&subject.address)).or_insert(finding.severity);
+        }
+    }
+    severities
+}
+
+/// Quotes each distinct new value, with its workspaces, the most common first. The old value is quoted if they share it.
+fn by_new_value(cells: &[Cell<'_>]) -> Vec<(String, Vec<usize>)> {
+    let mut equal = split(cells.to_vec(), |&(_, value)| match value {
+        Content::Change(_, new) | Content::Value(new) => new.as_str(),
+        Content::Rows(_) => "",
+    });
+    equal.sort_by_key(|same| Reverse(same.len()));
+
+    let quoted = equal.iter().filter_map(|same| {
+        let text = match same.first()?.1 {
+            first @ Content::Change(_, new) if same.iter().any(|(_, value)| *value != first) => {
+                quote(&Content::Value(new.clone()))
+            }
+            first => quote(first),
+        };
+        Some((text, same.iter().map(|(workspace, _)| *workspace).collect()))
+    });
+    quoted.collect()
+}
+
+/// Compares the old value with the new one, if they differ only in their numbers, as two sizes or two versions do.
+fn direction(value: &Content) -> Option<Ordering> {
+    let Content::Change(before, after) = value else { return None };
+    let words = |text: &str| text.replace(|c: char| c.is_ascii_digit() || c == '.', "");
+    // A longer number is an id.
+    let numbers = |text: &str| -> Option<Vec<u32>> {
+        text.split(|c: char| !c.is_ascii_digit())
+            .filter(|part| !part.is_empty())
+            .map(|part| part.parse().ok())
+            .collect()
+    };
+    (words(before) == words(after)).then_some(numbers(before)?.cmp(&numbers(after)?))
+}
 
 /// What a change adds to a value: `1.2` for both `a:1.1 → a:1.2` and `b:1.1 → b:1.2`.
 fn new_words(before: &str, after: &str) -> String {

@@ -1,19 +1,20 @@
 //! Builds one diff for each set of workspaces that share changes.
 
 use std::cmp::Reverse;
+use std::fmt;
 
 use plangate_base::display::{count, truncate};
 
 use super::shared::{SharedItem, variants};
 use super::workspace_names::WorkspaceNames;
+use crate::compare::DIFFERS;
 use crate::group::split;
-use crate::items::{self, Item};
+use crate::items;
+use crate::items::Item;
 use crate::model::{Content, Effect, Line, Overview};
 use crate::text::TextStyle;
 
-/// No value of a plan prints like this, because strings have quotes.
-const SEE_TABLE: &str = "(differs by workspace)";
-const MAX_GIST_CHARS: usize = 120;
+const MAX_GIST_CHARS: usize = 200;
 
 /// The changes that exactly these workspaces have. All text is safe to print.
 #[derive(Debug, Clone)]
@@ -35,6 +36,8 @@ pub struct DiffSection {
 pub struct ValueTable {
     /// The address and the path.
     pub place: String,
+    /// Whether the new values differ. Otherwise the diff has all that the apply sets, and the table can be folded.
+    pub has_new_values: bool,
     /// The rarest value comes first.
     pub rows: Vec<ValueRow>,
 }
@@ -52,14 +55,22 @@ impl DiffSection {
     /// Writes the diff and the tables, without the title.
     #[must_use]
     pub fn text(&self, style: &TextStyle<'_>) -> String {
+        self.text_with(style, |_| true)
+    }
+
+    /// Like [`Self::text`], with only some of the tables.
+    pub fn text_with(&self, style: &TextStyle<'_>, is_shown: impl Fn(&ValueTable) -> bool) -> String {
         let mut text = if self.workspaces.is_empty() { String::new() } else { format!("# in {}\n", self.workspaces) };
         text += &self.overview.diff(style);
-
-        for table in &self.tables {
-            text += &format!("\n\n# {}", table.place);
-            text.extend(table.rows.iter().map(|row| format!("\n  {} | {}", row.workspaces, row.value)));
-        }
+        text.extend(self.tables.iter().filter(|table| is_shown(table)).map(|table| format!("\n\n{table}")));
         text
+    }
+}
+
+impl fmt::Display for ValueTable {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "# {}", self.place)?;
+        self.rows.iter().try_for_each(|row| write!(f, "\n  {} | {}", row.workspaces, row.value))
     }
 }
 
@@ -77,7 +88,7 @@ fn section(shared: &[&SharedItem], names: &WorkspaceNames<'_>) -> Option<DiffSec
     let overview =
         items::to_overview(shared.iter().map(|item| without_varying_values(item, names, &mut tables)).collect());
 
-    let same = if tables.is_empty() { "Same" } else { "Similar" };
+    let same = if tables.iter().any(|table| table.has_new_values) { "Similar" } else { "Same" };
     let (title, workspaces) = match runs.as_slice() {
         [only] if names.len() == 1 => (format!("Changes in {}", names.get(*only)), String::new()),
         [only] => (format!("Only in {}", names.get(*only)), String::new()),
@@ -101,22 +112,35 @@ fn without_varying_values(shared: &SharedItem, names: &WorkspaceNames<'_>, table
             workspaces: names.list(&workspaces, usize::MAX),
             value: Line { content: content.clone(), ..varying.line.clone() }.short().unwrap_or_default(),
         });
-        tables.push(ValueTable { place: shared.item.place(varying.line), rows: rows.collect() });
+        tables.push(ValueTable {
+            place: shared.item.place(varying.line),
+            has_new_values: varying.has_different_new_values(),
+            rows: rows.collect(),
+        });
 
         if let Some(line) = lines.get_mut(varying.position) {
-            line.content = Content::Value(SEE_TABLE.to_owned());
+            line.content = match varying.shared_new_value() {
+                Some(new) => Content::Change(DIFFERS.to_owned(), new.to_owned()),
+                None => Content::Value(DIFFERS.to_owned()),
+            };
         }
     }
     item
 }
 
+/// Names what changes, because a comment shows only the title of a folded diff.
 fn gist(overview: &Overview) -> String {
     let resources: usize = overview.groups.iter().map(|group| group.members.len()).sum();
+    let in_place = [Effect::Revise, Effect::Update];
+    let named = overview.main_changes(&in_place).or_else(|| overview.main_changes(&[Effect::Replace]));
 
-    match (overview.groups.as_slice(), overview.common_changes(Effect::Update).as_slice()) {
+    let text = match (overview.groups.as_slice(), named) {
         ([], _) => "no resources".to_owned(),
-        ([_], [change]) => truncate(change, MAX_GIST_CHARS),
-        ([group], _) => truncate(&group.title(), MAX_GIST_CHARS),
-        _ => count(resources as u64, "resource"),
-    }
+        ([group], Some(changes)) if in_place.contains(&group.effect) => changes,
+        ([group], _) => group.title(),
+        ([first, ..], changes) => {
+            format!("{}, including {}", count(resources as u64, "resource"), changes.unwrap_or_else(|| first.title()))
+        }
+    };
+    truncate(&text, MAX_GIST_CHARS)
 }

@@ -7,8 +7,9 @@ use foldhash::fast::RandomState;
 
 use super::input::GroupInput;
 use crate::group::split;
-use crate::items::{self, Item};
-use crate::model::{Content, Line};
+use crate::items;
+use crate::items::Item;
+use crate::model::{Content, Line, Mark};
 
 /// An item, and the workspaces that have it.
 pub(super) struct SharedItem {
@@ -71,6 +72,23 @@ impl SharedItem {
                 cells: self.workspaces.iter().copied().zip(column).collect(),
             },
         )
+    }
+}
+
+impl VaryingLine<'_> {
+    /// Returns the value that all workspaces end with, if only the old ones differ.
+    pub(super) fn shared_new_value(&self) -> Option<&str> {
+        let mut values = self.cells.iter().map(|(_, value)| match value {
+            Content::Change(_, after) => Some(after.as_str()),
+            _ => None,
+        });
+        let first = values.next()??;
+        values.all(|value| value == Some(first)).then_some(first)
+    }
+
+    /// Whether the workspaces get different values, and do not only have different ones now.
+    pub(super) fn has_different_new_values(&self) -> bool {
+        matches!(self.line.mark, Mark::Add | Mark::Change) && self.shared_new_value().is_none()
     }
 }
 

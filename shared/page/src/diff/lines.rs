@@ -13,20 +13,18 @@ const MAX_UNFOLDED_ROWS: usize = 24;
 #[derive(Template)]
 #[template(path = "lines.html")]
 pub(super) struct Lines<'a> {
-    /// Each value, and whether it only follows from a replacement.
-    lines: Vec<(LineValue<'a>, bool)>,
+    lines: Vec<LineValue<'a>>,
 }
 
 impl HtmlSafe for Lines<'_> {}
 
 impl<'a> Lines<'a> {
     pub(super) fn new(lines: impl Iterator<Item = &'a Line>, implied: Mark) -> Self {
-        Self { lines: lines.map(|line| (LineValue::new(line, implied), false)).collect() }
+        Self { lines: lines.map(|line| LineValue::new(line, implied)).collect() }
     }
 
     pub(super) fn from_group(group: &'a Group) -> Self {
-        let implied = group.effect.usual_mark();
-        Self { lines: group.lines.iter().map(|line| (LineValue::new(line, implied), group.is_minor(line))).collect() }
+        Self::new(group.lines.iter(), group.effect.usual_mark())
     }
 }
 

@@ -4,7 +4,7 @@ use plangate_base::digest::Digest;
 use plangate_base::purpose::{CommitId, Message, PullRequestId};
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
-use plangate_findings::Reason;
+use plangate_findings::{Detail, Reason};
 use plangate_plan::setup::RepositoryFiles;
 
 use crate::run::lifecycle::Status;
@@ -122,6 +122,13 @@ impl Run {
     pub fn is_rollback(&self) -> bool {
         self.is_proposed_as_rollback()
             || self.findings().iter().any(|finding| finding.reason == Reason::Rollback.code())
+    }
+
+    /// Whether people can be told that the run is a rollback. Decisions use [`Self::is_rollback`], which includes the doubtful ones.
+    #[must_use]
+    pub fn is_known_rollback(&self) -> bool {
+        self.is_rollback()
+            && !self.findings().iter().any(|finding| matches!(finding.detail(), Some(Detail::MayUndo(_))))
     }
 
     /// The reason, if the run is urgent.

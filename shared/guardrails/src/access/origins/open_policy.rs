@@ -3,9 +3,8 @@
 //! Each unknown part is replaced by the resource that it is proven to be, or by what permits most. The result is only used for words and
 //! grades: such a policy is always a finding.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_findings::Grade;
 use plangate_plan::document::{Reference, Referred};
 use plangate_plan::value::Value;
 use plangate_projection::Attribute;
@@ -18,7 +17,7 @@ use crate::access::step_budget::StepBudget;
 use crate::access::table::AttributeRule;
 use crate::access::{iam, table};
 use crate::description::Description;
-use crate::policy_documents::{PolicyDocuments, Resource, render};
+use crate::policy_documents::{PolicyDocuments, Resource, proven, render};
 use crate::sides::Change;
 
 /// Stands for a resource that is unknown and has no proof. It contains [`MARK`].
@@ -30,9 +29,15 @@ pub(super) fn is_policy(kind: &str, name: &str) -> bool {
     matches!(rule, Some(AttributeRule::Document(_)))
 }
 
+/// Returns the ARN that a reference has now, if the new one names the same thing.
+pub(super) type OldArn<'f> = &'f dyn Fn(&Reference) -> Option<String>;
+
 /// A policy with stand-ins.
 struct OpenPolicy<'s> {
     stand_ins: StandIns<'s>,
+    old_arn: OldArn<'s>,
+    /// The old ARNs in it.
+    followed: BTreeSet<String>,
 }
 
 impl OpenPolicy<'_> {
@@ -42,11 +47,44 @@ impl OpenPolicy<'_> {
             return None;
         }
         let arguments = documents.arguments(read, 0, |attribute| match name_of(&attribute.path) {
-            "resources" => self.stand_ins.arns(attribute).or_else(|| Some(any_resource(attribute))),
+            "resources" => self.resources(attribute).or_else(|| Some(any_resource(attribute))),
             "identifiers" | "values" => self.stand_ins.arns(attribute),
             _ => None,
         })?;
         serde_json::from_str(&render(&arguments)?).ok()
+    }
+
+    fn resources(&mut self, attribute: &Attribute<Value<'_>>) -> Option<Value<'static>> {
+        let referred = &proven(attribute)?.referred;
+        let mut arns: Vec<_> = referred.all().iter().map(|one| self.resource(one)).collect::<Option<_>>()?;
+        if matches!(referred, Referred::List(_)) { Some(Value::Array(arns.into())) } else { arns.pop() }
+    }
+
+    /// Only a resource can keep its old ARN. A replaced principal is a new one, whatever its name.
+    fn resource(&mut self, reference: &Reference) -> Option<Value<'static>> {
+        let Some(arn) = (self.old_arn)(reference) else { return self.stand_ins.arn(reference) };
+        self.followed.insert(arn.clone());
+        Some(Value::String(arn.into()))
+    }
+
+    /// Moves old ARNs to statements of their own, because a statement with any stand-in is described as new.
+    fn separate_followed(&self, policy: &mut Json) -> Option<()> {
+        let statements = policy.get_mut("Statement")?.as_array_mut()?;
+        let mut separated = Vec::new();
+        for statement in statements.iter_mut() {
+            let resources = statement.get("Resource").and_then(Json::as_array).into_iter().flatten().cloned();
+            let (old, others): (Vec<_>, Vec<_>) =
+                resources.partition(|one| one.as_str().is_some_and(|arn| self.followed.contains(arn)));
+            if !old.is_empty() && !others.is_empty() {
+                let mut own = statement.clone();
+                own.as_object_mut()?.remove("Sid");
+                *own.get_mut("Resource")? = old.into();
+                *statement.get_mut("Resource")? = others.into();
+                separated.push(own);
+            }
+        }
+        statements.extend(separated);
+        Some(())
     }
 
     /// The policy that `jsonencode` makes, see [`Referred::Policy`].
@@ -80,7 +118,9 @@ impl OpenPolicy<'_> {
             Json::Null | Json::Bool(_) | Json::Number(_) => {}
         }
         let reference = value.as_u64().and_then(|at| references.get(usize::try_from(at).ok()?));
-        let own = reference.and_then(|reference| self.stand_ins.arn(reference));
+        let own = reference.and_then(|reference| {
+            if element == "Resource" { self.resource(reference) } else { self.stand_ins.arn(reference) }
+        });
         *value = match (element, own) {
             ("Resource", None) => ANY_RESOURCE.into(),
             ("Condition" | "Principal" | "Resource", Some(own)) => own.text()?.into(),
@@ -90,22 +130,25 @@ impl OpenPolicy<'_> {
     }
 }
 
-/// Describes an unknown `attribute` with a policy.
-pub(super) fn describe<'a>(
+/// Describes what an unknown `attribute` with a policy grants, if anything. Returns `None` if the policy cannot be made out.
+pub(super) fn gains<'a>(
     documents: &PolicyDocuments<'_, 'a>,
     resource: &Resource<'a>,
     attribute: &Attribute<Value<'a>>,
     change: Change<'_>,
+    old_arn: OldArn<'_>,
     account: Option<&str>,
     budget: &StepBudget,
-) -> Option<Description> {
+) -> Option<Option<Description>> {
     let name = attribute.path.as_str();
-    let mut parts = OpenPolicy { stand_ins: StandIns::new(account, [change.before])? };
-    let policy = match &attribute.origin.as_ref()?.referred {
+    let mut parts =
+        OpenPolicy { stand_ins: StandIns::new(account, [change.before])?, old_arn, followed: BTreeSet::new() };
+    let mut policy = match &attribute.origin.as_ref()?.referred {
         Referred::Policy { json, references } => parts.of_json(json, references)?,
         _ => parts.of_read(documents, documents.read_for(resource, attribute)?)?,
     };
-    let OpenPolicy { stand_ins } = parts;
+    parts.separate_followed(&mut policy)?;
+    let OpenPolicy { stand_ins, .. } = parts;
     let is_open = |statement: &Json| statement.to_string().contains(MARK);
     let grants = |statement: &Json| statement.get("Effect").is_some_and(|effect| effect == "Allow");
 
@@ -140,10 +183,7 @@ pub(super) fn describe<'a>(
             all.push(description);
         }
     }
-    let described = Description::joined(all).unwrap_or_else(|| {
-        Description::graded("Sets a policy whose new statements only deny", [Grade::FurtherActions])
-    });
-    Some(stand_ins.restored(described))
+    Some(Description::joined(all).map(|described| stand_ins.restored(described)))
 }
 
 /// Whether `policy` is certain to add nothing to `former`.
