@@ -179,7 +179,7 @@ test-model: setup ## test the automated reviewer with a small real model through
 .PHONY: test-access-analyzer
 test-access-analyzer: prerequisites ## compare the access rules with AWS's samples for IAM Access Analyzer; POLICY_SAMPLES is a clone of them (docs/guides/findings.md)
 	@test -d "$(POLICY_SAMPLES)" || { echo "error: POLICY_SAMPLES must name a clone of AWS's samples: see docs/guides/findings.md" >&2; exit 2; }
-	@POLICY_SAMPLES="$(abspath $(POLICY_SAMPLES))" cargo test --locked --workspace --test overview -- --ignored access_analyzer_finds_new_access
+	@POLICY_SAMPLES="$(abspath $(POLICY_SAMPLES))" cargo test --locked --workspace --test guardrails -- --ignored access_analyzer_finds_new_access
 
 .PHONY: corpus
 corpus: setup command-line ## check labelled plans of real providers against the example policy and the rule sets, and fail if the results miss the targets

@@ -1,4 +1,4 @@
-//! The comparison of access against an independent evaluator.
+//! The findings of single changes, and the comparison of access against an independent evaluator.
 
 #![allow(
     clippy::unwrap_used,
@@ -11,3 +11,4 @@
 
 mod access;
 mod evaluator;
+mod findings;

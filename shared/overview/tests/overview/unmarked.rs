@@ -1,5 +1,8 @@
 //! Secrets that no mark reveals, ordinary words that a mark does not hide, and what people are told about hidden changes.
 
+#[path = "../../../projection/tests/projection/unmarked/plans.rs"]
+mod plans;
+
 use std::io::Write;
 
 use base64::Engine as _;
@@ -20,8 +23,7 @@ use plangate_secrets::{
 };
 use serde_json::{Value, json};
 
-const SECRET: &str = "purple-window";
-const DIGEST: &str = "3f786850e387550fdab836ed7e6dc881de23001b";
+use plans::*;
 
 fn gzip(text: impl AsRef<[u8]>) -> String {
     let mut encoder = GzEncoder::new(Vec::new(), Compression::fast());
@@ -29,46 +31,9 @@ fn gzip(text: impl AsRef<[u8]>) -> String {
     STANDARD.encode(encoder.finish().unwrap())
 }
 
-fn marked_row(kind: &str, before: Value, after: Value, mask: Value) -> Value {
-    let action = match (&before, &after) {
-        (Value::Null, _) => "create",
-        (_, Value::Null) => "delete",
-        _ if before == after => "no-op",
-        _ => "update",
-    };
-    json!({"address": format!("{kind}.a"), "type": kind, "change": {
-        "actions": [action], "before": before, "after": after, "before_sensitive": mask, "after_sensitive": mask}})
-}
-
-fn row(kind: &str, before: Value, after: Value) -> Value {
-    marked_row(kind, before, after, json!({}))
-}
-
-/// An unchanged resource that marks `value`.
-fn source(value: impl Into<Value>) -> Value {
-    let values = json!({"value": value.into()});
-    marked_row("source", values.clone(), values, json!({"value": true}))
-}
-
-/// A plan of a workspace whose last apply has hidden nothing.
-fn plan(rows: &[Value]) -> Value {
-    json!({"format_version": "1.2", "resource_changes": rows, "plangate_plan": {"projection": 4}, "plangate_former": {}})
-}
-
 fn script_plan(before: &str, after: &str, others: &[Value]) -> Value {
     let script = row("aws_launch_template", json!({"user_data": gzip(before)}), json!({"user_data": gzip(after)}));
     plan(&[others, &[script]].concat())
-}
-
-fn parsed<T>(plan: &Value, with: impl FnOnce(&PlanDocument<'_>) -> T) -> T {
-    with(&PlanDocument::parse_untrusted(plan.to_string().as_bytes()).unwrap())
-}
-
-fn bytes(plan: &Value) -> String {
-    String::from_utf8(
-        parsed(plan, |document| Projection::from_plan(document, &RedactionPolicy::default())).into_bytes(),
-    )
-    .unwrap()
 }
 
 fn overview(plan: &Value) -> Overview {
@@ -96,33 +61,18 @@ fn findings(plan: &Value, policy: &Policy, format: RecordFormat) -> Vec<String> 
     })
 }
 
-fn state(serial: u64, kind: &str, attributes: &Value, outputs: &Value) -> Vec<u8> {
-    let resource = json!({"mode": "managed", "name": "a", "type": kind}).to_string().replace('}', "");
-    format!(r#"{{"serial":{serial},"lineage":"l","outputs":{outputs},"resources":[{resource},"instances":[{{"attributes":{attributes}}}]}}]}}"#)
-        .into_bytes()
-}
-
-struct AfterApply {
-    places: HiddenPlaces,
-    secrets: SecretSearch,
-}
-
-fn after_apply(plan: &Value, state: &[u8]) -> AfterApply {
-    let json = plan.to_string();
-    let mut plan = PlanDocument::parse_untrusted(json.as_bytes()).unwrap();
-    let mut state = State::parse(state);
-    let inputs =
-        SecretInputs { plan: Some(&mut plan), state: Some(&mut state), only_certain: true, ..SecretInputs::default() };
-    let found = find_secrets(&RedactionPolicy::default(), inputs);
-    AfterApply { places: found.hidden_places(&state), secrets: found.search }
-}
-
 fn search_state(state: &[u8], known: &[SensitiveText]) -> SecretSearch {
     find_secrets(
         &RedactionPolicy::default(),
         SecretInputs { state: Some(&mut State::parse(state)), known, ..SecretInputs::default() },
     )
     .search
+}
+
+fn state(serial: u64, kind: &str, attributes: &Value, outputs: &Value) -> Vec<u8> {
+    let resource = json!({"mode": "managed", "name": "a", "type": kind}).to_string().replace('}', "");
+    format!(r#"{{"serial":{serial},"lineage":"l","outputs":{outputs},"resources":[{resource},"instances":[{{"attributes":{attributes}}}]}}]}}"#)
+        .into_bytes()
 }
 
 #[test]
@@ -156,52 +106,6 @@ fn a_compression_bomb_is_hidden_without_being_inflated() {
     let bomb = gzip(STANDARD.decode(gzip(vec![0; 8 << 20])).unwrap().repeat(128));
     let plan = plan(&[row("aws_instance", Value::Null, json!({"user_data": bomb, "ami": "plain"}))]);
     reads(&plan, &["user_data = (sensitive value)", "plain"], &["H4sI"]);
-}
-
-#[test]
-fn what_is_computed_from_a_secret_and_cannot_be_read_is_hidden_with_its_copies() {
-    let (code, commit) = ("3yckWbeq2FSkFOwFTk2MTqycBJ/JTdBgMECa3YdOfbA=", "89e6c98d92887913cadf06b2adb97f26cde4849b");
-    let arn = "arn:aws:ecs:eu-west-1:111122223333:task/0123456789abcdef0123456789abcdef";
-    let with_content = |content: &str| {
-        let values = json!({"content": content, "etag": DIGEST, "code_sha256": code, "commit": commit, "arn": arn});
-        let mut plan = plan(&[
-            source(SECRET),
-            row("archive", Value::Null, values),
-            row("user", Value::Null, json!({"hash": DIGEST})),
-        ]);
-        let block = json!({"address": "archive.a", "mode": "managed", "type": "archive", "expressions": {"content": {}, "commit": {}}});
-        plan["configuration"] = json!({"root_module": {"resources": [block]}});
-        plan
-    };
-    reads(&with_content(SECRET), &[code, commit, arn], &[DIGEST]);
-    reads(&with_content("public"), &[DIGEST], &[]);
-    // A secret that the provider computes is no input.
-    let mut generated = with_content(SECRET);
-    generated["configuration"]["root_module"]["resources"][0]["expressions"] = json!({});
-    reads(&generated, &[DIGEST], &[SECRET]);
-}
-
-#[test]
-fn a_result_of_an_unknown_provider_beside_a_secret_is_hidden_whatever_its_form() {
-    let results = ["wodniw-elprup", "112,117,114,112,108,101", "echo one\necho jhecyr", "90210417"];
-    let with_query = |kind: &str, query: &str| {
-        let values = json!({
-            "id": "shop-7", "query": {"text": query, "stage": "staging-west"}, "checksum_crc32": "yH8fZw==",
-            "result": {"reversed": results[0], "bytes": results[1], "script": results[2], "sum": 90_210_417, "stage": "staging-west"},
-        });
-        let copy = row("user", Value::Null, json!({"copy": results[0]}));
-        let mut plan = plan(&[source(SECRET), row(kind, Value::Null, values), copy]);
-        let block =
-            json!({"address": format!("{kind}.a"), "mode": "managed", "type": kind, "expressions": {"query": {}}});
-        plan["configuration"] = json!({"root_module": {"resources": [block]}});
-        plan
-    };
-    for kind in ["external", "shell_script", "aws_lambda_invocation"] {
-        reads(&with_query(kind, SECRET), &["shop-7", "staging-west"], &[results[0], results[1], "jhecyr", results[3]]);
-        reads(&with_query(kind, "public"), &[results[0], results[1], "jhecyr", results[3]], &[]);
-    }
-    // AWS returns names and settings, and a checksum is too short to look encoded.
-    reads(&with_query("aws_s3_object", SECRET), &[results[0]], &["yH8fZw=="]);
 }
 
 #[test]
@@ -264,16 +168,6 @@ fn only_the_secret_of_an_encoded_text_is_remembered_and_not_its_other_lines() {
     let former =
         HiddenPlaces::recall(Some(&after_apply(&plan(&[source(SECRET)]), &state).places), &State::parse(&state));
     assert_eq!(Vec::from_iter(former.secrets), [SECRET]);
-}
-
-#[test]
-fn an_instance_key_that_was_hidden_stays_hidden() {
-    let state = format!(
-        r#"{{"serial":1,"resources":[{{"mode":"managed","type":"app","name":"a","instances":[{{"index_key":"{SECRET}"}}]}}]}}"#
-    );
-    let places = after_apply(&plan(&[source(SECRET)]), state.as_bytes()).places;
-    assert!(!serde_json::to_string(&places).unwrap().contains(SECRET));
-    assert!(HiddenPlaces::recall(Some(&places), &State::parse(state.as_bytes())).secrets.contains(SECRET));
 }
 
 #[test]

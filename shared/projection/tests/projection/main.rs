@@ -10,8 +10,10 @@
 )]
 
 mod echoes;
+mod masking;
 mod older_rules;
 mod partial;
 mod planted;
 mod readable_copies;
+mod unmarked;
 mod unmarked_results;

@@ -1,0 +1,43 @@
+//! What the checks find in single changes. Each case that passes stands beside a similar one that must not.
+
+mod drift;
+mod harm;
+mod no_new_access;
+mod objects;
+mod plans;
+mod sentences;
+mod unset;
+
+use plangate_guardrails::{GuardContext, Guardrails, Outcome};
+use plangate_plan::document::PlanDocument;
+use plangate_policy::Policy;
+use plangate_projection::{Projection, ProjectionView};
+use serde_json::{Value, json};
+
+use plans::*;
+
+struct Judgement {
+    outcome: Outcome,
+    /// Reason, address and path.
+    findings: Vec<String>,
+    projection: Value,
+}
+
+fn judge(plan: &Value) -> Judgement {
+    judge_by(plan, json!({}), GuardContext::default())
+}
+
+fn judge_by(plan: &Value, mut policy: Value, context: GuardContext) -> Judgement {
+    policy["schema"] = "plangate.policy.v1".into();
+    let policy = Policy::parse_untrusted(policy.to_string().as_bytes()).unwrap();
+    let text = plan.to_string();
+    let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
+    let projection = Projection::from_plan(&document, &policy.withhold().unwrap());
+    let context = GuardContext { account: Some(ACCOUNT.to_owned()), ..context };
+    let outcome = Guardrails::evaluate(Ok(&document), Some(&projection), &policy, &context);
+    Judgement {
+        findings: outcome.findings().iter().map(ToString::to_string).collect(),
+        projection: serde_json::from_slice(projection.bytes()).unwrap(),
+        outcome,
+    }
+}
