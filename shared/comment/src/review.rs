@@ -12,6 +12,8 @@ use crate::markdown::{cell, code, length, take_fitting};
 
 /// Room for the lines that say what is left out, and for a marker or a heading that a pipeline adds.
 const MARGIN: usize = 1_000;
+/// Findings come first, and leave the diffs at least this much.
+const MIN_DIFF_LENGTH: usize = LIMIT / 16;
 /// A longer table is folded, so that the findings stay on the first screen.
 const MAX_OPEN_ROWS: usize = 5;
 
@@ -20,7 +22,8 @@ const MAX_OPEN_ROWS: usize = 5;
 pub fn of_review(review: &ReviewSummary<'_>) -> String {
     let mut text = format!("### plangate review: {}\n\n{}", review.verdict(), table(&review.plans));
 
-    let (facts, has_all_facts) = fitting_rows(&Vec::from_iter(&review.group.facts), LIMIT / 2);
+    let room = LIMIT.saturating_sub(MARGIN + MIN_DIFF_LENGTH + length(&text));
+    let (facts, has_all_facts) = fitting_rows(&Vec::from_iter(&review.group.facts), room);
     text += &facts;
 
     let diffs = diffs(&review.group.sections, LIMIT.saturating_sub(MARGIN + length(&text)));

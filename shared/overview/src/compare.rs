@@ -28,6 +28,8 @@ use sequence::gaps;
 pub(super) const MAY_CHANGE: &str = "(sensitive value, may change)";
 /// A value of a grouped diff that is in a table. No value of a plan prints like this, because strings have quotes.
 pub(super) const DIFFERS: &str = "(differs by workspace)";
+/// Stands for the old values of workspaces that all get the same new one.
+pub(super) const VARIOUS: &str = "(various)";
 /// The remark on an unchanged element that passes others.
 pub(super) const ONLY_MOVES: &str = "only its position changes";
 

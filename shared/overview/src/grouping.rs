@@ -67,7 +67,7 @@ impl GroupSummary {
         let names = WorkspaceNames::new(runs.iter().map(|run| run.workspace).collect());
         let items = shared::collect(runs);
         let differences = differences::find(&items, runs, &names);
-        let sections = sections::build(&items, &names);
+        let sections = sections::build(&items, &differences.outliers, &names);
 
         let findings = merged_findings(runs);
         let recorded = findings.iter().filter(|merged| merged.finding.is_recorded());

@@ -5,7 +5,7 @@ use std::collections::HashSet;
 
 use plangate_base::display::list_some;
 
-use crate::compare::{DIFFERS, UNKNOWN, top};
+use crate::compare::{UNKNOWN, VARIOUS, top};
 use crate::group::split;
 use crate::hidden::PARTLY;
 use crate::model::{Content, Effect, Group, Line, Mark, Overview};
@@ -135,7 +135,7 @@ fn in_words(changes: &[Changed<'_>]) -> Option<String> {
             return Some(format!("{subject} {} (values differ)", line.path));
         }
         _ if line.remark.is_some() => String::new(),
-        Content::Change(before, after) if before == DIFFERS && is_short(&[after]) => format!(" → {after}"),
+        Content::Change(before, after) if before == VARIOUS && is_short(&[after]) => format!(" → {after}"),
         Content::Change(before, after) => {
             let [before, after] =
                 if is_image(line) { without_registry(before, after) } else { [before.clone(), after.clone()] };

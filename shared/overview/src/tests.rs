@@ -35,7 +35,7 @@ fn a_plan_is_rendered_in_the_style_of_the_engine() {
       - id = "7"
 
 -/+ random_password.pw will be destroyed and created again
-      ~ length = 16 -> (known after apply)
+        # known after apply: length
 
   . null_resource.let_go will be removed from the state, but not destroyed
       - id = "8"

@@ -147,6 +147,12 @@ impl<'a> PlanIndex<'a> {
             _ if is_part_of_removal => Some((self.owner(address), None)),
             None => None,
             Some(Actions::Update) => Some((address, record.path.as_deref())),
+            // What a replacement also opens or switches off must not end as a detail of the replacement.
+            Some(actions)
+                if actions.replaces() && is_about_settings && !is_implied && finding.severity <= Severity::High =>
+            {
+                Some((address, record.path.as_deref()))
+            }
             Some(_) => Some((address, None)),
         };
         Part { cause, finding, is_implied, unassessed }

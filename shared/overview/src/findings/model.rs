@@ -221,7 +221,8 @@ impl Finding {
         }
 
         let headline = format!("{count} more of this kind, which the diff shows");
-        Some(Self { headline, details: Vec::new(), remedy: None, objects: Vec::new(), ..all })
+        let details = vec![format!("The first: {}", all.headline)];
+        Some(Self { headline, details, remedy: None, objects: Vec::new(), ..all })
     }
 
     /// Returns the first finding with the resources, codes and settings of all.

@@ -7,11 +7,11 @@ use plangate_base::display::{count, truncate};
 
 use super::shared::{SharedItem, variants};
 use super::workspace_names::WorkspaceNames;
-use crate::compare::DIFFERS;
+use crate::compare::{DIFFERS, VARIOUS};
 use crate::group::split;
 use crate::items;
 use crate::items::Item;
-use crate::model::{Content, Effect, Line, Overview};
+use crate::model::{Content, Effect, Line, Mark, Overview};
 use crate::text::TextStyle;
 
 const MAX_GIST_CHARS: usize = 200;
@@ -75,24 +75,29 @@ impl fmt::Display for ValueTable {
 }
 
 /// The section of the most workspaces comes first.
-pub(super) fn build(items: &[SharedItem], names: &WorkspaceNames<'_>) -> Vec<DiffSection> {
+pub(super) fn build(items: &[SharedItem], outliers: &[usize], names: &WorkspaceNames<'_>) -> Vec<DiffSection> {
     let by_workspaces = split(items.iter().collect(), |&item| &item.workspaces);
-    let mut sections = Vec::from_iter(by_workspaces.iter().filter_map(|items| section(items, names)));
+    let mut sections = Vec::from_iter(by_workspaces.iter().filter_map(|items| section(items, outliers, names)));
     sections.sort_by_key(|section| Reverse(section.runs.len()));
     sections
 }
 
-fn section(shared: &[&SharedItem], names: &WorkspaceNames<'_>) -> Option<DiffSection> {
+fn section(shared: &[&SharedItem], outliers: &[usize], names: &WorkspaceNames<'_>) -> Option<DiffSection> {
     let runs = shared.first()?.workspaces.clone();
     let mut tables = Vec::new();
     let overview =
         items::to_overview(shared.iter().map(|item| without_varying_values(item, names, &mut tables)).collect());
 
-    let same = if tables.iter().any(|table| table.has_new_values) { "Similar" } else { "Same" };
+    let same = match tables.iter().map(|table| table.has_new_values).max() {
+        Some(true) => "Similar change",
+        // From another old value, the same new one can have another effect.
+        Some(false) if runs.iter().any(|run| outliers.binary_search(run).is_ok()) => "Same new values",
+        _ => "Same change",
+    };
     let (title, workspaces) = match runs.as_slice() {
         [only] if names.len() == 1 => (format!("Changes in {}", names.get(*only)), String::new()),
         [only] => (format!("Only in {}", names.get(*only)), String::new()),
-        _ => (format!("{same} change in {} workspaces", runs.len()), names.list(&runs, usize::MAX)),
+        _ => (format!("{same} in {} workspaces", runs.len()), names.list(&runs, usize::MAX)),
     };
     Some(DiffSection { title: format!("{title}: {}", gist(&overview)), runs, workspaces, overview, tables })
 }
@@ -119,9 +124,9 @@ fn without_varying_values(shared: &SharedItem, names: &WorkspaceNames<'_>, table
         });
 
         if let Some(line) = lines.get_mut(varying.position) {
-            line.content = match varying.shared_new_value() {
-                Some(new) => Content::Change(DIFFERS.to_owned(), new.to_owned()),
-                None => Content::Value(DIFFERS.to_owned()),
+            (line.mark, line.content) = match varying.shared_new_value() {
+                Some(new) => (Mark::Change, Content::Change(VARIOUS.to_owned(), new.to_owned())),
+                None => (line.mark, Content::Value(DIFFERS.to_owned())),
             };
         }
     }

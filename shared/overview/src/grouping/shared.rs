@@ -59,7 +59,14 @@ pub(super) fn collect(runs: &[GroupInput<'_>]) -> Vec<SharedItem> {
 /// A text of several lines does not fit into a table, so it stays a part of the shape.
 fn take_value(line: &mut Line) -> Content {
     let blank = Content::Value(String::new());
-    if matches!(line.content, Content::Rows(_)) { blank } else { std::mem::replace(&mut line.content, blank) }
+    if matches!(line.content, Content::Rows(_)) {
+        return blank;
+    }
+    // An attribute that was unset in one workspace ends like one that had a value.
+    if line.mark == Mark::Add && !line.path.ends_with(']') {
+        line.mark = Mark::Change;
+    }
+    std::mem::replace(&mut line.content, blank)
 }
 
 impl SharedItem {
@@ -79,8 +86,8 @@ impl VaryingLine<'_> {
     /// Returns the value that all workspaces end with, if only the old ones differ.
     pub(super) fn shared_new_value(&self) -> Option<&str> {
         let mut values = self.cells.iter().map(|(_, value)| match value {
-            Content::Change(_, after) => Some(after.as_str()),
-            _ => None,
+            Content::Change(_, after) | Content::Value(after) => Some(after.as_str()),
+            Content::Rows(_) => None,
         });
         let first = values.next()??;
         values.all(|value| value == Some(first)).then_some(first)
