@@ -16,15 +16,20 @@ pub fn locate_engine(engine: &Path) -> io::Result<PathBuf> {
         Some(engine.to_owned())
     } else {
         let path = std::env::var_os("PATH").unwrap_or_default();
-        std::env::split_paths(&path).map(|directory| directory.join(engine)).find(|file| is_executable(file))
+        std::env::split_paths(&path)
+            .map(|directory| directory.join(engine))
+            .find(|file| is_executable(file) || wrapped_by(file).is_some())
     };
     let found = std::path::absolute(found.ok_or(io::ErrorKind::NotFound)?)?;
+    Ok(wrapped_by(&found).unwrap_or(found))
+}
 
-    let mut wrapped = [found.clone()].into_iter().chain(found.canonicalize()).map(|mut file| {
+fn wrapped_by(wrapper: &Path) -> Option<PathBuf> {
+    let mut siblings = [wrapper.to_owned(), wrapper.canonicalize().ok()?].into_iter().map(|mut file| {
         file.as_mut_os_string().push("-bin");
         file
     });
-    Ok(wrapped.find(|file| is_executable(file)).unwrap_or(found))
+    siblings.find(|file| is_executable(file))
 }
 
 /// Whether a file can be run.
