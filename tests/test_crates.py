@@ -12,7 +12,7 @@ from local.lint.sources import SEPARATE_PACKAGES
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 # Each may import those before it.
-CORE = ["base", "plan", "hcl", "secrets", "projection", "guardrails", "records", "overview"]
+CORE = ["base", "plan", "hcl", "secrets", "projection", "findings", "policy", "records", "guardrails", "auto-approval", "overview"]
 
 
 @pytest.fixture(scope="module")
@@ -41,7 +41,7 @@ def test_the_guardrails_cannot_import_the_reviewer(imports):
         reached |= new
         waiting += new
     assert (ROOT / "shared/records/src/review.rs").is_file()
-    assert "plan" in reached and not reached & {"records", "reviewer"}
+    assert "plan" in reached and not reached & {"records", "auto-approval", "reviewer"}
 
 
 def test_only_crates_that_call_aws_compile_its_sdk(packages):

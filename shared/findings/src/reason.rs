@@ -129,10 +129,10 @@ coded_enum! {
         /// The change reduces monitoring, such as logs, alarms, audit trails or threat detection.
         MonitoringReduced = "monitoring-reduced" => Some("deny_harm"),
         /// Two resource addresses, in this workspace or in two workspaces, manage the same real object. See
-        /// docs/guides/objects.md#one-object-two-addresses.
+        /// docs/guides/findings.md#one-object-two-addresses.
         SameObject = "same-object" => None,
         /// The provider or AWS may reject one of the changes, so the apply may fail halfway. See
-        /// docs/guides/objects.md#applies-that-fail.
+        /// docs/guides/findings.md#applies-that-fail.
         ApplyMayFail = "apply-may-fail" => None,
         /// One of the policy's custom Rego rules denies the plan. The finding's `path` is the id of that rule.
         CustomRuleDenied = "own-rule-denied" => Some("own_rules"),

@@ -23,14 +23,14 @@ use crate::runs::{now, page, run, run_id, workspace_id};
 use crate::terminal::Terminal;
 
 /// A run that waits for approval of these resources, with two runs behind it.
-struct Waiting {
+pub(super) struct Waiting {
     view: RunView,
     projection: Projection,
     gate: Gate,
 }
 
 impl Waiting {
-    fn of(resources: &[Value]) -> Self {
+    pub(super) fn of(resources: &[Value]) -> Self {
         Self::of_document(&json!({"format_version": "1.2", "resource_changes": resources}))
     }
 
@@ -72,7 +72,7 @@ impl Waiting {
         terminal.end().0
     }
 
-    fn slack(&self) -> String {
+    pub(super) fn slack(&self) -> String {
         let (run, limits) = (&self.view.run, self.view.limits);
         let subject =
             Subject { run, workspace: "payments", projection: Some(self.projection.bytes()), limits, next: &[] };
@@ -80,11 +80,11 @@ impl Waiting {
             .to_string()
     }
 
-    fn pull_request(&self) -> String {
+    pub(super) fn pull_request(&self) -> String {
         comment(&[("payments", self)])
     }
 
-    fn show(&self, options: &[&str]) -> String {
+    pub(super) fn show(&self, options: &[&str]) -> String {
         self.gate.run(&[&["show", run_id().as_str()], options].concat()).out
     }
 
@@ -448,7 +448,7 @@ fn one_difference_in_fifty_real_plans_is_on_each_first_screen() {
         );
     }
     assert!(slack.contains("Approve 50 runs") && comment.matches("/plangate approve").count() == 50);
-    assert!([&terminal, &slack, &comment].iter().all(|text| text.matches("retention_in_days").count() == 1));
+    assert!([&terminal, &slack, &comment].iter().all(|text| text.matches("retention_in_days =").count() == 1));
 }
 
 #[test]

@@ -103,7 +103,7 @@ fn a_new_revision_is_calm_and_begins_with_its_image() {
     );
     let overview = overview_with(&release, &[]);
     assert_eq!(overview.tally(Tense::Planned), "1 to add, 1 to destroy");
-    assert_eq!(paths(&overview.groups[0]), ["container_definitions[0].name", "container_definitions[0].image", "arn"]);
+    assert_eq!(paths(&overview.groups[0]), ["container_definitions[0].name", "container_definitions[0].image"]);
     assert!(!overview.text(&TextStyle::default()).contains("destroyed"));
 
     let elsewhere = first_screen(&[task_definition("api", "other.example/team/api:8")]);
@@ -115,14 +115,14 @@ fn a_new_revision_is_calm_and_begins_with_its_image() {
 }
 
 #[test]
-fn a_replacement_begins_with_its_cause_and_ends_with_what_becomes_unknown() {
+fn a_replacement_begins_with_its_cause_and_ends_with_its_side_effects() {
     let before = json!({"arn": "1", "block": [{"key": ""}], "gone": "a", "map": {"key": ""}, "size": 1, "unset": "", "zone": "a"});
     let after = json!({"block": [{"key": null}], "gone": "", "map": {}, "size": 2, "unset": null, "zone": "b"});
     let with = |more: Value| group(row("x", &REPLACE, before.clone(), after.clone(), more));
     let unknown = json!({"arn": true});
     let named = with(json!({"after_unknown": unknown, "replace_paths": [["zone"]]}));
-    assert_eq!(paths(&named), ["zone", "gone", "size", "arn", "map.key"]);
-    assert_eq!(paths(&with(json!({"after_unknown": unknown}))), ["gone", "size", "zone", "arn", "map.key"]);
+    assert_eq!(paths(&named), ["zone", "gone", "size", "map.key"]);
+    assert_eq!(paths(&with(json!({"after_unknown": unknown}))), ["gone", "size", "zone", "map.key"]);
     let by_unset = with(json!({"after_unknown": unknown, "replace_paths": [["unset"]]}));
     assert_eq!((paths(&by_unset)[0], by_unset.lines[0].remark.as_deref()), ("unset", Some("causes the replacement")));
 }
@@ -151,8 +151,8 @@ fn only_empty_and_computed_values_of_a_creation_or_deletion_are_folded() {
 #[test]
 fn an_unknown_value_with_a_finding_keeps_its_line() {
     let rows = [row("x", &["create"], Value::Null, json!({}), json!({"after_unknown": {"days": true, "id": true}}))];
-    for path in ["days", "days: safeguard-removed"] {
-        let finding = FindingRecord { reason: "any".into(), address: Some("x.x".into()), path: Some(path.into()) };
+    for (reason, path) in [("any", "days"), ("protected-resource-changed", "days: safeguard-removed")] {
+        let finding = FindingRecord { reason: reason.into(), address: Some("x.x".into()), path: Some(path.into()) };
         let group = overview_with(&rows, &[finding]).groups.remove(0);
         assert_eq!((paths(&group), group.folded.text().unwrap().as_str()), (vec!["days"], "known after apply: id"));
     }

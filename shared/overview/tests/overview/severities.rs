@@ -159,7 +159,7 @@ fn a_rule_that_shifts_in_a_list_opens_nothing() {
     };
 
     assert_eq!(with("sg-1")[0], "critical: Port 22 opens to the internet");
-    assert!(with("sg-1")[1].starts_with("low: An existing security group rule moves"));
+    assert!(with("sg-1").last().unwrap().starts_with("low: An existing security group rule moves"));
     assert_eq!(with("sg-2")[1], "critical: Port 443 opens to the internet");
 }
 

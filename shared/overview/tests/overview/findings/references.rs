@@ -269,3 +269,59 @@ fn an_unknown_destination_is_a_finding_unless_it_is_a_resource_of_the_plan() {
     let expected = ["access-not-understood aws_cloudwatch_metric_alarm.x alarm_actions"];
     assert_eq!(findings(json!(["@aws_sns_topic.t.arn", "=arn:aws:sns:eu-west-1:999988887777:x"])), expected);
 }
+
+/// A role could read table `orders`, and now has `statement`. The table is replaced, and gets these `changes`.
+fn with_replaced_table(changes: Value, statement: Value, is_document: bool) -> Value {
+    const ARN: &str = "arn:aws:dynamodb:eu-west-1:111122223333:table/orders";
+    let before = json!({ "name": "orders", "region": "eu-west-1", "hash_key": "id", "arn": ARN });
+    let mut after = json!({ "name": "orders", "region": "eu-west-1", "hash_key": "order", "arn": "?" });
+    after.as_object_mut().unwrap().extend(changes.as_object().unwrap().clone());
+    let mut table = entry("aws_dynamodb_table.orders", "delete", before, after);
+    table["change"]["actions"] = json!(["delete", "create"]);
+
+    let old = iam(json!([{ "Effect": "Allow", "Action": "dynamodb:*", "Resource": ARN }]));
+    let role = entry(
+        "aws_iam_role_policy.x",
+        "update",
+        json!({ "role": "api", "policy": old }),
+        json!({ "role": "api", "policy": "?" }),
+    );
+    let rows = [table, role, new("aws_sqs_queue.q", json!({ "arn": "?" }))];
+    if is_document {
+        let document = read(json!([{ "actions": [statement["Action"].as_str().unwrap()[1..]], "resources": "?" }]));
+        let expressions = json!({
+            "aws_iam_role_policy.x": { "policy": format!("@{DOCUMENT}.json") }, DOCUMENT: { "statement": [{ "resources": statement["Resource"] }] },
+        });
+        return of_run(rows.into_iter().chain([document]), &expressions);
+    }
+    let policy = json!({ "jsonencode": { "Version": "=2012-10-17", "Statement": [statement] } });
+    of_run(rows, &json!({ "aws_iam_role_policy.x": { "policy": policy } }))
+}
+
+#[test]
+fn a_statement_that_follows_a_replaced_namesake_gains_nothing_but_keeps_its_record_and_grades() {
+    let table = "@aws_dynamodb_table.orders.arn";
+    let cases = [
+        ("same name", json!({}), "=dynamodb:*", json!([table]), false),
+        ("same name, in a document", json!({}), "=dynamodb:*", json!([table]), true),
+        ("and a new queue", json!({}), "=dynamodb:*", json!([table, "@aws_sqs_queue.q.arn"]), false),
+        ("another action", json!({}), "=kms:*", json!([table]), false),
+        ("another name", json!({ "name": "sales" }), "=dynamodb:*", json!([table]), false),
+        ("an unknown name", json!({ "name": "?" }), "=dynamodb:*", json!([table]), false),
+        ("another region", json!({ "region": "us-east-1" }), "=dynamodb:*", json!([table]), false),
+    ];
+
+    let mut sentences = String::new();
+    for (name, changes, action, resources, is_document) in cases {
+        let plan = with_replaced_table(
+            changes,
+            json!({ "Effect": "=Allow", "Action": action, "Resource": resources }),
+            is_document,
+        );
+        let (text, groups) = graded(&plan, "aws_iam_role_policy.x");
+        assert!(judge(&plan).findings.contains(&"access-widened aws_iam_role_policy.x policy".to_owned()), "{name}");
+        assert_eq!(groups, "administrative", "{name}");
+        sentences += &format!("{name}: {text}\n");
+    }
+    insta::assert_snapshot!(sentences);
+}

@@ -58,6 +58,8 @@ pub(super) struct Team {
     pub(super) plans_once: bool,
     /// Whether every change also updates one shared resource, as releases of a service do.
     pub(super) has_service: bool,
+    /// Whether the first workspace comes after staging.
+    pub(super) has_order: bool,
     /// The resources of staging at each apply in `applies`.
     pub(super) staging_at_applies: Vec<Option<Resources>>,
     /// Whether the forge becomes unreachable when the next run of the first workspace is evaluated.
@@ -111,6 +113,7 @@ impl Team {
             plans_once: true,
             goes_down_at_approval: false,
             has_service: false,
+            has_order: true,
             staging_at_applies: Vec::new(),
             mishaps: BTreeMap::new(),
             blocks_readers: false,

@@ -100,7 +100,7 @@ impl Team {
         let purpose = Some(Purpose { commit: Some(commit.clone()), pull_request: address, ..Purpose::default() });
         let (mut workspaces, mut requests) = (Vec::<ReportedWorkspace>::new(), BTreeMap::new());
         for place in self.staging.is_some().then(|| workspace(STAGING)).into_iter().chain([workspace(1)]) {
-            let after = workspaces.iter().map(|earlier| earlier.workspace.clone()).collect();
+            let after = workspaces.iter().filter(|_| self.has_order).map(|earlier| earlier.workspace.clone()).collect();
             let is_staging = place == workspace(STAGING);
             let is_affected = if is_staging { affects_staging } else { affects_production };
             if !is_affected || is_staging && self.cannot_plan_staging {

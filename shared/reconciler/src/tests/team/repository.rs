@@ -352,7 +352,8 @@ impl Forge for Host {
     async fn contains(&self, commit: &CommitId, ancestor: &CommitId) -> Result<bool, CallError> {
         let repository = self.request();
         let is_applied = |one| repository.withheld == Some(Withheld::Order) && repository.applied.as_ref() == Some(one);
-        Ok(is_applied(ancestor) || !is_applied(commit) && repository.commits[commit].0.contains(ancestor))
+        Ok(is_applied(ancestor)
+            || !is_applied(commit) && repository.commits.get(commit).is_some_and(|known| known.0.contains(ancestor)))
     }
 
     async fn branch_head(&self, branch: &str) -> Result<Option<CommitId>, CallError> {

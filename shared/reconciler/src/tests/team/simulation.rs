@@ -265,7 +265,8 @@ impl Day {
             let approver = PEOPLE.into_iter().find(|(_, name)| *name == run.decision.as_ref().unwrap().by.name());
             // An automatic approval shows the run to no person.
             let told = if approver.is_some() { told(run) } else { String::new() };
-            let (is_rollback, shows_stop) = (told.contains("This is a rollback"), told.contains("This may bring back"));
+            let is_rollback = approver.is_some() && run.is_rollback();
+            let shows_stop = told.contains("This may bring back");
             let added = after - before;
             let lost = &(before - after) - &repository.withdrawn;
             if approver.is_none() && run.is_from_forge() {
