@@ -22,6 +22,7 @@ mod pods;
 mod redacted_policies;
 mod row_shape;
 mod sentences;
+mod severity;
 mod step_budget;
 mod table;
 pub(crate) mod tags;
@@ -45,9 +46,10 @@ use crate::resolved_policies::ResolvedPolicies;
 
 pub(super) use existing_rules::ExistingRules;
 pub(super) use iam::AllowedActions;
-pub(super) use origins::Origins;
+pub(super) use origins::{Origins, PLACEMENT};
 pub(super) use redacted_policies::describe_visible_part;
 pub(super) use sentences::describe;
+pub(super) use severity::with_context;
 pub(super) use step_budget::StepBudget;
 
 /// Whether the value at `path` of a resource of this type is a policy, a network rule, or otherwise grants or limits access.

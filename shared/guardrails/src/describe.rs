@@ -44,7 +44,8 @@ pub fn describe<'f>(
         resources.entry(resource.address.as_ref()).and_modify(|one| *one = None).or_insert(Some(resource));
     }
     let has_cluster = resources.values().flatten().any(|one| one.kind.starts_with("aws_eks_"));
-    let budget = StepBudget::new();
+    // Better words must not use up the steps on which grades depend.
+    let (budget, budget_for_words) = (StepBudget::new(), StepBudget::new());
     let origins = view.map(|view| Origins::of(view, account, &budget));
     let objects = view.map(Sentences::of);
     let existing_rules = LazyCell::new(|| ExistingRules::new(resources.values().flatten().copied()));
@@ -77,6 +78,11 @@ pub fn describe<'f>(
         };
         let found =
             of_harm.or_else(of_partial_values).unwrap_or_else(|| access::describe(change, path, account, &budget));
+        let found = if reason.is_harm() {
+            found
+        } else {
+            access::with_context(found, change, path, account, &budget_for_words)
+        };
         Some(existing_rules.correct(change, found))
     };
     let described = |finding: &'f FindingRecord| {

@@ -30,8 +30,10 @@ pub struct Description {
     pub is_certain: bool,
     /// Whether a part of the effect depends on an unknown or redacted value.
     pub has_unseen_part: bool,
-    /// Whether all that it says is that a value is unknown or redacted.
-    pub is_only_unseen: bool,
+    /// Whether it cannot say what happens, because a value is unknown, redacted or not understood. People see "not checked".
+    pub is_vague: bool,
+    /// Whether it only lets web traffic in. That is ordinary for a new service, and not for one that was private.
+    pub(super) is_website: bool,
     /// Whether somebody may do everything in the account.
     pub(super) is_unlimited: bool,
     /// Whether it is about the resources that unknown values refer to. Its grades then also hold for `access-not-understood`.
@@ -54,7 +56,8 @@ impl Description {
             possible: &[],
             is_certain: true,
             has_unseen_part: false,
-            is_only_unseen: false,
+            is_vague: false,
+            is_website: false,
             is_unlimited: false,
             is_of_references: false,
         }
@@ -70,9 +73,31 @@ impl Description {
         Self {
             is_certain: false,
             has_unseen_part: true,
-            is_only_unseen: true,
+            is_vague: true,
             ..Self::ungraded(format!("An unknown or redacted value may {effect}"))
         }
+    }
+
+    /// A change that no sentence fits.
+    pub(super) fn not_understood() -> Self {
+        Self::ungraded("").into_vague()
+    }
+
+    /// Takes back the words. The grades stay, because approvals and `forbid` depend on them.
+    pub(super) fn into_vague(self) -> Self {
+        let text = format!("Access settings of {OBJECT} change in a way that plangate cannot assess");
+        Self { text, details: Vec::new(), severity: Some(Severity::Medium), is_vague: true, is_website: false, ..self }
+    }
+
+    /// Takes the sentences and the severity of `words`. The grades stay here too.
+    pub(super) fn reworded(self, words: Self) -> Self {
+        let severity = words.severity().or(Some(Severity::Medium));
+        let Self { text, details, is_vague, is_website, is_minor, .. } = words;
+        Self { text, details, severity, is_vague, is_website, is_minor, ..self }
+    }
+
+    pub(super) fn into_website(self) -> Self {
+        Self { is_website: true, ..self.with_severity(Severity::Medium) }
     }
 
     /// The same effect, which can also have these grades.
@@ -126,7 +151,7 @@ impl Description {
     pub(super) fn joined(mut all: Vec<Self>) -> Option<Self> {
         all.sort_by_key(|one| {
             let grade = one.grades.first().copied().unwrap_or(Grade::FurtherActions);
-            (one.severity().unwrap_or(Severity::Medium), !one.is_certain, grade, !one.is_unlimited)
+            (one.severity().unwrap_or(Severity::Medium), one.is_vague, !one.is_certain, grade, !one.is_unlimited)
         });
         let mut seen = BTreeSet::new();
         let mut texts = all.iter().flat_map(Self::sentences).filter(|text| seen.insert(*text)).cloned();
@@ -134,7 +159,8 @@ impl Description {
             is_of_references: all.iter().all(|one| one.is_of_references),
             is_certain: all.iter().any(|one| one.is_certain),
             has_unseen_part: all.iter().any(|one| one.has_unseen_part),
-            is_only_unseen: all.iter().all(|one| one.is_only_unseen),
+            is_vague: all.iter().all(|one| one.is_vague),
+            is_website: all.iter().any(|one| one.is_website),
             text: texts.next()?,
             details: texts.collect(),
             remedy: all.iter().find_map(|one| one.remedy.clone()),

@@ -30,6 +30,7 @@ pub mod revisions;
 mod selection;
 mod sides;
 pub mod unknown_values;
+pub mod unset_values;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;

@@ -8,7 +8,7 @@ use plangate_projection::{Attribute, Shown};
 
 use crate::policy_documents::{Resource, proven};
 
-const NAME_ATTRIBUTES: [&str; 9] = [
+const NAME_ATTRIBUTES: [&str; 10] = [
     "name",
     "identifier",
     "cluster_identifier",
@@ -17,6 +17,7 @@ const NAME_ATTRIBUTES: [&str; 9] = [
     "alarm_name",
     "family",
     "function_name",
+    "key",
     "bucket",
 ];
 
@@ -50,8 +51,8 @@ pub struct ObjectName {
 impl ObjectName {
     /// Names the resource itself, as it is called before the change.
     pub(crate) fn from_resource(resource: &Resource<'_>) -> Self {
-        let attribute = NAME_ATTRIBUTES.iter().find_map(|path| {
-            let attribute = resource.attributes.iter().find(|attribute| attribute.path == *path)?;
+        let attribute = name_attributes(&resource.kind).find_map(|path| {
+            let attribute = resource.attributes.iter().find(|attribute| attribute.path == path)?;
             visible_text(attribute.before.as_ref().or(attribute.after.as_ref())?)
         });
         Self { noun: noun(&resource.kind), name: code(attribute.unwrap_or(&resource.address)) }
@@ -61,7 +62,7 @@ impl ObjectName {
     pub(crate) fn from_target(resource: &Resource<'_>) -> Self {
         let find = |path: &str| resource.attributes.iter().find(|attribute| attribute.path == path);
         let Some((_, path, owner)) = OWNERS.iter().find(|(prefix, ..)| resource.kind.starts_with(prefix)) else {
-            let name = NAME_ATTRIBUTES.iter().find_map(|path| latest_text(find(path)?));
+            let name = name_attributes(&resource.kind).find_map(|path| latest_text(find(path)?));
             return Self { noun: noun(&resource.kind), name: code(name.unwrap_or(&resource.address)) };
         };
 
@@ -79,6 +80,12 @@ impl fmt::Display for ObjectName {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} {}", self.noun, self.name)
     }
+}
+
+/// Only a bucket's object has its name in `key`. Elsewhere that can be a credential.
+fn name_attributes(kind: &str) -> impl Iterator<Item = &'static str> {
+    let is_object = kind.starts_with("aws_s3_") && kind.contains("_object");
+    NAME_ATTRIBUTES.into_iter().filter(move |name| *name != "key" || is_object)
 }
 
 fn latest_text<'v>(attribute: &'v Attribute<Value<'_>>) -> Option<&'v str> {

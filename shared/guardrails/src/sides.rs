@@ -35,6 +35,18 @@ pub(super) fn has_unseen(value: &Value<'_>) -> bool {
     value.leaves().into_iter().any(is_unseen)
 }
 
+/// A value without its placeholders, as if they were unset.
+pub(super) fn without_unseen<'v>(value: &Value<'v>) -> Value<'v> {
+    match value {
+        Value::Array(items) => Value::Array(items.iter().filter(|item| !is_unseen(item)).map(without_unseen).collect()),
+        Value::Object(fields) => {
+            Value::Object(fields.iter().map(|(name, field)| (name.clone(), without_unseen(field))).collect())
+        }
+        _ if is_unseen(value) => Value::Null,
+        _ => value.clone(),
+    }
+}
+
 /// A resource before and after its change, as a projection shows it. A side that does not exist is empty.
 pub(super) fn of_projection<'a>(resource: &ResourceChange<'_, Value<'a>>) -> [Value<'a>; 2] {
     of_projection_with(resource, |_| None)

@@ -27,6 +27,19 @@ pub(crate) fn prove_by_rules_4(modules: &Modules, document: &PlanDocument<'_>) -
     prove_with(modules, document, None).references
 }
 
+/// Keeps those `arguments`, each an address and a name, that are proven to be empty.
+pub(crate) fn retain_empty(
+    modules: &Modules,
+    document: &PlanDocument<'_>,
+    secret_variables: &[String],
+    arguments: &mut Vec<(String, String)>,
+) {
+    let settled = SettledValues::of(document);
+    let is_settled = |block: &str, attribute: Option<&str>| settled.is_settled(block, attribute);
+    let prover = Prover::new(modules, document, &is_settled, Some(secret_variables));
+    arguments.retain(|(address, name)| prover.is_empty(address, name) == Some(true));
+}
+
 fn prove_with(modules: &Modules, document: &PlanDocument<'_>, secret_variables: Option<&[String]>) -> Proofs {
     let settled = SettledValues::of(document);
     let is_settled = |block: &str, attribute: Option<&str>| settled.is_settled(block, attribute);

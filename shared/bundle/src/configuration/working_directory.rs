@@ -13,7 +13,7 @@ use crate::Limits;
 use crate::configuration::config::{Dialect, read_facts};
 use crate::configuration::dynamic_blocks;
 use crate::configuration::manifest::EngineManifest;
-use crate::configuration::sole_references::{Definitions, prove};
+use crate::configuration::sole_references::{Definitions, Modules, prove, retain_empty};
 
 /// The parsed configuration in a directory. Modules and files that cannot be read are left out.
 pub struct WorkingDirectory {
@@ -105,12 +105,24 @@ impl WorkingDirectory {
     /// Proves which unknown values of `plan` are a single reference, or unset.
     #[must_use]
     pub fn proofs(&self, plan: &PlanDocument<'_>, secret_variables: &[String]) -> Proofs {
+        prove(&self.definitions(), plan, secret_variables)
+    }
+
+    /// Keeps those `arguments` of `plan`, each an address and a name, that are an empty list or have no blocks.
+    pub fn retain_empty(
+        &self,
+        plan: &PlanDocument<'_>,
+        secret_variables: &[String],
+        arguments: &mut Vec<(String, String)>,
+    ) {
+        if !arguments.is_empty() {
+            retain_empty(&self.definitions(), plan, secret_variables, arguments);
+        }
+    }
+
+    fn definitions(&self) -> Modules {
         let modules = self.modules.iter().filter(|_| self.modules.len() <= Limits::default().module_calls);
-        prove(
-            &modules.filter_map(|(key, module)| Some((key.clone(), module.definitions.clone()?))).collect(),
-            plan,
-            secret_variables,
-        )
+        modules.filter_map(|(key, module)| Some((key.clone(), module.definitions.clone()?))).collect()
     }
 
     /// Returns the input of the taint analysis. Workspace secrets set the root variables `secret_variables`.

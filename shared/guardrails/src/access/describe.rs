@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use plangate_findings::{Grade, code};
+use plangate_findings::{Grade, Severity, code};
 use plangate_plan::actions::Actions;
 use plangate_plan::value::Value;
 
@@ -14,7 +14,7 @@ use crate::access::step_budget::StepBudget;
 use crate::access::table::{AccessType, AttributeRule, RowShape};
 use crate::access::{iam, network, table};
 use crate::description::{Description, OBJECT, codes};
-use crate::sides::{Change, has_unseen, is_unseen};
+use crate::sides::{Change, has_unseen, is_hidden, is_unseen, without_unseen};
 
 /// Attributes with the ARNs of attached policies.
 const ATTACHED: [&str; 4] = ["managed_policy_arn", "managed_policy_arns", "policy_arn", "policy_arns"];
@@ -113,14 +113,26 @@ impl Subject<'_> {
             RowShape::GroupRule => self.traffic(before, after, is_outgoing, network::group_rules),
             RowShape::SingleRule => self.traffic(before, after, is_outgoing, network::single_rule),
             RowShape::LambdaPermission => {
-                let [old, new] =
-                    [before, after].map(|side| permission(Some(side).filter(|side| !side.is_empty())).ok());
-                let mut gains = iam::gains([&old?, &new?], OBJECT, self.account, self.budget);
-                gains.extend(has_unseen(after.get("source_arn")).then(unseen));
-                Some(gains)
+                let gains = self.permission(before, after)?;
+                if !has_unseen(after.get("source_arn")) {
+                    return Some(gains);
+                }
+                let graded = Description::joined([gains, vec![unseen()]].concat())?;
+                // A source only limits a permission, so without one it is at its widest.
+                let widest = self.permission(&Value::Null, &without_unseen(after)).and_then(Description::joined);
+                let Some(mut widest) = widest else { return Some(vec![graded]) };
+                let how = if is_hidden(after.get("source_arn")) { "redacted" } else { "unknown until apply" };
+                widest.text += &format!(", for a source that is {how}");
+                let has_unseen_part = widest.severity().is_some_and(|severity| severity < Severity::Medium);
+                Some(vec![Description { has_unseen_part, ..graded.reworded(widest) }])
             }
             RowShape::AclRule | RowShape::Attributes => None,
         }
+    }
+
+    fn permission(&self, before: &Value<'_>, after: &Value<'_>) -> Option<Vec<Description>> {
+        let [old, new] = [before, after].map(|side| permission(Some(side).filter(|side| !side.is_empty())).ok());
+        Some(iam::gains([&old?, &new?], OBJECT, self.account, self.budget))
     }
 
     fn traffic(
@@ -204,6 +216,13 @@ impl Subject<'_> {
                 Description::graded(format!("{OBJECT} loses its permissions boundary"), [Grade::Administrative])
             }
             _ if after.is_empty() && rule != Some(AttributeRule::Exact) => return None,
+            (Some(AttributeRule::Opens), _) if name == "map_public_ip_on_launch" => {
+                public(&format!("Instances that start in {OBJECT} get a public IP address"))
+                    .with_severity(Severity::Medium)
+            }
+            (Some(AttributeRule::Opens), _) if name.contains("public_ip") => {
+                public(&format!("{OBJECT} gets a public IP address")).into_website()
+            }
             (Some(AttributeRule::Opens), _) if name.contains("public") => {
                 public(&format!("{OBJECT} becomes reachable from the internet"))
             }

@@ -31,7 +31,7 @@ impl ExistingRules {
         }
 
         let text = "An existing security group rule moves to another address, and opens nothing new".to_owned();
-        Description { text, details: Vec::new(), ..description }.with_severity(Severity::Low)
+        Description { text, details: Vec::new(), is_vague: false, ..description }.with_severity(Severity::Low)
     }
 }
 

@@ -10,6 +10,7 @@ mod policy;
 mod principal;
 mod resource;
 mod sentences;
+mod severity;
 
 pub(crate) use allowed_actions::AllowedActions;
 pub(super) use compare::widens;
@@ -17,3 +18,4 @@ pub(super) use gains::{REDACTED, gains, lockout, new_callers};
 pub(super) use name_set::Unclear;
 pub(super) use policy::IamPolicy;
 pub(super) use sentences::ALL_RESOURCES;
+pub(super) use severity::UNKNOWN_ACCOUNT;

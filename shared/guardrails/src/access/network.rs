@@ -6,7 +6,7 @@ mod parse;
 mod range;
 mod rules;
 
-pub(super) use openings::openings;
+pub(super) use openings::{is_web_port, openings};
 pub(super) use parse::{acl_rules, group_rules, single_rule};
 pub(super) use range::AddressRange;
 pub(super) use rules::Rule;

@@ -9,7 +9,7 @@ mod stand_ins;
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_findings::{Grade, Severity, code};
+use plangate_findings::{Grade, code};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::Reference;
 use plangate_plan::value::Value;
@@ -30,7 +30,7 @@ use crate::sides::Change;
 /// Blocks that connect a workload to a network. Their flags open access only while they are true.
 const NETWORK_BLOCKS: [&str; 4] = ["network_configuration", "network_interfaces", "vpc_config", "vpc_options"];
 /// Where a workload is. Its security groups and its public address decide who reaches it.
-const PLACEMENT: [&str; 4] = ["subnet_id", "subnet_ids", "subnets", "vpc_id"];
+pub(crate) const PLACEMENT: [&str; 4] = ["subnet_id", "subnet_ids", "subnets", "vpc_id"];
 
 type Unknown<'r, 'a> = &'r Attribute<Value<'a>>;
 
@@ -120,8 +120,7 @@ impl<'v, 'a> Origins<'v, 'a> {
                 codes(followed)
             ))
         });
-        let severity = words.severity().or(Some(Severity::Medium));
-        Some(Description { text: words.text, details: words.details, severity, ..graded })
+        Some(graded.reworded(words))
     }
 
     /// The ordinary description of a rule in which names stand in for the unknown values.
@@ -192,9 +191,11 @@ impl<'v, 'a> Origins<'v, 'a> {
         let others = other_changes(resource, name);
         if !others.is_empty() {
             all.push(if others == ["assign_public_ip"] || others == ["associate_public_ip_address"] {
-                Description { possible: Grade::ALL, ..further(format!("{OBJECT} gains or loses a public IP address")) }
+                let is_public = change.after.get(name).leaves().contains(&&Value::Bool(true));
+                let verb = if is_public { "gets a" } else { "has no" };
+                Description { possible: Grade::ALL, ..further(format!("{OBJECT} {verb} public IP address")) }
             } else {
-                Description::ungraded(format!("Sets {}", codes(others)))
+                Description { is_vague: true, ..Description::ungraded(format!("Not checked: {}", codes(others))) }
             });
         }
         Description::joined(all)
@@ -301,6 +302,7 @@ fn only_names(unknown: &[Unknown<'_, '_>]) -> Option<Description> {
     Some(Description {
         is_certain: false,
         has_unseen_part: true,
+        is_vague: true,
         ..Description::ungraded(format!("An unknown value that {how} {} may widen access", codes(addresses)))
     })
 }

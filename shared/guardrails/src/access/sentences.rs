@@ -1,8 +1,7 @@
-//! Chooses the sentence for a finding about access. Each finding gets one: if no special sentence exists, a general one has
-//! the values that change.
+//! Chooses the sentence for a finding about access. If none fits, the description is vague, and people see "not checked".
 
 mod azure;
-mod general;
+pub(super) mod exposures;
 mod google;
 mod kubernetes;
 mod sources;
@@ -18,10 +17,14 @@ use plangate_plan::value::Value;
 use crate::access::outsiders::Outsider;
 use crate::access::step_budget::StepBudget;
 use crate::access::{containers, describe as by_rules, destinations, outsiders, table};
-use crate::description::Description;
+use crate::description::{Description, OBJECT};
 use crate::sides::{Change, is_unseen};
 
 pub(super) use sources::ADDRESS_LISTS;
+
+/// Types in which a URL is the site's own origin or its issuer of tokens, and receives no data.
+const SIGN_IN_AND_CORS_TYPES: [&str; 3] =
+    ["aws_apigatewayv2_api", "aws_apigatewayv2_authorizer", "aws_s3_bucket_cors_configuration"];
 
 /// Describes the finding about the attribute `path`, or about the whole resource.
 pub(crate) fn describe(
@@ -37,9 +40,23 @@ pub(crate) fn describe(
         .or_else(|| of_grants(change, path))
         .or_else(|| templates::describe(change, path))
         .or_else(|| destinations::describe(change, path?, account))
-        .or_else(|| by_rules::describe(change, path, account, budget))
-        .unwrap_or_else(|| general::describe(change, path));
-    with_outsiders(description, change, path, account)
+        .or_else(|| by_rules::describe(change, path, account, budget));
+    description
+        .map_or_else(|| without_sentence(change, path, account), |one| with_outsiders(one, change, path, account))
+}
+
+/// Even a setting that plangate does not understand can name another account.
+fn without_sentence(change: Change<'_>, path: Option<&str>, account: Option<&str>) -> Description {
+    let is_minor = path.is_none() && !matches!(change.actions, Actions::Create | Actions::Update);
+    let found = with_outsiders(Description { is_minor, ..Description::not_understood() }, change, path, account);
+    if !found.grades.contains(&Grade::OtherAccount) {
+        return found;
+    }
+
+    let names = attributes(change, path);
+    let new = names.iter().flat_map(|name| outsiders::new_in(change, name, account)).collect();
+    let text = format!("The settings of {OBJECT} newly name {}", outsiders::in_words(&new));
+    found.reworded(Description::graded(text, [Grade::OtherAccount]))
 }
 
 /// The attributes that a finding is about.
@@ -71,7 +88,9 @@ fn of_grants(change: Change<'_>, path: Option<&str>) -> Option<Description> {
     let new = Description::joined(grants(change.after).into_iter().filter(|one| !old.contains(&one.text)).collect())?;
     // Only of a new resource are the grants all that happens. A rule can also get another priority, for example.
     let is_complete = *change.actions == Actions::Create && path.is_none();
-    Some(if is_complete { new } else { new.possibly(Grade::ALL) })
+    let new = if is_complete { new } else { new.possibly(Grade::ALL) };
+    let narrows = |name: &&str| sources::only_narrows(name, change.before.get(name), change.after.get(name));
+    Some(if names.iter().all(narrows) { new.into_vague() } else { new })
 }
 
 /// Adds the other accounts and outside addresses that the values newly name.
@@ -96,8 +115,13 @@ fn with_outsiders(
     }
     if is_outside && !description.grades.contains(&Grade::Public) {
         description.grades.remove(&Grade::FurtherActions);
-        description.grades.insert(Grade::OtherAccount);
-        description.severity = description.severity.map(|severity| severity.min(Severity::High));
+        // With this grade, the sentence has weighed the outsider already.
+        if description.grades.insert(Grade::OtherAccount) {
+            description.severity = description.severity.map(|severity| severity.min(Severity::High));
+        }
+        if SIGN_IN_AND_CORS_TYPES.contains(&change.kind) && new.iter().all(|one| matches!(one, Outsider::Address(_))) {
+            description = description.into_website();
+        }
     }
     if !new.is_empty() {
         description = description.possibly(&[Grade::OtherAccount]);

@@ -12,13 +12,15 @@ use crate::description::{Description, OBJECT, codes};
 use crate::object_name::ObjectName;
 use crate::objects::{Remains, remains};
 use crate::policy_documents::Resource;
-use crate::revisions::is_revision;
+use crate::revisions::{is_release_replacement, is_revision};
 use crate::sides;
 
-/// The ends of types that serve or route traffic.
-const SERVING_SUFFIXES: &str = "_alb _api _autoscaling_group _cluster _deployment _distribution _eip _elb _endpoint _function \
-    _gateway _instance _lb _listener _listener_rule _node_group _record _route _route_table_association _service _stage \
-    _source_mapping _subnet _subscription _target_group _vpc";
+/// Types that hold no data, serve no traffic and grant nothing, and that the configuration can create again. `*` is any start.
+const DISPOSABLE_TYPES: &str = "*_dashboard *_log_metric_filter *_metric_alarm *_query_definition aws_api_gateway_deployment \
+    aws_apigatewayv2_deployment aws_autoscaling_group_tag aws_cloudwatch_composite_alarm aws_ec2_tag aws_ecs_task_definition \
+    aws_lambda_invocation aws_lambda_layer_version aws_launch_configuration local_file local_sensitive_file null_resource \
+    random_id random_integer random_pet random_shuffle random_string random_uuid terraform_data time_offset time_rotating \
+    time_sleep time_static";
 /// Types whose secret no import can read back.
 const STATE_ONLY_TYPES: &str =
     "aws_iam_access_key aws_iam_user_login_profile random_bytes random_password tls_private_key";
@@ -104,9 +106,7 @@ fn removal(resource: &Resource<'_>, changed_users: &[&str]) -> Description {
     }
 
     let users = users_sentence(resource, changed_users);
-    let has_gap = matches!(resource.actions, Actions::Delete | Actions::DeleteThenCreate) && details.deposed.is_none();
-    let serves_traffic = SERVING_SUFFIXES.split(' ').any(|suffix| resource.kind.ends_with(suffix));
-    let is_outage = users.is_some() || has_gap && serves_traffic;
+    let is_outage = users.is_some() || resource.actions.destroys() && !is_disposable(resource);
     description.details.extend(users);
 
     let is_lost = resource.actions == Actions::Forget && STATE_ONLY_TYPES.split(' ').any(|kind| resource.kind == kind);
@@ -117,6 +117,12 @@ fn removal(resource: &Resource<'_>, changed_users: &[&str]) -> Description {
             Some("Move its state entry instead (docs/guides/state-surgery.md#move-keys-and-passwords)".to_owned());
     }
     description.with_severity(if is_outage || is_lost { Severity::High } else { Severity::Medium })
+}
+
+fn is_disposable(resource: &Resource<'_>) -> bool {
+    let matches =
+        |pattern: &str| pattern.strip_prefix('*').map_or(resource.kind == pattern, |end| resource.kind.ends_with(end));
+    DISPOSABLE_TYPES.split(' ').any(matches) || is_release_replacement(resource)
 }
 
 /// Describes a security group rule, whose address rarely says what it is for.

@@ -13,9 +13,41 @@ use super::prover::{Meaning, Prover};
 /// The most parts of a term. Locals can double a list at each step.
 const MAX_PARTS: usize = 2000;
 
-impl Prover<'_> {
+impl<'d> Prover<'d> {
     /// Returns the argument `name` of the instance at `address`.
     pub(super) fn argument(&self, address: &str, name: &str) -> Option<Term> {
+        let (module, block) = self.instance(address)?;
+        let body = module.definition(&block).filter(|resource| !resource.ignores_changes_of(name))?.body_with(name)?;
+        match body.value(name) {
+            Some(expression) if may_add_blocks(expression) => None,
+            Some(expression) => Some(self.to_term(&module.evaluate_argument(name, expression)?)),
+            None => Some(self.blocks(body, name, &module, &module.place(name))),
+        }
+    }
+
+    /// Whether the argument `name` is an empty list or map, or has only `dynamic` blocks for such.
+    pub(super) fn is_empty(&self, address: &str, name: &str) -> Option<bool> {
+        let is_empty = |term: Term| match term {
+            Term::List(items) => items.is_empty(),
+            Term::Object(fields) => fields.is_empty(),
+            _ => false,
+        };
+        if is_empty(self.argument(address, name)?) {
+            return Some(true);
+        }
+
+        let (module, block) = self.instance(address)?;
+        let body = module.definition(&block)?.body_with(name)?;
+        let mut dynamic = body.blocks_of("dynamic").filter(|block| block.label() == Some(name)).peekable();
+        let has_only_dynamic =
+            dynamic.peek().is_some() && body.value(name).is_none() && body.blocks_of(name).next().is_none();
+        let collections =
+            dynamic.map(|block| Some(self.to_term(&module.evaluate(block.body.value("for_each")?, None))));
+        Some(has_only_dynamic && collections.into_iter().all(|term| term.is_some_and(is_empty)))
+    }
+
+    /// Returns the scope of the instance at `address`, and the name of its block.
+    fn instance(&self, address: &str) -> Option<(ModuleInstance<'_, 'd>, String)> {
         let steps = steps_of_address(address);
         let mut rest = steps.as_slice();
         let mut calls = Vec::new();
@@ -24,14 +56,7 @@ impl Prover<'_> {
             rest = after;
         }
         let block = Vec::from_iter(rest.iter().map(|(name, _)| *name)).join(".");
-        let module = ModuleInstance::new(self, calls).in_block(&block, rest.last()?.1);
-
-        let body = module.definition(&block).filter(|resource| !resource.ignores_changes_of(name))?.body_with(name)?;
-        match body.value(name) {
-            Some(expression) if may_add_blocks(expression) => None,
-            Some(expression) => Some(self.to_term(&module.evaluate_argument(name, expression)?)),
-            None => Some(self.blocks(body, name, &module, &module.place(name))),
-        }
+        Some((ModuleInstance::new(self, calls).in_block(&block, rest.last()?.1), block))
     }
 
     /// Returns the blocks `kind` in `body`.

@@ -7,7 +7,7 @@ use crate::access::iam::glob::Glob;
 use crate::access::iam::name_set::{NamePattern as _, NameSet};
 use crate::access::iam::policy::{IamPolicy, Statement};
 use crate::access::iam::principal::Principal;
-use crate::access::iam::sentences::{ALL_RESOURCES, actions, grant_sentence, lifted_denial_sentence};
+use crate::access::iam::sentences::{actions, grant_sentence, lifted_denial_sentence};
 use crate::access::step_budget::StepBudget;
 use crate::description::Description;
 
@@ -15,7 +15,7 @@ use crate::description::Description;
 pub(in crate::access) const REDACTED: &str = "(sensitive value)";
 
 /// Actions with which a caller can give rights, also to itself.
-const GIVE_RIGHTS: &str = "eks:associateaccesspolicy eks:createaccessentry iam:addusertogroup iam:attachgrouppolicy \
+pub(super) const GIVE_RIGHTS: &str = "eks:associateaccesspolicy eks:createaccessentry iam:addusertogroup iam:attachgrouppolicy \
     iam:attachrolepolicy iam:attachuserpolicy iam:createaccesskey iam:createloginprofile iam:createpolicyversion \
     iam:deleterolepermissionsboundary iam:deleteuserpermissionsboundary iam:putgrouppolicy iam:putrolepermissionsboundary \
     iam:putrolepolicy iam:putuserpermissionsboundary iam:putuserpolicy iam:setdefaultpolicyversion \
@@ -100,17 +100,15 @@ pub(in crate::access) fn gains(
         let grades = if grades.is_empty() { vec![Grade::FurtherActions] } else { grades };
 
         let text = grant_sentence(&grant, &allowed, holder, reach);
-        let is_on_everything =
-            grant.principals == NameSet::Unnamed && grades == [Grade::FurtherActions] && text.contains(ALL_RESOURCES);
-        let mut description = Description { is_unlimited: grant.is_unlimited(), ..Description::graded(text, grades) };
+        let severity = grant.severity(&own, account, budget);
+        let mut description =
+            Description { is_unlimited: grant.is_unlimited(), severity, ..Description::graded(text, grades) };
 
         let is_own_root =
             |one: &Principal| one.name.ends_with(":root") && account.is_some() && one.account() == account;
         if matches!(grant.named(), [only] if is_own_root(only)) {
             description.details.push("That is this account, so its IAM policies decide who has access".to_owned());
             description.severity = Some(Severity::Medium);
-        } else if is_on_everything {
-            description.severity = Some(Severity::High);
         }
         description
     });
@@ -136,7 +134,7 @@ impl Statement {
             && matches!(&self.resources, NameSet::In(all) if all.iter().any(|one| one.is_everything()))
     }
 
-    fn administers(&self, budget: &StepBudget) -> bool {
+    pub(super) fn administers(&self, budget: &StepBudget) -> bool {
         let is_for_many = match &self.resources {
             NameSet::In(resources) => resources.iter().any(|one| one.has_wildcard()),
             other => *other != NameSet::Unnamed,
@@ -150,7 +148,7 @@ impl Statement {
     }
 
     /// How far beyond the accounts `own` the statement reaches.
-    fn reach(&self, own: &[&str]) -> Option<Grade> {
+    pub(super) fn reach(&self, own: &[&str]) -> Option<Grade> {
         let of_accounts = |accounts: Vec<&str>| {
             accounts.iter().any(|one| !own.contains(one) && *one != REDACTED).then_some(Grade::OtherAccount)
         };

@@ -88,6 +88,7 @@ fn principals(grant: &Statement, reach: Option<Grade>) -> String {
 fn resources(grant: &Statement, predecessor: Option<&Statement>) -> String {
     match &grant.resources {
         NameSet::Unnamed => String::new(),
+        _ if grant.takes_no_resource() => String::new(),
         NameSet::NotIn(_) => format!(" on {ALL_RESOURCES} except {}", join_names(&grant.resource_names)),
         NameSet::In(all) if all.iter().any(|resource| resource.is_everything()) => format!(" on {ALL_RESOURCES}"),
         NameSet::In(_) => {

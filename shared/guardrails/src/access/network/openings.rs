@@ -1,6 +1,6 @@
 //! Says which traffic the rules of a security group newly allow.
 
-use plangate_findings::{Grade, code};
+use plangate_findings::{Grade, Severity, code};
 use plangate_plan::value::Value;
 
 use crate::access::network::coverage::Coverage;
@@ -17,6 +17,8 @@ pub(in crate::access) fn openings(
     budget: &StepBudget,
 ) -> Vec<Description> {
     let allowed = Coverage::of(before);
+    let was_website =
+        before.iter().any(|rule| is_web(rule) && matches!(&rule.peer, Peer::Addresses(range) if range.is_vast()));
     let opening = |rule: &Rule| {
         let (peer, grade, possible): (_, _, &[Grade]) = match &rule.peer {
             Peer::Addresses(range) if range.is_everything() => ("the internet".to_owned(), Grade::Public, &[]),
@@ -38,9 +40,27 @@ pub(in crate::access) fn openings(
         }
         let ports = ports(rule);
         let verb = if ports.contains("ports") { "open" } else { "opens" };
-        Description { possible, ..Description::graded(format!("{ports} {verb} to {peer}"), [grade]) }
+        let opening = Description { possible, ..Description::graded(format!("{ports} {verb} to {peer}"), [grade]) };
+        let is_icmp = matches!(&rule.protocol, Protocol::One(protocol) if protocol == "1" || protocol == "58");
+        match is_web(rule) && grade != Grade::FurtherActions {
+            true if !was_website => opening.into_website(),
+            is_web if is_web || is_icmp => opening.with_severity(Severity::Medium),
+            _ => opening,
+        }
     };
     after.iter().filter(|rule| !allowed.covers(rule, budget)).map(opening).collect()
+}
+
+/// Whether a port is that of HTTP or HTTPS.
+pub(in crate::access) const fn is_web_port(port: u16) -> bool {
+    matches!(port, 80 | 443)
+}
+
+/// HTTP/3 uses UDP.
+fn is_web(rule: &Rule) -> bool {
+    let (first, last) = rule.ports;
+    let has_ports = matches!(&rule.protocol, Protocol::One(protocol) if protocol == "6" || protocol == "17");
+    has_ports && first == last && u16::try_from(first).is_ok_and(is_web_port)
 }
 
 fn ports(rule: &Rule) -> String {

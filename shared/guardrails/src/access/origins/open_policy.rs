@@ -5,6 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_findings::Severity;
 use plangate_plan::document::{Reference, Referred};
 use plangate_plan::value::Value;
 use plangate_projection::Attribute;
@@ -178,7 +179,7 @@ pub(super) fn gains<'a>(
             if unbounded {
                 // The wildcard is only the worst case.
                 description.replace(iam::ALL_RESOURCES, "resources that are unknown until apply");
-                description.severity = None;
+                description.severity = description.severity.filter(|severity| *severity != Severity::High);
             }
             all.push(description);
         }

@@ -6,6 +6,7 @@ use plangate_plan::document::{Reference, Referred};
 use plangate_plan::value::Value;
 use plangate_projection::Attribute;
 
+use crate::access::iam::UNKNOWN_ACCOUNT;
 use crate::description::{Description, codes};
 use crate::policy_documents::proven;
 
@@ -63,7 +64,7 @@ impl<'s> StandIns<'s> {
         }
         // If the account is not known, this one counts as another.
         let prefix =
-            format!("arn:aws:iam::{}:role/", self.account.filter(|own| !own.is_empty()).unwrap_or("000000000000"));
+            format!("arn:aws:iam::{}:role/", self.account.filter(|own| !own.is_empty()).unwrap_or(UNKNOWN_ACCOUNT));
         Some(self.add(&prefix, code(&reference.address)))
     }
 

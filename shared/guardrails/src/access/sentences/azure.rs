@@ -80,7 +80,7 @@ fn security_rule(rule: &Value<'_>) -> Option<Vec<Description>> {
     }
     let all = |names: &[&str]| Vec::from_iter(names.iter().flat_map(|name| at(rule, name)));
     let ports = all(&["destination_port_range", "destination_port_ranges"]);
-    let ports: Vec<String> = ports.into_iter().map(|port| sources::ports(rule.get("protocol"), port)).collect();
+    let ports: Vec<_> = ports.into_iter().map(|port| sources::ports(rule.get("protocol"), port)).collect();
     if visible(rule.get("direction"))?.eq_ignore_ascii_case("outbound") {
         let outgoing =
             |ports| Description::graded(format!("Allows outgoing traffic on {ports}"), [Grade::FurtherActions]);

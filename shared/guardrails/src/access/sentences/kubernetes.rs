@@ -77,8 +77,8 @@ fn role(object: &Value<'_>) -> Vec<Description> {
 
 fn service(object: &Value<'_>) -> Vec<Description> {
     let ports = either(object, "spec.port.port", "spec.ports.port");
-    let ports: Vec<String> = ports.into_iter().map(|port| sources::ports(&Value::Null, port)).collect();
-    let each = |describe: &dyn Fn(&str) -> Description| ports.iter().map(|port| describe(port)).collect();
+    let ports: Vec<_> = ports.into_iter().map(|port| sources::ports(&Value::Null, port)).collect();
+    let each = |describe: &dyn Fn(&sources::Ports) -> Description| ports.iter().map(describe).collect();
     let kind = at(object, "spec.type");
     match kind.first().map_or(Some("ClusterIP"), |kind| visible(kind)) {
         Some("LoadBalancer") if is_internal(object) => {
@@ -87,7 +87,7 @@ fn service(object: &Value<'_>) -> Vec<Description> {
         Some("LoadBalancer") => {
             let ranges = either(object, "spec.load_balancer_source_ranges", "spec.loadBalancerSourceRanges");
             let any = Value::String("*".into());
-            let ports: Vec<String> = ports.iter().map(|port| format!("{port} of a load balancer")).collect();
+            let ports: Vec<_> = ports.iter().map(|port| port.of("a load balancer")).collect();
             let opened = sources::all_opened(&ports, &if ranges.is_empty() { vec![&any] } else { ranges });
             // Not every controller enforces the ranges.
             opened.into_iter().flatten().map(|one| one.possibly(&[Grade::Public])).collect()

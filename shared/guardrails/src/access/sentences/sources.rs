@@ -1,11 +1,13 @@
 //! Says from where a network rule or a list of addresses admits traffic.
 
+use std::fmt;
+
 use plangate_findings::{Grade, code};
 use plangate_plan::value::Value;
 
-use crate::access::network::AddressRange;
+use crate::access::network::{AddressRange, is_web_port};
 use crate::access::sentences::wording::{named, visible};
-use crate::description::Description;
+use crate::description::{Description, OBJECT};
 
 /// Parts of the names of attributes that list admitted addresses, in any provider.
 pub(in crate::access) const ADDRESS_LISTS: [&str; 10] = [
@@ -23,9 +25,33 @@ pub(in crate::access) const ADDRESS_LISTS: [&str; 10] = [
 /// The most pairs of port and source that get a sentence each.
 const MAX_PAIRS: usize = 1000;
 
-/// "Opens `what` to …". A source is a range, or a name such as a tag of Google or a service tag of Azure.
-pub(super) fn opened(what: &str, source: &Value<'_>) -> Description {
-    let to = |whom: &str, grade| Description::graded(format!("Opens {what} to {whom}"), [grade]);
+/// The ports of a rule.
+pub(super) struct Ports {
+    /// "port 22", "UDP ports 1000-2000" or "all ports".
+    words: String,
+    /// The number, if it is one TCP port.
+    only: Option<u16>,
+}
+
+impl Ports {
+    pub(super) fn of(&self, owner: &str) -> Self {
+        Self { words: format!("{} of {owner}", self.words), only: self.only }
+    }
+}
+
+impl fmt::Display for Ports {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.words)
+    }
+}
+
+/// "Opens … to …". A source is a range, or a name such as a tag of Google or a service tag of Azure.
+fn opened(ports: &Ports, source: &Value<'_>) -> Description {
+    let Ports { words: what, only: port } = ports;
+    let to = |whom: &str, grade| {
+        let opening = Description::graded(format!("Opens {what} to {whom}"), [grade]);
+        if port.is_some_and(is_web_port) && grade != Grade::FurtherActions { opening.into_website() } else { opening }
+    };
     let text = visible(source).unwrap_or_default();
     match AddressRange::parse(text) {
         Some(range) if range.is_everything() => to("the internet", Grade::Public),
@@ -38,15 +64,23 @@ pub(super) fn opened(what: &str, source: &Value<'_>) -> Description {
 }
 
 /// One description for each port and source. There is none if they are too many.
-pub(super) fn all_opened(ports: &[String], sources: &[&Value<'_>]) -> Option<Vec<Description>> {
+pub(super) fn all_opened(ports: &[Ports], sources: &[&Value<'_>]) -> Option<Vec<Description>> {
     if ports.len().saturating_mul(sources.len()) > MAX_PAIRS {
         return None;
     }
     Some(ports.iter().flat_map(|port| sources.iter().map(move |source| opened(port, source))).collect())
 }
 
-/// "port 22", "UDP ports 1000-2000" or "all ports". No port means all.
-pub(super) fn ports(protocol: &Value<'_>, port: &Value<'_>) -> String {
+/// No port means all.
+pub(super) fn ports(protocol: &Value<'_>, port: &Value<'_>) -> Ports {
+    let is_tcp = visible(protocol).is_none_or(|name| ["tcp", "6", "*"].contains(&&*name.to_lowercase()));
+    Ports {
+        words: ports_in_words(protocol, port),
+        only: visible(port).filter(|_| is_tcp).and_then(|port| port.parse().ok()),
+    }
+}
+
+fn ports_in_words(protocol: &Value<'_>, port: &Value<'_>) -> String {
     let protocol = match visible(protocol).map(str::to_lowercase).as_deref() {
         None | Some("*" | "all" | "tcp" | "6") => "",
         Some("udp" | "17") => "UDP ",
@@ -64,8 +98,29 @@ pub(super) fn ports(protocol: &Value<'_>, port: &Value<'_>) -> String {
 pub(super) fn admitted(name: &str, value: &Value<'_>) -> Vec<Description> {
     if ADDRESS_LISTS.iter().any(|part| name.contains(part)) {
         let ranges = value.leaves().into_iter().filter(|leaf| leaf.text().and_then(AddressRange::parse).is_some());
-        return ranges.map(|range| opened("it", range).possibly(Grade::ALL)).collect();
+        let whole = Ports { words: OBJECT.to_owned(), only: None };
+        return ranges.map(|range| opened(&whole, range).possibly(Grade::ALL)).collect();
     }
-    let fields = value.as_list().iter().flat_map(Value::fields);
-    fields.flat_map(|(name, field)| admitted(name, field)).collect()
+
+    let of_block = |block: &Value<'_>| {
+        // A cluster keeps its list while its public endpoint is off.
+        let is_unused = *block.get("endpoint_public_access") == Value::Bool(false);
+        let all = block.fields().iter().flat_map(|(name, field)| admitted(name, field));
+        Vec::from_iter(all.map(|one| if is_unused { one.into_vague() } else { one }))
+    };
+    value.as_list().iter().flat_map(of_block).collect()
+}
+
+/// Whether an attribute has lists of addresses, and all that they admit was admitted before.
+pub(super) fn only_narrows(name: &str, before: &Value<'_>, after: &Value<'_>) -> bool {
+    let [old, new] = [before, after].map(|side| listed_ranges(name, side));
+    let is_small = old.len().saturating_mul(new.len()) <= MAX_PAIRS;
+    is_small && old != new && !new.is_empty() && new.iter().all(|range| old.iter().any(|former| former.covers(range)))
+}
+
+fn listed_ranges(name: &str, value: &Value<'_>) -> Vec<AddressRange> {
+    if ADDRESS_LISTS.iter().any(|part| name.contains(part)) {
+        return value.texts().filter_map(AddressRange::parse).collect();
+    }
+    value.as_list().iter().flat_map(Value::fields).flat_map(|(name, field)| listed_ranges(name, field)).collect()
 }

@@ -1,5 +1,6 @@
 //! Reads the tables of sentences. `aws.txt` explains their notation.
 
+use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
 use plangate_base::pattern::Pattern;
@@ -9,7 +10,7 @@ use plangate_plan::value::Value;
 
 use crate::access::sentences::wording::{all_quoted, at, visible};
 use crate::description::Description;
-use crate::sides::Change;
+use crate::sides::{Change, has_unseen};
 
 /// The tables, by the prefix of their types.
 pub(super) const TABLES: [(&str, &str); 4] = [
@@ -49,8 +50,17 @@ pub(super) fn describe(change: Change<'_>, path: Option<&str>) -> Option<Descrip
             return None;
         }
         // A former value can have limited access in any way.
-        Some(Description::graded(text, one.grade).possibly(if is_new { one.possible } else { Grade::ALL }))
+        let description = Description::graded(text, one.grade).possibly(if is_new { one.possible } else { Grade::ALL });
+        let only_loses = one.condition.is_none() && path.is_some_and(|name| only_loses_values(change, name));
+        Some(if only_loses { description.into_vague() } else { description })
     })
+}
+
+/// The sentences say what is granted, which would make the removal of a group or a route read like a new one.
+fn only_loses_values(change: Change<'_>, name: &str) -> bool {
+    let [old, new] = [change.before, change.after].map(|side| side.get(name));
+    let [had, has] = [old, new].map(|side| BTreeSet::from_iter(side.leaves().into_iter().filter_map(visible)));
+    *change.actions == Actions::Update && !has_unseen(new) && has.len() < had.len() && has.is_subset(&had)
 }
 
 fn lines() -> impl Iterator<Item = (&'static str, &'static str)> {

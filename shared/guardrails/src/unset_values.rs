@@ -1,0 +1,146 @@
+//! Tells an unknown value that the configuration leaves to the provider from one that nobody can review.
+
+use std::collections::BTreeSet;
+
+use plangate_findings::Finding;
+use plangate_plan::address::{block_of_address, is_managed};
+use plangate_plan::document::{PlanDocument, Reference};
+use plangate_plan::mask::Mask;
+use plangate_plan::value::Value;
+use plangate_projection::{Attribute, Projection, Shown};
+
+use crate::access::PLACEMENT;
+use crate::access::definitions::{Definition, DefinitionKind};
+use crate::object_name::ObjectName;
+use crate::policy_documents::{Resource, proven};
+
+/// What a plan that no runner has made leaves open about its configuration. Its redacted form shows such values as unset.
+#[derive(Debug, Clone, Default)]
+pub struct ConfigurationGaps {
+    /// The displayed addresses of the new resources whose arguments are missing.
+    without_arguments: BTreeSet<String>,
+    /// Plan JSON leaves `dynamic` blocks out, and only the files show them.
+    lacks_dynamic_blocks: bool,
+    /// The displayed addresses and the names of arguments that are written, but proven to be empty.
+    empty_arguments: BTreeSet<(String, String)>,
+}
+
+impl ConfigurationGaps {
+    /// Finds the gaps of a plan.
+    #[must_use]
+    pub fn new(plan: &PlanDocument<'_>, projection: &Projection) -> Self {
+        let mut created = plan.planned().rows.iter().filter(|row| row.actions.creates()).peekable();
+        let arguments = created.peek().map(|_| plan.sources().arguments()).unwrap_or_default();
+        let missing = created.filter(|row| !arguments.contains_key(&block_of_address(&row.address)));
+        Self {
+            without_arguments: missing.map(|row| projection.addresses().displayed(&row.address).to_owned()).collect(),
+            lacks_dynamic_blocks: plan.dynamic_blocks().is_none(),
+            empty_arguments: BTreeSet::new(),
+        }
+    }
+
+    /// Lets `retain_empty` choose among the unknown attributes that have a finding. A provider treats an empty one as unset.
+    pub fn prove_empty(
+        &mut self,
+        plan: &PlanDocument<'_>,
+        projection: &Projection,
+        findings: &[Finding],
+        retain_empty: impl FnOnce(&mut Vec<(String, String)>),
+    ) {
+        let found =
+            findings.iter().filter_map(|one| Some((one.address.as_deref()?, one.detail.as_ref()?.attribute()?)));
+        let found = BTreeSet::from_iter(found);
+        let addresses = BTreeSet::from_iter(found.iter().map(|(address, _)| *address));
+        let displayed = |address: &str| projection.addresses().displayed(address).to_owned();
+
+        let mut arguments = Vec::new();
+        for row in plan.planned().rows.iter().filter(|row| row.actions.creates()) {
+            let address = displayed(&row.address);
+            if addresses.contains(address.as_str()) {
+                let unknown = row.change().after_unknown.keys().iter().filter(|(_, mask)| *mask == Mask::Whole);
+                let names =
+                    unknown.map(|(name, _)| name.as_ref()).filter(|name| found.contains(&(address.as_str(), *name)));
+                arguments.extend(names.map(|name| (row.address.to_string(), name.to_owned())));
+            }
+        }
+        retain_empty(&mut arguments);
+        self.empty_arguments = arguments.into_iter().map(|(address, name)| (displayed(&address), name)).collect();
+    }
+
+    /// Whether the argument at `path` is proven to be empty.
+    #[must_use]
+    pub fn is_empty(&self, address: &str, path: &str) -> bool {
+        !self.empty_arguments.is_empty() && self.empty_arguments.contains(&(address.to_owned(), path.to_owned()))
+    }
+}
+
+/// Whether the attribute `name`, or the whole resource, has a part that is redacted, or unknown and not accounted for. Accounted
+/// for is what the configuration leaves unset, a workload's place, and the identifier of another resource of the plan.
+#[must_use]
+pub fn has_unreviewable_part(resource: &Resource<'_>, name: Option<&str>, gaps: Option<&ConfigurationGaps>) -> bool {
+    let is_identifier =
+        |one: &Reference| is_managed(&one.address) && ["arn", "id", "name"].contains(&one.attribute.as_str());
+    let is_accounted_for = |part: &Attribute<Value<'_>>| {
+        let leaf = part.path.rsplit('.').next().and_then(|step| step.split('[').next()).unwrap_or_default();
+        let is_reference = proven(part).is_some_and(|origin| origin.referred.all().iter().all(is_identifier));
+        is_unset(resource, part, gaps)
+            || Definition::from_path(&resource.kind, &part.path).is_none()
+                && (is_reference || PLACEMENT.contains(&leaf))
+    };
+
+    parts(resource, name).any(|part| match (&part.before, &part.after) {
+        (Some(Shown::Sensitive), _) | (_, Some(Shown::Sensitive)) => true,
+        (_, after) => *after == Some(Shown::Unknown) && !is_accounted_for(part),
+    })
+}
+
+/// Says what follows if the configuration leaves the whole attribute `name` unset, where that is the risk.
+#[must_use]
+pub fn risk_of_default(resource: &Resource<'_>, name: &str, gaps: Option<&ConfigurationGaps>) -> Option<String> {
+    parts(resource, Some(name)).find(|part| part.path == name && is_unset(resource, part, gaps))?;
+    let is_launched = parts(resource, Some("launch_template")).any(|part| !is_empty(part));
+    let has_groups =
+        parts(resource, Some("security_groups")).any(|part| !is_empty(part) && !is_unset(resource, part, gaps));
+
+    let risk = match (resource.kind.as_ref(), name) {
+        _ if is_launched => return None,
+        (kind, "associate_public_ip_address") if kind.contains("_instance") => {
+            "gets a public IP address if its subnet assigns one"
+        }
+        (_, "vpc_security_group_ids" | "security_group_ids") if !has_groups => {
+            "joins the default security group of its VPC"
+        }
+        ("aws_vpc_endpoint", "policy") => "lets every caller in its VPC use the whole service",
+        _ => return None,
+    };
+    let object = plangate_base::display::capital(&ObjectName::from_resource(resource).to_string());
+    Some(format!("{object} does not set `{name}`, so it {risk}"))
+}
+
+/// Whether the configuration leaves a whole attribute to the provider.
+#[must_use]
+pub fn is_left_unset(resource: &Resource<'_>, name: &str, gaps: Option<&ConfigurationGaps>) -> bool {
+    parts(resource, Some(name)).any(|part| part.path == name && is_unset(resource, part, gaps))
+}
+
+fn parts<'r, 'a>(resource: &'r Resource<'a>, name: Option<&'r str>) -> impl Iterator<Item = &'r Attribute<Value<'a>>> {
+    let is_part =
+        move |path: &str| name.is_none_or(|name| path.is_empty() || path.split(['.', '[']).next() == Some(name));
+    resource.attributes.iter().filter(move |attribute| is_part(&attribute.path))
+}
+
+fn is_empty(attribute: &Attribute<Value<'_>>) -> bool {
+    matches!(&attribute.after, Some(Shown::Known(value)) if value.is_empty())
+}
+
+/// Only in a new object does a missing origin mean that the configuration has no expression.
+fn is_unset(resource: &Resource<'_>, part: &Attribute<Value<'_>>, gaps: Option<&ConfigurationGaps>) -> bool {
+    let may_be_block =
+        || Definition::from_path(&resource.kind, &part.path).is_some_and(|one| one.kind != DefinitionKind::Policy);
+    let is_in_gap = |gaps: &ConfigurationGaps| {
+        gaps.without_arguments.contains(resource.address.as_ref()) || gaps.lacks_dynamic_blocks && may_be_block()
+    };
+    let has_no_expression = part.origin.is_none() && !gaps.is_some_and(is_in_gap);
+    let is_proven_empty = gaps.is_some_and(|gaps| gaps.is_empty(&resource.address, &part.path));
+    resource.actions.creates() && part.after == Some(Shown::Unknown) && (has_no_expression || is_proven_empty)
+}
