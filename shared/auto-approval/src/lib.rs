@@ -1,6 +1,9 @@
 //! Decides whether a run can be applied without a person. This is where the result of the policy checks (`guardrails`) meets the
 //! automated reviewer's verdict (`records`). Neither of those crates knows the other.
 
+mod acceptance;
+mod assessment;
+pub mod changes;
 mod proof;
 pub mod rules;
 pub mod sample;

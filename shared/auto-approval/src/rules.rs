@@ -7,45 +7,18 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::display::list_some;
 use plangate_guardrails::policy_documents::PolicyDocuments;
-use plangate_guardrails::revisions::{is_release_replacement, is_revision};
-use plangate_plan::actions::Actions;
 use plangate_plan::canonical::write_string;
-use plangate_plan::value::Value;
-use plangate_policy::CustomRules;
-use plangate_projection::{Attribute, PlanWide, ProjectionView, ResourceChange, Shown};
+use plangate_projection::ProjectionView;
 use plangate_records::review::Cause;
 use plangate_records::review::verdict::{Judgement, LONGEST_NOTE, MOST_FINDINGS, Remark, Severity};
 use plangate_records::rule_sets::{RELEASE_RULES, ReviewRules};
-use serde::{Deserialize, Serialize};
 use serde_json::json;
+
+pub use crate::acceptance::{Acceptance, AcceptanceEngine, Engines};
+use crate::assessment::{Accepted, Assessment, Part, plan_wide};
 
 /// How many attributes a finding names.
 const NAMED_ATTRIBUTES: usize = 5;
-/// The longest name of a rule in the reasoning, in bytes.
-const LONGEST_RULE: usize = 64;
-
-/// A member of the set `accept`: a part of a change that nobody needs to read.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Acceptance {
-    /// The name of the rule, for the reasoning.
-    pub rule: Option<String>,
-    /// The address of a resource.
-    pub address: Option<String>,
-    /// The path of one attribute. Without it, the whole change of the resource is accepted.
-    pub path: Option<String>,
-    /// The name of an output.
-    pub output: Option<String>,
-    /// The address of a resource of which a new revision is judged like an update, attribute by attribute.
-    pub revision: Option<String>,
-}
-
-/// Evaluates the rules of a reviewer. The result must depend on the arguments only.
-pub trait AcceptanceEngine: std::fmt::Debug + Send + Sync {
-    /// The members of `accept` for `input`, a JSON text. `None` if there is no result: an error, an undefined value, or an
-    /// exceeded limit.
-    fn accepted(&self, rules: &CustomRules, input: &[u8]) -> Option<Vec<Acceptance>>;
-}
 
 /// What the rules get besides the projection.
 #[derive(Debug, Clone, Copy, Default)]
@@ -87,35 +60,38 @@ pub fn review(
     circumstances: Circumstances<'_>,
 ) -> Result<String, Cause> {
     let view = ProjectionView::parse(projection).map_err(|_| Cause::SubmissionMalformed)?;
+    Ok(verdict(&view, &evaluate(engine, rules, projection, circumstances)?))
+}
+
+/// Returns what the rules accept of a projection.
+///
+/// # Errors
+/// The projection cannot be read, or the rules have no result.
+pub fn evaluate(
+    engine: &dyn AcceptanceEngine,
+    rules: &ReviewRules,
+    projection: &[u8],
+    circumstances: Circumstances<'_>,
+) -> Result<Vec<Acceptance>, Cause> {
     let input = input(projection, circumstances)?;
     let mut accepted = Vec::new();
     for program in rules.programs() {
         accepted.extend(engine.accepted(&program, &input).ok_or(Cause::RulesFailed)?);
     }
-    Ok(verdict(&view, &accepted))
+    Ok(accepted)
 }
 
 /// The verdict on a projection of which the rules accept these parts.
 #[must_use]
 pub fn verdict(view: &ProjectionView<'_>, accepted: &[Acceptance]) -> String {
     let mut tally = Tally::default();
-    for (holds, note) in plan_wide(&view.plan) {
-        if holds {
-            tally.object(None, note.to_owned());
-        }
-    }
-    // The apply may undo what was done in an emergency. Whether other drift matters is for the policy to say.
-    let drifted: BTreeSet<_> = view.plan.drift.iter().map(|one| &one.address).collect();
-    if view.resources.iter().any(|one| drifted.contains(&one.address)) {
-        tally.object(
-            None,
-            "The plan changes resources that were modified outside the configuration (drift).".to_owned(),
-        );
+    for (_, note) in plan_wide(view).into_iter().filter(|(holds, _)| *holds) {
+        tally.object(None, note.to_owned());
     }
     let accepted = Accepted::of(accepted);
     let documents = PolicyDocuments::of(view);
     for resource in &view.resources {
-        tally.resource(resource, &accepted, &documents);
+        tally.resource(&resource.address, accepted.assess(resource, &documents));
     }
     for output in view.outputs.iter().filter(|output| !output.actions.is_no_op()) {
         match accepted.outputs.get(&*output.name) {
@@ -124,68 +100,6 @@ pub fn verdict(view: &ProjectionView<'_>, accepted: &[Acceptance]) -> String {
         }
     }
     tally.into_verdict()
-}
-
-/// What rules cannot accept, because it concerns the whole plan.
-fn plan_wide<V>(plan: &PlanWide<'_, V>) -> [(bool, &'static str); 4] {
-    [
-        (plan.errored || plan.incomplete, "The plan is incomplete."),
-        (!plan.deferred.is_empty(), "The plan defers some changes to a later apply."),
-        (!plan.invocations.is_empty(), "The apply invokes provider actions."),
-        (!plan.options.is_default(), "The plan was made with options such as `--destroy`, `--replace` or `--target`."),
-    ]
-}
-
-/// The accepted parts, each with the name of its rule.
-#[derive(Default)]
-struct Accepted<'a> {
-    resources: BTreeMap<&'a str, &'a str>,
-    attributes: BTreeMap<(&'a str, &'a str), &'a str>,
-    outputs: BTreeMap<&'a str, &'a str>,
-    revisions: BTreeSet<&'a str>,
-}
-
-impl<'a> Accepted<'a> {
-    fn of(members: &'a [Acceptance]) -> Self {
-        let mut accepted = Self::default();
-        for Acceptance { rule, address, path, output, revision } in members {
-            accepted.revisions.extend(revision.as_deref());
-            let rule = rule.as_deref().filter(|rule| is_name(rule)).unwrap_or("accept");
-            match (address.as_deref(), path.as_deref(), output.as_deref()) {
-                (Some(address), None, None) => {
-                    accepted.resources.insert(address, rule);
-                }
-                (Some(address), Some(path), None) => {
-                    accepted.attributes.insert((address, path), rule);
-                }
-                (None, None, Some(output)) => {
-                    accepted.outputs.insert(output, rule);
-                }
-                // It names nothing, or two things at once.
-                _ => {}
-            }
-        }
-        accepted
-    }
-}
-
-fn is_name(rule: &str) -> bool {
-    let plain = rule.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"._-".contains(&byte));
-    plain && (1..=LONGEST_RULE).contains(&rule.len())
-}
-
-/// In an update, the AWS provider turns null into `""` and back in blocks that nobody has touched.
-fn only_blanks_differ(attribute: &Attribute<Value<'_>>) -> bool {
-    fn alike(old: &Value<'_>, new: &Value<'_>) -> bool {
-        let is_blank = |value: &Value<'_>| *value == Value::Null || value.text() == Some("");
-        let same_block = |(old, new): (&Value<'_>, &Value<'_>)| {
-            let mut fields = old.differing(new).into_iter().map(|name| (old.get(name), new.get(name)));
-            matches!((old, new), (Value::Object(_), Value::Object(_)))
-                && fields.all(|(old, new)| is_blank(old) && is_blank(new) || alike(old, new))
-        };
-        matches!((old, new), (Value::Array(old), Value::Array(new)) if old.len() == new.len() && old.iter().zip(new).all(same_block))
-    }
-    matches!((&attribute.before, &attribute.after), (Some(Shown::Known(old)), Some(Shown::Known(new))) if alike(old, new))
 }
 
 /// The parts of a change that were accepted, and the others.
@@ -209,42 +123,20 @@ impl<'a> Tally<'a> {
         }
     }
 
-    fn resource(
-        &mut self,
-        resource: &ResourceChange<'_, Value<'_>>,
-        accepted: &Accepted<'a>,
-        documents: &PolicyDocuments<'_, '_>,
-    ) {
-        let address = &*resource.address;
-        if resource.details.deposed.is_some() {
-            // It has the address of the object in use, so a rule cannot tell them apart.
-            return self.object(
-                Some(address),
-                "The plan changes a deposed object, which an earlier replacement left behind.".to_owned(),
-            );
-        }
-        if let Some(rule) = accepted.resources.get(address) {
-            return self.accept(rule);
-        }
-        if documents.is_known_read(resource) {
-            return;
-        }
-        let details = &resource.details;
-        let relocated = details.import.is_some() || details.previous_address.is_some();
-        let is_like_update = resource.actions == Actions::Update
-            || accepted.revisions.contains(address) && (is_revision(resource) || is_release_replacement(resource));
-        if !is_like_update || relocated || resource.attributes.iter().all(Attribute::stays) {
-            return self.object(Some(address), "No rule accepts the whole change of this resource.".to_owned());
-        }
+    fn resource(&mut self, address: &str, assessment: Assessment<'_, 'a>) {
+        let attributes = match assessment {
+            Assessment::Accepted(rule) => return self.accept(rule),
+            Assessment::WithoutEffect => return,
+            Assessment::Refused(why) => return self.object(Some(address), why.to_owned()),
+            Assessment::Attributes(attributes) => attributes,
+        };
+
         let mut left = BTreeSet::new();
-        for attribute in resource.attributes.iter().filter(|attribute| !attribute.stays()) {
-            match accepted.attributes.get(&(address, attribute.path.as_str())) {
-                Some(rule) => self.accept(rule),
-                None if resource.kind.starts_with("aws_") && only_blanks_differ(attribute) => {}
-                None if documents.keeps_policy(resource, attribute) => {}
-                None => {
-                    left.insert(attribute.path.as_str());
-                }
+        for (path, part) in attributes {
+            match part {
+                Part::Accepted(rule) => self.accept(rule),
+                Part::WithoutEffect => {}
+                Part::Left => left.extend([path]),
             }
         }
         if !left.is_empty() {

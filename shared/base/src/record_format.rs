@@ -71,6 +71,7 @@ pub enum Feature {
     Migrations,
     EffectCodes,
     ErrorFiles,
+    Verdicts,
 }
 
 impl Feature {
@@ -125,6 +126,7 @@ impl Feature {
             Self::Migrations => (RecordFormat::V6, "the codes and the audit events of a migration's status"),
             Self::EffectCodes => (RecordFormat::V6, "recording the codes of a configuration change's effects"),
             Self::ErrorFiles => (RecordFormat::V6, "recording the file of a failure's first error"),
+            Self::Verdicts => (RecordFormat::V6, "recording which changes are routine, and which were not checked"),
             Self::Readers => (RecordFormat::V4, "recording which workspaces read changed outputs"),
             Self::Layers => (RecordFormat::V3, "sharing outputs between workspaces, or a dependency order"),
             Self::Targets => (RecordFormat::V4, "recording the target branch of a pull request's plans"),

@@ -1,7 +1,11 @@
 //! The summary of a run as a pull request may see it, and its rows in Markdown.
 
 use plangate_base::display::{capital, moment_utc, truncate};
-use plangate_overview::{Fact, FactKind, Finding, RunContext, RunSummary, Weight, describe_omitted, settings};
+use plangate_findings::ChangeVerdicts;
+use plangate_overview::{
+    Fact, FactKind, Finding, RunContext, RunSummary, SeverityCounts, Weight, brief_verdicts, describe_omitted,
+    settings, severity_sign,
+};
 use plangate_projection::ProjectionView;
 use plangate_wire::RunView;
 
@@ -55,4 +59,14 @@ pub(crate) fn fact_row(fact: &Fact) -> String {
 /// Names the policy settings behind the findings.
 pub(crate) fn settings_line(findings: &[Finding]) -> String {
     settings(findings).map_or(String::new(), |names| format!("\nPolicy settings: {}\n", code(&names)))
+}
+
+/// Writes a table's cell: `🟠 1 high, 2 not checked`.
+pub(crate) fn findings_cell(severities: SeverityCounts, verdicts: &ChangeVerdicts) -> String {
+    let findings = severities.highest().map(|(highest, _)| format!("{}{severities}", severity_sign(highest)));
+    let others = brief_verdicts(verdicts, findings.is_some());
+    match Vec::from_iter(findings.into_iter().chain(others)).join(", ") {
+        text if text.is_empty() => "None".to_owned(),
+        text => capital(&text),
+    }
 }

@@ -6,7 +6,7 @@ mod next_steps;
 mod table;
 
 use plangate_base::display::{count, inert, moment_utc, truncate};
-use plangate_overview::{FactKind, GroupSummary, RunSummary, SeverityCounts};
+use plangate_overview::{FactKind, GroupSummary, RunSummary};
 use plangate_records::pull_request::CommandAnswer;
 use plangate_records::run::lifecycle::Status;
 
@@ -41,11 +41,14 @@ pub fn of_pull_request(comment: &PullRequestComment<'_>) -> String {
     }));
 
     // The pull request itself shows the commit, and the next step has the expiry.
-    let facts = group.facts.iter().filter(|fact| !matches!(fact.kind, FactKind::Source | FactKind::Expiry));
+    let facts = group
+        .facts
+        .iter()
+        .filter(|fact| !matches!(fact.kind, FactKind::Source | FactKind::Expiry | FactKind::Verdicts));
     let (alerts, context): (Vec<_>, Vec<_>) =
         facts.partition(|fact| fact.needs_attention() || fact.kind == FactKind::Highlight);
     let (alerts, has_all_alerts) = fitting_rows(&alerts, LIMIT / 4);
-    let top = [head(comment, group.severities), table::write(&entries, LIMIT / 8), alerts].concat();
+    let top = [head(comment, &group), table::write(&entries, LIMIT / 8), alerts].concat();
 
     let steps = NextSteps::new(comment.workspaces);
     let findings = Vec::from_iter(summaries.iter().flatten().flat_map(|summary| summary.findings.iter().cloned()));
@@ -77,12 +80,12 @@ fn summary<'a>(section: &Section<'a>) -> Option<RunSummary<'a>> {
     Some(summary)
 }
 
-fn head(comment: &PullRequestComment<'_>, severities: SeverityCounts) -> String {
+fn head(comment: &PullRequestComment<'_>, group: &GroupSummary) -> String {
     let affected = comment.workspaces.len();
     let workspaces = if affected > 1 { format!(" across {affected} workspaces") } else { String::new() };
-    let findings = severities
-        .highest()
-        .map(|(severity, number)| format!(": {}{workspaces}", count(number, &format!("{severity} finding"))));
+    let findings = group.severities.highest().map(|(severity, number)| count(number, &format!("{severity} finding")));
+    let unchecked = (group.unchecked > 0).then(|| format!("{} not checked", count(group.unchecked, "change")));
+    let findings = findings.or(unchecked).map(|text| format!(": {text}{workspaces}"));
     let mut text = format!("{MARKER}### plangate{}\n\n", findings.unwrap_or_default());
     let all = affected + comment.unaffected;
     if all > 0 {

@@ -3,11 +3,11 @@
 use std::cmp::Reverse;
 
 use plangate_base::display::{capital, count};
-use plangate_overview::{PlanSummary, ReviewSummary, severity_sign};
+use plangate_overview::{PlanSummary, ReviewSummary};
 
 use crate::LIMIT;
 use crate::diffs::{diffs, fold};
-use crate::facts::fitting_rows;
+use crate::facts::{findings_cell, fitting_rows};
 use crate::markdown::{cell, code, length, take_fitting};
 
 /// Room for the lines that say what is left out, and for a marker or a heading that a pipeline adds.
@@ -37,15 +37,14 @@ pub fn of_review(review: &ReviewSummary<'_>) -> String {
 
 fn table(plans: &[PlanSummary<'_>]) -> String {
     let mut sorted = Vec::from_iter(plans.iter().map(|plan| (plan.severities(), plan)));
-    sorted.sort_by_key(|(severities, _)| Reverse(*severities));
+    sorted.sort_by_key(|(severities, plan)| Reverse((*severities, plan.verdicts.unchecked_total)));
 
     let rows = sorted.iter().map(|(severities, plan)| {
-        let findings = severities.highest().map(|(highest, _)| format!("{}{severities}", severity_sign(highest)));
         format!(
             "| {} | {} | {} |\n",
             cell(&code(&plan.name)),
             capital(&plan.tally()),
-            findings.as_deref().unwrap_or("None")
+            findings_cell(*severities, &plan.verdicts)
         )
     });
     let (mut rows, missing) = take_fitting(rows, LIMIT / 8);

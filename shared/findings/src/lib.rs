@@ -24,6 +24,7 @@ mod quote;
 mod reason;
 mod record;
 mod severity;
+mod verdicts;
 
 pub use detail::{Detail, MissingPermission, PermissionObstacle, VersionChange};
 pub use finding::Finding;
@@ -35,3 +36,4 @@ pub use quote::code;
 pub use reason::Reason;
 pub use record::FindingRecord;
 pub use severity::{Severity, SeverityCounts};
+pub use verdicts::{ChangePlace, ChangeVerdicts};

@@ -44,6 +44,12 @@ impl FindingRecord {
         )
     }
 
+    /// Converts a finding for display. A stored record shortens a long address, which would cost it its sentence and its severity.
+    #[must_use]
+    pub fn with_whole_address(finding: &Finding) -> Self {
+        Self { address: finding.address.clone(), ..Self::from(finding) }
+    }
+
     /// Returns the attribute that the finding is about, if it is about one.
     #[must_use]
     pub fn attribute(&self) -> Option<String> {

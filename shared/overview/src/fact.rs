@@ -4,6 +4,9 @@ use plangate_base::display::count;
 use plangate_base::time::Timestamp;
 use plangate_findings::{ForbidMatch, Severity, SeverityCounts};
 
+/// The label of changes that are neither a finding nor routine.
+pub const NOT_CHECKED: &str = "NOT CHECKED";
+
 /// How much a fact matters for the decision.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Weight {
@@ -20,6 +23,10 @@ pub enum Weight {
 pub enum FactKind {
     /// A finding, or a deletion that the policy allows.
     Finding(Severity),
+    /// Changes that are neither a finding nor routine.
+    Unchecked,
+    /// How many changes are routine, and how many were not checked.
+    Verdicts,
     /// An entry of the policy's `forbid` matches, or may.
     Forbidden,
     /// How the plan compares with those of other workspaces.

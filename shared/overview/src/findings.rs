@@ -26,41 +26,54 @@ pub fn finding(finding: &FindingRecord) -> String {
     parts.into_iter().flatten().map(|part| inert(part)).collect::<Vec<_>>().join("  ")
 }
 
-/// Explains every record, the most severe first.
+/// What the records of a plan mean.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Explanation {
+    /// The findings, and the deletions and reverts that the policy has no finding for. The most severe comes first.
+    pub(crate) effects: Vec<Finding>,
+    /// The records about which nothing specific can be said.
+    pub(crate) vague: Vec<Finding>,
+}
+
+/// Returns the findings that people see, the most severe first.
 #[must_use]
 pub fn explain(records: &[FindingRecord], judged: &Judged<'_>) -> Vec<Finding> {
-    let mut findings = with_consequences(records, judged);
-    findings.retain(Finding::is_recorded);
-    findings
+    Explanation::new(records, judged, &[]).effects.into_iter().filter(Finding::is_recorded).collect()
 }
 
-/// Like [`explain`], and also describes the deletions and reverts that the policy has no finding for.
-pub(crate) fn with_consequences(records: &[FindingRecord], judged: &Judged<'_>) -> Vec<Finding> {
-    merge(causes::describe(records, judged))
+/// Like [`explain`], followed by the records that people only see as "not checked".
+#[must_use]
+pub fn explain_all(records: &[FindingRecord], judged: &Judged<'_>) -> Vec<Finding> {
+    let Explanation { effects, vague } = Explanation::new(records, judged, &[]);
+    effects.into_iter().filter(Finding::is_recorded).chain(vague).collect()
 }
 
-/// Like [`with_consequences`], but no finding is less severe than what is `known` about one of its subjects.
-pub(crate) fn with_known_severities(
-    records: &[FindingRecord],
-    judged: &Judged<'_>,
-    known: &[KnownSeverity],
-) -> Vec<Finding> {
-    let mut by_subject = BTreeMap::<_, Vec<_>>::new();
-    known.iter().for_each(|one| by_subject.entry((&one.address, &one.path)).or_default().push(one));
+impl Explanation {
+    /// No finding is less severe than what is `known` about one of its subjects.
+    pub(crate) fn new(records: &[FindingRecord], judged: &Judged<'_>, known: &[KnownSeverity]) -> Self {
+        let mut by_subject = BTreeMap::<_, Vec<_>>::new();
+        known.iter().for_each(|one| by_subject.entry((&one.address, &one.path)).or_default().push(one));
 
-    let mut findings = causes::describe(records, judged);
-    for finding in &mut findings {
-        let own = finding.subjects.iter().filter_map(|subject| by_subject.get(&(&subject.address, &subject.path)));
-        let own = Vec::from_iter(own.flatten());
-        finding.is_over_budget |= own.iter().any(|one| one.is_over_budget);
-        if let Some(severity) = own.iter().map(|one| one.severity).min().filter(|severity| *severity < finding.severity)
-        {
-            finding.severity = severity;
-            finding.details.push("plangate checked the redacted value, which decides this severity".to_owned());
+        let mut findings = causes::describe(records, judged);
+        for finding in &mut findings {
+            let own = finding.subjects.iter().filter_map(|subject| by_subject.get(&(&subject.address, &subject.path)));
+            let own = Vec::from_iter(own.flatten());
+            finding.is_over_budget |= own.iter().any(|one| one.is_over_budget);
+            let severity = own.iter().filter_map(|one| one.severity).min();
+            if let Some(severity) = severity.filter(|severity| finding.is_vague || *severity < finding.severity) {
+                (finding.severity, finding.is_vague) = (severity, false);
+                finding.details.push("plangate checked the redacted value, which decides this severity".to_owned());
+            }
         }
+        findings.sort_by_key(|finding| finding.severity);
+        let (vague, effects) = merge(findings).into_iter().partition(|finding| finding.is_vague);
+        Self { effects, vague }
     }
-    findings.sort_by_key(|finding| finding.severity);
-    merge(findings)
+
+    /// Iterates over the recorded findings, the vague ones last.
+    pub(crate) fn recorded(&self) -> impl Iterator<Item = &Finding> {
+        self.effects.iter().filter(|effect| effect.is_recorded()).chain(&self.vague)
+    }
 }
 
 fn merge(findings: Vec<Finding>) -> Vec<Finding> {

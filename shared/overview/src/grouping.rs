@@ -22,6 +22,7 @@ use crate::findings::{Finding, to_facts};
 use crate::group::split;
 use crate::plan_summary::PlanSummary;
 use crate::run_summary::RunSummary;
+use crate::unchecked::{self, UncheckedChange};
 use input::GroupInput;
 pub use sections::{DiffSection, ValueRow, ValueTable};
 use workspace_names::WorkspaceNames;
@@ -37,6 +38,10 @@ pub struct GroupSummary {
     pub findings: Vec<SharedFinding>,
     /// The numbers of these findings.
     pub severities: SeverityCounts,
+    /// The number of changes that were not checked, in all plans together.
+    pub unchecked: u64,
+    /// The same for routine changes.
+    pub routine: u64,
     /// The diffs, which together contain every change of every available plan.
     pub sections: Vec<DiffSection>,
     /// The positions of the runs whose change is not the common one.
@@ -79,9 +84,14 @@ impl GroupSummary {
         let mut facts =
             to_facts(findings.into_iter().map(|merged| (merged.finding, workspaces(&merged.runs))).collect());
         facts.extend(differences.facts);
+        facts.extend(merged_unchecked(runs, workspaces));
         facts.extend(merged_facts(runs, &names));
+        unchecked::drop_repeated_highlights(&mut facts);
         facts.sort_by_key(position);
-        Self { facts, findings: recorded, severities, sections, outliers: differences.outliers }
+
+        let unchecked = runs.iter().map(|run| run.verdicts.unchecked_total).sum();
+        let routine = runs.iter().map(|run| run.verdicts.routine).sum();
+        Self { facts, findings: recorded, severities, unchecked, routine, sections, outliers: differences.outliers }
     }
 }
 
@@ -111,9 +121,26 @@ fn merged_findings(runs: &[GroupInput<'_>]) -> Vec<SharedFinding> {
     merged.collect()
 }
 
+fn merged_unchecked(runs: &[GroupInput<'_>], workspaces: impl Fn(&[usize]) -> String) -> Vec<Fact> {
+    let all = runs.iter().enumerate().flat_map(|(index, run)| run.unchecked.iter().map(move |change| (index, change)));
+    let mut equal = split(all.collect(), |&(_, change)| &change.place);
+    equal.sort_by_key(|same| (same.first().map(|(_, change)| change.place.path.is_none()), same.len()));
+
+    let merged = equal.into_iter().filter_map(|same| {
+        let (positions, changes): (Vec<_>, Vec<_>) = same.into_iter().unzip();
+        UncheckedChange::merge(&changes, workspaces(&positions))
+    });
+    let unlisted = runs.iter().map(|run| run.verdicts.unchecked_total.saturating_sub(run.unchecked.len() as u64));
+    unchecked::to_facts(&Vec::from_iter(merged), unlisted.sum())
+}
+
 fn merged_facts(runs: &[GroupInput<'_>], names: &WorkspaceNames<'_>) -> Vec<Fact> {
     let all = runs.iter().enumerate().flat_map(|(index, run)| run.facts.iter().map(move |fact| (index, fact)));
-    let all = all.filter(|(_, fact)| !fact.is_finding() && (fact.kind != FactKind::Highlight || runs.len() == 1));
+    let all = all.filter(|(_, fact)| match fact.kind {
+        FactKind::Finding(_) | FactKind::Unchecked => false,
+        FactKind::Highlight => runs.len() == 1,
+        _ => true,
+    });
 
     let mut merged = Vec::new();
     for with_label in split(all.collect(), |(_, fact)| fact.label) {

@@ -120,9 +120,10 @@ fn without_registry(before: &str, after: &str) -> [String; 2] {
 }
 
 /// Changes at one path.
-fn in_words(changes: &[Changed<'_>]) -> Option<String> {
+pub(crate) fn in_words(changes: &[Changed<'_>]) -> Option<String> {
     let ((address, line), others) = changes.split_first()?;
-    let subject = if others.is_empty() { format!("{address}:") } else { format!("{} ×", changes.len()) };
+    let is_one_resource = others.iter().all(|(other, _)| other == address);
+    let subject = if is_one_resource { format!("{address}:") } else { format!("{} ×", changes.len()) };
     let room = if is_image(line) { IMAGES } else { VALUES };
     let is_short = |values: &[&String]| values.iter().map(|value| value.chars().count()).sum::<usize>() <= room;
     let values = match &line.content {
@@ -131,6 +132,7 @@ fn in_words(changes: &[Changed<'_>]) -> Option<String> {
         {
             format!(" {UNKNOWN}")
         }
+        _ if is_one_resource && !others.is_empty() => return Some(format!("{subject} {}", line.path)),
         _ if others.iter().any(|(_, other)| other != line) => {
             return Some(format!("{subject} {} (values differ)", line.path));
         }

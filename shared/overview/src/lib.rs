@@ -2,7 +2,8 @@
 //!
 //! - [`Overview`] is the diff of one redacted plan. Resources with the same change are one group.
 //! - [`RunSummary`] adds the [`Finding`]s and the context of a run, as rows of a first screen ([`Fact`]).
-//! - [`PlanSummary`] is the same for a plan that belongs to no run.
+//! - [`PlanVerdicts`] says of each change whether it is a finding, routine, or not checked.
+//! - [`PlanSummary`] is the summary of a plan that belongs to no run.
 //! - [`GroupSummary`] shows what the runs of several workspaces have in common once.
 //!
 //! ```ignore
@@ -44,9 +45,11 @@ mod review_summary;
 mod run_summary;
 mod text;
 mod top_finding;
+mod unchecked;
 mod unreadable;
 mod unreviewable;
 mod upstream;
+mod verdicts;
 
 use plangate_base::parallel;
 use plangate_findings::FindingRecord;
@@ -58,8 +61,10 @@ use plangate_records::run::Run;
 pub use counts::{Tense, summary};
 pub use coverage::NOT_COMPARED;
 pub use decision::{Waiting, facts};
-pub use fact::{Fact, FactKind, Weight, describe_omitted, severity_sign};
-pub use findings::{Finding, Judged, KnownSeverity, SourceLine, Subject, explain, finding, settings, severities};
+pub use fact::{Fact, FactKind, NOT_CHECKED, Weight, describe_omitted, severity_sign};
+pub use findings::{
+    Finding, Judged, KnownSeverity, SourceLine, Subject, explain, explain_all, finding, settings, severities,
+};
 pub use grouping::{DiffSection, GroupSummary, SharedFinding, ValueRow, ValueTable};
 pub use model::{
     Content, Effect, Folded, Group, InstanceRefresh, Invocation, Line, Mark, Member, Overview, Row, Unreadable,
@@ -72,8 +77,10 @@ pub use review_summary::ReviewSummary;
 pub use run_summary::{RunContext, RunSummary, explain_run};
 pub use text::{Marks, TextStyle};
 pub use top_finding::TopFinding;
+pub use unchecked::brief_verdicts;
 pub use unreviewable::UnreviewableWarning;
 pub use upstream::{already_followed, upstream_differences};
+pub use verdicts::{PlanVerdicts, Verdict};
 
 impl Overview {
     /// The overview of a projection that was not judged.

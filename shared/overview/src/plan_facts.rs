@@ -1,8 +1,13 @@
 //! The rows of a first screen that follow from the plan alone.
 
+use std::collections::HashSet;
+
+use crate::compare::top;
 use crate::counts::Tense;
 use crate::fact::{Fact, FactKind, Weight};
+use crate::findings::Explanation;
 use crate::model::{Effect, Overview};
+use crate::places::{attribute_place, list_places};
 
 /// The access changes that are redacted or unknown until apply.
 pub(crate) fn unreviewable(overview: &Overview, can_plan_again: bool) -> Vec<Fact> {
@@ -15,6 +20,30 @@ pub(crate) fn unreviewable(overview: &Overview, can_plan_again: bool) -> Vec<Fac
         facts.extend(can_plan_again.then_some(remedy));
     }
     facts
+}
+
+/// The addresses and paths that [`unreviewable`] names.
+pub(crate) fn unreviewable_definitions(overview: &Overview) -> impl Iterator<Item = (&str, &str)> {
+    let redacted = overview.unreadable.iter().filter(|one| one.is_access);
+    let unknown = overview.unknown.unreviewable.iter().map(|one| (&*one.location.address, &*one.location.path));
+    redacted.filter_map(|one| Some((one.address.as_deref()?, &*one.path))).chain(unknown)
+}
+
+/// Those of the findings that depend on such a value.
+pub(crate) fn unreviewable_subjects(explanation: &Explanation) -> impl Iterator<Item = (&str, &str)> {
+    let subjects = explanation.recorded().flat_map(|finding| &finding.subjects).filter(|one| one.is_unreviewable);
+    subjects.map(|subject| (&*subject.address, subject.path.as_deref().unwrap_or_default()))
+}
+
+/// The access changes that cannot be reviewed, and that are no policy, network rule or container definition.
+pub(crate) fn other_unreviewable(overview: &Overview, explanation: &Explanation) -> Option<Fact> {
+    let mut named = HashSet::new();
+    named.extend(unreviewable_definitions(overview).flat_map(|(address, path)| [(address, top(path)), (address, "")]));
+    let others = unreviewable_subjects(explanation).filter(|place| named.insert(*place));
+
+    let places = list_places(others.map(|(address, path)| attribute_place(address, path)));
+    let text = format!("an access setting cannot be reviewed, because it is unknown until apply or redacted: {places}");
+    (!places.is_empty()).then(|| Fact::new("unknown", text, Weight::Notice).with_kind(FactKind::Unreviewable))
 }
 
 pub(crate) fn instance_refresh(overview: &Overview) -> Option<Fact> {

@@ -1,15 +1,18 @@
 //! What a reader sees of a plan that belongs to no run.
 
+use plangate_auto_approval::rules::Acceptance;
 use plangate_base::display::inert;
-use plangate_findings::{FindingRecord, SeverityCounts};
+use plangate_findings::{ChangeVerdicts, FindingRecord, SeverityCounts};
 use plangate_projection::ProjectionView;
 use plangate_secrets::RedactionNote;
 
 use crate::counts::Tense;
-use crate::fact::{Fact, FactKind};
-use crate::findings::{Finding, Judged, KnownSeverity, SourceLine};
+use crate::fact::Fact;
+use crate::findings::{Explanation, Finding, Judged, KnownSeverity, SourceLine};
 use crate::model::Overview;
-use crate::{findings, plan_facts};
+use crate::plan_facts;
+use crate::unchecked::UncheckedChange;
+use crate::verdicts::PlanVerdicts;
 
 /// The summary of a plan. Its text is safe to print.
 #[derive(Debug, Clone)]
@@ -20,14 +23,18 @@ pub struct PlanSummary<'a> {
     pub overview: Overview,
     /// The rows of the first screen, other than the findings.
     pub facts: Vec<Fact>,
-    /// The findings, and the deletions that the policy allows.
-    pub(crate) effects: Vec<Finding>,
+    /// The changes without a finding.
+    pub verdicts: ChangeVerdicts,
+    /// As in [`PlanVerdicts`].
+    pub is_routine: bool,
+    pub(crate) explanation: Explanation,
+    pub(crate) unchecked: Vec<UncheckedChange>,
     pub(crate) records: &'a [FindingRecord],
     pub(crate) plan: &'a ProjectionView<'a>,
 }
 
 impl<'a> PlanSummary<'a> {
-    /// Summarizes a redacted plan and the `records` of its findings.
+    /// Summarizes a redacted plan and the `records` of its findings. [`PlanVerdicts::new`] explains `rules`.
     #[must_use]
     pub fn new(
         name: &str,
@@ -36,26 +43,45 @@ impl<'a> PlanSummary<'a> {
         redactions: &[RedactionNote],
         judged: Judged<'_>,
         known: &[KnownSeverity],
+        rules: impl FnOnce() -> Vec<Acceptance>,
     ) -> Self {
-        let overview = Overview::with_findings(plan, records).with_redaction_notes(redactions);
-        let effects = findings::with_known_severities(records, &Judged { change: Some(plan), ..judged }, known);
+        let mut overview = Overview::with_findings(plan, records).with_redaction_notes(redactions);
+        if let Some(gaps) = judged.gaps {
+            overview.unknown.unreviewable.retain(|one| !gaps.is_empty(&one.location.address, &one.location.path));
+        }
+        let explanation = Explanation::new(records, &Judged { change: Some(plan), ..judged }, known);
+        let all = PlanVerdicts::from_explanation(plan, records, &explanation, rules);
+        let (verdicts, is_routine) = (all.summary(), all.is_routine);
+        let unchecked = UncheckedChange::all(&verdicts.unchecked, Some(&overview));
 
         let mut facts = plan_facts::unreviewable(&overview, true);
+        facts.extend(plan_facts::other_unreviewable(&overview, &explanation));
         facts.extend(plan_facts::instance_refresh(&overview));
         facts.extend(plan_facts::changes(&overview, Tense::Planned));
-        Self { name: inert(name), overview, facts, effects, records, plan }
+        Self { name: inert(name), overview, facts, verdicts, is_routine, explanation, unchecked, records, plan }
     }
 
     /// Gives the findings their files and lines. `locate` takes an address and a path.
     pub fn locate(&mut self, locate: impl Fn(&str, Option<&str>) -> Option<SourceLine>) {
-        for subject in self.effects.iter_mut().flat_map(|finding| &mut finding.subjects) {
+        for subject in self
+            .explanation
+            .effects
+            .iter_mut()
+            .chain(&mut self.explanation.vague)
+            .flat_map(|finding| &mut finding.subjects)
+        {
             subject.source = locate(&subject.address, subject.path.as_deref());
         }
     }
 
     /// Iterates over the findings, the most severe first.
     pub fn findings(&self) -> impl Iterator<Item = &Finding> {
-        self.effects.iter().filter(|effect| effect.is_recorded())
+        self.explanation.recorded().filter(|finding| !finding.is_vague)
+    }
+
+    /// Iterates over the findings, and then over the records that are only shown as "not checked".
+    pub fn all_findings(&self) -> impl Iterator<Item = &Finding> {
+        self.explanation.recorded()
     }
 
     /// Counts the findings by severity.
@@ -64,11 +90,11 @@ impl<'a> PlanSummary<'a> {
         self.findings().map(|finding| finding.severity).collect()
     }
 
-    /// Whether an access change is redacted or unknown until apply.
+    /// Lists the addresses and paths of the access changes that are redacted or unknown until apply.
     #[must_use]
-    pub fn has_unreviewable_access(&self) -> bool {
-        self.facts.iter().any(|fact| fact.kind == FactKind::Unreviewable)
-            || self.findings().any(|one| one.is_unreviewable)
+    pub fn unreviewable_access(&self) -> Vec<(&str, &str)> {
+        let subjects = plan_facts::unreviewable_subjects(&self.explanation);
+        plan_facts::unreviewable_definitions(&self.overview).chain(subjects).collect()
     }
 
     /// Counts the changes as the engine does: `2 to add, 1 to destroy`.

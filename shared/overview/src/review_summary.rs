@@ -5,6 +5,7 @@ use plangate_base::display::count;
 use crate::fact::{Fact, FactKind, Weight};
 use crate::grouping::GroupSummary;
 use crate::plan_summary::PlanSummary;
+use crate::unchecked;
 
 /// The summary of all reviewed plans. Its text is safe to print.
 #[derive(Debug, Clone)]
@@ -31,7 +32,13 @@ impl<'a> ReviewSummary<'a> {
         Self { plans, group, errors }
     }
 
-    /// States the result, such as `1 critical finding in 3 plans`. It has no text of a plan.
+    /// Adds why the review fails, as its last row.
+    pub fn add_failure(&mut self, why: &str) {
+        let position = self.group.facts.iter().take_while(|fact| fact.needs_attention()).count();
+        self.group.facts.insert(position, Fact::new("FAILED", why, Weight::Danger).with_kind(FactKind::Limitation));
+    }
+
+    /// States the result, such as `1 critical finding in 3 plans. 2 changes were not checked`. It has no text of a plan.
     #[must_use]
     pub fn verdict(&self) -> String {
         let severities = self.group.severities;
@@ -44,9 +51,15 @@ impl<'a> ReviewSummary<'a> {
         };
 
         let plans = if self.plans.len() > 1 { format!(" in {} plans", self.plans.len()) } else { String::new() };
+        let has_findings = severities.total() > 0;
+        let others = match unchecked::sentence(self.group.unchecked, self.group.routine, has_findings) {
+            Some(sentence) => format!(". {sentence}"),
+            None if has_findings => String::new(),
+            None => ", and no changes".to_owned(),
+        };
         match self.errors.len() {
-            0 => findings + &plans,
-            errors => format!("incomplete, with {}; {findings}{plans}", count(errors as u64, "error")),
+            0 => findings + &plans + &others,
+            errors => format!("incomplete, with {}; {findings}{plans}{others}", count(errors as u64, "error")),
         }
     }
 }

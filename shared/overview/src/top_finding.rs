@@ -25,7 +25,7 @@ impl TopFinding {
     pub fn new(run: &Run, plan: Option<&ProjectionView<'_>>, context: RunContext<'_>) -> Option<Self> {
         let findings = explain_run(run, plan, context);
         let counts = run.severities.filter(|_| plan.is_none()).unwrap_or_else(|| severities(&findings));
-        Some(Self { finding: findings.into_iter().next()?, counts })
+        Some(Self { finding: findings.into_iter().next().filter(|_| counts.total() > 0)?, counts })
     }
 
     /// Returns the highest severity of the run.

@@ -75,6 +75,12 @@ impl ReviewRules {
         Self { sets, own: own.clone() }
     }
 
+    /// The rules that decide which changes are routine: these sets, or `module-defaults` without any.
+    #[must_use]
+    pub fn for_routine(sets: &[NamedSet]) -> Self {
+        Self::new(if sets.is_empty() { &[NamedSet::ModuleDefaults] } else { sets }, &BTreeMap::new())
+    }
+
     /// What is evaluated. Own modules are a program of their own, so their names cannot change the meaning of a set.
     #[must_use]
     pub fn programs(&self) -> Vec<CustomRules> {

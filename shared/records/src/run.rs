@@ -31,9 +31,9 @@ use plangate_base::schema_tag;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Kind, LockFile, Phase, PlanExit, PlanOptions, ProjectionRecord, StoredObject};
 use plangate_base::untrusted;
-use plangate_findings::ForbidMatch;
-use plangate_findings::SeverityCounts;
-use plangate_findings::{FindingRecord, GuardrailRecord, RequiredApproval};
+use plangate_findings::{
+    ChangeVerdicts, FindingRecord, ForbidMatch, GuardrailRecord, RequiredApproval, SeverityCounts,
+};
 use plangate_plan::provider_target::{ProviderTarget, account_of, common_account};
 use plangate_plan::setup::{CheckoutPaths, EngineWarnings, ProviderVersion, RepositoryFiles};
 use plangate_secrets::RedactionNote;
@@ -551,6 +551,10 @@ pub struct Run {
     /// plan over 16 MiB.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub severities: Option<SeverityCounts>,
+    /// Which changes are routine, and which were not checked. Absent before record format 6, and for a redacted plan over
+    /// 16 MiB. See docs/guides/findings.md#three-verdicts.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub verdicts: Option<ChangeVerdicts>,
     /// The number of replacements that keep the old object (`destroy = false`), if any. `counts` leaves them out.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub kept_replacements: Option<u64>,

@@ -255,7 +255,8 @@ fn status(listed: &ListedRun<'_>) -> String {
         (_, Some(None)) => format!("{words}, auto-approved"),
         (_, None) => words.to_owned(),
     };
-    let severities = run.severities.map(|severities| format!(" (findings: {severities})"));
+    let severities =
+        run.severities.filter(|counts| counts.total() > 0).map(|severities| format!(" (findings: {severities})"));
     run.qualified(&text) + &severities.unwrap_or_default()
 }
 

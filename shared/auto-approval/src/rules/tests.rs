@@ -84,10 +84,11 @@ fn rules_cannot_accept_what_has_no_name_of_its_own() {
     let deposed = r#",{"address":"a.b","mode":"managed","type":"a","name":"b","deposed":"0a1b2c3d","provider_name":"p","change":{"actions":["delete"],"before":{"x":1},"after":null}}"#;
     let all = [resource("aws_s3_bucket.a"), resource("a.b"), output("url")];
     assert_eq!(judged(&projection(deposed), &all).decision(), Judgement::Escalate);
-    let mut plan = PlanWide::<()>::default();
-    assert!(plan_wide(&plan).iter().all(|(holds, _)| !holds));
-    plan.incomplete = true;
-    assert!(plan_wide(&plan).iter().any(|(holds, _)| *holds));
+    let complete = projection("");
+    let mut view = complete.view().unwrap();
+    assert!(plan_wide(&view).iter().all(|(holds, _)| !holds));
+    view.plan.incomplete = true;
+    assert!(plan_wide(&view).iter().any(|(holds, _)| *holds));
 }
 
 #[test]

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use plangate_base::display::{and_more, capital, count, inert, truncate};
-use plangate_overview::{RunSummary, SeverityCounts, severity_sign};
+use plangate_overview::{RunSummary, SeverityCounts};
 use plangate_records::protocol::receipt::PhaseFailure;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
@@ -12,6 +12,7 @@ use plangate_records::run::wording::State;
 use relative_path::RelativePath;
 
 use super::model::{Entry, Section, SectionContent, TEXT};
+use crate::facts::findings_cell;
 use crate::markdown::{cell, code, sentences, take_fitting};
 
 const HEADER: &str = "| Workspace | Changes | Findings | Status |\n|---|---|---|---|\n";
@@ -69,12 +70,8 @@ fn changes(summary: &RunSummary<'_>) -> String {
 }
 
 fn findings(summary: &RunSummary<'_>) -> String {
-    let severities = summary.severities();
-    match severities.highest() {
-        Some((severity, _)) => format!("{}{severities}", severity_sign(severity)),
-        None if summary.run.guardrails.is_some() => "None".to_owned(),
-        None => String::new(),
-    }
+    let is_judged = summary.run.guardrails.is_some();
+    if is_judged { findings_cell(summary.severities(), &summary.verdicts) } else { String::new() }
 }
 
 /// Returns the status in a few words. Only a change that is applied gets a check mark: a plan has not passed anything.

@@ -502,6 +502,7 @@ pub(crate) async fn record_with(
         decision: None,
         redactions: Vec::new(),
         severities: None,
+        verdicts: None,
         kept_replacements: None,
         repository_files: None,
         interruptible: false,

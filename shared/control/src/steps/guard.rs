@@ -1,12 +1,13 @@
 //! Step `guard`: evaluates the guardrails on the plan, before any reviewer and without network access (`R30`-`R35`).
 
+use plangate_auto_approval::rules::Engines;
 use plangate_base::ids::RunId;
 use plangate_base::outputs::Readers;
 use plangate_base::record_format::Feature;
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_findings::{Finding, GuardrailRecord, Reason, RequiredApproval};
-use plangate_guardrails::{GuardContext, Guardrails, Installation, Outcome, RuleEngine, objects, providers};
+use plangate_guardrails::{GuardContext, Guardrails, Installation, Outcome, objects, providers};
 use plangate_plan::document::PlanDocument;
 use plangate_plan::provider_target::{ProviderTarget, common_account};
 use plangate_plan::setup::{CheckoutPaths, PlanSetup};
@@ -31,7 +32,7 @@ use crate::ports::store::Store;
 use crate::runs::task_ahead::TaskAhead;
 use crate::runs::terminate::{Termination, terminate};
 use crate::steps::project::{StoredDocument, guard_context, read_document, redactions};
-use crate::steps::stored_summary::StoredSummary;
+use crate::steps::stored_summary::{JudgedPlan, StoredSummary};
 use crate::table::keys::{apply_history_key, migration_key, pause_key, state_tracker_key, stops_key};
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
@@ -85,13 +86,13 @@ impl Guarded {
 }
 
 /// Evaluates the guardrails and records the outcome. If they cannot be evaluated, the run is ineligible for automatic approval
-/// (`R32`). `engine` evaluates custom Rego rules. `installation` identifies plangate's own resources (`R35`).
+/// (`R32`). `engine` evaluates custom Rego rules and the rule sets. `installation` identifies plangate's own resources (`R35`).
 ///
 /// # Errors
 /// The run has another status, or AWS does not answer.
 pub async fn guard(
     context: &StepContext<'_>,
-    engine: &dyn RuleEngine,
+    engine: &dyn Engines,
     installation: &Installation,
     run: &RunId,
 ) -> Result<Guarded, Error> {
@@ -137,6 +138,7 @@ pub async fn guard(
         row.run.repository_files = setup.repository_files.filter(|_| context.format.allows(Feature::RepositoryFiles));
         row.run.readers = readers.clone().filter(|_| context.format.allows(Feature::Readers));
         row.run.severities = summary.severities;
+        row.run.verdicts.clone_from(&summary.verdicts);
         row.run.kept_replacements = summary.kept_replacements;
         let mut beside = Vec::from_iter(owned_objects::put_matches(run, &matches)?.into_iter().chain(shown.put(run)?));
         beside.extend(upstream_comparisons::put(run, &summary.upstream, now)?);
@@ -234,7 +236,7 @@ struct Evaluation {
 async fn evaluate(
     store: &dyn Store,
     context: &StepContext<'_>,
-    engine: &dyn RuleEngine,
+    engine: &dyn Engines,
     installation: &Installation,
     run: &Run,
     history: &ApplyHistory,
@@ -315,8 +317,16 @@ async fn evaluate(
     };
     let outcome = Guardrails::evaluate_with(engine, parsed.as_ref(), projection.as_ref(), &policy, &judged);
     let record = outcome.record(pinned.policy, policy.own_rules.as_ref().map(CustomRules::digest));
+    let account = judged.account.as_deref().unwrap_or_default();
     let plan = parsed.as_ref().ok().zip(projection.as_ref());
-    let summary = StoredSummary::new(context, run, applied.as_ref(), plan, &record.findings, judged.account.as_deref());
+    let plan = plan.map(|(document, projection)| JudgedPlan {
+        document,
+        projection,
+        outcome: &outcome,
+        record: &record,
+        account,
+    });
+    let summary = StoredSummary::new(context, engine, run, applied.as_ref(), plan);
     Ok(Evaluation {
         summary: Box::pin(summary).await?,
         outcome: record,

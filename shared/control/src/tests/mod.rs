@@ -37,4 +37,5 @@ mod stops;
 mod task_ahead;
 mod unlock;
 mod urgent;
+mod verdicts;
 pub(crate) mod world;

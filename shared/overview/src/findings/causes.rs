@@ -5,12 +5,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use plangate_base::display::{inert, list_some};
 use plangate_findings::{FindingRecord, Reason, Severity, code};
 use plangate_guardrails::consequences::{Consequence, ConsequenceKind, consequences};
+use plangate_guardrails::unset_values::{has_unreviewable_part, is_left_unset, risk_of_default};
 use plangate_guardrails::{Described, Description, ObjectName};
 use plangate_plan::actions::Actions;
+use plangate_plan::value::Value;
+use plangate_projection::ResourceChange;
 
 use super::headlines;
 use super::model::{Finding, Judged, Subject, distinct};
 use crate::group::split;
+use crate::places::attribute_place;
 
 const MAX_DETAILS: usize = 4;
 
@@ -21,7 +25,7 @@ struct Part<'a> {
     finding: Finding,
     /// Whether another part of the same cause makes its sentences unnecessary.
     is_implied: bool,
-    /// The attribute of a replacement about which nothing specific can be said.
+    /// The attribute of a new object about which nothing specific can be said.
     unassessed: Option<String>,
 }
 
@@ -34,7 +38,9 @@ pub(super) fn describe<'a>(records: &'a [FindingRecord], judged: &Judged<'a>) ->
 
     let mut parts = Vec::from_iter(consequences.iter().map(|consequence| plan.consequence_part(consequence)));
     parts.extend(described.iter().map(|record| plan.record_part(record, judged)));
-    parts.sort_by_key(|part| (part.is_implied, part.finding.severity));
+    // "Encryption will end" says more than "will be destroyed".
+    let says_little = |part: &Part<'_>| !part.finding.is_recorded() && part.finding.details.is_empty();
+    parts.sort_by_key(|part| (part.finding.is_vague, part.is_implied, part.finding.severity, says_little(part)));
 
     let by_cause = split(parts.into_iter().enumerate().collect(), |(index, part)| part.cause.ok_or(*index));
     let joined = by_cause.into_iter().filter_map(|parts| join(parts.into_iter().map(|(_, part)| part).collect()));
@@ -54,17 +60,21 @@ fn join(parts: Vec<Part<'_>>) -> Option<Finding> {
         distinct(others.iter().filter_map(|part| part.unassessed.as_deref())).into_iter().map(code),
         MAX_DETAILS,
     );
-    sentences.extend((!unassessed.is_empty()).then(|| format!("Unknown or redacted, so not checked: {unassessed}")));
+    sentences.extend((!unassessed.is_empty()).then(|| format!("Not checked: {unassessed}")));
     let remedy =
         distinct(stated().filter_map(|one| one.remedy.clone())).into_iter().reduce(|all, next| all + ". " + &next);
 
     let joined = Finding::union(parts.into_iter().map(|part| part.finding).collect())?;
+    if joined.is_vague {
+        let place = |one: &Subject| attribute_place(&one.address, one.path.as_deref().unwrap_or_default());
+        return Some(Finding { resources: distinct(joined.subjects.iter().map(place)), ..joined });
+    }
     Some(Finding { details: sentences.into_iter().skip(1).collect(), remedy, ..joined })
 }
 
 /// What the plan does at each address.
 struct PlanIndex<'a> {
-    actions: BTreeMap<&'a str, &'a Actions>,
+    resources: BTreeMap<&'a str, &'a ResourceChange<'a, Value<'a>>>,
     /// The removed resources, each with the one that it is destroyed with.
     removals: BTreeMap<&'a str, Option<&'a str>>,
     reverts: BTreeSet<&'a str>,
@@ -77,7 +87,7 @@ impl<'a> PlanIndex<'a> {
             judged.change.iter().flat_map(|plan| &plan.resources).filter(|one| one.details.deposed.is_none());
         let of_kind = |kind| consequences.iter().filter(move |consequence| consequence.kind == kind);
         Self {
-            actions: resources.map(|resource| (resource.address.as_ref(), &resource.actions)).collect(),
+            resources: resources.map(|resource| (resource.address.as_ref(), resource)).collect(),
             removals: of_kind(ConsequenceKind::Removal).map(|one| (one.address, one.owner)).collect(),
             reverts: of_kind(ConsequenceKind::RevertedDrift).map(|one| one.address).collect(),
         }
@@ -117,16 +127,36 @@ impl<'a> PlanIndex<'a> {
         };
 
         let is_about_access = matches!(reason, Some(Reason::AccessWidened | Reason::AccessNotUnderstood));
-        finding.subjects.push(Subject { address: address.to_owned(), path: record.path.clone(), source: None });
-        finding.is_unreviewable = is_about_access && description.as_ref().is_none_or(|one| one.has_unseen_part);
+        let (resource, attribute) = (self.resources.get(address).copied(), record.attribute());
+        let is_unreviewable = is_about_access
+            && description.as_ref().zip(resource).is_none_or(|(description, resource)| {
+                description.has_unseen_part && has_unreviewable_part(resource, attribute.as_deref(), judged.gaps)
+            });
+        finding.subjects.push(Subject {
+            address: address.to_owned(),
+            path: record.path.clone(),
+            source: None,
+            is_unreviewable,
+        });
         finding.is_over_budget = *is_over_budget;
 
-        let actions = self.actions.get(address).copied();
-        let is_about_settings = is_about_access || reason.is_some_and(Reason::is_harm);
+        // The tags of a new role matter less than whatever else cannot be said about it.
         let is_minor = description.as_ref().is_some_and(|description| description.is_minor);
-        let is_vague = description.as_ref().is_some_and(|description| description.is_only_unseen);
-        let is_replaced = actions.is_some_and(Actions::replaces) && self.removals.get(address) == Some(&None);
-        let unassessed = record.attribute().filter(|_| is_vague && is_replaced);
+        finding.is_vague |= is_minor && description.as_ref().is_some_and(|description| !description.is_certain);
+
+        // What the configuration does not set is not unknown: it gets the default.
+        let unset = resource.zip(attribute.as_deref()).filter(|_| is_about_access);
+        let unset = unset.filter(|(resource, name)| is_left_unset(resource, name, judged.gaps));
+        if let Some((resource, name)) = unset {
+            let risk = risk_of_default(resource, name, judged.gaps);
+            finding.is_vague = risk.is_none();
+            finding.headline = risk.unwrap_or(finding.headline);
+        }
+
+        let actions = resource.map(|resource| &resource.actions);
+        let is_about_settings = is_about_access || reason.is_some_and(Reason::is_harm);
+        let is_new = actions.is_some_and(Actions::creates);
+        let unassessed = attribute.clone().filter(|_| finding.is_vague && is_new && !is_minor && unset.is_none());
 
         let is_part_of_removal = match reason {
             Some(Reason::ProtectedDeleted | Reason::ProtectedReplaced | Reason::ProtectedForgotten) => {
@@ -138,8 +168,8 @@ impl<'a> PlanIndex<'a> {
         let is_implied = is_part_of_removal
             || reason == Some(Reason::DriftPresent) && self.reverts.contains(address)
             || is_minor
-            || unassessed.is_some();
-        if is_implied || description.as_ref().is_some_and(|description| description.is_certain) {
+            || finding.is_vague;
+        if is_implied || unset.is_some() || description.as_ref().is_some_and(|description| description.is_certain) {
             finding.resources = vec![inert(address)];
         }
 
@@ -171,6 +201,7 @@ fn from_description(severity: Severity, description: &Description, object: Optio
         details,
         remedy: description.remedy.clone(),
         grades: description.grades.clone(),
+        is_vague: description.is_vague,
         objects: Vec::from_iter(object.cloned()),
         ..Finding::new(severity, &description.text)
     }

@@ -6,10 +6,11 @@ use std::hash::Hash;
 use plangate_base::display::{capital, inert, list_some};
 use plangate_findings::{Grade, Severity};
 use plangate_guardrails::ObjectName;
+use plangate_guardrails::unset_values::ConfigurationGaps;
 use plangate_policy::Limits;
 use plangate_projection::ProjectionView;
 
-use crate::fact::{Fact, FactKind, Weight};
+use crate::fact::{Fact, FactKind, NOT_CHECKED, Weight};
 use crate::members::some_addresses;
 
 /// Stands for the object while findings are compared. Escaped text cannot contain it.
@@ -27,6 +28,8 @@ pub struct Judged<'a> {
     pub bytes: Option<u64>,
     /// The account in which the plan acts.
     pub account: Option<&'a str>,
+    /// What the plan leaves open about its configuration. That of a run has no gaps.
+    pub gaps: Option<&'a ConfigurationGaps>,
 }
 
 /// What will happen, and how much it matters. All text is safe to print, has names in backticks, and no final period.
@@ -50,8 +53,8 @@ pub struct Finding {
     pub settings: Vec<&'static str>,
     /// The addresses and attributes behind it, the main one first.
     pub subjects: Vec<Subject>,
-    /// Whether it is an access change that depends on an unknown or redacted value.
-    pub is_unreviewable: bool,
+    /// Whether plangate cannot say what happens. People then see a change that was not checked, and no finding.
+    pub is_vague: bool,
     /// Whether the comparisons ran out of steps, so that the severity can be too low.
     pub is_over_budget: bool,
     /// What the sentences call the resources.
@@ -67,6 +70,8 @@ pub struct Subject {
     pub path: Option<String>,
     /// Where it is written, if the configuration is at hand.
     pub source: Option<SourceLine>,
+    /// Whether it is an access change that depends on an unknown or redacted value.
+    pub is_unreviewable: bool,
 }
 
 /// The severity of a finding's subject by values that the redacted plan does not show. It has none of these values.
@@ -76,8 +81,8 @@ pub struct KnownSeverity {
     pub address: String,
     /// As in [`Subject`].
     pub path: Option<String>,
-    /// How much it matters.
-    pub severity: Severity,
+    /// How much it matters. `None` if even these values do not tell.
+    pub severity: Option<Severity>,
     /// As in [`Finding`].
     pub is_over_budget: bool,
 }
@@ -103,7 +108,7 @@ impl Finding {
             grades: BTreeSet::new(),
             settings: Vec::new(),
             subjects: Vec::new(),
-            is_unreviewable: false,
+            is_vague: false,
             is_over_budget: false,
             objects: Vec::new(),
         }
@@ -123,7 +128,11 @@ impl Finding {
             Severity::Medium => ("MEDIUM", Weight::Notice),
             Severity::Low => ("LOW", Weight::Plain),
         };
-        let label = if self.is_recorded() { label } else { "note" };
+        let label = match (self.is_vague, self.is_recorded()) {
+            (true, _) => NOT_CHECKED,
+            (false, true) => label,
+            (false, false) => "note",
+        };
 
         let fact = Fact::new(label, &self.headline, weight).with_kind(FactKind::Finding(self.severity));
         let sources = distinct(self.subjects.iter().filter_map(|subject| subject.source.as_ref()));
@@ -193,7 +202,7 @@ impl Finding {
     /// Findings with equal keys say the same about different objects.
     pub(crate) fn merge_key(&self) -> impl Eq + Hash + use<> {
         let noun = self.objects.first().map(|object| object.noun.clone());
-        (self.severity, self.is_recorded(), noun, self.templates(), self.remedy.clone())
+        (self.severity, self.is_recorded(), self.is_vague, noun, self.templates(), self.remedy.clone())
     }
 
     /// Merges findings that have the same [`Self::merge_key`].
@@ -232,7 +241,7 @@ impl Finding {
         let settings = distinct(findings.iter().flat_map(|finding| finding.settings.iter().copied()));
         let grades = findings.iter().flat_map(|finding| finding.grades.iter().copied()).collect();
         let subjects = distinct(findings.iter().flat_map(|finding| finding.subjects.iter().cloned()));
-        let is_unreviewable = findings.iter().any(|finding| finding.is_unreviewable);
+        let is_vague = findings.iter().all(|finding| finding.is_vague);
         let is_over_budget = findings.iter().any(|finding| finding.is_over_budget);
         Some(Self {
             resources,
@@ -240,7 +249,7 @@ impl Finding {
             settings,
             grades,
             subjects,
-            is_unreviewable,
+            is_vague,
             is_over_budget,
             ..findings.into_iter().next()?
         })

@@ -12,7 +12,7 @@ mod unreviewable;
 mod unset;
 
 use plangate_guardrails::{GuardContext, Guardrails, Outcome};
-use plangate_overview::{Finding, Judged, explain};
+use plangate_overview::{Finding, Judged, explain_all};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
 use plangate_projection::{Projection, ProjectionView};
@@ -55,7 +55,7 @@ fn judge_by(plan: &Value, mut policy: Value, context: GuardContext) -> Judgement
     let judged = Judged { change: Some(&view), account: Some(ACCOUNT), ..Judged::default() };
     Judgement {
         findings: outcome.findings().iter().map(ToString::to_string).collect(),
-        texts: explain(&outcome.record(policy.digest(), None).findings, &judged)
+        texts: explain_all(&outcome.record(policy.digest(), None).findings, &judged)
             .into_iter()
             .map(|one| as_text(&one))
             .collect(),

@@ -24,3 +24,4 @@ mod severities;
 mod shared_values;
 mod unmarked;
 mod upstream;
+mod verdicts;

@@ -63,7 +63,7 @@ fn first_screen(rows: &[Value]) -> Vec<String> {
 }
 
 #[test]
-fn a_danger_comes_before_a_possibility_and_a_limit_is_calm() {
+fn a_danger_comes_first_a_possibility_is_no_finding_and_a_limit_is_calm() {
     let ssh =
         json!({"type": "ingress", "from_port": 22, "to_port": 22, "protocol": "tcp", "cidr_blocks": ["0.0.0.0/0"]});
     let mut rows = vec![
@@ -73,9 +73,9 @@ fn a_danger_comes_before_a_possibility_and_a_limit_is_calm() {
     rows.extend((0..10).map(|n| row(&format!("null_{n}"), &["create"], Value::Null, json!({}), json!({}))));
     let screen = first_screen(&rows);
     let labels: Vec<&str> = screen.iter().map(|line| line.split_once(':').unwrap().0).collect();
-    assert_eq!(labels, ["CRITICAL", "MEDIUM", "LOW", "changes"], "{screen:#?}");
+    assert_eq!(labels, ["CRITICAL", "LOW"], "{screen:#?}");
     assert!(
-        screen[0].contains("Port 22") && screen[2].ends_with("(12) is over the auto-approval limit of 10"),
+        screen[0].contains("Port 22") && screen[1].ends_with("(12) is over the auto-approval limit of 10"),
         "{screen:#?}"
     );
     assert!(screen.iter().all(|line| !line.contains("policy: ")), "{screen:#?}");

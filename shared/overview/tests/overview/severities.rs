@@ -132,7 +132,7 @@ fn a_gap_during_a_replacement_names_who_uses_the_resource() {
     assert_eq!(gap.headline, "Placement group `a` is destroyed before its replacement exists");
     assert_eq!(gap.details, ["It is used by `terraform_data.user`"]);
     let seamless = with(&["create", "delete"]);
-    assert_eq!((seamless.severity, seamless.details.len()), (Severity::Medium, 0));
+    assert_eq!((seamless.severity, seamless.details.len()), (Severity::High, 0));
 }
 
 #[test]
@@ -160,7 +160,7 @@ fn a_rule_that_shifts_in_a_list_opens_nothing() {
 
     assert_eq!(with("sg-1")[0], "critical: Port 22 opens to the internet");
     assert!(with("sg-1").last().unwrap().starts_with("low: An existing security group rule moves"));
-    assert_eq!(with("sg-2")[1], "critical: Port 443 opens to the internet");
+    assert_eq!(with("sg-2")[1], "high: Port 443 opens to the internet");
 }
 
 #[test]

@@ -134,6 +134,12 @@ impl ReviewerBinding {
         Some(ReviewRules::new(sets, modules))
     }
 
+    /// The built-in rule sets that the workspace has chosen.
+    #[must_use]
+    pub fn sets(&self) -> &[NamedSet] {
+        if let Self::Rules { sets, .. } = self { sets } else { &[] }
+    }
+
     /// The model and the budget of a review, if the binding has a model.
     #[must_use]
     pub fn model(&self) -> Option<(&str, Budgets)> {

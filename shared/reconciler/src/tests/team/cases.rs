@@ -90,7 +90,7 @@ async fn a_workspace_is_reserved_from_the_apply_to_the_merge() {
     assert_eq!(team.world.applies().len(), 2);
 
     team.merges(&[1], ANA, Method::Squash).await;
-    shows(&team, 1, "| `+1` | None | ✅ Applied, approved by `cleo` |");
+    shows(&team, 1, "| `+1` | 1 not checked | ✅ Applied, approved by `cleo` |");
     team.pushes(2, BOB).await;
     team.reviews(2, DAN).await;
     team.says(2, BOB, "apply").await;

@@ -1,0 +1,167 @@
+//! Gives every change of a plan exactly one verdict: finding, routine, or not checked.
+
+use std::collections::{HashMap, HashSet};
+
+use plangate_auto_approval::changes::{self, Change, Subject};
+use plangate_auto_approval::rules::Acceptance;
+use plangate_findings::{ChangePlace, ChangeVerdicts, FindingRecord, Reason};
+use plangate_projection::ProjectionView;
+
+use crate::compare::top;
+use crate::findings::{Explanation, Judged};
+
+/// What plangate can say about one change.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Verdict {
+    /// It can say what happens, and why that matters.
+    Finding,
+    /// A rule set accepts it, and it has no record of a finding.
+    Routine,
+    /// Everything else. A person should read it.
+    NotChecked,
+}
+
+/// The verdicts on the changes of a plan.
+#[derive(Debug, Clone, Default)]
+pub struct PlanVerdicts {
+    /// Each change once, the updates first.
+    pub changes: Vec<(ChangePlace, Verdict)>,
+    /// Whether the plan has no record of a finding, and has no changes or the rules accept all of it.
+    pub is_routine: bool,
+}
+
+impl PlanVerdicts {
+    /// Judges the plan in `judged`. `rules` is only called if its result can matter, and returns nothing if the rules fail.
+    #[must_use]
+    pub fn new(records: &[FindingRecord], judged: &Judged<'_>, rules: impl FnOnce() -> Vec<Acceptance>) -> Self {
+        let explanation = Explanation::new(records, judged, &[]);
+        judged.change.map(|plan| Self::from_explanation(plan, records, &explanation, rules)).unwrap_or_default()
+    }
+
+    pub(crate) fn from_explanation(
+        plan: &ProjectionView<'_>,
+        records: &[FindingRecord],
+        explanation: &Explanation,
+        rules: impl FnOnce() -> Vec<Acceptance>,
+    ) -> Self {
+        let records_at = RecordIndex::new(records, explanation);
+        let (mut all, mut is_approved) = changes::list(plan, &[]);
+        if all.iter().any(|change| records_at.decide(change).is_none()) {
+            (all, is_approved) = changes::list(plan, &rules());
+        }
+
+        all.sort_by_key(|change| !matches!(change.subject, Subject::Attribute(_)));
+        let mut changes = Vec::from_iter(all.iter().map(|change| {
+            let path = if let Subject::Attribute(path) = change.subject { Some(path.to_owned()) } else { None };
+            let place = ChangePlace { address: change.address.to_string(), path: path.filter(|path| !path.is_empty()) };
+            (place, records_at.verdict(change))
+        }));
+        changes.extend(records_at.without_change(&all).into_iter().map(|place| (place, Verdict::NotChecked)));
+        Self { changes, is_routine: records.is_empty() && (all.is_empty() || is_approved) }
+    }
+
+    /// Lists the changes that were not checked, and counts the routine ones.
+    #[must_use]
+    pub fn summary(&self) -> ChangeVerdicts {
+        let with = |verdict| self.changes.iter().filter(move |(_, own)| *own == verdict).map(|(place, _)| place);
+        let unchecked = Vec::from_iter(with(Verdict::NotChecked).cloned());
+
+        // The AWS provider repeats every tag in `tags_all`.
+        let mut routine = HashSet::new();
+        routine.extend(with(Verdict::Routine).map(|place| {
+            let path = place.path.as_deref().unwrap_or_default();
+            (&place.address, path.strip_prefix("tags_all").map_or_else(|| path.to_owned(), |key| format!("tags{key}")))
+        }));
+        ChangeVerdicts { routine: routine.len() as u64, unchecked_total: unchecked.len() as u64, unchecked }
+    }
+}
+
+/// What the records say about one resource or output.
+#[derive(Default)]
+struct Records {
+    /// The attributes that have a finding. `None` is a finding about all of them, as for a security group rule.
+    described: HashSet<Option<String>>,
+    /// The same for records that say nothing specific.
+    vague: Vec<Option<String>>,
+    /// Whether it has a finding that does not say what an attribute's change does, such as a move.
+    has_other_finding: bool,
+}
+
+struct RecordIndex<'r>(HashMap<(&'r str, bool), Records>);
+
+impl<'r> RecordIndex<'r> {
+    fn new(records: &'r [FindingRecord], explanation: &Explanation) -> Self {
+        let subjects = explanation.vague.iter().flat_map(|finding| &finding.subjects);
+        let vague: HashSet<_> = subjects.map(|subject| (&subject.address, &subject.path)).collect();
+
+        let mut index = HashMap::<_, Records>::new();
+        for record in records {
+            let Some(address) = &record.address else { continue };
+            let reason = Reason::of_code(&record.reason);
+            let is_output = matches!(reason, Some(Reason::OutputChanged | Reason::OutputRemoved));
+            let own = index.entry((address.as_str(), is_output)).or_default();
+
+            let attribute = record.attribute().map(|path| top(&path).to_owned());
+            let is_about_settings = reason.is_some_and(|reason| reason.is_described() && !reason.is_about_objects());
+            if vague.contains(&(address, &record.path)) {
+                own.vague.push(attribute);
+            } else if attribute.is_some() || is_about_settings {
+                own.described.insert(attribute);
+            } else {
+                own.has_other_finding = true;
+            }
+        }
+        Self(index)
+    }
+
+    fn of<'s>(&'s self, change: &'s Change<'_>) -> Option<&'s Records> {
+        let key = if let Subject::Output(name) = change.subject { (name, true) } else { (&*change.address, false) };
+        let index: &HashMap<(&str, bool), Records> = &self.0;
+        index.get(&key)
+    }
+
+    /// Returns the verdict, unless it depends on the rules.
+    fn decide(&self, change: &Change<'_>) -> Option<Verdict> {
+        let own = self.of(change)?;
+        let (is_finding, is_vague) = match change.subject {
+            Subject::Attribute(path) => {
+                let covering = [None, Some(top(path).to_owned())];
+                (
+                    covering.iter().any(|one| own.described.contains(one)),
+                    covering.iter().any(|one| own.vague.contains(one)),
+                )
+            }
+            Subject::Address => (own.has_other_finding, false),
+            Subject::Whole | Subject::Output(_) => {
+                (own.has_other_finding || !own.described.is_empty(), !own.vague.is_empty())
+            }
+        };
+        is_finding.then_some(Verdict::Finding).or(is_vague.then_some(Verdict::NotChecked))
+    }
+
+    fn verdict(&self, change: &Change<'_>) -> Verdict {
+        self.decide(change).unwrap_or_else(|| match change.is_accepted {
+            false => Verdict::NotChecked,
+            true if self.of(change).is_some_and(|own| own.has_other_finding) => Verdict::Finding,
+            true => Verdict::Routine,
+        })
+    }
+
+    /// The vague records about a value that stays, and now applies to another object.
+    fn without_change(&self, changes: &[Change<'_>]) -> Vec<ChangePlace> {
+        let changed: HashSet<(&str, Option<&str>)> = HashSet::from_iter(changes.iter().map(|change| {
+            (&*change.address, if let Subject::Attribute(path) = change.subject { Some(top(path)) } else { None })
+        }));
+
+        let mut places = Vec::new();
+        for ((address, _), own) in self.0.iter().filter(|((address, _), _)| !changed.contains(&(*address, None))) {
+            let unchanged =
+                own.vague.iter().flatten().filter(|name| !changed.contains(&(*address, Some(name.as_str()))));
+            places
+                .extend(unchanged.map(|name| ChangePlace { address: (*address).to_owned(), path: Some(name.clone()) }));
+        }
+        places.sort();
+        places.dedup();
+        places
+    }
+}
