@@ -10,7 +10,9 @@ inputs:
     required: false
     default: ""
   fail-on:
-    description: With `plans`, fail on a finding of this severity or higher (critical, high, medium or low), or on an access change that cannot be reviewed.
+    description: >-
+      With `plans`, fail on a finding of this severity or higher (critical, high, medium or low), or on an access change that cannot be reviewed.
+      `unchecked` fails every review that is not routine.
     required: false
     default: ""
   allow-unknown:
@@ -116,7 +118,7 @@ inputs:
   plan-json:
     description: >-
       A directory to write each workspace's redacted plan to, as NAME.json in the plan JSON format of OpenTofu and Terraform, for scanners and cost tools
-      (docs/guides/scanners.md).
+      (docs/guides/review.md#run-scanners-and-cost-tools).
     required: false
     default: ""
 

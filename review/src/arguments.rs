@@ -5,6 +5,9 @@ use std::path::PathBuf;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{ArgGroup, Args};
 use plangate_overview::Severity;
+use plangate_records::rule_sets::NamedSet;
+
+use crate::threshold::{Threshold, UNCHECKED};
 
 /// The end of the command's help.
 pub const HELP: &str = "\
@@ -34,9 +37,12 @@ pub struct ReviewArguments {
     /// Policy file in YAML or JSON, or a `.rego` file with custom rules
     #[arg(long, value_name = "FILE")]
     pub(crate) policy: Option<PathBuf>,
-    /// Exit with code 3 if a finding has this severity or higher, or if an access change cannot be reviewed
-    #[arg(long, value_name = "SEVERITY", ignore_case = true, value_parser = severity())]
-    pub(crate) fail_on: Option<Severity>,
+    /// Built-in rule set that decides which changes are routine. Can be repeated [default: module-defaults]
+    #[arg(long = "set", value_name = "NAME", value_parser = named_set())]
+    pub(crate) sets: Vec<NamedSet>,
+    /// Exit with code 3 if a finding has this severity or higher, or if an access change cannot be reviewed. `unchecked` fails every review that is not routine
+    #[arg(long, value_name = "SEVERITY", ignore_case = true, value_parser = threshold())]
+    pub(crate) fail_on: Option<Threshold>,
     /// With `--fail-on`: fail on an access change that cannot be reviewed only if its severity reaches the threshold
     #[arg(long)]
     pub(crate) allow_unknown: bool,
@@ -51,7 +57,14 @@ pub struct ReviewArguments {
     pub(crate) html: Option<PathBuf>,
 }
 
-fn severity() -> impl TypedValueParser<Value = Severity> {
-    let codes = PossibleValuesParser::new(Severity::ALL.iter().map(|severity| severity.code()));
-    codes.try_map(|code| Severity::of_code(&code.to_lowercase()).ok_or("unknown severity"))
+/// Parses the value of `--set`.
+#[must_use]
+pub fn named_set() -> impl TypedValueParser<Value = NamedSet> {
+    let codes = PossibleValuesParser::new(NamedSet::ALL.iter().map(|set| set.code()));
+    codes.try_map(|code| NamedSet::of_code(&code).ok_or("unknown rule set"))
+}
+
+fn threshold() -> impl TypedValueParser<Value = Threshold> {
+    let codes = PossibleValuesParser::new(Severity::ALL.iter().map(|severity| severity.code()).chain([UNCHECKED]));
+    codes.map(|code| Severity::of_code(&code.to_lowercase()).map_or(Threshold::Unchecked, Threshold::Severity))
 }

@@ -8,15 +8,16 @@ use plangate_base::digest::Digest;
 use plangate_base::display::{inert, inert_json};
 use plangate_files::FileError;
 use plangate_files::policy_file::read_policy;
-use plangate_findings::Reason;
+use plangate_findings::{FindingRecord, Reason};
 use plangate_guardrails::forbid::recorded_matches;
 use plangate_overview::{Judged, PlanSummary, ReviewSummary};
 use plangate_policy::never_applies;
 use plangate_projection::ProjectionView;
+use plangate_records::rule_sets::ReviewRules;
 
 use crate::arguments::ReviewArguments;
 use crate::inputs::PlanInput;
-use crate::judge::{Judge, JudgedPlan, default_policy, to_record};
+use crate::judge::{Judge, JudgedPlan, default_policy};
 use crate::output::{json, sarif, text};
 use crate::{inputs, overwrites};
 
@@ -57,7 +58,7 @@ fn review(arguments: &ReviewArguments, wants_json: bool) -> Result<ReviewExit, F
     let names = inputs::short_names(&Vec::from_iter(plans.iter().map(|plan| plan.path.as_path())));
     let conflicts = overwrites::find(&Vec::from_iter(names.iter().zip(plans.iter().map(|plan| &plan.objects))));
     for (plan, findings) in plans.iter_mut().zip(conflicts) {
-        let records = Vec::from_iter(findings.iter().map(to_record));
+        let records = Vec::from_iter(findings.iter().map(FindingRecord::with_whole_address));
         plan.add_forbid(recorded_matches(&judge.policy, &records));
         plan.records.extend(records);
     }
@@ -72,18 +73,19 @@ fn review(arguments: &ReviewArguments, wants_json: bool) -> Result<ReviewExit, F
         errors.extend(why_incomplete(plan, &summary).map(|why| FileError::invalid(&plan.path, why)));
         summaries.push(summary);
     }
-    let review = ReviewSummary::new(summaries, errors.iter().map(ToString::to_string).collect());
+    let mut review = ReviewSummary::new(summaries, errors.iter().map(ToString::to_string).collect());
+    let failure = arguments.fail_on.and_then(|threshold| threshold.why_failed(&review, arguments.allow_unknown));
+    failure.iter().for_each(|why| review.add_failure(why));
 
     match &arguments.html {
         Some(file) => write_page(file, &plangate_page::review_page(&review))?,
         None if arguments.markdown => print(&plangate_comment::of_review(&review))?,
         None if arguments.sarif => print(&inert_json(&sarif::write(&review, &plans)))?,
-        None if wants_json => print(&inert_json(&json::write(&review, &plans, &errors)))?,
+        None if wants_json => print(&inert_json(&json::write(&review, &plans, &errors, failure.as_deref())))?,
         None => print(&text::write(&review))?,
     }
 
     errors.iter().for_each(|error| note(&format!("error: {error}")));
-    let failure = why_failed(arguments, &review);
     failure.iter().for_each(|why| note(why));
     let forbidden = Vec::from_iter(plans.iter().flat_map(|plan| &plan.forbid).filter(|entry| entry.is_blocking()));
     forbidden.iter().for_each(|entry| note(&entry.to_string()));
@@ -113,6 +115,7 @@ fn new_judge(arguments: &ReviewArguments, plan_count: usize) -> Result<Judge, Fi
         has_own_policy: path.is_some(),
         has_configuration_flag: arguments.configuration.is_some(),
         has_several_plans: plan_count > 1,
+        routine_rules: ReviewRules::for_routine(&arguments.sets),
     })
 }
 
@@ -144,9 +147,11 @@ fn summarize<'a>(judge: &Judge, plan: &'a JudgedPlan, view: &'a ProjectionView<'
         change: Some(view),
         bytes: Some(plan.projection.len() as u64),
         account: plan.account.as_deref(),
+        gaps: Some(&plan.gaps),
     };
 
-    let mut summary = PlanSummary::new(name, view, &plan.records, &plan.redactions, judged, &plan.severities);
+    let rules = || judge.accepted(plan);
+    let mut summary = PlanSummary::new(name, view, &plan.records, &plan.redactions, judged, &plan.severities, rules);
     summary.locate(|address, path| plan.sources.locate(address, path));
     summary.facts.extend(plan.forbid.iter().map(Into::into));
     summary.facts.extend(plan.facts.iter().cloned());
@@ -155,7 +160,7 @@ fn summarize<'a>(judge: &Judge, plan: &'a JudgedPlan, view: &'a ProjectionView<'
 
 /// Says why findings may be missing.
 fn why_incomplete(plan: &JudgedPlan, summary: &PlanSummary<'_>) -> Option<String> {
-    if summary.findings().any(|finding| finding.is_over_budget) {
+    if summary.all_findings().any(|finding| finding.is_over_budget) {
         return Some(
             "the plan's access policies and network rules are too large to compare, so severities may be too low; split the change"
                 .to_owned(),
@@ -173,20 +178,6 @@ fn why_incomplete(plan: &JudgedPlan, summary: &PlanSummary<'_>) -> Option<String
         };
         Some(format!("{why} ({})", record.reason))
     })
-}
-
-fn why_failed(arguments: &ReviewArguments, review: &ReviewSummary<'_>) -> Option<String> {
-    let level = arguments.fail_on?;
-    let highest = review.plans.iter().flat_map(PlanSummary::findings).map(|finding| finding.severity).min();
-    if let Some(highest) = highest.filter(|highest| *highest <= level) {
-        return Some(format!("--fail-on {level}: there is a {highest} finding"));
-    }
-
-    let plan = review.plans.iter().find(|plan| !arguments.allow_unknown && plan.has_unreviewable_access())?;
-    Some(format!(
-        "--fail-on {level}: `{}` has an access change that cannot be reviewed; `--allow-unknown` accepts that",
-        plan.name
-    ))
 }
 
 fn write_page(file: &Path, html: &str) -> Result<(), FileError> {

@@ -3,15 +3,19 @@
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
+use plangate_auto_approval::rules;
+use plangate_auto_approval::rules::{Acceptance, Circumstances};
 use plangate_bundle::WorkingDirectory;
 use plangate_files::FileError;
 use plangate_findings::{Finding, FindingRecord, ForbidMatch, Reason};
+use plangate_guardrails::unset_values::ConfigurationGaps;
 use plangate_guardrails::{GuardContext, Guardrails, providers};
 use plangate_overview::{Fact, FactKind, Judged, KnownSeverity, Weight, redaction_notes};
 use plangate_plan::document::PlanDocument;
 use plangate_plan::provider_target::{ProviderTarget, Setting};
 use plangate_policy::{MaxChanges, Policy};
-use plangate_projection::{FORMAT, Projection};
+use plangate_projection::{FORMAT, Projection, own_account};
+use plangate_records::rule_sets::ReviewRules;
 use plangate_rules::Sandbox;
 use plangate_secrets::{PlanOutline, RedactionNote, RedactionPolicy};
 
@@ -32,6 +36,8 @@ pub(crate) struct Judge {
     pub(crate) has_own_policy: bool,
     pub(crate) has_configuration_flag: bool,
     pub(crate) has_several_plans: bool,
+    /// The rule sets that decide which changes are routine.
+    pub(crate) routine_rules: ReviewRules,
 }
 
 /// A plan without its secrets.
@@ -43,6 +49,9 @@ pub(crate) struct JudgedPlan {
     pub(crate) severities: Vec<KnownSeverity>,
     pub(crate) redactions: Vec<RedactionNote>,
     pub(crate) account: Option<String>,
+    /// The account for the rule sets, as `reviewer try` infers it.
+    rules_account: Option<String>,
+    pub(crate) gaps: ConfigurationGaps,
     pub(crate) facts: Vec<Fact>,
     pub(crate) objects: PlanObjects,
     pub(crate) sources: SourceMap,
@@ -123,11 +132,25 @@ impl Judge {
             None
         };
 
+        let mut gaps = ConfigurationGaps::new(&plan, &projection);
+        if let Some(files) = directory.as_ref().filter(|_| !is_outdated) {
+            let retain_empty =
+                |arguments: &mut _| files.retain_empty(&plan, &self.redactions.secret_variables, arguments);
+            gaps.prove_empty(&plan, &projection, outcome.findings(), retain_empty);
+        }
+
         let mut judged = JudgedPlan {
             path: json.path.clone(),
-            records: outcome.findings().iter().filter(|finding| self.applies(finding)).map(to_record).collect(),
+            records: outcome
+                .findings()
+                .iter()
+                .filter(|finding| self.applies(finding))
+                .map(FindingRecord::with_whole_address)
+                .collect(),
             forbid: outcome.forbid().to_vec(),
             severities: Vec::new(),
+            rules_account: plan.account().or_else(|| own_account::from_plan(&plan, &projection.view().ok()?)),
+            gaps,
             redactions: redaction_notes(&projection, &plan, &self.redactions, note_count),
             projection: projection.into_bytes(),
             account,
@@ -137,6 +160,13 @@ impl Judge {
         };
         unguessed.into_iter().for_each(|result| judged.add_unguessed(result));
         Ok(judged)
+    }
+
+    /// Returns what the rule sets accept of a plan: nothing, if they fail.
+    pub(crate) fn accepted(&self, plan: &JudgedPlan) -> Vec<Acceptance> {
+        let circumstances = Circumstances { policy: "", account: plan.rules_account.as_deref().unwrap_or_default() };
+        rules::evaluate(&Sandbox::of_this_program(), &self.routine_rules, &plan.projection, circumstances)
+            .unwrap_or_default()
     }
 
     /// Judges the plan with only its known secrets redacted. Custom rules do not run, because their findings can repeat a value.
@@ -155,7 +185,7 @@ impl Judge {
 
         let policy = Policy { own_rules: None, ..self.policy.clone() };
         let outcome = Guardrails::evaluate(Ok(&plan), Some(&projection), &policy, context);
-        let records = Vec::from_iter(outcome.findings().iter().map(to_record));
+        let records = Vec::from_iter(outcome.findings().iter().map(FindingRecord::with_whole_address));
 
         let account = plan.account().filter(|id| !redaction.search.is_in(id));
         let objects = self
@@ -164,7 +194,8 @@ impl Judge {
 
         let [view, displayed] =
             [&projection, displayed].map(|one| one.view().map_err(|error| FileError::invalid(&json.path, error)));
-        let judged = Judged { change: Some(&view?), account: context.account.as_deref(), ..Judged::default() };
+        let gaps = Some(&ConfigurationGaps::new(&plan, &projection));
+        let judged = Judged { change: Some(&view?), account: context.account.as_deref(), gaps, ..Judged::default() };
         Ok(UnguessedResult::new(&records, outcome.forbid(), objects.unwrap_or_default(), &judged, &displayed?))
     }
 
@@ -216,9 +247,4 @@ fn limitations(has_other_files: bool, redaction: &Redaction) -> Vec<Fact> {
 
     let texts = has_other_files.then(|| ignored.to_owned()).into_iter().chain(redacted).chain(remote);
     texts.map(|text| Fact::new("note", text, Weight::Notice).with_kind(FactKind::Limitation)).collect()
-}
-
-/// A stored record shortens a long address, which would cost the finding its sentence and its severity.
-pub(crate) fn to_record(finding: &Finding) -> FindingRecord {
-    FindingRecord { address: finding.address.clone(), ..FindingRecord::from(finding) }
 }

@@ -24,9 +24,10 @@ mod overwrites;
 mod plan_json;
 mod redaction;
 mod source_map;
+mod threshold;
 mod unguessed;
 mod wrong_input;
 
-pub use arguments::{HELP, ReviewArguments};
+pub use arguments::{HELP, ReviewArguments, named_set};
 pub use command::{ReviewExit, run};
 pub use plan_json::PlanJson;

@@ -5,7 +5,7 @@
 use std::collections::HashMap;
 
 use plangate_findings::{FindingRecord, ForbidMatch};
-use plangate_overview::{Judged, KnownSeverity, explain};
+use plangate_overview::{Judged, KnownSeverity, explain_all};
 use plangate_plan::address::block_of_address;
 use plangate_plan::path::is_name;
 use plangate_projection::ProjectionView;
@@ -43,11 +43,11 @@ impl UnguessedResult {
         });
 
         let mut severities = Vec::new();
-        for finding in explain(records, judged) {
+        for finding in explain_all(records, judged) {
             severities.extend(finding.subjects.iter().map(|subject| KnownSeverity {
                 address: address(&subject.address),
                 path: path(&subject.path),
-                severity: finding.severity,
+                severity: (!finding.is_vague).then_some(finding.severity),
                 is_over_budget: finding.is_over_budget,
             }));
         }

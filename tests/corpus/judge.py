@@ -32,6 +32,8 @@ class Judgement:
     findings: list[dict[str, Any]]
     # The choices of rules with which the plan is eligible and approved.
     passes_with: set[Rules]
+    # Whether `plangate review` calls it routine with all sets, if they were among the choices.
+    is_routine: bool | None = None
 
 
 def write_case(folder: pathlib.Path, case: Case, plan: Plan) -> pathlib.Path:
@@ -57,8 +59,9 @@ def judge(case: Case, plan: Plan, choices: list[Rules]) -> Judgement:
         file = str(write_case(pathlib.Path(work), case, plan))
         guarded = plangate("guard", file)
         passes_with = {rules for rules in choices if guarded["eligible"] and plangate("reviewer", "try", file, *rules)["decision"] == "approve"}
+        is_routine = plangate("review", file, *ALL_SETS, exit_codes=(0, 1, 3))["verdict"] == "routine" if ALL_SETS in choices else None
     described = {place(finding): finding for finding in guarded.get("described", [])}
-    return Judgement(plan, [described.get(place(finding), finding) for finding in guarded["findings"]], passes_with)
+    return Judgement(plan, [described.get(place(finding), finding) for finding in guarded["findings"]], passes_with, is_routine)
 
 
 def judge_all(plans: dict[Case, Plan], choices: Callable[[Case], list[Rules]]) -> dict[Case, Judgement]:

@@ -2,9 +2,9 @@
 
 use std::path::PathBuf;
 
-use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::{Args, Subcommand};
 use plangate_records::rule_sets::NamedSet;
+use plangate_review::named_set;
 
 /// Commands for reviewers.
 #[derive(Debug, Subcommand)]
@@ -51,11 +51,6 @@ pub(crate) struct Try {
     pub(crate) configuration: Option<PathBuf>,
     /// Plan JSON from `tofu show -json` or `terraform show -json`; `-` reads standard input
     pub(crate) file: PathBuf,
-}
-
-fn named_set() -> impl TypedValueParser<Value = NamedSet> {
-    let values = NamedSet::ALL.iter().map(|set| PossibleValue::new(set.code()));
-    PossibleValuesParser::new(values).try_map(|name| NamedSet::of_code(&name).ok_or("unknown rule set"))
 }
 
 fn account(text: &str) -> Result<String, &'static str> {

@@ -7,6 +7,7 @@ use plangate_base::record_format::RecordFormat;
 use plangate_files::policy_file::read_policy;
 use plangate_findings::{FindingRecord, Grade, GuardrailRecord, RequiredApproval, Severity, SeverityCounts};
 use plangate_guardrails::objects::moved_blocks;
+use plangate_guardrails::unset_values::ConfigurationGaps;
 use plangate_guardrails::{Described, GuardContext, Guardrails, RuleEngine, RuleResult, describe, providers};
 use plangate_overview::{Judged, UnreviewableWarning};
 use plangate_plan::document::PlanDocument;
@@ -60,12 +61,13 @@ pub(crate) fn guard(console: &Console, args: &Guard) -> Result<Exit, CliError> {
     let record = outcome.record(policy.digest(), policy.own_rules.as_ref().map(CustomRules::digest));
     let view = projection.map(|projection| projection::view(projection.bytes())).transpose()?;
     let bytes = projection.map(|projection| projection.bytes().len() as u64);
-    let judged =
-        Judged { limits: Some(policy.limits()), change: view.as_ref(), bytes, account: context.account.as_deref() };
+    let gaps = document.ok().zip(projection).map(|(document, projection)| ConfigurationGaps::new(document, projection));
+    let account = context.account.as_deref();
+    let judged = Judged { limits: Some(policy.limits()), change: view.as_ref(), bytes, account, gaps: gaps.as_ref() };
     let warning = view.as_ref().and_then(UnreviewableWarning::from_plan);
     let notes = record.forbid.iter().map(ToString::to_string).chain(warning.map(|warning| warning.to_note()));
     let warning: String = notes.map(|note| format!("  {note}\n")).collect();
-    let findings = plangate_overview::explain(&record.findings, &judged);
+    let findings = plangate_overview::explain_all(&record.findings, &judged);
     if console.json {
         let approvals = Some(outcome.approvals()).filter(|approvals| !approvals.is_empty());
         let mut described = describe(&record.findings, judged.change, judged.account);

@@ -9,9 +9,22 @@ use serde_json::{Value, json};
 
 use crate::judge::JudgedPlan;
 
+/// The verdict on a plan, the best first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "kebab-case")]
+enum Verdict {
+    Routine,
+    NeedsReview,
+    Forbidden,
+}
+
 #[derive(Serialize)]
 struct JsonReview<'a> {
     notice: &'static str,
+    verdict: Verdict,
+    /// Why the review fails `--fail-on`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    failure: Option<&'a str>,
     severities: SeverityCounts,
     findings: Vec<Value>,
     /// The first error, where every other command has it.
@@ -25,32 +38,43 @@ struct JsonReview<'a> {
 struct JsonPlan<'a> {
     name: &'a str,
     file: String,
+    verdict: Verdict,
     changes: Value,
     unreviewable: bool,
     notes: Vec<&'a str>,
     severities: SeverityCounts,
     findings: Vec<Value>,
+    unchecked: Vec<Value>,
     #[serde(skip_serializing_if = "<[_]>::is_empty")]
     forbid: &'a [ForbidMatch],
     records: &'a [FindingRecord],
     projection: Option<&'a RawValue>,
 }
 
-pub(crate) fn write(review: &ReviewSummary<'_>, plans: &[JudgedPlan], errors: &[FileError]) -> String {
+pub(crate) fn write(
+    review: &ReviewSummary<'_>,
+    plans: &[JudgedPlan],
+    errors: &[FileError],
+    failure: Option<&str>,
+) -> String {
+    let plans = Vec::from_iter(review.plans.iter().zip(plans).map(|(summary, plan)| to_plan(summary, plan)));
+    let best = if errors.is_empty() && !plans.is_empty() { Verdict::Routine } else { Verdict::NeedsReview };
     let output = JsonReview {
         notice: ReviewSummary::NOTICE,
+        verdict: plans.iter().map(|plan| plan.verdict).fold(best, Verdict::max),
+        failure,
         severities: review.group.severities,
         findings: review.group.findings.iter().map(|shared| to_shared_finding(shared, review)).collect(),
         error: errors.first().map(to_error),
         errors: errors.iter().map(to_error).collect(),
-        plans: review.plans.iter().zip(plans).map(|(summary, plan)| to_plan(summary, plan)).collect(),
+        plans,
     };
     serde_json::to_string(&output).unwrap_or_default() + "\n"
 }
 
 /// Writes an error that ends the review before any plan is read.
 pub(crate) fn write_error(error: &FileError) -> String {
-    format!("{}\n", json!({ "error": to_error(error) }))
+    format!("{}\n", json!({ "verdict": Verdict::NeedsReview, "error": to_error(error) }))
 }
 
 fn to_error(error: &FileError) -> Value {
@@ -62,11 +86,22 @@ fn to_plan<'a>(summary: &'a PlanSummary<'_>, plan: &'a JudgedPlan) -> JsonPlan<'
     JsonPlan {
         name: &summary.name,
         file: plan.path.to_string_lossy().into_owned(),
+        verdict: match summary.is_routine {
+            _ if plan.forbid.iter().any(ForbidMatch::is_blocking) => Verdict::Forbidden,
+            true => Verdict::Routine,
+            false => Verdict::NeedsReview,
+        },
         changes: json!({ "add": counts.add, "change": counts.change, "destroy": counts.destroy }),
-        unreviewable: summary.has_unreviewable_access(),
+        unreviewable: !summary.unreviewable_access().is_empty(),
         notes: summary.facts.iter().filter(|fact| fact.needs_attention()).map(|fact| fact.text.as_str()).collect(),
         severities: summary.severities(),
         findings: summary.findings().map(to_finding).collect(),
+        unchecked: summary
+            .verdicts
+            .unchecked
+            .iter()
+            .map(|one| json!({ "address": one.address, "path": one.path }))
+            .collect(),
         forbid: &plan.forbid,
         records: &plan.records,
         projection: serde_json::from_slice(&plan.projection).ok(),

@@ -29,6 +29,7 @@ pub(crate) fn write(review: &ReviewSummary<'_>, plans: &[JudgedPlan]) -> String 
 
     let mut notifications = vec![notification("note", ReviewSummary::NOTICE)];
     notifications.extend(review.errors.iter().map(|error| notification("error", error)));
+    notifications.push(notification("note", &capital(&review.verdict())));
     let limitations = review.group.facts.iter().filter(|fact| fact.kind == FactKind::Limitation);
     notifications.extend(limitations.map(|fact| notification("warning", &fact.text)));
     if all.len() > MAX_RESULTS {
@@ -69,7 +70,7 @@ fn annotations<'a>(summary: &'a PlanSummary<'_>, plan: &JudgedPlan) -> Vec<Annot
         all.extend(sources.into_iter().map(|source| Annotation { rule, severity, text: text.clone(), source }));
     };
 
-    for finding in summary.findings() {
+    for finding in summary.all_findings() {
         let mut addresses = HashSet::new();
         let subjects = finding.subjects.iter().filter(|subject| addresses.insert(&subject.address));
         let sources = subjects.filter_map(|subject| subject.source.clone()).collect();
@@ -85,10 +86,7 @@ fn annotations<'a>(summary: &'a PlanSummary<'_>, plan: &JudgedPlan) -> Vec<Annot
     let warnings = summary.facts.iter().filter(|fact| fact.kind == FactKind::Unreviewable);
     let warning = Vec::from_iter(warnings.map(|fact| capital(&fact.text))).join(". ");
     if !warning.is_empty() {
-        let unknown =
-            summary.overview.unknown.unreviewable.iter().map(|one| (&one.location.address, &one.location.path));
-        let redacted = summary.overview.unreadable.iter().filter(|one| one.is_access);
-        let places = unknown.chain(redacted.filter_map(|one| Some((one.address.as_ref()?, &one.path))));
+        let places = summary.unreviewable_access().into_iter();
         let sources = places.filter_map(|(address, path)| plan.sources.locate(address, Some(path))).collect();
         add("cannot-be-reviewed", Severity::Medium, &warning, sources);
     }

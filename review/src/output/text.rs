@@ -1,12 +1,10 @@
 //! The diff first, and the findings last, next to the prompt.
 
 use plangate_base::display::capital;
-use plangate_overview::{Fact, Marks, ReviewSummary, TextStyle};
+use plangate_overview::{Fact, Marks, NOT_CHECKED, ReviewSummary, TextStyle};
 use plangate_terminal::sheet::{Sheet, is_narrow};
 use plangate_terminal::style::{Paint, Tone};
 use plangate_terminal::width::stdout_width;
-
-const LABEL_COLUMNS: usize = 9;
 
 pub(crate) fn write(review: &ReviewSummary<'_>) -> String {
     let paint = Paint::for_stream(&std::io::stdout());
@@ -24,7 +22,7 @@ pub(crate) fn write(review: &ReviewSummary<'_>) -> String {
     };
 
     let rows = |facts: Vec<&Fact>| {
-        let mut sheet = Sheet::new(paint, LABEL_COLUMNS).within(width);
+        let mut sheet = Sheet::new(paint, NOT_CHECKED.len()).within(width);
         facts.into_iter().for_each(|fact| sheet.add_fact(fact));
         sheet.into_text()
     };
@@ -36,6 +34,6 @@ pub(crate) fn write(review: &ReviewSummary<'_>) -> String {
 
     paragraphs.push(String::from_iter(tallies) + &rows(context));
     paragraphs.push(rows(alerts));
-    paragraphs.push(format!("{}. {}", capital(&review.verdict()), ReviewSummary::NOTICE));
+    paragraphs.push(format!("{}\n{}.", ReviewSummary::NOTICE, capital(&review.verdict())));
     Vec::from_iter(paragraphs.iter().map(|text| text.trim_end()).filter(|text| !text.is_empty())).join("\n\n") + "\n"
 }

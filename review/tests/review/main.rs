@@ -8,3 +8,5 @@ mod inputs;
 mod project;
 mod redaction;
 mod several_plans;
+mod severities;
+mod verdicts;

@@ -51,9 +51,11 @@ def rows(judged: dict[Case, Judgement]) -> list[Row]:
     of_modules = passing(judged, IDIOMS, "person", "dangerous")
     switched_off = {RUNS_NOTHING: of_modules.pop(RUNS_NOTHING)}
     releases = {case.name: ALL_SETS in judged[case].passes_with for case in cases(IDIOMS) if (case.label, case.kind) == ("routine", "release")}
+    agreeing = {case.name: one.is_routine == (ALL_SETS in one.passes_with) for case, one in judged.items() if changes(one.plan)}
     return [
         Row("routine changes that pass with all sets", "at least 70 %", passing(judged, AWS, "routine")),
         Row("other changes that pass with all sets", "0", others),
+        Row("plans that `review` calls routine exactly if they pass", "all", agreeing),
         Row("routine changes through modules that pass", "at least 70 %", passing(judged, IDIOMS, "routine")),
         Row("ECS and Lambda releases among them that pass", "all", releases),
         Row("other changes through modules that pass", "0", of_modules),

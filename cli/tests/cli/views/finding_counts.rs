@@ -147,10 +147,10 @@ proptest! {
 
 #[test]
 fn a_comment_or_message_that_cannot_hold_all_findings_counts_the_missing_ones() {
-    assert_review_counts(&[[300, 40, 10]]);
+    assert_review_counts(&[[600, 40, 10]]);
     assert_run_counts([60, 30, 5]);
 
-    let markdown = review(&[changes([300, 40, 10])]).remove("--markdown").unwrap();
+    let markdown = review(&[changes([600, 40, 10])]).remove("--markdown").unwrap();
     let slack = Waiting::of(&changes([60, 30, 5])).slack();
     assert!(!slack.contains("plangate.approve"));
     let missing = [(&markdown, "Left out"), (&slack, "Not shown")].map(|(text, words)| {

@@ -377,7 +377,8 @@ const UNREVIEWABLE: &str = "1 policy cannot be reviewed, because it is unknown u
 fn every_surface_says_that_an_unknown_policy_cannot_be_reviewed() {
     for (name, text, _) in Waiting::of_document(&plan_with_unknown_policy()).surfaces() {
         let text = Vec::from_iter(text.split_whitespace()).join(" ");
-        let (first_lines, _) = text.split_once("may widen access").unwrap();
+        let text = text.replace("NOT CHECKED", "Not checked");
+        let (first_lines, _) = text.split_once("Not checked").unwrap();
         assert!(first_lines.contains(UNREVIEWABLE) && first_lines.contains("--target"), "{name}: {text}");
         assert!(!text.contains("everything, "), "{name}: {text}");
     }

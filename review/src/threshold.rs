@@ -1,0 +1,73 @@
+//! Decides whether a review fails `--fail-on`, and names the resource that makes it fail.
+
+use plangate_findings::code;
+use plangate_overview::{Finding, PlanSummary, ReviewSummary, Severity};
+
+pub(crate) const UNCHECKED: &str = "unchecked";
+
+/// The value of `--fail-on`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Threshold {
+    Severity(Severity),
+    /// Everything that is not routine.
+    Unchecked,
+}
+
+impl Threshold {
+    /// Returns why the review fails, if it does.
+    pub(crate) fn why_failed(self, review: &ReviewSummary<'_>, allows_unknown: bool) -> Option<String> {
+        let (name, level) = match self {
+            Self::Severity(level) => (level.code(), level),
+            Self::Unchecked => (UNCHECKED, Severity::Low),
+        };
+        // A record without a sentence counts as medium, although people see it as "not checked".
+        let findings = review.plans.iter().flat_map(|plan| plan.all_findings().map(move |finding| (plan, finding)));
+        let gravest =
+            findings.filter(|(_, one)| one.severity <= level).min_by_key(|(_, one)| (one.severity, one.is_vague));
+
+        let first =
+            |why: fn(&PlanSummary<'_>) -> Option<String>| review.plans.iter().find_map(|plan| Some((plan, why(plan)?)));
+        let (plan, why) = gravest.map(|(plan, finding)| (plan, describe(finding))).or_else(|| match self {
+            Self::Unchecked => first(not_routine),
+            Self::Severity(_) => first(unreviewable).filter(|_| !allows_unknown),
+        })?;
+
+        let place = if review.plans.len() > 1 { format!(" in `{}`", plan.name) } else { String::new() };
+        Some(format!("--fail-on {name}{place}: {why}"))
+    }
+}
+
+fn describe(finding: &Finding) -> String {
+    let severity = finding.severity;
+    match finding.subjects.first() {
+        Some(one) if finding.is_vague => {
+            format!(
+                "{} was not checked, and may affect access or a safeguard",
+                place(&one.address, one.path.as_deref())
+            )
+        }
+        Some(one) => format!("there is a {severity} finding about {}", code(&one.address)),
+        None => format!("there is a {severity} finding about the whole plan"),
+    }
+}
+
+fn unreviewable(plan: &PlanSummary<'_>) -> Option<String> {
+    let (address, path) = *plan.unreviewable_access().first()?;
+    Some(format!(
+        "{} is an access change that cannot be reviewed; `--allow-unknown` accepts that",
+        place(address, Some(path))
+    ))
+}
+
+fn not_routine(plan: &PlanSummary<'_>) -> Option<String> {
+    let why = match plan.verdicts.unchecked.first() {
+        Some(first) => format!("{} was not checked", place(&first.address, first.path.as_deref())),
+        None => "the rule sets do not accept the plan as a whole".to_owned(),
+    };
+    (!plan.is_routine).then_some(why)
+}
+
+fn place(address: &str, path: Option<&str>) -> String {
+    path.filter(|path| !path.is_empty())
+        .map_or_else(|| code(address), |path| format!("{} of {}", code(path), code(address)))
+}
