@@ -289,7 +289,7 @@ fn place_of_error(line: &str, masker: &Masker) -> Option<ErrorPlace> {
     let shown: String = places.join(", ").replace('\n', " ").chars().take(SHOWN).collect();
     // A name that the text cuts or alters is not recorded either.
     let file = file.filter(|file| shown.starts_with(file));
-    (!places.is_empty()).then(|| ErrorPlace { text: shown, file })
+    (!places.is_empty()).then_some(ErrorPlace { text: shown, file })
 }
 
 /// One line of the engine as people read it. Secrets are hidden before anything is laid out anew, since that could

@@ -147,7 +147,7 @@ fn a_waiting_run_is_shown_whole_with_what_is_needed_to_decide() {
         "2 to add",
         "+ terraform_data.x will be created\n      + input = \"one\"",
         "+ terraform_data.y will be created\n      + input = \"two\"",
-        "Medium: Sets input to one on resource terraform_data.x",
+        "Not checked: terraform_data.x will be created",
         "Expires: ",
         &digest,
     ] {

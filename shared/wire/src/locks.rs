@@ -20,6 +20,7 @@ plangate_base::coded_enum! {
     }
 }
 
+#[allow(clippy::derivable_impls, reason = "`coded_enum!` takes no attributes on variants")]
 impl Default for LockStatus {
     fn default() -> Self {
         Self::Free

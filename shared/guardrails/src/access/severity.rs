@@ -56,8 +56,10 @@ fn visible_part(
     path: Option<&str>,
     describe: impl Fn(Change<'_>, Option<&str>) -> Description,
 ) -> Option<Description> {
-    let [old, new] = [change.before, change.after].map(|side| path.map_or(side, |name| side.get(name)));
+    // Each finding about a resource that is one rule describes all of it.
     let is_rule = change.after.field("from_port").is_some();
+    let [old, new] =
+        [change.before, change.after].map(|side| path.filter(|_| !is_rule).map_or(side, |name| side.get(name)));
     if path.is_none() && !is_rule || is_unseen(old) || is_unseen(new) || !has_unseen(new) {
         return None;
     }
