@@ -13,7 +13,7 @@ SHIPPED_BUILDS = {
     **{f"`cargo install` of {name}": ["--package", name] for name in ("plangate", "plangate-runner", "plangate-functions")},
 }
 # Accepted differences, as "crate/feature": why the tests still prove the shipped binary.
-EXCEPTIONS: dict[str, str] = {}
+EXCEPTIONS = dict.fromkeys(["bstr/default", "bstr/unicode"], "a test server enables it, and it only adds API that globset does not use")
 # `plangate-review` has to build quickly, so it does without shared/features and its HTTP and TLS crates.
 REVIEW_BUILD = {"`cargo install` of plangate-review": ["--package", "plangate-review"]}
 REVIEW_EXCEPTIONS = dict.fromkeys([
@@ -21,7 +21,7 @@ REVIEW_EXCEPTIONS = dict.fromkeys([
     "getrandom/sys_rng", "getrandom/wasm_js", "hashbrown/default-hasher", "hashbrown/inline-more", "hybrid-array/alloc", "hybrid-array/subtle",
     "hybrid-array/zeroize", "icu_locale_core/zerovec", "lazy_static/spin", "lazy_static/spin_no_std", "num-traits/libm", "once_cell/default",
     "regex-automata/dfa-search", "rustix/pty", "similar/default", "similar/inline", "similar/text", "smallvec/const_generics", "smallvec/const_new",
-    "tinystr/zerovec", "zerotrie/yoke", "zerotrie/zerofrom",
+    "regex-automata/nfa", "regex-automata/perf", "tinystr/zerovec", "zerotrie/yoke", "zerotrie/zerofrom",
 ], "it adds API or picks an equivalent implementation, so a use of it would not compile")
 
 

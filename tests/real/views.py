@@ -7,8 +7,8 @@ import re
 OUTPUTS = "outputs"
 VALUE = re.compile(r'"(?:[^"\\]|\\.)*"|\((?:known after apply|sensitive value)|(?<![\w.])(?:-?\d+(?:\.\d+)?|true|false)\b')
 ACTION = re.compile(r" (?:will|must) be (\w+)")
-# A headline says what happens to a resource too, but has no values below it.
-FINDING = re.compile(r" *(critical|high|medium|low|note)  ", re.I)
+# A row of the summary says what happens to a resource too, but has no values below it. A further row of the same kind has no label.
+FINDING = re.compile(r" *(critical|high|medium|low|note|not checked)  | {12}", re.I)
 OUR_WORDS = {"replaced": "destroyed and created again|replaced by a new revision"}
 
 
