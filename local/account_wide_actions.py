@@ -18,11 +18,14 @@ DATA = re.compile(
     "Auth|Certificate|Code|Content|Credential|Data|Document|Download|Event|Export|File|Image|Key|Log|Message|Object|Output|Password|Quer|Record|Report"
     "|Result|Secret|Session|Token|Trace|Url|URL|Value"
 )
-LOG_IN = """ecr:GetAuthorizationToken ecr-public:GetAuthorizationToken sts:GetServiceBearerToken ssmmessages:CreateControlChannel
-    ssmmessages:CreateDataChannel ssmmessages:OpenControlChannel ssmmessages:OpenDataChannel""".split()
+LOG_IN = [
+    "ecr:GetAuthorizationToken", "ecr-public:GetAuthorizationToken", "sts:GetServiceBearerToken",
+    "ssmmessages:CreateControlChannel", "ssmmessages:CreateDataChannel", "ssmmessages:OpenControlChannel", "ssmmessages:OpenDataChannel",
+]
 # The reference gives the two of CloudWatch an optional resource, a dataset. Ordinary metrics have none.
-TELEMETRY = """cloudwatch:GetMetricData cloudwatch:PutMetricData xray:PutSpans xray:PutSpansForIndexing xray:PutTelemetryRecords
-    xray:PutTraceSegments""".split()
+TELEMETRY = [
+    "cloudwatch:GetMetricData", "cloudwatch:PutMetricData", "xray:PutSpans", "xray:PutSpansForIndexing", "xray:PutTelemetryRecords", "xray:PutTraceSegments",
+]
 VERBS = ("Describe", "Get", "List")
 
 
@@ -32,7 +35,7 @@ def is_harmless(service: str, action: dict[str, Any]) -> bool:
         return True
     if action["resourceTypes"] or action["accessLevel"] not in ("List", "Read"):
         return False
-    return name.startswith(("Describe", "List")) or name.startswith("Get") and not DATA.search(name)
+    return name.startswith(("Describe", "List")) or (name.startswith("Get") and not DATA.search(name))
 
 
 def entries(service: str, actions: list[dict[str, Any]]) -> list[str]:
@@ -41,7 +44,7 @@ def entries(service: str, actions: list[dict[str, Any]]) -> list[str]:
     for verb in VERBS:
         with_verb = {action["name"] for action in actions if action["name"].startswith(verb)}
         if with_verb and with_verb <= harmless:
-            harmless = harmless - with_verb | {f"{verb}*"}
+            harmless = (harmless - with_verb) | {f"{verb}*"}
     return sorted(harmless)
 
 
