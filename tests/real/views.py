@@ -80,7 +80,8 @@ def _shows(block, sign, name, value):
         has_name = re.search(rf"(?<!\w){re.escape(name)}(?!\w)", line) is not None
         named = has_name or (named and not re.search("[=:]", VALUE.sub("", line)))
         before, arrow, after = re.sub(r"(?<=\w)\[\d+\]", "", line).partition(" -> ")
-        if named and (arrow or line.startswith(sign)) and value in _values(after if arrow and sign == "+" else before):
+        has_sign = line.startswith(sign) or (sign == "-" and line.endswith("(of the old object)"))
+        if named and (arrow or has_sign) and value in _values(after if arrow and sign == "+" else before):
             return True
     return False
 
