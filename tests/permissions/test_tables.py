@@ -1,10 +1,12 @@
 """Checks the preflight's tables against the recording, each other and AWS's service authorization reference."""
 
+import fnmatch
 import json
 import pathlib
 import re
 
 import pytest
+import yaml
 
 from local.stack import ROOT
 from tests import npm
@@ -14,6 +16,9 @@ SERVICES_FILE = table.ACTIONS.with_name("services.txt")
 SERVICES = dict(table.read_rows(SERVICES_FILE))
 ROWS = {resource_type: columns for resource_type, *columns in table.read_rows(table.ACTIONS)}
 ACTIONS = {(resource_type, action) for resource_type, columns in ROWS.items() for action in "|".join(columns[:2]).split("|") if action != "-"}
+UPDATES = dict(table.read_rows(table.UPDATE_ACTIONS))
+ACTIONS |= {(attribute.partition(".")[0], action) for attribute, actions in UPDATES.items() for action in actions.split("|")}
+DATA_ACTIONS = {service: patterns for service, *patterns in table.read_rows(table.ACTIONS.with_name("data_actions.txt"))}
 RESOURCE_TYPE = re.compile(r'^resource "(\w+)" "this"', re.M)
 
 
@@ -28,6 +33,7 @@ def find_service(resource_type: str) -> str | None:
 
 def test_the_table_follows_from_the_recording() -> None:
     assert table.ACTIONS.read_text() == table.render()
+    assert table.UPDATE_ACTIONS.read_text() == table.render_updates()
 
 
 def test_every_configured_type_is_recorded() -> None:
@@ -42,7 +48,19 @@ def test_every_explicit_choice_refers_to_the_recording() -> None:
     assert {(row[0], row[1]) for row in recording} >= table.UNCERTAIN
     assert calls >= set(table.IAM_ACTIONS)
     assert {call.partition(":")[0] for call in calls} >= set(table.IAM_PREFIXES)
-    assert set(ROWS) >= set(table.ROLE_ATTRIBUTES)
+
+
+def test_every_configured_update_is_recorded() -> None:
+    configured = {f"{resource_type}.{attribute}" for resource_type, values in yaml.safe_load(table.UPDATES.read_text()).items() for attribute in values}
+    assert configured <= set(UPDATES)
+
+
+def test_data_actions_exist_and_no_checked_type_needs_one(reference: pathlib.Path) -> None:
+    for service, patterns in DATA_ACTIONS.items():
+        names = [action["name"] for action in json.loads((reference / f"{service}.json").read_text()).values()]
+        needed = [action.partition(":")[2] for resource_type, action in ACTIONS if find_service(resource_type) == service]
+        for pattern in patterns:
+            assert fnmatch.filter(names, pattern) and not fnmatch.filter(needed, pattern), pattern
 
 
 def test_an_ambiguous_recording_is_an_error() -> None:

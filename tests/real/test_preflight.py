@@ -6,8 +6,8 @@ import shutil
 
 from local import play
 from local.stack import ROOT
-from tests.permissions import table
-from tests.real.newcomer import FAILED
+from tests.permissions import denials, table
+from tests.real.newcomer import FAILED, engine
 
 INDEPENDENT = ROOT / "tests/permissions/independent.tf"
 ROLE_AND_LOGS = """
@@ -74,3 +74,55 @@ def test_a_power_user_is_warned_and_a_sufficient_or_unreadable_role_is_not(newco
     run = plan()
     assert predicted(newcomer, run) == set()
     assert "permissions not checked" in newcomer.plangate("alice", "log", run)
+    assert re.search(r"permissions +not checked", newcomer.plangate("bob", "show", run))
+
+
+def test_updates_and_passed_roles_are_predicted_for_five_kinds_of_role(newcomer, tmp_path):
+    folder, iam = tmp_path / "updates", newcomer.stack.client("iam")
+    folder.mkdir()
+    iam.create_role(RoleName="app", AssumeRolePolicyDocument=denials.TRUST)
+    iam.create_instance_profile(InstanceProfileName="app")
+    iam.add_role_to_instance_profile(InstanceProfileName="app", RoleName="app")
+    newcomer.stack.client("ec2").create_launch_template(LaunchTemplateName="app", LaunchTemplateData={"ImageId": "ami-12c6146b", "InstanceType": "t3.micro"})
+    newcomer.add(folder)
+    resources = denials.EXISTING
+    (folder / "main.tf.json").write_text(denials.to_json(resources))
+    newcomer.approve(newcomer.propose(folder))
+
+    all_predicted, all_denied = [], []
+    for name, case in denials.CASES.items():
+        document = {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Resource": "*", **statement} for statement in case.statements]}
+        arn = iam.create_policy(PolicyName=name.replace(" ", "-"), PolicyDocument=json.dumps(document))["Policy"]["Arn"]
+        set_policies(folder, [play.READ_ONLY], [play.READ_ONLY, arn])
+        (folder / "main.tf.json").write_text(denials.to_json(denials.configuration(resources, case.denied | case.allowed)))
+        run = newcomer.propose(folder)
+        addresses = {address for address, _ in predicted(newcomer, run)}
+
+        newcomer.plangate("bob", "approve", run, "--yes", "--watch", expect=FAILED)
+        log = newcomer.plangate("alice", "log", run, "apply")
+        begun, done = (set(re.findall(rf"^(\S+): (?:{events})", log, re.M)) for events in ("Creating|Modifying|Destroying", r"\w+ complete"))
+        errors = [" ".join(error.split()) for error in re.split(r"^\W*Error: ", log, flags=re.M)[1:]]
+        assert begun - done == set(case.denied) and done >= set(case.allowed), log
+        assert len(errors) == len(case.denied) and all("not authorized" in error for error in errors), log
+        assert addresses <= set(case.denied), name
+        assert newcomer.record(run)["failure"]["cause"] == "permission-denied"
+
+        all_predicted += addresses
+        all_denied += case.denied
+        resources = denials.configuration(resources, case.allowed)
+
+    print(f"{len(all_predicted)} of {len(all_denied)} denied changes were predicted; missed: {sorted(set(all_denied) - set(all_predicted))}")
+    assert len(all_denied) == 26 and len(all_predicted) >= 22
+
+
+def test_the_provider_has_every_attribute_that_passes_a_role(newcomer, tmp_path):
+    (tmp_path / "main.tf").write_text('provider "aws" {}\n')
+    engine(tmp_path, "init", f"-plugin-dir={newcomer.mirror}")
+    schemas, = json.loads(engine(tmp_path, "providers", "schema", "-json"))["provider_schemas"].values()
+
+    for resource_type, *paths in table.read_rows(table.ACTIONS.with_name("roles.txt")):
+        for path in paths:
+            block, (*parents, name) = schemas["resource_schemas"][resource_type]["block"], path.split("[0].")
+            for parent in parents:
+                block = block["block_types"][parent]["block"]
+            assert block["attributes"][name]["type"] == "string", path

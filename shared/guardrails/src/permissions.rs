@@ -25,6 +25,18 @@ pub fn roles_to_check<'d>(document: &'d PlanDocument<'_>) -> BTreeSet<Option<&'d
     changes.map(|row| role_of(document, row)).collect()
 }
 
+/// Whether a change needs a role whose policies are unknown. That is no finding.
+#[must_use]
+pub fn has_unchecked_role(document: &PlanDocument<'_>) -> bool {
+    let roles = readable_roles(document);
+    roles_to_check(document).into_iter().any(|name| name.is_none_or(|name| !roles.contains_key(name)))
+}
+
+fn readable_roles<'d>(document: &'d PlanDocument<'_>) -> BTreeMap<&'d str, Role> {
+    let recorded = document.facts().apply_roles.iter();
+    recorded.filter_map(|(name, role)| Some((name.as_str(), Role::new(name, role.as_ref()?)?))).collect()
+}
+
 fn role_of<'d>(document: &'d PlanDocument<'_>, row: &Row<'_>) -> Option<&'d str> {
     let aws = &document.facts().aws;
     let own = aws.of_blocks.get(&block_of_address(&row.address)).and_then(|key| aws.configured.get(key));
@@ -44,10 +56,7 @@ fn role_of<'d>(document: &'d PlanDocument<'_>, row: &Row<'_>) -> Option<&'d str>
 
 /// Adds `apply-may-fail` for each action that a change needs and its role lacks.
 pub(crate) fn check(document: &PlanDocument<'_>, findings: &mut Vec<Finding>) {
-    let recorded = document.facts().apply_roles.iter();
-    let roles = BTreeMap::from_iter(
-        recorded.filter_map(|(name, role)| Some((name.as_str(), Role::new(name, role.as_ref()?)?))),
-    );
+    let roles = readable_roles(document);
     if roles.is_empty() {
         return;
     }
@@ -76,9 +85,10 @@ struct Role {
 
 impl Role {
     fn new(name: &str, role: &RolePolicies) -> Option<Self> {
-        let boundary = AllowedActions::parse(role.boundary.as_slice())?;
+        let data_actions = needs::data_actions();
+        let boundary = AllowedActions::parse(role.boundary.as_slice(), &data_actions)?;
         Some(Self {
-            policies: AllowedActions::parse(&role.policies)?,
+            policies: AllowedActions::parse(&role.policies, &data_actions)?,
             boundary: role.boundary.is_some().then_some(boundary),
             is_from_template: name == WORKSPACE_ROLE || name.contains(":role/plangate/"),
         })

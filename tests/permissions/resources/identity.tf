@@ -2,7 +2,7 @@ locals {
   policy = jsonencode({ Version = "2012-10-17", Statement = [{ Effect = "Allow", Action = "s3:GetObject", Resource = "arn:aws:s3:::preflight/*" }] })
   trust  = jsonencode({ Version = "2012-10-17", Statement = [{ Effect = "Allow", Action = "sts:AssumeRole", Principal = { Service = "lambda.amazonaws.com" } }] })
   resource_policy = {
-    for action in ["ecr:BatchGetImage", "s3:GetObject", "sns:Publish", "sqs:SendMessage"] : action => jsonencode({
+    for action in ["ecr:BatchGetImage", "kms:*", "s3:GetObject", "sns:Publish", "sqs:SendMessage"] : action => jsonencode({
       Version   = "2012-10-17"
       Statement = [{ Effect = "Allow", Action = action, Resource = "*", Principal = { AWS = "arn:aws:iam::111122223333:root" } }]
     })

@@ -62,6 +62,13 @@ resource "aws_s3_bucket_notification" "this" {
   eventbridge = true
 }
 
+resource "aws_s3_bucket_versioning" "this" {
+  bucket = aws_s3_bucket.this.id
+  versioning_configuration {
+    status = "Enabled"
+  }
+}
+
 resource "aws_s3_object" "this" {
   bucket         = aws_s3_bucket.this.id
   key            = "empty.zip"

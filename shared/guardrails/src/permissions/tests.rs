@@ -76,7 +76,10 @@ fn each_kind_of_change_needs_its_own_actions() {
         function(&["delete", "create"], role(), role()),
         "lambda:CreateFunction, lambda:DeleteFunction, iam:PassRole"
     );
-    assert_eq!(function(&["update"], role(), json!({ "role": OTHER, "timeout": 5 })), "lambda:*");
+    assert_eq!(
+        function(&["update"], role(), json!({ "role": OTHER, "timeout": 5 })),
+        "lambda:UpdateFunctionConfiguration"
+    );
     assert_eq!(function(&["update"], json!({ "role": "old" }), role()), "lambda:*, iam:PassRole");
     assert_eq!(function(&["update"], role(), json!({ "role": OTHER, "skip_destroy": true })), "");
     assert_eq!(function(&["delete"], json!({ "skip_destroy": true }), Value::Null), "");
@@ -111,4 +114,81 @@ fn the_role_of_the_resource_s_provider_counts_and_an_unknown_or_unreadable_one_i
     assert_eq!(with(known(), Value::Null), "");
     assert_eq!(with(known(), json!({ "policies": ["no policy"] })), "");
     assert_eq!(with(json!({ "references": ["var.role"] }), json!({ "policies": [] })), "");
+}
+
+fn power_user() -> Value {
+    json!([
+        { "Effect": "Allow", "NotAction": ["iam:*", "organizations:*", "account:*"], "Resource": "*" },
+        allow(&["iam:CreateServiceLinkedRole", "iam:DeleteServiceLinkedRole", "iam:ListRoles"]),
+    ])
+}
+
+fn missing(kind: &str, before: &Value, after: &Value, statements: &Value) -> String {
+    let actions = if before.is_null() { "create" } else { "update" };
+    let change = json!({ "actions": [actions], "before": before, "after": after });
+    paths(&plan(kind, &change, statements)).replace(" is not allowed", "")
+}
+
+#[test]
+fn a_power_user_cannot_update_iam_or_pass_a_role_and_an_administrator_can() {
+    for (kind, before, after, expected) in [
+        ("aws_iam_role_policy", json!({ "policy": "old" }), json!({ "policy": "new" }), "iam:PutRolePolicy"),
+        ("aws_iam_policy", json!({ "policy": "old" }), json!({}), "iam:CreatePolicyVersion"),
+        ("aws_iam_role", json!({ "tags": { "v": "1" } }), json!({ "tags": { "v": "2" } }), "iam:*"),
+        ("aws_iam_account_alias", Value::Null, json!({}), "iam:*"),
+        ("aws_instance", Value::Null, json!({ "iam_instance_profile": "app" }), "iam:PassRole"),
+        ("aws_instance", Value::Null, json!({ "iam_instance_profile": "" }), ""),
+        ("aws_scheduler_schedule", Value::Null, json!({ "target": [{ "role_arn": OTHER }] }), "iam:PassRole"),
+        ("aws_iam_service_linked_role", Value::Null, json!({}), ""),
+    ] {
+        assert_eq!(missing(kind, &before, &after, &power_user()), expected, "{kind}");
+        assert_eq!(missing(kind, &before, &after, &allow(&["*"])), "", "{kind}");
+    }
+}
+
+#[test]
+fn an_update_needs_the_calls_of_the_attributes_that_it_sets() {
+    let role = |before: Value, after: Value| missing("aws_iam_role", &before, &after, &allow(&["iam:CreateRole"]));
+    let tags = |tags: Value| json!({ "tags_all": tags });
+
+    assert_eq!(role(tags(json!({ "a": "1" })), tags(json!({ "a": "2" }))), "iam:TagRole");
+    assert_eq!(role(tags(json!({ "a": "1" })), tags(json!({}))), "iam:UntagRole");
+    assert_eq!(role(tags(json!({ "a": "1" })), tags(json!({ "b": "1" }))), "iam:TagRole, iam:UntagRole");
+    assert_eq!(role(tags(json!({ "a": "1" })), json!({})), "", "unknown tags");
+    assert_eq!(role(json!({}), json!({ "permissions_boundary": OTHER })), "iam:PutRolePermissionsBoundary");
+    assert_eq!(role(json!({ "permissions_boundary": OTHER }), json!({ "permissions_boundary": null })), "");
+
+    let moved = json!({ "tags": { "a": "1" }, "tags_all": { "a": "1" } });
+    assert_eq!(missing("aws_iam_role", &moved, &tags(json!({ "a": "1" })), &power_user()), "");
+}
+
+#[test]
+fn data_actions_are_no_writes_except_for_the_types_that_are_data() {
+    let application = allow(&["dynamodb:*Item", "sns:Publish", "s3:PutObject", "s3:Get*"]);
+    let created = |kind, after: Value| missing(kind, &Value::Null, &after, &application);
+    let versioning = |status| json!({ "versioning_configuration": [{ "status": status }] });
+
+    assert_eq!(created("aws_dynamodb_table", json!({})), "dynamodb:*");
+    assert_eq!(missing("aws_sns_topic", &json!({}), &json!({ "tracing_config": "Active" }), &application), "sns:*");
+    assert_eq!(created("aws_s3_bucket_versioning", versioning("Enabled")), "s3:PutBucketVersioning");
+    assert_eq!(created("aws_s3_bucket_versioning", versioning("Disabled")), "");
+    for kind in ["aws_dynamodb_table_item", "aws_s3_object", "aws_s3_bucket_object", "aws_s3_object_copy"] {
+        assert_eq!(created(kind, json!({})), "", "{kind}");
+        assert_eq!(missing(kind, &json!({ "a": 1 }), &json!({ "a": 2 }), &application), "", "{kind}");
+    }
+    assert_eq!(missing("aws_dynamodb_table", &Value::Null, &json!({}), &allow(&["dynamodb:*e*"])), "");
+}
+
+#[test]
+fn a_role_is_unchecked_only_if_a_change_needs_it_and_its_policies_are_missing() {
+    let is_unchecked =
+        |plan: &Value| has_unchecked_role(&PlanDocument::parse_untrusted(plan.to_string().as_bytes()).unwrap());
+    let unread = |mut plan: Value| {
+        plan["plangate_permissions"]["workspace"] = Value::Null;
+        plan
+    };
+
+    assert!(!is_unchecked(&new_role(&json!([]))));
+    assert!(is_unchecked(&unread(new_role(&json!([])))));
+    assert!(!is_unchecked(&unread(plan("terraform_data", &json!({ "actions": ["create"], "after": {} }), &json!([])))));
 }

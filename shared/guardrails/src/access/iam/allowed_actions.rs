@@ -29,14 +29,20 @@ fn any_covers(sets: &[NameSet<Glob>], action: &Glob, budget: &StepBudget) -> boo
 }
 
 impl AllowedActions {
-    /// Returns `None` if a document is not a policy.
-    pub(crate) fn parse(documents: &[serde_json::Value]) -> Option<Self> {
+    /// Returns `None` if a document is not a policy. The patterns in `data_actions` do not count as writes.
+    pub(crate) fn parse(documents: &[serde_json::Value], data_actions: &[String]) -> Option<Self> {
         let mut actions = Self::default();
         for document in documents {
             let text = document.to_string();
             let policy = Value::of_document(&text)?;
             policy.field("Statement")?.as_list().iter().try_for_each(|statement| actions.add(statement))?;
         }
+
+        let data_actions = Vec::from_iter(data_actions.iter().map(|action| glob(action)));
+        actions.writes.retain(|(_, write)| {
+            let budget = StepBudget::new();
+            !data_actions.iter().any(|data| data.covers(write, &budget))
+        });
         Some(actions)
     }
 
