@@ -20,6 +20,8 @@ MERGED = ("parameters", "variables")
 ID_PLACEHOLDER = "${workspace_id}"
 # A merge before the evening can still be approved the next morning.
 PULL_REQUEST_EXPIRY_SECONDS = 24 * 3600
+# Database restores and cluster upgrades take hours, and stopping one costs more than waiting.
+APPLY_MINUTES = 6 * 60
 
 
 def with_defaults(defaults: dict[str, Any], own: dict[str, Any]) -> dict[str, Any]:
@@ -39,7 +41,8 @@ def given(told: dict[str, Any]) -> dict[str, Any]:
 
 
 def for_new_workspace(spec: dict[str, Any], is_signed: bool, record_format: int, longest_expiry: int) -> dict[str, Any]:
-    """Adds what a new workspace with pull requests gets unless the settings say otherwise."""
+    """Adds what a new workspace gets unless the settings say otherwise."""
+    spec = {"apply_minutes": APPLY_MINUTES} | spec
     if not spec.get("pull_requests"):
         return spec
     rules = {"reviewer_may_merge": True} if record_format >= 6 else {}

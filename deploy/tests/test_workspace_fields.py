@@ -71,6 +71,11 @@ def test_a_new_workspace_with_pull_requests_lets_the_reviewer_merge_and_its_plan
     assert (spec.get("pull_requests", {}).get("reviewer_may_merge"), spec.get("plan_expiry_seconds")) == (may_merge, expiry)
 
 
+def test_a_new_workspace_may_apply_for_hours_unless_it_has_its_own_limit():
+    limits = [workspace_fields.for_new_workspace(own, False, 6, 3600)["apply_minutes"] for own in ({}, {"apply_minutes": 20})]
+    assert limits == [360, 20]
+
+
 def parameters(spec, told, states=()):
     account = types.SimpleNamespace(partition="aws", number="111122223333", region="eu-central-1")
     with pytest.MonkeyPatch.context() as patch:

@@ -18,6 +18,7 @@ from ministack.core import iam_evaluator
 from ministack.services import iam, sts
 
 from . import request
+from .roles import SECONDS_TAG
 
 CHAINED_SECONDS = 3600
 _evaluate_trust_policy, _handle_request = iam_evaluator.evaluate_trust_policy, sts.handle_request
@@ -85,7 +86,7 @@ async def handle_request(method, path, headers, body, query):
     sts._sessions[key]["SourceIdentity"] = identity
     role = iam._roles.get_scoped(parameters["RoleArn"].split(":")[4], None, parameters["RoleArn"].rsplit("/", 1)[-1]) or {}
     for tag in role.get("Tags", []):
-        if tag["Key"] == "local-session-seconds":
+        if tag["Key"] == SECONDS_TAG:
             end = sts._sessions[key]["Expiration"] = int(time.time()) + int(tag["Value"])
             text = re.sub("(?<=<Expiration>)[^<]*", time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(end)), text)
     text = text.replace("</AssumeRoleResult>", f"<SourceIdentity>{identity}</SourceIdentity></AssumeRoleResult>")

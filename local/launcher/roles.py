@@ -15,6 +15,8 @@ from ministack.services import iam, sts
 from . import decisions
 
 SESSION_SECONDS = 3600
+# With this tag, a test shortens the sessions of a role.
+SECONDS_TAG = "local-session-seconds"
 
 
 class AccessDenied(Exception):
@@ -92,7 +94,7 @@ def session(role_arn, session_name):
     role = _record(role_arn)
     if role is None:
         raise AccessDenied(f"the role {role_arn} does not exist")
-    expiration = time.time() + SESSION_SECONDS
+    expiration = time.time() + next((int(tag["Value"]) for tag in role.get("Tags", []) if tag["Key"] == SECONDS_TAG), SESSION_SECONDS)
     key, secret, token = f"ASIA{secrets.token_hex(8).upper()}", secrets.token_urlsafe(30), secrets.token_urlsafe(64)
     sts.register_session(key, {
         "Arn": f"arn:aws:sts::{account}:assumed-role/{name}/{session_name}",
