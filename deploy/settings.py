@@ -184,7 +184,7 @@ def parse(told, where="the settings"):
             _is(workspace["estate"], {"plan_role": str, "apply_role": str}, ("plan_role", "apply_role"), f"{place}: estate")
         for field in ("aws_roles", "environment"):
             if not all(isinstance(entry, dict) and all(isinstance(value, str) for value in entry.values()) for entry in workspace.get(field, [])):
-                raise DeployError(f"{place}: `{field}` must be a list of objects whose values are strings (docs/guides/credentials.md)")
+                raise DeployError(f"{place}: `{field}` must be a list of objects whose values are strings (docs/guides/permissions.md#provider-credentials)")
         _neighbours(workspace, set(told["workspaces"]) - {name}, place)
         if not re.fullmatch("(?!default$)[A-Za-z0-9_-]{1,90}", workspace.get("engine_workspace", "none")):
             raise DeployError(f"{place}: `engine_workspace` must consist of up to 90 letters, digits, `-` and `_`. For `default`, leave it out")

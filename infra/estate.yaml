@@ -2,7 +2,7 @@ AWSTemplateFormatVersion: "2010-09-09"
 Description: plangate, what one workspace needs in the account of its estate, where that is another than the gate's.
 
 # Deployed in the estate's account, in one region, by whoever runs that account or by a StackSet; after workspace.yaml in the
-# gate's account, since a role that is trusted has to be there. See docs/operate/accounts.md.
+# gate's account, since a role that is trusted has to be there. See docs/guides/permissions.md#other-aws-accounts.
 
 Parameters:
   WorkspaceId:

@@ -63,7 +63,7 @@ Parameters:
     Description: >-
       `ENABLED` creates one KMS key for the plan role and one for the apply role, with which the runner signs its receipts (its reports of each plan and apply).
       `plangate-install` stores the public keys for auditors. See docs/operate/audit.md.
-  # Where the estate is in another account (docs/operate/accounts.md): the roles that infra/estate.yaml makes there, and nobody else assumes.
+  # Where the estate is in another account (docs/guides/permissions.md#other-aws-accounts): the roles that infra/estate.yaml makes there, and nobody else assumes.
   EstatePlanRoleArn:
     Type: String
     Default: ""
@@ -82,7 +82,7 @@ Parameters:
     Description: >-
       S3 bucket for the workspace's state in the target account (where the managed infrastructure is), created by estate.yaml. With `none`, the state is in this
       account.
-  # For `aws_roles` and `environment` of the workspace (docs/guides/credentials.md).
+  # For `aws_roles` and `environment` of the workspace (docs/guides/permissions.md#provider-credentials).
   MappedPlanRoleArns:
     Type: CommaDelimitedList
     Default: ""

@@ -7,7 +7,7 @@ from .checks import audit, denials, functions, gateway, monitoring, providers, r
 from .trial import Trial
 
 ORGANIZATION = "Look for a permissions boundary or a service control policy that denies an AWS action which this check needs"
-REFUSALS = "docs/operate/aws-account.md#if-aws-refuses-a-permission"
+REFUSALS = "docs/guides/permissions.md#if-aws-refuses-a-permission"
 REPORT = "No setting fixes this: report it as a bug"
 ISOLATION = "Give workspaces narrower policies in ApplyPolicyArns and PlanPolicyArns, and report this as a bug"
 
@@ -35,7 +35,8 @@ class Assumption:
 RUN = ("run",)
 TABLE = (
     Assumption("install", "You can create the stacks and push the runner image", stacks.install,
-               "Fix the problem that the error describes (docs/operate/deploy.md#permissions, docs/operate/aws-account.md)", 12, needs=()),
+               "Fix the problem that the error describes (docs/operate/deploy.md#permissions, docs/guides/permissions.md#your-own-network-and-keys)",
+               12, needs=()),
     Assumption("run", "A runner task gets its image, role, secret and keys, and applies an approved plan", runs.approved, ORGANIZATION, 3),
     Assumption("wake-up", f"A run resumes within {runs.WAKE_SECONDS} s after the runner reports a result", runs.wake_up,
                "Check that the EventBridge rule GATE-receipt is enabled. If Lambda throttles, set SweepConcurrency", needs=RUN),
@@ -61,7 +62,7 @@ TABLE = (
     Assumption("identity-token", "STS gives a run an identity token", providers.identity_token,
                "Run `aws iam enable-outbound-web-identity-federation`, and let the Subnets reach STS", 1.5, needs=RUN, on_request=True),
     Assumption("aws-provider", "The runner downloads the AWS provider, which creates and destroys an SSM parameter", providers.aws_provider,
-               "Let this machine and the Subnets reach the registry, github.com and releases.hashicorp.com (docs/operate/aws-account.md#own-subnets)",
+               "Let this machine and the Subnets reach the registry, github.com and releases.hashicorp.com (docs/guides/permissions.md#own-subnets)",
                8, needs=RUN),
     Assumption("mapped-role", "A provider assumes the role that is mapped to its AWS profile", providers.mapped_role,
                f"Let the Subnets reach STS. Otherwise: {ORGANIZATION}", 2.5, needs=("aws-provider",)),

@@ -4,7 +4,7 @@ import dataclasses
 import re
 from typing import Any
 
-PRIVATE = "docs/operate/aws-account.md#own-subnets"
+PRIVATE = "docs/guides/permissions.md#own-subnets"
 
 
 @dataclasses.dataclass(frozen=True)

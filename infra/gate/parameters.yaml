@@ -67,7 +67,7 @@ ConfigurationReview:
   Description: >-
     Whether a change that relaxes a control requires a second administrator. This covers changes to workspaces, policies, grants and principals
     (docs/guides/administration.md). `plangate-install` enables this when you choose a production installation.
-VpcId: {Type: String, Default: "", Description: "VPC in which plans and applies run. If empty, the stack creates a VPC with two public subnets in the region's first two availability zones, and allows only outbound HTTPS. Some zones of us-west-1 and ap-northeast-1 do not have Fargate, so specify a VPC in those regions (docs/operate/aws-account.md#own-subnets)."}
+VpcId: {Type: String, Default: "", Description: "VPC in which plans and applies run. If empty, the stack creates a VPC with two public subnets in the region's first two availability zones, and allows only outbound HTTPS. Some zones of us-west-1 and ap-northeast-1 do not have Fargate, so specify a VPC in those regions (docs/guides/permissions.md#own-subnets)."}
 Subnets: {Type: CommaDelimitedList, Default: "", Description: "Subnets of VpcId in which plans and applies run."}
 SecurityGroups:
   Type: String
@@ -271,7 +271,7 @@ PullRequestDecisions:
     Whether people can approve and reject runs by commenting on pull requests, in workspaces that allow it. If disabled, the Lambda function `pull-requests` has
     no permission to record decisions.
 LogRetentionDays: {Type: Number, Default: 365, AllowedValues: [30, 60, 90, 180, 365, 400, 731, 1096, 1827, 3653], Description: "Days for which the CloudWatch logs of the Lambda functions, the runner and the API are kept. The plan and apply logs of runs are stored in S3 (output ExchangeBucket), and do not expire."}
-# Limits for all workspaces, and resources that an account already has (docs/operate/aws-account.md).
+# Limits for all workspaces, and resources that an account already has (docs/guides/permissions.md#your-own-network-and-keys).
 SharedRolePaths:
   Type: String
   Default: ENABLED
@@ -324,14 +324,14 @@ TransactionKeys:
   Description: >-
     Which partition keys plangate's IAM policies expect AWS to check for a write in a DynamoDB transaction: only the key of the item being written (ITEM), or
     the keys of all the transaction's items in that table (TABLE). Use TABLE only if plangate's functions fail with AccessDenied, because it allows some
-    functions to write more (docs/operate/aws-account.md).
+    functions to write more (docs/guides/permissions.md#your-own-network-and-keys).
 IndexKeys:
   Type: String
   Default: CHECKED
   AllowedValues: [CHECKED, UNCHECKED]
   Description: >-
     Whether plangate's IAM policies restrict queries on a DynamoDB index to specific partition keys. Use UNCHECKED only if plangate's functions fail with
-    AccessDenied (docs/operate/aws-account.md).
+    AccessDenied (docs/guides/permissions.md#your-own-network-and-keys).
 PermissionsBoundaryArn:
   Type: String
   Default: ""

@@ -1,4 +1,5 @@
-"""The parameters for the case that AWS reads the keys of a DynamoDB request in another way than the policies assume (docs/operate/aws-account.md).
+"""The parameters for the case that AWS reads the keys of a DynamoDB request in another way than the policies assume
+(docs/guides/permissions.md#your-own-network-and-keys).
 
 The emulator can be told to read them in that way. A control plane with the parameters then works, and one without them is refused.
 """
