@@ -13,6 +13,8 @@ use plangate_wire::{ApiErrorBody, Reason};
 use crate::exit::Exit;
 use crate::format::inert;
 
+const EXPIRED: &str = "Your AWS credentials have probably expired: sign in again. That does not affect the run:\n";
+
 /// Why a command failed.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum CliError {
@@ -165,6 +167,14 @@ pub(crate) enum CliError {
     /// Standard output cannot be written.
     #[error("cannot write the output: {0}")]
     Output(io::Error),
+    /// A run could not be followed any further. It has the exit code and the reason of `error`.
+    #[error("{error}\n{}{continuation}", if error.is_about_credentials() { EXPIRED } else { "" })]
+    Following {
+        /// Why the run could not be read.
+        error: Box<CliError>,
+        /// That the run continues, and how to follow it again.
+        continuation: String,
+    },
     /// A service of this machine failed, such as its random number generator.
     #[error("{0}")]
     Machine(String),
@@ -242,9 +252,20 @@ impl CliError {
         self
     }
 
+    /// Adds that a run goes on, although this program can no longer follow it.
+    pub(crate) fn while_following(self, continuation: String) -> Self {
+        Self::Following { error: Box::new(self), continuation }
+    }
+
+    /// After requests that have succeeded, this means that the credentials have ended.
+    const fn is_about_credentials(&self) -> bool {
+        matches!(self, Self::Credentials { .. } | Self::RequestRefused { status: 401 | 403, .. })
+    }
+
     /// The exit code for this error.
     pub(crate) fn exit(&self) -> Exit {
         match self {
+            Self::Following { error, .. } => error.exit(),
             Self::Usage(_) => Exit::Usage,
             Self::Refused(body) if body.reason == Reason::ApprovalsMissing => Exit::Waiting,
             Self::Refused(body) if body.reason.status() < 500 => Exit::Refused,
@@ -259,6 +280,7 @@ impl CliError {
     /// The stable reason code for `--json`: that of the API, of the bundle, or of the kind of error.
     pub(crate) fn reason(&self) -> &str {
         match self {
+            Self::Following { error, .. } => error.reason(),
             Self::Usage(_) => "usage",
             Self::Refused(body) => body.reason.code(),
             Self::UnknownRefusal { reason, .. } => reason,
@@ -282,7 +304,16 @@ impl CliError {
 
     /// Whether the API refused for this reason.
     pub(crate) fn is(&self, reason: Reason) -> bool {
-        matches!(self, Self::Refused(body) if body.reason == reason)
+        self.refusal().is_some_and(|body| body.reason == reason)
+    }
+
+    /// The API's refusal, if the error is one.
+    pub(crate) fn refusal(&self) -> Option<&ApiErrorBody> {
+        match self {
+            Self::Refused(body) => Some(body),
+            Self::Following { error, .. } => error.refusal(),
+            _ => None,
+        }
     }
 
     /// Whether the reader of standard output has closed it, as `head` does. That needs no error message.

@@ -10,4 +10,5 @@ pub(crate) mod proposed_values;
 pub(crate) mod purpose;
 pub(crate) mod reassemble;
 pub(crate) mod recovery;
+mod rollback_target;
 pub(crate) mod terragrunt;

@@ -16,6 +16,7 @@ use std::sync::mpsc::{Receiver, RecvTimeoutError, SyncSender, sync_channel};
 use std::time::{Duration, Instant};
 
 use plangate_plan::setup::EngineWarnings;
+use plangate_records::failure::FailureCause;
 use rustix::process::{Pid, Signal, WaitId, WaitIdOptions, kill_process, kill_process_group, waitid};
 
 use crate::config::EngineUser;
@@ -120,6 +121,17 @@ impl Ended {
     /// The file of its first error.
     pub(crate) fn error_file(&self) -> Option<&str> {
         self.first_error.as_ref()?.file.as_deref()
+    }
+
+    /// Why it failed, if that is not an error in the configuration.
+    pub(crate) fn cause(&self) -> Option<FailureCause> {
+        match self.stopped {
+            Some(Stopped::Deadline) => Some(FailureCause::TimeLimit),
+            Some(Stopped::Signal) => Some(FailureCause::TaskStopped),
+            Some(Stopped::Interrupted | Stopped::BeforeFirstResource | Stopped::Output) => None,
+            None if self.code == KILLED => Some(FailureCause::OutOfMemory),
+            None => self.missing.cause.or(self.provider_denied.then_some(FailureCause::PermissionDenied)),
+        }
     }
 
     /// How it ended, for the detail of a failure.

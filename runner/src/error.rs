@@ -4,7 +4,7 @@ use std::fmt::Display;
 
 use plangate_base::untrusted::UntrustedError;
 use plangate_bundle::BundleError;
-use plangate_records::failure::FailureReason;
+use plangate_records::failure::{FailureCause, FailureReason};
 use plangate_records::protocol::receipt::PhaseFailure;
 
 /// The runner's one error.
@@ -19,6 +19,8 @@ pub enum RunnerError {
         detail: String,
         /// The file of the engine's first error.
         file: Option<String>,
+        /// The cause, if it is not an error in the configuration.
+        cause: Option<FailureCause>,
     },
     /// An object has more bytes than it may.
     #[error("`{place}` exceeds the size limit of {limit} bytes")]
@@ -39,12 +41,26 @@ pub enum RunnerError {
 impl RunnerError {
     /// A phase's failure for `reason`.
     pub fn failed(reason: FailureReason, detail: impl Display) -> Self {
-        Self::Failed { reason, detail: detail.to_string(), file: None }
+        Self::Failed { reason, detail: detail.to_string(), file: None, cause: None }
     }
 
     /// Like [`Self::failed`], if the engine has reported an error in `file`.
     pub fn failed_in(file: Option<&str>, reason: FailureReason, detail: impl Display) -> Self {
-        Self::Failed { reason, detail: detail.to_string(), file: file.map(str::to_owned) }
+        Self::Failed { reason, detail: detail.to_string(), file: file.map(str::to_owned), cause: None }
+    }
+
+    /// The runner's own refusal of a plan, which would only happen again with the same files.
+    pub fn refused(detail: impl Display) -> Self {
+        Self::failed(FailureReason::PlanErrored, detail).caused_by(Some(FailureCause::Refused))
+    }
+
+    /// The same with a cause.
+    #[must_use]
+    pub fn caused_by(mut self, known: Option<FailureCause>) -> Self {
+        if let Self::Failed { cause, .. } = &mut self {
+            *cause = known;
+        }
+        self
     }
 
     /// A failure of something that should not fail: the platform, a file of our own, a service.
@@ -67,8 +83,9 @@ impl RunnerError {
     #[must_use]
     pub fn because(self, reason: FailureReason) -> Self {
         match self {
-            Self::Failed { detail, file, .. } => Self::Failed { reason, detail, file },
-            large @ Self::TooLarge { .. } => Self::failed(reason, large),
+            Self::Failed { detail, file, cause, .. } => Self::Failed { reason, detail, file, cause },
+            large @ Self::TooLarge { .. } => Self::failed(reason, large)
+                .caused_by((reason == FailureReason::PlanErrored).then_some(FailureCause::Refused)),
             other @ Self::Unusable { .. } => other,
         }
     }
@@ -76,12 +93,13 @@ impl RunnerError {
     /// As it stands in a receipt: one line of at most 500 characters.
     #[must_use]
     pub fn for_receipt(&self) -> PhaseFailure {
-        let (reason, detail, file) = match self {
-            Self::Failed { reason, detail, file } => (*reason, detail.clone(), file.clone()),
-            Self::TooLarge { .. } | Self::Unusable { .. } => (FailureReason::GateError, self.to_string(), None),
+        let (reason, detail, file, cause) = match self {
+            Self::Failed { reason, detail, file, cause } => (*reason, detail.clone(), file.clone(), *cause),
+            Self::TooLarge { .. } => (FailureReason::GateError, self.to_string(), None, Some(FailureCause::Refused)),
+            Self::Unusable { .. } => (FailureReason::GateError, self.to_string(), None, None),
         };
         let detail = detail.chars().map(|c| if c.is_control() { ' ' } else { c }).take(500).collect();
-        PhaseFailure { reason, detail, file }
+        PhaseFailure { reason, detail, file, cause }
     }
 }
 

@@ -2,9 +2,10 @@
 
 use std::time::{Duration, Instant};
 
+use plangate_base::display::exact_duration;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{LockFile, Phase};
-use plangate_records::failure::{FailureReason, TASK_STOPPED};
+use plangate_records::failure::{FailureCause, FailureReason, TASK_STOPPED};
 use plangate_records::protocol::order::WorkOrder;
 use plangate_records::protocol::receipt::OrphanedLock;
 
@@ -53,7 +54,22 @@ pub(crate) struct Evidence {
     pub(crate) receipt_keys: Option<Option<String>>,
 }
 
+/// How long the phase of `order` may take. The workspace's setting wins over the image's.
+pub(crate) fn time_limit(config: &Config, order: &WorkOrder) -> Duration {
+    let of_image = match order.phase {
+        Phase::Plan => config.limits.plan_seconds,
+        Phase::Apply => config.limits.apply_seconds,
+    };
+    Duration::from_secs(order.phase_seconds.map_or(of_image, u64::from))
+}
+
 impl PhaseContext<'_> {
+    /// The time limit with the name of its setting, for messages.
+    pub(crate) fn describe_time_limit(&self) -> String {
+        let seconds = u32::try_from(time_limit(self.config, self.order).as_secs()).unwrap_or(u32::MAX);
+        format!("{} (`{}_minutes`)", exact_duration(seconds), self.order.phase)
+    }
+
     /// Returns the region of AWS providers that set none.
     pub(crate) fn default_region(&self) -> Option<&str> {
         if self.order.default_region.is_some() { self.order.named_region() } else { Some(&self.config.region) }
@@ -75,12 +91,14 @@ impl PhaseContext<'_> {
 
     /// The failure after a signal to stop.
     pub(crate) fn stopped(&self) -> RunnerError {
-        RunnerError::failed(self.ended_early(FailureReason::PlanErrored), TASK_STOPPED)
+        let cause = (self.order.phase == Phase::Plan).then_some(FailureCause::TaskStopped);
+        RunnerError::failed(self.ended_early(FailureReason::PlanErrored), TASK_STOPPED).caused_by(cause)
     }
 
     /// The failure after the deadline.
     pub(crate) fn timed_out(&self) -> RunnerError {
-        RunnerError::failed(self.ended_early(FailureReason::PlanTimedOut), "the phase exceeded its time limit")
+        let detail = format!("the phase exceeded its time limit of {}", self.describe_time_limit());
+        RunnerError::failed(self.ended_early(FailureReason::PlanTimedOut), detail)
     }
 
     /// An apply that ends before its claim has changed nothing.

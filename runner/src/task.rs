@@ -29,7 +29,7 @@ use crate::error::{Result, RunnerError};
 use crate::folder::Folder;
 use crate::log::Log;
 use crate::order::{check, find};
-use crate::phase_context::{Evidence, PhaseContext};
+use crate::phase_context::{Evidence, PhaseContext, time_limit};
 use crate::phases::apply::{Outcome, apply};
 use crate::phases::plan::plan;
 use crate::phases::unlock;
@@ -85,13 +85,6 @@ pub fn run(task: Task<'_>) -> Result<Option<Receipt>> {
     let result = match (&found.order, &caller) {
         (Err(error), _) | (Ok(_), Err(error)) => PhaseResult::failed(error.clone()),
         (Ok(order), Ok(caller)) => {
-            let seconds = order.phase_seconds.map_or_else(
-                || match invocation.phase {
-                    Phase::Plan => task.config.limits.plan_seconds,
-                    Phase::Apply => task.config.limits.apply_seconds,
-                },
-                u64::from,
-            );
             let mut context = PhaseContext {
                 config: task.config,
                 cloud: task.cloud,
@@ -99,7 +92,7 @@ pub fn run(task: Task<'_>) -> Result<Option<Receipt>> {
                 order,
                 clock: task.clock,
                 stop: task.stop,
-                deadline: began + Duration::from_secs(seconds),
+                deadline: began + time_limit(task.config, order),
                 user: task.user,
                 end_leftovers: task.end_leftovers,
                 retry_pause: task.retry_pause,
@@ -158,6 +151,7 @@ pub fn run(task: Task<'_>) -> Result<Option<Receipt>> {
             .filter(|_| failure.is_some() && invocation.record_format.allows(Feature::FailedPlan)),
         failure: failure.map(|failure| PhaseFailure {
             file: failure.file.filter(|_| invocation.record_format.allows(Feature::ErrorFiles)),
+            cause: failure.cause.filter(|_| invocation.record_format.allows(Feature::FailureCauses)),
             ..failure
         }),
     };

@@ -35,21 +35,18 @@ const COMMANDS: &[(&[&str], &str)] = &[
     (&["refresh"], "`plangate propose --refresh-only` plans an update of the state"),
     (
         &["taint", "replace"],
-        "`plangate propose --replace ADDRESS` plans to replace a resource; see docs/guides/state-surgery.md",
+        "`plangate propose --replace ADDRESS` plans to replace a resource; see docs/guides/drift.md#change-the-state",
     ),
-    (
-        &["untaint"],
-        "propose a `removed` and an `import` block, as in docs/guides/state-surgery.md#keep-a-tainted-resource",
-    ),
-    (&["import", "state import"], "propose an `import` block, as in docs/guides/state-surgery.md"),
+    (&["untaint"], "propose a `removed` and an `import` block, as in docs/guides/drift.md#keep-a-tainted-resource"),
+    (&["import", "state import"], "propose an `import` block, as in docs/guides/drift.md#change-the-state"),
     (
         &["state mv"],
-        "propose a `moved` block, or for another workspace a `removed` and an `import` block, as in docs/guides/state-surgery.md",
+        "propose a `moved` block, or for another workspace a `removed` and an `import` block, as in docs/guides/drift.md#change-the-state",
     ),
-    (&["state rm"], "propose a `removed` block with `destroy = false`, as in docs/guides/state-surgery.md"),
+    (&["state rm"], "propose a `removed` block with `destroy = false`, as in docs/guides/drift.md#change-the-state"),
     (
         &["state pull", "state push", "state show", "state replace-provider"],
-        "only runs can read or change a workspace's state; see docs/guides/state-surgery.md",
+        "only runs can read or change a workspace's state; see docs/guides/drift.md#change-the-state",
     ),
     (&["version"], "`plangate --version` shows the version"),
 ];

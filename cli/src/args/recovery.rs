@@ -41,7 +41,7 @@ pub(crate) struct Recovery {
 pub(crate) struct Rollback {
     #[command(flatten)]
     pub(crate) recovery: Recovery,
-    /// Applied run whose configuration to restore [default: the latest successful apply whose configuration differs from that of the last apply]
+    /// Run whose configuration to restore: an applied one, or one without changes [default: the newest that matched the infrastructure before the last apply]
     #[arg(long, value_name = "RUN")]
     pub(crate) to: Option<RunName>,
 }

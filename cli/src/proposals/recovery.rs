@@ -2,13 +2,12 @@
 
 use http::Method;
 use plangate_base::digest::Digest;
-use plangate_base::display::shell_word;
 use plangate_base::purpose::{Message, Purpose};
 use plangate_base::types::{Kind, PlanOptions};
 use plangate_records::config::DocumentKind;
-use plangate_records::failure::FailureReason;
+use plangate_records::run::Origin;
 use plangate_records::run::lifecycle::Status;
-use plangate_records::run::{Origin, Run};
+use plangate_records::run::rollback::UNREVIEWED;
 use plangate_wire::{ProposeRequest, RunView};
 
 use crate::api::configuration::{document, proposed_workspace, workspace_id};
@@ -17,86 +16,37 @@ use crate::api::{Api, RetryPolicy};
 use crate::args::recovery::{AcceptDrift, CheckDrift, Recovery, Rollback};
 use crate::error::CliError;
 use crate::exit::Exit;
-use crate::format::{inert, moment};
+use crate::format::inert;
 use crate::output::console::Console;
 use crate::proposals::again::repetition;
 use crate::proposals::proposal::{self, Proposal};
 use crate::proposals::propose::{report, submit};
 use crate::proposals::proposed_values::{assignment, proposed_values};
 use crate::proposals::purpose::Background;
+use crate::proposals::rollback_target;
 use crate::repository::Repository;
-use crate::runs::find_run::{Candidates, find};
 use crate::runs::follow::{Until, follow, print_outcome};
-use crate::runs::run_list::{self, RunFilter};
 
-/// Among how many applied and failed runs the default of a rollback is searched.
-const SEARCHED: usize = 100;
 const VALUES: &str = "note: if the last apply was proposed with `--var` or `--var-file`, this command needs them too";
 
-/// Proposes the configuration of an earlier apply.
+/// Proposes a configuration that matched the infrastructure before.
 ///
 /// # Errors
-/// There is no such apply, its bundle was deleted, or the API refuses.
+/// There is no such configuration, its bundle was deleted, or the API refuses.
 pub(crate) fn rollback(api: &Api<'_>, console: &Console, args: &Rollback) -> Result<Exit, CliError> {
-    let workspace = workspace_id(api, &args.recovery.workspace)?;
-    let id = match &args.to {
-        Some(run) => find(api, console, Some(run), Candidates::Newest)?,
-        None => {
-            let statuses = [Status::Applied, Status::Failed].map(|status| status.as_str().to_owned()).to_vec();
-            let filter = RunFilter { workspace: Some(workspace.clone()), statuses, ..RunFilter::default() };
-            let runs = run_list::list(api, &filter, SEARCHED)?.runs;
-            previous(runs.into_iter().map(|view| view.run).collect(), &args.recovery.workspace)?.id
-        }
-    };
-    let view = api.run(&id)?;
-    if view.run.workspace != workspace || !has_set_configuration(&view.run) {
-        let name = inert(&args.recovery.workspace);
-        return Err(CliError::Usage(format!(
-            "{id} has not applied a configuration in `{name}`; {}",
-            choose(&args.recovery.workspace)
-        )));
-    }
-    let at = view.run.ended_at.map(moment).unwrap_or_default();
-    console.note(&format!("rolling back to the configuration of {id}, which was applied at {at}"));
-    let request = request(api, &view, &args.recovery, &format!("Roll back to {id}"))?;
-    send(api, console, ProposeRequest { rollback: true, ..request }, &args.recovery)
-}
+    let recovery = &args.recovery;
+    let target = rollback_target::choose(api, console, args)?;
+    let request = request(api, &target, recovery, &format!("Roll back to {}", target.run.id))?;
 
-fn has_set_configuration(run: &Run) -> bool {
-    run.was_fully_applied() && !run.options.destroy && !run.options.refresh_only && !run.unlocks()
-}
-
-fn choose(workspace: &str) -> String {
-    let workspace = shell_word(&inert(workspace));
-    format!("choose a run from `plangate runs -w {workspace} --status applied`, and pass it with `--to`")
-}
-
-/// The last successful apply with another configuration than the last apply, which may have failed.
-fn previous(mut runs: Vec<Run>, workspace: &str) -> Result<Run, CliError> {
-    if runs.len() < SEARCHED && runs.iter().all(|run| run.status != Status::Applied) {
-        return Err(CliError::Usage(
-            "no run was applied in this workspace, so there is nothing to roll back to; use `plangate propose`"
-                .to_owned(),
+    let answer = proposal::send(api, console, ProposeRequest { rollback: true, ..request })?;
+    if answer.run.run.returns_to_unreviewed() {
+        console.note(&format!(
+            "note: {UNREVIEWED}. To return to an applied configuration instead, pass its run with `--to`"
         ));
     }
-    // A run that failed before its engine began has changed nothing.
-    let has_applied = |run: &Run| {
-        let began = run.apply.as_ref().is_some_and(|apply| apply.state_after.is_some());
-        began || run.failure.as_ref().is_some_and(|failure| failure.reason == FailureReason::ApplyOutcomeUnknown)
-    };
-    runs.retain(|run| has_applied(run) && !run.options.refresh_only);
-    runs.retain(|run| !run.unlocks());
-    // An urgent run is applied before older ones.
-    runs.sort_by_key(|run| run.fence);
-    let refuse = |problem: &str| CliError::Usage(format!("{problem}; {}", choose(workspace)));
-    let last = runs.pop().ok_or_else(|| refuse("no recent run was applied"))?;
-    let is_other = |run: &Run| last.options.destroy || !run.has_configuration_of(&last);
-    if last.is_proposed_as_rollback() {
-        // The default would be the configuration that was just given up.
-        return Err(refuse(&format!("the last apply, {}, was a rollback itself", last.id)));
-    }
-    let found = runs.into_iter().rfind(|run| has_set_configuration(run) && is_other(run));
-    found.ok_or_else(|| refuse("no recent apply had a different configuration to roll back to"))
+    let followed =
+        Until::from_flags(recovery.watch, recovery.follow.to_end).map(|until| (until, recovery.follow.interval));
+    Ok(report(api, console, answer, followed)?.1)
 }
 
 /// Proposes the current configuration again.

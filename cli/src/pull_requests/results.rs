@@ -163,7 +163,9 @@ fn follow(
         });
         let now = clock::now()?;
         for (planned, view) in planned.iter_mut().zip(read) {
-            let Some(view) = view? else { continue };
+            let continuing =
+                || "the runs continue; `plangate runs` lists them, and `plangate watch RUN` follows one".to_owned();
+            let Some(view) = view.map_err(|error| error.while_following(continuing()))? else { continue };
             let name = inert(planned.workspace.name());
             let causes = waiting::causes(&view, now);
             if view.run.lacks_outputs() && !planned.earlier.is_empty() {

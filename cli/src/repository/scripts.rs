@@ -34,7 +34,7 @@ impl Blindspot {
                  steps in your pipeline, and move the values to `plangate.yaml`"
             }
             Self::Targets => {
-                "`-target` and `-exclude` are set per run: pass them to `plangate propose` or `/plangate apply` (docs/guides/partial-plans.md)"
+                "`-target` and `-exclude` are set per run: pass them to `plangate propose` or `/plangate apply` (docs/guides/drift.md#partial-plans)"
             }
             Self::ShortLivedWorkspaces => {
                 "this script creates or deletes OpenTofu/Terraform workspaces. Each of them needs its own plangate workspace, installed in \

@@ -29,15 +29,18 @@ pub(crate) fn of(api: &Api<'_>, view: &RunView) -> Option<String> {
         cursor = page.cursor;
     }
     let done = if phase == Phase::Apply { done(api, view, &progress) } else { None };
-    Some(format!("{}{}full log: plangate log {} {phase}\n", error.text()?, done.unwrap_or_default(), run.id))
+    // An engine that was stopped need not report an error.
+    let error = error.text().or_else(|| run.may_have_left_work_running().then(String::new))?;
+    Some(format!("{error}{}full log: plangate log {} {phase}\n", done.unwrap_or_default(), run.id))
 }
 
 /// What a failed apply has done.
 fn done(api: &Api<'_>, view: &RunView, progress: &ApplyProgress) -> Option<String> {
-    let apply = view.run.apply.as_ref()?;
-    if apply.state_before.is_some() && apply.state_before == apply.state_after {
+    if view.run.has_changed_nothing() {
         return Some("nothing was changed\n".to_owned());
     }
     let projection = projection::fetch_if_present(api, view).ok()??;
-    Some(progress.text(&projection.view().ok()?))
+    let planned = projection.view().ok()?;
+    let unfinished = progress.unfinished(&planned).filter(|_| view.run.may_have_left_work_running());
+    Some(progress.text(&planned) + &unfinished.unwrap_or_default())
 }

@@ -99,11 +99,11 @@ pub(crate) fn follow(
             log.update(api, &run.id, run.status);
         }
         pause(console, run, &log, began, Duration::from_secs_f64(interval));
-        view = api.run(&view.run.id)?;
+        view = api.run(&run.id).map_err(|error| error.while_following(how_to_continue(run)))?;
     }
 }
 
-/// What Ctrl-C reports: it ends this program and not the run.
+/// What Ctrl-C and errors report: they end this program and not the run.
 fn how_to_continue(run: &Run) -> String {
     let id = &run.id;
     if run.status == Status::Applying {
@@ -229,8 +229,9 @@ pub(crate) fn print_outcome(api: &Api<'_>, console: &Console, view: &RunView) ->
         console.out(error)?;
     }
     // The engine's own message is printed above, so the next step is not the log.
+    let has_known_cause = run.failure.as_ref().is_some_and(|failure| failure.known_cause().is_some());
     let next = match either(&view.next_steps) {
-        _ if error.is_none() => view.next_step.as_deref().map(inert),
+        _ if error.is_none() || has_known_cause => view.next_step.as_deref().map(inert),
         // Repeating a failed plan reuses its files, which helps only if the cause was elsewhere.
         Some(steps) if run.apply.is_none() => Some(format!(
             "fix the error and propose again. Only if the cause was outside the configuration (a missing permission, an outage), \

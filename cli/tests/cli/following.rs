@@ -4,7 +4,7 @@ use plangate_base::digest::Digest;
 use plangate_records::run::lifecycle::Status;
 use plangate_wire::{ApplyHoursView, LockHolder, LogAnswer, QuarantineView, QueueView, Reason, RunAnswer, RunView};
 
-use crate::gate::{Gate, ok, refuse};
+use crate::gate::{Gate, Reply, ok, refuse};
 use crate::runs::{PROJECTION, answer, now, projection, recent, run, run_id, workspace_id};
 use crate::terminal::Terminal;
 
@@ -315,4 +315,22 @@ fn times_have_the_time_zone_of_the_reader() {
     assert!(said.out.starts_with("expired: not approved before 2026-11-30 07:00:00 CET"), "{said:?}");
     let said = crate::gate::run(Some(&gate.address()), &["watch", run_id().as_str()], &[("TZ", "Nowhere/Else")]);
     assert!(said.out.contains("06:00:00 UTC"), "{said:?}");
+}
+
+#[test]
+fn expired_credentials_end_the_watch_with_the_command_that_continues_it() {
+    let mut looks = 0;
+    let gate = Gate::answering(move |_, _| {
+        looks += 1;
+        if looks % 2 == 1 {
+            ok(&answer(Status::Applying))
+        } else {
+            Reply::new(403, r#"{"message":"Forbidden"}"#.to_owned())
+        }
+    });
+
+    let said = watch(&gate, &[]);
+    assert_eq!(said.code, 3, "{said:?}");
+    assert!(said.err.contains("expired") && said.err.contains(&format!("`plangate watch {}`", run_id())), "{said:?}");
+    assert_eq!(watch(&gate, &["--json"]).json()["error"]["reason"], "request-refused");
 }

@@ -10,6 +10,7 @@ use plangate_control::actions::purge::purged_bundle;
 use plangate_control::approvals::agreements::drop_lapsed;
 use plangate_control::documents::judged_limits;
 use plangate_control::ports::objects::log_part_key;
+use plangate_control::pull_requests::merge_status::MergeStatus;
 use plangate_control::runs::confirmations;
 use plangate_control::runs::phase_logs::PART_LIMIT;
 use plangate_control::runs::projections;
@@ -81,6 +82,7 @@ pub(crate) async fn run_view(context: &RequestContext<'_>, caller: &Caller, run:
     run.limits = judged_limits(context.store, &run.run).await;
     if run.run.status.is_terminal() {
         run.bundle_purged = purged_bundle(context.store, &run.run.workspace, &run.run.bundle.digest).await?;
+        run.merged = MergeStatus::find(context.store, &run.run).await?.map(|status| status != MergeStatus::Unmerged);
     }
     if let Err(error) = confirmations::add_to(context.store, slice::from_mut(&mut run)).await {
         tracing::warn!(%error, "the answer does not say whether the apply was confirmed");

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use plangate_records::failure::FailureCause;
 use serde_json::Value;
 
 /// The most fields that are remembered.
@@ -23,6 +24,15 @@ const REMEDIES: [(&str, &str); 6] = [
     ("unencrypted payload", "the configuration expects an encrypted state (docs/guides/migrating.md#encrypted-states)"),
 ];
 
+/// Texts in errors that do not come from a mistake in the configuration.
+const CAUSES: [(&str, FailureCause); 5] = [
+    ("Plugin did not respond", FailureCause::OutOfMemory),
+    ("signal: killed", FailureCause::OutOfMemory),
+    ("api error ExpiredToken", FailureCause::CredentialsExpired),
+    ("api error RequestExpired", FailureCause::CredentialsExpired),
+    ("Resource instance managed by newer provider version", FailureCause::ProviderTooOld),
+];
+
 /// What errors have missed.
 #[derive(Clone, Default)]
 pub struct Missing {
@@ -34,6 +44,8 @@ pub struct Missing {
     pub instances: bool,
     /// What to do about the first error that has a known remedy.
     pub remedy: Option<&'static str>,
+    /// The cause of the first error that has a known one.
+    pub cause: Option<FailureCause>,
     /// The names of fields that an object lacks. A key can be a secret, so only those are shown that the configuration has too.
     pub fields: BTreeSet<String>,
 }
@@ -53,6 +65,8 @@ impl Missing {
             ["failed to get shared config profile", "Cannot assume IAM Role"].iter().any(|text| line.contains(text));
         self.remedy =
             self.remedy.or_else(|| REMEDIES.iter().find(|(text, _)| line.contains(text)).map(|(_, remedy)| *remedy));
+        self.cause =
+            self.cause.or_else(|| CAUSES.iter().find(|(text, _)| line.contains(text)).map(|(_, cause)| *cause));
         let named = match part("/diagnostic/summary") {
             "Unable to find remote state" => {
                 self.state = true;

@@ -9,7 +9,7 @@ use plangate_base::types::StoredObject;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::state::State;
 use plangate_projection::Projection;
-use plangate_records::failure::{FailureReason, TASK_STOPPED};
+use plangate_records::failure::{APPLY_TIME_LIMIT, FailureReason, TASK_STOPPED};
 use plangate_records::protocol::keys::{artifact_key, claim_key, errored_state_key, result_key};
 use plangate_records::protocol::order::ApprovedPlan;
 use plangate_records::protocol::receipt::{Applied, ApplyResult, Claim, ClaimHolder, ClaimSchema, ResultSchema};
@@ -223,7 +223,8 @@ fn start(context: &mut PhaseContext<'_>, order_digest: Digest, ready: Ready) -> 
         release_own_lock(context, began_at);
     }
     let unsaved = keep_errored_state(context, prepared);
-    let failure = failure(&ended, &unsaved);
+    let cause = ended.as_ref().ok().and_then(Ended::cause);
+    let failure = failure(&ended, &unsaved, &context.describe_time_limit()).map(|failure| failure.caused_by(cause));
     let limit = context.config.limits.document_bytes;
     let state_after =
         retry(context, "cannot read the state", |context| state::read(context.cloud, &context.order.state, limit));
@@ -420,7 +421,8 @@ pub(super) fn store_result(context: &PhaseContext<'_>, order: Digest, applied: &
 
 /// Why the apply failed, if it did. Its outcome is known only if the engine ended by itself, as it does when it has
 /// saved what it did, and could save that.
-fn failure(ended: &Result<Ended>, unsaved: &UnsavedState) -> Option<RunnerError> {
+fn failure(ended: &Result<Ended>, unsaved: &UnsavedState, time_limit: &str) -> Option<RunnerError> {
+    let timed_out = format!("{APPLY_TIME_LIMIT} of {time_limit}, so plangate stopped it");
     let mut unknown = Vec::new();
     match unsaved {
         UnsavedState::Nothing => {}
@@ -450,6 +452,9 @@ fn failure(ended: &Result<Ended>, unsaved: &UnsavedState) -> Option<RunnerError>
         Ok(_) => {}
     }
     if !unknown.is_empty() {
+        if ended.as_ref().is_ok_and(|ended| ended.stopped == Some(Stopped::Deadline)) {
+            unknown.insert(0, timed_out);
+        }
         return Some(RunnerError::failed(FailureReason::ApplyOutcomeUnknown, unknown.join("; ")));
     }
     match ended {
@@ -462,7 +467,7 @@ fn failure(ended: &Result<Ended>, unsaved: &UnsavedState) -> Option<RunnerError>
             let why = match ended.stopped {
                 Some(Stopped::Signal) => TASK_STOPPED,
                 Some(Stopped::Interrupted) => INTERRUPTED,
-                Some(Stopped::Deadline) => "the apply exceeded its time limit",
+                Some(Stopped::Deadline) => &timed_out,
                 _ => "`apply` failed",
             };
             let mut detail = format!("{why}; {}", ended.describe());

@@ -5,7 +5,6 @@ use std::path::Path;
 
 use plangate_bundle::{LocalExec, ProviderCommand};
 use plangate_plan::address::{block_of_address, type_of_address};
-use plangate_records::failure::FailureReason;
 
 use crate::engine::PATH;
 use crate::error::{Result, RunnerError};
@@ -41,7 +40,7 @@ fn check_in<'a>(root: &Path, provisioners: impl IntoIterator<Item = &'a LocalExe
                 resource.address,
                 provisioner.program.as_deref().unwrap_or_default()
             );
-            return Err(RunnerError::failed(FailureReason::PlanErrored, detail));
+            return Err(RunnerError::refused(detail));
         }
     }
     Ok(())
@@ -67,7 +66,7 @@ pub(crate) fn check_providers<'a>(
             let detail = format!(
                 "`exec` of provider `{provider}` starts `{program}`, which the runner's image does not have: {REMEDY}"
             );
-            return Err(RunnerError::failed(FailureReason::PlanErrored, detail));
+            return Err(RunnerError::refused(detail));
         }
     }
     Ok(())

@@ -142,7 +142,7 @@ fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared, pac
             "the plan file, together with the files that the plan wrote, exceeds the size limit of {} bytes",
             limits.artifact_bytes
         );
-        return Err(RunnerError::failed(FailureReason::PlanErrored, detail));
+        return Err(RunnerError::refused(detail));
     }
     let document = sections::add(document, context, prepared, &copies, &former, &new)?;
 
@@ -241,7 +241,7 @@ fn run(
             "; a `terraform_remote_state` block matches no entry in the workspace's `reads` (docs/guides/layers.md#readers)".to_owned()
         } else if ended.missing.identity {
             "; the configuration uses an AWS profile or role that the workspace does not have: map it in the \
-             workspace's `aws_roles`, or for a `terraform_remote_state` in `reads` (docs/guides/credentials.md)"
+             workspace's `aws_roles`, or for a `terraform_remote_state` in `reads` (docs/guides/permissions.md#provider-credentials)"
                 .to_owned()
         } else if ended.provider_denied {
             // The secrets of the state are known only now.
@@ -250,13 +250,13 @@ fn run(
             format!("; AWS denied {}: {remedy}", context.log.masker().mask(action))
         } else if ended.missing.instances {
             "; a `count` or `for_each` is known only after an apply: first propose what it depends on, alone or with `--target` \
-             (docs/guides/partial-plans.md)"
+             (docs/guides/drift.md#partial-plans)"
                 .to_owned()
         } else {
             String::new()
         };
         let detail = format!("`plan` ended with {}{hint}", ended.describe());
- RunnerError::failed_in(ended.error_file(), FailureReason::PlanErrored, detail)
+        RunnerError::failed_in(ended.error_file(), FailureReason::PlanErrored, detail).caused_by(ended.cause())
     })?;
     let missing = || RunnerError::failed(FailureReason::PlanErrored, "OpenTofu/Terraform did not write a plan file");
     Ok((exit_code, artifact?.ok_or_else(missing)?))
@@ -305,7 +305,7 @@ fn check_replaced(document: &[u8], options: &PlanOptions) -> Result<()> {
                 "the plan does not replace `{address}`: no resource{among} has this address; with `count` or `for_each`, \
                  include the instance key, as in `a.b[0]`"
             );
-            Err(RunnerError::failed(FailureReason::PlanErrored, detail))
+            Err(RunnerError::refused(detail))
         }
         None => Ok(()),
     }

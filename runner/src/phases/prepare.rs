@@ -218,7 +218,8 @@ impl Prepared {
                 ended.error_file(),
                 FailureReason::InitFailed,
                 format!("`init` ended with {}", ended.describe()),
-            ));
+            )
+            .caused_by(ended.cause()));
         }
         self.pinned.settle(&self.configuration, self.dialect, &self.folder)?;
         for entry in self.pinned.of_last_apply().providers() {

@@ -42,7 +42,9 @@ pub(crate) fn add(
     let account = redaction::account(order).map(str::to_owned);
     let setup = configuration.setup();
     let providers = prepared.pinned.versions(&setup.providers);
-    sections.extend(section(SETUP_SECTION, &PlanSetup { providers, warnings, replaced_states, account, ..setup })?);
+    let apply_seconds = u32::try_from(context.config.limits.apply_seconds).ok();
+    let setup = PlanSetup { providers, warnings, replaced_states, account, apply_seconds, ..setup };
+    sections.extend(section(SETUP_SECTION, &setup)?);
     if !configuration.programs().is_empty() {
         sections.extend(section(PROGRAMS_SECTION, configuration.programs())?);
     }

@@ -51,15 +51,16 @@ pub(super) fn document(
         Some(ended) => ended,
         None => run(context, prepared, "show", plan)?,
     };
-    let failed = |detail: String| Err(RunnerError::failed(FailureReason::PlanErrored, detail));
     if ended.stopped == Some(Stopped::Output) {
-        return failed(format!(
-            "the plan JSON exceeds the size limit of {} bytes",
-            context.config.limits.document_bytes
-        ));
+        let limit = context.config.limits.document_bytes;
+        return Err(RunnerError::refused(format!("the plan JSON exceeds the size limit of {limit} bytes")));
     }
     check_stopped(&ended, context)?;
-    if ended.code == 0 { Ok(ended.kept) } else { failed(format!("`show` ended with exit code {}", ended.code)) }
+    if ended.code != 0 {
+        let detail = format!("`show` ended with exit code {}", ended.code);
+        return Err(RunnerError::failed(FailureReason::PlanErrored, detail).caused_by(ended.cause()));
+    }
+    Ok(ended.kept)
 }
 
 /// Stores what this apply has recorded, if it gives the same `document` as the providers did. A provider is recorded without the environment

@@ -1,7 +1,6 @@
 //! Refuses to take over a state in place. An apply encrypts it under the workspace's key, which its owners cannot use.
 
 use plangate_base::types::Kind;
-use plangate_records::failure::FailureReason;
 
 use crate::cloud::Place;
 use crate::error::{Result, RunnerError};
@@ -40,5 +39,5 @@ pub(super) fn check(context: &mut PhaseContext<'_>, sealed_object: Place<'_>) ->
     }
     let remedy = "To only plan against that state, set `beside` (side-by-side mode) instead of `state` on the workspace. To \
         migrate it, see docs/guides/migrating.md";
-    Err(RunnerError::failed(FailureReason::PlanErrored, format!("{problem}. {remedy}")))
+    Err(RunnerError::refused(format!("{problem}. {remedy}")))
 }

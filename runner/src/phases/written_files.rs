@@ -74,7 +74,7 @@ impl Snapshots {
             let detail = format!(
                 "the plan wrote more than {MOST_ENTRIES} files and directories, too many to carry over to the apply; pack them into an archive"
             );
-            return Err(RunnerError::failed(FailureReason::PlanErrored, detail));
+            return Err(RunnerError::refused(detail));
         }
         let travelling = select(context, prepared, written, document)?;
         let limits = &context.config.limits;
@@ -117,7 +117,7 @@ fn select(
                 "the plan wrote a credential to `{shown}`, and plangate does not carry credentials over to the apply: let \
                  the plan and the apply each read credentials from their own environment"
             );
-            return Err(RunnerError::failed(FailureReason::PlanErrored, detail));
+            return Err(RunnerError::refused(detail));
         } else {
             "it contains a credential"
         };

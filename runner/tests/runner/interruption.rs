@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use plangate_records::failure::FailureReason;
+use plangate_records::failure::{FailureCause, FailureReason};
 use plangate_records::protocol::receipt::Receipt;
 use serde_json::json;
 
@@ -143,4 +143,37 @@ fn an_engine_that_finishes_everything_after_the_signal_has_succeeded() {
     let stage = Stage::applying();
     let script = format!("{COUNT}; {BEGIN}; touch $F/ready; {}; exit 0", wait_for("signals"));
     assert_eq!(apply(&stage, &script, || request(&stage)).failure, None);
+}
+
+#[test]
+fn a_failure_that_is_not_in_the_configuration_has_its_cause() {
+    let error = |text: &str| {
+        let line = json!({ "@level": "error", "@message": "Error", "type": "diagnostic", "diagnostic": { "severity": "error", "summary": text } });
+        format!("echo '{line}'; exit 1")
+    };
+    let stops = format!("trap 'exit 1' TERM; {BEGIN}; {}", wait_for("never"));
+    let hangs = format!("trap '' TERM; {BEGIN}; {}", wait_for("never"));
+    for (script, seconds, format, reason, cause) in [
+        (stops, 4, "6", FailureReason::ApplyErrored, Some(FailureCause::TimeLimit)),
+        (hangs, 4, "6", FailureReason::ApplyOutcomeUnknown, Some(FailureCause::TimeLimit)),
+        (error("Plugin did not respond"), 60, "6", FailureReason::ApplyErrored, Some(FailureCause::OutOfMemory)),
+        (error("Plugin did not respond"), 60, "5", FailureReason::ApplyErrored, None),
+        (
+            error("api error ExpiredToken: old"),
+            60,
+            "6",
+            FailureReason::ApplyErrored,
+            Some(FailureCause::CredentialsExpired),
+        ),
+        (error("the name is taken"), 60, "6", FailureReason::ApplyErrored, None),
+    ] {
+        let mut stage = Stage::applying();
+        stage.settings["limits"]["grace_seconds"] = json!(1);
+        (stage.order["phase_seconds"], stage.record_format) = (json!(seconds), format);
+        stage.engine("apply", &script);
+
+        let failure = stage.run().failure.unwrap();
+        assert_eq!((failure.reason, failure.cause), (reason, cause), "{script}");
+        assert_eq!(failure.detail.contains("apply_minutes"), cause == Some(FailureCause::TimeLimit));
+    }
 }

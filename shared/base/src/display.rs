@@ -99,6 +99,16 @@ pub fn age(seconds: u32) -> String {
     }
 }
 
+/// A duration in the largest unit that does not round it: `2 h`, `90 min`, `45 s`.
+#[must_use]
+pub fn exact_duration(seconds: u32) -> String {
+    match (seconds % 3600, seconds % 60) {
+        (0, _) => format!("{} h", seconds / 3600),
+        (_, 0) => format!("{} min", seconds / 60),
+        _ => format!("{seconds} s"),
+    }
+}
+
 /// A number and its noun: `1 file`, `2 files`.
 #[must_use]
 pub fn count(number: u64, noun: &str) -> String {

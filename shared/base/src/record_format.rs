@@ -74,6 +74,9 @@ pub enum Feature {
     Verdicts,
     OutageFindings,
     ReviewsAtMerge,
+    FailureCauses,
+    ApplyWarnings,
+    ReviewedRollbacks,
 }
 
 impl Feature {
@@ -131,6 +134,9 @@ impl Feature {
             Self::Verdicts => (RecordFormat::V6, "recording which changes are routine, and which were not checked"),
             Self::OutageFindings => (RecordFormat::V6, "a finding about lost access or a disrupted service"),
             Self::ReviewsAtMerge => (RecordFormat::V6, "recording who had reviewed a pull request at its merge"),
+            Self::FailureCauses => (RecordFormat::V6, "recording the cause of a failure"),
+            Self::ApplyWarnings => (RecordFormat::V6, "recording what can interrupt an apply"),
+            Self::ReviewedRollbacks => (RecordFormat::V6, "recording that a rollback returns to a reviewed merge"),
             Self::Readers => (RecordFormat::V4, "recording which workspaces read changed outputs"),
             Self::Layers => (RecordFormat::V3, "sharing outputs between workspaces, or a dependency order"),
             Self::Targets => (RecordFormat::V4, "recording the target branch of a pull request's plans"),

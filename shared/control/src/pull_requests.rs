@@ -1,6 +1,7 @@
 //! Pull requests: what pipelines report about them, what wakes their function, its record of each, and the runs that it proposes.
 
 pub mod events;
+pub mod merge_status;
 pub mod proposals;
 pub mod records;
 pub mod reports;

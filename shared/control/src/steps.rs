@@ -1,6 +1,7 @@
 //! The steps of a run, one for each state of the state machine that calls a function.
 
 pub mod admit;
+mod apply_warnings;
 pub mod authorize;
 pub mod await_apply;
 pub mod conclude;

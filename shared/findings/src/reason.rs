@@ -111,7 +111,7 @@ coded_enum! {
         /// configuration.
         RefreshOnly = "refresh-only" => None,
         /// The plan uses `--target` or `--exclude`, so it covers only a part of the configuration. See
-        /// docs/guides/partial-plans.md.
+        /// docs/guides/drift.md#partial-plans.
         PartialPlan = "partial-plan" => None,
         /// The run removes a state lock, like `force-unlock`. See docs/operate/recovery.md#remove-a-stale-state-lock.
         UnlockRequested = "unlock-requested" => None,

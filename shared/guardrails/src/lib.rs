@@ -29,6 +29,7 @@ mod resolved_policies;
 pub mod revisions;
 mod selection;
 mod sides;
+pub mod timeouts;
 pub mod unknown_values;
 pub mod unset_values;
 pub mod users;

@@ -15,6 +15,7 @@ use plangate_records::protocol::approvers::ApproversSummary;
 use plangate_records::review::ReviewRecord;
 use plangate_records::run::approval_rights::ApprovalRights;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::run::rollback::UNREVIEWED;
 use plangate_records::run::{CancelRecord, Run};
 
 use crate::counts::Tense;
@@ -24,7 +25,7 @@ use crate::findings::{Finding, to_facts};
 use crate::group::split;
 use crate::model::Overview;
 use crate::notes::HOLDER_UNKNOWN;
-use crate::{plan_facts, readers};
+use crate::{apply_warnings, plan_facts, readers};
 
 /// How many of the people who can sign are named, and how many accounts.
 const NAMED: usize = 10;
@@ -51,6 +52,7 @@ pub fn facts(run: &Run, overview: Option<&Overview>, findings: &[Finding], waiti
     let can_plan_again = !matches!(run.status, Status::Applying | Status::Applied);
     facts.extend(overview.into_iter().flat_map(|overview| plan_facts::unreviewable(overview, can_plan_again)));
     facts.extend(dangers(run, overview, findings));
+    facts.extend(apply_warnings::facts(run));
     facts.extend(run.cancel.as_ref().map(canceled));
     facts.extend(interruption(run));
     facts.extend(provenance(run, overview));
@@ -136,6 +138,7 @@ fn provenance(run: &Run, overview: Option<&Overview>) -> Vec<Fact> {
         let aim = if run.undoes_drift() { "; this run undoes drift" } else { "" };
         facts.push(Fact::new("repeats", format!("{}: {end}{aim}", first.run), weight));
     }
+    facts.extend(run.returns_to_unreviewed().then(|| Fact::new("unreviewed", UNREVIEWED, Weight::Notice)));
     if let Some(renewal) = run.renewal() {
         let (comparison, weight) = match &renewal.difference {
             None if run.projection.is_none() => (String::new(), Weight::Plain),

@@ -15,6 +15,7 @@
 //!
 //! The only inputs are run records and redacted plans, and all text is [`inert`](plangate_base::display::inert).
 
+mod apply_warnings;
 mod compare;
 mod counts;
 mod coverage;

@@ -27,6 +27,9 @@ pub struct PlanSetup {
     pub replaced_states: BTreeSet<String>,
     /// The id of the AWS account in which the workspace's own role plans.
     pub account: Option<String>,
+    /// The image's time limit for an apply, which holds unless the workspace sets one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub apply_seconds: Option<u32>,
     /// Present if the configuration can read any file of its repository.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub repository_files: Option<RepositoryFiles>,

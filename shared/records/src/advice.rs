@@ -13,7 +13,8 @@ use serde::{Deserialize, Serialize};
 use crate::config::grant::Action;
 use crate::config::pull_requests::PullRequestRules;
 use crate::config::workspace::WorkspaceSpec;
-use crate::failure::FailureReason;
+use crate::failure::{FailureCause, FailureReason};
+use crate::protocol::receipt::PhaseFailure;
 use crate::pull_request::command::{Verb, listed};
 use crate::run::Run;
 use crate::run::lifecycle::Status;
@@ -365,8 +366,10 @@ impl<'a> Adviser<'a> {
         if let Some(later) = run.renewed_as.as_ref().or(now.successor) {
             return vec![self.show(later)];
         }
-        let again = || {
-            if now.is_held_back { Vec::new() } else { self.again(run, run.after.is_empty() || now.is_upstream_done) }
+        let cause = run.failure.as_ref().and_then(PhaseFailure::known_cause);
+        let again = || match !now.is_held_back && cause.is_none_or(FailureCause::allows_repeating) {
+            true => self.again(run, run.after.is_empty() || now.is_upstream_done),
+            false => Vec::new(),
         };
         match run.failure.as_ref().map(|failure| failure.reason) {
             // The same bundle or the same proposer would fail again.
@@ -386,7 +389,9 @@ impl<'a> Adviser<'a> {
                 run.after.iter().map(|earlier| self.show(&earlier.run)).collect()
             }
             Some(Reason::ApplyErrored | Reason::ApplyOutcomeUnknown) => {
-                let mut steps = [again(), self.failed_apply(now.can_roll_back)].concat();
+                // A rollback would destroy or change what AWS is still working on.
+                let can_roll_back = now.can_roll_back && cause != Some(FailureCause::TimeLimit);
+                let mut steps = [again(), self.failed_apply(can_roll_back)].concat();
                 steps.dedup();
                 steps
             }
@@ -408,7 +413,8 @@ impl<'a> Adviser<'a> {
 
     /// If the people behind the former configuration propose the rollback themselves, its present proposer can approve it.
     fn rollback_by_first_proposer(&self, run: &Run) -> Option<NextStep> {
-        let first = run.repeats().filter(|first| run.is_proposed_as_rollback() && first.status == Status::Applied)?;
+        let has_matched = |status| matches!(status, Status::Applied | Status::NoChanges);
+        let first = run.repeats().filter(|first| run.is_proposed_as_rollback() && has_matched(first.status))?;
         let names: Vec<&str> = run.proposer.changed_by.iter().map(Person::as_str).collect();
         let step = self.on_workspace(StepKind::RollBack, "rollback", &format!(" --to {}", first.run));
         (!names.is_empty()).then(|| NextStep { run: Some(first.run.clone()), ..step }.by(listed(&names)))

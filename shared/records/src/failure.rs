@@ -7,6 +7,62 @@ use schemars::JsonSchema;
 /// not wording: a stop depends on it.
 pub const TASK_STOPPED: &str = "the task was stopped";
 
+/// How the detail begins after an apply has reached its time limit. Before record format 6, only this tells the cause.
+pub const APPLY_TIME_LIMIT: &str = "the apply exceeded its time limit";
+
+coded_enum! {
+    /// What lies behind a failure, if that is not an error in the configuration.
+    #[derive(JsonSchema)]
+    #[schemars(rename = "common.v1.failure_cause")]
+    pub enum FailureCause => &'static str {
+        /// plangate stopped the apply after the workspace's `apply_minutes`.
+        TimeLimit = "time-limit" =>
+            "plangate stopped this apply at its time limit, so raise `apply_minutes` in the workspace settings. AWS may \
+             still be creating or changing the unfinished resources: wait until they are ready. The next plan replaces a \
+             resource whose creation was stopped, unless you keep it (docs/guides/drift.md#keep-a-tainted-resource)",
+        /// Fargate or an administrator stopped the runner's task.
+        TaskStopped = "task-stopped" =>
+            "the runner's task was stopped, which is no error in the configuration. After an apply, wait for what AWS \
+             may still be changing, and check whether the next plan replaces a resource that you want to keep \
+             (docs/guides/drift.md#keep-a-tainted-resource). Then propose again",
+        /// A process of the runner crashed or was killed, often for lack of memory.
+        OutOfMemory = "out-of-memory" =>
+            "the runner's task has probably run out of memory: raise `task_size` in the workspace settings, then propose again",
+        /// AWS denied a call to the role that plangate gave the provider.
+        PermissionDenied = "permission-denied" =>
+            "if the call is intended, give the role the permission (docs/guides/permissions.md), then propose again",
+        /// AWS credentials expired during the run.
+        CredentialsExpired = "credentials-expired" =>
+            "look in the log for the reason why the credentials were not renewed, then propose again",
+        /// A newer version of a provider has written the state, and the configuration's version cannot read it.
+        ProviderTooOld = "provider-too-old" =>
+            "use the newer provider version in the configuration and its lock file. To roll back, revert the commit but \
+             keep the newer provider, and propose that",
+        /// The runner refused the plan, or the plan exceeds one of its limits.
+        Refused = "refused" => "plangate's runner refused this plan: change what the message names, and propose the result",
+    }
+}
+
+impl FailureCause {
+    /// What a person should do next.
+    #[must_use]
+    pub const fn next_step(self) -> &'static str {
+        self.value()
+    }
+
+    /// Whether proposing the same files again can help. After the time limit, it would destroy what was half created.
+    #[must_use]
+    pub const fn allows_repeating(self) -> bool {
+        !matches!(self, Self::TimeLimit | Self::ProviderTooOld | Self::Refused)
+    }
+
+    /// Whether a provider was cut off while it may have waited for AWS, which then goes on without it.
+    #[must_use]
+    pub const fn leaves_work_running(self) -> bool {
+        matches!(self, Self::TimeLimit | Self::TaskStopped | Self::OutOfMemory | Self::CredentialsExpired)
+    }
+}
+
 coded_enum! {
     /// Why a run failed. The run's record, the API and notifications contain the code.
     #[derive(JsonSchema)]

@@ -1,5 +1,6 @@
 //! The record of a run: the proposer, the exact versions and identities, the decision and the result (`R5`, `R52`).
 
+pub mod apply_warnings;
 pub mod approval_digest;
 pub mod approval_rights;
 pub mod approvers;
@@ -15,6 +16,7 @@ mod lineage;
 pub mod lock;
 pub mod merges;
 pub mod provenance;
+pub mod rollback;
 pub mod shadow_review;
 pub mod state_lock;
 pub mod state_tracker;
@@ -45,6 +47,7 @@ use crate::failure::FailureReason;
 use crate::protocol::approvers::ApproversSummary;
 use crate::protocol::receipt::{Isolation, PhaseFailure, StateLockEvidence};
 use crate::review::ReviewRecord;
+use crate::run::apply_warnings::ApplyWarnings;
 use crate::run::drift::DriftStatus;
 use crate::run::lifecycle::{Status, TransitionError};
 pub use crate::run::provenance::EarlierRun;
@@ -537,6 +540,9 @@ pub struct Run {
     /// The warnings of the plan, if it has any.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub engine_warnings: Option<EngineWarnings>,
+    /// What could interrupt the apply, besides the findings. Absent before record format 6.
+    #[serde(skip_serializing_if = "ApplyWarnings::is_empty", default)]
+    pub apply_warnings: Box<ApplyWarnings>,
     /// The workspaces that read outputs which the apply may change.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub readers: Option<Readers>,
@@ -805,7 +811,7 @@ impl Run {
 pub fn failure(reason: FailureReason, detail: impl Into<String>) -> PhaseFailure {
     let detail: String = detail.into();
     let detail = detail.chars().map(|c| if c.is_control() { ' ' } else { c }).take(500).collect();
-    PhaseFailure { reason, detail, file: None }
+    PhaseFailure { reason, detail, file: None, cause: None }
 }
 
 #[cfg(test)]

@@ -192,7 +192,7 @@ pub(crate) fn summarize<'a>(
     summary.workspace = inert(subject.workspace);
 
     if let Some(failure) = &run.failure {
-        let text = format!("{}. Next: {}", failure_reason::describe(run, failure), failure.reason.next_step());
+        let text = format!("{}. Next: {}", failure_reason::describe(run, failure), failure.next_step());
         summary.facts.insert(0, Fact::new("reason", text, Weight::Notice));
     }
     if let Some(review) = &run.review {

@@ -114,7 +114,7 @@ impl Message {
             }
         };
         if let (Some(DriftStatus::Failing), Some(failure)) = (&run.drift, &run.failure) {
-            let why = field("Reason", &format!("{}. Next: {}", failure.reason.code(), failure.reason.next_step()));
+            let why = field("Reason", &format!("{}. Next: {}", failure.reason.code(), failure.next_step()));
             let fields = [workspace(subject), field("Run", run.id.as_str()), why];
             let blocks = vec![header(headline), json!({ "type": "section", "fields": fields })];
             return Some(Self { text: format!("{headline}: {}, {}", run.workspace, run.id), blocks });

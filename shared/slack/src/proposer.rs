@@ -23,7 +23,7 @@ impl Message {
                 ("your change was rejected", format!("{} rejected it: {reason}", decision.by.name()))
             }
             (Status::Failed, None, Some(failure)) => {
-                let (why, next) = (failure_reason::describe(run, failure), failure.reason.next_step());
+                let (why, next) = (failure_reason::describe(run, failure), failure.next_step());
                 ("your change failed before a decision", format!("Reason: {why}. Next: {next}"))
             }
             (Status::Canceled, ..) => {

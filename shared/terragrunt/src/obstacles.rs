@@ -73,7 +73,7 @@ impl TerragruntUnit {
         notes.extend(self.account_note());
         if self.configuration.get("iam_role").can_be_present() {
             notes.push(
-                "the providers use the workspace's role, not Terragrunt's `iam_role` (docs/operate/accounts.md)"
+                "the providers use the workspace's role, not Terragrunt's `iam_role` (docs/guides/permissions.md#other-aws-accounts)"
                     .to_owned(),
             );
         }

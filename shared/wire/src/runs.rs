@@ -120,6 +120,10 @@ pub struct RunView {
     /// When and why the run's bundle was purged, if it was. Omitted in lists.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub bundle_purged: Option<PurgeRecord>,
+    /// Whether the configuration of the run was merged, if the run belongs to a pull request and was applied or had no
+    /// changes. Omitted in lists.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub merged: Option<bool>,
     /// Whether a plan-only run has confirmed the apply, if the workspace confirms applies.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub confirmation: Option<ConfirmationView>,
@@ -157,7 +161,7 @@ pub struct OtherOwner {
 impl From<Run> for RunView {
     /// The record for clients. Its `projection` has format 1, which every client can read.
     fn from(mut run: Run) -> Self {
-        let next_step = run.failure.as_ref().map(|failure| failure.reason.next_step().to_owned());
+        let next_step = run.failure.as_ref().map(|failure| failure.next_step().to_owned());
         let mut whole_projection = None;
         if let Some(projection) = &mut run.projection
             && let Some(former) = projection.format_1.take()
@@ -180,6 +184,7 @@ impl From<Run> for RunView {
             limits: None,
             whole_projection,
             bundle_purged: None,
+            merged: None,
             confirmation: None,
             other_owners: Vec::new(),
             upstream: Vec::new(),

@@ -95,9 +95,9 @@ if [ -n "$profiles" ]; then
       printf 'The profile %s gets the role %s.\n' "$profile" "$assumed" >&2
       given=$(aws sts assume-role --role-arn "$assumed" --role-session-name "$session" --external-id "$workspace" --duration-seconds 3600 \
         --query 'Credentials.[AccessKeyId,SecretAccessKey,SessionToken]' --output text) || stop "$role cannot assume $assumed.
-A role of your own has to trust it (docs/guides/credentials.md). If release 0.1 created the stacks of this workspace, update both: the
+A role of your own has to trust it (docs/guides/permissions.md#provider-credentials). If release 0.1 created the stacks of this workspace, update both: the
 workspace's stack (plangate-install), and infra/estate.yaml in the target account. Until then, use your own access to that account.
-See docs/operate/accounts.md"
+See docs/guides/permissions.md#other-aws-accounts"
       IFS=$'\t' read -r -a keys <<< "$given"
     fi
     printf '[%s]\naws_access_key_id = %s\naws_secret_access_key = %s\naws_session_token = %s\n' "$profile" "${keys[@]}" >> "$work/aws-credentials"

@@ -33,6 +33,7 @@ impl Failure {
         let error = log.filter(|_| visit.enabled.errors && phase.is_some()).and_then(|log| log.error.text());
 
         let advice = match phase {
+            _ if failure.known_cause().is_some() => capital(failure.next_step()),
             Some(_) if !visit.caller.may(Action::ReadLogs, Some(&run.workspace)) => {
                 "To read the error, you need the `read-logs` permission".to_owned()
             }
@@ -43,14 +44,12 @@ impl Failure {
             Some(phase) if error.is_some() => {
                 format!("This is the first error. For the whole log, run `plangate log {} {phase}`", run.id)
             }
-            _ => capital(failure.reason.next_step()),
+            _ => capital(failure.next_step()),
         };
         let effect = match &run.apply {
             None => Some("Nothing was applied."),
             Some(_) if failure.reason != FailureReason::ApplyErrored => None,
-            Some(apply) if apply.state_before.is_some() && apply.state_before == apply.state_after => {
-                Some("Nothing was changed.")
-            }
+            Some(_) if run.has_changed_nothing() => Some("Nothing was changed."),
             Some(_) => Some("Some changes may have been applied."),
         };
 

@@ -89,17 +89,17 @@ const fn error(code: &'static str, message: &'static str) -> Kind {
 
 const PROFILE: Kind = setting(
     "aws-profile",
-    "map this AWS profile in the workspace's `aws_roles` (docs/guides/credentials.md#aws-profiles-and-roles)",
+    "map this AWS profile in the workspace's `aws_roles` (docs/guides/permissions.md#aws-profiles-and-roles)",
 );
 const ROLE: Kind = setting(
     "assume-role",
     "map this IAM role in the workspace's `aws_roles`, so that plans use a read-only role \
-     (docs/guides/credentials.md#aws-profiles-and-roles)",
+     (docs/guides/permissions.md#aws-profiles-and-roles)",
 );
 const NO_REGION: Kind = setting(
     "aws-region",
     "the AWS provider has no region, and the runner does not inherit one from your pipeline or profile: set \
-     `region`, or `default_region` on the workspace (docs/guides/credentials.md#default-region)",
+     `region`, or `default_region` on the workspace (docs/guides/permissions.md#default-region)",
 );
 const TFE_OUTPUTS: Kind = edit(
     "tfe-outputs",
@@ -141,7 +141,7 @@ const EKS_TOKEN: Kind = setting(
 const CREDENTIALS: Kind = setting(
     "provider-credentials",
     "if this provider needs credentials, set them in the workspace's `environment` \
-     (docs/guides/credentials.md#environment-variables)",
+     (docs/guides/permissions.md#environment-variables)",
 );
 const LAMBDA_SOURCE: Kind = setting(
     "program",
@@ -161,7 +161,7 @@ const CALLER: Kind = setting(
     "assume-role",
     "this provider depends on the ARN from `aws_caller_identity`, which is the plan role's ARN even during the \
      apply: in `aws_roles`, map the role that the provider chooses for that ARN \
-     (docs/guides/credentials.md#aws-profiles-and-roles)",
+     (docs/guides/permissions.md#aws-profiles-and-roles)",
 );
 const OUTPUT_PATH: Kind =
     error("output-path", "the runner cannot write to this path: use a path under `path.module` or `/tmp`");

@@ -109,12 +109,9 @@ fn run_step(view: &RunView) -> Vec<String> {
         Status::AwaitingApproval => vec!["Read the whole change, then approve or reject it.".to_owned()],
         Status::Rejected => vec![format!("Read the reason with {}.", code(&format!("plangate show {}", run.id)))],
         Status::Failed => {
-            let is_unchanged = run
-                .apply
-                .as_ref()
-                .is_some_and(|apply| apply.state_before.is_some() && apply.state_before == apply.state_after);
+            let has_known_cause = run.failure.as_ref().is_some_and(|failure| failure.known_cause().is_some());
             let next = match &view.next_step {
-                _ if is_unchanged => Some("Nothing was changed.".to_owned()),
+                _ if run.has_changed_nothing() && !has_known_cause => Some("Nothing was changed.".to_owned()),
                 step => step.as_ref().map(|step| format!("{}.", capital(&sentences(step)))),
             };
             // The log is for people who may read logs.

@@ -26,6 +26,7 @@ use crate::limits;
 use crate::ports::objects::{Objects, bundle_key};
 use crate::ports::store::{Key, Store, Write};
 use crate::ports::workflow::Workflow;
+use crate::pull_requests::merge_status::MergeStatus;
 use crate::table::keys::{chain_head_key, config_key};
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::requests::IdempotentRequest;
@@ -292,19 +293,11 @@ pub(crate) async fn propose_as(
         }
         // In a pull request, the forge names the people behind a plan.
         if let Some(first) = first.filter(|_| !matches!(channel, Channel::PullRequest { .. })) {
-            // What a second person has approved before is no longer only the word of its proposers.
-            let returns_to_approved = request.rollback && first.was_applied_with_second_person();
-            if context.format.allows(Feature::PullRequestCommands) && !returns_to_approved {
-                // The plans of a pipeline need not name the author.
-                let is_anonymous = (first.kind, first.origin) == (Kind::PlanOnly, Origin::Ci)
-                    && first.proposer.on_behalf_of.is_none()
-                    && proposer.on_behalf_of.is_none();
-                proposer.inherit(&Proposer {
-                    unknown_person: first.proposer.unknown_person || is_anonymous,
-                    ..first.proposer.clone()
-                });
+            let is_reviewed = request.rollback && is_reviewed_merge(context, store, &first).await?;
+            if context.format.allows(Feature::PullRequestCommands) {
+                inherit_proposers(&mut proposer, &first, request.rollback, is_reviewed);
             }
-            provenance.repeats = Some(RepeatedRun::of(&first));
+            provenance.repeats = Some(RepeatedRun { reviewed: is_reviewed, ..RepeatedRun::of(&first) });
         }
         let is_recorded = provenance != Provenance::default() && context.format.allows(Feature::Provenance);
         let proposal = Proposal {
@@ -333,6 +326,33 @@ pub(crate) async fn propose_as(
     // A repeated request starts the execution again, because the first start may have been lost.
     start(workflow, &proposed).await;
     Ok(proposed)
+}
+
+/// Whether `run` is a pipeline's plan without changes, of a pull request that was reviewed and merged.
+async fn is_reviewed_merge(context: &StepContext<'_>, store: &dyn Store, run: &Run) -> Result<bool, Error> {
+    let can_be =
+        context.format.allows(Feature::ReviewedRollbacks) && run.has_matched_without_apply() && !run.is_from_forge();
+    Ok(can_be && MergeStatus::find(store, run).await? == Some(MergeStatus::Reviewed))
+}
+
+/// Adds the people who cannot approve a repetition of `first`, because its configuration is only their word.
+fn inherit_proposers(proposer: &mut Proposer, first: &Run, is_rollback: bool, is_reviewed: bool) {
+    if is_rollback && first.was_applied_with_second_person() {
+        return;
+    }
+    if is_reviewed {
+        // The review covers the commit. Only the uploader knows that the bundle was made from it.
+        let uploader =
+            Proposer { on_behalf_of: None, unknown_person: false, changed_by: Vec::new(), ..first.proposer.clone() };
+        proposer.inherit(&uploader);
+        return;
+    }
+    // The plans of a pipeline need not name the author.
+    let is_anonymous = (first.kind, first.origin) == (Kind::PlanOnly, Origin::Ci)
+        && first.proposer.on_behalf_of.is_none()
+        && proposer.on_behalf_of.is_none();
+    proposer
+        .inherit(&Proposer { unknown_person: first.proposer.unknown_person || is_anonymous, ..first.proposer.clone() });
 }
 
 /// The run in `derived_from`, if the request has its bundle.
@@ -496,6 +516,7 @@ pub(crate) async fn record_with(
         provider_versions: Vec::new(),
         paths: None,
         engine_warnings: None,
+        apply_warnings: Box::default(),
         readers: None,
         required_approvals: Vec::new(),
         agreements: Vec::new(),

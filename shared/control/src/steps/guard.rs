@@ -140,6 +140,9 @@ pub async fn guard(
         row.run.severities = summary.severities;
         row.run.verdicts.clone_from(&summary.verdicts);
         row.run.kept_replacements = summary.kept_replacements;
+        if let Some(warnings) = &summary.apply_warnings {
+            *row.run.apply_warnings = warnings.clone();
+        }
         let mut beside = Vec::from_iter(owned_objects::put_matches(run, &matches)?.into_iter().chain(shown.put(run)?));
         beside.extend(upstream_comparisons::put(run, &summary.upstream, now)?);
         let mut events = Vec::new();

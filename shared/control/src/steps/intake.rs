@@ -17,6 +17,7 @@ use crate::error::Error;
 use crate::ports::objects::{Object, artifact_key, document_key, receipt_key};
 use crate::runs::receipts::{is_log_of, verify_receipt};
 use crate::runs::terminate::{Termination, terminate};
+use crate::steps::apply_warnings;
 use crate::table::keys::{lock_key, state_tracker_key};
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
@@ -44,7 +45,7 @@ pub async fn intake(context: &StepContext<'_>, run: &RunId, longest_expiry: u32)
         let key = receipt_key(&row.run.workspace, run, Phase::Plan);
         // `conclude` ends the run, once its task has stopped.
         let receipt = objects.get(&key, None, RECEIPT_LIMIT as u64).await?.ok_or(Error::NoReceipt)?;
-        let mut plan = match plan_of(&row.run, &receipt, longest_expiry, now) {
+        let (mut plan, token) = match plan_of(&row.run, &receipt, longest_expiry, now) {
             Ok(plan) => plan,
             Err(failure) => {
                 if context.format.allows(Feature::FailedPlan) {
@@ -56,6 +57,9 @@ pub async fn intake(context: &StepContext<'_>, run: &RunId, longest_expiry: u32)
         };
         outputs::mark_changed(&store, &row.run.workspace, &mut plan.reads).await?;
         row.run.plan = Some(plan.clone());
+        if let Some(token) = token.filter(|_| context.format.allows(Feature::ApplyWarnings)) {
+            apply_warnings::add_token(&mut row.run, &token);
+        }
         row.run.step(Status::Evaluating, now)?;
         store.prefetch(&[state_tracker_key(&row.run.workspace), lock_key(&row.run.workspace)]).await?;
         let (state, changed_outside) = compare_state(&store, &mut row.run, now).await?;
@@ -73,15 +77,20 @@ pub async fn intake(context: &StepContext<'_>, run: &RunId, longest_expiry: u32)
     if failed { Err(Error::Ended { status: Status::Failed }) } else { Ok(()) }
 }
 
-/// The plan that the receipt describes, or why the plan failed.
-fn plan_of(run: &Run, object: &Object, longest_expiry: u32, now: Timestamp) -> Result<PlanRecord, PhaseFailure> {
+/// The plan that the receipt describes with its first token to expire, or why the plan failed.
+fn plan_of(
+    run: &Run,
+    object: &Object,
+    longest_expiry: u32,
+    now: Timestamp,
+) -> Result<(PlanRecord, Option<ShortLivedToken>), PhaseFailure> {
     let receipt = Receipt::parse_untrusted(&object.bytes)
         .map_err(|error| failure(FailureReason::ReceiptInvalid, error.to_string()))?;
     let (receipt, planned) = verify_plan(run, receipt)?;
     let expiry = run.pinned.as_ref().map_or(0, |pinned| pinned.spec.plan_expiry_seconds.min(longest_expiry));
     let mut expires_at = now.plus_seconds(expiry);
     let mut expires_with = None;
-    if let Some(token) = planned.token.filter(|token| token.expires_at < expires_at) {
+    if let Some(token) = planned.token.as_ref().filter(|token| token.expires_at < expires_at) {
         expires_at = token.expires_at.max(now);
         expires_with = Some(ShortLivedToken::new(&token.data_source, expires_at).data_source);
     }
@@ -92,7 +101,7 @@ fn plan_of(run: &Run, object: &Object, longest_expiry: u32, now: Timestamp) -> R
         )
     };
     let reads = outputs::recorded(run, &planned.reads).ok_or_else(not_offered)?;
-    Ok(PlanRecord {
+    let plan = PlanRecord {
         receipt: Digest::of(&object.bytes),
         caller: receipt.caller,
         estate_caller: receipt.estate_caller,
@@ -111,7 +120,8 @@ fn plan_of(run: &Run, object: &Object, longest_expiry: u32, now: Timestamp) -> R
         received_at: now,
         expires_at,
         expires_with,
-    })
+    };
+    Ok((plan, planned.token))
 }
 
 /// What a valid receipt tells of a plan that failed (`R5`).

@@ -139,6 +139,10 @@ pub async fn project(context: &StepContext<'_>, run: &RunId) -> Result<Projected
                     setup.repository_files.filter(|_| context.format.allows(Feature::RepositoryFiles));
                 row.run.engine_warnings = Some(setup.warnings.clone())
                     .filter(|all| all.count > 0 && context.format.allows(Feature::PlanSetup));
+                if context.format.allows(Feature::PlanSetup) {
+                    // A rollback can return to this configuration.
+                    row.run.provider_versions.clone_from(&setup.providers);
+                }
                 let termination = Termination::new(Status::NoChanges, actor.clone());
                 Ok(terminate(&store, row, termination, context).await?.map(|_| Some(Projected::NoChanges)))
             }

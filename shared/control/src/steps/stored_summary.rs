@@ -9,10 +9,12 @@ use plangate_plan::document::PlanDocument;
 use plangate_projection::Projection;
 use plangate_records::rule_sets::ReviewRules;
 use plangate_records::run::Run;
+use plangate_records::run::apply_warnings::ApplyWarnings;
 use plangate_records::run::upstream_comparison::UpstreamComparison;
 
 use crate::context::StepContext;
 use crate::error::Error;
+use crate::steps::apply_warnings;
 use crate::workspaces::upstream_comparisons;
 
 /// Parsing a redacted plan takes several times its size in memory.
@@ -24,6 +26,7 @@ pub(super) struct StoredSummary {
     pub(super) verdicts: Option<ChangeVerdicts>,
     pub(super) kept_replacements: Option<u64>,
     pub(super) upstream: Vec<UpstreamComparison>,
+    pub(super) apply_warnings: Option<ApplyWarnings>,
 }
 
 /// A plan, and what the guardrails have found in it.
@@ -50,9 +53,12 @@ impl StoredSummary {
         let kept = plangate_guardrails::kept_replacements(plan.document);
         let mut summary = Self { kept_replacements: (kept > 0).then_some(kept), ..Self::default() };
 
-        if plan.projection.bytes().len() <= MAX_PLAN_BYTES
-            && let Ok(view) = plan.projection.view()
-        {
+        let view = (plan.projection.bytes().len() <= MAX_PLAN_BYTES).then(|| plan.projection.view().ok()).flatten();
+        summary.apply_warnings = context
+            .format
+            .allows(Feature::ApplyWarnings)
+            .then(|| apply_warnings::of_plan(run, plan.document, view.as_ref()));
+        if let Some(view) = view {
             let judged = Judged { change: Some(&view), account: Some(plan.account), ..Judged::default() };
             let findings = &plan.record.findings;
             summary.severities = (!findings.is_empty()).then(|| severities(&explain(findings, &judged)));

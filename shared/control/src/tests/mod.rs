@@ -3,6 +3,7 @@
 mod annotate;
 mod apply;
 mod apply_hours;
+mod apply_warnings;
 mod approvals;
 mod background;
 mod bundles;

@@ -123,7 +123,7 @@ fn removal(resource: &Resource<'_>, changed_users: &[&str]) -> Description {
         description.text =
             format!("{OBJECT} will be removed from the state, which is the only place that has its secret");
         description.remedy =
-            Some("Move its state entry instead (docs/guides/state-surgery.md#move-keys-and-passwords)".to_owned());
+            Some("Move its state entry instead (docs/guides/drift.md#move-keys-and-passwords)".to_owned());
     }
     description.with_severity(if is_outage || is_lost { Severity::High } else { Severity::Medium })
 }

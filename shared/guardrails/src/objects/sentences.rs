@@ -15,7 +15,7 @@ use crate::objects::names::{Collision, collision};
 use crate::sides;
 
 const RENAME: &str = "Remove `create_before_destroy`, or change the name";
-const HOW_TO_MOVE: &str = "To move it between workspaces, see docs/guides/state-surgery.md";
+const HOW_TO_MOVE: &str = "To move it between workspaces, see docs/guides/drift.md#change-the-state";
 
 /// Describes the findings about one projection.
 pub(crate) struct Sentences<'v, 'a> {

@@ -17,6 +17,7 @@ mod partial_plans;
 mod pauses;
 mod repository;
 mod reviewed_plans;
+mod rollbacks;
 mod simulation;
 mod stops;
 mod summaries;

@@ -242,16 +242,16 @@ pub struct WorkspaceSpec {
     #[schemars(pattern(schema::expand("^arn:aws<text>:role/plangate/apply/<text><workspace><text>$")))]
     pub apply_role: String,
     /// The roles in the target account, if the infrastructure is in another AWS account than plangate. `plan_role` and
-    /// `apply_role` then only assume these roles. See docs/operate/accounts.md.
+    /// `apply_role` then only assume these roles. See docs/guides/permissions.md#other-aws-accounts.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub estate: Option<Estate>,
     /// Maps the AWS profiles and `assume_role` blocks in the configuration to the roles that plans and applies use
-    /// instead. See docs/guides/credentials.md#aws-profiles-and-roles.
+    /// instead. See docs/guides/permissions.md#aws-profiles-and-roles.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[schemars(length(max = MOST_ROLES))]
     pub aws_roles: Vec<AwsRole>,
     /// Environment variables for providers. Each entry has exactly one of `value`, `parameter`, `identity_token` and
-    /// `identity_token_file`. See docs/guides/credentials.md#environment-variables.
+    /// `identity_token_file`. See docs/guides/permissions.md#environment-variables.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[schemars(length(max = MOST_VARIABLES))]
     pub environment: Vec<EnvironmentVariable>,

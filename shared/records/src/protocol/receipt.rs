@@ -11,7 +11,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::config::workspace::Engine;
-use crate::failure::FailureReason;
+use crate::failure::{APPLY_TIME_LIMIT, FailureCause, FailureReason};
 use crate::protocol::approvers::ApproversSummary;
 use crate::protocol::order::Roles;
 use crate::state::StateIdentity;
@@ -78,12 +78,29 @@ pub struct PhaseFailure {
     /// The file of the first error, relative to the planned directory, as `detail` names it. Absent before record format 6.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub file: Option<String>,
+    /// The cause, if it is not an error in the configuration. Absent before record format 6.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub cause: Option<FailureCause>,
 }
 
 /// What to do about a runner's image that is too old.
 pub const NEW_IMAGE: &str = "an administrator has to run `plangate-install`; then propose again";
 
 impl PhaseFailure {
+    /// Returns the cause, if it is known not to be an error in the configuration.
+    #[must_use]
+    pub fn known_cause(&self) -> Option<FailureCause> {
+        self.cause.or_else(|| self.detail.starts_with(APPLY_TIME_LIMIT).then_some(FailureCause::TimeLimit))
+    }
+
+    /// What a person should do next. It has no text of the runner.
+    #[must_use]
+    pub fn next_step(&self) -> &'static str {
+        // Whatever the cause, a quarantine has to be lifted first.
+        let cause = self.known_cause().filter(|_| self.reason != FailureReason::ApplyOutcomeUnknown);
+        cause.map_or(self.reason.next_step(), FailureCause::next_step)
+    }
+
     /// Returns the file of the first error, if the engine named one.
     #[must_use]
     pub fn error_file(&self) -> Option<&str> {

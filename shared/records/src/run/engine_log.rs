@@ -9,8 +9,9 @@ pub use first_error::FirstError;
 
 use plangate_base::types::Phase;
 
-use crate::failure::FailureReason;
-use crate::run::Run;
+use crate::failure::{FailureCause, FailureReason};
+use crate::protocol::receipt::PhaseFailure;
+use crate::run::{ApplyRecord, Run};
 
 /// The phase whose log explains the failure of a run. `None` if the failure has nothing to do with the engine.
 #[must_use]
@@ -18,6 +19,23 @@ pub fn failed_phase(run: &Run) -> Option<Phase> {
     match run.failure.as_ref()?.reason {
         FailureReason::InitFailed | FailureReason::PlanErrored | FailureReason::LockFileInvalid => Some(Phase::Plan),
         FailureReason::ApplyErrored => Some(Phase::Apply),
+        FailureReason::ApplyOutcomeUnknown if run.may_have_left_work_running() => Some(Phase::Apply),
         _ => None,
+    }
+}
+
+impl Run {
+    /// Whether the run's apply was cut off, so that AWS may still be working on its changes.
+    #[must_use]
+    pub fn may_have_left_work_running(&self) -> bool {
+        let cause = self.failure.as_ref().and_then(PhaseFailure::known_cause);
+        self.apply.is_some() && cause.is_some_and(FailureCause::leaves_work_running)
+    }
+
+    /// Whether the run's apply has ended without any effect. The state does not show what AWS is still working on.
+    #[must_use]
+    pub fn has_changed_nothing(&self) -> bool {
+        let is_same = |apply: &ApplyRecord| apply.state_before.is_some() && apply.state_before == apply.state_after;
+        self.apply.as_ref().is_some_and(is_same) && !self.may_have_left_work_running()
     }
 }

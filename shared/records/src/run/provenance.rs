@@ -108,6 +108,10 @@ pub struct RepeatedRun {
     /// Who rejected that run, or an earlier run that it repeats.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub rejected_by: Option<Person>,
+    /// Whether that run had no changes, and was the last plan of a pull request that was reviewed and merged. Only a
+    /// rollback records this.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub reviewed: bool,
     /// When the original run was proposed.
     pub since: Timestamp,
 }

@@ -117,7 +117,11 @@ async fn undone_by(store: &dyn Store, rollback: &Run) -> Result<(Vec<Run>, bool)
     let mut undone = Vec::new();
     for id in ApplyHistory::load(store, &rollback.workspace).await?.newest_first() {
         let Some(RunRow { run, .. }) = RunRow::find(store, id).await? else { break };
-        if run.was_fully_applied() && !run.options.destroy && run.has_configuration_of(rollback) {
+        // A configuration without changes was never applied. It has matched what the applies before it had made.
+        let is_before_target = rollback.repeats().is_some_and(|target| {
+            target.status == Status::NoChanges && run.id < target.run && run.ended_at <= Some(target.since)
+        });
+        if is_before_target || run.was_fully_applied() && !run.options.destroy && run.has_configuration_of(rollback) {
             return Ok((undone, true));
         }
         undone.push(run);

@@ -68,6 +68,8 @@ pub(super) struct Team {
     pub(super) staging_at_applies: Vec<Option<Resources>>,
     /// Whether the forge becomes unreachable when the next run of the first workspace is evaluated.
     pub(super) goes_down_at_approval: bool,
+    /// Whether the message of a merge commit names its pull request.
+    pub(super) names_merges: bool,
     /// Who proposes the plans of commits.
     pub(super) planner: &'static str,
     pub(super) versions: BTreeMap<Key, u64>,
@@ -124,6 +126,7 @@ impl Team {
             mishaps: BTreeMap::new(),
             blocks_readers: false,
             serials: BTreeMap::new(),
+            names_merges: false,
             planner: "pipeline",
             host,
             estate,

@@ -97,7 +97,9 @@ impl Team {
         let affects_staging =
             is_push || changed.difference(&only_in_production).any(|(author, _)| *author != REVERT_IN_PRODUCTION);
         let affects_production = changed.is_empty() || changed.iter().any(|(author, _)| *author != REVERT_IN_STAGING);
-        let address = number.and_then(|number| self.host.get().pull(number).facts.address.as_ref()?.parse().ok());
+        let merged = self.host.get().pulls.values().find(|pull| is_changed(pull)).map(|pull| pull.facts.number);
+        let named = number.or(merged.filter(|_| self.names_merges));
+        let address = named.and_then(|number| self.host.get().pull(number).facts.address.as_ref()?.parse().ok());
         let purpose = Some(Purpose { commit: Some(commit.clone()), pull_request: address, ..Purpose::default() });
         let (mut workspaces, mut requests) = (Vec::<ReportedWorkspace>::new(), BTreeMap::new());
         for place in self.staging.is_some().then(|| workspace(STAGING)).into_iter().chain([workspace(1)]) {

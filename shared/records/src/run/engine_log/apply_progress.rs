@@ -161,6 +161,14 @@ impl ApplyProgress {
         text
     }
 
+    /// One line with the changes that the engine has begun and not completed, if there are any.
+    #[must_use]
+    pub fn unfinished(&self, planned: &ProjectionView<'_>) -> Option<String> {
+        let unfinished = self.resources(planned, true).into_iter().filter(|one| one.outcome == Outcome::Failed);
+        let addresses = Vec::from_iter(unfinished.map(|one| one.address));
+        (!addresses.is_empty()).then(|| format!("may still be in progress in AWS: {}\n", list(&addresses)))
+    }
+
     /// The progress of each change in `planned` that the engine reports. Only an apply that has not ended has changes in progress.
     #[must_use]
     pub fn resources<'p>(&self, planned: &'p ProjectionView<'_>, has_ended: bool) -> Vec<ResourceProgress<'p>> {

@@ -1,0 +1,70 @@
+//! Finds what could interrupt an apply, for the people who decide on it.
+
+use std::cmp::Reverse;
+
+use plangate_base::display::truncate;
+use plangate_base::types::Phase;
+use plangate_guardrails::{permissions, timeouts};
+use plangate_plan::document::PlanDocument;
+use plangate_projection::ProjectionView;
+use plangate_records::config::environment::{self, Origin};
+use plangate_records::config::workspace::WorkspaceSpec;
+use plangate_records::protocol::receipt::ShortLivedToken;
+use plangate_records::run::Run;
+use plangate_records::run::apply_warnings::{ApplyWarnings, LongTimeout};
+
+/// The time limit of an apply, if neither the workspace nor the runner names one.
+const DEFAULT_LIMIT_SECONDS: u32 = 3000;
+/// A process keeps its environment, so a token in a variable cannot be renewed.
+const IDENTITY_TOKEN_SECONDS: u32 = 3600;
+/// The ephemeral resource that issues a token once, and how long that lasts.
+const EKS_TOKEN: (&str, u32) = ("aws_eks_cluster_auth", 15 * 60);
+const MAX_ADDRESS_CHARS: usize = 200;
+
+fn limit_seconds(spec: &WorkspaceSpec, of_image: Option<u32>) -> u32 {
+    spec.phase_seconds(Phase::Apply).or(of_image).unwrap_or(DEFAULT_LIMIT_SECONDS)
+}
+
+/// Adds the token of a data source to a planned run, if it can expire during an apply that starts as late as possible.
+pub(super) fn add_token(run: &mut Run, token: &ShortLivedToken) {
+    if let (Some(plan), Some(pinned)) = (&run.plan, &run.pinned)
+        && token.expires_at < plan.expires_at.plus_seconds(limit_seconds(&pinned.spec, None))
+        && !run.is_beside()
+    {
+        run.apply_warnings.expiring_tokens =
+            vec![ShortLivedToken::new(&token.data_source, token.expires_at).data_source];
+    }
+}
+
+/// Returns the warnings of `run`, with those that follow from its plan. `view` is `None` if the plan is too large to read again.
+pub(super) fn of_plan(run: &Run, document: &PlanDocument<'_>, view: Option<&ProjectionView<'_>>) -> ApplyWarnings {
+    let Some(pinned) = run.pinned.as_ref().filter(|_| !run.is_beside() && !run.unlocks()) else {
+        return ApplyWarnings::default();
+    };
+    let limit = limit_seconds(&pinned.spec, document.setup().and_then(|setup| setup.apply_seconds));
+
+    let mut expiring_tokens = run.apply_warnings.expiring_tokens.clone();
+    let variables = environment::of_phase(&pinned.spec.environment, Phase::Apply);
+    let tokens = variables.filter(|(_, origin)| matches!(origin, Origin::Token(_)) && limit > IDENTITY_TOKEN_SECONDS);
+    expiring_tokens.extend(tokens.map(|(name, _)| name.to_owned()));
+    let (eks_type, eks_seconds) = EKS_TOKEN;
+    let opens_eks_token = view.is_some_and(|view| view.resources.iter().any(|one| one.kind == eks_type));
+    expiring_tokens.extend((opens_eks_token && limit > eks_seconds).then(|| eks_type.to_owned()));
+    expiring_tokens.sort();
+    expiring_tokens.dedup();
+
+    ApplyWarnings {
+        permissions_unchecked: permissions::has_unchecked_role(document),
+        long_timeout: view.and_then(|view| long_timeout(view, limit)),
+        expiring_tokens,
+    }
+}
+
+fn long_timeout(view: &ProjectionView<'_>, limit_seconds: u32) -> Option<LongTimeout> {
+    let configured = view.resources.iter().filter_map(|one| Some((timeouts::configured_seconds(one)?, &one.address)));
+    let long = Vec::from_iter(configured.filter(|(seconds, _)| *seconds > limit_seconds));
+    let (seconds, address) = long.iter().min_by_key(|(seconds, _)| Reverse(*seconds))?;
+
+    let address = truncate(address, MAX_ADDRESS_CHARS);
+    Some(LongTimeout { address, seconds: *seconds, limit_seconds, others: long.len() as u64 - 1 })
+}
