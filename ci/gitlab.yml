@@ -1,4 +1,4 @@
-# Plans the change of each merge request with plangate (docs/guides/ci.md). Include this file and extend the job:
+# Plans the change of each merge request with plangate (docs/guides/pull-requests.md#the-ci-job). Include this file and extend the job:
 #
 #   plangate:
 #     extends: .plangate

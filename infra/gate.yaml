@@ -14,6 +14,7 @@ Metadata:
     AnyTokenOfAFailedStart: states:SendTaskFailure knows no narrower resource. The execution then starts a task again, or concludes from the record.
     AnyTaskOfTheCluster: ecs:ListTasks has no task resource; the condition holds it to the gate's cluster.
     AnyWorkgroupName: Athena's console lists workgroups and catalogs, and these actions know no resource. They return names.
+    ConnectToTheSubnets: Lambda creates the network interfaces, whose names nobody knows before, and ec2:Describe* knows no resource. The function's own code is refused.
     SendTraces: X-Ray knows no resource of a trace. What is sent is times, names of functions and states, and ids.
     AnyRegistryToken: ecr:GetAuthorizationToken knows no resource; what may be pulled is named in the next statement.
 
@@ -89,6 +90,25 @@ Parameters:
       (docs/guides/administration.md). `plangate-install` enables this when you choose a production installation.
   VpcId: {Type: String, Default: "", Description: "VPC in which plans and applies run. If empty, the stack creates a VPC with two public subnets in the region's first two availability zones, and allows only outbound HTTPS. Some zones of us-west-1 and ap-northeast-1 do not have Fargate, so specify a VPC in those regions (docs/guides/permissions.md#own-subnets)."}
   Subnets: {Type: CommaDelimitedList, Default: "", Description: "Subnets of VpcId in which plans and applies run."}
+  FunctionSubnets:
+    Type: String
+    Default: ""
+    AllowedPattern: "|subnet-[0-9a-f]+(,subnet-[0-9a-f]+){0,15}"
+    Description: >-
+      Subnets for the functions that call GitHub, GitLab, Slack or the identity provider, separated by commas. They must reach these services and the APIs of AWS.
+      If empty, the functions are in no VPC.
+  FunctionSecurityGroups:
+    Type: String
+    Default: ""
+    AllowedPattern: "|sg-[0-9a-f]+(,sg-[0-9a-f]+){0,4}"
+    Description: One to five security groups for the functions in FunctionSubnets, separated by commas. Required with FunctionSubnets.
+  TrustedAuthoritiesParameter:
+    Type: String
+    Default: ""
+    AllowedPattern: "(/(?!plangate/)[A-Za-z0-9_./-]+)?"
+    Description: >-
+      Name of an SSM parameter of type String with PEM certificates. The functions that call GitHub, GitLab, Slack or the identity provider trust these
+      authorities beside the public ones. The name must not start with /plangate/.
   SecurityGroups:
     Type: String
     Default: ""
@@ -283,6 +303,13 @@ Parameters:
     Default: https://gitlab.com
     AllowedPattern: "https?://[a-z0-9][a-z0-9.-]*(:[0-9]+)?(/[A-Za-z0-9._/-]*[A-Za-z0-9_-])?"
     Description: URL of your GitLab instance, without a trailing slash.
+  CondenseWidePullRequests:
+    Type: String
+    Default: DISABLED
+    AllowedValues: [ENABLED, DISABLED]
+    Description: >-
+      Whether a pull request that affects more than 20 workspaces gets only the status `plangate`, and shows progress every five minutes. Workspaces with
+      `always_status` set to true keep their status. `plangate-install` enables this for a new installation.
   PullRequestDecisions:
     Type: String
     Default: DISABLED
@@ -413,6 +440,8 @@ Conditions:
   SecondGitHubKey: !And [!Condition HasGitHub, !Not [!Equals [!Ref GitHubAppKey, first]]]
   FirstSignsForGitHub: !Or [!Equals [!Ref GitHubAppKey, first], !Equals [!Ref GitHubAppKey, first-second]]
   TwoGitHubKeys: !And [!Condition FirstGitHubKey, !Condition SecondGitHubKey]
+  HasFunctionSubnets: !And [!Not [!Equals [!Ref FunctionSubnets, ""]], !Not [!Equals [!Ref FunctionSecurityGroups, ""]]]
+  HasTrustedAuthorities: !Not [!Equals [!Ref TrustedAuthoritiesParameter, ""]]
   HasSlackOrForge: !Or [!Condition HasSlack, !Condition HasForge]
   DecidesInPullRequests: !And [!Condition HasForge, !Equals [!Ref PullRequestDecisions, ENABLED]]
 
@@ -648,7 +677,7 @@ Resources:
       Description: !Sub "${GateName}: links to pages"
       KeySpec: HMAC_256
       KeyUsage: GENERATE_VERIFY_MAC
-      PendingWindowInDays: 7
+      PendingWindowInDays: 30
       KeyPolicy:
         Version: "2012-10-17"
         Statement:
@@ -699,7 +728,7 @@ Resources:
       Origin: EXTERNAL
       KeySpec: RSA_2048
       KeyUsage: SIGN_VERIFY
-      PendingWindowInDays: 7
+      PendingWindowInDays: 30
       KeyPolicy:
         Version: "2012-10-17"
         Statement:
@@ -736,7 +765,7 @@ Resources:
       Origin: EXTERNAL
       KeySpec: RSA_2048
       KeyUsage: SIGN_VERIFY
-      PendingWindowInDays: 7
+      PendingWindowInDays: 30
       KeyPolicy:
         Version: "2012-10-17"
         Statement:
@@ -1411,6 +1440,7 @@ Resources:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
+          PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
 
   # prepare: writes the plan's work order.
@@ -1478,6 +1508,7 @@ Resources:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
+          PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
 
   # intake: verifies and records the plan's receipt.
@@ -1518,6 +1549,7 @@ Resources:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
+          PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_LONGEST_PLAN_EXPIRY: !Ref LongestPlanExpirySeconds
 
@@ -1571,6 +1603,7 @@ Resources:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
+          PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
 
   # guard: applies the guardrails to the plan document. It makes the projection again and does not trust the stored one. For api, it tries a
@@ -1635,6 +1668,7 @@ Resources:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
+          PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_RESOURCES: !Join [",", [!Sub "arn:${AWS::Partition}:ecr:${AWS::Region}:${AWS::AccountId}:repository/${RunnerRepository}", !Sub "arn:${AWS::Partition}:apigateway:${AWS::Region}::/apis/${Api}", !If [HasConsole, !Sub "arn:${AWS::Partition}:apigateway:${AWS::Region}::/apis/${ConsoleApi}", !Ref AWS::NoValue], !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn], !If [MakesDocumentKey, !GetAtt DocumentKey.Arn, !Ref ExistingDocumentKeyArn], !If [FirstOrderKey, !GetAtt OrderKey.Arn, ""], !If [SecondOrderKey, !GetAtt SecondOrderKey.Arn, ""], !If [HasPages, !GetAtt PageKey.Arn, ""], !If [FirstGitHubKey, !GetAtt GitHubKey.Arn, !Ref AWS::NoValue], !If [SecondGitHubKey, !GetAtt SecondGitHubKey.Arn, !Ref AWS::NoValue]]]
 
@@ -1711,6 +1745,7 @@ Resources:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
+          PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_AUTOMATIC_APPROVALS: !Ref AutomaticApprovalsPerDay
 
@@ -1761,6 +1796,7 @@ Resources:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
+          PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
 
   # authorize: writes and signs the apply order. No other role can sign with its key.
@@ -1833,6 +1869,7 @@ Resources:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
+          PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_ORDER_KEY: !If [FirstSigns, !GetAtt OrderKey.Arn, !GetAtt SecondOrderKey.Arn]
 
@@ -1865,6 +1902,7 @@ Resources:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
+          PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_CLUSTER: !Ref Cluster
           PLANGATE_LOG_GROUP: !Ref RunnerLogGroup
@@ -1999,6 +2037,7 @@ Resources:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
+          PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_MACHINE_PLAN_ONLY: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-plan-only
           PLANGATE_MACHINE_APPLICABLE: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-applicable
@@ -2179,6 +2218,22 @@ Resources:
                   kms:ViaService: !Sub ssm.${AWS::Region}.amazonaws.com
                   kms:EncryptionContext:PARAMETER_ARN: !Sub "arn:${AWS::Partition}:ssm:${AWS::Region}:${AWS::AccountId}:parameter${ConsoleClientSecretParameter}"
             - !Ref AWS::NoValue
+          - !If
+            - HasFunctionSubnets
+            - Sid: ConnectToTheSubnets # Lambda does this with the role; requests of the function's own code have the key
+              Effect: Allow
+              Action: [ec2:CreateNetworkInterface, ec2:DescribeNetworkInterfaces, ec2:DescribeSubnets, ec2:DeleteNetworkInterface,
+                ec2:AssignPrivateIpAddresses, ec2:UnassignPrivateIpAddresses]
+              Resource: "*"
+              Condition: {"Null": {lambda:SourceFunctionArn: "true"}}
+            - !Ref AWS::NoValue
+          - !If
+            - HasTrustedAuthorities
+            - Sid: ReadTrustedAuthorities
+              Effect: Allow
+              Action: ssm:GetParameter
+              Resource: !Sub "arn:${AWS::Partition}:ssm:${AWS::Region}:${AWS::AccountId}:parameter${TrustedAuthoritiesParameter}"
+            - !Ref AWS::NoValue
   ConsoleFunction:
     Type: AWS::Lambda::Function
     Condition: HasConsole
@@ -2194,12 +2249,15 @@ Resources:
       Timeout: 29
       LoggingConfig: {LogGroup: !Ref FunctionLogGroup}
       TracingConfig: {Mode: Active}
+      VpcConfig: !If [HasFunctionSubnets, {SubnetIds: !Split [",", !Ref FunctionSubnets], SecurityGroupIds: !Split [",", !Ref FunctionSecurityGroups]}, !Ref AWS::NoValue]
       Environment:
         Variables:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
+          PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
+          PLANGATE_AUTHORITIES: !Ref TrustedAuthoritiesParameter
           PLANGATE_CONSOLE: !GetAtt ConsoleApi.ApiEndpoint
           PLANGATE_CONSOLE_ACTIONS: !Ref ConsoleActions
           PLANGATE_CONSOLE_DECISIONS: !Ref ConsoleDecisions
@@ -2264,6 +2322,7 @@ Resources:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
+          PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_PAGE_KEY: !GetAtt PageKey.Arn
           PLANGATE_CONSOLE: !If [HasConsole, !GetAtt ConsoleApi.ApiEndpoint, ""]
@@ -2348,6 +2407,7 @@ Resources:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
+          PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_ADMINISTRATOR: !Ref AdministratorRoleArn
 
@@ -2413,6 +2473,7 @@ Resources:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
+          PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_ADMINISTRATOR: !Ref AdministratorRoleArn
 
@@ -2514,6 +2575,22 @@ Resources:
                 - !Sub "arn:${AWS::Partition}:ssm:${AWS::Region}:${AWS::AccountId}:parameter${SlackSigningSecretParameter}"
                 - !Sub "arn:${AWS::Partition}:ssm:${AWS::Region}:${AWS::AccountId}:parameter${SlackBotTokenParameter}"
                 - !If [HasPreviousSecret, !Sub "arn:${AWS::Partition}:ssm:${AWS::Region}:${AWS::AccountId}:parameter${SlackPreviousSecretParameter}", !Ref AWS::NoValue]
+          - !If
+            - HasFunctionSubnets
+            - Sid: ConnectToTheSubnets # Lambda does this with the role; requests of the function's own code have the key
+              Effect: Allow
+              Action: [ec2:CreateNetworkInterface, ec2:DescribeNetworkInterfaces, ec2:DescribeSubnets, ec2:DeleteNetworkInterface,
+                ec2:AssignPrivateIpAddresses, ec2:UnassignPrivateIpAddresses]
+              Resource: "*"
+              Condition: {"Null": {lambda:SourceFunctionArn: "true"}}
+            - !Ref AWS::NoValue
+          - !If
+            - HasTrustedAuthorities
+            - Sid: ReadTrustedAuthorities
+              Effect: Allow
+              Action: ssm:GetParameter
+              Resource: !Sub "arn:${AWS::Partition}:ssm:${AWS::Region}:${AWS::AccountId}:parameter${TrustedAuthoritiesParameter}"
+            - !Ref AWS::NoValue
   SlackFunction:
     Type: AWS::Lambda::Function
     Condition: HasSlack
@@ -2530,12 +2607,15 @@ Resources:
       ReservedConcurrentExecutions: !If [ReservesSlack, !Ref SlackConcurrency, !Ref AWS::NoValue]
       LoggingConfig: {LogGroup: !Ref FunctionLogGroup}
       TracingConfig: {Mode: Active}
+      VpcConfig: !If [HasFunctionSubnets, {SubnetIds: !Split [",", !Ref FunctionSubnets], SecurityGroupIds: !Split [",", !Ref FunctionSecurityGroups]}, !Ref AWS::NoValue]
       Environment:
         Variables:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
+          PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
+          PLANGATE_AUTHORITIES: !Ref TrustedAuthoritiesParameter
           PLANGATE_MACHINE_APPLICABLE: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-applicable
           PLANGATE_SLACK_SIGNING_SECRET: !Ref SlackSigningSecretParameter
           PLANGATE_SLACK_PREVIOUS_SECRET: !Ref SlackPreviousSecretParameter
@@ -2608,6 +2688,7 @@ Resources:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
+          PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_GITHUB_HOST: !Ref GitHubHost
           PLANGATE_GITHUB_SECRET: !If [HasGitHub, !Ref GitHubWebhookSecretParameter, ""]
@@ -2699,6 +2780,7 @@ Resources:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
+          PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_MACHINE_PLAN_ONLY: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-plan-only
           PLANGATE_MACHINE_APPLICABLE: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-applicable
@@ -2785,6 +2867,7 @@ Resources:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
+          PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_MACHINE_PLAN_ONLY: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-plan-only
 
@@ -2867,6 +2950,7 @@ Resources:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
+          PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_MACHINE_PLAN_ONLY: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-plan-only
           PLANGATE_MACHINE_APPLICABLE: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-applicable
@@ -2936,6 +3020,7 @@ Resources:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
+          PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_ARCHIVE: !Ref ArchiveBucket
 
@@ -2998,6 +3083,7 @@ Resources:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
+          PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_ARCHIVE: !Ref ArchiveBucket
           PLANGATE_WITNESSES: !Ref WitnessCopyBucket
@@ -3056,6 +3142,7 @@ Resources:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
+          PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_EVENT_BUS: !Ref EventBusName
 
@@ -3141,6 +3228,22 @@ Resources:
               Action: kms:GenerateMac
               Resource: !GetAtt PageKey.Arn
             - !Ref AWS::NoValue
+          - !If
+            - HasFunctionSubnets
+            - Sid: ConnectToTheSubnets # Lambda does this with the role; requests of the function's own code have the key
+              Effect: Allow
+              Action: [ec2:CreateNetworkInterface, ec2:DescribeNetworkInterfaces, ec2:DescribeSubnets, ec2:DeleteNetworkInterface,
+                ec2:AssignPrivateIpAddresses, ec2:UnassignPrivateIpAddresses]
+              Resource: "*"
+              Condition: {"Null": {lambda:SourceFunctionArn: "true"}}
+            - !Ref AWS::NoValue
+          - !If
+            - HasTrustedAuthorities
+            - Sid: ReadTrustedAuthorities
+              Effect: Allow
+              Action: ssm:GetParameter
+              Resource: !Sub "arn:${AWS::Partition}:ssm:${AWS::Region}:${AWS::AccountId}:parameter${TrustedAuthoritiesParameter}"
+            - !Ref AWS::NoValue
   NotifyFunction:
     Type: AWS::Lambda::Function
     Condition: HasSlack
@@ -3156,12 +3259,15 @@ Resources:
       Timeout: 60
       LoggingConfig: {LogGroup: !Ref FunctionLogGroup}
       TracingConfig: {Mode: Active}
+      VpcConfig: !If [HasFunctionSubnets, {SubnetIds: !Split [",", !Ref FunctionSubnets], SecurityGroupIds: !Split [",", !Ref FunctionSecurityGroups]}, !Ref AWS::NoValue]
       Environment:
         Variables:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
+          PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
+          PLANGATE_AUTHORITIES: !Ref TrustedAuthoritiesParameter
           PLANGATE_SLACK_BOT_TOKEN: !Ref SlackBotTokenParameter
           PLANGATE_SLACK_API: !Ref SlackApiUrl
           PLANGATE_SLACK_RETRY_SECONDS: !Ref SlackRetrySeconds
@@ -3298,6 +3404,22 @@ Resources:
                   kms:ViaService: !Sub ssm.${AWS::Region}.amazonaws.com
                   kms:EncryptionContext:PARAMETER_ARN: !Sub "arn:${AWS::Partition}:ssm:${AWS::Region}:${AWS::AccountId}:parameter${GitLabTokenParameter}"
             - !Ref AWS::NoValue
+          - !If
+            - HasFunctionSubnets
+            - Sid: ConnectToTheSubnets # Lambda does this with the role; requests of the function's own code have the key
+              Effect: Allow
+              Action: [ec2:CreateNetworkInterface, ec2:DescribeNetworkInterfaces, ec2:DescribeSubnets, ec2:DeleteNetworkInterface,
+                ec2:AssignPrivateIpAddresses, ec2:UnassignPrivateIpAddresses]
+              Resource: "*"
+              Condition: {"Null": {lambda:SourceFunctionArn: "true"}}
+            - !Ref AWS::NoValue
+          - !If
+            - HasTrustedAuthorities
+            - Sid: ReadTrustedAuthorities
+              Effect: Allow
+              Action: ssm:GetParameter
+              Resource: !Sub "arn:${AWS::Partition}:ssm:${AWS::Region}:${AWS::AccountId}:parameter${TrustedAuthoritiesParameter}"
+            - !Ref AWS::NoValue
   PullRequestsFunction:
     Type: AWS::Lambda::Function
     Condition: HasForge
@@ -3313,12 +3435,15 @@ Resources:
       Timeout: 280
       LoggingConfig: {LogGroup: !Ref FunctionLogGroup}
       TracingConfig: {Mode: Active}
+      VpcConfig: !If [HasFunctionSubnets, {SubnetIds: !Split [",", !Ref FunctionSubnets], SecurityGroupIds: !Split [",", !Ref FunctionSecurityGroups]}, !Ref AWS::NoValue]
       Environment:
         Variables:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
+          PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
+          PLANGATE_AUTHORITIES: !Ref TrustedAuthoritiesParameter
           PLANGATE_MACHINE_PLAN_ONLY: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-plan-only
           PLANGATE_MACHINE_APPLICABLE: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-applicable
           PLANGATE_LONGEST_PLAN_EXPIRY: !Ref LongestPlanExpirySeconds
@@ -3332,6 +3457,7 @@ Resources:
           PLANGATE_GITLAB_URL: !Ref GitLabUrl
           PLANGATE_GITLAB_TOKEN: !If [HasGitLab, !Ref GitLabTokenParameter, ""]
           PLANGATE_PULL_REQUEST_DECISIONS: !Ref PullRequestDecisions
+          PLANGATE_CONDENSE_PULL_REQUESTS: !Ref CondenseWidePullRequests
 
   # ---- Schedules and streams that call functions ----
   # sweep runs on a schedule. Three events start it earlier for one run: its execution has failed or was stopped, its runner has written a receipt, or
@@ -3801,7 +3927,9 @@ Resources:
         ReadonlyRootFilesystem: true
         User: "65532:65532" # the image's user, who owns the folders of the volumes
         StopTimeout: 120
-        Environment: [{Name: PLANGATE_RECORD_FORMAT, Value: !Ref RecordFormat}]
+        Environment:
+        - {Name: PLANGATE_RECORD_FORMAT, Value: !Ref RecordFormat}
+        - {Name: PLANGATE_GATE_KEY, Value: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]}
         MountPoints:
         - {SourceVolume: work, ContainerPath: /var/lib/plangate, ReadOnly: false}
         - {SourceVolume: tmp, ContainerPath: /tmp, ReadOnly: false}
@@ -5025,7 +5153,7 @@ Resources:
         {"type": "metric", "x": 16, "y": 18, "width": 8, "height": 6, "properties": {"title": "Callbacks refused, by reason", "region": "${AWS::Region}", "view": "timeSeries", "stacked": true, "period": 300, "metrics": [[{"expression": "SEARCH('{plangate,Gate,Reason} MetricName=\"CallbacksRefused\" Gate=\"${GateName}\"', 'Sum', 300)", "label": "${!PROP('Dim.Reason')}"}]]}},
         {"type": "metric", "x": 0, "y": 24, "width": 8, "height": 6, "properties": {"title": "Sweeper: runs not seen to, items that cannot be read, workspaces closed, states left locked", "region": "${AWS::Region}", "view": "timeSeries", "stacked": false, "period": 300, "stat": "Sum", "metrics": [["plangate", "RunsNotSeenTo", "Gate", "${GateName}"], ["plangate", "ItemsUnreadable", "Gate", "${GateName}"], ["plangate", "LocksClosed", "Gate", "${GateName}"], ["plangate", "StatesLeftLocked", "Gate", "${GateName}"], ["plangate", "Sweeps", "Gate", "${GateName}"]]}},
         {"type": "metric", "x": 8, "y": 24, "width": 8, "height": 6, "properties": {"title": "Lock that is held longest, and longest past its time, seconds", "region": "${AWS::Region}", "view": "timeSeries", "stacked": false, "period": 300, "stat": "Maximum", "metrics": [["plangate", "LockHeldLongest", "Gate", "${GateName}"], ["plangate", "LockOverdue", "Gate", "${GateName}"]]}},
-        {"type": "metric", "x": 16, "y": 24, "width": 8, "height": 6, "properties": {"title": "Messages that could not be told, and changes of the configuration that wait", "region": "${AWS::Region}", "view": "timeSeries", "stacked": false, "period": 300, "stat": "Sum", "metrics": [["plangate", "NotificationsFailed", "Gate", "${GateName}"], ["plangate", "ChangesWaiting", "Gate", "${GateName}", {"stat": "Maximum"}]]}},
+        {"type": "metric", "x": 16, "y": 24, "width": 8, "height": 6, "properties": {"title": "Messages that could not be told, and changes of the configuration that wait", "region": "${AWS::Region}", "view": "timeSeries", "stacked": false, "period": 300, "stat": "Sum", "metrics": [["plangate", "NotificationsFailed", "Gate", "${GateName}"], ["plangate", "RateLimited", "Gate", "${GateName}"], ["plangate", "ChangesWaiting", "Gate", "${GateName}", {"stat": "Maximum"}]]}},
         {"type": "metric", "x": 0, "y": 30, "width": 8, "height": 6, "properties": {"title": "Archive: lag, seconds", "region": "${AWS::Region}", "view": "timeSeries", "stacked": false, "period": 300, "stat": "Maximum", "metrics": [["plangate", "ArchiveLag", "Gate", "${GateName}"]]}},
         {"type": "metric", "x": 8, "y": 30, "width": 8, "height": 6, "properties": {"title": "Archive: gaps and tampering", "region": "${AWS::Region}", "view": "timeSeries", "stacked": false, "period": 300, "stat": "Sum", "metrics": [["plangate", "AuditGaps", "Gate", "${GateName}"], ["plangate", "AuditTampering", "Gate", "${GateName}"]]}},
         {"type": "metric", "x": 16, "y": 30, "width": 8, "height": 6, "properties": {"title": "Archive: age of the stream, milliseconds; batches given up", "region": "${AWS::Region}", "view": "timeSeries", "stacked": false, "period": 300, "stat": "Sum", "metrics": [["AWS/Lambda", "IteratorAge", "FunctionName", "${ArchiveFunction}", {"stat": "Maximum"}], ["AWS/SQS", "ApproximateNumberOfMessagesVisible", "QueueName", "${ArchiveFailures.QueueName}", {"stat": "Maximum", "yAxis": "right"}]]}},

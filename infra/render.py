@@ -63,6 +63,8 @@ class Function:
     shared_policies: list[str] = dataclasses.field(default_factory=list)
     # Whether the role has a policy of its own.
     own_policy: bool = True
+    # Whether it calls GitHub, GitLab, Slack or the identity provider, and so can join the company's network.
+    calls_out: bool = False
     # Environment variables besides those that every function has; `variables` in the same file has their values.
     variables: list[str] = dataclasses.field(default_factory=list)
 

@@ -303,7 +303,7 @@ Resources:
       Description: !Sub "plangate ${WorkspaceId}: receipts of plans"
       KeySpec: ECC_NIST_P256
       KeyUsage: SIGN_VERIFY
-      PendingWindowInDays: 7
+      PendingWindowInDays: 30
       KeyPolicy:
         Version: "2012-10-17"
         Statement:
@@ -343,7 +343,7 @@ Resources:
       Description: !Sub "plangate ${WorkspaceId}: receipts of applies"
       KeySpec: ECC_NIST_P256
       KeyUsage: SIGN_VERIFY
-      PendingWindowInDays: 7
+      PendingWindowInDays: 30
       KeyPolicy:
         Version: "2012-10-17"
         Statement:

@@ -4,6 +4,7 @@ import contextlib
 import email.message
 import http.server
 import json
+import ssl
 import threading
 import time
 import urllib.parse
@@ -66,6 +67,10 @@ class ForgeServer:
         self._server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), _handler(self))
         self._server.daemon_threads = True
 
+    def use_tls(self, context: ssl.SSLContext) -> None:
+        """Serves HTTPS. Call it before `start`."""
+        self._server.socket = context.wrap_socket(self._server.socket, server_side=True)
+
     def start(self) -> None:
         """Serves in the background."""
         threading.Thread(target=self._server.serve_forever, args=(POLL,), daemon=True, name="forge").start()
@@ -78,7 +83,7 @@ class ForgeServer:
     @property
     def address(self) -> str:
         """Its address."""
-        return f"http://127.0.0.1:{self._server.server_port}"
+        return f"{'https' if isinstance(self._server.socket, ssl.SSLSocket) else 'http'}://127.0.0.1:{self._server.server_port}"
 
     @contextlib.contextmanager
     def trouble(self, kind: str, seconds: int = 0) -> Iterator[None]:

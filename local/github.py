@@ -239,6 +239,7 @@ class GitHub(GitHubApi):
             git.remove(place)
 
     def _told(self, pull: PullRequest, action: str, by: Account, **more: object) -> None:
+        pull.changed_at = now()
         self._send("pull_request", action, pull.repository, by, {"number": pull.number, "pull_request": pull.json, **more})
 
     def commented(self, pull: PullRequest, comment: Comment, action: str, by: Account) -> None:

@@ -32,6 +32,7 @@ COMMENT, SUMMARY = 65_536, 65_535
 ACTIONS_OF_A_CHECK, LABEL, DESCRIPTION, IDENTIFIER = 3, 20, 40, 20
 # Requests that create something: so many in a minute, and in an hour.
 CREATIONS, HOURLY_CREATIONS = 80, 500
+HOURLY_REQUESTS = 5000
 JWT_SECONDS, TOKEN_SECONDS = 600, 3600
 LEVELS = ("read", "write", "admin")
 # What the App of the manual may do.
@@ -39,6 +40,9 @@ GRANTED = {"metadata": "read", **PERMISSIONS}
 STATUSES = ("queued", "in_progress", "completed")
 CONCLUSIONS = ("action_required", "cancelled", "failure", "neutral", "success", "skipped", "timed_out")
 REACTIONS = ("+1", "-1", "laugh", "confused", "heart", "hooray", "rocket", "eyes")
+# What a list of pull requests leaves out.
+UNLISTED = {"merged", "mergeable", "mergeable_state", "merged_by", "commits", "comments", "maintainer_can_modify", "additions", "deletions", "changed_files",
+            "review_comments", "rebaseable"}
 CHECK_FIELDS = {"name", "head_sha", "external_id", "details_url", "status", "conclusion", "started_at", "completed_at", "output", "actions"}
 
 
@@ -70,7 +74,10 @@ class GitHubApi:
         self.accounts: dict[str, Account] = {}  # of people, by login
         self.moved: dict[str, str] = {}  # old names of repositories
         self.creations, self.retry_seconds = CREATIONS, 60
-        self._created: list[float] = []
+        self.hourly_creations, self.hourly_requests = HOURLY_CREATIONS, HOURLY_REQUESTS
+        self._created: list[tuple[float, str]] = []
+        # The requests that count in the present hour, and its end.
+        self.counted, self._reset = 0, 0
         self.tokens: dict[str, Token] = {}
         self.server = ForgeServer(self._answer, lambda message: {"message": message, "documentation_url": "https://docs.github.com/rest"})
         self.server.answered = lambda request, answer: traffic.tell(
@@ -80,6 +87,10 @@ class GitHubApi:
     def app(self) -> int:
         """The number of the App."""
         return self.plangate.id
+
+    def lift_limits(self) -> None:
+        """For many tests in a row, which do the work of days in minutes."""
+        self.creations = self.hourly_creations = self.hourly_requests = 1_000_000
 
     def account(self, login: str) -> Account:
         """The person who has a login."""
@@ -120,8 +131,9 @@ class GitHubApi:
                 self._check_token(request, repository, permissions)
                 self._count(request)
                 answer = handler(request, repository, *rest)
-                answer.headers |= {"X-RateLimit-Limit": "5000", "X-RateLimit-Remaining": "4999", "X-RateLimit-Reset": str(int(time.time()) + 3600)}
-                return _unless_known(request, Answer(answer.status, answer.value, answer.headers | links(request, self.server.address)))
+                answer = _unless_known(request, Answer(answer.status, answer.value, answer.headers | links(request, self.server.address)))
+                self.counted += answer.status != 304
+                return Answer(answer.status, answer.value, answer.headers | self._quota())
         raise Refused(404, "Not Found")
 
     def _check_app(self, request: Request) -> None:
@@ -158,14 +170,23 @@ class GitHubApi:
         if not any(name in token.permissions and LEVELS.index(token.permissions[name]) >= LEVELS.index(level) for name, level in permissions.items()):
             raise Refused(403, "Resource not accessible by integration")
 
+    def _quota(self) -> dict[str, str]:
+        left = max(self.hourly_requests - self.counted, 0)
+        return {"X-RateLimit-Limit": str(self.hourly_requests), "X-RateLimit-Remaining": str(left), "X-RateLimit-Reset": str(self._reset)}
+
     def _count(self, request: Request) -> None:
-        """The secondary limit of requests that create something."""
-        if request.method != "POST":
+        """The limit of all requests, and the secondary one of those that create content. GitHub does not say whether an edit is one of them."""
+        if time.time() >= self._reset:
+            self.counted, self._reset = 0, int(time.time()) + 3600
+        if self.counted >= self.hourly_requests:
+            raise Refused(403, "API rate limit exceeded for installation", self._quota())
+        if request.method == "GET":
             return
-        self._created = [each for each in self._created if each > time.time() - 3600]
-        if len(self._created) >= HOURLY_CREATIONS or sum(each > time.time() - 60 for each in self._created) >= self.creations:
+        self._created = [each for each in self._created if each[0] > time.time() - 3600]
+        recent = sum(at > time.time() - 60 and method == "POST" for at, method in self._created)
+        if len(self._created) >= self.hourly_creations or recent >= self.creations:
             raise Refused(403, "You have exceeded a secondary rate limit", {"Retry-After": str(self.retry_seconds)})
-        self._created.append(time.time())
+        self._created.append((time.time(), request.method))
 
     def _repository(self, place: str, request: Request) -> Repository:
         if place.startswith("repositories/"):
@@ -192,6 +213,7 @@ class GitHubApi:
         return [
             ("GET", f"{at}/installation", None, self._installation),
             ("POST", r"/app/installations/(\d+)/access_tokens", None, self._access_token),
+            ("GET", f"{at}/pulls", {"pull_requests": "read"}, self._pulls),
             ("GET", rf"{at}/pulls/(\d+)", {"pull_requests": "read"}, self._pull),
             ("GET", rf"{at}/pulls/(\d+)/reviews", {"pull_requests": "read"}, self._reviews),
             ("GET", at, {"metadata": "read"}, lambda _, repository: Answer(200, {**repository.json, "network_count": 0, "subscribers_count": 0})),
@@ -248,6 +270,12 @@ class GitHubApi:
         if int(number) not in repository.pulls:
             raise Refused(404, "Not Found")
         return repository.pulls[int(number)]
+
+    def _pulls(self, request: Request, repository: Repository) -> Answer:
+        require([request.query.get(name) for name in ("state", "sort", "direction")] == ["all", "updated", "desc"], "only this order is known here")
+        pulls = sorted(repository.pulls.values(), key=lambda pull: pull.updated_at, reverse=True)
+        listed = [{**pull.json, "updated_at": pull.updated_at} for pull in page(pulls, request, PAGE)]
+        return Answer(200, [{name: value for name, value in each.items() if name not in UNLISTED} for each in listed])
 
     def _pull(self, _: Request, repository: Repository, number: str) -> Answer:
         return Answer(200, self._find(repository, number).json)
@@ -473,10 +501,10 @@ def check_fields(body: JSON) -> JSON:
 
 
 def _unless_known(request: Request, answer: Answer) -> Answer:
-    """Marks what was read with a tag. Who has it already gets nothing but that."""
+    """Marks what was read with a tag. Who has it already, and got it with the same token, gets nothing but that."""
     if request.method != "GET" or answer.status != 200:
         return answer
-    tag = f'W/"{hashlib.sha256(answer.content).hexdigest()}"'
+    tag = f'W/"{hashlib.sha256(request.headers["Authorization"].encode() + answer.content).hexdigest()}"'
     answer.headers["ETag"] = tag
     return Answer(304, b"", answer.headers) if request.headers.get("If-None-Match") == tag else answer
 

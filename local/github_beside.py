@@ -132,7 +132,7 @@ class Site:
             self.github.server.lock.wait_for(lambda: any(commit[:7] in comment.body for comment in self.github.own_comments(pull)), timeout=10)
 
     def _job(self, pull: PullRequest) -> str:
-        """Does what the workflow of docs/guides/ci.md does. Returns its log."""
+        """Does what the workflow of docs/guides/pull-requests.md#the-ci-job does. Returns its log."""
         with tempfile.TemporaryDirectory(dir=self.github.folder) as folder:
             with self.github.server.lock:
                 if not pull.merge_commit and not self.repository.git.find(f"refs/pull/{pull.number}/merge"):

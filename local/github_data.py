@@ -167,6 +167,12 @@ class PullRequest:
     pushes: list[tuple[str, Account]] = field(default_factory=list)
     draft: bool = False
     queued_as: str | None = None  # its commit in the merge queue
+    changed_at: str = field(default_factory=now)  # without comments and reviews
+
+    @property
+    def updated_at(self) -> str:
+        """When anything but a check last happened to it."""
+        return max([self.changed_at, *(each.updated_at or each.created_at for each in self.comments), *(each.submitted_at for each in self.reviews)])
 
     @property
     def ref(self) -> str:

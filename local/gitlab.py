@@ -167,6 +167,7 @@ class GitLab(GitLabApi):
         merge_request.project.git.move(f"refs/merge-requests/{merge_request.iid}/head", commit)
 
     def _told(self, merge_request: MergeRequest, action: str, by: User) -> None:
+        merge_request.changed_at = now()
         attributes = {"iid": merge_request.iid, "title": merge_request.title, "state": merge_request.state, "action": action,
                       "source_branch": merge_request.branch, "target_branch": MAIN, "last_commit": {"id": merge_request.head}}
         self._send("merge_request", "Merge Request Hook", merge_request.project, by, {"object_attributes": attributes})

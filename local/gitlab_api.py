@@ -112,6 +112,12 @@ class MergeRequest:
     reviewers: dict[User, str] = field(default_factory=dict)
     versions: list[tuple[str, str]] = field(default_factory=list)  # commit, time
     pipeline: int = 0
+    changed_at: str = field(default_factory=now)  # without notes
+
+    @property
+    def updated_at(self) -> str:
+        """When anything but a status last happened to it."""
+        return max([self.changed_at, *(each.updated_at or each.created_at for each in self.notes)])
 
     @property
     def head(self) -> str:
@@ -196,6 +202,7 @@ class GitLabApi:
         return [
             ("GET", "", lambda _, project: Answer(200, project.json)),
             ("GET", "/repository/merge_base", self._merge_base),
+            ("GET", "/merge_requests", self._merge_requests),
             ("GET", one, self._merge_request),
             ("GET", f"{one}/approvals", self._approvals),
             ("GET", f"{one}/reviewers", self._reviewers),
@@ -224,6 +231,11 @@ class GitLabApi:
         if int(iid) not in project.merge_requests:
             raise Refused(404, "404 Not found")
         return project.merge_requests[int(iid)]
+
+    def _merge_requests(self, request: Request, project: Project) -> Answer:
+        since = datetime.datetime.fromisoformat(request.query["updated_after"])
+        changed = [each for each in reversed(project.merge_requests.values()) if datetime.datetime.fromisoformat(each.updated_at) >= since]
+        return Answer(200, [{"iid": each.iid, "state": each.state, "updated_at": each.updated_at} for each in page(changed, request, PAGE)])
 
     def _merge_request(self, request: Request, project: Project, iid: str) -> Answer:
         told = self._find(project, iid).json

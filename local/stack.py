@@ -345,7 +345,7 @@ class Stack:
         with contextlib.suppress(s3.exceptions.BucketAlreadyOwnedByYou):
             s3.create_bucket(Bucket=bucket, CreateBucketConfiguration={"LocationConstraint": REGION})
         key = f"{uuid.uuid4().hex}/{pathlib.Path(template).name}"
-        s3.upload_file(str(template), bucket, key)
+        s3.upload_file(str(template), bucket, key, ExtraArgs={"ServerSideEncryption": "AES256"})
         return f"{self.endpoint}/{bucket}/{key}"
 
 

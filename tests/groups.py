@@ -71,7 +71,9 @@ SLOW_RUST_TESTS = {
     "engines": ["pinned_providers::", "recorded_schemas::"],
     "pull-requests": ["the_simulation_notices_each_protection_that_is_taken_out",
                       "no_single_interference_does_harm_while_production_lags", "no_single_interference_does_harm_while_production_keeps_up",
-                      "no_pair_of_interferences_does_harm_while_production_lags", "no_pair_of_interferences_does_harm_while_production_keeps_up"],
+                      "no_pair_of_interferences_does_harm_while_production_lags", "no_pair_of_interferences_does_harm_while_production_keeps_up",
+                      "a_pull_request_for_200_workspaces_that_are_far_behind_stays_within_its_requests",
+                      "five_hundred_quiet_pull_requests_take_few_requests_and_a_lost_webhook_is_noticed"],
     "repositories": ["same_plan::", "with_a_third_change_no_order_of_steps_loses_a_state_either"],
 }
 

@@ -100,7 +100,7 @@ pub(crate) enum CliError {
     #[error("{}", with_reason(.0))]
     Bundle(#[from] BundleError),
     /// S3 refused the upload of the bundle.
-    #[error("S3 refused the upload of the configuration with status {status}{}; run the command again", in_parentheses(.message))]
+    #[error("S3 refused the upload of the configuration with status {status}{}; {}", in_parentheses(.message), after_refused_upload(.message))]
     Upload {
         /// The HTTP status.
         status: u16,
@@ -206,6 +206,15 @@ fn refusal(body: &ApiErrorBody) -> String {
 
 fn with_reason(error: &BundleError) -> String {
     format!("{error} ({})", error.reason())
+}
+
+fn after_refused_upload(code: &str) -> &'static str {
+    match code {
+        "AccessDenied" => {
+            "if this repeats, a policy of your organization may deny presigned uploads (docs/guides/permissions.md#organization-policies)"
+        }
+        _ => "run the command again",
+    }
 }
 
 fn in_parentheses(message: &str) -> String {

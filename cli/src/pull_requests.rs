@@ -4,6 +4,7 @@ mod change;
 pub(crate) mod check;
 mod order;
 pub(crate) mod plan;
+mod polling;
 pub(crate) mod public_env;
 mod report;
 mod results;

@@ -38,5 +38,7 @@ FirstGitHubKey: !And [!Condition HasGitHub, !Not [!Equals [!Ref GitHubAppKey, se
 SecondGitHubKey: !And [!Condition HasGitHub, !Not [!Equals [!Ref GitHubAppKey, first]]]
 FirstSignsForGitHub: !Or [!Equals [!Ref GitHubAppKey, first], !Equals [!Ref GitHubAppKey, first-second]]
 TwoGitHubKeys: !And [!Condition FirstGitHubKey, !Condition SecondGitHubKey]
+HasFunctionSubnets: !And [!Not [!Equals [!Ref FunctionSubnets, ""]], !Not [!Equals [!Ref FunctionSecurityGroups, ""]]]
+HasTrustedAuthorities: !Not [!Equals [!Ref TrustedAuthoritiesParameter, ""]]
 HasSlackOrForge: !Or [!Condition HasSlack, !Condition HasForge]
 DecidesInPullRequests: !And [!Condition HasForge, !Equals [!Ref PullRequestDecisions, ENABLED]]

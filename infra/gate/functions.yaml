@@ -90,6 +90,7 @@ functions:
   console:
     description: shows runs and workspaces to people who have signed in. It changes a run only with ConsoleDecisions or ConsoleActions, and never a document.
     condition: HasConsole
+    calls_out: true
     memory: 1024 # for processor time, as page
     timeout: 29
     shared_policies: [MissingObjectsPolicy]
@@ -127,6 +128,7 @@ functions:
       handles interactions in Slack. The role reads the signing secrets, and the
       bot's token for a form that must open within three seconds.
     condition: HasSlack
+    calls_out: true
     memory: 1024 # for processor time, which Lambda assigns by memory: a cold start must answer within Slack's three seconds
     timeout: 120 # for a batch of 100 runs. The function itself ends a request of Slack in time
     concurrency: Slack
@@ -184,6 +186,7 @@ functions:
   notify:
     description: sends messages to Slack. It follows the main table's stream; nothing waits for it, and it changes no run.
     condition: HasSlack
+    calls_out: true
     memory: 256
     timeout: 60 # shorter than HOLD_SECONDS in functions/src/notify, for which a message is reserved
     shared_policies: [MissingObjectsPolicy]
@@ -200,6 +203,7 @@ functions:
       shows plans and applies in pull requests, carries out the commands in their comments, and ends replaced runs. It follows the main
       table's stream, and looks again on a schedule.
     condition: HasForge
+    calls_out: true
     memory: 512
     timeout: 280
     shared_policies: [MissingObjectsPolicy]
@@ -217,6 +221,7 @@ functions:
     - PLANGATE_GITLAB_URL
     - PLANGATE_GITLAB_TOKEN
     - PLANGATE_PULL_REQUEST_DECISIONS
+    - PLANGATE_CONDENSE_PULL_REQUESTS
 
 # What the environment variables contain. Every function has PLANGATE_TABLE, PLANGATE_AUDIT_TABLE and PLANGATE_BUCKET.
 variables:
@@ -224,6 +229,7 @@ variables:
   PLANGATE_ARCHIVE: "!Ref ArchiveBucket"
   PLANGATE_AUTOMATIC_APPROVALS: "!Ref AutomaticApprovalsPerDay"
   PLANGATE_CLUSTER: "!Ref Cluster"
+  PLANGATE_CONDENSE_PULL_REQUESTS: "!Ref CondenseWidePullRequests"
   PLANGATE_CONFIGURATION_CHANNEL: "!Ref ConfigurationChannel"
   PLANGATE_CONFIGURATION_REVIEW: "!Ref ConfigurationReview"
   PLANGATE_CONSOLE: {value: "!GetAtt ConsoleApi.ApiEndpoint", condition: HasConsole} # otherwise empty

@@ -69,6 +69,25 @@ ConfigurationReview:
     (docs/guides/administration.md). `plangate-install` enables this when you choose a production installation.
 VpcId: {Type: String, Default: "", Description: "VPC in which plans and applies run. If empty, the stack creates a VPC with two public subnets in the region's first two availability zones, and allows only outbound HTTPS. Some zones of us-west-1 and ap-northeast-1 do not have Fargate, so specify a VPC in those regions (docs/guides/permissions.md#own-subnets)."}
 Subnets: {Type: CommaDelimitedList, Default: "", Description: "Subnets of VpcId in which plans and applies run."}
+FunctionSubnets:
+  Type: String
+  Default: ""
+  AllowedPattern: "|subnet-[0-9a-f]+(,subnet-[0-9a-f]+){0,15}"
+  Description: >-
+    Subnets for the functions that call GitHub, GitLab, Slack or the identity provider, separated by commas. They must reach these services and the APIs of AWS.
+    If empty, the functions are in no VPC.
+FunctionSecurityGroups:
+  Type: String
+  Default: ""
+  AllowedPattern: "|sg-[0-9a-f]+(,sg-[0-9a-f]+){0,4}"
+  Description: One to five security groups for the functions in FunctionSubnets, separated by commas. Required with FunctionSubnets.
+TrustedAuthoritiesParameter:
+  Type: String
+  Default: ""
+  AllowedPattern: "(/(?!plangate/)[A-Za-z0-9_./-]+)?"
+  Description: >-
+    Name of an SSM parameter of type String with PEM certificates. The functions that call GitHub, GitLab, Slack or the identity provider trust these
+    authorities beside the public ones. The name must not start with /plangate/.
 SecurityGroups:
   Type: String
   Default: ""
@@ -263,6 +282,13 @@ GitLabUrl:
   Default: https://gitlab.com
   AllowedPattern: "https?://[a-z0-9][a-z0-9.-]*(:[0-9]+)?(/[A-Za-z0-9._/-]*[A-Za-z0-9_-])?"
   Description: URL of your GitLab instance, without a trailing slash.
+CondenseWidePullRequests:
+  Type: String
+  Default: DISABLED
+  AllowedValues: [ENABLED, DISABLED]
+  Description: >-
+    Whether a pull request that affects more than 20 workspaces gets only the status `plangate`, and shows progress every five minutes. Workspaces with
+    `always_status` set to true keep their status. `plangate-install` enables this for a new installation.
 PullRequestDecisions:
   Type: String
   Default: DISABLED

@@ -61,7 +61,9 @@ TaskDefinition:
       ReadonlyRootFilesystem: true
       User: "65532:65532" # the image's user, who owns the folders of the volumes
       StopTimeout: 120
-      Environment: [{Name: PLANGATE_RECORD_FORMAT, Value: !Ref RecordFormat}]
+      Environment:
+      - {Name: PLANGATE_RECORD_FORMAT, Value: !Ref RecordFormat}
+      - {Name: PLANGATE_GATE_KEY, Value: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]}
       MountPoints:
       - {SourceVolume: work, ContainerPath: /var/lib/plangate, ReadOnly: false}
       - {SourceVolume: tmp, ContainerPath: /tmp, ReadOnly: false}

@@ -11,7 +11,7 @@ import os
 
 from ministack.core import iam_actions, iam_evaluator
 
-from . import assume_role, conditions, decisions, encryption, pass_role, request
+from . import assume_role, conditions, decisions, encryption, organization, pass_role, request
 
 _enforce, _access_denied_response = iam_evaluator.enforce, iam_actions.access_denied_response
 # The further permission that was missing, and its resource: what the refusal has to name.
@@ -41,6 +41,7 @@ def enforce(access_key, action, service, region, resource_arn="*", service_conte
         context["dynamodb:EnclosingOperation"] = operation[0]  # AWS: one string
     denied = _enforce(access_key, action, service, region, resource_arn=resource_arn, service_context=context)
     caller = decisions.of_key(access_key)
+    denied = denied or organization.denial(caller, action, resource_arn, region, context)
     decisions.note(caller, action, resource_arn, denied is None)
     if denied is not None:
         return denied

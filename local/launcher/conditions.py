@@ -44,7 +44,9 @@ def resolve_condition_key(key, context):
 def keys(action, resource, request):
     """The condition keys that the emulator leaves out."""
     if action == "s3:PutObject":
-        return write_keys(request)
+        return write_keys(request) | {"s3:authType": "REST-QUERY-STRING" if "X-Amz-Signature" in request.params else "REST-HEADER"}
+    if action == "kms:ScheduleKeyDeletion":
+        return {"kms:ScheduleKeyDeletionPendingWindowInDays": str(request.json().get("PendingWindowInDays", 30))}
     if action == "sts:AssumeRole":
         return assume_role.keys(request.body)
     if action == "sts:GetWebIdentityToken":

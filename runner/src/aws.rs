@@ -4,6 +4,7 @@ mod large_objects;
 
 use std::collections::BTreeMap;
 use std::future::Future;
+use std::sync::OnceLock;
 use std::time::{Duration, SystemTime};
 
 use aws_config::ecs::EcsCredentialsProvider;
@@ -23,6 +24,7 @@ use plangate_aws::{CallError, Iam, KMS, PARAMETERS_AT_ONCE, Service, get_paramet
 use plangate_base::digest::Digest;
 use plangate_plan::document::RolePolicies;
 use plangate_records::protocol::keys::{NO_TASK_TOKEN, TASK_TOKEN};
+use plangate_records::protocol::order::Sealed;
 use plangate_records::protocol::receipt_keys::RECEIPT_SIGNATURE;
 use tokio::runtime::{Builder, Handle};
 
@@ -74,6 +76,9 @@ pub struct Aws {
     shared: SdkConfig,
     writer: String,
     task_token: Option<String>,
+    exchange_bucket: String,
+    gate_key: Option<String>,
+    sealed: OnceLock<Sealed>,
 }
 
 impl Aws {
@@ -129,7 +134,26 @@ impl Aws {
             shared,
             writer,
             task_token: invocation.task_token.clone().filter(|token| token.len() <= LONGEST_TOKEN),
+            exchange_bucket: config.exchange_bucket.clone(),
+            gate_key: invocation.gate_key.clone(),
+            sealed: OnceLock::new(),
         })
+    }
+
+    /// The encryption and the key that an upload names. An organization's policy does not accept a bucket's default, so that is named too.
+    fn encryption(
+        &self,
+        place: Place<'_>,
+        protection: Protection<'_>,
+    ) -> (Option<ServerSideEncryption>, Option<String>) {
+        let key = match protection {
+            Protection::Key(arn) => Some(arn.to_owned()),
+            Protection::Bucket if place.bucket == self.exchange_bucket => self.gate_key.clone(),
+            Protection::Bucket => {
+                self.sealed.get().filter(|sealed| sealed.bucket == place.bucket).map(|sealed| sealed.key_arn.clone())
+            }
+        };
+        (key.as_ref().map(|_| ServerSideEncryption::AwsKms), key)
     }
 
     fn wait<F: Future>(&self, future: F) -> F::Output {
@@ -161,9 +185,8 @@ impl Aws {
                 .if_none_match("*")
                 .checksum_sha256(&checksum)
                 .body(ByteStream::from(bytes.to_vec()));
-            if let Protection::Key(arn) = protection {
-                request = request.server_side_encryption(ServerSideEncryption::AwsKms).ssekms_key_id(arn);
-            }
+            let (encryption, key) = self.encryption(place, protection);
+            request = request.set_server_side_encryption(encryption).set_ssekms_key_id(key);
             for (name, value) in metadata {
                 request = request.metadata(*name, *value);
             }
@@ -285,6 +308,10 @@ fn session_credentials(session: &Session) -> SharedCredentialsProvider {
 }
 
 impl Cloud for Aws {
+    fn use_sealed(&self, sealed: &Sealed) {
+        self.sealed.get_or_init(|| sealed.clone());
+    }
+
     fn caller(&self) -> Result<String> {
         let identity = self
             .wait(self.sts.get_caller_identity().send())

@@ -11,6 +11,7 @@ use std::time::{Duration, SystemTime};
 use plangate_base::digest::Digest;
 use plangate_base::types::StoredObject;
 use plangate_plan::document::RolePolicies;
+use plangate_records::protocol::order::Sealed;
 
 use crate::error::{Result, RunnerError, io};
 use crate::stop::Stop;
@@ -208,6 +209,9 @@ pub trait Cloud: LargeObjects + Send + Sync {
     /// # Errors
     /// The same.
     fn fetch_as(&self, session: &Session, place: Place<'_>, limit: u64) -> Result<Option<Fetched>>;
+
+    /// Tells the default key of the workspace's bucket, which only the order knows.
+    fn use_sealed(&self, _sealed: &Sealed) {}
 
     /// Writes an object on condition that none exists. Whoever must know whether it was the one to write uses
     /// [`Self::claim`].

@@ -50,6 +50,8 @@ pub struct Invocation {
     pub phase: Phase,
     /// The newest format of records that all functions can read.
     pub record_format: RecordFormat,
+    /// The ARN of the exchange bucket's default key. Task definitions before release 0.6 do not name it.
+    pub gate_key: Option<String>,
     /// The token with which the run's execution waits for the receipt. Others wait for the end of the task.
     pub task_token: Option<String>,
     /// Set if the task has to wait for its order.
@@ -97,6 +99,7 @@ impl Invocation {
             record_format: RecordFormat::of_parameter(
                 variables.get("PLANGATE_RECORD_FORMAT").map_or("", String::as_str),
             ),
+            gate_key: variables.get("PLANGATE_GATE_KEY").filter(|key| !key.is_empty()).cloned(),
             task_token: variables.get("PLANGATE_TASK_TOKEN").filter(|token| !token.is_empty()).cloned(),
             credentials,
         })

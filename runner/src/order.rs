@@ -45,7 +45,9 @@ pub(crate) fn find(cloud: &dyn Cloud, config: &Config, invocation: &Invocation) 
     {
         return Ok(FoundOrder { digest, order: Err(error) });
     }
-    Ok(FoundOrder { digest, order: Ok(WorkOrder::parse_untrusted(&bytes).map_err(RunnerError::unusable)?) })
+    let order = WorkOrder::parse_untrusted(&bytes).map_err(RunnerError::unusable)?;
+    cloud.use_sealed(&order.sealed);
+    Ok(FoundOrder { digest, order: Ok(order) })
 }
 
 /// Checks that the control plane has signed the bytes of an apply order.

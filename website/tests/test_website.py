@@ -78,7 +78,7 @@ def found(browser, question):
 
 
 @pytest.mark.parametrize(("question", "page"), [
-    ("how do I set up Slack?", "docs/guides/slack.html"), ("how much does it cost", "docs/operate/costs.html"),
+    ("how do I set up Slack?", "docs/guides/slack.html"), ("how much does it cost", "docs/operate/monitoring.html"),
     ("s3 backend", "docs/guides/workspaces.html#your-backend"), ("roll back", "docs/guides/drift.html"),
     ("distinct-approver-required", "docs/reference/reasons.html"),
     ("docs/operate/deploy.md#settings", "docs/operate/deploy.html#settings")])

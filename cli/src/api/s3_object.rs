@@ -30,6 +30,13 @@ pub(crate) struct Encryption {
     pub(crate) kms_key: Option<String>,
 }
 
+impl Encryption {
+    /// Names a KMS key, if one is known.
+    pub(crate) fn with_key(kms_key: Option<String>) -> Self {
+        Self { algorithm: kms_key.as_ref().map(|_| ServerSideEncryption::AwsKms), kms_key }
+    }
+}
+
 /// The result of a conditional write.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum PutOutcome {

@@ -28,10 +28,13 @@ mod tests {
         for (text, cited) in [
             ("see docs/guides/slack.md.", Some("docs/guides/slack.md")),
             (
-                "docs/guides/ci.md (docs/operate/deploy.md#settings), in docs/OURS.md",
+                "docs/guides/review.md (docs/operate/deploy.md#settings), in docs/OURS.md",
                 Some("docs/operate/deploy.md#settings"),
             ),
-            ("docs/guides/ci.md#github;rm $(b)", Some("docs/guides/ci.md#github")),
+            (
+                "docs/guides/review.md#run-scanners-and-cost-tools;rm $(b)",
+                Some("docs/guides/review.md#run-scanners-and-cost-tools"),
+            ),
             ("https://example.com/docs/api.md", None),
             ("cannot read docs/api", None),
         ] {

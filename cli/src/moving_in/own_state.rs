@@ -96,9 +96,14 @@ impl NewHolder for OwnState<'_> {
 
         // An administrator may have deleted the copy that a run has seen.
         let replaces = present.map(Digest::of).or(self.workspace.seen_digest());
-        announce(self.api, &self.workspace.id, &AdoptRequest { replaces, ..self.announcement(state)? })?;
+        let answer = announce(self.api, &self.workspace.id, &AdoptRequest { replaces, ..self.announcement(state)? })?;
         // The bucket keeps the former version.
-        match bucket.put(key, &state.bytes, object.as_ref().map(|one| one.etag.as_str()), &Encryption::default())? {
+        match bucket.put(
+            key,
+            &state.bytes,
+            object.as_ref().map(|one| one.etag.as_str()),
+            &Encryption::with_key(answer.kms_key),
+        )? {
             PutOutcome::ConditionFailed => Err(has_changed()),
             PutOutcome::Written(version) => {
                 self.version.get_or_init(|| version);
@@ -184,10 +189,10 @@ pub(super) fn create(
     state: &StateFile,
     request: &AdoptRequest,
 ) -> Result<PutOutcome, CliError> {
-    let AdoptAnswer { role, state: location } = announce(api, id, request)?;
+    let AdoptAnswer { role, state: location, kms_key } = announce(api, id, request)?;
     let bucket = state_roles::open_to_adopt(&role, &location).map_err(not_written)?;
 
-    bucket.put(&location.key, &state.bytes, None, &Encryption::default()).map_err(|cause| {
+    bucket.put(&location.key, &state.bytes, None, &Encryption::with_key(kms_key)).map_err(|cause| {
         let remedy = format!(
             ": `plangate-install` sets the parameter StateKey of the workspace's stack, which has to be `{}`",
             location.key

@@ -40,9 +40,7 @@ pub(crate) fn rollback(api: &Api<'_>, console: &Console, args: &Rollback) -> Res
 
     let answer = proposal::send(api, console, ProposeRequest { rollback: true, ..request })?;
     if answer.run.run.returns_to_unreviewed() {
-        console.note(&format!(
-            "note: {UNREVIEWED}. To return to an applied configuration instead, pass its run with `--to`"
-        ));
+        console.note(&format!("note: {UNREVIEWED}. In a team of two, that person has to start it"));
     }
     let followed =
         Until::from_flags(recovery.watch, recovery.follow.to_end).map(|until| (until, recovery.follow.interval));

@@ -15,6 +15,7 @@ use plangate_wire::RunView;
 use serde::Serialize;
 
 use super::change::Changeset;
+use super::polling;
 use super::workspaces::RepositoryWorkspace;
 use crate::api::Api;
 use crate::api::parallel::in_parallel;
@@ -158,14 +159,12 @@ fn follow(
     let mut explained: BTreeSet<RunId> = BTreeSet::new();
     while any_moves(planned) {
         std::thread::sleep(Duration::from_secs_f64(interval));
-        let read = in_parallel(planned, |planned| {
-            planned.run.as_ref().ok().filter(is_open).map(|view| api.run(&view.run.id)).transpose()
-        });
+        let open = Vec::from_iter(planned.iter().filter_map(|planned| planned.run.as_ref().ok()).filter(is_open));
+        let continuing = "the runs continue; `plangate runs` lists them, and `plangate watch RUN` follows one";
+        let mut read = polling::refresh(api, &open).map_err(|error| error.while_following(continuing.to_owned()))?;
         let now = clock::now()?;
-        for (planned, view) in planned.iter_mut().zip(read) {
-            let continuing =
-                || "the runs continue; `plangate runs` lists them, and `plangate watch RUN` follows one".to_owned();
-            let Some(view) = view.map_err(|error| error.while_following(continuing()))? else { continue };
+        for planned in planned.iter_mut() {
+            let Some(view) = planned.run.as_ref().ok().and_then(|view| read.remove(&view.run.id)) else { continue };
             let name = inert(planned.workspace.name());
             let causes = waiting::causes(&view, now);
             if view.run.lacks_outputs() && !planned.earlier.is_empty() {

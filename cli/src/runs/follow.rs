@@ -207,7 +207,9 @@ pub(crate) fn print_outcome(api: &Api<'_>, console: &Console, view: &RunView) ->
             if let Some(warnings) = run.engine_warnings.as_ref().filter(|_| run.status == Status::NoChanges) {
                 console.note(&format!("warnings: {}", inert(&warnings.to_string())));
             }
-            if run.status == Status::NoChanges && run.options.is_default() && is_not_current(api, run) {
+            if run.status == Status::NoChanges && run.is_proposed_as_rollback() {
+                console.note("nothing was rolled back; to return to another configuration, pass its run to `plangate rollback --to`");
+            } else if run.status == Status::NoChanges && run.options.is_default() && is_not_current(api, run) {
                 console.note(&format!(
                     "this run had no changes, so drift checks and break-glass do not use its configuration yet; to change that, run `plangate \
                      propose --again {} --make-current`",

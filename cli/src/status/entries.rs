@@ -202,7 +202,7 @@ impl<'a> Reader<'a> {
             steps: Vec::new(),
         });
         let credentials =
-            plangate_wire::credential_problems(self.workspaces.values().filter_map(|one| one.status.as_ref()));
+            plangate_wire::service_problems(self.workspaces.values().filter_map(|one| one.status.as_ref()));
         let credentials = credentials.into_iter().map(|problem| Entry::of("plangate", problem));
         gate.into_iter().chain(credentials).chain(found).collect()
     }

@@ -22,6 +22,7 @@ fn workspace() -> Document {
         profile: None,
         status: Some(WorkspaceStatus {
             refused_credentials: Vec::new(),
+            rate_limited: None,
             paused: Vec::new(),
             stops_unreadable: false,
             failed_apply: None,

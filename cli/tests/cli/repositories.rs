@@ -223,6 +223,34 @@ fn a_pull_request_plans_what_it_touches_and_reports_every_workspace() {
 }
 
 #[test]
+fn each_poll_reads_all_runs_with_one_request() {
+    let repository = shop();
+    let job = pull_request(&repository, widen);
+    let mut polls = 0;
+    let gate = Gate::answering(move |request, _| {
+        if (request.method.as_str(), request.path()) != ("GET", "/v1/runs") {
+            return answer(request, Some(true));
+        }
+        polls += 1;
+        let listed = |number| {
+            let mut record = run(if polls < 10 { Status::Planning } else { Status::Planned });
+            (record.id, record.kind) = (RunId::new(now(), [number; 10]), Kind::PlanOnly);
+            plangate_wire::RunView::from(record)
+        };
+        ok(&json!({ "runs": [listed(2), listed(1)] }))
+    });
+    assert_eq!(plan(&gate, &repository, &[], &job.variables()).code, 0);
+    assert_eq!(gate.seen_at("GET", "/v1/runs").len(), 10);
+    for number in [1, 2] {
+        assert_eq!(
+            gate.seen_at("GET", &format!("/v1/runs/{}", RunId::new(now(), [number; 10]))).len(),
+            1,
+            "at its end"
+        );
+    }
+}
+
+#[test]
 fn without_a_publisher_the_pipeline_gets_the_comment() {
     let repository = shop();
     let job = pull_request(&repository, widen);

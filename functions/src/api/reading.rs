@@ -9,6 +9,7 @@ use plangate_control::access::{Caller, hide_missing_run};
 use plangate_control::actions::purge::purged_bundle;
 use plangate_control::approvals::agreements::drop_lapsed;
 use plangate_control::documents::judged_limits;
+use plangate_control::ports::logs::LogPage;
 use plangate_control::ports::objects::log_part_key;
 use plangate_control::pull_requests::merge_status::MergeStatus;
 use plangate_control::runs::confirmations;
@@ -166,7 +167,11 @@ pub(crate) async fn log(
             return Ok(HttpAnswer::of(200, &LogAnswer { lines, cursor: None, complete: true })?);
         }
     }
-    let page = context.logs.page(&run.id, phase, live).await?;
+    // Looking for a task that ECS has refused would list the whole cluster.
+    let page = match run.lacks_task(phase) {
+        true => LogPage::default(),
+        false => context.logs.page(&run.id, phase, live).await?,
+    };
     let still = page.next.as_deref() == live || page.next.is_none();
     let over = match phase {
         Phase::Plan => !matches!(run.status, Status::Proposed | Status::Queued | Status::Planning),

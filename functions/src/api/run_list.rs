@@ -13,7 +13,7 @@ use plangate_overview::{RunContext, Severity, TopFinding};
 use plangate_records::config::grant::Action;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Run, Surface};
-use plangate_wire::{MOST_RUNS_OF_A_PAGE, RUNS_OF_A_PAGE, Reason, RunView, RunsAnswer};
+use plangate_wire::{MOST_RUN_IDS, MOST_RUNS_OF_A_PAGE, RUNS_OF_A_PAGE, Reason, RunView, RunsAnswer};
 
 use crate::api::context::RequestContext;
 use crate::api::reading::within;
@@ -120,6 +120,16 @@ pub(crate) async fn runs(
 ) -> Result<HttpAnswer, Error> {
     let filter = Filter::read(event, caller)?;
     let query = &event.query_string_parameters;
+    if let Some(ids) = query.get("id") {
+        let ids: Option<BTreeSet<RunId>> = ids.split(',').map(|id| id.parse().ok()).collect();
+        let ids = ids.filter(|ids| ids.len() <= MOST_RUN_IDS);
+        let ids = ids.ok_or_else(|| invalid(&format!("`id` must be at most {MOST_RUN_IDS} ids of runs")))?;
+        let mut runs = with_ids(context, caller, ids).await?;
+        runs.retain(|view| filter.allows(&view.run, caller));
+        runs.reverse();
+        runs.truncate(within(&runs, MOST_RUN_IDS));
+        return Ok(HttpAnswer::of(200, &RunsAnswer { runs, cursor: None })?);
+    }
     let limit = match query.get("limit").map(|text| text.parse::<usize>()) {
         None => RUNS_OF_A_PAGE,
         Some(Ok(limit)) if (1..=MOST_RUNS_OF_A_PAGE).contains(&limit) => limit,

@@ -1,5 +1,7 @@
 //! The tasks of runs in ECS, identified by the variables that the workflow gives them.
 
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
 use async_trait::async_trait;
 use aws_config::SdkConfig;
 use plangate_aws::{Names, Service};
@@ -24,7 +26,12 @@ const RUNNER: &str = "runner";
 pub struct EcsTasks {
     ecs: Service,
     cluster: String,
+    /// Set if answers share a listing.
+    shared: Option<Arc<Mutex<Option<Listing>>>>,
 }
+
+/// A failed listing is shared too, because asking again would prolong the throttling.
+type Listing = Result<Arc<[Task]>, WorkflowError>;
 
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -48,7 +55,7 @@ struct Described {
 }
 
 /// The parts of a task that are used here, as ECS describes it in its answers and events.
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Clone, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Task {
     /// Its ARN.
@@ -62,24 +69,24 @@ pub struct Task {
     overrides: Option<Overrides>,
 }
 
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Clone, Deserialize)]
 struct ContainerState {
     name: Option<String>,
     reason: Option<String>,
 }
 
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Clone, Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct Overrides {
     container_overrides: Option<Vec<Container>>,
 }
 
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Clone, Deserialize)]
 struct Container {
     environment: Option<Vec<Variable>>,
 }
 
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Clone, Deserialize)]
 struct Variable {
     name: Option<String>,
     value: Option<String>,
@@ -89,16 +96,36 @@ impl EcsTasks {
     /// The cluster with this name.
     #[must_use]
     pub fn new(config: &SdkConfig, cluster: String) -> Self {
-        Self { ecs: Service::new(config, ECS), cluster }
+        Self { ecs: Service::new(config, ECS), cluster, shared: None }
+    }
+
+    /// The same cluster, whose answers share one listing until [`Tasks::forget_listing`].
+    #[must_use]
+    pub fn sharing_listing(&self) -> Self {
+        Self { shared: Some(Arc::default()), ..self.clone() }
+    }
+
+    fn shared(&self) -> Option<MutexGuard<'_, Option<Listing>>> {
+        self.shared.as_ref().map(|shared| shared.lock().unwrap_or_else(PoisonError::into_inner))
     }
 
     /// The tasks of a phase that ECS still knows, stopped ones included.
     ///
     /// The workflow cannot name the tasks that it starts, so the variables that it sets identify them: run and phase.
-    ///
-    /// # Errors
-    /// AWS does not answer.
     async fn all(&self, run: &RunId, phase: Phase) -> Result<Vec<Task>, WorkflowError> {
+        let known = self.shared().and_then(|shared| shared.clone());
+        let listing = match known {
+            Some(known) => known,
+            None => self.list().await.map(Arc::from),
+        };
+        if let Some(mut shared) = self.shared() {
+            *shared = Some(listing.clone());
+        }
+        Ok(listing?.iter().filter(|task| task.belongs(run, phase)).cloned().collect())
+    }
+
+    /// Takes two calls for each hundred tasks of the last hour, and ECS allows an account 20 a second.
+    async fn list(&self) -> Result<Vec<Task>, WorkflowError> {
         let mut found = Vec::new();
         for desired_status in ["RUNNING", "STOPPED"] {
             let mut input = ListTasks { cluster: &self.cluster, desired_status, next_token: None };
@@ -106,7 +133,7 @@ impl EcsTasks {
                 let page: Result<TaskArns, _> = self.ecs.call("ListTasks", &input).await;
                 let page = page.map_err(|error| WorkflowError { call: "ListTasks", error: kind(&error) })?;
                 if let Some(arns) = page.task_arns.filter(|arns| !arns.is_empty()) {
-                    found.extend(self.describe(&arns).await?.into_iter().filter(|task| task.belongs(run, phase)));
+                    found.extend(self.describe(&arns).await?);
                 }
                 let next = page.next_token.filter(|token| !token.is_empty());
                 if next.is_none() || next == input.next_token {
@@ -118,7 +145,12 @@ impl EcsTasks {
         Ok(found)
     }
 
-    /// Those of them that can answer the order, the newest first.
+    /// The task with this id, if ECS still knows it and it was started for this phase.
+    pub(crate) async fn one(&self, id: &str, run: &RunId, phase: Phase) -> Result<Option<Task>, WorkflowError> {
+        Ok(self.describe(&[id.to_owned()]).await?.into_iter().find(|task| task.belongs(run, phase)))
+    }
+
+    /// The tasks of a phase that can answer the order, the newest first.
     pub(crate) async fn of(&self, run: &RunId, phase: Phase) -> Result<Vec<Task>, WorkflowError> {
         Ok(Attempts::of(self.all(run, phase).await?).current)
     }
@@ -196,6 +228,11 @@ impl Task {
         self.stop_code.as_deref() == Some("UserInitiated")
     }
 
+    /// Whether another task of its phase can have taken its place.
+    pub(crate) fn may_have_successor(&self) -> bool {
+        self.has_stopped() && (self.failed_to_start() || self.is_ahead())
+    }
+
     fn created_at(&self) -> f64 {
         self.created_at.as_ref().and_then(serde_json::Value::as_f64).unwrap_or_default()
     }
@@ -235,6 +272,12 @@ impl Task {
 impl Tasks for EcsTasks {
     async fn awaited(&self, run: &RunId, phase: Phase) -> Result<Option<AwaitedTask>, WorkflowError> {
         Ok(Attempts::of(self.all(run, phase).await?).awaited())
+    }
+
+    fn forget_listing(&self) {
+        if let Some(mut shared) = self.shared() {
+            *shared = None;
+        }
     }
 
     async fn stop_reason(&self, run: &RunId, phase: Phase) -> Option<String> {

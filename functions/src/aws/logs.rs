@@ -27,7 +27,7 @@ pub struct CloudWatchLogs {
     logs: Service,
     tasks: EcsTasks,
     group: String,
-    /// The task that ECS has last named for a phase. A position names one too, but a client can put any task there.
+    /// The task that ECS has last named for a phase. A position names one too, which ECS has to confirm: a client can put any task there.
     known_tasks: Arc<Mutex<BTreeMap<(RunId, &'static str), String>>>,
 }
 
@@ -60,9 +60,31 @@ impl CloudWatchLogs {
         Self { logs: Service::new(config, LOGS), tasks, group, known_tasks: Arc::default() }
     }
 
-    /// Lists and describes all recent tasks, which ECS throttles for the whole account.
-    async fn find_task(&self, run: &RunId, phase: Phase) -> Result<Option<String>, WorkflowError> {
-        let Some(task) = self.tasks.of(run, phase).await?.into_iter().next() else { return Ok(None) };
+    /// The same group, whose tasks are found through `tasks`.
+    #[must_use]
+    pub fn with_tasks(&self, tasks: EcsTasks) -> Self {
+        Self { tasks, ..self.clone() }
+    }
+
+    /// The task that writes the log of a phase. Only if `candidate` is not the one is the cluster listed.
+    async fn find_task(
+        &self,
+        run: &RunId,
+        phase: Phase,
+        candidate: Option<&str>,
+    ) -> Result<Option<String>, WorkflowError> {
+        let is_id = |id: &&str| {
+            id.len() >= 32 && id.len() <= 36 && id.bytes().all(|byte| byte.is_ascii_hexdigit() || byte == b'-')
+        };
+        let described = match candidate.filter(is_id) {
+            Some(id) => self.tasks.one(id, run, phase).await?,
+            None => None,
+        };
+        let task = match described.filter(|task| !task.may_have_successor()) {
+            None => self.tasks.of(run, phase).await?.into_iter().next(),
+            task => task,
+        };
+        let Some(task) = task else { return Ok(None) };
         let task = task.task_arn.as_deref().and_then(|arn| arn.rsplit('/').next()).unwrap_or_default();
 
         if let Ok(mut known) = self.known_tasks.lock() {
@@ -115,7 +137,8 @@ impl LiveLogs for CloudWatchLogs {
             return Ok(page);
         }
 
-        match self.find_task(run, phase).await?.filter(|task| Some(task) != known.as_ref()) {
+        match self.find_task(run, phase, named.or(known.as_deref())).await?.filter(|task| Some(task) != known.as_ref())
+        {
             Some(task) => self.read(&task, from).await,
             None => Ok(page),
         }

@@ -38,7 +38,7 @@ pub use kms::KmsSigner;
 pub use logs::CloudWatchLogs;
 pub use page_key::KmsPageKey;
 pub use reviewers::AwsReviewers;
-pub use s3::S3Objects;
+pub use s3::{Encryption, S3Objects};
 pub use sfn::StepFunctions;
 pub use ssm::SsmParameters;
 

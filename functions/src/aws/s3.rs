@@ -5,9 +5,10 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use aws_sdk_s3::Client;
+use aws_sdk_s3::operation::put_object::builders::PutObjectFluentBuilder;
 use aws_sdk_s3::presigning::PresigningConfig;
 use aws_sdk_s3::primitives::ByteStream;
-use aws_sdk_s3::types::ChecksumMode;
+use aws_sdk_s3::types::{ChecksumMode, ServerSideEncryption};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use plangate_base::digest::Digest;
@@ -27,13 +28,36 @@ const PRESIGNED: Duration = Duration::from_secs(900);
 pub struct S3Objects {
     client: Client,
     bucket: String,
+    encryption: Encryption,
+}
+
+/// The default encryption of a bucket. Uploads name it, because an organization's policy does not accept a default.
+#[derive(Debug, Clone)]
+pub enum Encryption {
+    /// The KMS key with this ARN.
+    Key(String),
+    /// A key that S3 manages.
+    Managed,
+    /// The function only reads.
+    Unknown,
 }
 
 impl S3Objects {
     /// The bucket with this name.
     #[must_use]
-    pub fn new(client: Client, bucket: String) -> Self {
-        Self { client, bucket }
+    pub const fn new(client: Client, bucket: String, encryption: Encryption) -> Self {
+        Self { client, bucket, encryption }
+    }
+
+    fn upload(&self, key: &str, digest: &Digest) -> PutObjectFluentBuilder {
+        let request =
+            self.client.put_object().bucket(&self.bucket).key(key).checksum_sha256(STANDARD.encode(digest.raw()));
+        match &self.encryption {
+            // Without the ARN, S3 would take its own KMS key instead of the bucket's.
+            Encryption::Key(arn) => request.server_side_encryption(ServerSideEncryption::AwsKms).ssekms_key_id(arn),
+            Encryption::Managed => request.server_side_encryption(ServerSideEncryption::Aes256),
+            Encryption::Unknown => request,
+        }
     }
 
     /// The token of the execution that waits for the receipt with this key. Runners of release 0.1 write none.
@@ -58,13 +82,7 @@ impl S3Objects {
 impl Presigner for S3Objects {
     async fn put(&self, key: &str, digest: &Digest, bytes: u64) -> Result<Presigned, ObjectError> {
         let config = PresigningConfig::expires_in(PRESIGNED).map_err(|e| unavailable(key, e.to_string()))?;
-        let request = self
-            .client
-            .put_object()
-            .bucket(&self.bucket)
-            .key(key)
-            .content_length(i64::try_from(bytes).unwrap_or(i64::MAX))
-            .checksum_sha256(STANDARD.encode(digest.raw()));
+        let request = self.upload(key, digest).content_length(i64::try_from(bytes).unwrap_or(i64::MAX));
         Ok(presigned(&request.presigned(config).await.map_err(|error| unavailable(key, kind(&error)))?))
     }
 
@@ -163,15 +181,7 @@ impl Objects for S3Objects {
     }
 
     async fn put_new(&self, key: &str, bytes: Vec<u8>) -> Result<PutOutcome, ObjectError> {
-        let digest = Digest::of(&bytes);
-        let request = self
-            .client
-            .put_object()
-            .bucket(&self.bucket)
-            .key(key)
-            .if_none_match("*")
-            .checksum_sha256(STANDARD.encode(digest.raw()))
-            .body(ByteStream::from(bytes));
+        let request = self.upload(key, &Digest::of(&bytes)).if_none_match("*").body(ByteStream::from(bytes));
         match request.send().await {
             Ok(answer) => Ok(PutOutcome::Written { version_id: answer.version_id }),
             // 412: it is there. 409: somebody is writing it at this moment; whoever asks again finds it there.

@@ -8,7 +8,7 @@ use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
 use plangate_base::types::Phase;
 use plangate_control::background::sweep::{Swept, sweep, sweep_one};
-use plangate_control::ports::tasks::{AwaitedTask, Tasks as _};
+use plangate_control::ports::tasks::{AwaitedTask, Tasks};
 use plangate_control::ports::workflow::Workflow as _;
 use plangate_control::runs::phase_logs::archive_log;
 use plangate_control::runs::task_ahead::{after_heartbeat, awaiting_token};
@@ -48,7 +48,6 @@ pub(crate) async fn main() -> Result<(), lambda_runtime::Error> {
 }
 
 async fn handle(clients: &'static Clients, event: Event, now: Timestamp) -> Result<Swept, FunctionError> {
-    let Clients { objects, tasks, logs, .. } = clients;
     let context = &clients.context(now);
     if let Some(key) = event.receipt.as_ref().filter(|key| !key.starts_with("receipts/")) {
         if let Some(reason) = after_heartbeat(context, key, &optional_env("PLANGATE_TASK_DEFINITION")).await? {
@@ -70,9 +69,11 @@ async fn handle(clients: &'static Clients, event: Event, now: Timestamp) -> Resu
             return Ok(Swept { woken: u64::from(woken), ..Swept::default() });
         }
     }
+    let (objects, tasks) = (&clients.objects, &clients.tasks.sharing_listing());
+    let logs = &clients.logs.with_tasks(tasks.clone());
     let run = event.run.as_deref().or_else(|| event.task.run());
     let (swept, ended) = match run.and_then(|run| run.parse().ok()) {
-        Some(run) => after_event(clients, &run, now).await,
+        Some(run) => after_event(clients, tasks, &run, now).await,
         None => sweep(context, tasks).await?,
     };
     for run in ended {
@@ -123,11 +124,11 @@ async fn after_task(clients: &Clients, ended: &Task, token: &str) -> Result<bool
 }
 
 /// Sweeps a run whose execution or task has ended. The workspace's lock is free only after both.
-async fn after_event(clients: &Clients, run: &RunId, now: Timestamp) -> (Swept, Vec<Run>) {
+async fn after_event(clients: &Clients, tasks: &dyn Tasks, run: &RunId, now: Timestamp) -> (Swept, Vec<Run>) {
     let began = Instant::now();
     loop {
         let passed = u32::try_from(began.elapsed().as_secs()).unwrap_or(u32::MAX);
-        let (swept, ended) = sweep_one(&clients.context(now.plus_seconds(passed)), &clients.tasks, run).await;
+        let (swept, ended) = sweep_one(&clients.context(now.plus_seconds(passed)), tasks, run).await;
         if swept.stopping == 0 || began.elapsed() >= PATIENCE {
             return (swept, ended);
         }

@@ -30,7 +30,7 @@ async fn handle(clients: &'static Clients, _: IgnoredAny, now: Timestamp) -> Res
         return Ok(Answer { witnessed, copied: 0 });
     }
     // The witness is written. An error here raises the alarm, and the next call copies what is missing.
-    let copied = copy_witnesses(&archive, &clients.bucket(bucket.clone()), witnessed.seq).await;
+    let copied = copy_witnesses(&archive, &clients.witness_copy(bucket.clone()), witnessed.seq).await;
     let copied = copied.inspect_err(|error| tracing::error!(%error, bucket, "the witnesses were not copied"))?;
     Ok(Answer { witnessed, copied })
 }

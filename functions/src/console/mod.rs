@@ -34,6 +34,7 @@ const REQUIRED_ENV: &[&str] = &["PLANGATE_CONSOLE", "PLANGATE_ADMINISTRATOR", "P
 /// # Errors
 /// An environment variable is missing, or the Lambda runtime does not answer.
 pub async fn serve() -> Result<(), lambda_runtime::Error> {
+    crate::runtime::trust_authorities().await?;
     run_on_events(REQUIRED_ENV, handle).await
 }
 

@@ -211,7 +211,12 @@ fn send(request: http::Request<Vec<u8>>) -> Result<http::Response<Vec<u8>>, Prov
         copy = copy.header(name, value);
     }
     let client = Client::new(PATIENCE);
-    let silent = |_| ProviderError::new("the identity provider does not respond");
+    let silent = |error: plangate_http::SendError| match error.is_untrusted_certificate() {
+        true => ProviderError::new(
+            "the identity provider's TLS certificate is from an authority that is not in `TrustedAuthoritiesParameter`",
+        ),
+        false => ProviderError::new("the identity provider does not respond"),
+    };
     let answer = if body.is_empty() { client.send(copy, ()) } else { client.send(copy, body) }.map_err(silent)?;
     let mut response = http::Response::builder().status(answer.status());
     for (name, value) in answer.headers() {

@@ -104,6 +104,7 @@ impl Change {
 /// # Errors
 /// An environment variable is missing, or the Lambda runtime does not answer.
 pub async fn serve() -> Result<(), lambda_runtime::Error> {
+    crate::runtime::trust_authorities().await?;
     run_on_events(REQUIRED_ENV, handle).await
 }
 

@@ -37,6 +37,7 @@ static PROCESS: OnceLock<String> = OnceLock::new();
 /// # Errors
 /// An environment variable is missing, or the Lambda runtime does not answer.
 pub async fn serve() -> Result<(), lambda_runtime::Error> {
+    crate::runtime::trust_authorities().await?;
     run_on_events(REQUIRED_ENV, handle).await
 }
 
@@ -64,6 +65,7 @@ async fn handle(clients: &'static Clients, event: StreamEvent, now: Timestamp) -
         console: ConsoleUrls::new(&console),
         format: *format,
         has_decisions: optional_env("PLANGATE_PULL_REQUEST_DECISIONS") == "ENABLED",
+        condenses: optional_env("PLANGATE_CONDENSE_PULL_REQUESTS") == "ENABLED",
         by: PROCESS.get_or_init(|| process),
         pauses: &PAUSES,
     };

@@ -9,14 +9,15 @@ use plangate_base::record_format::RecordFormat;
 use plangate_base::time::Timestamp;
 use plangate_control::StepContext;
 use plangate_control::configuration::document_write::ConfigurationRules;
+use plangate_control::ports::parameters::Parameters as _;
 use plangate_control::table::metered::MeteredStore;
 use plangate_records::config::workspace::LONGEST_PLAN_EXPIRY;
 use plangate_reviewer::Network;
 
 use crate::aws;
 use crate::aws::{
-    AsyncFunction, AwsReviewers, CloudWatchLogs, DynamoStore, EcsTasks, EventBridge, GuardFunction, KmsAppKey,
-    KmsPageKey, KmsSigner, S3Objects, SsmParameters, StepFunctions,
+    AsyncFunction, AwsReviewers, CloudWatchLogs, DynamoStore, EcsTasks, Encryption, EventBridge, GuardFunction,
+    KmsAppKey, KmsPageKey, KmsSigner, S3Objects, SsmParameters, StepFunctions,
 };
 use crate::runtime::env::{InvalidEnv, limit_env, optional_env, required_env, seconds_env};
 use crate::runtime::log::installation_and_function;
@@ -66,7 +67,11 @@ impl Clients {
                 required_env("PLANGATE_TABLE")?,
                 required_env("PLANGATE_AUDIT_TABLE")?,
             )),
-            objects: S3Objects::new(aws_sdk_s3::Client::new(&config), required_env("PLANGATE_BUCKET")?),
+            objects: S3Objects::new(
+                aws_sdk_s3::Client::new(&config),
+                required_env("PLANGATE_BUCKET")?,
+                gate_encryption(),
+            ),
             workflow: StepFunctions::new(
                 aws_sdk_sfn::Client::new(&config),
                 optional_env("PLANGATE_MACHINE_PLAN_ONLY"),
@@ -99,13 +104,13 @@ impl Clients {
     /// The locked bucket of the audit archive.
     #[must_use]
     pub fn archive(&self) -> S3Objects {
-        self.bucket(optional_env("PLANGATE_ARCHIVE"))
+        S3Objects::new(aws_sdk_s3::Client::new(&self.config), optional_env("PLANGATE_ARCHIVE"), gate_encryption())
     }
 
-    /// The bucket with this name, which can be in another account.
+    /// The bucket of infra/witness-copy.yaml with this name, which can be in another account.
     #[must_use]
-    pub fn bucket(&self, name: String) -> S3Objects {
-        S3Objects::new(aws_sdk_s3::Client::new(&self.config), name)
+    pub fn witness_copy(&self, name: String) -> S3Objects {
+        S3Objects::new(aws_sdk_s3::Client::new(&self.config), name, Encryption::Managed)
     }
 
     /// The event bus for status changes of runs.
@@ -157,6 +162,24 @@ impl Clients {
     }
 }
 
+fn gate_encryption() -> Encryption {
+    Some(optional_env("PLANGATE_GATE_KEY")).filter(|arn| !arn.is_empty()).map_or(Encryption::Unknown, Encryption::Key)
+}
+
+/// Makes the HTTP clients that are created afterwards trust the company's certificate authorities too, if the installation names some.
+///
+/// # Errors
+/// Their parameter cannot be read, or has no certificate.
+pub async fn trust_authorities() -> Result<(), lambda_runtime::Error> {
+    let name = optional_env("PLANGATE_AUTHORITIES");
+    if name.is_empty() {
+        return Ok(());
+    }
+    let config = aws::configuration(&optional_env("AWS_LAMBDA_FUNCTION_NAME")).await;
+    let pem = SsmParameters::new(&config).secret(&name).await?.unwrap_or_default();
+    plangate_http::trust_authorities(&pem).map_err(|problem| format!("the SSM parameter `{name}` {problem}").into())
+}
+
 /// Reads 16 random bytes from the operating system, if it has any.
 #[must_use]
 pub fn random() -> Option<[u8; 16]> {
@@ -187,7 +210,7 @@ impl WorkspaceClients {
         let bucket = required_env("PLANGATE_BUCKET")?;
         let config = aws::configuration(&optional_env("AWS_LAMBDA_FUNCTION_NAME")).await;
         Ok(Self {
-            objects: S3Objects::new(aws_sdk_s3::Client::new(&config), bucket),
+            objects: S3Objects::new(aws_sdk_s3::Client::new(&config), bucket, Encryption::Unknown),
             parameters: SsmParameters::new(&config),
             workspace,
             network: match optional_env("PLANGATE_NETWORK").as_str() {

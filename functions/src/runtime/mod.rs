@@ -24,7 +24,7 @@ use serde::{Deserialize, Serialize};
 use tracing::field::Empty;
 use tracing::{Instrument as _, Span};
 
-pub use clients::{Clients, WorkspaceClients, random};
+pub use clients::{Clients, WorkspaceClients, random, trust_authorities};
 pub use env::{InvalidEnv, optional_env};
 pub use plangate_control::{Cached, Pause};
 

@@ -11,7 +11,7 @@ use base64::Engine as _;
 use tokio::runtime::Handle;
 
 use super::{Aws, failed};
-use crate::cloud::{LISTED, LargeObjects, Listed, LocalFile, Place};
+use crate::cloud::{LISTED, LargeObjects, Listed, LocalFile, Place, Protection};
 use crate::error::{Result, RunnerError};
 use crate::stop::Stop;
 
@@ -63,6 +63,8 @@ impl LargeObjects for Aws {
             })?;
             let request = self.s3.put_object().bucket(place.bucket).key(place.key).checksum_sha256(checksum);
             let request = request.content_length(i64::try_from(file.bytes).unwrap_or(i64::MAX)).body(body);
+            let (encryption, key) = self.encryption(place, Protection::Bucket);
+            let request = request.set_server_side_encryption(encryption).set_ssekms_key_id(key);
             tokio::select! {
                 done = request.customize().config_override(settings).send() => {
                     done.map(drop).map_err(|error| failed("PutObject", &place, &error))
@@ -77,6 +79,8 @@ impl LargeObjects for Aws {
         let source = format!("{}/{}", place.bucket, place.key);
         let request = self.s3.copy_object().copy_source(source).bucket(place.bucket).key(place.key);
         let request = request.metadata_directive(MetadataDirective::Replace);
+        let (encryption, key) = self.encryption(place, Protection::Bucket);
+        let request = request.set_server_side_encryption(encryption).set_ssekms_key_id(key);
         self.wait(request.send()).map(drop).map_err(|error| failed("CopyObject", &place, &error))
     }
 }

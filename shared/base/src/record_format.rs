@@ -77,6 +77,7 @@ pub enum Feature {
     FailureCauses,
     ApplyWarnings,
     ReviewedRollbacks,
+    FewerRequests,
 }
 
 impl Feature {
@@ -137,6 +138,7 @@ impl Feature {
             Self::FailureCauses => (RecordFormat::V6, "recording the cause of a failure"),
             Self::ApplyWarnings => (RecordFormat::V6, "recording what can interrupt an apply"),
             Self::ReviewedRollbacks => (RecordFormat::V6, "recording that a rollback returns to a reviewed merge"),
+            Self::FewerRequests => (RecordFormat::V6, "reading and writing pull requests less often"),
             Self::Readers => (RecordFormat::V4, "recording which workspaces read changed outputs"),
             Self::Layers => (RecordFormat::V3, "sharing outputs between workspaces, or a dependency order"),
             Self::Targets => (RecordFormat::V4, "recording the target branch of a pull request's plans"),

@@ -13,6 +13,7 @@ pub mod freeze;
 pub mod interrupt;
 pub mod migrate;
 pub mod propose;
+pub mod pull_request_runs;
 pub mod purge;
 mod unlock;
 pub mod withdraw;

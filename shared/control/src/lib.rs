@@ -25,6 +25,7 @@ mod limits;
 mod pause;
 pub mod principals;
 pub mod pull_requests;
+pub mod rate_limits;
 pub mod refused_callers;
 pub mod retry_run;
 pub mod runs;

@@ -1,8 +1,8 @@
-//! Pull requests: what pipelines report about them, what wakes their function, its record of each, and the runs that it proposes.
+//! Pull requests: what pipelines report about them, what wakes their function, and its record of each.
 
 pub mod events;
+pub mod memos;
 pub mod merge_status;
-pub mod proposals;
 pub mod records;
 pub mod reports;
 pub mod retries;

@@ -15,12 +15,14 @@ pub enum ClientError {
     Repository(String),
 }
 
-/// Whether a call failed because the token or the GitHub App is missing, expired, revoked or lacks a permission.
+/// Whether a call failed because the token or the GitHub App is missing, expired, revoked or lacks a permission, or because
+/// the server's certificate is not trusted. An administrator has to act in each case.
 #[must_use]
 pub fn is_credential_refused(error: &CallError) -> bool {
     matches!(
         error.code(),
-        "http_401"
+        CallError::UNTRUSTED_CERTIFICATE
+            | "http_401"
             | "no_token"
             | "no_permission"
             | "no_such_project_or_no_permission"

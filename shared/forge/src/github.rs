@@ -10,7 +10,7 @@ mod known_answers;
 mod pull_requests;
 mod reviews;
 
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Arc, Mutex, PoisonError};
 
 use async_trait::async_trait;
 use plangate_base::purpose::{CommitId, RepositoryName};
@@ -31,6 +31,7 @@ use crate::error::{CallError, ClientError};
 use crate::facts::{Account, Comment, Decision, LastEdit, PullRequestFacts, Readiness};
 use crate::history::{BranchUpdate, CommitNode};
 use crate::http::{Answer, Request, all_pages, now};
+use crate::rate_limits::RateLimits;
 use crate::status::{ShownStatus, Status};
 
 /// How long before its end a token is renewed, in seconds.
@@ -45,6 +46,7 @@ pub struct GitHub {
     owner: String,
     name: String,
     token: Mutex<Option<RepositoryToken>>,
+    limits: Arc<RateLimits>,
 }
 
 #[derive(Deserialize)]
@@ -94,6 +96,7 @@ impl GitHub {
             owner: (*owner).to_owned(),
             name: (*name).to_owned(),
             token: Mutex::default(),
+            limits: app.limits_of(owner),
         })
     }
 
@@ -102,11 +105,11 @@ impl GitHub {
         let request = request.below(&self.path);
         let known = self.app.known.find(&request);
         let sent = request.clone().unless(known.as_ref());
-        let answer = match self.app.api.send(&self.token().await?, sent.clone()).await {
+        let answer = match self.limits.send(&self.app.api, &self.token().await?, sent.clone()).await {
             // Somebody has revoked the token, or has changed the permissions of the App.
             Err(error) if error.code() == "http_401" => {
                 *self.token.lock().unwrap_or_else(PoisonError::into_inner) = None;
-                self.app.api.send(&self.token().await?, sent).await?
+                self.limits.send(&self.app.api, &self.token().await?, sent).await?
             }
             answer => answer?,
         };
@@ -142,6 +145,14 @@ impl GitHub {
 impl Forge for GitHub {
     async fn pull_request(&self, number: u64) -> Result<Option<PullRequestFacts>, CallError> {
         self.read_pull_request(number).await
+    }
+
+    async fn changed_pull_requests(&self, since: Timestamp) -> Result<Vec<u64>, CallError> {
+        self.read_changed(since).await
+    }
+
+    fn reserved_for(&self) -> Option<u32> {
+        self.limits.reserved_for()
     }
 
     async fn readiness(&self, pull_request: &PullRequestFacts) -> Result<Readiness, CallError> {

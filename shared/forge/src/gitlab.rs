@@ -7,6 +7,7 @@ mod notes;
 mod reviews;
 mod statuses;
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
@@ -24,6 +25,7 @@ use crate::error::{CallError, ClientError};
 use crate::facts::{Account, Comment, LastEdit, PullRequestFacts, Readiness};
 use crate::history::{BranchUpdate, CommitNode};
 use crate::http::{Answer, Api, Request, all_pages};
+use crate::rate_limits::RateLimits;
 use crate::status::{ShownStatus, Status};
 
 /// GitLab at its address. The clients of all projects share its connections.
@@ -31,6 +33,7 @@ use crate::status::{ShownStatus, Status};
 pub struct GitLabServer {
     api: Api,
     graphql: Api,
+    limits: Arc<RateLimits>,
     host: String,
     /// What the names of its projects begin with, such as `gitlab.com/`.
     root: String,
@@ -41,6 +44,7 @@ pub struct GitLabServer {
 pub struct GitLab {
     api: Api,
     graphql: Api,
+    limits: Arc<RateLimits>,
     token: Token,
     /// The groups and the project.
     name: String,
@@ -96,7 +100,7 @@ impl GitLabServer {
         let root = format!("{host}{}/", address.path().trim_end_matches('/'));
         let at =
             |path| Api::new(&format!("{}{path}", url.trim().trim_end_matches('/')), "application/json", None, within);
-        Ok(Self { api: at("/api/v4")?, graphql: at("/api")?, host, root })
+        Ok(Self { api: at("/api/v4")?, graphql: at("/api")?, limits: Arc::default(), host, root })
     }
 
     /// The name of its host.
@@ -119,6 +123,7 @@ impl GitLab {
         Ok(Self {
             api: server.api.clone(),
             graphql: server.graphql.clone(),
+            limits: server.limits.clone(),
             name: project.to_owned(),
             token: token.clone(),
             path: format!("/projects/{}", encoded(project)),
@@ -127,13 +132,13 @@ impl GitLab {
 
     /// Calls the API. The path follows that of the project.
     async fn call(&self, request: Request) -> Result<Answer, CallError> {
-        let mut answer = self.api.send(&self.token, request.clone().below(&self.path)).await?;
+        let mut answer = self.limits.send(&self.api, &self.token, request.clone().below(&self.path)).await?;
         if answer.status == 405 {
             // After a project was moved, GitLab redirects only what reads. The rest needs the project's number:
             // https://docs.gitlab.com/api/rest
             let project = self.api.send(&self.token, Request::get(self.path.as_str())).await?;
             let Project { id } = project.json()?;
-            answer = self.api.send(&self.token, request.below(&format!("/projects/{id}"))).await?;
+            answer = self.limits.send(&self.api, &self.token, request.below(&format!("/projects/{id}"))).await?;
         }
         // GitLab answers the same if the token may not read the project.
         if answer.status == 404 && answer.message().contains("Project Not Found") {
@@ -151,6 +156,14 @@ impl GitLab {
 impl Forge for GitLab {
     async fn pull_request(&self, number: u64) -> Result<Option<PullRequestFacts>, CallError> {
         self.read_merge_request(number).await
+    }
+
+    async fn changed_pull_requests(&self, since: Timestamp) -> Result<Vec<u64>, CallError> {
+        self.read_changed(since).await
+    }
+
+    fn reserved_for(&self) -> Option<u32> {
+        self.limits.reserved_for()
     }
 
     async fn readiness(&self, pull_request: &PullRequestFacts) -> Result<Readiness, CallError> {

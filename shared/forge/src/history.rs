@@ -5,7 +5,7 @@ use plangate_base::purpose::CommitId;
 use crate::facts::Account;
 
 /// The most commits that [`Forge::commits_between`](crate::Forge::commits_between) lists.
-pub(crate) const MAX_COMMITS: usize = 2_000;
+pub const MAX_COMMITS: usize = 2_000;
 
 /// A commit with its parents.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -1,4 +1,4 @@
-//! What the APIs of both forges share: redirects on the same host, rate limits and pages.
+//! What the APIs of both forges share: redirects on the same host, temporary failures and pages.
 
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
@@ -22,10 +22,6 @@ pub(crate) const PAGE: usize = 100;
 
 /// The most pages of a list. Longer lists are refused, because a part of them could lead to a wrong decision.
 const PAGES: usize = 50;
-
-/// How many seconds to wait after too many requests, if the forge does not say it. GitHub asks for at least a minute:
-/// <https://docs.github.com/en/rest/using-the-rest-api/best-practices-for-using-the-rest-api>.
-const PAUSE: u32 = 60;
 
 /// The API of a forge.
 #[derive(Debug, Clone)]
@@ -111,13 +107,11 @@ impl Api {
         Ok(Self { client: Client::new(within), base, accept, version })
     }
 
-    /// Sends a request on a thread of its own, because the client blocks. An answer with an error is an answer, too, unless the forge
-    /// asks to be called later.
-    pub(crate) async fn send(&self, token: &Token, request: Request) -> Result<Answer, CallError> {
+    /// Gets an answer with any status, on a thread of its own, because the client blocks.
+    pub(crate) async fn exchange(&self, token: &Token, request: Request) -> Result<Answer, CallError> {
         let (api, token) = (self.clone(), token.clone());
         let answer = tokio::task::spawn_blocking(move || api.follow(&token, &request)).await;
-        let answer = answer.unwrap_or_else(|_| Err(CallError::later("no_answer")))?;
-        answer.postponed().map_or(Ok(answer), Err)
+        answer.unwrap_or_else(|_| Err(CallError::later("no_answer")))
     }
 
     /// Repeats the request at the address to which the forge has moved the repository. Both forges want the same method and body there.
@@ -177,10 +171,9 @@ fn redirected(from: &str, location: &str) -> Option<String> {
 
 fn unanswered(error: SendError) -> CallError {
     match error.kind {
-        SendErrorKind::Timeout => CallError::later("timeout"),
         SendErrorKind::TooLarge => CallError::never("answer_too_long"),
         SendErrorKind::InvalidRequest => CallError::never("invalid_request"),
-        _ => CallError::later("no_answer"),
+        _ => error.into(),
     }
 }
 
@@ -229,20 +222,7 @@ impl Answer {
     }
 
     /// The error of an answer after which the same call may succeed later.
-    fn postponed(&self) -> Option<CallError> {
-        let is_limited = match self.status {
-            429 => true,
-            // GitHub refuses with this status for many reasons.
-            403 => {
-                self.number("retry-after").is_some()
-                    || self.number("x-ratelimit-remaining") == Some(0)
-                    || self.message().to_ascii_lowercase().contains("rate limit")
-            }
-            _ => false,
-        };
-        if is_limited {
-            return Some(CallError::Later { code: "rate_limited".to_owned(), after: Some(self.pause()) });
-        }
+    pub(crate) fn temporary_failure(&self) -> Option<CallError> {
         // A token that is being replaced is refused for a short time. GitLab answers 409 while it handles another status of a commit.
         let is_temporary = matches!(self.status, 401 | 408 | 409 | 425 | 500..=599);
         is_temporary.then(|| CallError::Later {
@@ -251,17 +231,7 @@ impl Answer {
         })
     }
 
-    /// How many seconds the forge wants to be left alone.
-    fn pause(&self) -> u32 {
-        let now = now();
-        let until = |name| self.number(name).map(|reset| reset.saturating_sub(now).max(1));
-        let is_used_up = self.number("x-ratelimit-remaining") == Some(0);
-        let reset = if is_used_up { until("x-ratelimit-reset") } else { None };
-        let seconds = self.number("retry-after").or(reset).or_else(|| until("ratelimit-reset"));
-        seconds.and_then(|seconds| seconds.try_into().ok()).unwrap_or(PAUSE)
-    }
-
-    fn number(&self, header: &str) -> Option<u64> {
+    pub(crate) fn number(&self, header: &str) -> Option<u64> {
         self.headers.get(header)?.to_str().ok()?.trim().parse().ok()
     }
 }

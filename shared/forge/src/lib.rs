@@ -9,6 +9,7 @@ mod gitlab;
 mod history;
 mod http;
 mod moment;
+mod rate_limits;
 mod status;
 pub mod webhook;
 
@@ -17,8 +18,9 @@ pub use error::{CallError, ClientError, is_credential_refused};
 pub use facts::{Account, Comment, LastEdit, Pipeline, PullRequestFacts, Readiness};
 pub use github::{AppSigner, GitHub, GitHubApp};
 pub use gitlab::{GitLab, GitLabServer};
-pub use history::{BranchUpdate, CommitNode};
+pub use history::{BranchUpdate, CommitNode, MAX_COMMITS};
 pub use plangate_http::Token;
+pub use rate_limits::RateLimit;
 pub use status::{ShownStatus, State, Status};
 
 use async_trait::async_trait;
@@ -30,6 +32,14 @@ use plangate_base::time::Timestamp;
 pub trait Forge: Send + Sync {
     /// The facts about a pull request. `None` if there is none with this number.
     async fn pull_request(&self, number: u64) -> Result<Option<PullRequestFacts>, CallError>;
+
+    /// The pull requests that were pushed to, commented on, reviewed, edited, merged or closed since a time.
+    async fn changed_pull_requests(&self, since: Timestamp) -> Result<Vec<u64>, CallError>;
+
+    /// The seconds until the forge counts requests anew, if those that are left should be kept for approved applies.
+    fn reserved_for(&self) -> Option<u32> {
+        None
+    }
 
     /// What the requirements of a workspace need. It takes several requests, so it is read only where an apply can follow.
     async fn readiness(&self, pull_request: &PullRequestFacts) -> Result<Readiness, CallError>;

@@ -1,11 +1,13 @@
 //! The clients. A response with any status is a success.
 
 use std::net::IpAddr;
+use std::sync::OnceLock;
 use std::time::Duration;
 
 use http::request::Builder;
 use http::{HeaderMap, Uri};
 use ureq::config::ConfigBuilder;
+use ureq::tls::{Certificate, PemItem, RootCerts, TlsConfig, parse_pem};
 use ureq::typestate::AgentScope;
 use ureq::unversioned::resolver::DefaultResolver;
 use ureq::unversioned::transport::DefaultConnector;
@@ -20,6 +22,27 @@ pub(crate) fn config() -> ConfigBuilder<AgentScope> {
     Agent::config_builder().http_status_as_error(false).max_redirects(0).user_agent(agent)
 }
 
+static AUTHORITIES: OnceLock<RootCerts> = OnceLock::new();
+
+/// Makes each later [`Client::new`] of this process trust the authorities in `pem` beside Mozilla's. Only the first call counts.
+///
+/// # Errors
+/// The text has no certificate, or a damaged one.
+pub fn trust_authorities(pem: &str) -> Result<(), &'static str> {
+    let mut added = Vec::new();
+    for item in parse_pem(pem.trim_start_matches('\u{feff}').as_bytes()) {
+        if let PemItem::Certificate(certificate) = item.map_err(|_| "is not valid PEM")? {
+            added.push(certificate);
+        }
+    }
+    if added.is_empty() {
+        return Err("has no PEM certificate");
+    }
+    let public = webpki_root_certs::TLS_SERVER_ROOT_CERTS.iter().map(|der| Certificate::from_der(der));
+    AUTHORITIES.get_or_init(|| RootCerts::from(public.chain(added)));
+    Ok(())
+}
+
 /// The client of a function. Its clones share connections.
 #[derive(Debug, Clone)]
 pub struct Client(Agent);
@@ -28,7 +51,8 @@ impl Client {
     /// Uses the proxy of the environment. A request takes at most `within`, from name resolution to the last byte.
     #[must_use]
     pub fn new(within: Duration) -> Self {
-        Self(Agent::new_with_config(config().timeout_global(Some(within)).build()))
+        let tls = TlsConfig::builder().root_certs(AUTHORITIES.get().cloned().unwrap_or(RootCerts::WebPki)).build();
+        Self(Agent::new_with_config(config().tls_config(tls).timeout_global(Some(within)).build()))
     }
 
     /// Connects only to addresses that `check` allows, and so uses no proxy.

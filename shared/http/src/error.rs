@@ -36,6 +36,12 @@ pub enum SendErrorKind {
 pub(crate) struct Forbidden(pub(crate) String);
 
 impl SendError {
+    /// Whether no trusted authority has signed the server's certificate. rustls reaches us as an I/O error with this name in its text.
+    #[must_use]
+    pub fn is_untrusted_certificate(&self) -> bool {
+        self.detail.contains("UnknownIssuer")
+    }
+
     pub(crate) fn unsent(kind: SendErrorKind, detail: impl ToString) -> Self {
         Self { kind, reached: false, detail: detail.to_string() }
     }
@@ -97,7 +103,20 @@ pub enum CallError {
     },
 }
 
+impl From<SendError> for CallError {
+    fn from(error: SendError) -> Self {
+        Self::later(match error.kind {
+            SendErrorKind::Timeout => "timeout",
+            _ if error.is_untrusted_certificate() => Self::UNTRUSTED_CERTIFICATE,
+            _ => "no_answer",
+        })
+    }
+}
+
 impl CallError {
+    /// The code of a call whose server has a certificate from an unknown authority.
+    pub const UNTRUSTED_CERTIFICATE: &'static str = "untrusted_certificate";
+
     /// The short word.
     #[must_use]
     pub fn code(&self) -> &str {

@@ -7,7 +7,7 @@ mod resolver;
 mod token;
 mod workstation;
 
-pub use client::{Client, Response};
+pub use client::{Client, Response, trust_authorities};
 pub use error::{CallError, SendError, SendErrorKind};
 pub use token::Token;
 pub use ureq::SendBody;

@@ -2,20 +2,26 @@
 
 use std::time::Instant;
 
+use plangate_base::purpose::RepositoryName;
+use plangate_base::record_format::Feature;
 use plangate_base::time::Timestamp;
 use plangate_control::Error;
-use plangate_control::pull_requests::records::due;
+use plangate_control::pull_requests::records::{concerns_approved_run, due, find};
 use plangate_control::table::keys::REPORTS;
 use plangate_control::table::metered::emit;
+use plangate_forge::CallError;
 use plangate_records::audit::measure::Measurement;
 use plangate_records::pull_request::PullRequestId;
 use tracing::Instrument as _;
 
 use crate::reconciler::Worker;
-use crate::wakes;
+use crate::survey::ReconcileError;
+use crate::{changes, wakes};
 
 /// Further pull requests wait for the next scheduled call.
 const MAX_DUE_PULL_REQUESTS: usize = 200;
+
+type Positioned = Vec<(usize, PullRequestId)>;
 
 impl Worker<'_> {
     /// Reconciles the pull requests that are due without an event. None begins after `deadline`.
@@ -24,13 +30,63 @@ impl Worker<'_> {
     /// The table does not respond.
     pub async fn reconcile_due(&self, now: Timestamp, deadline: Instant) -> Result<(), Error> {
         let clock = clock_from(now);
-        for id in due(self.store, now, MAX_DUE_PULL_REQUESTS).await? {
-            if Instant::now() >= deadline {
-                break;
+        let due = Vec::from_iter(due(self.store, now, MAX_DUE_PULL_REQUESTS).await?.into_iter().enumerate());
+        let (urgent, others) = self.split_urgent(due, now).await;
+        let is_in_time = || Instant::now() < deadline;
+        for (_, id) in urgent.iter().take_while(|_| is_in_time()) {
+            self.try_reconcile(id, true, clock()).await;
+        }
+
+        let mut others = Vec::from_iter(others.into_iter().map(|(_, id)| id));
+        if self.format.allows(Feature::FewerRequests) {
+            for repository in changes::repositories(self.store).await?.iter().take_while(|_| is_in_time()) {
+                match self.want_changed(repository, clock()).await {
+                    Ok(mut changed) => {
+                        changed.retain(|id| !others.contains(id));
+                        others.extend(changed);
+                    }
+                    Err(error) => tracing::warn!(%repository, %error, "the changed pull requests were not listed"),
+                }
             }
-            self.try_reconcile(&id, true, clock()).await;
+        }
+        for id in others.iter().take_while(|_| is_in_time()) {
+            self.try_reconcile(id, true, clock()).await;
         }
         Ok(())
+    }
+
+    async fn want_changed(
+        &self,
+        repository: &RepositoryName,
+        now: Timestamp,
+    ) -> Result<Vec<PullRequestId>, ReconcileError> {
+        let pause = self.forges.pause(repository);
+        let forge = self.forges.client(repository).await?;
+        let may_ask = pause.seconds_left(Instant::now()).is_none();
+        let Some(forge) = forge.filter(|forge| may_ask && forge.reserved_for().is_none()) else {
+            return Ok(Vec::new());
+        };
+
+        let changed = changes::want_changed(self.store, forge.as_ref(), repository, now).await;
+        if let Err(ReconcileError::Forge(CallError::Later { after: Some(after), .. })) = &changed {
+            pause.begin(Instant::now(), *after);
+        }
+        changed
+    }
+
+    /// Separates the pull requests that concern an approved run from the others. Both keep their order, so that no apply overtakes
+    /// a withdrawal.
+    async fn split_urgent(&self, all: Positioned, now: Timestamp) -> (Positioned, Positioned) {
+        if all.len() < 2 {
+            return (all, Vec::new());
+        }
+        let (mut urgent, mut others) = (Vec::new(), Vec::new());
+        for (position, id) in all {
+            let is_urgent = async { concerns_approved_run(self.store, &find(self.store, &id).await?, now).await };
+            // The reconciliation reports the error.
+            if is_urgent.await.unwrap_or(true) { &mut urgent } else { &mut others }.push((position, id));
+        }
+        (urgent, others)
     }
 
     /// Reconciles the pull requests that `changed` concerns: the positions and partition keys of a batch of the table's stream.
@@ -50,13 +106,15 @@ impl Worker<'_> {
             self.workspaces.forget();
         }
 
-        let mut retry_from = None;
-        for (position, id) in wakes::concerned(self.store, self.format, changed.iter().copied()).await? {
+        let concerned = wakes::concerned(self.store, self.format, changed.iter().copied()).await?;
+        let (urgent, others) = self.split_urgent(concerned, now).await;
+        let mut left = Vec::new();
+        for (position, id) in urgent.into_iter().chain(others) {
             if Instant::now() >= deadline || !self.try_reconcile(&id, false, clock()).await {
-                retry_from.get_or_insert(position);
+                left.push(position);
             }
         }
-        Ok(retry_from)
+        Ok(left.into_iter().min())
     }
 
     /// Returns false if a retry could get further.

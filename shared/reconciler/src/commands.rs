@@ -133,7 +133,10 @@ impl CommandInterpreter<'_> {
                 "The comment was edited, possibly by someone else. Post the command in a new comment.".to_owned()
             );
         }
-        if message.at.seconds_until(self.situation.now) > MAX_COMMAND_AGE_SECONDS {
+        // A rate limit or an outage delays the apply as long as the command that stops it, so that one must still count.
+        let stops =
+            Command::parse(&message.line).is_ok_and(|command| matches!(command.verb, Verb::Cancel | Verb::Reject));
+        if message.at.seconds_until(self.situation.now) > MAX_COMMAND_AGE_SECONDS && !stops {
             return Err(
                 "This command expired: it took more than 15 minutes to reach plangate. Post it again.".to_owned()
             );

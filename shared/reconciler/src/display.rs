@@ -30,6 +30,9 @@ pub(crate) fn is_report_due(record: &PullRequestRecord, now: Timestamp) -> bool 
 /// The status for all workspaces together, and what those of the workspaces begin with.
 const OVERALL: &str = "plangate";
 
+/// A pull request that affects more workspaces is wide. Each status takes about five writes, and GitHub allows 500 an hour.
+const MAX_NARROW_WORKSPACES: usize = 20;
+
 const UNREPORTED: &str = "The pipeline has not reported this commit. Check that it runs `plangate repo plan`";
 
 /// A workspace in the pull request.
@@ -47,6 +50,8 @@ pub(crate) struct Row<'a> {
     pub(crate) missing: Vec<String>,
     /// Whether it has a status even if it is not affected. Each status counts towards the limits of the forge.
     always_status: bool,
+    /// Whether its document asks for that, and so it has one in a wide pull request too.
+    insists_on_status: bool,
     /// Whether another tool applies the workspace.
     is_beside: bool,
 }
@@ -59,6 +64,10 @@ impl Row<'_> {
 
     pub(crate) const fn is_affected(&self) -> bool {
         !matches!(self.outcome, Outcome::Unaffected | Outcome::Unassigned)
+    }
+
+    const fn outcome_is_known(&self) -> bool {
+        matches!(self.outcome, Outcome::Run(_) | Outcome::AppliedWith(_) | Outcome::Undone(_) | Outcome::Reverted(_))
     }
 
     pub(crate) const fn run(&self) -> Option<&Run> {
@@ -89,6 +98,8 @@ pub(crate) struct PullRequestView<'a> {
     pub(crate) is_from_fork: bool,
     /// Whether the pipeline had enough time.
     has_waited: bool,
+    /// Whether it is wide, and the installation condenses those.
+    is_condensed: bool,
 }
 
 /// A status with the run whose page it leads to.
@@ -104,6 +115,7 @@ pub(crate) struct WantedStatus<'a> {
 pub(crate) struct EnabledFeatures {
     pub(crate) commands: bool,
     pub(crate) decisions: bool,
+    pub(crate) condensing: bool,
 }
 
 impl<'a> PullRequestView<'a> {
@@ -147,6 +159,7 @@ impl<'a> PullRequestView<'a> {
                     next: steps.remove(id),
                     can_decide: rules.decide && allowed.decisions,
                     missing: situation.advice(id),
+                    insists_on_status: rules.always_status == Some(true),
                     always_status: rules.always_status.unwrap_or(!situation.is_new(id)),
                 })
             })
@@ -199,6 +212,8 @@ impl<'a> PullRequestView<'a> {
         let takes_commands = allowed.commands && !only_observes && !is_from_fork && stage != Stage::Closed;
         let has_rows = !is_from_fork && is_reported;
         let corrects_rows = mismatch.is_some();
+        // Before the report, each workspace seems affected.
+        let affected = rows.iter().filter(|row| row.is_affected() && (has_rows || row.outcome_is_known())).count();
         Self {
             commit,
             stage,
@@ -211,6 +226,7 @@ impl<'a> PullRequestView<'a> {
             corrects_rows,
             is_from_fork,
             has_waited,
+            is_condensed: allowed.condensing && affected > MAX_NARROW_WORKSPACES,
         }
     }
 
@@ -221,19 +237,13 @@ impl<'a> PullRequestView<'a> {
             let status = forge::Status { name, state, summary, page: None, has_actions };
             WantedStatus { status, run, is_optional: false }
         };
-        let mut rows: Vec<&Row<'_>> = self
-            .rows
-            .iter()
-            .filter(|row| {
-                self.has_rows
-                    || self.corrects_rows
-                    || row.run().is_some()
-                    || matches!(row.outcome, Outcome::AppliedWith(_) | Outcome::Undone(_) | Outcome::Reverted(_))
-            })
-            .collect();
+        let mut rows: Vec<&Row<'_>> =
+            self.rows.iter().filter(|row| self.has_rows || self.corrects_rows || row.outcome_is_known()).collect();
         rows.sort_by_key(|row| !row.is_affected());
         let of_rows = rows.into_iter().map(|row| WantedStatus {
-            is_optional: !row.is_affected() && !row.always_status || self.corrects_rows && row.run().is_none(),
+            is_optional: !row.is_affected() && !row.always_status
+                || self.corrects_rows && row.run().is_none()
+                || self.is_condensed && !row.insists_on_status,
             ..wanted(format!("{OVERALL}/{}", row.name), &row.status(), row.is_affected() && !row.is_beside, row.run())
         });
         std::iter::once(wanted(
@@ -273,6 +283,27 @@ impl<'a> PullRequestView<'a> {
             && (self.rows.iter().any(Row::is_affected) || self.overall.state == State::Failed)
             && (is_settled || self.has_waited);
         has_plans || (self.is_from_fork && self.stage == Stage::Open) || !self.answers.is_empty()
+    }
+
+    /// In a condensed pull request, a digest of what has to be shown at once: whatever allows or blocks a merge, answers, and the end
+    /// of the plans. The rest is progress.
+    pub(crate) fn milestone(&self, pipeline: Option<u64>) -> Option<Digest> {
+        let verdict = |state| [State::Passed, State::Failed].map(|one| one == state);
+        let required =
+            self.rows.iter().filter(|row| row.insists_on_status).map(|row| row.status().state == State::Passed);
+        let awaits_people =
+            |row: &Row<'_>| row.summary.state != State::Running && row.run().is_none_or(|run| run.apply.is_none());
+        let seen = json!([
+            self.commit,
+            pipeline,
+            verdict(self.overall.state),
+            Vec::from_iter(required),
+            self.notice,
+            self.answers,
+            self.begins_comment(),
+            self.rows.iter().all(awaits_people),
+        ]);
+        self.is_condensed.then(|| Digest::of(seen.to_string().as_bytes()))
     }
 
     /// A digest of everything that people can see. On GitLab, another pipeline needs the statuses again.

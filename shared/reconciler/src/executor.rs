@@ -10,7 +10,7 @@ use plangate_base::types::{Kind, PlanOptions};
 use plangate_control::access::Caller;
 use plangate_control::actions::cancel::cancel;
 use plangate_control::actions::decide::decide;
-use plangate_control::pull_requests::proposals::{ApplyRequest, Basis, apply, end_reservation, plan_again};
+use plangate_control::actions::pull_request_runs::{ApplyRequest, Basis, apply, end_reservation, plan_again};
 use plangate_control::renewals::renew;
 use plangate_control::table::metered::emit;
 use plangate_control::table::rows::RunRow;

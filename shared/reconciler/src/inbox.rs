@@ -3,14 +3,17 @@
 //! They are read before everything else, so that no command is judged by facts that are older than it. For example, `/plangate apply`
 //! right after a review must find that review. A command that comes later has its own event, and so the next reconciliation.
 
+use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_control::Error;
 use plangate_control::access::{Caller, identify_forge};
 use plangate_control::ports::store::Store;
 use plangate_control::pull_requests::events::{Press, presses};
+use plangate_control::pull_requests::records::PullRequestRecord;
 use plangate_control::pull_requests::retries::{self, RetryRequest};
 use plangate_forge::{Account, CallError, Comment, Forge};
+use plangate_records::config::workspace::LONGEST_PLAN_EXPIRY;
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::pull_request::accepted::Source;
 use plangate_records::pull_request::command::{Verb, command_line};
@@ -19,7 +22,7 @@ use crate::commands::CommandMessage;
 use crate::situation::Situation;
 use crate::survey::ReconcileError;
 
-/// How far back comments are read, in seconds. Their authors get an answer even after hours without a reconciliation.
+/// How far back comments are read at least, in seconds. Their authors get an answer even after hours without a reconciliation.
 const COMMENTS_SECONDS: u32 = 24 * 3600;
 
 /// What people have written and pressed.
@@ -34,11 +37,14 @@ impl Inbox {
     pub(crate) async fn read(
         store: &dyn Store,
         forge: &dyn Forge,
-        id: &PullRequestId,
+        record: &PullRequestRecord,
         has_console: bool,
         now: Timestamp,
     ) -> Result<Self, ReconcileError> {
-        let comments = match forge.comments(id.number, now.minus_seconds(COMMENTS_SECONDS)).await {
+        // A cancellation counts for as long as its run can wait.
+        let (id, usual) = (&record.id, now.minus_seconds(COMMENTS_SECONDS));
+        let oldest = record.runs.values().filter_map(RunId::proposed_at).fold(usual, Timestamp::min);
+        let comments = match forge.comments(id.number, oldest.max(now.minus_seconds(LONGEST_PLAN_EXPIRY))).await {
             Err(error @ CallError::Later { .. }) => return Err(error.into()),
             comments => comments,
         };

@@ -31,6 +31,7 @@
 //! ```
 
 mod batch;
+mod changes;
 mod commands;
 mod commit_graph;
 mod display;
@@ -38,6 +39,7 @@ mod executor;
 mod forges;
 mod held_back;
 mod inbox;
+mod known_commits;
 mod next_steps;
 mod obstacles;
 mod order;

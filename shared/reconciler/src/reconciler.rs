@@ -9,14 +9,17 @@ use plangate_base::record_format::{Feature, RecordFormat};
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_control::access::Caller;
+use plangate_control::actions::pull_request_runs::{end_replaced, end_reservation, verify};
 use plangate_control::conditions::show_late_findings;
 use plangate_control::console_urls::ConsoleUrls;
 use plangate_control::credentials::{self, Service};
 use plangate_control::ports::objects::Objects;
 use plangate_control::ports::store::{MOST_KEYS, Store};
 use plangate_control::ports::workflow::Workflow;
-use plangate_control::pull_requests::proposals::{end_replaced, end_reservation, verify};
-use plangate_control::pull_requests::records::{LeasedPullRequest, PullRequestRecord, keep, lease, release};
+use plangate_control::pull_requests::records::{
+    LeasedPullRequest, PullRequestRecord, concerns_approved_run, keep, lease, release,
+};
+use plangate_control::rate_limits;
 use plangate_control::runs::page_links::PageLinks;
 use plangate_control::table::keys::run_key;
 use plangate_control::table::metered::emit;
@@ -25,7 +28,7 @@ use plangate_control::table::rows::RunRow;
 use plangate_control::workspaces::branch_facts::{Arrival, BranchFacts};
 use plangate_control::workspaces::stops::note_merge;
 use plangate_control::{Error, StepContext};
-use plangate_forge::{Account, CallError, Forge, PullRequestFacts, is_credential_refused};
+use plangate_forge::{Account, CallError, Forge, PullRequestFacts, RateLimit, is_credential_refused};
 use plangate_records::audit::measure::{Measurement, Metric};
 use plangate_records::config::grant::Action as Permission;
 use plangate_records::config::workspace::WorkspaceSpec;
@@ -36,6 +39,7 @@ use plangate_records::pull_request::status::Outcome;
 use plangate_records::pull_request::{CommandAnswer, PullRequestId};
 use plangate_records::run::Run;
 use plangate_records::run::instance_keys::without_credential_keys;
+use plangate_wire::RateLimited;
 
 use crate::commands::{CommandInterpreter, CommandMessage, CommandResponse};
 use crate::display::{EnabledFeatures, PullRequestView, is_report_due};
@@ -54,7 +58,7 @@ use crate::stops::StopKeeper;
 use crate::survey::{ReconcileError, Surveyor};
 use crate::targets::{ReportMismatch, seen};
 use crate::withdrawal::Withdrawer;
-use crate::{shown_plans, uploads};
+use crate::{changes, shown_plans, uploads};
 
 /// How long a record is leased, in seconds: longer than the function can run.
 const LEASE_SECONDS: u32 = 300;
@@ -74,6 +78,9 @@ const RETRY_AFTER_REFUSAL_SECONDS: u32 = 3600;
 /// The longest pause that a forge can ask for within one reconciliation, in seconds.
 const MAX_INLINE_BACKOFF_SECONDS: u32 = 5;
 
+/// How long a wide pull request waits between two writes that only show progress, in seconds.
+const PROGRESS_SECONDS: u32 = 300;
+
 /// What every reconciliation is made with.
 #[derive(Clone, Copy)]
 pub struct Worker<'a> {
@@ -91,6 +98,8 @@ pub struct Worker<'a> {
     pub format: RecordFormat,
     /// Whether people may approve in pull requests.
     pub has_decisions: bool,
+    /// Whether a wide pull request gets only the overall status, and shows progress less often.
+    pub condenses: bool,
     /// A name that is unique for each process.
     pub by: &'a str,
     /// The pauses before a call of the forge is repeated that has failed for a moment.
@@ -118,31 +127,26 @@ impl Worker<'_> {
                 None => self.repeat(&mut leased, &workspaces, now).await,
             };
             let record = &mut leased.record;
-            let service = Service::Repository(&id.repository);
             let failed = match looked {
-                Ok(()) => credentials::record_accepted(self.store, service).await.err(),
+                Ok(()) => self.record_success(id).await.err(),
                 Err(ReconcileError::Forge(error)) => {
                     let after = match &error {
-                        CallError::Later { after, .. } => {
-                            // Only the forge begins a pause. What is left of one is rounded up, so each reconciliation would prolong it.
-                            if let (Some(after), None) = (after, paused) {
-                                pause.begin(Instant::now(), *after);
-                            }
-                            after.unwrap_or(RETRY_AFTER_FAILURE_SECONDS)
-                        }
+                        CallError::Later { after, .. } => after.unwrap_or(RETRY_AFTER_FAILURE_SECONDS),
                         CallError::Never { .. } => RETRY_AFTER_REFUSAL_SECONDS,
                     };
-                    tracing::warn!(code = error.code(), after, "the forge does not answer as expected");
-                    (record.next, record.ended) = (Some(now.plus_seconds(after)), false);
-                    if is_credential_refused(&error) {
-                        let affected = workspaces.keys().cloned().collect();
-                        credentials::record_refused(self.store, service, error.code(), &affected, now).await.err()
-                    } else {
-                        if matches!(error, CallError::Never { .. }) {
-                            emit(&Measurement::of(Metric::NotificationsFailed, 1.0));
-                        }
-                        None
+                    let limit = RateLimit::of(&error);
+                    let allows_reads = matches!(limit, Some(RateLimit::Writes | RateLimit::Reserve));
+                    // Only the forge begins a pause. What is left of one is rounded up, so each reconciliation would prolong it.
+                    if matches!(error, CallError::Later { after: Some(_), .. }) && paused.is_none() && !allows_reads {
+                        pause.begin(Instant::now(), after);
                     }
+                    tracing::warn!(code = error.code(), after, "the forge does not answer as expected");
+                    let until = now.plus_seconds(after);
+                    // All but the write was done, and may need another look before the limit ends.
+                    let next =
+                        record.next.filter(|_| limit == Some(RateLimit::Writes)).map_or(until, |next| next.min(until));
+                    (record.next, record.ended) = (Some(next), false);
+                    self.record_failure(id, &error, workspaces.keys().cloned().collect(), now, until).await.err()
                 }
                 Err(ReconcileError::Control(error)) => {
                     (record.next, record.ended) = (Some(now), false);
@@ -156,6 +160,35 @@ impl Worker<'_> {
             if !released? {
                 break;
             }
+        }
+        Ok(())
+    }
+
+    async fn record_success(&self, id: &PullRequestId) -> Result<(), Error> {
+        credentials::record_accepted(self.store, Service::Repository(&id.repository)).await?;
+        rate_limits::record_served(self.store, id).await
+    }
+
+    /// Tells the readers of the `affected` workspaces about a failure that lasts.
+    async fn record_failure(
+        &self,
+        id: &PullRequestId,
+        error: &CallError,
+        affected: BTreeSet<WorkspaceId>,
+        now: Timestamp,
+        until: Timestamp,
+    ) -> Result<(), Error> {
+        if let Some(limit) = RateLimit::of(error) {
+            let (service, code) = (id.repository.to_string(), limit.code().to_owned());
+            let limited = RateLimited { service, delays_applies: limit == RateLimit::Requests, code, until };
+            return rate_limits::record_delayed(self.store, id, limited, affected).await;
+        }
+        if is_credential_refused(error) {
+            let service = Service::Repository(&id.repository);
+            return credentials::record_refused(self.store, service, error.code(), &affected, now).await;
+        }
+        if matches!(error, CallError::Never { .. }) {
+            emit(&Measurement::of(Metric::NotificationsFailed, 1.0));
         }
         Ok(())
     }
@@ -192,7 +225,13 @@ impl Worker<'_> {
         let forge = if workspaces.is_empty() { None } else { self.forges.client(&id.repository).await? };
         let found = match &forge {
             Some(forge) => {
-                let inbox = Inbox::read(self.store, forge.as_ref(), &id, self.console.is_some(), now).await?;
+                if let Some(after) = forge.reserved_for()
+                    && !concerns_approved_run(self.store, &leased.record, now).await?
+                {
+                    return Err(RateLimit::Reserve.error(after).into());
+                }
+                let inbox =
+                    Inbox::read(self.store, forge.as_ref(), &leased.record, self.console.is_some(), now).await?;
                 forge.pull_request(id.number).await?.map(|facts| (inbox, facts))
             }
             None => None,
@@ -207,10 +246,11 @@ impl Worker<'_> {
             worker: self,
             context,
             forge: forge.as_ref(),
-            surveyor: Surveyor::new(&context, forge.as_ref(), &id),
+            surveyor: Surveyor::new(&context, forge.as_ref(), &id, &facts.target_branch),
             situation: self.read(&leased.record, facts, workspaces.clone(), now).await?,
             leased,
             id: &id,
+            unwritten_until: None,
         };
         Box::pin(follow_renewals(self.store, &mut reconciler.leased.record, &mut reconciler.situation)).await?;
         Box::pin(reconciler.complete_accepted()).await?;
@@ -231,8 +271,11 @@ impl Worker<'_> {
         if reconciler.is_recent_merge() {
             held_back::announce(&reconciler.context, &reconciler.situation, &reconciler.leased.record).await?;
         }
-        Box::pin(reconciler.publish()).await?;
-        Box::pin(reconciler.record_what_is_left()).await
+        let published = Box::pin(reconciler.publish()).await;
+        if published.as_ref().err().is_none_or(ReconcileError::only_delays_writes) {
+            Box::pin(reconciler.record_what_is_left()).await?;
+        }
+        published
     }
 
     async fn read(
@@ -280,6 +323,8 @@ struct Reconciler<'a> {
     situation: Situation,
     leased: &'a mut LeasedPullRequest,
     id: &'a PullRequestId,
+    /// When the progress that was not shown now is due.
+    unwritten_until: Option<Timestamp>,
 }
 
 impl Reconciler<'_> {
@@ -392,7 +437,10 @@ impl Reconciler<'_> {
             record.awaited_checks = awaited.flat_map(|number| surveyor.checked_commits(number)).collect();
         }
 
-        record.next = requeue_at(situation, record);
+        let is_listed = situation.stage() == Stage::Open
+            && context.format.allows(Feature::FewerRequests)
+            && changes::are_listed(context.store, &id.repository, context.now).await?;
+        record.next = requeue_at(situation, record, is_listed).into_iter().chain(self.unwritten_until).min();
         record.ended = record.next.is_none();
         Ok(())
     }
@@ -566,7 +614,11 @@ impl Reconciler<'_> {
         presses.retain(|press| !record.seen_presses.contains(&press.delivery));
         for press in &presses {
             record.shown = None;
-            renew(self.forge, &self.situation.facts, &press.status).await?;
+            match renew(self.forge, &self.situation.facts, &press.status).await.map_err(ReconcileError::Forge) {
+                // The command counts, although its button cannot show that.
+                Err(error) if error.only_delays_writes() => {}
+                renewed => renewed?,
+            }
         }
         let written = comments.into_iter().filter_map(inbox::from_comment);
         let pressed = presses.into_iter().filter_map(inbox::from_press);
@@ -670,6 +722,7 @@ impl Reconciler<'_> {
         let allowed = EnabledFeatures {
             commands: self.worker.format.allows(Feature::PullRequestCommands),
             decisions: self.worker.has_decisions,
+            condensing: self.worker.condenses,
         };
         let display = PullRequestView::new(&self.situation, &record, allowed);
         let publisher =
@@ -680,8 +733,15 @@ impl Reconciler<'_> {
                 publisher.statuses(&PullRequestFacts { head, ..facts.clone() }, &display).await?;
             }
         }
-        let digest = display.digest(facts.pipeline.as_ref().map(|pipeline| pipeline.id));
+        let pipeline = facts.pipeline.as_ref().map(|pipeline| pipeline.id);
+        let (digest, now) = (display.digest(pipeline), self.situation.now);
         if record.shown == Some(digest) {
+            return Ok(());
+        }
+        let milestone = display.milestone(pipeline).filter(|_| self.worker.format.allows(Feature::FewerRequests));
+        let unchanged = record.written.filter(|(_, written)| record.shown.is_some() && Some(*written) == milestone);
+        self.unwritten_until = unchanged.map(|(at, _)| at.plus_seconds(PROGRESS_SECONDS)).filter(|due| *due > now);
+        if self.unwritten_until.is_some() {
             return Ok(());
         }
         if record.comment.is_some() || display.begins_comment() {
@@ -701,6 +761,7 @@ impl Reconciler<'_> {
             publisher.statuses(facts, &display).await?;
         }
         self.leased.record.shown = Some(digest);
+        self.leased.record.written = milestone.map(|milestone| (now, milestone));
         Ok(())
     }
 }

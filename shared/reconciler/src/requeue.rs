@@ -17,8 +17,21 @@ const POLL_AFTER_MERGE_SECONDS: u32 = 24 * 3600;
 /// The same for one that was applied and closed.
 const POLL_AFTER_CLOSING_SECONDS: u32 = 30 * POLL_AFTER_MERGE_SECONDS;
 
+/// An open pull request rests after so many seconds without a change, if the changes of its repository are listed.
+const QUIET_SECONDS: u32 = 3600;
+
+/// A rest takes one to five days, by the number of the pull request, so that many of them are not read in the same hour.
+const SHORTEST_REST_SECONDS: u32 = 24 * 3600;
+pub(crate) const LONGEST_REST_SECONDS: u32 = 5 * SHORTEST_REST_SECONDS;
+
+fn rest_seconds(number: u64) -> u32 {
+    let hours = (LONGEST_REST_SECONDS - SHORTEST_REST_SECONDS) / 3600;
+    SHORTEST_REST_SECONDS + u32::try_from(number % u64::from(hours)).unwrap_or_default() * 3600
+}
+
 /// The time of the next reconciliation: the longer nothing has happened, the later. `None` if only an event can change something.
-pub(crate) fn requeue_at(situation: &Situation, record: &PullRequestRecord) -> Option<Timestamp> {
+/// `is_listed` is whether the schedule asks the repository for its changed pull requests.
+pub(crate) fn requeue_at(situation: &Situation, record: &PullRequestRecord, is_listed: bool) -> Option<Timestamp> {
     let (stage, now) = (situation.stage(), situation.now);
     let runs = || situation.newest.values().filter_map(|run| situation.runs.get(run));
     let since = record.newest.as_ref().map(|newest| newest.since);
@@ -47,6 +60,11 @@ pub(crate) fn requeue_at(situation: &Situation, record: &PullRequestRecord) -> O
     // No event tells this pull request that another one has given up a workspace.
     if situation.newest.keys().any(|id| situation.holder(id).is_some() && !situation.holds(id)) {
         return Some(now);
+    }
+    // The end of a check does not count as a change of its pull request.
+    let is_busy = runs().any(is_open) || situation.newest.keys().any(|id| situation.has_running_checks(id));
+    if is_listed && stage == Stage::Open && quiet >= QUIET_SECONDS && !is_busy {
+        return Some(now.plus_seconds(rest_seconds(record.id.number)));
     }
     let next = now.plus_seconds((quiet / 4).min(MAX_INTERVAL_SECONDS));
     let report_due = since.filter(|_| situation.report.is_none()).map(|since| since.plus_seconds(REPORT_SECONDS));

@@ -3,7 +3,7 @@
 use plangate_base::ids::WorkspaceId;
 use plangate_base::record_format::Feature;
 use plangate_control::StepContext;
-use plangate_control::pull_requests::proposals::note_partial_revert;
+use plangate_control::actions::pull_request_runs::note_partial_revert;
 use plangate_control::pull_requests::records::PullRequestRecord;
 use plangate_control::workspaces::apply_history::ApplyHistory;
 use plangate_control::workspaces::plan_comparison::{Revert, revert};

@@ -4,6 +4,7 @@ mod branch;
 mod cache;
 pub(crate) mod contents;
 mod history;
+pub(crate) mod kept_history;
 mod mergers;
 mod people;
 mod reviewed_plans;
@@ -19,12 +20,13 @@ use plangate_base::record_format::RecordFormat;
 use plangate_control::approvals::candidates::Candidates;
 use plangate_control::ports::objects::Objects;
 use plangate_control::ports::store::Store;
+use plangate_control::pull_requests::memos::Memo;
 use plangate_control::table::reports::find_report;
 use plangate_control::table::rows::{LockRow, RunRow};
 use plangate_control::workspaces::apply_history::ApplyHistory;
 use plangate_control::workspaces::pauses::WorkspacePause;
 use plangate_control::{Error, StepContext, renewals};
-use plangate_forge::{CallError, Forge, PullRequestFacts, Readiness};
+use plangate_forge::{CallError, Forge, PullRequestFacts, RateLimit, Readiness};
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::pull_request::requirements::Stage;
 use plangate_records::pull_request::status::Outcome;
@@ -32,7 +34,8 @@ use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
 
-use self::cache::{AccountCache, HistoryCache};
+use self::cache::{AccountCache, HistoryCache, unless_refused};
+use self::kept_history::KeptHistory;
 use crate::requirements::ReviewState;
 use crate::situation::{Situation, reported_runs};
 
@@ -44,6 +47,15 @@ pub(crate) enum ReconcileError {
     #[error(transparent)]
     Control(#[from] Error),
 }
+
+impl ReconcileError {
+    pub(crate) fn only_delays_writes(&self) -> bool {
+        matches!(self, Self::Forge(error) if RateLimit::of(error) == Some(RateLimit::Writes))
+    }
+}
+
+/// Up to so many applied commits are compared one by one. That takes fewer requests than the history between them.
+const MAX_SINGLE_COMPARISONS: usize = 3;
 
 /// The reads of one reconciliation. Many workspaces need the same ones, so responses are cached.
 pub(crate) struct Surveyor<'a> {
@@ -60,12 +72,13 @@ pub(crate) struct Surveyor<'a> {
     counting_all_checks: Option<BTreeSet<WorkspaceId>>,
     ended_runs: Mutex<HashMap<RunId, Run>>,
     history: HistoryCache,
+    kept: KeptHistory<'a>,
     accounts: AccountCache,
     candidates: Option<Candidates>,
 }
 
 impl<'a> Surveyor<'a> {
-    pub(crate) fn new(context: &StepContext<'a>, forge: &'a dyn Forge, id: &'a PullRequestId) -> Self {
+    pub(crate) fn new(context: &StepContext<'a>, forge: &'a dyn Forge, id: &'a PullRequestId, branch: &str) -> Self {
         Self {
             store: context.store,
             objects: context.objects,
@@ -79,6 +92,7 @@ impl<'a> Surveyor<'a> {
             counting_all_checks: None,
             ended_runs: Mutex::default(),
             history: HistoryCache::default(),
+            kept: KeptHistory::new(context.store, forge, Memo::history(&id.repository, branch), context.now),
             accounts: AccountCache::default(),
             candidates: None,
         }
@@ -91,6 +105,7 @@ impl<'a> Surveyor<'a> {
         let histories = ApplyHistory::load_all(self.store, &Vec::from_iter(&ids)).await?;
         situation.survey.histories = ids.iter().cloned().zip(histories).collect();
         situation.survey.reviewed = self.plans_of(&situation.facts).await?;
+        Box::pin(self.read_applied_commits(situation)).await?;
         for workspace in &ids {
             self.compare(situation, workspace).await?;
             let Some(run) = situation.newest_run(workspace) else { continue };
@@ -112,6 +127,31 @@ impl<'a> Surveyor<'a> {
         if situation.stage() != Stage::Closed && (may_apply || situation.is_from_fork()) {
             self.requirements(situation).await?;
             Box::pin(self.approvers(situation)).await?;
+        }
+        Ok(())
+    }
+
+    /// Reads the history down to the commits that the affected workspaces have applied, if there are many.
+    async fn read_applied_commits(&mut self, situation: &Situation) -> Result<(), ReconcileError> {
+        let mut applied = BTreeMap::new();
+        for (workspace, history) in &situation.survey.histories {
+            if (situation.newest.contains_key(workspace) || situation.survey.reviewed.contains_key(workspace))
+                && let Some(run) = self.run(history.current.as_ref().or(history.latest())).await?
+            {
+                applied.extend(applied_commit(&run).map(|commit| (commit.clone(), run.ended_at)));
+            }
+        }
+        if applied.len() <= MAX_SINGLE_COMPARISONS {
+            return Ok(());
+        }
+        let Some(head) = self.branch_head(situation).await? else { return Ok(()) };
+        self.history.compares_many = self.kept.begin_at(&head).await?;
+
+        // The range from the oldest one has most of the others.
+        let mut applied = Vec::from_iter(applied);
+        applied.sort_by_key(|(_, at)| *at);
+        for (commit, _) in applied {
+            self.kept.with(&commit).await?;
         }
         Ok(())
     }
@@ -270,23 +310,20 @@ impl<'a> Surveyor<'a> {
     }
 
     pub(crate) async fn contains(&mut self, commit: &CommitId, ancestor: &CommitId) -> Result<bool, CallError> {
-        let pair = (commit.clone(), ancestor.clone());
+        let mut pair = (commit.clone(), ancestor.clone());
+        if self.history.compares_many
+            && let Some(known) = Box::pin(self.kept.with(commit)).await?
+        {
+            match known.contains(commit, ancestor) {
+                Some(contains) => return Ok(contains),
+                None => pair.0 = known.floor.clone(),
+            }
+        }
         if let Some(known) = self.ancestors.get(&pair) {
             return Ok(*known);
         }
-        let contains = commit == ancestor || self.forge.contains(commit, ancestor).await?;
+        let contains = commit == ancestor || self.forge.contains(&pair.0, ancestor).await?;
         Ok(*self.ancestors.entry(pair).or_insert(contains))
-    }
-}
-
-/// `None` for a request that will never succeed. What it would have shown is then unknown, and a person decides.
-fn unless_refused<T>(response: Result<T, CallError>) -> Result<Option<T>, CallError> {
-    match response {
-        Err(error @ CallError::Never { .. }) if !plangate_forge::is_credential_refused(&error) => {
-            tracing::warn!(code = error.code(), "a part of the branch's history cannot be read");
-            Ok(None)
-        }
-        response => response.map(Some),
     }
 }
 

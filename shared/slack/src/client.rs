@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use plangate_http::{CallError, SendError, SendErrorKind, Token, address};
+use plangate_http::{CallError, Token, address};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -26,7 +26,15 @@ pub struct ClientError(String);
 /// Whether Slack does not take the token: it may have been replaced.
 #[must_use]
 pub fn is_token_refused(error: &CallError) -> bool {
-    matches!(error.code(), "invalid_auth" | "not_authed" | "token_revoked" | "token_expired" | "account_inactive")
+    matches!(
+        error.code(),
+        "invalid_auth"
+            | "not_authed"
+            | "token_revoked"
+            | "token_expired"
+            | "account_inactive"
+            | CallError::UNTRUSTED_CERTIFICATE
+    )
 }
 
 /// Whether Slack does not take the message because of its size or form: a shorter one may pass.
@@ -132,7 +140,7 @@ impl Client {
         let head = http::Request::post(address)
             .header("authorization", self.token.bearer())
             .header("content-type", "application/json; charset=utf-8");
-        let response = self.http.send(head, bytes).map_err(unanswered)?;
+        let response = self.http.send(head, bytes)?;
         let status = response.status();
         if status == 429 {
             let after = response.header("retry-after").and_then(|value| value.parse().ok());
@@ -141,14 +149,10 @@ impl Client {
         if status != 200 {
             return Err(CallError::later(format!("http_{status}")));
         }
-        let answer = response.read(ANSWER_LIMIT).map_err(unanswered)?;
+        let answer = response.read(ANSWER_LIMIT)?;
         let answer: Answer = serde_json::from_slice(&answer).map_err(|_| CallError::later("no_answer"))?;
         if answer.ok { Ok(answer) } else { Err(refused(answer.error.as_deref().unwrap_or_default())) }
     }
-}
-
-fn unanswered(error: SendError) -> CallError {
-    CallError::later(if error.kind == SendErrorKind::Timeout { "timeout" } else { "no_answer" })
 }
 
 /// What an error of Slack's is. Those of the platform itself pass, and so may those of a token that is being replaced; all

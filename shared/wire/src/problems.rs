@@ -65,10 +65,17 @@ impl Problem {
     }
 }
 
-/// One problem for each credential that is refused in any of these workspaces.
-pub fn credential_problems<'a>(statuses: impl Iterator<Item = &'a WorkspaceStatus>) -> Vec<Problem> {
-    let refused: BTreeSet<_> = statuses.flat_map(|status| &status.refused_credentials).collect();
-    refused.iter().map(|one| Problem::new("credential-refused", None, one.to_string(), Vec::new())).collect()
+/// One problem for each credential that is refused, and each rate limit, in any of these workspaces.
+pub fn service_problems<'a>(statuses: impl Iterator<Item = &'a WorkspaceStatus>) -> Vec<Problem> {
+    let mut found = BTreeSet::new();
+    for status in statuses {
+        for one in &status.refused_credentials {
+            let code = if one.is_untrusted_certificate() { "certificate-untrusted" } else { "credential-refused" };
+            found.insert((code, one.to_string()));
+        }
+        found.extend(status.rate_limited.iter().map(|one| ("rate-limited", one.to_string())));
+    }
+    found.into_iter().map(|(code, text)| Problem::new(code, None, text, Vec::new())).collect()
 }
 
 impl WorkspaceStatus {

@@ -20,6 +20,8 @@ pub const BODY_LIMIT: usize = 256 * 1024;
 pub const RUNS_OF_A_PAGE: usize = 20;
 /// The most runs of a page.
 pub const MOST_RUNS_OF_A_PAGE: usize = 100;
+/// The most ids in a request for runs. API Gateway takes 10,240 bytes for an address and its headers.
+pub const MOST_RUN_IDS: usize = 250;
 
 const CURSOR: &str = "The `cursor` from the previous page's response.";
 
@@ -42,6 +44,7 @@ plangate_base::coded_enum! {
             .query("workspace", of::<WorkspaceId>, "Only runs of this workspace.")
             .query("status", list_of::<Status>, "Only runs with one of these statuses, separated by commas.")
             .query("proposer", of::<Person>, "Only runs that this person proposed, directly or through a bot. `me` is the caller.")
+            .query("id", list_of::<RunId>, "Only runs with these ids, at most 250, separated by commas. The answer has one page, whatever `limit` says, and leaves out what does not fit.")
             .query("cursor", of::<RunId>, CURSOR)
             .query("limit", page_size, "The maximum number of runs per page.")
             .answers(200, of::<runs::RunsAnswer>),

@@ -116,6 +116,9 @@ pub struct AdoptAnswer {
     pub role: String,
     /// The location of the state.
     pub state: StateLocation,
+    /// The ARN of the KMS key that the upload should name.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub kms_key: Option<String>,
 }
 
 /// What the last apply of a workspace has published.

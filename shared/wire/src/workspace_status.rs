@@ -9,7 +9,7 @@ use plangate_records::run::lifecycle::Status;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::{FreezeScope, LockStatus, OpenPauseCause, OpenStop, RefusedCredential};
+use crate::{FreezeScope, LockStatus, OpenPauseCause, OpenStop, RateLimited, RefusedCredential};
 
 /// Whether a workspace can start runs, and what needs attention in it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -61,6 +61,9 @@ pub struct WorkspaceStatus {
     /// The credentials that Slack, GitHub or GitLab is refusing.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub refused_credentials: Vec<RefusedCredential>,
+    /// The rate limit that delays the pull requests of the workspace's repository.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub rate_limited: Option<RateLimited>,
     /// The last run, if it has expired and can be renewed.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub renewable: Option<RunId>,

@@ -18,7 +18,7 @@ from local.stack import ROOT
 # The functions that each have a part in the life of an applied run.
 STEPS = {"admit", "prepare", "intake", "project", "guard", "request-approval", "authorize", "conclude"}
 # What happens in no story here, with the tests that show that it is told.
-ELSEWHERE = {"RunsReaped", "LocksClosed", "StatesLeftLocked", "NotificationsFailed", "AuditTampering"}  # shared/control/src/tests: watched.rs, notices.rs
+ELSEWHERE = {"RunsReaped", "LocksClosed", "StatesLeftLocked", "NotificationsFailed", "AuditTampering", "RateLimited"}  # in Rust tests, or `pull-requests`
 ELIGIBLE = 'variable "database_password" {\n  type      = string\n  sensitive = true\n}\nresource "terraform_data" "one" {\n  input = 1\n}\n'
 
 

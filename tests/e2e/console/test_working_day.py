@@ -40,7 +40,7 @@ IS_DECISION_IN_VIEW = """[0, document.querySelector('.changes').offsetHeight / 2
 def world(tmp_path_factory):
     with GitHub(tmp_path_factory.mktemp("day") / "github", "git.acme.com") as github, Slack() as slack, gate_of_its_own("day", slack, github) as world:
         github.connect(world.gate.api)
-        github.creations = 10_000
+        github.lift_limits()
         world.document("principal", PIPELINE, {"person": PIPELINE, "bot": True, "iam": [{"account": ACCOUNT, "role": PIPELINE}]})
         with provider_of(world) as (issuer, _):
             for name in ("paula", "ruben"):

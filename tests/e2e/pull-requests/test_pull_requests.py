@@ -39,7 +39,7 @@ def world(tmp_path_factory):
         for forge in (github, gitlab):
             forge.connect(world.gate.api)
         # On a fast machine, several tests together exceed what GitHub lets an App create in a minute.
-        github.creations = 10_000
+        github.lift_limits()
         for name in (AUTHOR, REVIEWER, APPROVER):
             world.person(name)
         world.document("principal", PIPELINE, {"person": PIPELINE, "bot": True, "iam": [{"account": ACCOUNT, "role": PIPELINE}]})

@@ -3,6 +3,7 @@
 import contextlib
 import json
 import subprocess
+import time
 import urllib.request
 
 import pytest
@@ -85,3 +86,27 @@ def test_a_task_that_never_starts_is_tried_three_times_and_records_the_reason_of
             assert len(failed.tasks(phase, desired="STOPPED")) == 3
     shop.change(plan_role=shop.spec["plan_role"].replace("-plan", "-missing"))
     assert "(`plangate-install` creates missing roles): ECS was unable to assume" in shop.propose().wait("failed").record["failure"]["detail"]
+
+
+def test_a_sweep_lists_the_cluster_once_and_a_log_without_a_task_never(world, workspace, room):
+    def listings(action):
+        journal.write_text("")
+        action()
+        return sum(json.loads(line)[1] == "ecs:ListTasks" for line in journal.read_text().splitlines()) // 2  # running and stopped tasks
+
+    shop, journal = workspace(), world.stack.directory / "decisions"
+    room(0)
+    runs = [shop.propose("--plan-only") for _ in range(6)]
+    wait_until(lambda: all(run.record.get("waits_for_capacity") for run in runs), "all runs to wait")
+    long_ago = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() - 200))
+    for run in runs:
+        run.edit(lambda record: record.update(updated_at=long_ago))
+    try:
+        assert listings(world.sweep) == 1
+        assert listings(lambda: world.person("alice").call("GET", f"/v1/runs/{runs[0].id}/log/plan")) == 0
+        assert listings(lambda: (runs[0].cancel(), runs[0].wait("canceled"))) <= 2
+    finally:
+        journal.unlink()
+        room(10)
+        for run in runs:
+            run.end()

@@ -168,7 +168,7 @@ ADDED = {}
 def world(tmp_path_factory):
     with GitHub(tmp_path_factory.mktemp("forge") / "github", "git.acme.com") as github, gate_of_its_own("terragrunt", github=github) as world:
         github.connect(world.gate.api)
-        github.creations = 10_000
+        github.lift_limits()
         for name in (AUTHOR, REVIEWER):
             world.person(name)
         world.document("principal", PIPELINE, {"person": PIPELINE, "bot": True, "iam": [{"account": ACCOUNT, "role": PIPELINE}]})

@@ -46,6 +46,7 @@ async fn a_list_shows_lock_freezes_and_last_run() {
     };
     let quiet = WorkspaceStatus {
         refused_credentials: Vec::new(),
+        rate_limited: None,
         paused: Vec::new(),
         stops_unreadable: false,
         renewable: None,

@@ -66,12 +66,14 @@ async fn runs_are_listed_by_status_and_by_proposer() {
         ("status=expired".to_owned(), vec![]),
         ("proposer=me".to_owned(), vec![&failed, &waiting, &proposed]),
         ("proposer=me&status=proposed".to_owned(), vec![&proposed]),
+        (format!("id={proposed},{failed}&limit=1"), vec![&failed, &proposed]),
+        (format!("id={proposed},{failed}&status=failed"), vec![&failed]),
         ("proposer=ci".to_owned(), vec![&of_bot]),
         ("proposer=ben&status=proposed,queued".to_owned(), vec![&of_bot]),
     ] {
         assert_eq!(world.listed(&query).await.iter().collect::<Vec<_>>(), expected, "{query}");
     }
-    for query in ["status=waiting", "proposer=Ana B"] {
+    for query in ["status=waiting", "proposer=Ana B", "id=run-1"] {
         let reason = world.reason("ana", "GET", &format!("/v1/runs?{query}"), None).await;
         assert_eq!(reason, "invalid-request", "{query}");
     }
@@ -79,8 +81,10 @@ async fn runs_are_listed_by_status_and_by_proposer() {
         world.reason("eve", "GET", &format!("/v1/runs?status=proposed&workspace={id}"), None).await,
         "not-permitted"
     );
-    let (_, body) = world.ask("eve", "GET", "/v1/runs?status=proposed", None).await;
-    assert_eq!(body, r#"{"runs":[]}"#);
+    for query in ["status=proposed".to_owned(), format!("id={proposed}")] {
+        let (_, body) = world.ask("eve", "GET", &format!("/v1/runs?{query}"), None).await;
+        assert_eq!(body, r#"{"runs":[]}"#);
+    }
 }
 
 #[tokio::test]

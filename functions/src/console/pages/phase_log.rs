@@ -52,6 +52,9 @@ impl PhaseLog {
 
     async fn read_live(visit: &Visit<'_>, run: &Run, phase: Phase) -> Result<Self, Error> {
         let mut log = Self::default();
+        if run.lacks_task(phase) {
+            return Ok(log);
+        }
         let mut from = None;
         for _ in 0..MAX_LIVE_PAGES {
             let page = visit.api.logs.page(&run.id, phase, from.as_deref()).await?;

@@ -65,7 +65,7 @@ impl Problems {
                 Line { workspace: all, text: capital(FROZEN), run: None, steps: NextSteps::default(), rank: 0 },
             );
         }
-        for problem in plangate_wire::credential_problems(workspaces.iter().filter_map(|one| one.status.as_ref())) {
+        for problem in plangate_wire::service_problems(workspaces.iter().filter_map(|one| one.status.as_ref())) {
             let workspace = Link { path: "/workspaces".to_owned(), text: "plangate".to_owned() };
             let text = capital(&inert(&problem.text));
             lines.insert(0, Line { workspace, text, run: None, steps: NextSteps::default(), rank: 0 });

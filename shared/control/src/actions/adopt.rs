@@ -57,7 +57,11 @@ pub async fn adopt(
 
     commit(store, workspace.as_str(), async || {
         let spec = known_workspace(store, workspace).await?;
-        let answer = AdoptAnswer { role: adopter(workspace, &spec), state: spec.state.clone() };
+        let answer = AdoptAnswer {
+            role: adopter(workspace, &spec),
+            state: spec.state.clone(),
+            kms_key: Some(spec.sealed_key.clone()),
+        };
         if idempotent.first_answer(store).await?.is_some() {
             return Ok(Attempt::Done(answer));
         }

@@ -73,6 +73,8 @@ struct Sweeper {
     stats: OpenRunStats,
     /// The runs whose executions are running. The others are looked up one by one.
     running: BTreeSet<RunId>,
+    /// Whether `running` is complete, as of a moment before the tasks were listed.
+    knows_running: bool,
     /// The workspaces whose queue was resumed if it had to be. One of its runs is enough for that.
     queues: BTreeSet<WorkspaceId>,
     /// The workspaces of open runs, and whether they were deleted.
@@ -101,11 +103,14 @@ impl Sweeper {
 /// The index of open runs cannot be read.
 pub async fn sweep(context: &StepContext<'_>, tasks: &dyn Tasks) -> Result<(Swept, Vec<Run>), Error> {
     let mut swept = Swept::default();
-    let mut sweeper = Sweeper::default();
+    let mut sweeper = Sweeper { knows_running: true, ..Sweeper::default() };
     for kind in [Kind::PlanOnly, Kind::Applicable] {
         match context.workflow.running(kind).await {
             Ok(running) => sweeper.running.extend(running),
-            Err(error) => tracing::warn!(%error, "the running executions were not listed"),
+            Err(error) => {
+                tracing::warn!(%error, "the running executions were not listed");
+                sweeper.knows_running = false;
+            }
         }
     }
     let mut ended = Vec::new();
@@ -284,6 +289,10 @@ async fn sweep_run(
         }
         (Execution::Absent, _) if run.updated_at.seconds_until(now) < UNSEEN_SECONDS => Ok(SweptRun::Unchanged),
         (Execution::Absent | Execution::Ended, _) => {
+            // An execution that has run during this sweep may have started a task after the listing.
+            if !sweeper.knows_running || run.updated_at.seconds_until(now) < UNSEEN_SECONDS {
+                tasks.forget_listing();
+            }
             let run = conclude(context, tasks, &run.id, None, "sweep").await?;
             Ok(SweptRun::Concluded(Box::new(run)))
         }

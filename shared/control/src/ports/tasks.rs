@@ -39,6 +39,9 @@ pub trait Tasks: Send + Sync {
         None
     }
 
+    /// Makes the next answer come from a new listing, where several answers share one.
+    fn forget_listing(&self) {}
+
     /// The task of this phase, if ECS still knows it.
     async fn awaited(&self, run: &RunId, phase: Phase) -> Result<Option<AwaitedTask>, WorkflowError>;
 }

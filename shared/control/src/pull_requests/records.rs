@@ -8,15 +8,16 @@ use plangate_base::purpose::{CommitId, RepositoryName};
 use plangate_base::time::Timestamp;
 use plangate_records::pull_request::accepted::AcceptedCommand;
 use plangate_records::pull_request::{CommandAnswer, PullRequestId, SeenCommit, Unapplied};
+use plangate_records::run::lock::{Lock, LockState};
 use serde::{Deserialize, Serialize};
 
 use crate::error::Error;
-use crate::ports::store::{Item, Store, Write};
+use crate::ports::store::{Item, MOST_KEYS, Store, Write};
 use crate::pull_requests::KEPT_SECONDS;
 use crate::pull_requests::shown_plans::ShownPlans;
-use crate::table::keys::{DUE_PULL_REQUESTS, pull_request_key, pull_request_of_key};
+use crate::table::keys::{DUE_PULL_REQUESTS, lock_key, pull_request_key, pull_request_of_key, run_key};
 use crate::table::retry::{Attempt, commit};
-use crate::table::rows;
+use crate::table::rows::{self, RunRow};
 
 /// What plangate remembers of a pull request.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -33,6 +34,9 @@ pub struct PullRequestRecord {
     /// The digest of what plangate shows in the pull request.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub shown: Option<Digest>,
+    /// When a wide pull request was last written to, and the digest of what could not wait then. This needs record format 6.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub written: Option<(Timestamp, Digest)>,
     /// The newest run of each workspace.
     #[serde(default)]
     pub runs: BTreeMap<WorkspaceId, RunId>,
@@ -114,6 +118,7 @@ impl StoredPullRequest {
             id: id.clone(),
             comment: None,
             shown: None,
+            written: None,
             newest: None,
             runs: BTreeMap::new(),
             proposed: BTreeSet::new(),
@@ -199,6 +204,22 @@ pub async fn lease(
     .await
 }
 
+/// Makes a pull request [`due`], unless it has ended or has no record. Returns whether it is due.
+///
+/// # Errors
+/// The table does not answer, or the record is corrupt.
+pub async fn want(store: &dyn Store, id: &PullRequestId, now: Timestamp) -> Result<bool, Error> {
+    commit(store, id.repository.as_str(), async || {
+        let (mut stored, version) = StoredPullRequest::load(store, id).await?;
+        if stored.wanted || stored.due(now).is_none() {
+            return Ok(Attempt::Done(stored.wanted));
+        }
+        stored.wanted = true;
+        Ok(Attempt::Write(vec![stored.put(version, now)?], true))
+    })
+    .await
+}
+
 /// Saves the record and keeps the lease, for as long again: before a call that must not happen twice.
 ///
 /// # Errors
@@ -254,6 +275,34 @@ pub async fn due(store: &dyn Store, now: Timestamp, limit: usize) -> Result<Vec<
 /// The table does not answer, or the record is corrupt.
 pub async fn find(store: &dyn Store, id: &PullRequestId) -> Result<PullRequestRecord, Error> {
     Ok(StoredPullRequest::load(store, id).await?.0.record)
+}
+
+/// Whether an approved run waits for this pull request, or in a workspace to which it has merged a change. A comment there can still
+/// withdraw what that run would apply.
+///
+/// # Errors
+/// The table does not answer.
+pub async fn concerns_approved_run(
+    store: &dyn Store,
+    record: &PullRequestRecord,
+    now: Timestamp,
+) -> Result<bool, Error> {
+    let locks = Vec::from_iter(record.runs.keys().map(lock_key));
+    for locks in locks.chunks(MOST_KEYS) {
+        let mut holders = Vec::new();
+        for item in store.get_all(locks).await?.iter().flatten() {
+            if let Ok(Lock { lock: LockState::Held { run }, workspace, .. }) = rows::read(item)
+                && (record.merged || record.runs.get(&workspace) == Some(&run))
+            {
+                holders.push(run_key(&run));
+            }
+        }
+        let is_approved = |item: &Item| RunRow::from_item(item).is_ok_and(|row| row.run.awaits_forge(now));
+        if !holders.is_empty() && store.get_all(&holders).await?.iter().flatten().any(is_approved) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }
 
 /// The readable records of all pull requests that have not ended, each with whether a process is changing it.

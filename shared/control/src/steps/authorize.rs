@@ -81,7 +81,7 @@ pub async fn authorize(
 ) -> Result<TaskParameters, Error> {
     let StepContext { store, objects, now, .. } = *context;
     let authorized = commit(store, run.as_str(), async || {
-        let (store, mut row) = PrefetchedStore::load_run(store, run).await?;
+        let (mut store, mut row) = PrefetchedStore::load_run(store, run).await?;
         match row.run.status {
             Status::Applying => {
                 let ordered_at = row.run.apply.as_ref().map_or(now, |apply| apply.ordered_at);
@@ -113,7 +113,10 @@ pub async fn authorize(
         keys.extend(row.run.decision.as_ref().map(|decision| decision_key(run, &decision.by)));
         keys.extend(row.run.pinned.as_ref().map(|pinned| policy_key(&pinned.policy)));
         keys.extend(is_auto_approved(&row.run).then(|| stops_key(&row.run.workspace)));
-        keys.extend(apply_hours::keys(&row.run.workspace, row.run.pinned.as_ref().map(|pinned| &pinned.spec.policy)));
+        let documents =
+            apply_hours::keys(&row.run.workspace, row.run.pinned.as_ref().map(|pinned| &pinned.spec.policy));
+        keys.extend(documents.clone());
+        store.reuse(documents.into_iter().chain([migration_key(&row.run.workspace)]));
         store.prefetch(&keys).await?;
         let lock = LockRow::load(&store, &row.run.workspace).await?;
         if let Some(termination) = why_not(&row.run, &lock, now) {

@@ -33,7 +33,7 @@ use crate::runs::task_ahead::TaskAhead;
 use crate::runs::terminate::{Termination, terminate};
 use crate::steps::project::{StoredDocument, guard_context, read_document, redactions};
 use crate::steps::stored_summary::{JudgedPlan, StoredSummary};
-use crate::table::keys::{apply_history_key, migration_key, pause_key, state_tracker_key, stops_key};
+use crate::table::keys::{apply_history_key, migration_key, pause_key, policy_key, state_tracker_key, stops_key};
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::RunRow;
@@ -98,13 +98,15 @@ pub async fn guard(
 ) -> Result<Guarded, Error> {
     let StepContext { store, now, .. } = *context;
     let actor = Actor::gate("guard");
-    let (store, row) = PrefetchedStore::load_run(store, run).await?;
+    let (mut store, row) = PrefetchedStore::load_run(store, run).await?;
     if let Some(route) = recorded_route(&row.run) {
         return Ok(Guarded::by(route, &row.run, now));
     }
     let workspace = &row.run.workspace;
     let keys = [apply_history_key(workspace), state_tracker_key(workspace), stops_key(workspace), pause_key(workspace)];
-    store.prefetch(&[&keys[..], &[migration_key(workspace)]].concat()).await?;
+    let policy = row.run.pinned.as_ref().map(|pinned| policy_key(&pinned.policy));
+    store.prefetch(&[&keys[..], &[migration_key(workspace)], policy.as_slice()].concat()).await?;
+    store.reuse([state_tracker_key(workspace)]);
     let history = ApplyHistory::load(&store, &row.run.workspace).await?;
     let migration = MigrationRow::load(&store, &row.run.workspace).await?;
     let Evaluation { outcome, mut approvals, setup, paths, targets, readers, matches, shown, summary } =

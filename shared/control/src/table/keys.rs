@@ -561,6 +561,16 @@ pub(crate) fn forge_credentials_key() -> Key {
     Key::new(format!("{PULL_REQUESTS}repositories"), "CREDENTIAL")
 }
 
+/// The key of the repositories that have reached a rate limit. IAM allows only `pull-requests` to write it.
+pub(crate) fn rate_limits_key() -> Key {
+    Key::new(format!("{PULL_REQUESTS}repositories"), "LIMITS")
+}
+
+/// The key of something that was read from a repository. IAM allows only `pull-requests` to write it.
+pub(crate) fn memo_key(repository: &RepositoryName, name: &str) -> Key {
+    Key::new(format!("{PULL_REQUESTS}{}", repository.as_str().to_ascii_lowercase()), name)
+}
+
 /// The key of the count of refused callers.
 pub(crate) fn refused_callers_key() -> Key {
     Key::new(format!("CHAIN#{}", Chain::RefusedCallers), "WINDOW")

@@ -4,7 +4,7 @@
 //! caller does not write. The global freeze is none of these for a step that writes: read it after the lock
 //! (`waiting/freeze_state.rs`).
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use async_trait::async_trait;
@@ -50,6 +50,7 @@ pub fn lock_keys(workspace: &WorkspaceId) -> Vec<Key> {
 pub struct PrefetchedStore<'a> {
     store: &'a dyn Store,
     items: Mutex<BTreeMap<Key, Option<Item>>>,
+    reused: BTreeSet<Key>,
 }
 
 impl<'a> PrefetchedStore<'a> {
@@ -58,7 +59,7 @@ impl<'a> PrefetchedStore<'a> {
     /// # Errors
     /// The table does not answer.
     pub async fn of(store: &'a dyn Store, keys: &[Key]) -> Result<Self, StoreError> {
-        let prefetched = Self { store, items: Mutex::default() };
+        let prefetched = Self { store, items: Mutex::default(), reused: BTreeSet::new() };
         prefetched.prefetch(keys).await?;
         Ok(prefetched)
     }
@@ -83,6 +84,16 @@ impl<'a> PrefetchedStore<'a> {
         Ok(())
     }
 
+    /// Returns these items for every read until the next transaction, if they are prefetched.
+    pub(crate) fn reuse(&mut self, keys: impl IntoIterator<Item = Key>) {
+        self.reused.extend(keys);
+    }
+
+    #[expect(clippy::option_option, reason = "an item that does not exist is prefetched too")]
+    fn take(&self, key: &Key) -> Option<Option<Item>> {
+        if self.reused.contains(key) { self.items().get(key).cloned() } else { self.items().remove(key) }
+    }
+
     fn items(&self) -> MutexGuard<'_, BTreeMap<Key, Option<Item>>> {
         self.items.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -91,15 +102,14 @@ impl<'a> PrefetchedStore<'a> {
 #[async_trait]
 impl Store for PrefetchedStore<'_> {
     async fn get(&self, key: &Key) -> Result<Option<Item>, StoreError> {
-        let prefetched = self.items().remove(key);
-        match prefetched {
+        match self.take(key) {
             Some(item) => Ok(item),
             None => self.store.get(key).await,
         }
     }
 
     async fn get_all(&self, keys: &[Key]) -> Result<Vec<Option<Item>>, StoreError> {
-        let prefetched: Vec<_> = keys.iter().map(|key| self.items().remove(key)).collect();
+        let prefetched: Vec<_> = keys.iter().map(|key| self.take(key)).collect();
         let missing: Vec<Key> =
             keys.iter().zip(&prefetched).filter(|(_, item)| item.is_none()).map(|(key, _)| key.clone()).collect();
         let read = if missing.is_empty() { Vec::new() } else { self.store.get_all(&missing).await? };

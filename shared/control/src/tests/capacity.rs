@@ -123,6 +123,22 @@ async fn an_apply_that_has_waited_is_not_started_if_its_approver_has_lost_the_ri
 }
 
 #[tokio::test]
+async fn a_task_without_an_address_waits_however_often_it_has_failed() {
+    let world = World::new().await;
+    let run = applying(&world).await;
+    let start_failure = Some(
+        "Unexpected EC2 error while attempting to Create Network Interface: InsufficientFreeAddressesInSubnet"
+            .to_owned(),
+    );
+    let task = AwaitedTask { token: Some("task".to_owned()), running: Vec::new(), start_failure, earlier_failures: 30 };
+    world.tasks.awaited.lock().unwrap().insert((run.clone(), "apply"), task);
+    sweep(&world.context(at(300)), &world.tasks).await.unwrap();
+
+    let [_, error, cause] = world.workflow.failed.lock().unwrap().pop().unwrap();
+    assert!(asks(&world, &run, 300, Some(TaskRefusal { error, cause })).await > Some(0));
+}
+
+#[tokio::test]
 async fn an_apply_whose_task_could_not_start_keeps_its_approval_twice() {
     let world = World::new().await;
     let run = applying(&world).await;

@@ -27,6 +27,8 @@ const PRECEDENCE: u32 = 30;
 const LONGEST_PRECEDENCE: u32 = 15 * 60;
 /// How often a task is started again that ECS accepted and then could not start. An image that is missing stays so.
 const RESTARTS: usize = 2;
+/// The code of EC2 for a subnet without a free address. Addresses come back as other tasks end, like capacity.
+const NO_ADDRESS: &str = "InsufficientFreeAddressesInSubnet";
 /// The error with which the state of such a task ends. The state machine takes it for a refusal.
 const FAILED_TO_START: &str = "TaskFailedToStart";
 
@@ -68,7 +70,9 @@ impl TaskRefusal {
 /// AWS does not answer.
 pub async fn resume_after_task(workflow: &dyn Workflow, token: &str, task: &AwaitedTask) -> Result<(), Error> {
     match &task.start_failure {
-        Some(reason) if task.earlier_failures < RESTARTS => workflow.fail(token, FAILED_TO_START, reason).await?,
+        Some(reason) if task.earlier_failures < RESTARTS || reason.contains(NO_ADDRESS) => {
+            workflow.fail(token, FAILED_TO_START, reason).await?
+        }
         _ => workflow.wake(token).await?,
     }
     Ok(())

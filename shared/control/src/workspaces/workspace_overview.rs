@@ -23,6 +23,7 @@ use crate::credentials::RefusedCredentials;
 use crate::documents::each_of_workspaces;
 use crate::error::Error;
 use crate::ports::store::{Item, Key, MOST_KEYS, Store};
+use crate::rate_limits::RateLimits;
 use crate::table::keys::{
     apply_history_key, chain_head_key, drift_key, lock_key, migration_key, pause_key, run_key, state_tracker_key,
     stops_key,
@@ -71,6 +72,7 @@ pub(crate) async fn statuses(
     let last_runs = last_runs(store, workspaces).await?;
     let mut problems = problems(store, workspaces).await?;
     let credentials = RefusedCredentials::load(store).await?;
+    let (rate_limits, _) = RateLimits::load(store).await?;
     let mut found = BTreeMap::new();
     for workspace in workspaces {
         let Problems {
@@ -118,6 +120,7 @@ pub(crate) async fn statuses(
             paused: stopped.iter().flat_map(|(stops, pause)| open_causes(stops, pause, caller)).collect(),
             stops_unreadable: stopped.is_none(),
             refused_credentials: credentials.for_workspace(workspace),
+            rate_limited: rate_limits.for_workspace(workspace),
             renewable: None,
             last_approver: None,
             reserved_for,

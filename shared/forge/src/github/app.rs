@@ -1,6 +1,7 @@
 //! The GitHub App: it signs a short-lived token with its private key, and exchanges it for one that reaches a single repository.
 
-use std::sync::Arc;
+use std::collections::HashMap;
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use async_trait::async_trait;
@@ -14,6 +15,7 @@ use super::known_answers::KnownAnswers;
 use crate::error::{CallError, ClientError};
 use crate::http::{Api, Request, now};
 use crate::moment::Moment;
+use crate::rate_limits::RateLimits;
 
 /// How far back the App's token begins, because GitHub's clock may differ, and how long it is valid. GitHub allows ten minutes.
 const BACKDATED_SECONDS: u64 = 60;
@@ -35,6 +37,7 @@ pub struct GitHubApp {
     /// Where `/graphql` is: on GitHub Enterprise Server, it is beside the REST API.
     pub(super) graphql: Api,
     signer: Arc<dyn AppSigner>,
+    limits: Arc<Mutex<HashMap<String, Arc<RateLimits>>>>,
 }
 
 /// A token for one repository.
@@ -72,7 +75,14 @@ impl GitHubApp {
             api: at(rest)?,
             graphql: at(rest.strip_suffix("/v3").unwrap_or(rest))?,
             signer,
+            limits: Arc::default(),
         })
+    }
+
+    /// GitHub counts the requests of each installation, and an owner has one for all repositories.
+    pub(super) fn limits_of(&self, owner: &str) -> Arc<RateLimits> {
+        let mut limits = self.limits.lock().unwrap_or_else(PoisonError::into_inner);
+        limits.entry(owner.to_ascii_lowercase()).or_default().clone()
     }
 
     /// A token that reaches only this repository, with only these permissions.

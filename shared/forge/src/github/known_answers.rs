@@ -1,6 +1,6 @@
 //! Answers that GitHub has marked with a tag. If it answers that one has not changed, the request does not count for the limit of an hour:
-//! <https://docs.github.com/en/rest/using-the-rest-api/best-practices-for-using-the-rest-api>. That makes it cheap to look at an open pull
-//! request every few minutes.
+//! <https://docs.github.com/en/rest/using-the-rest-api/best-practices-for-using-the-rest-api>. A tag holds only for the token that got it,
+//! so this helps with a busy pull request, and not with one that is read once an hour.
 
 use std::collections::HashMap;
 use std::sync::{Mutex, PoisonError};

@@ -3,13 +3,15 @@
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use plangate_base::purpose::CommitId;
+use plangate_base::time::Timestamp;
 use plangate_http::address::encoded;
 use serde::Deserialize;
 
 use super::{GitHub, User, account};
 use crate::error::CallError;
 use crate::facts::{Account, PullRequestFacts};
-use crate::http::Request;
+use crate::http::{Request, all_pages};
+use crate::moment::Moment;
 
 #[derive(Deserialize)]
 struct PullRequest {
@@ -66,7 +68,20 @@ struct File {
     content: String,
 }
 
+#[derive(Deserialize)]
+struct Listed {
+    number: u64,
+    updated_at: Moment,
+}
+
 impl GitHub {
+    pub(super) async fn read_changed(&self, since: Timestamp) -> Result<Vec<u64>, CallError> {
+        let (path, is_old) =
+            ("/pulls?state=all&sort=updated&direction=desc", |one: &Listed| one.updated_at.timestamp() < since);
+        let listed = all_pages(path, |request| self.call(request), |page: Vec<Listed>| page, is_old).await?;
+        Ok(listed.iter().filter(|one| !is_old(one)).map(|one| one.number).collect())
+    }
+
     pub(super) async fn read_pull_request(&self, number: u64) -> Result<Option<PullRequestFacts>, CallError> {
         let answer = self.call(Request::get(format!("/pulls/{number}"))).await?;
         if answer.status == 404 {

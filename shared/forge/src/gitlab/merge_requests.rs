@@ -1,6 +1,7 @@
 //! Merge requests, and their pipeline.
 
 use plangate_base::purpose::CommitId;
+use plangate_base::time::Timestamp;
 use plangate_http::address::encoded;
 use serde::Deserialize;
 
@@ -68,7 +69,17 @@ struct Distance {
     diverged_commits_count: u64,
 }
 
+#[derive(Deserialize)]
+struct Listed {
+    iid: u64,
+}
+
 impl GitLab {
+    pub(super) async fn read_changed(&self, since: Timestamp) -> Result<Vec<u64>, CallError> {
+        let listed: Vec<Listed> = self.list(&format!("/merge_requests?view=simple&updated_after={since}")).await?;
+        Ok(listed.iter().map(|one| one.iid).collect())
+    }
+
     pub(super) async fn read_merge_request(&self, number: u64) -> Result<Option<PullRequestFacts>, CallError> {
         let answer = self.call(Request::get(format!("/merge_requests/{number}"))).await?;
         if answer.status == 404 {

@@ -2,15 +2,20 @@
 
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
-use plangate_forge::{CallError, Forge, GitLab, GitLabServer, Token};
+use plangate_forge::{CallError, Forge, GitLab, GitLabServer, RateLimit, Token};
 use plangate_test_support::{Reply, raw};
 use serde_json::json;
 
 use crate::github::github;
 use crate::gitlab::gitlab;
-use crate::server::{Server, answer, bytes};
+use crate::server::{Answer, Server, answer, bytes};
 
 const PULL: &str = "GET /repos/acme/shop/pulls/42";
+const SETTINGS: &str = "GET /repos/acme/shop";
+
+fn settings() -> Answer {
+    answer(SETTINGS, 200, json!({ "default_branch": "main" }))
+}
 
 fn later(code: &str, after: Option<u32>) -> CallError {
     CallError::Later { code: code.to_owned(), after }
@@ -99,4 +104,59 @@ async fn the_projects_of_a_gitlab_share_its_connections() {
         let gitlab = GitLab::new(&server, &Token::new("glpat-1").unwrap(), &project.parse().unwrap()).unwrap();
         assert_eq!(gitlab.file("a", "main").await, Ok(Some(b"text".to_vec())), "{project}");
     }
+}
+
+#[tokio::test]
+async fn a_refused_write_delays_only_writes_and_is_not_sent_again_at_once() {
+    let refused = answer(
+        "POST /repos/acme/shop/issues/comments/1/reactions",
+        403,
+        json!({ "message": "a secondary rate limit" }),
+    );
+    let (github, server) = github(vec![refused, settings()]);
+    assert_eq!(github.react(42, 1, true).await, Err(RateLimit::Writes.error(60)));
+
+    server.asked();
+    assert_eq!(RateLimit::of(&github.react(42, 1, true).await.unwrap_err()), Some(RateLimit::Writes));
+    assert_eq!(github.default_branch().await.unwrap(), "main");
+    assert_eq!(server.lines(), [SETTINGS]);
+}
+
+#[tokio::test]
+async fn each_further_refusal_doubles_the_pause() {
+    let refused = || answer(SETTINGS, 429, json!({}));
+    let (github, _server) = github(vec![refused(), refused(), refused(), settings(), refused()]);
+    for pause in [Some(60), Some(120), Some(240), None, Some(60)] {
+        assert_eq!(github.default_branch().await.err(), pause.map(|pause| RateLimit::Requests.error(pause)));
+    }
+}
+
+#[tokio::test]
+async fn the_last_tenth_of_the_requests_is_the_reserve() {
+    let reset = SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_secs() + 500;
+    let left = |remaining: u32| {
+        settings()
+            .with("x-ratelimit-limit", 5000)
+            .with("x-ratelimit-remaining", remaining)
+            .with("x-ratelimit-reset", reset)
+    };
+    let (github, _server) = github(vec![left(500), left(499), left(5000)]);
+    for is_reserved in [false, true, false] {
+        github.default_branch().await.unwrap();
+        assert_eq!(github.reserved_for().is_some(), is_reserved);
+    }
+}
+
+#[tokio::test]
+async fn changed_pull_requests_are_listed_back_to_a_time() {
+    let since = "2026-11-30T10:00:00Z".parse().unwrap();
+    let listed = json!([{ "number": 7, "updated_at": "2026-11-30T10:00:00Z" }, { "number": 8, "updated_at": "2026-11-30T09:59:59Z" }]);
+    let page =
+        answer("GET /repos/acme/shop/pulls?state=all&sort=updated&direction=desc&per_page=100&page=1", 200, listed);
+    let (github, _server) = github(vec![page.with("link", r#"<https://api.github.com/x>; rel="next""#)]);
+    assert_eq!(github.changed_pull_requests(since).await, Ok(vec![7]));
+
+    let path = "GET /api/v4/projects/acme%2Fplatform%2Fshop/merge_requests?view=simple&updated_after=2026-11-30T10:00:00Z&per_page=100&page=1";
+    let (gitlab, _server) = gitlab(vec![answer(path, 200, json!([{ "iid": 7 }]))]);
+    assert_eq!(gitlab.changed_pull_requests(since).await, Ok(vec![7]));
 }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::CommitId;
 use plangate_control::access::AccountOwner;
-use plangate_forge::{BranchUpdate, CommitNode};
+use plangate_forge::{BranchUpdate, CallError, CommitNode};
 use plangate_wire::ReportedResult;
 
 /// A push report without the workspaces that the pull request does not affect.
@@ -25,6 +25,8 @@ pub(super) struct HistoryCache {
     pub(super) ranges: BTreeMap<RangeEnds, Option<Arc<[CommitNode]>>>,
     pub(super) reports: BTreeMap<CommitId, Option<Arc<PushResults>>>,
     pub(super) merges: BTreeMap<CommitId, Option<Vec<u64>>>,
+    /// Whether so many commits are compared that the kept history answers for them.
+    pub(super) compares_many: bool,
 }
 
 #[derive(Default)]
@@ -32,4 +34,15 @@ pub(super) struct AccountCache {
     pub(super) authors: BTreeMap<u64, BTreeSet<u64>>,
     pub(super) commit_authors: BTreeMap<CommitId, Option<u64>>,
     pub(super) owners: BTreeMap<u64, Option<AccountOwner>>,
+}
+
+/// `None` for a request that will never succeed. What it would have shown is then unknown, and a person decides.
+pub(super) fn unless_refused<T>(response: Result<T, CallError>) -> Result<Option<T>, CallError> {
+    match response {
+        Err(error @ CallError::Never { .. }) if !plangate_forge::is_credential_refused(&error) => {
+            tracing::warn!(code = error.code(), "a part of the branch's history cannot be read");
+            Ok(None)
+        }
+        response => response.map(Some),
+    }
 }

@@ -205,7 +205,7 @@ impl Surveyor<'_> {
         if !self.history.ranges.contains_key(&ends) {
             let commits = match base {
                 Some(base) if base == head => Some(Vec::new()),
-                Some(base) => unless_refused(self.forge.commits_between(base, head).await)?.flatten(),
+                Some(base) => Box::pin(self.kept.between(base, head)).await?,
                 None => unless_refused(self.forge.recent_commits(head).await)?.filter(|commits| !commits.is_empty()),
             };
             self.history.ranges.insert(ends.clone(), commits.map(|commits| children_first(commits).into()));
@@ -260,6 +260,12 @@ impl Surveyor<'_> {
                 is_complete = false;
                 continue;
             };
+            // A forge can take a moment to relate a merge to its commits, so no other answer is final.
+            if (!related.is_empty() || update_of.get(&commit.id).is_some_and(|update| update.is_push))
+                && let Some(Some(numbers)) = self.history.merges.get(&commit.id)
+            {
+                self.kept.keep_merges(&commit.id, numbers.clone()).await;
+            }
             let push = Landing {
                 commit: commit.id.clone(),
                 older_commits: Vec::new(),
@@ -275,6 +281,7 @@ impl Surveyor<'_> {
             }
         }
 
+        self.kept.save().await;
         Ok(Landings { list: self.without_irrelevant(list, workspace, range).await?, is_complete })
     }
 
@@ -332,7 +339,10 @@ impl Surveyor<'_> {
             return Ok(Some(vec![situation.facts.clone()]));
         }
         if !self.history.merges.contains_key(commit) {
-            let numbers = unless_refused(self.forge.merges_with(commit).await)?;
+            let numbers = match self.kept.merges_with(commit).await {
+                None => unless_refused(self.forge.merges_with(commit).await)?,
+                kept => kept,
+            };
             self.history.merges.insert(commit.clone(), numbers);
         }
 

@@ -167,6 +167,10 @@ impl Forge for FakeForge {
         self.call("pull request", |page| (page.facts.number == number).then(|| page.facts.clone()))
     }
 
+    async fn changed_pull_requests(&self, _: Timestamp) -> Result<Vec<u64>, CallError> {
+        self.call("changed pull requests", |_| Vec::new())
+    }
+
     async fn readiness(&self, _pull_request: &PullRequestFacts) -> Result<Readiness, CallError> {
         self.call("readiness", |page| page.readiness.clone())
     }

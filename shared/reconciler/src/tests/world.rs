@@ -39,6 +39,7 @@ pub(super) struct World {
     pub(super) fixture: Fixture<FusedStore>,
     pub(super) forge: FakeForge,
     pub(super) has_decisions: bool,
+    pub(super) condenses: bool,
     processes: Cell<u32>,
     proposals: Cell<u32>,
 }
@@ -85,6 +86,7 @@ impl World {
             forge: FakeForge::new(fixture.store.fuse.clone()),
             fixture,
             has_decisions: true,
+            condenses: false,
             processes: Cell::new(0),
             proposals: Cell::new(0),
         };
@@ -224,6 +226,7 @@ impl World {
             console: ConsoleUrls::new("https://console.example"),
             format: self.format,
             has_decisions: self.has_decisions,
+            condenses: self.condenses,
             by: &by,
             pauses: &[],
         };

@@ -95,6 +95,8 @@ metrics! {
     CallbacksRefused, Count, Some(By::Doubt), true;
     /// Messages that Slack, GitHub or GitLab did not accept.
     NotificationsFailed, Count, None, true;
+    /// Times that a rate limit of GitHub or GitLab delayed a pull request.
+    RateLimited, Count, None, true;
     /// Workspaces that were quarantined, because the result of an apply is unknown.
     LocksClosed, Count, None, true;
     /// Applies after which the state was still locked.

@@ -313,17 +313,17 @@ pub struct WorkspaceSpec {
     pub apply_minutes: Option<u16>,
     /// Starts the apply task as soon as a run is awaiting approval, and keeps the task waiting for up to this many
     /// minutes, so that the apply starts sooner. If omitted, the task starts after the approval. See
-    /// docs/operate/costs.md#a-task-that-waits-for-the-approval.
+    /// docs/operate/monitoring.md#a-task-that-waits-for-the-approval.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(range(min = 1, max = LONGEST_WAIT))]
     pub apply_ahead_minutes: Option<u16>,
     /// The Fargate task size for plans and applies. For example, `{"cpu": 2048, "memory": 8192}` is 2 vCPU and 8 GiB.
     /// If omitted, the stack parameters `RunnerCpu` and `RunnerMemory` apply. See
-    /// docs/operate/costs.md#the-size-of-a-task.
+    /// docs/operate/monitoring.md#the-size-of-a-task.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub task_size: Option<TaskSize>,
     /// The number of concurrent operations in plans and applies (`-parallelism`). If omitted, OpenTofu and Terraform
-    /// use 10. See docs/operate/costs.md#parallelism.
+    /// use 10. See docs/operate/monitoring.md#parallelism.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(range(min = 1, max = MOST_PARALLELISM))]
     pub parallelism: Option<u16>,
@@ -353,7 +353,7 @@ pub struct WorkspaceSpec {
     #[serde(default = "default_true")]
     pub distinct_approver: bool,
     /// Allows a bot, such as a CI job, to propose a run only on behalf of a person whom plangate knows (who has a
-    /// principal). See docs/guides/ci.md#the-person-behind-the-change.
+    /// principal). See docs/guides/pull-requests.md#the-person-behind-the-change.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     #[schemars(!skip_serializing_if)]
     pub known_proposer: bool,

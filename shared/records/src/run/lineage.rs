@@ -3,7 +3,7 @@
 use plangate_base::digest::Digest;
 use plangate_base::purpose::{CommitId, Message, PullRequestId};
 use plangate_base::time::Timestamp;
-use plangate_base::types::Kind;
+use plangate_base::types::{Kind, Phase};
 use plangate_findings::{Detail, Reason};
 use plangate_plan::setup::RepositoryFiles;
 
@@ -202,6 +202,13 @@ impl Run {
                 merges => merges.iter().all(|merge| approvers.clone().any(|one| !merge.people.contains(one))),
             };
         self.was_fully_applied() && !self.options.destroy && !self.options.refresh_only && has_second_person
+    }
+
+    /// Whether the run waits for ECS to accept the task of this phase.
+    #[must_use]
+    pub fn lacks_task(&self, phase: Phase) -> bool {
+        let status = if phase == Phase::Plan { Status::Planning } else { Status::Applying };
+        self.status == status && self.waits_for_capacity.is_some()
     }
 
     /// Whether the run is approved, and its forge has to be asked again before the apply.

@@ -11,7 +11,7 @@ use crate::run::{Origin, Run};
 use crate::state::StateIdentity;
 
 /// What people are told if [`Run::returns_to_unreviewed`].
-pub const UNREVIEWED: &str = "plangate knows of no approval or review of the configuration that this returns to, so its proposer cannot approve the rollback";
+pub const UNREVIEWED: &str = "plangate knows of no approval or review of the configuration that this returns to, so whoever proposed that configuration cannot approve the rollback";
 
 /// The applies around a rollback.
 #[derive(Debug, Clone, Copy)]

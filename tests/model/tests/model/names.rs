@@ -75,7 +75,7 @@ fn the_steps_are_functions_of_the_code() {
         ("", "actions/freeze.rs", "grant_if_free"),
         ("", "actions/freeze.rs", "wake_waiting"),
         ("", "background/sweep.rs", "sweep_run"),
-        ("", "pull_requests/proposals.rs", "verify"),
+        ("", "actions/pull_request_runs.rs", "verify"),
     ];
     for (_, file, function) in steps.iter().chain(&parts) {
         let text = read(&format!("shared/control/src/{file}"));

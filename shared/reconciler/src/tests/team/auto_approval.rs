@@ -301,7 +301,7 @@ async fn a_merge_commit_that_somebody_pushed_is_a_direct_push() {
 }
 
 #[tokio::test]
-async fn commits_that_affect_other_workspaces_cost_no_request() {
+async fn commits_that_affect_other_workspaces_cost_one_request_for_each_hundred() {
     let mut costs = Vec::new();
     for commits in [15, 150] {
         let mut team = releasing_team(false).await;
@@ -312,7 +312,7 @@ async fn commits_that_affect_other_workspaces_cost_no_request() {
         team.release_is_auto_approved().await;
         costs.push(team.host.get().requests);
     }
-    assert_eq!(costs[0], costs[1]);
+    assert_eq!(costs[0] + 1, costs[1]);
 }
 
 #[tokio::test]

@@ -37,6 +37,8 @@ pub(super) struct Team {
     pub(super) applies: Vec<(Run, Resources, Resources)>,
     /// The resources of the workspace that comes before, if there is one.
     pub(super) staging: Option<Resources>,
+    /// The resources of further workspaces.
+    pub(super) further: BTreeMap<WorkspaceId, Resources>,
     /// All resources that it has ever had.
     pub(super) tried: Resources,
     /// What goes wrong in the next apply of a workspace.
@@ -111,6 +113,7 @@ impl Team {
         Self {
             world: World::new(1, rules).await,
             staging: None,
+            further: BTreeMap::new(),
             cannot_plan_staging: false,
             tried: Resources::new(),
             is_stepping: false,
@@ -406,6 +409,7 @@ impl Team {
     }
 
     pub(super) async fn webhook(&mut self, number: u64) {
+        self.host.get().updated.insert(number, self.world.now());
         if !self.loses_webhooks {
             wake(&self.world.store, &PullRequestId { number, ..id() }, self.world.now()).await.unwrap();
         }

@@ -174,7 +174,7 @@ impl Team {
         self.settle().await;
     }
 
-    async fn plans(&self, request: &ProposeRequest, now: Timestamp) -> ReportedResult {
+    pub(super) async fn plans(&self, request: &ProposeRequest, now: Timestamp) -> ReportedResult {
         let arn = format!("arn:aws:sts::111122223333:assumed-role/{}/job", self.planner);
         let proposer = Proposer { person: self.planner.parse().unwrap(), arn, ..Proposer::drift() };
         let (context, id) = (StepContext { now, ..self.world.context() }, RunId::new(now, [0; 10]));
@@ -331,6 +331,10 @@ impl Team {
             return Ok(());
         }
         *self.serials.entry(run.workspace.clone()).or_default() += 1;
+        if let Some(estate) = self.further.get_mut(&run.workspace) {
+            *estate = wanted;
+            return Ok(());
+        }
         if run.workspace == workspace(STAGING) {
             self.tried.extend(&wanted);
             self.staging = Some(wanted);
@@ -381,7 +385,11 @@ impl Team {
     }
 
     pub(super) fn estate_of(&self, place: &WorkspaceId) -> &Resources {
-        self.staging.as_ref().filter(|_| *place == workspace(STAGING)).unwrap_or(&self.estate)
+        self.staging
+            .as_ref()
+            .filter(|_| *place == workspace(STAGING))
+            .or(self.further.get(place))
+            .unwrap_or(&self.estate)
     }
 
     /// The resources in the bundle of a run.

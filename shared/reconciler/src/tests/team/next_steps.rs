@@ -12,7 +12,7 @@ use plangate_control::workspaces::dismissal::Dismissed;
 use plangate_records::advice::{NextStep, StepKind};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{AcknowledgeRequest, CancelRequest, Problem, credential_problems};
+use plangate_wire::{AcknowledgeRequest, CancelRequest, Problem, service_problems};
 
 use super::gate::{STAGING, Team};
 use crate::tests::world::{ANA, BOB, workspace};
@@ -25,7 +25,7 @@ impl Team {
         let places: Vec<WorkspaceId> =
             self.staging.is_some().then(|| workspace(STAGING)).into_iter().chain([workspace(1)]).collect();
         let (statuses, runs) = (statuses(store, &caller, &places).await.unwrap(), self.world.runs());
-        let mut problems = credential_problems(statuses.values());
+        let mut problems = service_problems(statuses.values());
         for place in &places {
             let open: Vec<&Run> =
                 runs.iter().filter(|run| run.workspace == *place && !run.status.is_terminal()).collect();

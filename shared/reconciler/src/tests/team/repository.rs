@@ -8,8 +8,8 @@ use plangate_base::purpose::{CommitId, RepositoryName};
 use plangate_base::time::Timestamp;
 use plangate_control::workspaces::stops::Cause;
 use plangate_forge::{
-    Account, BranchUpdate, CallError, Check, Checks, Comment, CommitNode, Forge, LastEdit, PullRequestFacts, Readiness,
-    ShownStatus, Status,
+    Account, BranchUpdate, CallError, Check, Checks, Comment, CommitNode, Forge, LastEdit, PullRequestFacts, RateLimit,
+    Readiness, ShownStatus, Status,
 };
 
 use crate::forges::Forges;
@@ -83,12 +83,20 @@ pub(super) struct Repository {
     pub(super) merge_checks: Vec<Check>,
     /// The resources whose revert was pushed to the main branch.
     pub(super) withdrawn: Resources,
+    /// All requests. A page has a hundred commits.
     pub(super) requests: usize,
+    /// Those that create content, those about the history, and those with which the reading of a pull request begins.
+    pub(super) writes: usize,
+    pub(super) history_requests: usize,
+    pub(super) readings: Vec<u64>,
+    /// When each pull request was last changed, by plangate's clock.
+    pub(super) updated: BTreeMap<u64, Timestamp>,
+    pub(super) limit: Option<RateLimit>,
     pub(super) refuses_token: bool,
     /// The first parents of the main branch.
     pub(super) main: Vec<CommitId>,
     pub(super) pulls: BTreeMap<u64, Pull>,
-    statuses: BTreeMap<(CommitId, String), ShownStatus>,
+    pub(super) statuses: BTreeMap<(CommitId, String), ShownStatus>,
     pub(super) withheld: Option<Withheld>,
     pub(super) applied: Option<CommitId>,
     pub(super) is_down: bool,
@@ -285,6 +293,12 @@ impl Host {
         repository.requests += 1;
         repository
     }
+
+    fn write(&self) -> Result<MutexGuard<'_, Repository>, CallError> {
+        let mut repository = self.request();
+        repository.writes += 1;
+        if repository.limit == Some(RateLimit::Writes) { Err(RateLimit::Writes.error(20)) } else { Ok(repository) }
+    }
 }
 
 #[async_trait]
@@ -305,6 +319,14 @@ impl Forges for Host {
 impl Forge for Host {
     async fn pull_request(&self, number: u64) -> Result<Option<PullRequestFacts>, CallError> {
         Ok(self.request().pulls.get(&number).map(|pull| pull.facts.clone()))
+    }
+
+    async fn changed_pull_requests(&self, since: Timestamp) -> Result<Vec<u64>, CallError> {
+        Ok(self.request().updated.iter().filter(|(_, at)| **at >= since).map(|(number, _)| *number).collect())
+    }
+
+    fn reserved_for(&self) -> Option<u32> {
+        (self.get().limit == Some(RateLimit::Reserve)).then_some(600)
     }
 
     async fn readiness(&self, facts: &PullRequestFacts) -> Result<Readiness, CallError> {
@@ -330,9 +352,13 @@ impl Forge for Host {
     }
 
     async fn commits_between(&self, base: &CommitId, head: &CommitId) -> Result<Option<Vec<CommitNode>>, CallError> {
-        let repository = self.request();
+        let mut repository = self.get();
         let ends = repository.commits.get(base).zip(repository.commits.get(head));
-        Ok(ends.map(|(base, head)| repository.nodes((&head.0 - &base.0).iter())))
+        let commits = ends.map(|(base, head)| repository.nodes((&head.0 - &base.0).iter()));
+        let pages = commits.as_ref().map_or(1, |commits| commits.len().div_ceil(100).max(1));
+        repository.requests += pages;
+        repository.history_requests += pages;
+        Ok(commits)
     }
 
     async fn recent_commits(&self, head: &CommitId) -> Result<Vec<CommitNode>, CallError> {
@@ -345,6 +371,7 @@ impl Forge for Host {
     }
 
     async fn merges_with(&self, commit: &CommitId) -> Result<Vec<u64>, CallError> {
+        self.get().history_requests += 1;
         Ok(self
             .request()
             .pulls
@@ -388,12 +415,13 @@ impl Forge for Host {
         Ok(None)
     }
 
-    async fn comments(&self, number: u64, _: Timestamp) -> Result<Vec<Comment>, CallError> {
-        Ok(self.request().pull(number).comments.clone())
+    async fn comments(&self, number: u64, since: Timestamp) -> Result<Vec<Comment>, CallError> {
+        self.get().readings.push(number);
+        Ok(self.request().pull(number).comments.iter().filter(|comment| comment.at >= since).cloned().collect())
     }
 
     async fn write_comment(&self, number: u64, _: Option<u64>, text: &str) -> Result<u64, CallError> {
-        let mut repository = self.request();
+        let mut repository = self.write()?;
         repository.pull(number).last_edit = Some(LastEdit { at: repository.tick(), is_by_author: true });
         repository.pull(number).shown = text.replace('\\', "");
         Ok(number)
@@ -432,7 +460,7 @@ impl Forge for Host {
         _: Option<&ShownStatus>,
     ) -> Result<(), CallError> {
         let Status { name, state, summary, .. } = status.clone();
-        self.request().statuses.insert((facts.head.clone(), name.clone()), ShownStatus { id: 1, name, state, summary });
+        self.write()?.statuses.insert((facts.head.clone(), name.clone()), ShownStatus { id: 1, name, state, summary });
         Ok(())
     }
 }
