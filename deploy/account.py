@@ -102,7 +102,7 @@ class Account:
             if error.response["Error"]["Code"] not in ("404", "403", "NoSuchKey", "NotFound", "Forbidden"):
                 raise
         try:
-            s3.put_object(Bucket=bucket, Key=key, Body=content, IfNoneMatch="*", ChecksumSHA256=checksum)
+            s3.put_object(Bucket=bucket, Key=key, Body=content, IfNoneMatch="*", ChecksumSHA256=checksum, **release_bucket.encryption(s3, bucket))
             return True
         except s3.exceptions.ClientError as error:
             if error.response["Error"]["Code"] not in ("PreconditionFailed", "412"):

@@ -17,7 +17,7 @@ from .account import Account, agreed, say
 from .in_flight import InFlight
 from .onboard import NAME, stacks
 from .package import OUT
-from .preflight import checks
+from .preflight import checks, uploads
 from .release import Release
 from .settings import Settings, load
 
@@ -70,6 +70,9 @@ class Deployment:
         if "\n  ConsoleErrors:" in template:
             # An upgrade shows no text of a log in a new place.
             given.setdefault("ConsoleErrors", stands.get("ConsoleErrors", "DISABLED") if stands else "ENABLED")
+        if "\n  CondenseWidePullRequests:" in template:
+            # A branch protection may require the status of a workspace.
+            given.setdefault("CondenseWidePullRequests", stands.get("CondenseWidePullRequests", "DISABLED") if stands else "ENABLED")
         if stands.get("SlackBotTokenParameter"):
             # Until release 0.3, its default limited a route that anybody can call.
             given.setdefault("SlackConcurrency", stands["SlackConcurrency"])
@@ -199,6 +202,8 @@ def main():
     account = Account.of(settings.region, arguments.pause)
     if not arguments.unchecked:
         checks.require(account, settings, release.folder / "gate.yaml", release.folder / "run.asl.json", architecture=release.manifest["architecture"])
+        if not changes.describe(account.client("cloudformation"), settings.stack):
+            uploads.require(account, settings.stack)
     deploy(account, settings, release, arguments.yes, arguments.retire_runners, arguments.anyway, arguments.keep_format)
 
 

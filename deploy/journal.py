@@ -6,6 +6,7 @@ Administrators change documents, too. A setting is therefore written only when i
 import json
 from typing import Any
 
+from . import release_bucket
 from .account import Account
 
 KEY = "journal.json"
@@ -26,5 +27,6 @@ class Journal:
         """Sets values. None removes one."""
         after = {name: value for name, value in (self.entries | entries).items() if value is not None}
         if after != self.entries:
-            self.account.client("s3").put_object(Bucket=self.account.code_bucket(self.stack), Key=KEY, Body=json.dumps(after).encode())
+            s3, bucket = self.account.client("s3"), self.account.code_bucket(self.stack)
+            s3.put_object(Bucket=bucket, Key=KEY, Body=json.dumps(after).encode(), **release_bucket.encryption(s3, bucket))
             self.entries = after

@@ -44,3 +44,16 @@ def _present(s3: Any, bucket: str) -> list[dict[str, Any]]:
         if error.response["Error"]["Code"] != "NoSuchBucketPolicy":
             raise
         return []
+
+
+def encryption(s3: Any, bucket: str) -> dict[str, str]:
+    """The arguments with which an upload names the bucket's default encryption. An organization's policy does not accept the default itself."""
+    try:
+        rule = s3.get_bucket_encryption(Bucket=bucket)["ServerSideEncryptionConfiguration"]["Rules"][0]["ApplyServerSideEncryptionByDefault"]
+    except s3.exceptions.ClientError as error:
+        if error.response["Error"]["Code"] == "AccessDenied":
+            return {}  # a guess could change the key
+        if error.response["Error"]["Code"] != "ServerSideEncryptionConfigurationNotFoundError":
+            raise
+        rule = {"SSEAlgorithm": "AES256"}
+    return {"ServerSideEncryption": rule["SSEAlgorithm"], **({"SSEKMSKeyId": rule["KMSMasterKeyID"]} if rule.get("KMSMasterKeyID") else {})}

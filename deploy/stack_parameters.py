@@ -49,6 +49,14 @@ def credentials(spec: dict[str, Any]) -> dict[str, str]:
     return {"MappedPlanRoleArns": roles("plan_role"), "MappedApplyRoleArns": roles("apply_role"), "IdentityTokenAudiences": ",".join(sorted(audiences))}
 
 
+def for_counting(spec: dict[str, Any], told: dict[str, Any]) -> dict[str, str]:
+    """Parameters with which the template has the resources that `derived` will give it. They need no control plane."""
+    estate = spec.get("estate") or {}
+    return {**credentials(spec), "EstatePlanRoleArn": estate.get("plan_role", ""), "EstateApplyRoleArn": estate.get("apply_role", ""),
+            "BesideStateArns": "some" if spec.get("beside") else "", "SignReceipts": "ENABLED" if "approvers" in told else "DISABLED",
+            "ReviewerCodePrefix": "some" if spec.get("reviewer", {}).get("binding") in OWN_FUNCTION else "", **told.get("parameters", {})}
+
+
 def derived(account: Account, release: Release, gate: dict[str, str], planes: list[ControlPlane], spec: dict[str, Any],
             told: dict[str, Any], live_states: Sequence[dict[str, str]] = ()) -> dict[str, str]:
     """The parameters in `told`, the settings of a workspace, with those that nobody should have to copy. `spec` is empty for a new workspace."""

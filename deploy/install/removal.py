@@ -41,7 +41,7 @@ def uninstall(account: Account, settings: Settings, confirm: str | None) -> None
         raise StillLocked(f"the bucket {', '.join(locked)} still contains objects, which are locked for one day. Everything else is deleted. Run the command "
                           "again tomorrow")
     _remove_bucket(account.client("s3"), journal.bucket)
-    say("everything is deleted. KMS removes the disabled keys after seven days")
+    say("everything is deleted. KMS removes the disabled keys after 30 days")
 
 
 def _still_managed(account: Account, settings: Settings, gate: dict[str, Any]) -> list[str]:
@@ -85,7 +85,8 @@ def _remove(account: Account, kind: str, name: str) -> bool:
             dynamodb.get_waiter("table_exists").wait(TableName=name)
             dynamodb.delete_table(TableName=name)
     elif kind == "AWS::KMS::Key" and account.client("kms").describe_key(KeyId=name)["KeyMetadata"]["KeyState"] != "PendingDeletion":
-        account.client("kms").schedule_key_deletion(KeyId=name, PendingWindowInDays=7)
+        # The longest wait that KMS offers, so that no policy of an organization can ask for more. A waiting key costs nothing.
+        account.client("kms").schedule_key_deletion(KeyId=name, PendingWindowInDays=30)
     return True
 
 

@@ -9,12 +9,26 @@ import time
 from collections.abc import Iterator
 from typing import Any
 
-from .. import DeployError, changes, citations, control_planes, costs, dist, gate, image, onboard, record_format, workspace_access, workspace_fields
+from .. import (
+    DeployError,
+    changes,
+    citations,
+    control_planes,
+    costs,
+    dist,
+    gate,
+    image,
+    onboard,
+    record_format,
+    stack_parameters,
+    workspace_access,
+    workspace_fields,
+)
 from ..account import Account, agreed, say
 from ..container import ecr, engines
 from ..journal import Journal
 from ..places import ENVIRONMENT
-from ..preflight import checks
+from ..preflight import checks, uploads
 from ..release import Release
 from ..settings import Settings, save
 from ..template import Template
@@ -23,6 +37,7 @@ from . import administrator, environment, memory, mistakes, people, processors, 
 from .workspaces import Workspace
 
 SAMPLE = "sample-run-is-due"
+COSTS = "docs/operate/monitoring.md#what-it-costs"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -157,18 +172,22 @@ class Installation:
         lines += ["+ a sample run in the workspace try-out"] if not stack or SAMPLE in self.journal.entries else []
         return lines + self.cost(is_new=not stack)
 
-    def cost(self, is_new: bool) -> list[str]:
-        """What the new stacks cost without runs."""
+    def new_templates(self, is_new: bool) -> list[Template]:
+        """Those of the stacks that will be created. That of a new control plane comes first."""
         def template(name: str, parameters: dict[str, str]) -> Template:
             return Template((self.release.folder / name).read_text(), parameters, self.account.number, self.account.region, self.account.partition)
 
-        added = [template("workspace.yaml", {"SignReceipts": "ENABLED" if "approvers" in each.told else "DISABLED", **each.told.get("parameters", {})})
-                 for each in self.workspaces if not each.has_stack]
+        added = [template("workspace.yaml", stack_parameters.for_counting(each.spec, each.told)) for each in self.workspaces if not each.has_stack]
+        if not is_new:
+            return added
+        return [template("gate.yaml", costs.NEW_INSTALLATION | self.settings.parameters), *added, template("workspace.yaml", {})]  # the last is try-out
+
+    def cost(self, is_new: bool) -> list[str]:
+        """What the new stacks cost without runs."""
+        added = self.new_templates(is_new)
         if is_new:
-            plane = template("gate.yaml", costs.NEW_INSTALLATION | self.settings.parameters)
-            dollars = costs.idle(plane, [*added, template("workspace.yaml", {})])  # the last is try-out
-            return [f"cost: about {sum(dollars.values()):.0f} US dollars a month while idle, at list prices (docs/operate/costs.md)"]
-        return [f"cost: about {costs.keys(added):.0f} USD more a month, for the KMS keys of new workspaces (docs/operate/costs.md)"] if added else []
+            return [f"cost: about {sum(costs.idle(added[0], added[1:]).values()):.0f} US dollars a month while idle, at list prices ({COSTS})"]
+        return [f"cost: about {costs.keys(added):.0f} USD more a month, for the KMS keys of new workspaces ({COSTS})"] if added else []
 
     def name_mistakes(self, unchecked: bool) -> None:
         """Prints what will not work as the settings say."""
@@ -372,9 +391,14 @@ def install(account: Account, settings: Settings, options: Options) -> None:
         lines = one.preview()
         say("\n".join(lines) or "nothing")
         one.name_mistakes(options.unchecked)
+        is_new = not one.stack()
+        if not options.unchecked:
+            checks.require_room(account, one.new_templates(is_new))
         if lines and not (options.yes or agreed("\nApply these changes?", "yes")):
             raise DeployError("nothing was changed")
         save(one.settings, options.path)
+        if is_new and not options.unchecked:
+            uploads.require(account, settings.stack)
         if lines:
             one.control_plane()
         step("workspaces")

@@ -37,6 +37,7 @@ CHECKS: dict[str, Callable[[Target], Iterator[Finding]]] = {
     "the VPC quota": quotas.networks,
     "internet access": network.gateway,
     "the availability zones": network.zones,
+    "the network of the functions": network.functions,
     "the state machine": release.state_machine,
     "the names of the resources": names.taken,
     "the connection to GitHub and GitLab": forges.connections,
@@ -65,7 +66,22 @@ def check(account: Account, settings: Settings, template: pathlib.Path, definiti
 def require(account: Account, settings: Settings, template: pathlib.Path, definition: pathlib.Path, without: Container[str] = (),
             architecture: str | None = None) -> None:
     """Prints what the checks found. Raises a DeployError if something stops the deployment."""
-    found = check(account, settings, template, definition, without, architecture)
+    _report(check(account, settings, template, definition, without, architecture))
+    say("\nchecked permissions, quotas, network, names and state machine: nothing stops the deployment")
+
+
+def require_room(account: Account, templates: list[Template]) -> None:
+    """Raises a DeployError if the account's quotas do not allow all of these stacks."""
+    found: list[Finding] = []
+    try:
+        for each in quotas.new_stacks(account, templates):
+            found.append(each)  # one by one, so that an error keeps what was found before it
+    except ERRORS as error:
+        found.append(unchecked("the quotas for new workspaces", error))
+    _report(found)
+
+
+def _report(found: list[Finding]) -> None:
     problems, notes = [each for each in found if each.stops], [each for each in found if not each.stops]
     for title, several in (("notes, which do not stop the deployment", notes), ("problems, which stop the deployment", problems)):
         if several:
@@ -74,4 +90,3 @@ def require(account: Account, settings: Settings, template: pathlib.Path, defini
                 say(textwrap.indent(f"{each.what}\n=> {each.advice}", "     ").replace("     ", f"{number:>3}. ", 1))
     if problems:
         raise DeployError("nothing was changed. Fix the problems above, and run the command again")
-    say("\nchecked permissions, quotas, network, names and state machine: nothing stops the deployment")

@@ -1,7 +1,10 @@
 """Checks that the runner's subnets exist or can be created, in availability zones that have Fargate."""
 
+import ssl
 from collections.abc import Iterator
 from typing import Any
+
+import botocore.exceptions
 
 from ..account import Account
 from . import access
@@ -87,3 +90,24 @@ def _given(target: Target, chosen: set[str] | None) -> Iterator[Finding]:
             yield Finding(f"The subnet {name} is in an availability zone without Fargate. Runs would fail there.",
                           "Remove the subnet from `parameters.Subnets`")
     yield from _without_arm(target, [each.get("AvailabilityZoneId", "") for each in found.values()])
+
+
+def functions(target: Target) -> Iterator[Finding]:
+    """The functions can join their subnets, and find the certificates that they are to trust. Without those, they would not start."""
+    values = target.template.values
+    if bool(values.get("FunctionSubnets")) != bool(values.get("FunctionSecurityGroups")):
+        yield Finding("`parameters` has only one of FunctionSubnets and FunctionSecurityGroups.", "Set both, or neither")
+    if not (name := values.get("TrustedAuthoritiesParameter")):
+        return
+    store = f"aws ssm put-parameter --region {target.account.region} --name {name} --type String --overwrite --value file://authorities.pem"
+    try:
+        stored = target.account.client("ssm").get_parameter(Name=name)["Parameter"]
+        if stored["Type"] != "String":
+            raise ValueError
+        ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).load_verify_locations(cadata=stored["Value"].encode("ascii", "ignore").decode())
+    except botocore.exceptions.ClientError as error:
+        if error.response["Error"]["Code"] != "ParameterNotFound":
+            raise
+        yield Finding(f"The parameter {name} of TrustedAuthoritiesParameter does not exist in Parameter Store.", f"Store it: {store}")
+    except (ValueError, ssl.SSLError):
+        yield Finding(f"The parameter {name} of TrustedAuthoritiesParameter is not a String with PEM certificates.", f"Store it again: {store}")

@@ -1,15 +1,20 @@
 """Checks the quotas that a first deployment meets."""
 
+import collections
 from collections.abc import Iterator
 
 from ..account import Account
+from ..template import Template
 from .findings import Finding, Target, note
 
 # Lambda keeps this many concurrent executions for functions without a reservation.
 UNRESERVED = 100
 # Codes in Service Quotas: service, quota.
 FARGATE_VCPUS, VPCS, LAMBDA = ("fargate", "L-3032A538"), ("vpc", "L-F678F1CE"), ("lambda", "L-B99A9384")
+ROLES, POLICIES, STACKS = ("iam", "L-FE177D64"), ("iam", "L-E95E4862"), ("cloudformation", "L-0485CB21")
 FEW_TASKS = 10
+# IAM has its quotas in one region of each partition.
+IAM_REGIONS = {"aws-us-gov": "us-gov-west-1", "aws-cn": "cn-north-1"}
 
 
 def more(quota: tuple[str, str], value: int, region: str) -> str:
@@ -58,12 +63,33 @@ def runners(target: Target) -> Iterator[Finding]:
 
 def roles(target: Target) -> Iterator[Finding]:
     """The account has room for the roles and policies."""
-    summary = target.account.client("iam").get_account_summary()["SummaryMap"]
-    for kind, field in (("AWS::IAM::Role", "Roles"), ("AWS::IAM::ManagedPolicy", "Policies")):
-        wanted, existing, allowed = list(target.new.values()).count(kind), summary[field], summary[f"{field}Quota"]
-        if wanted and existing + wanted > allowed:
-            yield Finding(f"The stack needs {wanted} more IAM {field.lower()}. The account has {existing} of {allowed}.",
-                          "Delete unused IAM roles or policies, or request a higher IAM quota in Service Quotas")
+    return _iam(target.account, collections.Counter(target.new.values()), "The stack needs")
+
+
+def new_stacks(account: Account, templates: list[Template]) -> Iterator[Finding]:
+    """The account has room for these stacks, with their roles and policies."""
+    if not templates:
+        return
+    wanted = collections.Counter(each["Type"] for template in templates for each in template.resources.values())
+    yield from _iam(account, wanted, f"The {len(templates)} new stacks need")
+
+    cloudformation = account.client("cloudformation")
+    pages = cloudformation.get_paginator("list_stacks").paginate()
+    existing = sum(each["StackStatus"] != "DELETE_COMPLETE" for page in pages for each in page["StackSummaries"])
+    allowed = {each["Name"]: each["Value"] for each in cloudformation.describe_account_limits()["AccountLimits"]}["StackLimit"]
+    if existing + len(templates) > allowed:
+        yield Finding(f"The installation needs {len(templates)} more CloudFormation stacks. The region has {existing} of {allowed}.",
+                      f"Request a higher quota: {more(STACKS, existing + len(templates), account.region)}")
+
+
+def _iam(account: Account, wanted: collections.Counter[str], who: str) -> Iterator[Finding]:
+    summary = account.client("iam").get_account_summary()["SummaryMap"]
+    for kind, field, quota in (("AWS::IAM::Role", "Roles", ROLES), ("AWS::IAM::ManagedPolicy", "Policies", POLICIES)):
+        existing, allowed = summary[field], summary[f"{field}Quota"]
+        if wanted[kind] and existing + wanted[kind] > allowed:
+            request = more(quota, existing + wanted[kind], IAM_REGIONS.get(account.partition, "us-east-1"))
+            yield Finding(f"{who} {wanted[kind]} more IAM {field.lower()}. The account has {existing} of {allowed}.",
+                          f"Delete unused IAM roles or policies, or request a higher IAM quota in Service Quotas: {request}")
 
 
 def networks(target: Target) -> Iterator[Finding]:

@@ -1,6 +1,7 @@
-"""A company's network on loopback: a certificate authority, and a proxy that inspects TLS."""
+"""A company's network on loopback: a certificate authority, a proxy that inspects TLS, and the policies of an organization."""
 
 import contextlib
+import json
 import select
 import socket
 import socketserver
@@ -66,3 +67,14 @@ class Tunnel(socketserver.StreamRequestHandler):
                 if not (data := source.recv(1 << 16)):
                     return
                 (server if source is client else client).sendall(data)
+
+
+def organization_policy(*names):
+    """A policy with these statements of AWS's samples for organizations."""
+    conditions = {
+        "NameTheEncryption": ("s3:PutObject", {"Null": {"s3:x-amz-server-side-encryption": "true"}}),
+        "NoPresignedUrls": ("s3:*", {"StringEquals": {"s3:authType": "REST-QUERY-STRING"}}),
+        "OnlyKms": ("s3:PutObject", {"Null": {"s3:x-amz-server-side-encryption-aws-kms-key-id": "true"}}),
+        "KeysWait": ("kms:ScheduleKeyDeletion", {"NumericLessThan": {"kms:ScheduleKeyDeletionPendingWindowInDays": "30"}})}
+    statements = [{"Sid": name, "Effect": "Deny", "Action": conditions[name][0], "Resource": "*", "Condition": conditions[name][1]} for name in names]
+    return json.dumps({"Version": "2012-10-17", "Statement": statements})

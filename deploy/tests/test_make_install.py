@@ -11,6 +11,7 @@ import pytest
 
 import served
 from clone import Clone
+from company import organization_policy
 from local.deploy import make_person
 from local.slack import CHANNEL, Slack
 from local.stack import ACCOUNT, MAY_ASSUME_ROLES, REGION, Stack
@@ -34,6 +35,7 @@ def test_four_commands_lead_from_an_empty_folder_to_a_change_approved_in_slack(c
     commands, = (block for block in blocks("operate/install.md", "sh") if block.startswith("uv tool "))
     start, first, environment, secret, propose = re.findall(r"^(\S.*?)(?: +#.*)?$", commands, re.MULTILINE)
     stack, address = clone.stack, clone.publish("first")
+    (stack.directory / "organization-policy").write_text(organization_policy("NameTheEncryption", "KeysWait"))
     wheel, = (clone.served / "first").glob("*.whl")
     assert start == f"uv tool install URL/{wheel.name}" and wheel.name in (clone.served / "first/SHA256SUMS").read_text()
     program = clone.leave("first")

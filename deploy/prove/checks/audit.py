@@ -44,7 +44,8 @@ def object_lock(trial: Trial) -> str:
 
 def expiry(trial: Trial) -> str:
     """Nothing expires within hours, but S3 answers a write with the day on which it will."""
-    written = trial.client("s3").put_object(Bucket=trial.gate["ExchangeBucket"], Key="queries/prove", Body=b"")
+    written = trial.client("s3").put_object(Bucket=trial.gate["ExchangeBucket"], Key="queries/prove", Body=b"", ServerSideEncryption="aws:kms",
+                                            SSEKMSKeyId=trial.gate["GateKeyArn"])
     if "expiry-date" not in written.get("Expiration", ""):
         raise NotHeld("S3 reports no expiration date for a query result")
     for group in trial.pages("logs", "describe_log_groups", "logGroups", logGroupNamePrefix=f"/{trial.name}/"):
