@@ -57,6 +57,7 @@ mod survey;
 mod targets;
 #[cfg(test)]
 mod tests;
+mod unread_withdrawals;
 mod uploads;
 mod wakes;
 mod withdrawal;

@@ -57,6 +57,7 @@ use crate::situation::{Situation, Survey, is_open, reported_runs};
 use crate::stops::StopKeeper;
 use crate::survey::{ReconcileError, Surveyor};
 use crate::targets::{ReportMismatch, seen};
+use crate::unread_withdrawals::UnreadWithdrawals;
 use crate::withdrawal::Withdrawer;
 use crate::{changes, shown_plans, uploads};
 
@@ -225,7 +226,8 @@ impl Worker<'_> {
         let forge = if workspaces.is_empty() { None } else { self.forges.client(&id.repository).await? };
         let found = match &forge {
             Some(forge) => {
-                if let Some(after) = forge.reserved_for()
+                // A comment on a merge can withdraw it from any run, also from one of the command line.
+                if let Some(after) = forge.reserved_for().filter(|_| !leased.record.merged)
                     && !concerns_approved_run(self.store, &leased.record, now).await?
                 {
                     return Err(RateLimit::Reserve.error(after).into());
@@ -250,7 +252,7 @@ impl Worker<'_> {
             situation: self.read(&leased.record, facts, workspaces.clone(), now).await?,
             leased,
             id: &id,
-            unwritten_until: None,
+            look_again_at: None,
         };
         Box::pin(follow_renewals(self.store, &mut reconciler.leased.record, &mut reconciler.situation)).await?;
         Box::pin(reconciler.complete_accepted()).await?;
@@ -263,9 +265,7 @@ impl Worker<'_> {
         Box::pin(reconciler.update_stops()).await?;
         Box::pin(reconciler.answer_commands(inbox)).await?;
         // After the commands, so that no apply overtakes a cancellation that is already written.
-        for run in allowed {
-            verify(&reconciler.context, &run, reconciler.situation.stage() == Stage::Merged).await?;
-        }
+        Box::pin(reconciler.release_applies(allowed)).await?;
         Box::pin(reconciler.propose_uploaded()).await?;
         Box::pin(reconciler.propose_merged()).await?;
         if reconciler.is_recent_merge() {
@@ -323,8 +323,8 @@ struct Reconciler<'a> {
     situation: Situation,
     leased: &'a mut LeasedPullRequest,
     id: &'a PullRequestId,
-    /// When the progress that was not shown now is due.
-    unwritten_until: Option<Timestamp>,
+    /// Set if an apply or a write was put off.
+    look_again_at: Option<Timestamp>,
 }
 
 impl Reconciler<'_> {
@@ -387,6 +387,19 @@ impl Reconciler<'_> {
         Ok(allowed)
     }
 
+    /// Lets approved runs go on, unless they may contain a merge that somebody has just withdrawn.
+    async fn release_applies(&mut self, allowed: Vec<RunId>) -> Result<(), ReconcileError> {
+        let mut withdrawals = UnreadWithdrawals::default();
+        for run in allowed.iter().filter_map(|run| self.situation.runs.get(run)) {
+            if withdrawals.hold(&self.context, self.forge, self.id, run).await? {
+                self.look_again_at = Some(self.context.now);
+            } else {
+                verify(&self.context, &run.id, self.situation.stage() == Stage::Merged).await?;
+            }
+        }
+        Ok(())
+    }
+
     /// Updates the facts about the branch, and shows approvers what is new. Returns an approved run, unless it waits for CI.
     async fn check_branch(&mut self, workspace: &WorkspaceId) -> Result<Option<RunId>, ReconcileError> {
         let Self { context, surveyor, situation, .. } = self;
@@ -440,7 +453,7 @@ impl Reconciler<'_> {
         let is_listed = situation.stage() == Stage::Open
             && context.format.allows(Feature::FewerRequests)
             && changes::are_listed(context.store, &id.repository, context.now).await?;
-        record.next = requeue_at(situation, record, is_listed).into_iter().chain(self.unwritten_until).min();
+        record.next = requeue_at(situation, record, is_listed).into_iter().chain(self.look_again_at).min();
         record.ended = record.next.is_none();
         Ok(())
     }
@@ -740,10 +753,12 @@ impl Reconciler<'_> {
         }
         let milestone = display.milestone(pipeline).filter(|_| self.worker.format.allows(Feature::FewerRequests));
         let unchanged = record.written.filter(|(_, written)| record.shown.is_some() && Some(*written) == milestone);
-        self.unwritten_until = unchanged.map(|(at, _)| at.plus_seconds(PROGRESS_SECONDS)).filter(|due| *due > now);
-        if self.unwritten_until.is_some() {
+        if let Some(due) = unchanged.map(|(at, _)| at.plus_seconds(PROGRESS_SECONDS)).filter(|due| *due > now) {
+            self.look_again_at.get_or_insert(due);
             return Ok(());
         }
+        // If one of the writes fails, the pull request shows neither the old state nor the new one.
+        self.leased.record.shown = None;
         if record.comment.is_some() || display.begins_comment() {
             if shown_plans::notice_edit(&self.surveyor, &mut self.leased.record).await? {
                 keep(store, self.leased, self.context.now).await?;

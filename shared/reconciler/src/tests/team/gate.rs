@@ -72,6 +72,8 @@ pub(super) struct Team {
     pub(super) goes_down_at_approval: bool,
     /// Whether the message of a merge commit names its pull request.
     pub(super) names_merges: bool,
+    /// The longest plan expiry of the installation, in seconds.
+    pub(super) longest_expiry: u32,
     /// Who proposes the plans of commits.
     pub(super) planner: &'static str,
     pub(super) versions: BTreeMap<Key, u64>,
@@ -130,6 +132,7 @@ impl Team {
             blocks_readers: false,
             serials: BTreeMap::new(),
             names_merges: false,
+            longest_expiry: 3600,
             planner: "pipeline",
             host,
             estate,

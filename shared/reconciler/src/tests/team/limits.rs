@@ -178,9 +178,10 @@ async fn an_approved_apply_starts_while_writes_are_refused_or_only_the_reserve_i
 
 #[tokio::test]
 async fn a_cancellation_that_was_delayed_with_the_apply_still_stops_it() {
-    for (minutes, cancels) in [(50, true), (30 * 60, true), (30 * 60, false)] {
+    for (minutes, cancels) in [(50, true), (50, false), (30 * 60, true), (30 * 60, false)] {
         let mut team = Team::new(on_merge()).await;
-        team.configures(1, json!({ "plan_expiry_seconds": 7 * 24 * 3600 })).await;
+        team.longest_expiry = 7 * 24 * 3600;
+        team.configures(1, json!({ "plan_expiry_seconds": team.longest_expiry })).await;
         let number = team.lands(ANA, BOB).await;
         team.waits(15).await;
 
@@ -210,18 +211,33 @@ async fn the_pull_request_of_an_approved_run_is_read_first() {
 }
 
 #[tokio::test]
-async fn the_reserve_also_serves_a_merge_whose_comment_withdraws_what_another_would_apply() {
+async fn the_reserve_also_serves_merges_because_their_comments_withdraw() {
     let mut team = Team::new(on_merge()).await;
-    let first = team.lands(ANA, BOB).await;
-    team.decides(CLEO, Choice::Reject).await;
-    team.lands(BOB, ANA).await;
-    team.waits(15).await;
-    assert_eq!(team.approves_unseen(1).await.len(), 1);
-
+    let number = team.lands(ANA, BOB).await;
+    let run = team.waiting().await.unwrap();
     team.host.get().limit = Some(RateLimit::Reserve);
-    team.host.get().readings.clear();
-    team.deliver(&[format!("EVENT#github.com/acme/shop#{first}")]).await;
-    assert_eq!(team.host.get().readings, [first]);
+    team.says(number, ANA, "cancel").await;
+    assert_eq!(team.run(&run.id).await.status, Status::Canceled);
+}
+
+#[tokio::test]
+async fn an_apply_waits_until_the_withdrawal_of_a_merge_in_it_was_read() {
+    for verb in ["cancel", "help"] {
+        let mut team = Team::new(json!({ "require": ["approved-review"] })).await;
+        let first = team.lands(ANA, BOB).await;
+        let second = team.lands(ANA, BOB).await;
+        team.says(second, ANA, "apply").await;
+        team.waits(15).await;
+
+        team.loses_webhooks = true;
+        team.says(first, ANA, verb).await;
+        assert!(team.approves(CLEO).await);
+        for _ in 0..3 {
+            assert_eq!(team.applies.is_empty(), verb == "cancel", "{verb}");
+            team.waits(5).await;
+        }
+        assert!(team.open.is_empty() || team.waiting().await.is_some(), "the run does not wait for ever");
+    }
 }
 
 #[tokio::test]

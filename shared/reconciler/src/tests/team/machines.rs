@@ -294,7 +294,7 @@ impl Team {
         }
         prepare::prepare(&context, id).await?;
         self.runner(run, Phase::Plan, None).await;
-        intake::intake(&context, id, 3600).await?;
+        intake::intake(&context, id, self.longest_expiry).await?;
         if project::project(&context, id).await? == project::Projected::Changes {
             self.forget_withheld().await;
             let installation = Installation::new("plangate", &["arn:aws:kms:eu-central-1:111122223333:key/0f0f"]);
