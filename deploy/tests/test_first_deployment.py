@@ -107,7 +107,9 @@ def account(cloudformation: CloudFormation) -> Account:
     """An account without Step Functions: a command that looks for runs of an incomplete stack fails."""
     s3 = SimpleNamespace(
         exceptions=SimpleNamespace(ClientError=ClientError), meta=SimpleNamespace(endpoint_url="https://s3.invalid"),
-        head_object=lambda **_: {}, put_object=lambda **_: {}, get_bucket_tagging=lambda **_: {"TagSet": []}, put_bucket_tagging=lambda **_: {})
+        head_object=lambda **_: {}, put_object=lambda **_: {}, get_bucket_tagging=lambda **_: {"TagSet": []}, put_bucket_tagging=lambda **_: {},
+        get_bucket_encryption=lambda **_: {"ServerSideEncryptionConfiguration": {"Rules": [
+            {"ApplyServerSideEncryptionByDefault": {"SSEAlgorithm": "AES256"}}]}})
     sts = SimpleNamespace(get_caller_identity=lambda: {"Account": "111122223333", "Arn": "arn:aws:iam::111122223333:user/deployer"})
     iam = SimpleNamespace(get_paginator=lambda _: SimpleNamespace(paginate=lambda **_: [{"Roles": ["the role of ECS"]}]))
     return Account(SimpleNamespace(region_name="eu-central-1"), 0, {"cloudformation": cloudformation, "s3": s3, "sts": sts, "iam": iam},

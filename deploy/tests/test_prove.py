@@ -214,7 +214,8 @@ POINT = {"Timestamp": datetime.datetime(2026, 11, 30), "Sum": 2.0}
     (tasks.container, definition("65532:65532"), None), (tasks.container, definition("0"), NotHeld),
     (tasks.capacity, [("service-quotas", "get_service_quota", {"Quota": {"Value": 4000.0}})], NotTried)])
 def test_a_check_that_the_emulator_cannot_answer(trial, check, answers, outcome):
-    trial.gate = {"AuditTable": "audit", "DashboardName": NAME, "ArchiveBucket": "archive", "ExchangeBucket": "exchange", "LogRetentionDays": "30"}
+    trial.gate = {"AuditTable": "audit", "DashboardName": NAME, "ArchiveBucket": "archive", "ExchangeBucket": "exchange", "LogRetentionDays": "30",
+                  "GateKeyArn": "key"}
     with contextlib.ExitStack() as stack:
         stubs = {service: stack.enter_context(botocore.stub.Stubber(trial.client(service))) for service in {each[0] for each in answers}}
         for service, operation, answer in answers:

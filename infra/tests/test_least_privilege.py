@@ -30,6 +30,7 @@ NOT_THE_GATES = {
     f"arn:aws:ssm:eu-central-1:{ACCOUNT}:parameter${{GitHubWebhookSecretParameter}}": "the secret of GitHub's webhooks, by a parameter",
     f"arn:aws:ssm:eu-central-1:{ACCOUNT}:parameter${{GitLabWebhookSecretParameter}}": "the secret of GitLab's webhooks, by a parameter",
     f"arn:aws:ssm:eu-central-1:{ACCOUNT}:parameter${{GitLabTokenParameter}}": "GitLab's token, by a parameter",
+    f"arn:aws:ssm:eu-central-1:{ACCOUNT}:parameter${{TrustedAuthoritiesParameter}}": "the company's certificate authorities, by a parameter",
     "${ReviewModelArns}": "models of Bedrock, by a parameter; none by default",
     "${EarlierTaskDefinitions}": "the runner's revisions before, by a parameter, for runs in flight",
     f"arn:aws:ssm:eu-central-1:{ACCOUNT}:parameter/plangate/ws-*/approvers/*": "the lists of approvers of workspaces, for auditors",

@@ -145,6 +145,16 @@ def test_every_condition_is_tried_both_ways(name):
     assert {condition for condition, values in seen.items() if values != {True, False}} == set()
 
 
+def test_only_the_functions_that_call_out_join_the_subnets_and_only_if_asked():
+    def joined(**more):
+        chosen = {**GITLAB, "SlackSigningSecretParameter": "/s", "SlackBotTokenParameter": "/t", "Console": "ENABLED", **more}
+        functions = of_type(resolved(GATE, chosen), "AWS::Lambda::Function")
+        return {name for name, each in functions.items() if "SubnetIds" in (each.get("VpcConfig") or {})}
+
+    assert joined() == set()
+    assert joined(FunctionSubnets="subnet-1", FunctionSecurityGroups="sg-1") == {f"{name}Function" for name in ("Console", "Notify", "PullRequests", "Slack")}
+
+
 def made(chosen, kind):
     return set(of_type(resolved(GATE, chosen), kind))
 

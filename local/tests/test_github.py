@@ -162,11 +162,21 @@ def test_an_edit_in_the_same_second_is_seen_in_graphql_only(github):
     assert told["created_at"] == told["updated_at"] and call(github, "POST", "/graphql", body)[1]["data"]["nodes"][0]["lastEditedAt"]
 
 
-def test_what_is_known_already_is_not_sent_again(github):
-    tag = call(github, "GET", f"{HERE}/contents/main.tf")[2]["ETag"]
-    assert call(github, "GET", f"{HERE}/contents/main.tf", **{"If-None-Match": tag})[0] == 304
+def test_what_is_known_already_is_not_sent_again_to_the_same_token(github):
+    token = github.token(github.plangate, GRANTED)
+    known = {"If-None-Match": call(github, "GET", f"{HERE}/contents/main.tf", token=token)[2]["ETag"]}
+    counted = github.counted
+    assert call(github, "GET", f"{HERE}/contents/main.tf", token=token, **known)[0] == 304 and github.counted == counted
+    assert call(github, "GET", f"{HERE}/contents/main.tf", **known)[0] == 200 and github.counted == counted + 1
     github.push(github.shop, "alice", {"main.tf": "three"})
-    assert call(github, "GET", f"{HERE}/contents/main.tf", **{"If-None-Match": tag})[0] == 200
+    assert call(github, "GET", f"{HERE}/contents/main.tf", token=token, **known)[0] == 200
+
+
+def test_the_requests_of_an_hour_are_limited(github):
+    github.counted, github.hourly_requests = 0, 1
+    assert call(github, "GET", f"{HERE}/contents/main.tf")[2]["X-RateLimit-Remaining"] == "0"
+    assert call(github, "GET", f"{HERE}/contents/main.tf")[0] == 403
+    github.lift_limits()
 
 
 def test_trouble_is_what_github_in_trouble_says(github):

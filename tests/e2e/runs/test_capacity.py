@@ -4,6 +4,7 @@ import contextlib
 import json
 import subprocess
 import time
+import urllib.parse
 import urllib.request
 
 import pytest
@@ -103,10 +104,29 @@ def test_a_sweep_lists_the_cluster_once_and_a_log_without_a_task_never(world, wo
         run.edit(lambda record: record.update(updated_at=long_ago))
     try:
         assert listings(world.sweep) == 1
-        assert listings(lambda: world.person("alice").call("GET", f"/v1/runs/{runs[0].id}/log/plan")) == 0
+        assert listings(lambda: world.person("bob").ask("GET", f"/v1/runs/{runs[0].id}/log/plan")) == 0
         assert listings(lambda: (runs[0].cancel(), runs[0].wait("canceled"))) <= 2
     finally:
         journal.unlink()
         room(10)
         for run in runs:
             run.end()
+
+
+def test_the_log_of_a_silent_task_lists_the_cluster_only_to_find_it(world, workspace, faults):
+    shop, journal = workspace(), world.stack.directory / "decisions"
+    held = faults.arm("runner-plan s3.GetObject bundles/*", "hold-before", workspace=shop.id)
+    run = shop.propose("--plan-only")
+    faults.struck(held)
+    journal.write_text("")
+    try:
+        cursor = ""
+        for _ in range(8):
+            page = world.person("bob").ask("GET", f"/v1/runs/{run.id}/log/plan{cursor}")
+            cursor = f"?cursor={urllib.parse.quote(page['cursor'], safe='')}" if page.get("cursor") else ""
+        actions = [json.loads(line)[1] for line in journal.read_text().splitlines()]
+    finally:
+        journal.unlink()
+        faults.open(held)
+    assert actions.count("ecs:ListTasks") == 2 and actions.count("ecs:DescribeTasks") > 4
+    run.wait("planned")
