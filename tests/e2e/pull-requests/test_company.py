@@ -76,7 +76,7 @@ def test_the_schedule_asks_a_repository_once_for_its_changes(world, tmp_path):
 
 def test_a_gitlab_with_a_private_authority_gets_its_comment_once_that_is_trusted(world, folder, tmp_path):
     shop = repository(world, world.gitlab, tmp_path)
-    world.gitlab.open(shop.repository, AUTHOR, "larger", larger(2))
+    shop.opens(AUTHOR, "larger", larger(2))
     looks_until(world, lambda: "certificate-untrusted" in problems(world), "the certificate in `status`")
     assert world.gitlab.server.requests == []
 
