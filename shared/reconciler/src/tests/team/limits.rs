@@ -372,3 +372,29 @@ async fn a_pull_request_rests_only_while_changes_are_listed_and_no_check_runs() 
         assert_eq!(team.world.now().seconds_until(next) > 3600, rests, "{format:?} {is_checked}");
     }
 }
+
+#[tokio::test]
+async fn a_withdrawal_counts_before_the_proposal_and_after_the_approval_of_the_next_merge() {
+    for is_early in [true, false] {
+        let mut team = Team::new(json!({ "require": ["approved-review"] })).await;
+        let first = team.lands(ANA, BOB).await;
+        let second = team.lands(ANA, BOB).await;
+        let withdraws = |team: &Team| {
+            let (author, text) = (super::repository::account(ANA), "/plangate cancel".to_owned());
+            let comment = plangate_forge::Comment { id: 900, author, text, at: team.world.now(), is_edited: false };
+            team.host.get().pull(first).comments.push(comment);
+        };
+        if is_early {
+            withdraws(&team);
+        }
+        team.says(second, ANA, "apply").await;
+        assert_eq!(team.approves_unseen(1).await.len(), 1);
+        if !is_early {
+            withdraws(&team);
+        }
+        team.settle().await;
+        team.waits(5).await;
+        team.waits(5).await;
+        assert!(team.applies.is_empty(), "{is_early}");
+    }
+}
