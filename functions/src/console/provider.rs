@@ -213,7 +213,7 @@ fn send(request: http::Request<Vec<u8>>) -> Result<http::Response<Vec<u8>>, Prov
     let client = Client::new(PATIENCE);
     let silent = |error: plangate_http::SendError| match error.is_untrusted_certificate() {
         true => ProviderError::new(
-            "the identity provider's TLS certificate is from an authority that is not in `TrustedAuthoritiesParameter`",
+            "the identity provider's TLS certificate is invalid, or its authority is not in `TrustedAuthoritiesParameter`",
         ),
         false => ProviderError::new("the identity provider does not respond"),
     };

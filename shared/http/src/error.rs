@@ -36,10 +36,10 @@ pub enum SendErrorKind {
 pub(crate) struct Forbidden(pub(crate) String);
 
 impl SendError {
-    /// Whether no trusted authority has signed the server's certificate. rustls reaches us as an I/O error with this name in its text.
+    /// Whether the server's certificate was refused, for any reason. rustls reaches us as an I/O error with these words in its text.
     #[must_use]
     pub fn is_untrusted_certificate(&self) -> bool {
-        self.detail.contains("UnknownIssuer")
+        self.detail.contains("invalid peer certificate")
     }
 
     pub(crate) fn unsent(kind: SendErrorKind, detail: impl ToString) -> Self {
@@ -114,7 +114,7 @@ impl From<SendError> for CallError {
 }
 
 impl CallError {
-    /// The code of a call whose server has a certificate from an unknown authority.
+    /// The code of a call whose server's certificate was refused.
     pub const UNTRUSTED_CERTIFICATE: &'static str = "untrusted_certificate";
 
     /// The short word.

@@ -96,7 +96,7 @@ fn certificates_from_variable(name: &str) -> Result<Vec<Certificate<'static>>, S
 }
 
 fn explain(error: SendError) -> SendError {
-    if !error.is_untrusted_certificate() {
+    if !error.detail.contains("UnknownIssuer") {
         return error;
     }
 

@@ -32,7 +32,7 @@ impl fmt::Display for RefusedCredential {
         if self.is_untrusted_certificate() {
             return write!(
                 f,
-                "the TLS certificate of {service} has been untrusted since {since}; an administrator has to add its authority with `TrustedAuthoritiesParameter`"
+                "the TLS certificate of {service} has been untrusted since {since}; it must be valid for that host, and be signed by a public authority or by one in the installation parameter `TrustedAuthoritiesParameter`"
             );
         }
         write!(

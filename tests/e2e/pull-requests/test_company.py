@@ -1,6 +1,7 @@
 """In a company: GitHub's limits, a GitLab with a private certificate authority, and an organization that wants every upload to name its encryption."""
 
 import json
+import ssl
 import time
 
 import pytest
@@ -26,14 +27,18 @@ def world(folder):
     gitlab = GitLab(folder / "gitlab")
     gitlab.server.use_tls(make_certificates(folder, "IP:127.0.0.1"))
     with GitHub(folder / "github", "git.acme.com") as github, gitlab, gate_of_its_own("company", None, github, gitlab) as world:
-        for forge in (github, gitlab):
-            forge.connect(world.gate.api)
-        for name in (AUTHOR, REVIEWER, APPROVER):
-            world.person(name)
-        world.document("principal", PIPELINE, {"person": PIPELINE, "bot": True, "iam": [{"account": ACCOUNT, "role": PIPELINE}]})
+        connect(world, github, gitlab)
         (world.stack.directory / "organization-policy").write_text(organization_policy("NameTheEncryption"))
         yield world
         world.scan_for_secrets()
+
+
+def connect(world, *forges):
+    for forge in forges:
+        forge.connect(world.gate.api)
+    for name in (AUTHOR, REVIEWER, APPROVER):
+        world.person(name)
+    world.document("principal", PIPELINE, {"person": PIPELINE, "bot": True, "iam": [{"account": ACCOUNT, "role": PIPELINE}]})
 
 
 def repository(world, forge, tmp_path):
@@ -86,3 +91,15 @@ def test_a_gitlab_with_a_private_authority_gets_its_comment_once_that_is_trusted
     # Another one, because the emulator's update can kill a process that has leased the first.
     shop.comment(shop.opens(AUTHOR, "largest", larger(3)), "module.database.terraform_data.database")
     wait_until(lambda: "certificate-untrusted" not in problems(world), "the end of the problem")
+
+
+def test_a_self_signed_certificate_is_reported_too(tmp_path):
+    make_certificates(tmp_path, "IP:127.0.0.1")
+    context, gitlab = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER), GitLab(tmp_path / "gitlab")
+    context.load_cert_chain(tmp_path / "authority.pem", tmp_path / "authority.key")
+    gitlab.server.use_tls(context)
+    with gitlab, gate_of_its_own("self-signed", None, None, gitlab) as world:
+        connect(world, gitlab)
+        repository(world, gitlab, tmp_path).opens(AUTHOR, "larger", larger(2))
+        looks_until(world, lambda: "certificate-untrusted" in problems(world), "the certificate in `status`")
+        assert gitlab.server.requests == []
