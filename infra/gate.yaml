@@ -199,7 +199,7 @@ Parameters:
   ConsoleIssuer:
     Type: String
     Default: ""
-    AllowedPattern: "(https://[!-~]{1,247}|http://(localhost|127.0.0.1):[0-9]+)?"
+    AllowedPattern: "(https://[!-~]{1,247}|http://(localhost|127.0.0.1):[0-9]+(/[!-~]{0,220})?)?"
     Description: >-
       URL of the OpenID Connect provider through which people sign in to the web console. It must match the provider's `issuer` exactly. If empty, people sign in
       by running `plangate console`.
@@ -215,6 +215,13 @@ Parameters:
     Description: >-
       Name of the SSM parameter with the web console's OpenID Connect client secret, if the client has one. It must be a SecureString encrypted with the key in
       the output GateKeyArn, and its name must not start with /plangate/.
+  ConsoleReaderGroup:
+    Type: String
+    Default: ""
+    MaxLength: 256
+    Description: >-
+      A group in the ID tokens of ConsoleIssuer. Its members can read all workspaces in the web console without a principal, and can do nothing else. See
+      docs/guides/people.md#let-a-group-read.
   # Slack (docs/guides/slack.md). Without SlackSigningSecretParameter and SlackBotTokenParameter there is no route, no function and no message.
   SlackSigningSecretParameter:
     Type: String
@@ -2265,6 +2272,7 @@ Resources:
           PLANGATE_CONSOLE_ISSUER: !Ref ConsoleIssuer
           PLANGATE_CONSOLE_CLIENT: !Ref ConsoleClientId
           PLANGATE_CONSOLE_SECRET: !Ref ConsoleClientSecretParameter
+          PLANGATE_CONSOLE_READERS: !Ref ConsoleReaderGroup
           PLANGATE_ADMINISTRATOR: !Ref AdministratorRoleArn
           PLANGATE_MACHINE_PLAN_ONLY: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-plan-only
           PLANGATE_MACHINE_APPLICABLE: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-applicable

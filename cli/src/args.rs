@@ -172,7 +172,7 @@ pub(crate) enum Command {
     /// Manage groups of people, for use in grants and policies
     #[command(subcommand)]
     Group(DocumentCommand),
-    /// Import people from IAM Identity Center, or remove a person's access
+    /// Link a person's single sign-on account, import people from IAM Identity Center, or remove a person's access
     #[command(subcommand)]
     People(PeopleCommand),
     /// Manage profiles, which are templates for workspace settings

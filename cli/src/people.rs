@@ -2,5 +2,6 @@
 
 mod identity_store;
 pub(crate) mod import;
+pub(crate) mod link;
 pub(crate) mod remove;
 mod slack_users;

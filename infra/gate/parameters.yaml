@@ -178,7 +178,7 @@ ConsoleErrors:
 ConsoleIssuer:
   Type: String
   Default: ""
-  AllowedPattern: "(https://[!-~]{1,247}|http://(localhost|127.0.0.1):[0-9]+)?"
+  AllowedPattern: "(https://[!-~]{1,247}|http://(localhost|127.0.0.1):[0-9]+(/[!-~]{0,220})?)?"
   Description: >-
     URL of the OpenID Connect provider through which people sign in to the web console. It must match the provider's `issuer` exactly. If empty, people sign in
     by running `plangate console`.
@@ -194,6 +194,13 @@ ConsoleClientSecretParameter:
   Description: >-
     Name of the SSM parameter with the web console's OpenID Connect client secret, if the client has one. It must be a SecureString encrypted with the key in
     the output GateKeyArn, and its name must not start with /plangate/.
+ConsoleReaderGroup:
+  Type: String
+  Default: ""
+  MaxLength: 256
+  Description: >-
+    A group in the ID tokens of ConsoleIssuer. Its members can read all workspaces in the web console without a principal, and can do nothing else. See
+    docs/guides/people.md#let-a-group-read.
 # Slack (docs/guides/slack.md). Without SlackSigningSecretParameter and SlackBotTokenParameter there is no route, no function and no message.
 SlackSigningSecretParameter:
   Type: String

@@ -17,6 +17,17 @@ pub(crate) enum PeopleCommand {
     /// If SLACK_BOT_TOKEN is set, the command also looks up each person's Slack user by email address. SLACK_API_URL overrides the URL of the Slack
     /// API.
     Import(Import),
+    /// Link a single sign-on account to a person, with the code that the console has shown to that person
+    Link {
+        /// Code from the console. It works once, for 30 minutes
+        code: String,
+        /// Name of the person in plangate
+        #[arg(value_parser = person)]
+        person: Person,
+        /// Do not ask for confirmation
+        #[arg(long)]
+        yes: bool,
+    },
     /// Remove a person's grants, group memberships and principals, and list their pending approvals and signing keys
     Remove {
         /// Name of the person in plangate

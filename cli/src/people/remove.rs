@@ -112,7 +112,8 @@ fn open_approvals(api: &Api<'_>, person: &Person) -> Result<Vec<RunId>, CliError
     Ok(approved.map(|run| run.id).collect())
 }
 
-fn names(spec: &Value, person: &Person) -> bool {
+/// Whether a grant, a group or a principal mentions the person.
+pub(super) fn names(spec: &Value, person: &Person) -> bool {
     let members = spec.get("members").and_then(Value::as_array).into_iter().flatten();
     spec.get("person").into_iter().chain(members).any(|name| name == person.as_str())
 }

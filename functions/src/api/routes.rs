@@ -92,6 +92,7 @@ async fn route(context: &RequestContext<'_>, event: &HttpRequest, caller: &Calle
         Route::FreezeGate => freezes::change(context, event, caller, None, Change::Freeze).await,
         Route::UnfreezeGate => freezes::change(context, event, caller, None, Change::Lift).await,
         Route::MakeSignInLink => sign_in::link(context, event, caller).await,
+        Route::RedeemSignInCode => sign_in::redeem_code(context, event, caller).await,
         Route::GetGate => freezes::gate(context, caller).await,
         Route::ApplyConfiguration => apply_folder::apply(context, event, caller).await,
         Route::ListDocuments => document_list::list(context, event, caller, kind).await,

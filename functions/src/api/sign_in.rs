@@ -1,7 +1,7 @@
-//! `POST /v1/sign-in-links`: a link that signs the caller in to the console.
+//! The routes for signing in to the console: links for callers of the API, and the codes of users without a principal.
 
 use plangate_control::access::{Caller, not_permitted};
-use plangate_control::{Error, Refusal, sessions};
+use plangate_control::{Error, Refusal, sessions, sign_in_codes};
 use plangate_wire::{Reason, SignInLink};
 
 use crate::api::context::RequestContext;
@@ -23,4 +23,13 @@ pub(crate) async fn link(
     // The access log has paths, and no queries.
     let url = format!("{}/sign-in?link={}", context.console, secret.reveal());
     Ok(HttpAnswer::of(201, &SignInLink { url, expires_at })?)
+}
+
+pub(crate) async fn redeem_code(
+    context: &RequestContext<'_>,
+    event: &HttpRequest,
+    caller: &Caller,
+) -> Result<HttpAnswer, Error> {
+    let user = sign_in_codes::redeem(context.store, caller, &event.json()?, context.now).await?;
+    Ok(HttpAnswer::of(200, &user)?)
 }

@@ -1,10 +1,13 @@
-//! The team's OpenID Connect provider: the code flow with PKCE. The crate `openidconnect` verifies the token, and only its subject is used.
+//! The team's OpenID Connect provider: the code flow with PKCE. The crate `openidconnect` verifies the token.
 
 use std::time::{Duration, UNIX_EPOCH};
 
 use async_trait::async_trait;
+use base64::Engine as _;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use openidconnect::core::{
-    CoreAuthenticationFlow, CoreClient, CoreClientAuthMethod, CoreJwsSigningAlgorithm, CoreProviderMetadata,
+    CoreAuthenticationFlow, CoreClient, CoreClientAuthMethod, CoreIdToken, CoreIdTokenClaims, CoreJwsSigningAlgorithm,
+    CoreProviderMetadata,
 };
 use openidconnect::{
     AuthType, AuthorizationCode, ClaimsVerificationError, ClientId, ClientSecret, CsrfToken, DiscoveryError, IssuerUrl,
@@ -14,6 +17,9 @@ use plangate_base::time::Timestamp;
 use plangate_control::ports::parameters::Parameters;
 use plangate_http::Client;
 use plangate_http::address::is_protected;
+use plangate_records::config::principal::OidcMatch;
+use plangate_wire::SignedInUser;
+use serde_json::Value;
 
 use crate::runtime::{Cached, Clients, optional_env};
 use crate::secret::Secret;
@@ -32,6 +38,10 @@ const ALGORITHMS: [CoreJwsSigningAlgorithm; 5] = [
     CoreJwsSigningAlgorithm::EcdsaP384Sha384,
     CoreJwsSigningAlgorithm::EdDsa,
 ];
+
+/// The claims in which providers list a user's groups.
+const GROUP_CLAIMS: [&str; 2] = ["groups", "cognito:groups"];
+const MAX_NAME_CHARACTERS: usize = 254;
 
 static METADATA: Cached<CoreProviderMetadata> = Cached::new();
 
@@ -76,15 +86,24 @@ impl ProviderError {
     }
 }
 
+/// What a verified ID token says.
+pub(super) struct VerifiedToken {
+    pub(super) user: SignedInUser,
+    pub(super) groups: Vec<String>,
+}
+
 #[async_trait]
 pub(super) trait Provider: Sync {
     fn issuer(&self) -> &str;
 
+    /// The group whose members can read without a principal, if there is one.
+    fn reader_group(&self) -> Option<&str>;
+
     /// The address at which the person signs in.
     async fn address(&self, attempt: &Attempt) -> Result<String, ProviderError>;
 
-    /// The user for whom the provider has made `code` in this attempt.
-    async fn subject(&self, attempt: &Attempt, code: &str, now: Timestamp) -> Result<String, ProviderError>;
+    /// The token for which the provider has made `code` in this attempt.
+    async fn token(&self, attempt: &Attempt, code: &str, now: Timestamp) -> Result<VerifiedToken, ProviderError>;
 }
 
 pub(super) struct OpenIdProvider<'a> {
@@ -92,6 +111,7 @@ pub(super) struct OpenIdProvider<'a> {
     pub(super) client_id: String,
     /// The name of the parameter with the client's secret. It is empty for a public client.
     pub(super) secret_parameter: String,
+    pub(super) reader_group: Option<String>,
     pub(super) parameters: Box<dyn Parameters>,
     pub(super) metadata: &'a Cached<CoreProviderMetadata>,
 }
@@ -103,6 +123,7 @@ impl OpenIdProvider<'_> {
             issuer,
             client_id: optional_env("PLANGATE_CONSOLE_CLIENT"),
             secret_parameter: optional_env("PLANGATE_CONSOLE_SECRET"),
+            reader_group: Some(optional_env("PLANGATE_CONSOLE_READERS")).filter(|group| !group.is_empty()),
             parameters: Box::new(clients.parameters()),
             metadata: &METADATA,
         })
@@ -140,22 +161,32 @@ impl Provider for OpenIdProvider<'_> {
         &self.issuer
     }
 
+    fn reader_group(&self) -> Option<&str> {
+        self.reader_group.as_deref()
+    }
+
     async fn address(&self, attempt: &Attempt) -> Result<String, ProviderError> {
-        let client =
-            CoreClient::from_provider_metadata(self.discover().await?, ClientId::new(self.client_id.clone()), None)
-                .set_redirect_uri(attempt.callback()?);
+        let metadata = self.discover().await?;
+        // Some providers name groups only for this scope, and others refuse it.
+        let groups = Some(Scope::new("groups".to_owned())).filter(|scope| {
+            self.reader_group.is_some() && metadata.scopes_supported().is_some_and(|scopes| scopes.contains(scope))
+        });
+
+        let client = CoreClient::from_provider_metadata(metadata, ClientId::new(self.client_id.clone()), None)
+            .set_redirect_uri(attempt.callback()?);
         let (state, nonce) = (CsrfToken::new(attempt.state.clone()), Nonce::new(attempt.nonce.clone()));
         let challenge = PkceCodeChallenge::from_code_verifier_sha256(&PkceCodeVerifier::new(attempt.verifier.clone()));
         let (address, ..) = client
             .authorize_url(CoreAuthenticationFlow::AuthorizationCode, || state, || nonce)
             // Google requires a second scope.
             .add_scope(Scope::new("profile".to_owned()))
+            .add_scopes(groups)
             .set_pkce_challenge(challenge)
             .url();
         Ok(address.into())
     }
 
-    async fn subject(&self, attempt: &Attempt, code: &str, now: Timestamp) -> Result<String, ProviderError> {
+    async fn token(&self, attempt: &Attempt, code: &str, now: Timestamp) -> Result<VerifiedToken, ProviderError> {
         let metadata = self.discover().await?;
         let methods = metadata.token_endpoint_auth_methods_supported();
         let takes_header = methods.is_none_or(|methods| methods.contains(&CoreClientAuthMethod::ClientSecretBasic));
@@ -179,7 +210,9 @@ impl Provider for OpenIdProvider<'_> {
         let now = UNIX_EPOCH + Duration::from_secs(now.unix_seconds().unsigned_abs());
         let verifier = client.id_token_verifier().set_allowed_algs(ALGORITHMS).set_time_fn(move || now.into());
         match token.claims(&verifier, &Nonce::new(attempt.nonce.clone())) {
-            Ok(claims) => Ok(claims.subject().to_string()),
+            Ok(claims) => {
+                Ok(VerifiedToken { user: user(&self.issuer, claims), groups: groups(token).unwrap_or_default() })
+            }
             Err(error) => {
                 // The provider may have a new key.
                 self.metadata.forget();
@@ -187,6 +220,31 @@ impl Provider for OpenIdProvider<'_> {
             }
         }
     }
+}
+
+fn user(issuer: &str, claims: &CoreIdTokenClaims) -> SignedInUser {
+    let shortened = |text: &str| text.chars().take(MAX_NAME_CHARACTERS).collect();
+    let email = claims.email().filter(|_| claims.email_verified() == Some(true));
+    let user_name = claims.preferred_username().map(|name| name.as_str());
+    let name = user_name.or_else(|| Some(claims.name()?.get(None)?.as_str()));
+
+    SignedInUser {
+        identity: OidcMatch { issuer: issuer.to_owned(), subject: claims.subject().to_string() },
+        // A cut address could be that of somebody else.
+        email: email.filter(|email| email.len() <= MAX_NAME_CHARACTERS).map(|email| email.as_str().to_owned()),
+        name: name.map(shortened),
+    }
+}
+
+/// The groups in a token that was verified. `CoreIdTokenClaims` has only the standard claims.
+fn groups(token: &CoreIdToken) -> Option<Vec<String>> {
+    let payload = URL_SAFE_NO_PAD.decode(token.to_string().split('.').nth(1)?).ok()?;
+    let claims: Value = serde_json::from_slice(&payload).ok()?;
+
+    let values = GROUP_CLAIMS.iter().filter_map(|name| claims.get(name));
+    // Some providers write a single group without a list.
+    let names = values.flat_map(|value| value.as_array().map_or(std::slice::from_ref(value), Vec::as_slice));
+    Some(names.filter_map(Value::as_str).map(str::to_owned).collect())
 }
 
 const fn fault(error: &ClaimsVerificationError) -> &'static str {

@@ -1,6 +1,7 @@
 //! The routes of the console. All but those for signing in need a session.
 
 use plangate_control::access::{Caller, not_permitted};
+use plangate_control::sessions::SignedInAs;
 use plangate_control::table::metered::emit;
 use plangate_control::{Error, Refusal};
 use plangate_records::audit::measure::Measurement;
@@ -60,6 +61,15 @@ async fn route(console: &Console<'_>, request: &HttpRequest, identified: &mut Op
         session: &session,
         query: request.query_fields(),
     };
+    // Some checks look up grants by the person's name, and a guest must not get to them.
+    if let SignedInAs::Guest { user, .. } = &signed_in.identity
+        && method != "GET"
+    {
+        return match path.as_slice() {
+            ["sign-in", "code"] => Ok(sign_in::code_page(console, user, "/").await?.into()),
+            _ => Err(not_permitted().into()),
+        };
+    }
     match (method, path.as_slice()) {
         ("GET", [""]) => home::page(&visit).await,
         ("GET", ["workspaces"]) => workspaces::list(&visit).await,

@@ -4,14 +4,15 @@ use askama::Template;
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use plangate_base::display::inert;
-use plangate_control::Error;
+use plangate_base::record_format::Feature;
 use plangate_control::access::Caller;
 use plangate_control::sessions::{self, Opened, SESSION_SECONDS, Session, SignedInAs};
+use plangate_control::{Error, sign_in_codes};
 use plangate_http::address::encoded;
-use plangate_records::config::principal::OidcMatch;
+use plangate_wire::SignedInUser;
 
 use super::answers::{Answer, Area, Page};
-use super::provider::{Attempt, ProviderError};
+use super::provider::{Attempt, ProviderError, VerifiedToken};
 use super::visit::Console;
 use crate::events::api_gateway::HttpRequest;
 use crate::secret::Secret;
@@ -34,8 +35,16 @@ struct SignIn {
     problem: Option<String>,
     /// The host of the provider, and the path that leads there.
     provider: Option<(String, String)>,
-    /// The entry that a principal needs for a user who has none.
-    identity: Option<String>,
+}
+
+/// The page for a user without a principal.
+#[derive(Template)]
+#[template(path = "sign_in_code.html")]
+struct SignInCode {
+    code: String,
+    minutes: u32,
+    /// The path that signs in again.
+    again: String,
 }
 
 impl SignIn {
@@ -44,7 +53,7 @@ impl SignIn {
             let host = provider.issuer().split('/').nth(2).unwrap_or_default();
             (host.to_owned(), format!("/sign-in/provider?to={}", encoded(place)))
         });
-        Self { problem: problem.map(inert), provider, identity: None }
+        Self { problem: problem.map(inert), provider }
     }
 
     fn answer(&self, status: u16) -> Result<Answer, Error> {
@@ -71,12 +80,20 @@ pub(super) async fn signed_in(
     let api = &console.api;
     let Some(secret) = session_of(request) else { return Ok(None) };
     let Some(session) = sessions::find(api.store, &secret.digest(), api.now).await? else { return Ok(None) };
-    if let SignedInAs::Oidc(user) = &session.identity
-        && console.provider.is_none_or(|provider| provider.issuer() != user.issuer)
-    {
+    let is_issuer = |issuer: &str| console.provider.is_some_and(|provider| provider.issuer() == issuer);
+    let is_still_accepted = match &session.identity {
+        SignedInAs::Iam(_) => true,
+        SignedInAs::Oidc(user) => is_issuer(&user.issuer),
+        SignedInAs::Guest { user, group } => is_issuer(&user.identity.issuer) && reader_group(console) == Some(group),
+    };
+    if !is_still_accepted {
         return Ok(None);
     }
     Ok(session.caller(api.store, api.administrator, api.now).await?.map(|caller| (secret, session, caller)))
+}
+
+fn reader_group<'a>(console: &Console<'a>) -> Option<&'a str> {
+    console.provider?.reader_group().filter(|_| console.api.format.allows(Feature::Guests))
 }
 
 /// The page for a request without a session.
@@ -178,27 +195,34 @@ pub(super) async fn return_from_provider(console: &Console<'_>, request: &HttpRe
             format!("The identity provider did not sign you in: {}.", ProviderError::code(query.get("error")));
         return SignIn::new(console, Some(&problem), &place).answer(401);
     }
-    let subject = match provider.subject(&Attempt::of(&secret, api.console), query.get("code"), api.now).await {
-        Ok(subject) => subject,
+    let attempt = Attempt::of(&secret, api.console);
+    let VerifiedToken { user, groups } = match provider.token(&attempt, query.get("code"), api.now).await {
+        Ok(token) => token,
         Err(error) => return failed(console, &error, &place),
     };
-    let (user, new) = (OidcMatch { issuer: provider.issuer().to_owned(), subject }, Secret::random()?);
-    match sessions::begin(api.store, &user, &new.digest(), api.now).await {
+
+    let group = reader_group(console).filter(|readers| groups.iter().any(|group| group == readers));
+    let new = Secret::random()?;
+    match sessions::begin(api.store, &user, group, &new.digest(), api.now).await {
         Ok(()) => {
             let cookies = vec![cookie(SESSION_COOKIE, &new.reveal(), SESSION_SECONDS), cookie(ATTEMPT_COOKIE, "", 0)];
             Ok(go_to(console, &place, cookies))
         }
         Err(Error::Refused(_)) => {
-            console.record_refusal(&format!("{}@{}", user.subject, user.issuer), request).await;
-            let identity = Some(inert(&format!("\"oidc\": [{}]", serde_json::json!(user))));
-            SignIn {
-                identity,
-                ..SignIn::new(console, Some("Your account is not registered as a principal in plangate yet."), &place)
-            }
-            .answer(403)
+            console.record_refusal(&format!("{}@{}", user.identity.subject, user.identity.issuer), request).await;
+            let mut page = code_page(console, &user, &place).await?;
+            page.status = 403;
+            Ok(page.into())
         }
         Err(error) => Err(error),
     }
+}
+
+/// Shows a new code with which an administrator links the user to a person. `place` is the page to return to afterwards.
+pub(super) async fn code_page(console: &Console<'_>, user: &SignedInUser, place: &str) -> Result<Page, Error> {
+    let code = sign_in_codes::issue(console.api.store, user, &Secret::random()?.digest(), console.api.now).await?;
+    let again = format!("/sign-in/provider?to={}", encoded(place));
+    Page::of("Ask for access", Area::None, &SignInCode { code, minutes: sign_in_codes::CODE_MINUTES, again })
 }
 
 fn failed(console: &Console<'_>, error: &ProviderError, place: &str) -> Result<Answer, Error> {

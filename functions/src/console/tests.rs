@@ -7,6 +7,7 @@ mod findings;
 mod grouping;
 mod growth;
 mod id_tokens;
+mod linking;
 mod pages;
 mod signing_in;
 mod urls;

@@ -90,6 +90,12 @@ impl Person {
     pub fn gate() -> Self {
         Self("plangate".to_owned())
     }
+
+    /// How the console calls a reader without a principal. The grants of a person with this name are not the reader's.
+    #[must_use]
+    pub fn guest() -> Self {
+        Self("guest".to_owned())
+    }
 }
 
 impl WorkspaceId {

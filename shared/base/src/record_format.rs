@@ -78,6 +78,7 @@ pub enum Feature {
     ApplyWarnings,
     ReviewedRollbacks,
     FewerRequests,
+    Guests,
 }
 
 impl Feature {
@@ -139,6 +140,7 @@ impl Feature {
             Self::ApplyWarnings => (RecordFormat::V6, "recording what can interrupt an apply"),
             Self::ReviewedRollbacks => (RecordFormat::V6, "recording that a rollback returns to a reviewed merge"),
             Self::FewerRequests => (RecordFormat::V6, "reading and writing pull requests less often"),
+            Self::Guests => (RecordFormat::V6, "signing in to the console as a member of a group"),
             Self::Readers => (RecordFormat::V4, "recording which workspaces read changed outputs"),
             Self::Layers => (RecordFormat::V3, "sharing outputs between workspaces, or a dependency order"),
             Self::Targets => (RecordFormat::V4, "recording the target branch of a pull request's plans"),

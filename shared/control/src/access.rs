@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use futures_util::future::{try_join, try_join_all};
 use plangate_base::ids::{Person, WorkspaceId};
 use plangate_base::time::Timestamp;
-use plangate_records::config::grant::{Action, GrantSpec, Scope};
+use plangate_records::config::grant::{Action, GrantSpec, Scope, Star};
 use plangate_records::config::principal::{ForgeMatch, IamMatch, OidcMatch, PrincipalSpec, SlackMatch};
 use plangate_records::run::{Actor, Proposer};
 use plangate_wire::Reason;
@@ -17,8 +17,8 @@ use serde::{Deserialize, Serialize};
 use crate::error::{Error, Refusal};
 use crate::ports::store::{Item, Key, Store, Write};
 use crate::table::keys::{
-    forge_identity_key, former_forge_identity_key, grant_key, grants_partition, identity_key, oidc_identity_key,
-    slack_identity_key,
+    forge_identity_key, former_forge_identity_key, former_oidc_identity_key, grant_key, grants_partition, identity_key,
+    oidc_identity_key, slack_identity_key,
 };
 use crate::table::rows;
 
@@ -351,6 +351,38 @@ pub(crate) async fn identify_oidc(store: &dyn Store, user: &OidcMatch, now: Time
     })
 }
 
+/// Identifies a user whose verified token has the group of readers. The user can read, and nothing else.
+///
+/// Once a principal has had the user, only grants count. So a removal holds, whatever groups the provider still names.
+pub(crate) async fn identify_guest(store: &dyn Store, user: &OidcMatch, now: Timestamp) -> Result<Caller, Error> {
+    let OidcMatch { issuer, subject } = user.clone();
+    let keys = [oidc_identity_key(&issuer, &subject), former_oidc_identity_key(&issuer, &subject)];
+    if store.get_all(&keys).await?.iter().any(Option::is_some) {
+        return Err(not_permitted().into());
+    }
+
+    let spec = GrantSpec {
+        person: Some(Person::guest()),
+        group: None,
+        workspaces: vec![Scope::Everywhere(Star::Star)],
+        namespaces: Vec::new(),
+        actions: vec![Action::Read],
+        until: None,
+        limits: None,
+    };
+    Ok(Caller {
+        person: Person::guest(),
+        identity: format!("{subject}@{issuer}"),
+        actor: Actor::Oidc { person: Person::guest(), issuer, subject },
+        bot: false,
+        grants: vec![HeldGrant { spec, in_namespaces: BTreeSet::new() }],
+        administrator: false,
+        identified_at: now,
+        on_behalf_of: None,
+        merged_in: BTreeSet::new(),
+    })
+}
+
 /// Whose account on GitHub or GitLab it is or was. This gives no permissions.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct AccountOwner {
@@ -504,10 +536,15 @@ pub(crate) async fn principal_writes(
             writes.push(Write::Delete(key, item.version));
         }
     }
-    // The unapplied merges of a leaver must not become those of an unknown account.
+    // The unapplied merges of a leaver must not become those of an unknown account, and a leaver must not become a guest.
     if let Some(old) = old {
-        for account in old.forge.iter().filter(|one| !kept.contains(&forge_identity_key(&one.host, one.user))) {
-            let key = former_forge_identity_key(&account.host, account.user);
+        let accounts = old.forge.iter().filter(|one| !kept.contains(&forge_identity_key(&one.host, one.user)));
+        let users = old.oidc.iter().filter(|one| !new.oidc.contains(one));
+        let former: Vec<Key> = accounts
+            .map(|one| former_forge_identity_key(&one.host, one.user))
+            .chain(users.map(|one| former_oidc_identity_key(&one.issuer, &one.subject)))
+            .collect();
+        for key in former {
             let version = store.get(&key).await?.map_or(0, |item| item.version);
             let identity =
                 Identity { principal: id.to_owned(), person: old.person.clone(), bot: old.bot, role_id: None };

@@ -30,6 +30,7 @@ pub mod refused_callers;
 pub mod retry_run;
 pub mod runs;
 pub mod sessions;
+pub mod sign_in_codes;
 pub mod waiting;
 pub mod workspaces;
 

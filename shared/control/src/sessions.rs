@@ -7,10 +7,10 @@ use plangate_base::digest::Digest;
 use plangate_base::ids::Person;
 use plangate_base::time::Timestamp;
 use plangate_records::config::principal::OidcMatch;
-use plangate_wire::Reason;
+use plangate_wire::{Reason, SignedInUser};
 use serde::{Deserialize, Serialize};
 
-use crate::access::{Caller, CallerIdentity, identify, identify_oidc};
+use crate::access::{Caller, CallerIdentity, identify, identify_guest, identify_oidc};
 use crate::error::{Error, Refusal};
 use crate::ports::store::{Item, Key, Store, Write};
 use crate::table::keys::{session_key, sign_in_link_key, used_key};
@@ -30,6 +30,13 @@ pub enum SignedInAs {
     Iam(CallerIdentity),
     /// At an OpenID Connect provider.
     Oidc(OidcMatch),
+    /// At that provider and without a principal, as a member of the group of readers.
+    Guest {
+        /// The user.
+        user: SignedInUser,
+        /// The group that the token had.
+        group: String,
+    },
 }
 
 /// A session, or a link that begins one.
@@ -57,6 +64,7 @@ impl Session {
         let identified = match &self.identity {
             SignedInAs::Iam(identity) => identify(store, identity, administrator, now).await,
             SignedInAs::Oidc(user) => identify_oidc(store, user, now).await,
+            SignedInAs::Guest { user, .. } => identify_guest(store, &user.identity, now).await,
         };
         match identified {
             Ok(caller) => Ok(Some(caller).filter(|caller| *caller.person() == self.person && !caller.is_bot())),
@@ -139,14 +147,25 @@ pub async fn open_link(store: &dyn Store, link: &Digest, new: &Digest, now: Time
     .await
 }
 
-/// Begins the session `new` for a user whose token was verified.
+/// Begins the session `new` for a user whose token was verified. `reader_group` is the group of readers, if the token has it.
 ///
 /// # Errors
-/// The user has no principal, or the table does not answer.
-pub async fn begin(store: &dyn Store, user: &OidcMatch, new: &Digest, now: Timestamp) -> Result<(), Error> {
-    let person = identify_oidc(store, user, now).await?.person().clone();
-    let session =
-        Session { identity: SignedInAs::Oidc(user.clone()), person, until: now.plus_seconds(SESSION_SECONDS) };
+/// The user has no principal and is no guest, or the table does not answer.
+pub async fn begin(
+    store: &dyn Store,
+    user: &SignedInUser,
+    reader_group: Option<&str>,
+    new: &Digest,
+    now: Timestamp,
+) -> Result<(), Error> {
+    let (caller, identity) = match (identify_oidc(store, &user.identity, now).await, reader_group) {
+        (Err(Error::Refused(_)), Some(group)) => {
+            let identity = SignedInAs::Guest { user: user.clone(), group: group.to_owned() };
+            (identify_guest(store, &user.identity, now).await?, identity)
+        }
+        (caller, _) => (caller?, SignedInAs::Oidc(user.identity.clone())),
+    };
+    let session = Session { identity, person: caller.person().clone(), until: now.plus_seconds(SESSION_SECONDS) };
     session.store(store, session_key(new)).await
 }
 

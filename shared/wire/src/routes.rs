@@ -228,6 +228,12 @@ plangate_base::coded_enum! {
         MakeSignInLink = "POST /v1/sign-in-links" => |_| iam("configuration", "a principal that is not a bot")
             .answers(201, of::<sign_in::SignInLink>)
             .refuses(&[NotFound]),
+        /// Returns the user to whom the console has shown a sign-in code. A code works once, and expires after 30
+        /// minutes. See docs/guides/people.md#link-a-person.
+        RedeemSignInCode = "POST /v1/sign-in-codes" => |_| iam("configuration", "the `administer` permission on all workspaces (`*`)")
+            .takes(of::<sign_in::SignInCodeRequest>)
+            .answers(200, of::<sign_in::SignedInUser>)
+            .refuses(&[NotFound]),
         /// Lists the configuration documents of this kind that the caller is allowed to read, sorted by id.
         ListDocuments = "GET /v1/{kind}" => list_documents,
         /// Returns one configuration document. For a workspace, the response also has its status and the runner's

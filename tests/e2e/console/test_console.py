@@ -144,15 +144,17 @@ def test_a_person_without_a_terminal_signs_in_at_the_provider_and_only_a_fresh_o
     browser.view(*WIDE)
     browser.call("Network.clearBrowserCookies")
     with provider_of(world) as (issuer, client_secret):
-        # A stranger gets the entry for a principal, and nothing else.
+        # A stranger gets a code, and nothing else.
         browser.open(f"{console}/runs/{run.id}")
         sign_in_at_provider(browser, "id-of-dana")
-        assert "not registered as a principal" in text(browser) and shop.name not in text(browser)
-        entry = json.loads("{" + browser.evaluate("document.querySelector('.command').textContent") + "}")
-        assert entry == {"oidc": [{"issuer": issuer, "subject": "id-of-dana"}]}
-        world.document("principal", "dana", {"person": "dana", **entry})
+        assert "not linked" in text(browser) and shop.name not in text(browser)
+        _, *link, _ = browser.evaluate("document.querySelector('.command').textContent").split()
+        world.admin.cli(*link, "dana", "--yes", expect=2)  # nobody has this name yet
         grant = {"person": "dana", "workspaces": [shop.id], "actions": ["read", "approve"]}
         etag = world.document("grant", "dana", grant)["document"]["etag"]
+        world.admin.cli(*link, "dana", expect=2)  # nobody can be asked
+        assert world.admin.cli(*link, "dana", "--yes").json["document"]["spec"]["oidc"] == [{"issuer": issuer, "subject": "id-of-dana"}]
+        assert world.admin.cli(*link, "bob", "--yes", expect=None).json["error"]["reason"] == "not-found"
         browser.click("a.primary")
         assert browser.evaluate("location.href") == f"{console}/runs/{run.id}" and shop.name in text(browser)
 

@@ -7,6 +7,7 @@ use plangate_base::ids::DocumentId;
 use plangate_control::Error;
 use plangate_control::access::Caller;
 use plangate_control::documents::groups_of;
+use plangate_control::sessions::SignedInAs;
 use plangate_records::config::grant::Action;
 use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::Run;
@@ -31,6 +32,7 @@ const IN_PROGRESS: usize = 50;
 #[derive(Template)]
 #[template(path = "home.html")]
 struct Home {
+    is_guest: bool,
     workspaces: usize,
     waiting: RunLines,
     /// The pull requests with several of these runs, each with their number.
@@ -61,6 +63,7 @@ pub(in crate::console) async fn page(visit: &Visit<'_>) -> Result<Answer, Error>
     let (mine, mut open): (Vec<_>, Vec<_>) = undecided.into_iter().partition(is_mine);
     open.extend(moving);
     let home = Home {
+        is_guest: matches!(visit.signed_in.identity, SignedInAs::Guest { .. }),
         workspaces: workspaces.len(),
         pull_requests: pull_requests(&mine),
         waiting: RunLines::new(by_gravity(visit, mine).await, &workspaces, api.now),

@@ -25,19 +25,19 @@ fn token(algorithm: &str, claims: &Value, sign: impl Fn(&[u8]) -> Vec<u8>) -> St
     format!("{parts}.{}", URL_SAFE_NO_PAD.encode(sign(parts.as_bytes())))
 }
 
-fn signed(claims: &Value) -> String {
+pub(super) fn signed(claims: &Value) -> String {
     token("EdDSA", claims, |bytes| key(1).sign(bytes).as_ref().to_vec())
 }
 
 /// A world whose provider knows `dan` as `id-dan`, and answers each code with `id_token`.
-struct Login {
-    world: World,
-    server: Server,
+pub(super) struct Login {
+    pub(super) world: World,
+    pub(super) server: Server,
     id_token: Arc<Mutex<String>>,
 }
 
 impl Login {
-    async fn new() -> Self {
+    pub(super) async fn new() -> Self {
         let id_token = Arc::new(Mutex::new(String::new()));
         let given = Arc::clone(&id_token);
         let server = Server::answering(move |request, own| {
@@ -49,13 +49,14 @@ impl Login {
                 _ => json!({
                     "issuer": own, "authorization_endpoint": format!("{own}/auth"), "token_endpoint": format!("{own}/token"),
                     "jwks_uri": format!("{own}/keys"), "response_types_supported": ["code"], "subject_types_supported": ["public"],
+                    "scopes_supported": ["openid", "profile", "groups"],
                     "id_token_signing_alg_values_supported": ["EdDSA", "HS256", "none"],
                 }),
             };
             Reply::new(200, body.to_string()).with("content-type", "application/json")
         });
         let mut world = World::new().await;
-        world.provider = Some(Self::provider(server.address()));
+        world.provider = Some(Self::provider(server.address(), None));
         let oidc = json!([{ "issuer": server.address(), "subject": "id-dan" }]);
         world.put(DocumentKind::Principal, "dan", json!({ "person": "dan", "oidc": oidc })).await;
         let grant = json!({ "person": "dan", "workspaces": [workspace()], "actions": ["read", "approve"] });
@@ -63,25 +64,26 @@ impl Login {
         Self { world, server, id_token }
     }
 
-    fn provider(issuer: String) -> Box<dyn Provider> {
+    pub(super) fn provider(issuer: String, reader_group: Option<&str>) -> Box<dyn Provider> {
         Box::new(OpenIdProvider {
             issuer,
             client_id: "console".to_owned(),
             secret_parameter: "secret".to_owned(),
+            reader_group: reader_group.map(str::to_owned),
             parameters: Box::new(MemoryParameters::holding(&[("secret", CLIENT_SECRET)])),
             metadata: Box::leak(Box::new(Cached::new())),
         })
     }
 
     /// Goes to the provider. Returns the cookie, and the query that the provider gets.
-    async fn begin(&self, to: &str) -> (String, Fields) {
+    pub(super) async fn begin(&self, to: &str) -> (String, Fields) {
         let answer = self.world.send(Request::get("", &format!("/sign-in/provider?to={to}"))).await;
         let query = answer.headers["location"].strip_prefix(&format!("{}/auth?", self.server.address())).unwrap();
         (cookie(&answer, "__Host-plangate-sign-in").unwrap(), Fields::parse(query.as_bytes()))
     }
 
     /// Signs in with the token that `make` makes of the right claims.
-    async fn with(&self, to: &str, make: impl FnOnce(Value) -> String) -> BrowserAnswer {
+    pub(super) async fn with(&self, to: &str, make: impl FnOnce(Value) -> String) -> BrowserAnswer {
         let (cookie, asked) = self.begin(to).await;
         let now = self.world.now().unix_seconds();
         let claims = json!({ "iss": self.server.address(), "sub": "id-dan", "aud": "console", "iat": now, "exp": now + 60, "nonce": asked.get("nonce") });
@@ -142,7 +144,7 @@ async fn a_token_that_is_not_for_this_sign_in_gives_no_session() {
 }
 
 #[tokio::test]
-async fn only_the_subject_counts_and_a_stranger_learns_it() {
+async fn only_the_subject_identifies_a_user() {
     let login = Login::new().await;
     let stranger = |mut claims: Value| {
         // `id-bob` is a subject of another issuer.
@@ -152,7 +154,6 @@ async fn only_the_subject_counts_and_a_stranger_learns_it() {
     };
     let answer = login.with("/", stranger).await;
     assert_eq!((answer.status_code, answer.cookies.len()), (403, 0));
-    assert!(content(&answer).contains("id-bob"), "{}", content(&answer));
 }
 
 #[tokio::test]
@@ -182,6 +183,6 @@ async fn sessions_end_with_their_provider() {
     let mut login = Login::new().await;
     let session = cookie(&login.with("/", |claims| signed(&claims)).await, SESSION_COOKIE).unwrap();
     assert_eq!(login.world.status(&session, "/").await, 200);
-    login.world.provider = Some(Login::provider(ISSUER.to_owned()));
+    login.world.provider = Some(Login::provider(ISSUER.to_owned(), None));
     assert_eq!(login.world.status(&session, "/").await, 401);
 }

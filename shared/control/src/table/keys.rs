@@ -399,6 +399,21 @@ pub(crate) fn oidc_identity_key(issuer: &str, subject: &str) -> Key {
     Key::new(format!("IDENTITY#oidc/{issuer} {subject}"), "USER")
 }
 
+/// The key of the person who had such a user until it left their principal.
+pub(crate) fn former_oidc_identity_key(issuer: &str, subject: &str) -> Key {
+    Key::new(oidc_identity_key(issuer, subject).pk, "FORMER")
+}
+
+/// The key of a user without a principal, by the digest of their sign-in code. IAM allows only `console` to write it.
+pub(crate) fn sign_in_code_key(code: &Digest) -> Key {
+    Key::new(session_key(code).pk, "CODE")
+}
+
+/// The key of the mark that a sign-in code was redeemed. IAM allows only `api` to write it.
+pub(crate) fn redeemed_code_key(code: &Digest) -> Key {
+    Key::new(sign_in_link_key(code).pk, "REDEEMED")
+}
+
 /// The key of a link that signs in to the console, by the digest of its secret. IAM allows only `api` to write it.
 pub(crate) fn sign_in_link_key(secret: &Digest) -> Key {
     Key::new(format!("SIGNIN#{}", secret.hex()), "LINK")

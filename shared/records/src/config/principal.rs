@@ -68,8 +68,7 @@ pub struct OidcMatch {
     /// The URL of the OpenID Connect provider, exactly as in the stack parameter `ConsoleIssuer`.
     #[schemars(length(max = 255), pattern("^https?://[!-~]+$"))]
     pub issuer: String,
-    /// The user's id at the OpenID Connect provider (the `sub` claim). The console shows it to a user who signs in
-    /// without a principal.
+    /// The user's id at the OpenID Connect provider (the `sub` claim). `plangate people link` fills it in.
     #[schemars(pattern("^[!-~]{1,255}$"))]
     pub subject: String,
 }
