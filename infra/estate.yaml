@@ -3,6 +3,7 @@ Description: plangate, what one workspace needs in the account of its estate, wh
 
 # Deployed in the estate's account, in one region, by whoever runs that account or by a StackSet; after workspace.yaml in the
 # gate's account, since a role that is trusted has to be there. See docs/guides/permissions.md#other-aws-accounts.
+# Conditions are in block style, because the AWS provider, which deploys this for target-account/, misreads them in flow style.
 
 Parameters:
   WorkspaceId:
@@ -65,7 +66,8 @@ Resources:
           Principal: {AWS: !If [HasGateName, !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/plan/${GateName}/${GateName}-${WorkspaceId}-plan", !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/plan/${WorkspaceId}-plan"]}
           Action: sts:AssumeRole
           Condition:
-            StringEquals: {sts:ExternalId: !Ref WorkspaceId}
+            StringEquals:
+              sts:ExternalId: !Ref WorkspaceId
             StringLike: {sts:SourceIdentity: "run-??????????????????????????"}
         - Sid: NamesTheRun
           Effect: Allow
@@ -93,7 +95,9 @@ Resources:
           Action: kms:Decrypt
           Resource: !Sub arn:${AWS::Partition}:kms:*:*:key/*
           Condition:
-            StringLike: {kms:ViaService: secretsmanager.*.amazonaws.com, kms:EncryptionContext:SecretARN: !Ref PlanSecretArns}
+            StringLike:
+              kms:ViaService: secretsmanager.*.amazonaws.com
+              kms:EncryptionContext:SecretARN: !Ref PlanSecretArns
 
   ApplyRole:
     Type: AWS::IAM::Role
@@ -110,7 +114,8 @@ Resources:
           Principal: {AWS: !If [HasGateName, !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/apply/${GateName}/${GateName}-${WorkspaceId}-apply", !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/apply/${WorkspaceId}-apply"]}
           Action: sts:AssumeRole
           Condition:
-            StringEquals: {sts:ExternalId: !Ref WorkspaceId}
+            StringEquals:
+              sts:ExternalId: !Ref WorkspaceId
             StringLike: {sts:SourceIdentity: "run-??????????????????????????"}
         - Sid: NamesTheRun
           Effect: Allow
@@ -136,14 +141,17 @@ Resources:
           Principal: {AWS: !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:root"}
           Action: sts:AssumeRole
           Condition:
-            ArnEquals: {aws:PrincipalArn: !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/break-glass/${WorkspaceId}-break-glass"}
-            StringEquals: {sts:ExternalId: !Ref WorkspaceId}
+            ArnEquals:
+              aws:PrincipalArn: !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/break-glass/${WorkspaceId}-break-glass"
+            StringEquals:
+              sts:ExternalId: !Ref WorkspaceId
         - Sid: KeepsTheSourceIdentity # of a person whose identity provider sets one. This action has no external id
           Effect: Allow
           Principal: {AWS: !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:root"}
           Action: sts:SetSourceIdentity
           Condition:
-            ArnEquals: {aws:PrincipalArn: !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/break-glass/${WorkspaceId}-break-glass"}
+            ArnEquals:
+              aws:PrincipalArn: !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/break-glass/${WorkspaceId}-break-glass"
       ManagedPolicyArns: !If [HasApplyPolicies, !Ref ApplyPolicyArns, !Ref AWS::NoValue]
 
   # The state, where this account keeps it: under the workspace's sealed key, for the workspace's roles in the gate's account and
@@ -233,13 +241,17 @@ Resources:
           Principal: {AWS: !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:root"}
           Action: [s3:ListBucket, s3:GetObject, s3:PutObject]
           Resource: [!GetAtt StateBucket.Arn, !Sub "${StateBucket.Arn}/state/*"]
-          Condition: {ArnEquals: {aws:PrincipalArn: !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/break-glass/${WorkspaceId}-break-glass"}}
+          Condition:
+            ArnEquals:
+              aws:PrincipalArn: !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/break-glass/${WorkspaceId}-break-glass"
         - Sid: BreakGlassReleasesItsLock
           Effect: Allow
           Principal: {AWS: !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:root"}
           Action: s3:DeleteObject
           Resource: !Sub ${StateBucket.Arn}/state/*.tflock
-          Condition: {ArnEquals: {aws:PrincipalArn: !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/break-glass/${WorkspaceId}-break-glass"}}
+          Condition:
+            ArnEquals:
+              aws:PrincipalArn: !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/break-glass/${WorkspaceId}-break-glass"
 
 Outputs:
   PlanRoleArn: {Value: !GetAtt PlanRole.Arn}

@@ -79,7 +79,8 @@ SLOW_RUST_TESTS = {
 
 NEEDS_REAL_TOOLS = (
     "tests/e2e/engines/test_both_engines.py", "tests/e2e/engines/test_helm.py", "tests/e2e/engines/test_providers.py",
-    "tests/e2e/engines/test_terraform.py", "tests/e2e/terragrunt/", "tests/manual/test_terragrunt_guide.py", "tests/real/")
+    "tests/e2e/engines/test_target_account_module.py", "tests/e2e/engines/test_terraform.py", "tests/e2e/terragrunt/",
+    "tests/manual/test_terragrunt_guide.py", "tests/real/")
 
 
 def find_test_files() -> list[str]:
