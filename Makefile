@@ -78,7 +78,7 @@ workspace: setup ## add the workspace NAME to the local sandbox, for your own co
 
 .PHONY: workspaces
 workspaces: setup ## create or update the workspaces of SETTINGS (deploy.json) in the local sandbox, as the installer does in an AWS account
-	@$(PYTHON) -m local.workspaces $(settings)
+	@$(PYTHON) -m local.workspaces --settings $(settings)
 
 .PHONY: down
 down: setup ## stop the local sandbox, and delete its data
@@ -319,7 +319,7 @@ bench-growth: setup build ## count the requests and bytes of each operation in i
 	@$(PYTHON) -m tests.bench.exports
 	@$(PYTHON) -m tests.bench.file_calls
 
-# ---- Into an account: docs/operate/deploy.md. SETTINGS is a file like deploy/example.json; `make deploy YES=1` does not ask. ----
+# ---- Into an account: docs/operate/install.md. SETTINGS is a file like deploy/example.json; `make deploy YES=1` does not ask. ----
 SETTINGS ?= deploy.json
 # One argument, also with spaces. Not every shell expands a tilde behind `SETTINGS=`.
 settings = "$(patsubst ~/%,$(HOME)/%,$(SETTINGS))"
@@ -364,11 +364,11 @@ deploy-check: setup ## check the account and SETTINGS for what would make `make 
 
 .PHONY: deploy
 deploy: setup ## install or upgrade the control plane of SETTINGS with the release from `make package`; shows the changes and asks for confirmation
-	@$(PYTHON) -m deploy.gate $(settings) $(if $(call on,YES),--yes) $(if $(call on,UNCHECKED),--unchecked) $(if $(KEEP_FORMAT),--keep-format)
+	@$(PYTHON) -m deploy.install.control_plane_only $(settings) $(if $(call on,YES),--yes) $(if $(call on,UNCHECKED),--unchecked) $(if $(KEEP_FORMAT),--keep-format)
 
 .PHONY: onboard
 onboard: setup ## create the workspace NAME of SETTINGS, or update its stack; continues after an interruption
-	@$(PYTHON) -m deploy.onboard $(settings) "$(NAME)" $(if $(call on,YES),--yes)
+	@$(PYTHON) -m deploy.install.workspace_only $(settings) "$(NAME)" $(if $(call on,YES),--yes)
 
 .PHONY: try-out
 try-out: setup ## test the installation with a sample run, which checks network, roles, keys, logs, registry and Slack; CHANNEL selects a Slack channel

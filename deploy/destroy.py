@@ -57,7 +57,7 @@ def destroy(account, settings, confirm=None, quiet=False):
     say("\nThese resources were retained. To delete them permanently:")
     for things in stays.values():
         say(removal(things))
-    say("docs/operate/deploy.md explains how to import them into a new installation.")
+    say("docs/operate/install.md explains how to import them into a new installation.")
     return stays
 
 

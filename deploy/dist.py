@@ -130,6 +130,15 @@ def take(source: str | None, architecture: str) -> tuple[Release, str | None]:
     return release, source
 
 
+def provide_program(source: str | None, architecture: str) -> None:
+    """Puts the release's command line at PROGRAM. Of a published release, it downloads nothing else."""
+    folder = pathlib.Path(source or "").resolve()
+    if checkout(source) or (folder / "manifest.json").is_file():
+        take(source, architecture)
+    else:
+        downloads.write_program(PROGRAM, downloads.command_line(downloads.Published.release(source if source and "://" in source else folder.as_uri())))
+
+
 def unpack(packed: bytes, folder: pathlib.Path) -> None:
     """Replaces `folder` with the files of the archive that `add` has written."""
     shutil.rmtree(folder, ignore_errors=True)

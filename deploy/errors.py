@@ -15,11 +15,11 @@ from . import DeployError, citations, tls
 ADVICE = (
     ("Token|Credential|Login|SSO|UnrecognizedClient|InvalidAccessKey|Signature|Profile", "Sign in again (`aws login` or `aws sso login`), or set AWS_PROFILE"),
     ("AccessDenied|Unauthorized|Forbidden|403", "Use an AWS identity with deployment permissions, not plangate's administrator role "
-                                                "(docs/operate/deploy.md#permissions)"),
+                                                "(docs/operate/install.md#permissions)"),
     ("Throttl|TooManyRequests|RequestLimit|SlowDown|Unavailable|Internal", "Wait a minute"),
     ("Limit|Quota", "Ask for a higher quota in Service Quotas"),
     ("Connect|Timeout", "Check your network connection, and `region` in the settings file"),
-    ("", "Fix the problem that AWS reports above (docs/operate/deploy.md)"),
+    ("", "Fix the problem that AWS reports above (docs/operate/install.md)"),
 )
 AWS = (botocore.exceptions.ClientError, botocore.exceptions.BotoCoreError)
 

@@ -1,25 +1,19 @@
-"""Deploys the control plane, or updates it to another release: `make deploy`.
+"""The change set that brings the control plane to a release.
 
-    python -m deploy.gate SETTINGS [--release FOLDER] [--yes]
-
-Checks the account first (deploy/preflight). Uploads the release under a prefix of its own, makes a change set, shows it, asks, carries it out. Runs in flight go on: the revisions of the
-runner that they name stay allowed, and an update that would take something else from under them is refused (docs/operate/upgrade.md).
+Runs in flight go on: the revisions of the runner that they name stay allowed, and an update that would take something else from under them is refused
+(docs/operate/upgrade.md).
 """
 
-import argparse
 import contextlib
 import dataclasses
-import pathlib
-import sys
+import runpy
 
-from . import DeployError, changes, errors, record_format, release_bucket
-from .account import Account, agreed, say
+from . import changes, record_format, release_bucket, template
+from .account import Account, say
 from .in_flight import InFlight
 from .onboard import NAME, stacks
-from .package import OUT
-from .preflight import checks, uploads
 from .release import Release
-from .settings import Settings, load
+from .settings import Settings
 
 
 @dataclasses.dataclass
@@ -57,20 +51,20 @@ class Deployment:
         nowhere = f"{self.account.number}.dkr.ecr.{self.account.region}.amazonaws.com/{self.settings.repository}:none"
         given = {"RunnerImage": stands.get("RunnerImage") or nowhere, **self.settings.parameters}
         # An earlier release, to which a gate goes back, does not have all parameters.
-        template = (self.release.folder / "gate.yaml").read_text()
-        if "\n  RunnerEngines:" in template:
+        declared = template.declared(self.release.folder / "gate.yaml")
+        if "RunnerEngines" in declared:
             given["RunnerEngines"] = ",".join(f"{engine['name']} {engine['version']}" for engine in self.settings.image.get("engines", []))
         given = {**record_format.parameters(stands, self.release, self.keep_format), **given}
-        if "\n  SharedRolePaths:" in template:
+        if "SharedRolePaths" in declared:
             # Workspaces of an earlier release have roles in the shared paths; a new control plane has no such workspace.
             given.setdefault("SharedRolePaths", stands.get("SharedRolePaths", "ENABLED") if stands else "DISABLED")
-        if "\n  Console:" in template:
+        if "Console" in declared:
             # An upgrade opens no route that anybody can call.
             given.setdefault("Console", stands.get("Console", "DISABLED") if stands else "ENABLED")
-        if "\n  ConsoleErrors:" in template:
+        if "ConsoleErrors" in declared:
             # An upgrade shows no text of a log in a new place.
             given.setdefault("ConsoleErrors", stands.get("ConsoleErrors", "DISABLED") if stands else "ENABLED")
-        if "\n  CondenseWidePullRequests:" in template:
+        if "CondenseWidePullRequests" in declared:
             # A branch protection may require the status of a workspace.
             given.setdefault("CondenseWidePullRequests", stands.get("CondenseWidePullRequests", "DISABLED") if stands else "ENABLED")
         if stands.get("SlackBotTokenParameter"):
@@ -122,42 +116,6 @@ ROUTES = {"SlackRoute": "POST /slack/interactions", "PageRoute": "GET /page/{run
           "TestReviewerRoute": "POST /v1/workspaces/{workspace}/test-reviewer"}
 
 
-def deploy(account, settings, release, yes=False, retire=False, anyway=False, keep_format=False):
-    """The whole of `make deploy`; gives the outputs of the stack. Nothing is changed before the change set was agreed to."""
-    one, cloudformation = Deployment(account, settings, release, keep_format), account.client("cloudformation")
-    found = changes.describe(cloudformation, settings.stack)
-    say(f"plangate {release.told}, release {release.digest[:16]}, for {release.manifest['architecture']}")
-    say(f"into account {account.number}, {account.region}, as {account.caller['Arn']}")
-    if found and not anyway:
-        record_format.require_readable(changes.parameters(found), release)
-    if found and not (yes or keep_format) and sys.stdin.isatty():
-        one.keep_format = not record_format.is_raise_wanted(changes.parameters(found), release)
-    put = one.upload()
-    say(f"uploaded {put} files to s3://{one.bucket}/{release.prefix}/" if put else f"s3://{one.bucket}/{release.prefix}/ is already uploaded")
-    flying = one.in_flight(found)
-    change_set = one.change_set(found, flying, retire)
-    say(f"\n{'This creates' if change_set.creates else 'This changes'} the stack `{settings.stack}`:")
-    say("\n".join(changes.show(change_set)))
-    if flying and flying.runs:
-        say(f"\n{len(flying.runs)} runs are in progress and will continue: {', '.join(flying.runs[:5])}{' and more' if len(flying.runs) > 5 else ''}")
-    if against := one.objections(change_set, flying, retire):
-        say("\nthis update would break runs or leave data behind:\n" + "\n".join(f"  {line}" for line in against))
-        if not anyway:
-            changes.discard(cloudformation, change_set)
-            raise DeployError("nothing was changed. Wait for the affected runs to finish, or cancel them. With --anyway, the update is applied and those runs "
-                              "fail")
-    if warning := record_format.closes(change_set.before, change_set.parameters):
-        say(f"\n{warning}")
-    if change_set.pending and not (yes or agreed("\nApply these changes?", "yes")):
-        changes.discard(cloudformation, change_set)
-        raise DeployError("nothing was changed")
-    outputs = carry_out(account, change_set)
-    tell(settings, change_set, outputs)
-    for step in record_format.next_steps(change_set.parameters, release):
-        say(f"\n{step}")
-    return outputs
-
-
 def carry_out(account: Account, change_set: changes.ChangeSet) -> dict[str, str]:
     """Executes a change set of the control plane, with what CloudFormation leaves undone. Returns the outputs."""
     cloudformation = account.client("cloudformation")
@@ -173,39 +131,5 @@ def carry_out(account: Account, change_set: changes.ChangeSet) -> dict[str, str]
     return outputs
 
 
-def tell(settings, change_set, outputs):
-    """What there is now, and what comes next."""
-    say(f"\nthe stack `{settings.stack}` is up to date" + ("" if change_set.pending else "; nothing had to change") + ":")
-    for name in ("ApiUrl", "Table", "AuditTable", "ExchangeBucket", "ArchiveBucket", "TaskDefinition"):
-        say(f"  {name}: {outputs[name]}")
-    if change_set.parameters.get("RunnerImage", "").endswith(":none"):
-        say("\nnext: run `make image PUSH=1`, set `parameters.RunnerImage` to the image that it prints, and run `make deploy` again. Until then, no run can "
-            "start.")
-    else:
-        say(f"\nnext: run `make onboard NAME=...` for each workspace. To use the CLI, set PLANGATE_API={outputs['ApiUrl']}")
-
-
-def main():
-    """The command line."""
-    parser = argparse.ArgumentParser(prog="python -m deploy.gate", description=__doc__.splitlines()[0])
-    parser.add_argument("settings", type=pathlib.Path)
-    parser.add_argument("--release", type=pathlib.Path, default=OUT, help="the release directory")
-    parser.add_argument("--yes", action="store_true", help="apply the change set without asking for confirmation")
-    parser.add_argument("--retire-runners", action="store_true", help="disallow earlier task definitions of the runner, even if runs in progress use them "
-                                                                      "(docs/operate/key-rotation.md)")
-    parser.add_argument("--anyway", action="store_true", help="apply the update even if it breaks runs in progress")
-    parser.add_argument("--keep-format", action="store_true", help="do not raise RecordFormat, so that you can still downgrade to the previous release")
-    parser.add_argument("--unchecked", action="store_true", help="skip the preflight checks")
-    parser.add_argument("--pause", type=float, default=5, help=argparse.SUPPRESS)
-    arguments = parser.parse_args()
-    settings, release = load(arguments.settings), Release.load(arguments.release)
-    account = Account.of(settings.region, arguments.pause)
-    if not arguments.unchecked:
-        checks.require(account, settings, release.folder / "gate.yaml", release.folder / "run.asl.json", architecture=release.manifest["architecture"])
-        if not changes.describe(account.client("cloudformation"), settings.stack):
-            uploads.require(account, settings.stack)
-    deploy(account, settings, release, arguments.yes, arguments.retire_runners, arguments.anyway, arguments.keep_format)
-
-
 if __name__ == "__main__":
-    errors.reported(main)
+    runpy.run_module("deploy.install.control_plane_only", run_name="__main__")  # the name under which releases have documented it

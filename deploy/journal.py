@@ -3,6 +3,7 @@
 Administrators change documents, too. A setting is therefore written only when it has changed: an upgrade does not bring back a person who was removed.
 """
 
+import functools
 import json
 from typing import Any
 
@@ -17,11 +18,15 @@ class Journal:
 
     def __init__(self, account: Account, stack: str) -> None:
         self.account, self.stack, self.bucket = account, stack, f"{stack}-code-{account.number}-{account.region}"
-        s3 = account.client("s3")
+
+    @functools.cached_property
+    def entries(self) -> dict[str, Any]:
+        """All values. They are read when they are first needed."""
+        s3 = self.account.client("s3")
         try:
-            self.entries: dict[str, Any] = json.load(s3.get_object(Bucket=self.bucket, Key=KEY, ExpectedBucketOwner=account.number)["Body"])
+            return dict(json.load(s3.get_object(Bucket=self.bucket, Key=KEY, ExpectedBucketOwner=self.account.number)["Body"]))
         except (s3.exceptions.NoSuchKey, s3.exceptions.NoSuchBucket):
-            self.entries = {}
+            return {}
 
     def write(self, entries: dict[str, Any]) -> None:
         """Sets values. None removes one."""

@@ -1,26 +1,21 @@
-"""Creates or updates one workspace: `make onboard NAME=payments`. It resumes after an interruption, and is safe to run again.
-
-    python -m deploy.onboard SETTINGS NAME [--release FOLDER] [--yes]
+"""The stack and the document of one workspace, and the CLI with which the installer writes documents.
 
 The workspace's id is made up once and kept in a tag of its stack, which is found by the workspace's name.
 """
 
-import argparse
 import contextlib
 import copy
 import json
 import os
-import pathlib
 import re
+import runpy
 import subprocess
 from typing import Any
 
-from . import (DeployError, approvers, beside, changes, control_planes, dist, errors, readers, receipt_keys, record_format, stack_parameters,
-               workspace_access, workspace_fields)
-from .account import Account, agreed, say
-from .package import OUT
+from . import DeployError, approvers, changes, control_planes, errors, receipt_keys, record_format, stack_parameters, template, workspace_fields
+from .account import Account, say
 from .release import Release
-from .settings import Settings, load, save
+from .settings import Settings
 
 GATE, NAME, ID = "plangate:gate", "plangate:name", "plangate:id"
 # Refusals of a document that somebody else has to change: an administrator with a principal, or whoever keeps its folder.
@@ -99,7 +94,7 @@ class Administrator:
             except sts.exceptions.ClientError as error:
                 raise DeployError(f"{account.caller['Arn']} is not allowed to assume plangate's administrator role {role}: {error}. In that role's trust "
                                   "policy, allow your role or user sts:AssumeRole and sts:SetSourceIdentity "
-                                  "(docs/operate/deploy.md#administrator-role)") from None
+                                  "(docs/operate/install.md#administrator-role)") from None
             self.arn = assumed["AssumedRoleUser"]["Arn"]
             _use_session(self.environment, assumed)
         self.environment.update(PLANGATE_API=api, AWS_REGION=account.region)
@@ -175,7 +170,7 @@ def create_default_policy(administrator, workspace, gate):
 
 def gate_name(cloudformation, settings, release, stack, told):
     """The parameter that puts the workspace's roles into the gate's path. A workspace of an earlier release keeps its roles, until its settings name the gate."""
-    if "\n  GateName:" not in (release.folder / "workspace.yaml").read_text():
+    if "GateName" not in template.declared(release.folder / "workspace.yaml"):
         return {}
     if (named := told.get("parameters", {}).get("GateName")) is not None:
         if named != settings.stack:
@@ -210,61 +205,12 @@ def update_roles(administrator, document, spec):
             raise
 
 
-def onboard(account, settings, release, name, program, api=None, yes=False, path=None):
-    """The whole of `make onboard`; gives the workspace's id and the outputs of its stack. An answer is saved in the settings at `path`."""
-    complete(account, settings)
-    answered = workspace_access.ask(account, settings, name, questions=not yes)
-    if path and answered != settings:
-        save(answered, path)
-        say(f"saved the answer in {path}")
-    identity, outputs, written = take_in(account, answered, release, name, program, api, yes)
-    for secret in written["spec"]["secrets"]:
-        say(f"  to set the value of `{secret['variable']}`: make secret NAME={name} VARIABLE={secret['variable']}")
-    say("  to allow people to propose and approve: plangate principal put, plangate grant put")
-    return identity, outputs
-
-
 def complete(account, settings):
     """The gate's stack; a DeployError unless it is complete."""
     gate = changes.describe(account.client("cloudformation"), settings.stack)
     if gate is None or not gate.get("Outputs"):
         raise DeployError(f"there is no {'complete ' if gate else ''}stack `{settings.stack}`: run `plangate-install` first")
     return gate
-
-
-def take_in(account, settings, release, name, program, api=None, yes=False):
-    """Makes the stack and the document of a workspace; gives its id, the outputs of the stack, and the document."""
-    told, cloudformation = settings.workspace(name), account.client("cloudformation")
-    gate = complete(account, settings)
-    shared, stands = changes.outputs(gate), changes.parameters(gate)
-    administrator = Administrator(account, stands["AdministratorRoleArn"], api or shared["ApiUrl"], program, settings)
-
-    existing = [tags for tags, _ in stacks(cloudformation, settings.stack)]
-    told = readers.with_ids(told, {tags.get(NAME): tags[ID] for tags in existing})
-    if missing := readers.names(told):
-        raise DeployError(f"the workspace `{name}` refers to `{missing[0]}`, which has no stack yet. Use `plangate-install` to create workspaces that refer to "
-                          "each other")
-    begun = [tags[ID] for tags in existing if tags.get(NAME) == name]
-    if len(begun) > 1:
-        raise DeployError(f"more than one stack belongs to a workspace named `{name}`: {', '.join(sorted(begun))}. Delete the stacks that are not in use")
-    identity = begun[0] if begun else administrator.ask("workspace", "new-id")["id"]
-    if not re.fullmatch("ws-[0-9a-hjkmnp-tv-z]{16}", identity):
-        raise DeployError(f"`{identity}` is not a valid workspace ID")
-    say(f"the workspace `{name}` is {identity}" + (", and already has a stack" if begun else ""))
-
-    known = administrator.ask("workspace", "get", identity, missing=True) if begun else None
-    planes = control_planes.find(account, settings.stack)
-    told, spec = workspace_fields.with_id(told, identity), known["document"]["spec"] if known else {}
-    others = {each["id"]: each["spec"] for each in administrator.ask("workspace", "list")["documents"]} if (spec or told).get("beside") else {}
-    states = beside.live_states({identity}, spec or told, others)
-    change_set = stack_change(account, settings, release, stands | shared, planes, name, identity, told, spec, states)
-    say(f"\n{'This creates' if change_set.creates else 'This changes'} the stack `{change_set.stack}`:")
-    say("\n".join(changes.show(change_set)))
-    if change_set.pending and not (yes or agreed("\nApply these changes?", "yes")):
-        changes.discard(cloudformation, change_set)
-        raise DeployError("nothing was changed")
-    outputs = changes.outputs(changes.execute(cloudformation, change_set, account.pause))
-    return identity, outputs, register(account, settings, administrator, name, identity, told, outputs)
 
 
 def stack_change(account: Account, settings: Settings, release: Release, gate: dict[str, str], planes: list[control_planes.ControlPlane], name: str,
@@ -315,21 +261,5 @@ def register(account: Account, settings: Settings, administrator: Administrator,
     return written
 
 
-def main():
-    """The command line."""
-    parser = argparse.ArgumentParser(prog="python -m deploy.onboard", description=__doc__.splitlines()[0])
-    parser.add_argument("settings", type=pathlib.Path)
-    parser.add_argument("name", help="the workspace's name in the settings file")
-    parser.add_argument("--release", type=pathlib.Path, default=OUT, help="the release directory")
-    parser.add_argument("--program", type=pathlib.Path, help="the path of the `plangate` CLI (default: the binary of the release)")
-    parser.add_argument("--api", default=os.environ.get("PLANGATE_API"), help="the URL of plangate's API (default: PLANGATE_API, or the stack's output ApiUrl)")
-    parser.add_argument("--yes", action="store_true", help="apply the change set without asking for confirmation")
-    parser.add_argument("--pause", type=float, default=5, help=argparse.SUPPRESS)
-    arguments = parser.parse_args()
-    settings, release = load(arguments.settings), Release.load(arguments.release)
-    program = arguments.program or dist.program(release)
-    onboard(Account.of(settings.region, arguments.pause), settings, release, arguments.name, program, arguments.api, arguments.yes, arguments.settings)
-
-
 if __name__ == "__main__":
-    errors.reported(main)
+    runpy.run_module("deploy.install.workspace_only", run_name="__main__")  # the name under which releases have documented it

@@ -5,7 +5,7 @@ import datetime
 import json
 from typing import Any
 
-from . import DeployError
+from . import DeployError, template
 from .account import Account, say
 from .release import Release
 
@@ -25,7 +25,7 @@ def _stored(account: Account, identity: str) -> list[dict[str, Any]]:
 def parameter(account: Account, release: Release, identity: str, settings: dict[str, Any]) -> dict[str, str]:
     """The parameter of the workspace's stack that creates the keys. By default, workspaces with signed approvals have them. They are kept as long as
     the runner knows them."""
-    if "\n  SignReceipts:" not in (release.folder / "workspace.yaml").read_text():
+    if "SignReceipts" not in template.declared(release.folder / "workspace.yaml"):
         return {}
     is_known, told = bool(_stored(account, identity)), settings.get("parameters", {}).get("SignReceipts")
     if is_known and told == "DISABLED":

@@ -8,11 +8,12 @@ import select
 import sys
 import termios
 import tty
+from collections.abc import Callable
 from typing import Any
 
 from . import DeployError, changes, dist, errors, onboard
 from .account import Account, say
-from .settings import load, parser_for_make, save
+from .settings import Settings, load, parser_for_make, save
 
 # Terminals cut longer lines: that of macOS at 1,024 bytes.
 LONGEST_LINE = 1000
@@ -83,13 +84,24 @@ def environment_entry(spec: dict[str, Any], stack: dict[str, str], name: str, ph
     return new
 
 
-def main(parser: argparse.ArgumentParser) -> None:
-    """The command line. `parser` has the argument `settings`."""
+def add_arguments(parser: argparse.ArgumentParser) -> None:
+    """Those that `store_variable` reads."""
     parser.add_argument("workspace")
     parser.add_argument("variable")
     parser.add_argument("--phase", choices=("plan", "apply", "both"), help="store the secret as an environment variable that providers get in this phase")
+
+
+def main(parser: argparse.ArgumentParser) -> None:
+    """The command line. `parser` has the argument `settings`."""
+    add_arguments(parser)
     arguments = parser.parse_args()
-    settings, variable = load(arguments.settings), arguments.variable
+    settings = load(arguments.settings)
+    store_variable(settings, arguments, lambda: save(settings, arguments.settings))
+
+
+def store_variable(settings: Settings, arguments: argparse.Namespace, save_settings: Callable[[], None]) -> None:
+    """Stores the value, and adds the variable to the workspace and to the settings."""
+    variable = arguments.variable
     if not arguments.workspace or not re.fullmatch("[A-Za-z_][A-Za-z0-9_-]*", variable):
         raise DeployError("specify the workspace, and the variable as your configuration declares it, for example: plangate-install secret shop "
                           "database_password")
@@ -116,7 +128,7 @@ def main(parser: argparse.ArgumentParser) -> None:
             if (name := workspace["spec"]["name"]) in settings.workspaces:
                 written = settings.workspace(name).get("environment") or environment
                 settings.workspaces[name]["environment"] = written if entry in written else [*written, entry]
-                save(settings, arguments.settings)
+                save_settings()
             say(f"providers of `{workspace['spec']['name']}` now get {variable}")
         return
     if any(each["name"] == variable for each in environment):
@@ -131,7 +143,7 @@ def main(parser: argparse.ArgumentParser) -> None:
         listed = settings.workspaces.get(workspace["spec"]["name"], {}).setdefault("secrets", list(settings.workspace_defaults.get("secrets") or []))
         if all(each["variable"] != variable for each in listed):
             listed.append({"variable": variable, "parameter": variable})
-        save(settings, arguments.settings)
+        save_settings()
         say(f"runs of `{workspace['spec']['name']}` now get the variable `{variable}`")
 
 

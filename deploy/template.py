@@ -2,6 +2,7 @@
 
 import copy
 import functools
+import pathlib
 import re
 from typing import Any
 
@@ -29,6 +30,11 @@ _Loader.add_multi_constructor("!", _function)
 def read(text: str) -> dict[str, Any]:
     """A template as data."""
     return copy.deepcopy(_parsed(text))
+
+
+def declared(path: pathlib.Path) -> set[str]:
+    """The parameters of a template. They tell its features, because an installation can go back to an earlier release."""
+    return set((_parsed(path.read_text()) or {}).get("Parameters", {}))
 
 
 @functools.lru_cache(8)

@@ -10,9 +10,10 @@ from .places import PACKED_PAGES, ROOT
 
 NAME = "plangate_install"
 # `aws login` needs crt.
-LIBRARIES = ("boto3", "botocore[crt]", "cryptography", "pyelftools", "pyyaml")
+LIBRARIES = ("boto3", "botocore[crt]", "cryptography", "jsonschema", "pyelftools", "pyyaml")
 # The manual uses these as $PLANGATE_FILES/NAME.
-NAMED_IN_PAGES = ("examples/shop/main.tf", "infra/agent.yaml", "infra/estate.yaml", "infra/witness-copy.yaml")
+NAMED_IN_PAGES = ("examples/shop/main.tf", "infra/agent.yaml", "infra/estate.yaml", "infra/witness-copy.yaml", "docs/schemas/deploy.v1.json",
+                  "infra/target-account/estate.yaml", "infra/target-account/main.tf")
 
 
 def version(root: pathlib.Path = ROOT) -> str:
@@ -36,7 +37,8 @@ def _record(name: str, content: bytes) -> str:
 
 def build_wheel(wheel_directory: str, config_settings: object = None, metadata_directory: object = None) -> str:
     """Writes the wheel, and returns its name. PEP 517 names the arguments."""
-    sources = [path.relative_to(ROOT) for path in (ROOT / "ci/install.py", ROOT / "deploy/container/tools.lock", *sorted((ROOT / "deploy").rglob("*.py")))]
+    code = [ROOT / "ci/install.py", ROOT / "ci/propose.py", ROOT / "deploy/container/tools.lock", *sorted((ROOT / "deploy").rglob("*.py"))]
+    sources = [path.relative_to(ROOT) for path in code]
     files = {str(path): (ROOT / path).read_bytes() for path in sources if "tests" not in path.parts}
     carried = [*sorted((ROOT / "docs").rglob("*.md")), *(ROOT / name for name in NAMED_IN_PAGES)]
     files |= {f"{PACKED_PAGES}/{file.relative_to(ROOT)}": file.read_bytes() for file in carried}

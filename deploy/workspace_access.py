@@ -14,7 +14,7 @@ PRINCIPALS, PERMISSION_SET = "BreakGlassPrincipalArns", "BreakGlassPermissionSet
 WRITES = re.compile("full_?access|administrator|power_?user|write|datascientist", re.IGNORECASE)
 _ARNS = r"arn:[a-z-]+:iam::\d{12}:(user|role)/[^\s,]+"
 
-# What the sandbox gives a workspace, and the installer suggests for a trial.
+# What the sandbox gives a workspace. The installer suggests the policy for a trial.
 SUGGESTED_POLICY, ALL_SECRETS = "AdministratorAccess", "*"
 
 

@@ -8,7 +8,7 @@ import subprocess
 import sys
 
 from deploy.template import read
-from generate import code_pages, examples, fields, json_text, template_pages
+from generate import code_pages, deploy_schema, examples, fields, json_text, template_pages
 from generate.markdown import MARK
 from infra.render import render
 
@@ -25,6 +25,7 @@ def generated() -> dict[str, str]:
     api = schemas.pop("openapi.json")
     templates = {"gate.yaml": read(gate)} | {name: read((ROOT / "infra" / name).read_text()) for name in template_pages.TITLES if name != "gate.yaml"}
     return {f"docs/schemas/{name}": json_text.dumps(schema) for name, schema in schemas.items()} | {
+        "docs/schemas/deploy.v1.json": json_text.dumps(deploy_schema.schema(schemas)),
         "infra/gate.yaml": gate,
         "docs/openapi.json": json_text.dumps(api),
         "docs/metrics.json": json_text.dumps(code["metrics"]),

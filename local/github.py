@@ -13,7 +13,6 @@ import hashlib
 import hmac
 import json
 import pathlib
-import secrets
 import uuid
 from collections.abc import Mapping
 
@@ -21,8 +20,8 @@ from . import github_forms as forms
 from . import traffic
 from .branch_history import record_update
 from .git_repository import MAIN, GitRepository, MergeConflict
-from .github_api import GitHubApi
 from .github_data import JSON, Account, CheckRun, Comment, PullRequest, Repository, Review, now
+from .github_setup import GitHubSetup
 from .webhooks import Delivery, Webhooks
 
 PATH = "/github/events"
@@ -32,13 +31,13 @@ class NotAllowed(Exception):
     """GitHub's pages do not offer this to the person."""
 
 
-class GitHub(GitHubApi):
+class GitHub(GitHubSetup):
     """GitHub with one App, which is installed in all repositories."""
 
     def __init__(self, folder: pathlib.Path, host: str = "github.com") -> None:
         super().__init__()
         self.folder, self.host = folder, host
-        self.secret, self.webhooks = secrets.token_hex(20), Webhooks()
+        self.webhooks = Webhooks()
 
     def __enter__(self) -> "GitHub":
         self.server.start()
@@ -56,6 +55,10 @@ class GitHub(GitHubApi):
     def connect(self, api: str) -> None:
         """Sends the App's webhooks to a control plane."""
         self.webhooks.url = f"{api}{PATH}"
+
+    def app_created(self, manifest: JSON) -> None:
+        """Sends the webhooks to the manifest's URL."""
+        self.webhooks.url = manifest["hook_attributes"]["url"]
 
     # -- what people do -------------------------------------------------------------------------------------------
 

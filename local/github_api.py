@@ -70,6 +70,7 @@ class GitHubApi:
         self.plangate = App(1_234_567, "plangate", Account(150_000_001, "plangate[bot]"))
         self.jobs = App(ACTIONS, "github-actions", Account(ACTIONS_USER, "github-actions[bot]"))
         self.installation, self.granted = 77_000_001, dict(GRANTED)
+        self.is_installed = True
         self.repositories: dict[str, Repository] = {}
         self.accounts: dict[str, Account] = {}  # of people, by login
         self.moved: dict[str, str] = {}  # old names of repositories
@@ -220,6 +221,7 @@ class GitHubApi:
             ("GET", rf"{at}/pulls/(\d+)/commits", {"pull_requests": "read"}, self._commits),
             ("GET", f"{at}/activity", {"contents": "read"}, self._activity),
             ("GET", f"{at}/rules/branches/.+", {"metadata": "read"}, lambda request, repository: Answer(200, page(repository.rules, request, PAGE))),
+            ("GET", f"{at}/actions/oidc/customization/sub", {"actions": "read"}, lambda _, repository: Answer(200, repository.subject_claim)),
             ("GET", f"{at}/actions/runs", {"actions": "read"}, self._workflow_runs),
             ("GET", rf"{at}/git/matching-refs/heads/gh-readonly-queue/.+/pr-(\d+)-", {"contents": "read"}, self._merge_groups),
             ("GET", rf"{at}/git/ref/heads/(.+)", {"contents": "read"}, self._branch),
@@ -243,6 +245,8 @@ class GitHubApi:
 
     def _installation(self, request: Request, place: str) -> Answer:
         owner = self._repository(place, request).json["owner"]
+        if not self.is_installed:
+            raise Refused(404, "Not Found")
         addresses = {f"{name}_url": f"{forms.API}/app/installations/{self.installation}/{name}" for name in ("access_tokens", "html", "repositories")}
         # The description wants an `account` that is a user and an enterprise at once, or none.
         return Answer(200, {"id": self.installation, "app_id": self.plangate.id, "app_slug": self.plangate.slug, "permissions": self.granted,

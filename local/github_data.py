@@ -249,6 +249,18 @@ class Repository:
     code_owners: set[str] = field(default_factory=set)  # one of them has to approve
     rules: list[JSON] = field(default_factory=list)  # of rulesets, for all branches
     updates: list[BranchUpdate] = field(default_factory=list)
+    claim_keys: list[str] | None = None  # if the subject of its jobs' tokens is customized
+
+    @property
+    def subject(self) -> str:
+        """How the subject of its jobs' tokens begins."""
+        return f"repo:{self.owner}@{OWNER}/{self.name}@{self.id}"
+
+    @property
+    def subject_claim(self) -> JSON:
+        """As GitHub tells it."""
+        keys = {} if self.claim_keys is None else {"include_claim_keys": self.claim_keys}
+        return {"use_default": not keys, **keys, "use_immutable_subject": True, "sub_claim_prefix": self.subject}
 
     @property
     def full_name(self) -> str:

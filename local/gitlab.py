@@ -48,6 +48,10 @@ class GitLab(GitLabApi):
         """Sends its webhooks to a control plane."""
         self.webhooks.url = f"{api}{PATH}"
 
+    def hooked(self, hook: JSON) -> None:
+        """Sends the webhooks to its URL, with its token."""
+        self.webhooks.url, self.secret = hook["url"], hook["token"]
+
     # -- what people do -------------------------------------------------------------------------------------------
 
     def create(self, path: str, files: Mapping[str, str | None], by: str = "administrator") -> Project:

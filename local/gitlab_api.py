@@ -153,6 +153,7 @@ class Project:
     merge_requests: dict[int, MergeRequest] = field(default_factory=dict)
     statuses: list[Status] = field(default_factory=list)
     updates: list[BranchUpdate] = field(default_factory=list)
+    hooks: list[JSON] = field(default_factory=list)
 
     @property
     def url(self) -> str:
@@ -173,6 +174,7 @@ class GitLabApi:
         self.accounts: dict[str, User] = {}  # of people, by login
         self.has_approval_times = True  # older releases do not
         self.bot, self.token = User(70_001, "project_34_bot_0123456789abcdef"), f"glpat-{secrets.token_urlsafe(20)}"
+        self.maintainer_token = f"glpat-{secrets.token_urlsafe(20)}"  # the bot is a developer
         self.server = ForgeServer(self._answer, lambda message: {"message": message})
 
     def account(self, login: str) -> User:
@@ -182,7 +184,9 @@ class GitLabApi:
         return self.accounts[login]
 
     def _answer(self, request: Request) -> Answer:
-        if request.headers.get("Authorization") != f"Bearer {self.token}":
+        if (request.method, request.path) == ("GET", "/api/v4/users") and "username" in request.query:  # it needs no token
+            return Answer(200, [each.json for login, each in self.accounts.items() if login.lower() == request.query["username"].lower()])
+        if request.headers.get("Authorization") not in (f"Bearer {self.token}", f"Bearer {self.maintainer_token}"):
             raise Refused(401, "401 Unauthorized")
         if (request.method, request.path) == ("POST", "/api/graphql"):
             asked = (request.body or {})["variables"]
@@ -201,6 +205,9 @@ class GitLabApi:
         one = r"/merge_requests/(\d+)"
         return [
             ("GET", "", lambda _, project: Answer(200, project.json)),
+            ("GET", "/hooks", self._hooks),
+            ("POST", "/hooks", self._hooks),
+            ("PUT", r"/hooks/(\d+)", self._hooks),
             ("GET", "/repository/merge_base", self._merge_base),
             ("GET", "/merge_requests", self._merge_requests),
             ("GET", one, self._merge_request),
@@ -224,6 +231,17 @@ class GitLabApi:
             ("GET", "/repository/files/([^/]+)/raw", self._file),
             ("POST", "/statuses/([^/]+)", self._set_status),
         ]
+
+    def _hooks(self, request: Request, project: Project, number: str = "") -> Answer:
+        """The webhooks of a project: https://docs.gitlab.com/api/project_webhooks. Their tokens are never told."""
+        if request.headers["Authorization"] != f"Bearer {self.maintainer_token}":
+            raise Refused(403, "403 Forbidden")
+        if request.method != "GET":
+            hook = {**request.body, "id": int(number or next(numbers))}
+            project.hooks = [*(each for each in project.hooks if each["id"] != hook["id"]), hook]
+            self.hooked(hook)
+        told = [{name: value for name, value in each.items() if name != "token"} for each in project.hooks]
+        return Answer(200, page(told, request, PAGE)) if request.method == "GET" else Answer(200 if number else 201, told[-1])
 
     # -- merge requests -------------------------------------------------------------------------------------------
 
@@ -389,3 +407,6 @@ class GitLabApi:
 
     def noted(self, merge_request: MergeRequest, note: Note, action: str, by: User) -> None:
         """Somebody, or the bot, has written a note."""
+
+    def hooked(self, hook: JSON) -> None:
+        """A maintainer has added or changed a webhook."""

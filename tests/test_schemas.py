@@ -38,8 +38,8 @@ BEYOND = {
 }
 # And what a schema refuses that people may write and never do.
 STRICTER = {"workspace.v1.json": {"reviewer/base_url", "pull_requests/repository"}}
-# The readers of these are private to the command line, which is asked instead; or there is none.
-WITHOUT_READER = {"common.v1.json", "audit-export.v1.json", "audit-report.v1.json"}
+# The readers of these are private to the command line, which is asked instead; or there is none; or the schema itself is the installer's reader.
+WITHOUT_READER = {"common.v1.json", "deploy.v1.json", "audit-export.v1.json", "audit-report.v1.json"}
 
 
 def text(document):

@@ -3,12 +3,13 @@
 import argparse
 import fcntl
 import os
+import sys
 
 from .. import DeployError, dist, errors
 from ..account import Account, say
 from ..places import WORK
-from ..settings import are_begun, load, parser_for_make, read, save
-from . import processors, questions
+from ..settings import are_begun, load, parse, parser_for_make, read, save
+from . import checkout, processors, questions, repositories, workspaces
 from .answers import Answers
 from .steps import Options, install
 
@@ -29,17 +30,51 @@ def main(parser: argparse.ArgumentParser) -> None:
     except BlockingIOError:
         raise DeployError("another `plangate-install` is running in this directory: wait for it to finish") from None
     if not arguments.settings.exists() or are_begun(arguments.settings):
-        dist.require(arguments.release, processors.of_release(arguments.release))
-        processors.require_command_line(arguments.release)
-        answers = Answers(arguments.settings)
-        begun = read(arguments.settings) if arguments.settings.exists() else {}
-        save(questions.settings(answers.ask, begun), arguments.settings)
-        answers.forget()
-        say(f"\nwrote {arguments.settings}. Keep this file: it contains no secrets, and every upgrade needs it")
+        _write_settings(arguments)
+    else:
+        _add_workspaces(arguments)
     settings = load(arguments.settings)
     options = Options(arguments.settings, arguments.release, arguments.yes, arguments.raise_format, arguments.unchecked, arguments.retire_runners,
                       sample=not arguments.without_sample)
     install(Account.of(settings.region, arguments.pause), settings, options)
+
+
+def _write_settings(arguments: argparse.Namespace) -> None:
+    """Asks for the first settings."""
+    processor = processors.of_release(arguments.release)
+    dist.require(arguments.release, processor)
+    processors.require_command_line(arguments.release)
+    if here := checkout.find() if sys.stdin.isatty() else None:
+        dist.provide_program(arguments.release, processor)
+
+    answers = Answers(arguments.settings)
+    begun = read(arguments.settings) if arguments.settings.exists() else {}
+    save(questions.settings(answers.ask, begun, here), arguments.settings)
+    answers.forget()
+    say(f"\nwrote {arguments.settings}. Keep this file: it contains no secrets, and every upgrade needs it")
+
+
+def _add_workspaces(arguments: argparse.Namespace) -> None:
+    """Adds the root modules of the checkout, if its repository is new in the settings and has no workspace. Unasked, states mean side-by-side mode."""
+    settings = load(arguments.settings)
+    listed = workspaces.of_settings(settings)
+    new = [name.lower() for name, entry in settings.repositories.items() if not entry and not repositories.workspaces_of(name, listed)]
+    here = checkout.find() if new else None
+    if not here or here.repository.lower() not in new:
+        return
+    source = arguments.release or settings.release or None
+    dist.require(source, processors.of_release(source))
+    dist.provide_program(source, processors.of_release(source))
+
+    written, answers = read(arguments.settings), Answers(arguments.settings)
+    if sys.stdin.isatty() and not arguments.yes:
+        written = questions.repository(answers.ask, here, written)
+        answers.forget()
+    else:
+        written = here.add_workspaces(written, checkout.has_s3_states(here.root_modules(written)))
+    if written is None:
+        raise DeployError(f"nothing was changed. Remove {here.repository} from `repositories` in {arguments.settings}, or give it a workspace")
+    save(parse(written, str(arguments.settings)), arguments.settings)
 
 
 if __name__ == "__main__":

@@ -3,12 +3,15 @@
 import json
 import pathlib
 import re
+from collections.abc import Callable
 
 from .. import citations
 from ..account import say
 
 # For a question that can stay open. Enter alone would take the earlier answer.
 NONE = ("n", "no", "none")
+# The signature of `Answers.ask`.
+Ask = Callable[..., str]
 
 
 class Answers:

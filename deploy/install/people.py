@@ -8,7 +8,7 @@ from ..account import Account, say
 from ..journal import Journal
 from ..onboard import Administrator, CommandFailed
 from ..settings import Settings
-from . import roles
+from . import documents, forges, roles
 
 
 def _setting(settings: Settings, name: str) -> dict[str, Any] | None:
@@ -25,6 +25,8 @@ def changed(settings: Settings, journal: Journal) -> list[str]:
 def show(settings: Settings, journal: Journal, name: str) -> str:
     """What changes for one of them."""
     def told(value: Any) -> str:
+        if isinstance(value, dict):
+            return f"{value.get('login', 'the account')} (ID {value['id']})"
         return ", ".join(value) if isinstance(value, list) else value or "(none)"
 
     old, new = journal.entries.get(f"person/{name}"), _setting(settings, name)
@@ -40,7 +42,7 @@ def write(account: Account, settings: Settings, administrator: Administrator, jo
     failed = []
     for name in changed(settings, journal):
         try:
-            done = _write(account, settings, administrator, name, api)
+            done = _write(account, settings, administrator, name, api, journal.entries.get(f"person/{name}", {}))
         except CommandFailed as error:
             failed.append(f"`{name}` in `people` of the settings file: {error}")
             continue
@@ -49,9 +51,10 @@ def write(account: Account, settings: Settings, administrator: Administrator, jo
         if done:
             _remove_unused_role(account, settings, journal.entries.get(f"person/{name}", {}))
             journal.write({f"person/{name}": _setting(settings, name)})
-        elif f"person/{name}" not in journal.entries:
-            # The acceptance needs no repeat of this command, so a later removal from the settings must find the person.
-            journal.write({f"person/{name}": {}})
+        else:
+            # The acceptance needs no repeat of this command, so a later removal from the settings must find the person and their accounts.
+            waiting = {kind: None for kind in forges.KINDS if kind in settings.people.get(name, {})}
+            journal.write({f"person/{name}": waiting | journal.entries.get(f"person/{name}", {})})
     if failed:
         raise DeployError("\n".join(failed))
 
@@ -63,30 +66,32 @@ def _remove_unused_role(account: Account, settings: Settings, before: dict[str, 
             roles.remove(account, settings, before["role"])
 
 
-def _write(account: Account, settings: Settings, administrator: Administrator, name: str, api: str) -> bool:
+def _write(account: Account, settings: Settings, administrator: Administrator, name: str, api: str, before: dict[str, Any]) -> bool:
     grant, person = f"{name}-everywhere", settings.people.get(name)
     if not person:
-        return all(administrator.change(f"the deletion of the {kind} `{identity}`", kind, "delete", identity, "--yes")
-                   for kind, identity in (("grant", grant), ("principal", name)) if administrator.ask(kind, "get", identity, missing=True))
+        return documents.delete(administrator, "grant", grant) and documents.delete(administrator, "principal", name)
     iam = [{"account": account.number, **{field: person[field] for field in ("role", "session") if field in person}}] if "role" in person else []
     slack = [{"team": person.get("slack_team", settings.slack["team"]), "user": person["slack"]}] if "slack" in person and settings.slack else []
     if "user" in person:
         _provide_role(account, settings, person["role"], person["user"], api)
     elif iam:
         _check_role(account, person["role"], api)
+
+    found = administrator.ask("principal", "get", name, missing=True)
+    forge = _forge_accounts(settings, person, before, found["document"]["spec"].get("forge", []) if found else [])
+    # Somebody who uses only single sign-on gets a principal from `plangate people link`.
+    needs_principal = found or iam or slack or forge
     # Both are asked for at once, so that a second administrator can accept them together.
-    has_principal = _put(administrator, "principal", name, {"person": name, "iam": iam, "slack": slack})
-    has_grant = _put(administrator, "grant", grant, {"person": name, "workspaces": ["*"], "actions": person["actions"]})
+    has_principal = not needs_principal or documents.put(administrator, "principal", name, {"person": name, "iam": iam, "slack": slack, "forge": forge})
+    has_grant = documents.put(administrator, "grant", grant, {"person": name, "workspaces": ["*"], "actions": person["actions"]})
     return has_principal and has_grant
 
 
-def _put(administrator: Administrator, kind: str, identity: str, fields: dict[str, Any]) -> bool:
-    found = administrator.ask(kind, "get", identity, missing=True)
-    document: dict[str, Any] = found["document"] if found else {"id": identity, "namespace": "platform", "owner": "platform", "spec": {}}
-    if all(document["spec"].get(name, []) == value for name, value in fields.items()):
-        return True
-    document["spec"].update(fields)
-    return bool(administrator.change(f"the {kind} `{identity}`", kind, "put", "-", *([] if found else ["--etag", "none"]), document=document))
+def _forge_accounts(settings: Settings, person: dict[str, Any], before: dict[str, Any], stored: list[dict[str, Any]]) -> list[dict[str, Any]]:
+    """The settings decide for GitHub or GitLab once they have named an account there. Accounts that were added otherwise stay."""
+    hosts = {kind: forges.of_kind(settings, kind).host for kind in forges.KINDS if kind in person or kind in before}
+    named = [{"host": host, "user": person[kind]["id"]} for kind, host in hosts.items() if kind in person]
+    return [each for each in stored if each["host"].lower() not in hosts.values()] + named
 
 
 def _provide_role(account: Account, settings: Settings, role: str, user: str, api: str) -> None:
@@ -94,10 +99,7 @@ def _provide_role(account: Account, settings: Settings, role: str, user: str, ap
     trusted = roles.user_arn(account, user)
     if not trusted:
         raise DeployError(f"the account has no IAM user `{user}`: create the user, or correct `user` under `people` in the settings file")
-    if roles.is_ours(account, settings, role):
-        roles.trust_only(account, role, trusted)
-    else:
-        roles.create(account, settings, role, trusted)
+    roles.create(account, settings, role, trusted)
     roles.permit(account, settings, role, api)
     say(f"  {user} needs the permission sts:AssumeRole, and this profile in ~/.aws/config:\n"
         f"{profile(f'arn:{account.partition}:iam::{account.number}:role/{role}')}")

@@ -1,9 +1,8 @@
-"""The questions from which the first settings are written."""
+"""The questions from which the first settings are written. A trial gets only those that have no safe default."""
 
 import os
 import re
 import sys
-from collections.abc import Callable
 from typing import Any
 
 from ci.install import DEFAULT_ENGINE, VERSION
@@ -11,20 +10,20 @@ from ci.install import DEFAULT_ENGINE, VERSION
 from .. import DeployError, changes, errors, workspace_access
 from ..account import Account, say
 from ..preflight import network
-from ..settings import ACTIONS, NAME, REGION, RULE_SETS, STACK, Settings, parse
-from . import roles
+from ..settings import Settings, parse
+from ..settings_schema import NAME, REGION, STACK, rule_sets
+from . import checkout, first_people, forges
+from .answers import Ask
+from .checkout import Checkout
 
 NAMES = "a name must start with a letter, and can contain letters, digits and hyphens"
-IAM_NAME = r"[\w+=,.@-]+"
-# The signature of `Answers.ask`.
-Ask = Callable[..., str]
 
 
-def settings(ask: Ask, written: dict[str, Any]) -> Settings:
-    """Asks, and changes nothing. `written` has the workspaces that `plangate repo init` has found, and their defaults."""
+def settings(ask: Ask, written: dict[str, Any], here: Checkout | None = None) -> Settings:
+    """Asks, and changes nothing in AWS. `written` has the workspaces that `plangate repo init` has found, and their defaults."""
     if not sys.stdin.isatty():
         raise DeployError("the installer needs a complete settings file, or a terminal to ask for the settings. Write the file as described in "
-                          "docs/operate/deploy.md#settings")
+                          "docs/operate/install.md#settings")
     account = Account.of(ask("AWS region", REGION, "enter a region such as eu-central-1", os.environ.get("AWS_REGION") or Account.of(None).region or ""))
     say(f"  you are signed in as {account.caller['Arn']}")
     say("A trial installation can be deleted completely after one day. A production installation locks its audit archive for seven years.")
@@ -34,24 +33,71 @@ def settings(ask: Ask, written: dict[str, Any]) -> Settings:
     parameters = {"RunnerRepository": f"{stack}-runner", **({"ArchiveDays": "1", "LogRetentionDays": "30"} if trial else {"ConfigurationReview": "ENABLED"})}
     parameters["AutomaticApprovalsPerDay"] = "20"
     parameters |= _network(account, ask)
-    begun = {"region": account.region, "stack": stack, "trial": trial, "parameters": parameters}
-    begun |= written
-    workspaces = parse(begun).workspaces or _first_workspace(ask)
-    known = parse({**begun, "workspaces": workspaces})
-    engines = sorted({(known.workspace(name)["engine"]["name"], known.workspace(name)["engine"]["version"]) for name in workspaces})
+
+    kind = None
+    if here and (connected := repository(ask, here, written)):
+        kind = _forge_kind(ask, here)
+        parameters |= forges.parameters(kind, here.origin)
+        written = connected | {"repositories": {here.repository: {}}}
+
+    begun = {"region": account.region, "stack": stack, "trial": trial, "parameters": parameters} | written
+    begun["workspaces"] = parse(begun).workspaces or _first_workspace(ask)
+    known = parse(begun)
+    engines = sorted({(known.workspace(name)["engine"]["name"], known.workspace(name)["engine"]["version"]) for name in known.workspaces})
+    begun["image"] = {"engines": [{"name": name, "version": version} for name, version in engines]}
+
     # With several workspaces, the file has each answer once.
-    defaults = dict(known.workspace_defaults)
-    common = defaults if len(workspaces) > 1 else next(iter(workspaces.values()))
-    if missing := _roles(account, ask, trial, [known.workspace(name).get("parameters", {}) for name in workspaces]):
+    defaults = begun["workspace_defaults"] = dict(known.workspace_defaults)
+    common = defaults if len(known.workspaces) > 1 else next(iter(known.workspaces.values()))
+    if missing := _roles(account, ask, trial, [known.workspace(name).get("parameters", {}) for name in known.workspaces]):
         common["parameters"] = missing | common.get("parameters", {})
-    if "reviewer" not in defaults and (sets := _rule_sets(ask)):
+    if not trial:
+        _production(ask, begun, common)
+
+    begun["people"] = first_people.ask_for(account, ask, stack, kind, trial, has_slack="slack" in begun)
+    parameters |= _issuer(ask)
+    return parse(begun)
+
+
+def repository(ask: Ask, here: Checkout, written: dict[str, Any]) -> dict[str, Any] | None:
+    """Offers to connect the repository. Returns the settings with its workspaces, or None."""
+    found = here.root_modules(written)
+    if not found and not written.get("workspaces"):
+        say(f"{here.repository} has no root modules, so it is not connected now. To add it later, see docs/guides/pull-requests.md#set-up-pull-requests")
+        return None
+    say(f"plangate can plan the pull requests of {here.repository}" + (", in a workspace for each root module:" if found else "."))
+    for each in found:
+        say(checkout.printable(f"  {each['folder']}: {each['name']}" + (f", state in {each['state']}" if each["state"] else "")))
+
+    if checkout.has_s3_states(found):
+        say("  beside  plans read these states, and your current tool keeps applying (docs/guides/migrating.md#side-by-side-mode)")
+        say("  yes     plangate applies. Its states start empty, so migrate yours before you approve anything (docs/guides/migrating.md)")
+        answer = ask("Connect this repository: beside, yes or no", "beside|yes|no|y|n", "enter beside, yes or no", "beside")
+    else:
+        say("  The workspaces start with empty states. If the infrastructure exists, migrate its states before you approve anything "
+            "(docs/guides/migrating.md).")
+        answer = ask("Connect this repository, yes or no", "yes|no|y|n", "enter yes or no", "yes")
+    return None if answer.startswith("n") else here.add_workspaces(written, answer == "beside")
+
+
+def _forge_kind(ask: Ask, here: Checkout) -> str:
+    host = here.repository.partition("/")[0]
+    named = [kind for kind in forges.KINDS if kind in host.split(".")] + ["github"] * host.endswith(".ghe.com")
+    return named[0] if len(set(named)) == 1 else ask(f"Software of {host}, github or gitlab", "github|gitlab", "enter github or gitlab")
+
+
+def _production(ask: Ask, begun: dict[str, Any], common: dict[str, Any]) -> None:
+    """Adds the answers for which a trial has defaults. `common` are the settings of all workspaces."""
+    parameters = begun["parameters"]
+    if "reviewer" not in begun["workspace_defaults"] and (sets := _rule_sets(ask)):
         common.setdefault("reviewer", {"binding": "rules", "sets": sets, **_reviewed_plans(ask)})
         common.setdefault("automatic_approval", True)
-    image = {"engines": [{"name": name, "version": version} for name, version in engines], **_tools(ask)}
+    begun["image"] |= _tools(ask)
     parameters |= _alarms(ask)
-    channel = _channel(ask)
-    if channel and (url := os.environ.get("SLACK_API_URL")):
-        parameters["SlackApiUrl"] = url
+    if channel := _channel(ask):
+        begun["slack"] = {"channel": channel}
+        parameters |= {"SlackApiUrl": url} if (url := os.environ.get("SLACK_API_URL")) else {}
+
     say("The web console shows runs to people who sign in. If you allow approvals there, its Lambda function gets permission to record them "
         "(docs/guides/console.md).")
     if ask("Approve and reject in the console, yes or no", "yes|no|y|n", "enter yes or no", "no").startswith("y"):
@@ -59,11 +105,13 @@ def settings(ask: Ask, written: dict[str, Any]) -> Settings:
     say("The console can also be allowed to start and stop runs. Each person still needs their own permission to do so.")
     if ask("Cancel, retry and check for drift in the console, yes or no", "yes|no|y|n", "enter yes or no", "no").startswith("y"):
         parameters["ConsoleActions"] = "ENABLED"
-    people: dict[str, Any] = {}
-    for person in _administrators(ask):
-        people[person] = _person(account, ask, stack, person, bool(channel), people)
-    return parse({**begun, "image": image, "workspace_defaults": defaults, "workspaces": workspaces, "people": people,
-                  **({"slack": {"channel": channel}} if channel else {})})
+
+
+def _issuer(ask: Ask) -> dict[str, str]:
+    say("With single sign-on, people open the web console without the CLI or AWS credentials (docs/guides/people.md#set-up-single-sign-on).")
+    answer = ask("OpenID Connect issuer, like https://accounts.google.com, or none", r"|https://[!-~]{1,247}|http://(localhost|127\.0\.0\.1):\d+(/[!-~]*)?",
+                 "enter the issuer's HTTPS URL")
+    return {"ConsoleIssuer": answer.removesuffix("/.well-known/openid-configuration")} if answer else {}
 
 
 def _free_name(account: Account, ask: Ask, name: str) -> str:
@@ -117,9 +165,9 @@ def _rule_sets(ask: Ask) -> list[str]:
     say("  everyday         basic, plus new alarms, queues and private buckets, bounded increases, tuning")
     say("  module-defaults  everyday, also when made through public modules with their harmless defaults")
     say("  releases         a new image tag or new function code. This trusts everyone who can push images or code")
-    one = f"({'|'.join(RULE_SETS)})"
-    answer = ask("Rule sets, like `everyday releases`, or none to approve every plan manually", f"|{one}([ ,]+{one})*", f"choose from {', '.join(RULE_SETS)}")
-    return [name for name in RULE_SETS if name in re.split("[ ,]+", answer)]
+    one = f"({'|'.join(rule_sets())})"
+    answer = ask("Rule sets, like `everyday releases`, or none to approve every plan manually", f"|{one}([ ,]+{one})*", f"choose from {', '.join(rule_sets())}")
+    return [name for name in rule_sets() if name in re.split("[ ,]+", answer)]
 
 
 def _reviewed_plans(ask: Ask) -> dict[str, bool]:
@@ -135,23 +183,23 @@ def _roles(account: Account, ask: Ask, trial: bool, given: list[dict[str, str]])
         return any(name not in each for each in given)
 
     policy = _policy(account, ask, workspace_access.SUGGESTED_POLICY if trial else "") if is_missing("ApplyPolicyArns") else ""
-    secrets = _secrets(ask, workspace_access.ALL_SECRETS if trial else "") if is_missing("PlanSecretArns") else []
+    secrets = _secrets(ask) if is_missing("PlanSecretArns") and not trial else []
     answered = workspace_access.role_parameters(account.partition, account.number, policy, secrets)
     return {name: value for name, value in answered.items() if is_missing(name)}
 
 
-def _secrets(ask: Ask, default: str) -> list[str]:
+def _secrets(ask: Ask) -> list[str]:
     say("A plan must read each Secrets Manager secret that the workspace manages. Plans run before review, so anyone who can start a plan can get these "
         "values.")
     one = r"([A-Za-z0-9/_+=.@!-]+\*?|\*)"
     answer = ask("Secrets that plans may read, like `shop/* api-key`, * for all, or none", f"|{one}([ ,]+{one})*",
-                 "enter secret names, not ARNs. A name can end with *", default)
+                 "enter secret names, not ARNs. A name can end with *")
     return list(dict.fromkeys(filter(None, re.split("[ ,]+", answer))))
 
 
 def _tools(ask: Ask) -> dict[str, bool]:
     say("Runs execute in a container image without a shell. `local-exec`, `external` and modules that package Lambda code need extra tools "
-        "(docs/operate/deploy.md#image).")
+        "(docs/operate/install.md#image).")
     answer = ask("Add bash, git, jq, Python and the AWS CLI to the image, yes or no", "yes|no|y|n", "enter yes or no", "no")
     return {"tools": True} if answer.startswith("y") else {}
 
@@ -165,7 +213,7 @@ def _alarms(ask: Ask) -> dict[str, str]:
 
 def _policy(account: Account, ask: Ask, default: str) -> str:
     iam = account.client("iam")
-    say("An IAM policy limits what an apply is allowed to change in AWS (docs/guides/permissions.md):")
+    say("Plans get ReadOnlyAccess. An IAM policy limits what an apply is allowed to change in AWS (docs/guides/permissions.md):")
     say("  AdministratorAccess  everything. A role that an apply creates can access plangate itself, unless a permissions boundary or a separate account "
         "prevents it")
     say("  PowerUserAccess      everything except IAM. An apply cannot create or pass roles, so it cannot create Lambda functions, or ECS tasks or instances "
@@ -180,51 +228,3 @@ def _policy(account: Account, ask: Ask, default: str) -> str:
                 continue
         say(f"  there is no IAM policy `{name}`")
     return ""
-
-
-def _administrators(ask: Ask) -> list[str]:
-    say("Administrators can also propose and approve runs, but nobody can approve their own. Enter at least two, and preferably three: adding an administrator "
-        "later can require two existing ones.")
-    while True:
-        answer = ask("Names of the administrators, like `alice bob carol`", f"{NAME}([ ,]+{NAME})*", NAMES)
-        names = [name for name in dict.fromkeys(re.split("[ ,]+", answer)) if name != "and"]
-        if len(names) > 1:
-            say(f"  {len(names)} people: {', '.join(names)}. plangate identifies each person by an IAM role")
-            return names
-        say("  enter at least two names")
-
-
-def _person(account: Account, ask: Ask, stack: str, name: str, slack: bool, others: dict[str, Any]) -> dict[str, Any]:
-    while True:
-        person = _identity(account, ask, stack, name)
-        if not person:
-            continue
-        telling = {"user": person["user"]} if "user" in person else person
-        if not any(telling.items() <= other.items() for other in others.values()):
-            break
-        say("  another person already uses this identity, so plangate could not tell the two apart")
-    if slack and (address := ask(f"Email address of {name} in Slack, or none", r"|\S+@\S+|[UW][A-Z0-9]+", "enter an email address or a Slack member ID")):
-        person["slack"] = address
-    return {**person, "actions": ACTIONS}
-
-
-def _identity(account: Account, ask: Ask, stack: str, name: str) -> dict[str, Any]:
-    """The fields of a person that name a role. Empty if the answers name none."""
-    given = ask(f"IAM role or permission set of {name}, or none to create a role", f"|{IAM_NAME}", "enter the name, not the ARN")
-    known = [role["RoleName"] for page in account.client("iam").get_paginator("list_roles").paginate() for role in page["Roles"]]
-    role = next((each for each in known if re.fullmatch(f"{re.escape(given)}|AWSReservedSSO_{re.escape(given)}_[0-9a-f]{{16}}", each)), None)
-    if role and role.startswith("AWSReservedSSO_"):
-        return {"role": role, "session": ask(f"User name of {name} in Identity Center", IAM_NAME, "enter the user name that this person signs in with")}
-    if role:
-        return {"role": role}
-    if given:
-        say(f"  the account has no role or permission set `{given}`")
-    role = f"{stack}-person-{name}"
-    user = ask(f"IAM user of {name}, who alone can assume the new role {role}, or none to go back", f"|{IAM_NAME}", "enter the name, not the ARN")
-    if not user:
-        return {}
-    if arn := roles.user_arn(account, user):
-        # IAM ignores the case of a name, so only its own spelling tells two users apart.
-        return {"role": role, "user": arn.rpartition("/")[2]}
-    say(f"  the account has no IAM user `{user}`. To create one: aws iam create-user --user-name {user}")
-    return {}

@@ -8,7 +8,7 @@ from .. import DeployError, changes, destroy, dist, errors, onboard
 from ..account import Account, agreed, say
 from ..journal import Journal
 from ..settings import Settings, load, parser_for_make
-from . import administrator, roles, slack
+from . import administrator, github, gitlab, roles, sign_in, slack
 
 
 class StillLocked(DeployError):
@@ -112,9 +112,10 @@ def _outside_of_stacks(account: Account, settings: Settings) -> None:
     for revision in [each for page in ecs.get_paginator("list_task_definitions").paginate(familyPrefix=own) for each in page["taskDefinitionArns"]]:
         if f"/{own}:" in revision:
             ecs.deregister_task_definition(taskDefinition=revision)
-    account.client("ssm").delete_parameters(Names=list(slack.own_names(settings).values()))
+    secrets = [*slack.own_names(settings).values(), *github.own_names(settings), *gitlab.own_names(settings).values(), sign_in.own_name(settings)]
+    account.client("ssm").delete_parameters(Names=secrets)
     for name in [role["RoleName"] for page in iam.get_paginator("list_roles").paginate() for role in page["Roles"]]:
-        if name == administrator.name(settings) or name.startswith(f"{settings.stack}-person-"):
+        if name == administrator.name(settings) or name.startswith((f"{settings.stack}-person-", f"{settings.stack}-ci-")):
             roles.remove(account, settings, name)
 
 

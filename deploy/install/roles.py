@@ -1,6 +1,5 @@
-"""The roles that the installer creates outside of stacks. Each trusts one identity, and may only call the API."""
+"""The roles that the installer creates outside of stacks. Each trusts one identity or one repository, and may call the API."""
 
-import contextlib
 import json
 import time
 from typing import Any
@@ -37,15 +36,17 @@ def is_ours(account: Account, settings: Settings, name: str) -> bool:
 
 def create(account: Account, settings: Settings, name: str, trusted: str) -> None:
     """It trusts only this ARN. With trust in the account, an apply role with wide rights could assume it."""
-    boundary = settings.parameters.get("PermissionsBoundaryArn")
-    account.client("iam").create_role(
-        RoleName=name, AssumeRolePolicyDocument=_trust(trusted),
-        Tags=[{"Key": key, "Value": value} for key, value in settings.gate_tags.items()], **({"PermissionsBoundary": boundary} if boundary else {}))
+    provide(account, settings, name, _trust(trusted))
 
 
-def trust_only(account: Account, name: str, trusted: str) -> None:
-    """Replaces the trust of a role."""
-    account.client("iam").update_assume_role_policy(RoleName=name, PolicyDocument=_trust(trusted))
+def provide(account: Account, settings: Settings, name: str, trust: str) -> None:
+    """Creates a role with this trust policy, or replaces the trust of one of ours. IAM refuses the name of another role."""
+    iam, boundary = account.client("iam"), settings.parameters.get("PermissionsBoundaryArn")
+    if is_ours(account, settings, name):
+        iam.update_assume_role_policy(RoleName=name, PolicyDocument=trust)
+        return
+    iam.create_role(RoleName=name, AssumeRolePolicyDocument=trust, Tags=[{"Key": key, "Value": value} for key, value in settings.gate_tags.items()],
+                    **({"PermissionsBoundary": boundary} if boundary else {}))
 
 
 def permit(account: Account, settings: Settings, name: str, api: str) -> None:
@@ -64,8 +65,8 @@ def remove(account: Account, settings: Settings, name: str) -> None:
     if not is_ours(account, settings, name):
         return
     iam = account.client("iam")
-    with contextlib.suppress(iam.exceptions.NoSuchEntityException):
-        iam.delete_role_policy(RoleName=name, PolicyName=POLICY)
+    for policy in iam.list_role_policies(RoleName=name)["PolicyNames"]:
+        iam.delete_role_policy(RoleName=name, PolicyName=policy)
     iam.delete_role(RoleName=name)
 
 

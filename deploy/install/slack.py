@@ -1,6 +1,7 @@
 """Connects Slack: a link that creates the app, two secrets under the control plane's key, and the ids of team, channel and people."""
 
 import dataclasses
+import functools
 import json
 import re
 import urllib.parse
@@ -43,6 +44,12 @@ def left_out(settings: Settings) -> Settings:
     return dataclasses.replace(settings, slack={}, parameters=settings.parameters | {SIGNING: "", TOKEN: ""})
 
 
+def put_back(settings: Settings, original: Settings) -> Settings:
+    """The reverse of `left_out`, with what has changed since."""
+    names = {name: original.parameters[name] for name in (SIGNING, TOKEN)}
+    return dataclasses.replace(settings, slack=original.slack, parameters=settings.parameters | names)
+
+
 def _call(settings: Settings, token: str, method: str, **arguments: str) -> Any:
     url = f"{settings.parameters.get('SlackApiUrl', 'https://slack.com/api')}/{method}"
     request = urllib.request.Request(url, urllib.parse.urlencode(arguments).encode(), {"Authorization": f"Bearer {token}"})
@@ -72,12 +79,14 @@ def _addresses(settings: Settings) -> list[dict[str, Any]]:
     return [person for person in settings.people.values() if "@" in person.get("slack", "")]
 
 
-def _has_channel(settings: Settings) -> bool:
-    return bool(re.fullmatch("[CG][A-Z0-9]+", settings.slack["channel"]))
+def _named_channels(settings: Settings) -> list[dict[str, str]]:
+    """The places in the settings that have a channel's name instead of its id."""
+    places = [settings.slack, *(each.get("slack") or {} for each in (settings.workspace_defaults, *settings.workspaces.values()))]
+    return [each for each in places if isinstance(each.get("channel"), str) and not re.fullmatch("[CG][A-Z0-9]+", each["channel"])]
 
 
 def _lacks_ids(settings: Settings) -> bool:
-    return bool(settings.slack and ("team" not in settings.slack or not _has_channel(settings) or _addresses(settings)))
+    return bool(settings.slack and ("team" not in settings.slack or _named_channels(settings) or _addresses(settings)))
 
 
 def _unprotected(account: Account, settings: Settings, key: str) -> dict[str, bool]:
@@ -136,7 +145,7 @@ def connect(account: Account, settings: Settings, administrator: Administrator, 
                 person["slack_team"] = user["team_id"]
             else:
                 person.pop("slack_team", None)
-        if not _has_channel(settings):
-            greeting = _call(settings, token, "chat.postMessage", channel=settings.slack["channel"], text="plangate will ask for approvals here.")
-            settings.slack["channel"] = greeting["channel"]
+        greet = functools.cache(lambda name: _call(settings, token, "chat.postMessage", channel=name, text="plangate will ask for approvals here."))
+        for place in _named_channels(settings):
+            place["channel"] = greet(place["channel"])["channel"]
     return True

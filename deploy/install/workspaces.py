@@ -36,6 +36,11 @@ class Workspace:
         return self.document.get("spec") or workspace_fields.given(self.told)
 
     @property
+    def is_being_renamed(self) -> bool:
+        """Whether its document still has the previous name."""
+        return bool(self.document) and self.document["spec"].get("name", "") == self.told.get("renamed_from") != self.name
+
+    @property
     def aliases(self) -> set[str]:
         """How others refer to it. Teams choose the names of workspaces outside of the settings."""
         return {self.identity, self.name if "engine" in self.told else ""} - {""}
@@ -44,7 +49,7 @@ class Workspace:
 def find(account: Account, settings: Settings, release: Release, administrator: onboard.Administrator) -> tuple[list[Workspace], list[Workspace]]:
     """The workspaces of a complete control plane: those that the installer manages, and those that it skips."""
     documents = {each["id"]: each for each in administrator.ask("workspace", "list")["documents"]}
-    declared = template.read((release.folder / "workspace.yaml").read_text())["Parameters"].keys() - {"GateName", "ManagesGate"}
+    declared = template.declared(release.folder / "workspace.yaml") - {"GateName", "ManagesGate"}
     found, skipped = [], []
     for tags, stack in onboard.stacks(account.client("cloudformation"), settings.stack):
         if stack["StackStatus"] != "DELETE_COMPLETE":
@@ -108,7 +113,7 @@ def _profile(document: dict[str, Any]) -> str:
     return str(document.get("profile", {}).get("profile", ""))
 
 
-def each_of(workspaces: list[Workspace], work: Callable[[Workspace], None]) -> None:
+def each_of(workspaces: list[Workspace], work: Callable[[Workspace], object]) -> None:
     """Works on several at a time. One that fails does not stop the others."""
     pool, failed = concurrent.futures.ThreadPoolExecutor(AT_A_TIME), []
     try:
@@ -123,7 +128,8 @@ def each_of(workspaces: list[Workspace], work: Callable[[Workspace], None]) -> N
         raise DeployError("\n".join(failed))
 
 
-def _settings(settings: Settings, workspace: Workspace) -> dict[str, Any]:
+def recorded(settings: Settings, workspace: Workspace) -> dict[str, Any]:
+    """What the journal keeps of its settings."""
     if "engine" not in workspace.told:
         return {}
     told = {"secrets": [], **({"slack": {"channel": settings.slack["channel"]}} if settings.slack else {}), **workspace.told}
@@ -135,13 +141,15 @@ def new_fields(settings: Settings, journal: Journal, workspace: Workspace) -> di
     spec, before, fields = workspace.document.get("spec"), journal.entries.get(workspace.identity), {}
     if not spec or not workspace.outputs:
         return {}
-    for field, value in _settings(settings, workspace).items():
+    for field, value in recorded(settings, workspace).items():
         if field in workspace_fields.OPTIONAL:
             has_changed = not before or field not in before or before[field] != value
         else:
             has_changed = before.get(field) != value if before else field not in spec
         if has_changed:
             fields[field] = value
+    if workspace.is_being_renamed:
+        fields["name"] = workspace.name
     if "state" in fields:
         fields["state"] = spec["state"] | (fields["state"] or {})
     if "secrets" in fields:
@@ -169,6 +177,8 @@ def show(settings: Settings, journal: Journal, workspaces: list[Workspace]) -> l
             lines.append("  + the workspace settings")
             lines += ["  side-by-side mode: plans read your existing state, and the workspace cannot apply"] if each.told.get("beside") else []
         lines += [f"  ~ {field}: {'(default)' if value is None else json.dumps(value)}" for field, value in new_fields(settings, journal, each).items()]
+        if each.is_being_renamed:
+            lines.append(f"  renamed from `{each.told['renamed_from']}`: it keeps its ID and its state. Use the new name in plangate.yaml too")
         for line in lines:
             concerned.setdefault(line, []).append(each.name)
     groups: dict[tuple[str, ...], list[str]] = {}
@@ -189,11 +199,18 @@ def register(account: Account, settings: Settings, administrator: onboard.Admini
         written = not fields or administrator.set_fields(workspace.identity, fields)
         onboard.register(account, settings, administrator, workspace.name, workspace.identity, workspace.told, workspace.outputs, quiet=True)
         if written:
-            journal.write({workspace.identity: _settings(settings, workspace)})
+            journal.write({workspace.identity: recorded(settings, workspace)})
         return
     receipt_keys.store(account, workspace.identity, workspace.outputs)
     if fields := new_fields(settings, journal, workspace):
         administrator.set_fields(workspace.identity, fields)
+
+
+def register_once(account: Account, settings: Settings, administrator: onboard.Administrator, workspace: Workspace) -> None:
+    """Writes the first document of a workspace, also of a deleted one. A document that exists follows only a rename."""
+    if workspace.is_being_renamed:
+        administrator.set_fields(workspace.identity, {"name": workspace.name})
+    onboard.register(account, settings, administrator, workspace.name, workspace.identity, workspace.told, workspace.outputs)
 
 
 def behind_profiles(administrator: onboard.Administrator, workspaces: list[Workspace]) -> list[str]:

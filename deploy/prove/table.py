@@ -35,7 +35,7 @@ class Assumption:
 RUN = ("run",)
 TABLE = (
     Assumption("install", "You can create the stacks and push the runner image", stacks.install,
-               "Fix the problem that the error describes (docs/operate/deploy.md#permissions, docs/guides/permissions.md#your-own-network-and-keys)",
+               "Fix the problem that the error describes (docs/operate/install.md#permissions, docs/guides/permissions.md#your-own-network-and-keys)",
                12, needs=()),
     Assumption("run", "A runner task gets its image, role, secret and keys, and applies an approved plan", runs.approved, ORGANIZATION, 3),
     Assumption("wake-up", f"A run resumes within {runs.WAKE_SECONDS} s after the runner reports a result", runs.wake_up,

@@ -23,7 +23,7 @@ class Clone:
     def __init__(self, stack, folder, url):
         self.stack, self.folder, self.served, self.url = stack, folder / "clone", folder / "served", url
         for name in subprocess.check_output(["git", "ls-files", "-co", "--exclude-standard", "Makefile", ".gitignore", "ci", "deploy", "examples", "infra",
-                                             "local", "statemachine", "Cargo.toml"], cwd=ROOT, text=True).splitlines():
+                                             "local", "statemachine", "Cargo.toml", "docs/schemas/deploy.v1.json"], cwd=ROOT, text=True).splitlines():
             (self.folder / name).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy(ROOT / name, self.folder / name)
         (self.folder / ".venv").symlink_to(ROOT / ".venv")
@@ -59,7 +59,7 @@ class Clone:
         return installer.installed(wheel, self.folder.with_name("installer"))
 
     def types(self, command, answers=(), by="alice", expect=0):
-        """Answers each question when it appears, and returns the screen. The answer None is Ctrl-C."""
+        """Answers each question when it appears, and returns the screen. The answer None is Ctrl-C, and a function gets the screen."""
         ours, theirs = pty.openpty()
         # A shell lets its background jobs ignore Ctrl-C, and the tests may be such a job.
         process = subprocess.Popen(["bash", "-c", command], cwd=self.folder, env=self.variables | self.identities[by], stdin=theirs, stdout=theirs,
@@ -71,7 +71,10 @@ class Clone:
                 screen += os.read(ours, 65536).decode(errors="replace").replace("\r", "")
                 if left and left[0][0] in screen[seen:]:
                     seen, (_, answer) = len(screen), left.pop(0)
-                    os.killpg(process.pid, signal.SIGINT) if answer is None else os.write(ours, f"{answer}\n".encode())
+                    if callable(answer):
+                        answer(screen)
+                    else:
+                        os.killpg(process.pid, signal.SIGINT) if answer is None else os.write(ours, f"{answer}\n".encode())
                 elif screen[seen:].endswith("Type yes: "):  # a question that nobody expects
                     break
             os.killpg(process.pid, signal.SIGKILL)

@@ -11,7 +11,7 @@ import pytest
 
 from deploy import DeployError, errors, secret
 from deploy.account import Account
-from deploy.install import mistakes, questions, workspaces
+from deploy.install import first_people, mistakes, questions, workspaces
 from deploy.install.answers import Answers
 from deploy.release import ROOT
 from deploy.settings import parse
@@ -97,23 +97,40 @@ def test_after_an_interruption_earlier_answers_are_defaults_and_can_be_taken_bac
     assert [ask(typed) for typed in ("#changes", "", "No", "")] == ["#changes", "#changes", "", ""]
 
 
-def test_administrators_are_two_different_people(tmp_path, capsys):
-    with mock.patch("builtins.input", side_effect=["alice", "alice and alice", "Alice and Bob"]):
-        assert questions._administrators(Answers(tmp_path / "s").ask) == ["alice", "bob"]
-    assert "2 people: alice, bob." in capsys.readouterr().out
+SSO_ROLE = "AWSReservedSSO_Admins_0123456789abcdef"
 
 
-def test_a_person_without_a_role_gets_one_for_a_user_of_their_own(tmp_path, capsys):
+def administrators(tmp_path, typed, caller="assumed-role/ops/alice", kind="github", trial=True):
     def user(UserName):
-        return {"User": {"Arn": {"dana": "user/team/dana", "erin": "user/erin"}[UserName.lower()]}}
+        return {"User": {"Arn": {"dana": "user/team/Dana", "ops": "user/ops"}[UserName.lower()]}}
 
-    iam = mock.Mock(**{"exceptions.NoSuchEntityException": KeyError, "get_user": user, "get_paginator.return_value.paginate.return_value": []})
-    others = {"erin": {"role": "gate-person-erin", "user": "erin"}}
-    with mock.patch("builtins.input", side_effect=["dana", "none", "none", "dena", "", "Erin", "", "dana"]):
-        person = questions._person(mock.Mock(client=lambda _: iam), Answers(tmp_path / "s").ask, "gate", "dana", False, others)
-    assert (person["role"], person["user"]) == ("gate-person-dana", "dana")
-    said = capsys.readouterr().out
-    assert "no IAM user `dena`" in said and "another person already uses this identity" in said
+    listed = [{"Roles": [{"RoleName": name} for name in ("ops", "bob", SSO_ROLE)]}]
+    iam = mock.Mock(**{"exceptions.NoSuchEntityException": KeyError, "get_user": user, "get_paginator.return_value.paginate.return_value": listed})
+    account = mock.Mock(client=lambda _: iam, caller={"Arn": f"arn:aws:sts::111122223333:{caller}"})
+    with mock.patch("builtins.input", side_effect=typed) as asked:
+        people = first_people.ask_for(account, Answers(tmp_path / "s").ask, "gate", kind, trial, has_slack=False)
+    assert asked.call_count == len(typed)
+    return {name: {field: value for field, value in person.items() if field != "actions"} for name, person in people.items()}
+
+
+@pytest.mark.parametrize(("caller", "own"), [
+    ("assumed-role/ops/alice", {"role": "ops"}), (f"assumed-role/{SSO_ROLE}/a@example.com", {"role": SSO_ROLE, "session": "a@example.com"}),
+    ("user/ops", {"role": "gate-person-alice", "user": "ops"})])
+def test_the_first_administrator_of_a_trial_is_the_caller_and_no_other_role_is_guessed(tmp_path, caller, own):
+    assert administrators(tmp_path, ["@Alice, bob"], caller) == {"alice": {**own, "github": "Alice"}, "bob": {"github": "bob"}}
+
+
+@pytest.mark.parametrize("wrong", ["alice", "alice and Alice", "alice bob=ops", "alice bob=nobody", "alice bob=Admins", "alice bob=bob/bob"])
+def test_administrators_are_two_people_whom_iam_tells_apart(tmp_path, wrong):
+    assert administrators(tmp_path, [wrong, "alice 2b.c=Admins/b@example.com dana=dana"]) == {
+        "alice": {"role": "ops", "github": "alice"}, "u2b-c": {"role": SSO_ROLE, "session": "b@example.com", "github": "2b.c"},
+        "dana": {"role": "gate-person-dana", "user": "Dana", "github": "dana"}}
+
+
+def test_without_logins_each_administrator_needs_an_iam_identity_and_production_asks_for_it(tmp_path):
+    both = {"alice": {"role": "ops"}, "bob": {"role": "bob"}}
+    assert administrators(tmp_path, ["alice bob", "alice bob=bob"], kind=None) == both
+    assert administrators(tmp_path, ["alice bob", "", "ops", "ops", "bob"], kind=None, trial=False) == both
 
 
 def test_a_user_gets_no_role_that_has_another_purpose_or_that_somebody_else_has_created():

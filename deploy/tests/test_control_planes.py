@@ -7,7 +7,7 @@ import pytest
 
 from deploy import DeployError, control_planes, stack_parameters
 from deploy.account import Account
-from deploy.install import steps
+from deploy.install import installation
 from deploy.install.workspaces import Workspace
 from deploy.release import ROOT
 from test_preflight import NUMBER, REGION, SETTINGS, Aws
@@ -42,11 +42,11 @@ def test_a_stack_names_each_api_and_secret_except_the_apis_that_its_workspace_ma
 
 @pytest.mark.parametrize(("previewed", "made_again"), [(["plangate1"], True), (["plangate1", "plangate2"], False)])
 def test_an_update_that_adds_an_api_makes_the_change_sets_of_workspaces_again(account, previewed, made_again):
-    one = steps.Installation(account, SETTINGS, None, [], None, None, [Workspace("shop", {}, "ws-1", change_set="previewed")],
+    one = installation.Installation(account, SETTINGS, None, [], None, None, [Workspace("shop", {}, "ws-1", change_set="previewed")],
                              [control_planes.ControlPlane({}, previewed)])
     one.stack, one.administrator = dict, lambda: SimpleNamespace(waiting=[], ask=lambda *_: {"documents": []})
     one.prepare = lambda workspace, _: setattr(workspace, "change_set", "new")
-    with mock.patch.object(steps, "changes") as changes, mock.patch.object(steps.workspaces, "register"):
+    with mock.patch.object(installation, "changes") as changes, mock.patch.object(installation.workspaces, "register"):
         one.all_workspaces()
     assert changes.execute.call_args.args[1] == ("new" if made_again else "previewed")
 

@@ -9,7 +9,7 @@ import pytest
 from deploy import DeployError
 from deploy.account import Account
 from deploy.destroy import destroy
-from deploy.gate import deploy as deploy_gate
+from deploy.install.control_plane_only import deploy as deploy_gate
 from deploy.preflight import checks
 from deploy.release import ROOT, Release
 from deploy.settings import Settings

@@ -10,7 +10,7 @@ from ci.install import DownloadError
 from deploy import DeployError, workspace_access
 from deploy.account import Account
 from deploy.install import __main__ as command
-from deploy.install import mistakes, processors, questions, steps, workspaces
+from deploy.install import defaults, mistakes, processors, questions, steps, workspaces
 from deploy.install.answers import Answers
 from deploy.release import ROOT, digest
 from deploy.settings import parse, parser_for_make
@@ -30,16 +30,19 @@ def answered(tmp_path, monkeypatch):
     def policy(PolicyArn):
         return {"Policy": {"Arn": PolicyArn}} if PolicyArn.endswith("Access") and "::aws:" in PolicyArn else NoSuchEntity({"Error": {}}, "GetPolicy")
 
-    def run(answers, written=None):
-        left = [*answers, ("AWS region", REGION), ("the administrators", "alice bob"), ("of alice", "alice"), ("of bob", "bob")]
+    def run(answers, written=None, here=None):
+        left = [*answers, ("AWS region", REGION), ("the administrators", "alice=alice bob=bob")]
+
+        run.asked = []
 
         def typed(prompt):
+            run.asked.append(prompt)
             found = next((each for each in left if each[0] in prompt), None)
             return left.pop(left.index(found))[1] if found else ""
 
         monkeypatch.setattr("builtins.input", typed)
         given = Answers(tmp_path / "deploy.json")
-        settings = questions.settings(given.ask, written or {})
+        settings = questions.settings(given.ask, written or {}, here)
         given.forget()
         assert left == []
         return settings
@@ -50,11 +53,38 @@ def answered(tmp_path, monkeypatch):
     return run
 
 
-def test_a_trial_is_offered_the_roles_of_the_sandbox_and_production_gets_nothing_by_default(answered):
-    trial, production = answered([]), answered([("trial or", "production")])
-    assert trial.workspace("shop")["parameters"] == json.loads(json.dumps(play.ROLES).replace(play.ACCOUNT, NUMBER))
+PRODUCTION = ("trial or", "production")
+
+
+def test_a_trial_is_offered_the_policies_of_the_sandbox_and_production_gets_nothing_by_default(answered):
+    trial, production = answered([]), answered([PRODUCTION])
+    assert trial.workspace("shop")["parameters"] == {"PlanPolicyArns": play.READ_ONLY, "ApplyPolicyArns": play.ADMINISTRATOR}
     assert production.workspace("shop")["parameters"] == {"PlanPolicyArns": play.READ_ONLY, "ApplyPolicyArns": ""}
     assert trial.image == {"engines": [ENGINE]} and not {"AlarmEmail", "AlarmTopicArn"} & set(trial.parameters)
+
+
+@pytest.mark.parametrize("state", [None, "s3://states/a.tfstate", "no checkout"])
+def test_a_trial_has_at_most_eight_questions_with_its_confirmation_and_assumes_nothing_wide(answered, state):
+    here = mock.Mock(repository="github.com/acme/shop", origin="https://github.com")
+    here.root_modules.return_value = [{"folder": name, "name": name, "state": state} for name in "ab"]
+    here.add_workspaces.return_value = {"workspaces": {name: dict(PLAIN) for name in "ab"}}
+    settings = answered([("IAM policy", "none")], here=None if state == "no checkout" else here)
+    assert len(answered.asked) + 1 <= 8
+
+    assert not any(value == "ENABLED" for value in settings.parameters.values()) and not settings.image_has_libraries
+    for name in settings.workspaces:
+        assert settings.workspace(name) == {**PLAIN, "parameters": {"PlanPolicyArns": play.READ_ONLY, "ApplyPolicyArns": ""}}
+    assert len(defaults.show(settings)) == 10
+    if state != "no checkout":
+        assert here.add_workspaces.call_args.args[1] == bool(state), "side by side if there are states"
+        assert settings.repositories == {"github.com/acme/shop": {}} and settings.people["bob"]["github"] == "bob"
+
+
+def test_a_repository_that_is_declined_stays_untouched(answered):
+    here = mock.Mock(**{"root_modules.return_value": [{"folder": "a", "name": "a", "state": None}]})
+    settings = answered([("Connect this", "no"), ("issuer", "https://id.example/.well-known/openid-configuration")], here=here)
+    assert not (settings.repositories or here.add_workspaces.called or "github" in settings.people["bob"])
+    assert settings.parameters["ConsoleIssuer"] == "https://id.example"
 
 
 def test_enter_after_a_misspelt_policy_does_not_give_the_widest(answered):
@@ -65,19 +95,19 @@ def test_enter_after_a_misspelt_policy_does_not_give_the_widest(answered):
     (["none"], []), (["Shop/*, api-key"], ["Shop/*", "api-key-??????"]),
     ([f"arn:aws:secretsmanager:{REGION}:{NUMBER}:secret:a", "*/key", "${aws:username}", "a"], ["a-??????"])])
 def test_secrets_are_named_by_their_names(answered, typed, ends):
-    found = answered([("Secrets that", each) for each in typed]).workspace("shop")["parameters"].get("PlanSecretArns", "")
+    found = answered([PRODUCTION, *(("Secrets that", each) for each in typed)]).workspace("shop")["parameters"].get("PlanSecretArns", "")
     assert found == ",".join(f"arn:aws:secretsmanager:*:{NUMBER}:secret:{end}" for end in ends)
 
 
 def test_reviewed_plans_are_offered_and_off_by_default(answered):
-    assert answered([("Rule sets", "basic")]).workspace("shop")["reviewer"] == {"binding": "rules", "sets": ["basic"]}
-    assert answered([("Rule sets", "basic"), ("were reviewed", "yes")]).workspace("shop")["reviewer"]["reviewed_plans"]
+    assert answered([PRODUCTION, ("Rule sets", "basic")]).workspace("shop")["reviewer"] == {"binding": "rules", "sets": ["basic"]}
+    assert answered([PRODUCTION, ("Rule sets", "basic"), ("were reviewed", "yes")]).workspace("shop")["reviewer"]["reviewed_plans"]
 
 
 def test_several_workspaces_share_the_answers_and_keep_what_they_have(answered):
     narrow = {"ApplyPolicyArns": OWN, "PlanSecretArns": ""}
     written = {"workspaces": {"a": dict(PLAIN), "b": dict(PLAIN), "narrow": {**PLAIN, "parameters": dict(narrow)}}}
-    settings = answered([("IAM policy", "PowerUserAccess"), ("Rule sets", "basic")], written)
+    settings = answered([PRODUCTION, ("IAM policy", "PowerUserAccess"), ("Rule sets", "basic")], written)
     assert settings.workspaces["a"] == PLAIN and settings.workspace("a")["automatic_approval"]
     assert settings.workspace("b")["parameters"]["ApplyPolicyArns"] == POWER_USER
     assert narrow.items() <= settings.workspace("narrow")["parameters"].items()
@@ -106,7 +136,7 @@ def test_production_is_warned_of_plans_that_read_every_secret(trial, secret, war
 
 @pytest.mark.parametrize(("typed", "parameter"), [("ops@example.com", "AlarmEmail"), (f"arn:aws:sns:{REGION}:{NUMBER}:Pager", "AlarmTopicArn")])
 def test_alarms_and_tools_are_asked_for(answered, typed, parameter):
-    settings = answered([("for alarms", "the team"), ("for alarms", typed), ("Add bash", "yes")])
+    settings = answered([PRODUCTION, ("for alarms", "the team"), ("for alarms", typed), ("Add bash", "yes")])
     assert {name: value for name, value in settings.parameters.items() if name.startswith("Alarm")} == {parameter: typed}
     assert settings.image["tools"] is True
 

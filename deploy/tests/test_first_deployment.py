@@ -11,7 +11,8 @@ import deploy.onboard
 from deploy import DeployError, changes
 from deploy.account import Account
 from deploy.destroy import destroy
-from deploy.gate import deploy as deploy_gate
+from deploy.install.control_plane_only import deploy as deploy_gate
+from deploy.install.workspace_only import onboard
 from deploy.release import Release
 from deploy.settings import Settings
 
@@ -185,7 +186,7 @@ def test_make_destroy_removes_an_incomplete_stack(status: str, capsys: pytest.Ca
 
 def test_make_onboard_needs_a_complete_stack(release: Release) -> None:
     with pytest.raises(DeployError, match="there is no complete stack `plangate`: run `plangate-install` first"):
-        deploy.onboard.onboard(account(CloudFormation("CREATE_FAILED")), SETTINGS, release, "shop", "plangate")
+        onboard(account(CloudFormation("CREATE_FAILED")), SETTINGS, release, "shop", "plangate")
 
 
 @pytest.mark.parametrize(("named", "existing", "created"), [("default", [], ["default"]), ("default", ["default"], []), ("strict", [], [])])
@@ -196,19 +197,21 @@ def test_make_onboard_creates_the_default_policy_if_it_is_missing(
     def ask(kind: str, verb: str, name: str = "", *_: str, stdin: str = "", missing: bool = False) -> dict[str, Any] | None:
         if verb == "new-id":
             return {"id": "ws-0123456789abcdef"}
+        if verb == "list":
+            return {"documents": []}
         if verb == "get":
             assert missing
             return {"document": {"id": name}} if name in existing else None
         written[kind].append(json.loads(stdin))
         return {}
 
-    monkeypatch.setattr(deploy.onboard, "Administrator", lambda *_: SimpleNamespace(ask=ask))
+    monkeypatch.setattr(deploy.onboard, "Administrator", lambda *_: SimpleNamespace(ask=ask, waiting=[]))
     (release.folder / "workspace.yaml").touch()
     names = ("DocumentKeyArn", "SecretPrefix", "StateBucket", "StateKey", "PlanRoleArn", "ApplyRoleArn", "SealedKeyArn")
     cloudformation = CloudFormation("CREATE_COMPLETE", OUTPUTS | {name: f"the {name}" for name in names})
     cloudformation.changes = []
     settings = Settings("eu-central-1", STACK, {}, {}, {}, {"shop": {"engine": {"name": "opentofu", "version": "1.11.6"}, "policy": named}})
-    deploy.onboard.onboard(account(cloudformation), settings, release, "shop", "plangate")
+    onboard(account(cloudformation), settings, release, "shop", "plangate")
     assert [each["id"] for each in written["policy"]] == created
     assert [each["spec"] for each in written["policy"]] == [{"schema": "plangate.policy.v1"}] * len(created), "this stack has the first format of records"
     assert [each["spec"]["policy"] for each in written["workspace"]] == [named]
@@ -224,9 +227,9 @@ def test_make_onboard_stores_the_approvers_before_plangate_knows_the_workspace(r
             pathlib.Path(arguments[2], "1.json").write_text("the list")
         if arguments[:2] == ("workspace", "put"):
             stored.append("workspace")
-        return {"id": "ws-0123456789abcdef"} if arguments[1] == "new-id" else None
+        return {"id": "ws-0123456789abcdef"} if arguments[1] == "new-id" else {"documents": []} if arguments[1] == "list" else None
 
-    monkeypatch.setattr(deploy.onboard, "Administrator", lambda *_: SimpleNamespace(ask=ask))
+    monkeypatch.setattr(deploy.onboard, "Administrator", lambda *_: SimpleNamespace(ask=ask, waiting=[]))
     (release.folder / "workspace.yaml").touch()
     names = ("DocumentKeyArn", "SecretPrefix", "StateBucket", "StateKey", "PlanRoleArn", "ApplyRoleArn", "SealedKeyArn")
     cloudformation = CloudFormation("CREATE_COMPLETE", OUTPUTS | {name: f"the {name}" for name in names})
@@ -234,7 +237,7 @@ def test_make_onboard_stores_the_approvers_before_plangate_knows_the_workspace(r
     there = account(cloudformation)
     there.clients["ssm"] = SimpleNamespace(get_parameters=lambda **_: {"Parameters": []}, put_parameter=lambda Name, **_: stored.append(Name))
     workspace = {"engine": {"name": "opentofu", "version": "1.11.6"}, "policy": "strict", "approvers": {"people": {"ana": ["a key"], "ben": ["a key"]}}}
-    deploy.onboard.onboard(there, Settings("eu-central-1", STACK, {}, {}, {}, {"shop": workspace}), release, "shop", "plangate")
+    onboard(there, Settings("eu-central-1", STACK, {}, {}, {}, {"shop": workspace}), release, "shop", "plangate")
     assert stored == ["/plangate/ws-0123456789abcdef/approvers/1", "workspace"]
 
 

@@ -48,7 +48,7 @@ def test_a_git_url_gives_the_file_of_the_release(packed, tmp_path):
     clone = tmp_path / "clone"
     shutil.copytree(ROOT / "deploy", clone / "deploy", ignore=shutil.ignore_patterns("__pycache__"))
     shutil.copytree(ROOT / "docs", clone / "docs")
-    for name in ("pyproject.toml", "Cargo.toml", "LICENSE", "ci/install.py", "local/requirements.txt", *wheel.NAMED_IN_PAGES):
+    for name in ("pyproject.toml", "Cargo.toml", "LICENSE", "ci/install.py", "ci/propose.py", "local/requirements.txt", *wheel.NAMED_IN_PAGES):
         (clone / name).parent.mkdir(exist_ok=True, parents=True)
         shutil.copy(ROOT / name, clone / name)
     subprocess.run("git init -q && git add -A && git -c user.name=a -c user.email=a@example.com commit -qm all", shell=True, cwd=clone, check=True)

@@ -16,7 +16,6 @@ from local.deploy import make_person
 from local.slack import CHANNEL, Slack
 from local.stack import ACCOUNT, MAY_ASSUME_ROLES, REGION, Stack
 from releases import edited
-from tests.manual.pages import blocks
 
 pytestmark = [pytest.mark.stack, pytest.mark.skipif(not shutil.which("gpg"), reason="needs gpg")]
 AGREES = ("Apply these changes?", "yes")
@@ -31,32 +30,34 @@ def clone(tmp_path):
         yield Clone(stack, tmp_path, url)
 
 
-def test_four_commands_lead_from_an_empty_folder_to_a_change_approved_in_slack(clone):
-    commands, = (block for block in blocks("operate/install.md", "sh") if block.startswith("uv tool "))
-    start, first, environment, secret, propose = re.findall(r"^(\S.*?)(?: +#.*)?$", commands, re.MULTILINE)
+def test_an_empty_folder_leads_to_a_change_approved_in_slack(clone):
     stack, address = clone.stack, clone.publish("first")
     (stack.directory / "organization-policy").write_text(organization_policy("NameTheEncryption", "KeysWait"))
     wheel, = (clone.served / "first").glob("*.whl")
-    assert start == f"uv tool install URL/{wheel.name}" and wheel.name in (clone.served / "first/SHA256SUMS").read_text()
+    assert wheel.name in (clone.served / "first/SHA256SUMS").read_text()
     program = clone.leave("first")
     assert "specify what to install" in clone.types(str(program), expect=1)
     install = f"{program} --pause 0.2"
-    first = install + first.removeprefix("plangate-install").replace("URL", address)
-    propose = propose.replace("DIRECTORY", '"$PLANGATE_FILES/examples/shop"')
+    first, environment, secret = f"{install} --release {address}", ". ./plangate.env", "plangate-install secret shop database_password"
+    propose = 'plangate propose "$PLANGATE_FILES/examples/shop" --workspace shop --watch'
     with Slack() as slack:
-        clone.variables.update(SLACK_API_URL=slack.api)
         dana = stack.user("dana", MAY_ASSUME_ROLES).client("sts").get_caller_identity()["Arn"]
         begun = [("AWS region", ""), ("trial or production", "Trial"), ("Engine", f"{clone.engine.name} {clone.engine.version}"), ("first workspace", CTRL_D)]
         clone.types(first, begun, expect=130)
-        screen = clone.types(first, [
+        clone.types(first, [
             ("AWS region", ""), ("trial or production", ""), (f"[{clone.engine.name} {clone.engine.version}]", ""), ("first workspace", ""),
-            ("IAM policy for", "PowerUserAccess"), ("Secrets that", "shop/*"), ("Rule sets", "release"), ("Rule sets", "Releases, everyday"),
-            ("were reviewed", "yes"), ("Add bash", ""), ("for alarms", "platform@example.com"),
-            ("Slack channel", "#changes"), ("in the console", "yes"), ("drift in the console", "yes"),
-            ("the administrators", "alice bob dana"), ("set of alice", "alice"),
-            ("address of alice", "alice@example.com"), ("set of bob", "alice"), ("set of bob", "bob"), ("address of bob", "bob@example.com"),
-            ("set of dana", ""), ("user of dana", "dana"), ("address of dana", "no"), AGREES,
-            ("Signing Secret", "1234567.7654321"), ("Signing Secret", slack.secret), ("OAuth Token", slack.token)])
+            ("IAM policy for", "PowerUserAccess"), ("the administrators", "alice bob=alice"), ("the administrators", "alice bob=bob dana=dana"),
+            ("issuer", ""), ("Apply these changes?", "no")], expect=1)
+
+        # A trial is not asked for these.
+        settings = json.loads((clone.folder / "deploy.json").read_text())
+        settings["parameters"] |= {"SlackApiUrl": slack.api, "AlarmEmail": "platform@example.com"}
+        settings["workspaces"]["shop"] |= {"automatic_approval": True, "slack": {"channel": "#changes"},
+                                           "reviewer": {"binding": "rules", "sets": ["everyday", "releases"], "reviewed_plans": True}}
+        for name in ("alice", "bob"):
+            settings["people"][name]["slack"] = f"{name}@example.com"
+        (clone.folder / "deploy.json").write_text(json.dumps(settings | {"slack": {"channel": "#changes"}}))
+        screen = clone.types(first, [AGREES, ("Signing Secret", "1234567.7654321"), ("Signing Secret", slack.secret), ("OAuth Token", slack.token)])
         gate = clone.stacks()["plangatetrial"]
         trust, = stack.client("iam").get_role(RoleName="plangatetrial-person-dana")["Role"]["AssumeRolePolicyDocument"]["Statement"]
         assert trust["Principal"] == {"AWS": dana}

@@ -5,7 +5,9 @@ from unittest import mock
 import pytest
 
 from deploy import DeployError, gate, record_format
+from deploy.install import control_plane_only
 from deploy.release import ROOT, Release
+from deploy.settings import Settings
 
 TEMPLATES = {
     "0.1": "Parameters: {GateName: {}}", "0.2": 'Parameters: {RecordFormat: {AllowedValues: ["1", "2"]}}',
@@ -68,5 +70,5 @@ def test_at_a_terminal_make_deploy_asks_separately_before_it_raises_the_format(t
     monkeypatch.setattr(gate.Deployment, "change_set", change_set)
     monkeypatch.setattr("sys.stdin.isatty", lambda: True)
     with mock.patch("builtins.input", side_effect=typed) as asked, pytest.raises(StopIteration, match=expected):
-        gate.deploy(mock.MagicMock(), mock.MagicMock(parameters={}), new, **options)
+        control_plane_only.deploy(mock.MagicMock(), Settings("eu-central-1", "plangate", {}, {}, {}, {}), new, **options)
     assert asked.call_count == len(typed)

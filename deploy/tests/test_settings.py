@@ -6,6 +6,7 @@ import pytest
 
 from deploy import DeployError, settings, stack_parameters
 from deploy.release import ROOT
+from tests.test_schemas import mutations
 
 GOOD = json.loads((ROOT / "deploy/example.json").read_text())
 
@@ -49,11 +50,20 @@ def test_the_example_is_read_as_it_stands():
     (changed("workspaces", "payments", "output_readers", value=["payments"]), "`payments` in `reads` or `output_readers` is not another workspace"),
     (changed("workspaces", "payments", "engine_workspace", value="*"), "`engine_workspace` must consist of up to 90"),
     (changed("workspaces", "payments", "reviewer", "sets", value=["release"]), "`release` is not a known rule set"),
-    (changed("workspaces", "payments", "plan_role", value="arn"), "the installer sets `plan_role` itself"),
+    (changed("workspaces", "payments", "plan_role", value="arn"), "`plan_role` is set by the installer"),
     (changed("workspaces", "payments", "drift_hours", value="24"), "`drift_hours` has the wrong type"),
     (changed("workspaces", "payments", "polcy", value=None), "payments: unknown fields: polcy"),
-    (changed("workspaces", "payments", "beside", value={"bucket": "states", "key": "*", "region": "us-west-2"}), "`beside` must specify one object"),
+    (changed("workspaces", "payments", "beside", value={"bucket": "states", "key": "*", "region": "us-west-2"}), "beside: `key` must specify one object"),
     (changed("workspace_defaults", value={"drift_hour": 24}), "workspace_defaults: unknown fields: drift_hour"),
+    (changed("stack", value="plangate\n"), "`stack`"),
+    (changed("people", value={"Bob": {"actions": ["read"]}}), "`Bob` must consist of lowercase"),
+    (changed("people", value={"bob": {"actions": []}}), "`actions` must be a list of actions"),
+    (changed("people", value={"bob": {"actions": ["read"], "github": "../orgs/acme"}}), "`github` must be a login"),
+    (changed("people", value={"bob": {"actions": ["read"], "github": {"login": "bob"}}}), "`id` is missing"),
+    (changed("repositories", value={"acme": {}}), "`acme` must be a host and a path"),
+    (changed("repositories", value={"github.com/acme/shop": {"subject": "repo:acme/*"}}), "without wildcards"),
+    (changed("repositories", value={"github.com/acme/shop": {"subject": "repo:acme@1/other@2"}}), "names another repository"),
+    (changed("workspace_defaults", value={"renamed_from": "shop"}), "unknown fields: renamed_from"),
     ([], "must be a JSON object"),
 ])
 def test_what_is_not_as_it_must_be_is_named(told, reason):
@@ -69,6 +79,24 @@ def test_a_file_that_cannot_be_read_is_told(tmp_path, text, reason):
         (tmp_path / "deploy.json").write_bytes(text)
     with pytest.raises(DeployError, match=reason):
         settings.load(tmp_path / "deploy.json")
+
+
+def test_the_line_for_editors_stays_in_the_file(tmp_path):
+    settings.save(settings.parse({**GOOD, "$schema": "./deploy.v1.json"}), tmp_path / "deploy.json")
+    assert settings.read(tmp_path / "deploy.json") == {"$schema": "./deploy.v1.json", **GOOD}
+
+
+@pytest.mark.slow
+def test_any_wrong_value_gets_a_message_of_ours():
+    example, = json.loads((ROOT / "docs/schemas/examples/deploy.v1.json").read_text())
+    settings.parse(example)
+    refused = 0
+    for _, _, told in mutations(example):
+        try:
+            settings.parse(told)
+        except DeployError:
+            refused += 1
+    assert refused > 500
 
 
 def test_the_key_of_a_state_follows_the_document_and_is_no_pattern():

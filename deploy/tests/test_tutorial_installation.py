@@ -3,24 +3,25 @@
 import json
 import re
 import subprocess
-import sys
 from types import SimpleNamespace
 
 import pytest
 
-from deploy import DeployError, errors
+from deploy import DeployError, dist, errors
 from deploy.account import Account
-from deploy.install import questions
+from deploy.install import checkout, questions
 from deploy.install.answers import Answers
 from deploy.preflight import checks
 from deploy.release import ROOT
 from deploy.settings import Settings, parse, read, save
+from local.deploy import binary
 from test_preflight import ADMINISTRATOR, DEFINITION, NUMBER, REGION, TEMPLATE, Aws, NoSuchEntity
 from tests.manual.examples import Examples
 from tests.manual.pages import blocks
 
 PEOPLE = ("alice", "bob", "carol")
-ANSWERS = ["eu-central-1", "trial", "", "shop", "", "", "none", "no", "platform@example.com", "none", "yes", "yes", " ".join(PEOPLE), *PEOPLE]
+BACKEND = 'terraform {\n  backend "s3" {\n    bucket = "acme-states"\n    key    = "%s.tfstate"\n    region = "eu-central-1"\n  }\n}\n'
+ANSWERS = ["eu-central-1", "trial", "beside", "PowerUserAccess", "alice bob=bob carol", "none"]
 
 
 def account(answers):
@@ -46,8 +47,16 @@ def test_the_manual_shows_the_installer(tmp_path, monkeypatch, capsys):
     monkeypatch.setattr("builtins.input", typed)
     monkeypatch.setattr("sys.stdin", SimpleNamespace(isatty=lambda: True))
     monkeypatch.delenv("AWS_REGION", raising=False)
+    monkeypatch.setattr(dist, "PROGRAM", binary("plangate", "dev"))
+    for root in ("network", "shop"):
+        (tmp_path / root).mkdir()
+        (tmp_path / root / "main.tf").write_text(BACKEND % root)
+    subprocess.run("git init -q && git remote add origin git@github.com:acme/infrastructure.git", shell=True, cwd=tmp_path, check=True)
+    monkeypatch.chdir(tmp_path)
+    here = checkout.find()
+
     with Examples("installer") as examples:
-        save(questions.settings(Answers(path).ask, {}), path)
+        save(questions.settings(Answers(path).ask, {"image": {"engines": [{"name": "opentofu", "version": "1.12.6"}]}}, here), path)
         assert left == []
         examples.given("questions", "console", "$ plangate-install --release URL\n" + capsys.readouterr().out)
 
@@ -58,14 +67,10 @@ def test_the_manual_shows_the_installer(tmp_path, monkeypatch, capsys):
             checks.require(small, Settings(REGION, "plangate", {"AdministratorRoleArn": ADMINISTRATOR}, {}, image, {}), TEMPLATE, DEFINITION)
         examples.given("checks", "text", f"{capsys.readouterr().out.lstrip()}error: {errors.message(refused.value)}")
 
-        listed = subprocess.check_output([sys.executable, "-c", "from deploy.command import main; main()", "prove", "--list"], cwd=ROOT, text=True)
-        examples.given("assumptions", "console", f"$ plangate-install prove --list\n{listed}")
-
     settings = read(path)
-    for step in blocks("guides/tutorial.md", "json"):
-        settings = merged(settings, json.loads(step))
-    shop = parse(settings).workspaces["shop"]
-    assert shop["automatic_approval"] and shop["pull_requests"] and settings["people"]["bob"]["slack"]
+    assert settings["people"]["carol"]["github"] == "carol" and list(settings["repositories"]) == [here.repository]
+    step, = blocks("operate/install.md", "json")
+    assert parse(merged(settings, json.loads(step))).workspaces["shop"]["automatic_approval"]
 
 
 def test_the_installer_has_each_message_that_troubleshooting_quotes():

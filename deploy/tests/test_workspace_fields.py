@@ -5,7 +5,7 @@ import types
 
 import pytest
 
-from deploy import DeployError, beside, onboard, settings, stack_parameters, workspace_fields
+from deploy import DeployError, beside, onboard, settings, stack_parameters, template, workspace_fields
 from deploy.install import workspaces
 from deploy.release import ROOT
 
@@ -76,12 +76,19 @@ def test_a_new_workspace_may_apply_for_hours_unless_it_has_its_own_limit():
     assert limits == [360, 20]
 
 
-def parameters(spec, told, states=()):
+def parameters(spec, told, states=(), folder=ROOT / "infra"):
     account = types.SimpleNamespace(partition="aws", number="111122223333", region="eu-central-1")
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(stack_parameters.control_planes, "denials", lambda *_: {})
         patch.setattr(stack_parameters.dataclasses, "replace", lambda plane, **_: plane)
-        return stack_parameters.derived(account, types.SimpleNamespace(folder=ROOT / "infra"), {}, [None], spec, told, states)
+        return stack_parameters.derived(account, types.SimpleNamespace(folder=folder), {}, [None], spec, told, states)
+
+
+def test_the_features_of_a_template_do_not_depend_on_its_indentation(tmp_path):
+    (tmp_path / "workspace.yaml").write_text(json.dumps(template.read((ROOT / "infra/workspace.yaml").read_text()), indent=5))
+    assert parameters({}, {"engine_workspace": "a"}, folder=tmp_path) == parameters({}, {"engine_workspace": "a"})
+    (tmp_path / "workspace.yaml").write_text("Parameters: {}\nOutputs:\n  StateKey: {}\n  GateSecretArns: {}\n")
+    assert parameters({}, {"engine_workspace": "a"}, folder=tmp_path) == {}
 
 
 def test_roles_follow_the_settings_only_until_there_is_a_document():

@@ -10,7 +10,8 @@ from typing import Any
 
 from .. import DeployError, changes
 from ..account import Account, say
-from ..onboard import ELSEWHERE, Administrator, CommandFailed, complete, take_in
+from ..install.workspace_only import take_in
+from ..onboard import ELSEWHERE, Administrator, CommandFailed, complete
 from ..preflight.findings import ERRORS
 from ..release import Release
 from ..settings import Settings

@@ -99,6 +99,9 @@ pub(crate) struct RepoInit {
     /// Variable file for the new workspaces. Can be repeated
     #[arg(long, value_name = "FILE")]
     pub(crate) var_file: Vec<PathBuf>,
+    /// Show the workspaces without writing any file
+    #[arg(long)]
+    pub(crate) dry_run: bool,
 }
 
 fn region(text: &str) -> Result<String, &'static str> {

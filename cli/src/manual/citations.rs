@@ -28,8 +28,8 @@ mod tests {
         for (text, cited) in [
             ("see docs/guides/slack.md.", Some("docs/guides/slack.md")),
             (
-                "docs/guides/review.md (docs/operate/deploy.md#settings), in docs/OURS.md",
-                Some("docs/operate/deploy.md#settings"),
+                "docs/guides/review.md (docs/operate/install.md#settings), in docs/OURS.md",
+                Some("docs/operate/install.md#settings"),
             ),
             (
                 "docs/guides/review.md#run-scanners-and-cost-tools;rm $(b)",

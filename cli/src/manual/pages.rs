@@ -48,7 +48,7 @@ mod tests {
     #[test]
     fn the_program_carries_the_pages_and_no_other_file() {
         assert!(carried("docs/guides/slack.md").unwrap().lines().next().unwrap().contains("Slack"));
-        for path in ["README.md", "docs/README.md", "docs/operate/deploy.md", "docs/reference/commands.md"] {
+        for path in ["README.md", "docs/README.md", "docs/operate/install.md", "docs/reference/commands.md"] {
             assert!(carried(path).is_some(), "{path}");
         }
         assert_eq!(carried("docs/openapi.json"), None);

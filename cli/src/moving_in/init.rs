@@ -108,7 +108,8 @@ pub(crate) fn init(console: &Console, args: &RepoInit) -> Result<Exit, CliError>
     let settings = deployment.with(&by_name, &readers, &common)?;
     let files =
         [(top.join(&file.name), assignments_text(&top, &file, &survey.new)?), (args.settings.clone(), settings)];
-    let written = write_all(files.into_iter().filter_map(|(path, text)| Some((path, text?))))?;
+    let changed = files.into_iter().filter_map(|(path, text)| Some((path, text?)));
+    let written = if args.dry_run { Vec::new() } else { write_all(changed)? };
     report::Report::new(&survey, &readers, &unused, &written).print(console, args, deployment.is_complete())?;
     Ok(if is_complete { Exit::Success } else { Exit::Refused })
 }

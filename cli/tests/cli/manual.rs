@@ -33,7 +33,7 @@ fn an_unknown_section_gives_the_whole_page_and_an_unknown_page_an_error() {
 #[test]
 fn a_message_that_cites_a_page_is_followed_by_the_command_that_prints_it() {
     let reason = plangate_wire::Reason::NotPermitted;
-    let citing = Gate::answering(move |_, _| refuse(reason, "no (docs/operate/deploy.md#settings)"));
+    let citing = Gate::answering(move |_, _| refuse(reason, "no (docs/operate/install.md#settings)"));
     for (arguments, heading) in [(&["whoami"][..], "Settings"), (&["untaint", "a.b"], "Keep a tainted resource")] {
         let said = citing.run(arguments);
         let cited = said.err.lines().find_map(|line| line.strip_prefix("to read the page: plangate docs "));

@@ -4,7 +4,8 @@ import json
 import shutil
 
 from ... import errors, image, package
-from ...settings import ACTIONS, save
+from ...settings import save
+from ...settings_schema import actions
 from ...try_out.sample import VARIABLE
 from ...try_out.steps import WAITING
 from .. import installer, samples
@@ -29,7 +30,7 @@ def _prepare(trial: Trial) -> None:
     """One person proposes and approves, and each workspace has secrets."""
     with trial.runs(PLAIN) as one:
         one.put("principal", "administrator", {"person": "administrator", "iam": [one.account_role()]})
-        one.put("grant", "everything", {"person": "administrator", "workspaces": ["*"], "actions": ACTIONS})
+        one.put("grant", "everything", {"person": "administrator", "workspaces": ["*"], "actions": actions()})
         for workspace in trial.workspaces.values():
             one.administrator.set_fields(workspace["WorkspaceId"], {"distinct_approver": False})
     for workspace in trial.workspaces.values():

@@ -113,7 +113,7 @@ impl<'a> Report<'a> {
         );
         text.extend(self.written.iter().map(|path| format!("Wrote {}.\n", inert(&path.to_string_lossy()))));
         text.extend(self.written.is_empty().then_some("No file has changed.\n"));
-        text.extend((!self.workspaces.is_empty()).then(|| next_steps(args, is_installed)));
+        text.extend((!self.workspaces.is_empty() && !args.dry_run).then(|| next_steps(args, is_installed)));
         console.out(&text)
     }
 

@@ -1,0 +1,171 @@
+"""Writes the CI job into the checkout. Its first line has the digest of the rest, so any machine can tell whether somebody has edited it."""
+
+import hashlib
+import json
+import os
+import pathlib
+import shlex
+import string
+import subprocess
+import textwrap
+
+from ..account import Account, say
+from ..journal import Journal
+from ..release import Release
+from ..settings import Settings
+from . import checkout, forges, repositories
+from .workspaces import Workspace
+
+GITHUB_FILE, GITLAB_FILE, GITLAB_MAIN_FILE = ".github/workflows/plangate.yml", ".gitlab/plangate.yml", ".gitlab-ci.yml"
+
+GITHUB = """\
+# Plans each pull request and each merge with plangate (docs/guides/pull-requests.md#the-ci-job).
+name: plangate
+on:
+  pull_request:
+    types: [opened, reopened, synchronize, edited]
+  push:
+    branches: %branches
+permissions:
+  contents: read
+  id-token: write
+  pull-requests: write
+jobs:
+  plangate-plan:
+    if: >-
+      github.event_name == 'push' ||
+      github.event.pull_request.state == 'open' && github.event.pull_request.head.repo.full_name == github.repository &&
+      (github.event.action != 'edited' || github.event.changes.base)
+    runs-on: %runner
+    timeout-minutes: 60
+    concurrency: plangate-${{ github.event.pull_request.number || github.sha }}
+    steps:
+    - uses: actions/checkout@v4
+      with:
+        fetch-depth: 0
+        lfs: true
+    - id: plan
+      shell: bash
+      env:
+        PLANGATE_API: %api
+        PLANGATE_ROLE: %role
+        PLANGATE_ENGINE_VERSION: %engine
+        PLANGATE_COMMENT_TOKEN: ${{ github.token }}
+        AWS_REGION: %region
+      run: |
+        tools=$(mktemp -d)
+        trap 'rm -r "$tools"' EXIT
+        printf 'Authorization: Bearer %%s' "$ACTIONS_ID_TOKEN_REQUEST_TOKEN" |
+          curl -fsS --retry 3 -H @- "$ACTIONS_ID_TOKEN_REQUEST_URL&audience=sts.amazonaws.com" | jq -j .value > "$tools/token"
+%{download}"""
+GITLAB = """\
+# Plans each merge request and each merge with plangate (docs/guides/pull-requests.md#the-ci-job).
+plangate-plan:
+  image: python:3.12-bookworm
+  id_tokens:
+    PLANGATE_ID_TOKEN: {aud: sts.amazonaws.com}
+  variables:
+    PLANGATE_API: %api
+    PLANGATE_ROLE: %role
+    PLANGATE_ENGINE_VERSION: %engine
+    PLANGATE_COMMENT: "false"
+    AWS_REGION: %region
+    GIT_DEPTH: "0"
+  rules:
+  - if: $CI_PIPELINE_SOURCE == "merge_request_event"
+%{rules}  script:
+  - |
+    command -v aws > /dev/null || { apt-get update -q && apt-get install -qy awscli gpgv; }
+    tools=$(mktemp -d)
+    printf %%s "$PLANGATE_ID_TOKEN" > "$tools/token"
+%{download}"""
+DOWNLOAD = """\
+# The CLI comes from the installation, so it always has the same version.
+AWS_ROLE_ARN="$PLANGATE_ROLE" AWS_WEB_IDENTITY_TOKEN_FILE="$tools/token" aws s3api get-object \\
+  --bucket %bucket --expected-bucket-owner %account --key %key "$tools/plangate.tar.gz" > /dev/null
+rm "$tools/token"
+tar -xzf "$tools/plangate.tar.gz" -C "$tools" --strip-components 1
+PLANGATE_CLI="$tools/plangate" python3 "$tools/install.py" python3 "$tools/propose.py"
+"""
+GITLAB_MAIN = f"""\
+include:
+- local: {GITLAB_FILE}
+# Runs all jobs of a merge request in one pipeline, so that its checks count them.
+workflow:
+  rules:
+  - if: $CI_PIPELINE_SOURCE == "merge_request_event"
+  - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+  - if: $CI_COMMIT_BRANCH && $CI_OPEN_MERGE_REQUESTS && $CI_PIPELINE_SOURCE == "push"
+    when: never
+  - when: always
+"""
+
+
+class Text(string.Template):
+    """The jobs are full of dollar signs."""
+
+    delimiter = "%"
+
+
+def write(account: Account, settings: Settings, journal: Journal, release: Release, stack: dict[str, str], workspaces: list[Workspace],
+          path: pathlib.Path) -> None:
+    """Writes the job of the repository that is checked out here, and says what to commit. `path` is that of the settings."""
+    here = checkout.find() if settings.repositories else None
+    for name in settings.repositories:
+        own, branches = repositories.workspaces_of(name, workspaces), repositories.connection(journal, name).get("branches")
+        if not (own and branches):
+            continue
+        if not here or here.repository.lower() != name.lower():
+            say(f"note: to write or update the CI job of {name}, run this in its checkout: plangate-install --settings {shlex.quote(str(path.resolve()))}")
+            continue
+
+        role = f"arn:{account.partition}:iam::{account.number}:role/{repositories.role(settings, name)}"
+        values = {"api": stack["ApiUrl"], "role": role, "region": account.region, "engine": "{name} {version}".format(**own[0].told["engine"])}
+        download = Text(DOWNLOAD).substitute(bucket=journal.bucket, account=account.number, key=repositories.TOOLS_KEY)
+        files = _files(forges.of_repository(settings, name).kind, values, branches, download, release.manifest["architecture"])
+        for file, text in files.items():
+            needed = [GITLAB_FILE] if file == GITLAB_MAIN_FILE else [values["api"], role]
+            if not update(here.top, file, text) and (missing := [each for each in needed if each not in _read(here.top / file)]):
+                say(f"note: {file} was not changed, because it has your own edits. It does not mention {' or '.join(missing)} "
+                    "(docs/guides/pull-requests.md#the-ci-job)")
+        _advise(here.top, [*files, "plangate.yaml", "plangate.yml", os.path.relpath(path.absolute(), here.top)], branches[0])
+
+
+def update(top: pathlib.Path, file: str, text: str) -> bool:
+    """Writes a file, unless it exists with edits or is outside of the checkout. Returns whether it has this text now."""
+    path, present = top / file, _read(top / file)
+    is_edited = os.path.lexists(path) and present != _stamped(present.partition("\n")[2])
+    if is_edited or not path.resolve().is_relative_to(top.resolve()):
+        return False
+    if present != _stamped(text):
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_text(_stamped(text))
+        say(f"wrote {path}")
+    return True
+
+
+def _stamped(text: str) -> str:
+    return f"# plangate-install updates this file until you edit it ({hashlib.sha256(text.encode()).hexdigest()[:16]}).\n{text}"
+
+
+def _read(path: pathlib.Path) -> str:
+    """With the line ends of Windows converted, because git may have changed them."""
+    return path.read_text(errors="replace") if path.is_file() else ""
+
+
+def _files(kind: str, values: dict[str, str], branches: list[str], download: str, architecture: str) -> dict[str, str]:
+    quoted = {name: json.dumps(value) for name, value in values.items()}
+    if kind == "github":
+        runner = "ubuntu-24.04-arm" if architecture == "arm64" else "ubuntu-latest"
+        return {GITHUB_FILE: Text(GITHUB).substitute(quoted, branches=json.dumps(branches), runner=runner, download=textwrap.indent(download, " " * 8))}
+    rules = "".join(f"  - if: {json.dumps(f'$CI_COMMIT_BRANCH == {json.dumps(branch)}')}\n" for branch in branches)
+    return {GITLAB_FILE: Text(GITLAB).substitute(quoted, rules=rules, download=textwrap.indent(download, " " * 4)), GITLAB_MAIN_FILE: GITLAB_MAIN}
+
+
+def _advise(top: pathlib.Path, files: list[str], branch: str) -> None:
+    present = [file for file in files if (top / file).is_file() and not file.startswith("..")]
+    changed = subprocess.run(["git", "ls-files", "-z", "--modified", "--others", "--exclude-standard", "--", *present], cwd=top, capture_output=True, text=True,
+                             check=False).stdout.split("\0")[:-1]
+    if changed:
+        say(f"\nOnce these files are on the branch {checkout.printable(branch)}, each pull request gets a comment with its plan:\n"
+            f"  git add {shlex.join(os.path.relpath(top / file) for file in changed)}\n  git commit -m 'Plan with plangate'\n  git push")

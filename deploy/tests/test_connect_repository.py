@@ -1,0 +1,179 @@
+"""From release files and a repository to a plan comment, with the job that the installer has written."""
+
+import json
+import os
+import re
+import shutil
+import subprocess
+import sys
+
+import pytest
+import yaml
+
+import served
+from clone import Clone
+from forms import click_through
+from local import forge_jobs
+from local.github import GitHub
+from local.gitlab import GitLab
+from local.stack import REGION, Stack
+from pipelines import Forge, identity_token
+from tests.manual.pages import blocks
+
+pytestmark = [pytest.mark.stack, pytest.mark.skipif(not shutil.which("gpg"), reason="needs gpg")]
+AGREES = ("Apply these changes?", "yes")
+ROOTS = ("app", "data", "network")
+BACKEND = 'terraform {\n  backend "s3" {\n    bucket = "acme-states"\n    key    = "%s.tfstate"\n    region = "' + REGION + '"\n  }\n}\n'
+RESOURCE = 'resource "terraform_data" "size" {\n  input = "%s"\n}\n'
+
+
+@pytest.fixture
+def clone(tmp_path):
+    with Stack.start(f"connect-{os.getpid()}") as stack, served.serve(tmp_path / "served") as url:
+        yield Clone(stack, tmp_path, url)
+
+
+def check_out(clone, repository):
+    """Leaves alice in a clone of the repository. Returns the installer's command, and the release."""
+    address = clone.publish("first")
+    program = clone.leave("first")
+    clone.variables |= {"PLANGATE_ENGINE": clone.engine.path, **{f"GIT_{who}_{what}": "alice@example.com" for who in ("AUTHOR", "COMMITTER")
+                                                                for what in ("NAME", "EMAIL")}}
+    bare = repository.git.folder
+    clone.types(f"git clone -q {bare} . && git remote set-url origin {repository.url}.git && git remote set-url --push origin {bare}")
+    return f"{program} --pause 0.2", address
+
+
+def run_job(clone, job, script, variables):
+    """Without AWS credentials, and with only what a hosted runner has."""
+    (job.checkout.parent / "outputs").touch()
+    environment = {"PATH": f"{os.path.dirname(sys.executable)}:{os.defpath}", "HOME": str(job.checkout.parent), "AWS_ENDPOINT_URL": clone.stack.endpoint,
+                   "GITHUB_OUTPUT": str(job.checkout.parent / "outputs"), **job.variables, **variables,
+                   **{name: clone.variables[name] for name in ("PLANGATE_ENGINE_MIRROR", "PLANGATE_ENGINE_SIGNER", "AWS_EC2_METADATA_DISABLED")}}
+    return subprocess.run(["bash", "-e", "-o", "pipefail", "-c", script], cwd=job.checkout, env=environment, capture_output=True, text=True, timeout=200)
+
+
+def run_on_github(clone, pull, subject, folder):
+    job = forge_jobs.on_github(pull, folder)
+    step = yaml.safe_load((job.checkout / ".github/workflows/plangate.yml").read_text())["jobs"]["plangate-plan"]["steps"][1]
+    with Forge(subject) as actions:
+        tokens = {"ACTIONS_ID_TOKEN_REQUEST_URL": f"{actions.address}/identity?v=1", "ACTIONS_ID_TOKEN_REQUEST_TOKEN": actions.request_token}
+        return run_job(clone, job, step["run"], {**step["env"], **tokens, "GITHUB_API_URL": actions.address})
+
+
+def comment_with(forge, pull, text):
+    return forge.server.wait(lambda: next((each.body for each in forge.own_comments(pull) if text in each.body), None), "the plan's comment")
+
+
+def written_by_the_installer(clone):
+    files = [path for top in (clone.folder, clone.folder.parent / ".local") for path in top.rglob("*") if path.is_file()]
+    return b"".join(path.read_bytes() for path in files if path.stat().st_size < 1 << 20).decode(errors="replace")
+
+
+def test_five_commands_lead_to_a_plan_comment_on_github(clone, tmp_path):
+    commands, = (block for block in blocks("operate/install.md", "sh") if block.startswith("uv tool "))
+    start, install, *commit = re.findall(r"^(\S.*?)(?: +#.*)?$", commands, re.MULTILINE)
+    assert len([start, install, *commit]) == 5 and "&&" not in commands
+    s3, ssm, iam = (clone.stack.client(name) for name in ("s3", "ssm", "iam"))
+    s3.create_bucket(Bucket="acme-states", CreateBucketConfiguration={"LocationConstraint": REGION})
+    value = {"value": "small", "type": "string"}
+    resource = {"mode": "managed", "type": "terraform_data", "name": "size", "provider": 'provider["terraform.io/builtin/terraform"]',
+                "instances": [{"schema_version": 0, "attributes": {"id": "1", "input": value, "output": value, "triggers_replace": None}}]}
+    for root in ROOTS:
+        state = {"version": 4, "terraform_version": "1.10.0", "serial": 1, "lineage": root, "outputs": {}, "resources": [resource]}
+        s3.put_object(Bucket="acme-states", Key=f"{root}.tfstate", Body=json.dumps(state))
+
+    with GitHub(tmp_path / "github") as github:
+        github.remove_app()
+        repository = github.create("acme/infrastructure", {f"{root}/main.tf": BACKEND % root + RESOURCE % "small" for root in ROOTS})
+        other, ids = github.create("acme/other", {"README.md": ""}), [github.account(login).id for login in ("alice", "bob")]
+        program, address = check_out(clone, repository)
+        assert start == f"uv tool install URL/{next((clone.served / 'first').glob('*.whl')).name}"
+        clone.variables["GITHUB_API_URL"] = github.api
+
+        screen = clone.types(install.replace("plangate-install", program).replace("URL", address), [
+            ("AWS region", ""), ("trial or production", ""), ("[beside]", ""), ("IAM policy for", ""), ("logins of", "alice bob"), ("issuer", ""), AGREES,
+            ("press Enter.", click_through)])
+        assert "Not complete" not in screen and "Bob Example" in screen.partition("Apply these changes?")[0]
+        assert clone.types("git rev-list --count HEAD").strip() == "1", "it commits nothing"
+        for command in commit:
+            clone.types(command)
+        github.pushed(repository, "alice", "main")
+
+        pull = github.open(repository, "bob", "larger", {"app/main.tf": BACKEND % "app" + RESOURCE % "large"})
+        done = run_on_github(clone, pull, f"{repository.subject}:pull_request", tmp_path / "job")
+        assert done.returncode == 0, done.stdout + done.stderr
+        comment = comment_with(github, pull, "large")
+        assert "small" in comment and "1 of 3 workspaces" in comment
+
+        for number, subject in enumerate([f"{other.subject}:pull_request", "repo:acme/infrastructure:pull_request", f"{repository.subject}:ref:refs/heads/x"]):
+            refused = run_on_github(clone, pull, subject, tmp_path / f"stranger-{number}")
+            assert refused.returncode and "AssumeRoleWithWebIdentity" in refused.stderr
+
+        everything = screen + written_by_the_installer(clone)
+        assert github.secret not in everything and github.private_key.splitlines()[3] not in everything
+        assert [each["Name"] for each in ssm.describe_parameters()["Parameters"]] == ["/plangatetrial-github/webhook-secret"]
+        workspaces = {each["spec"]["name"]: each["id"] for each in clone.plangate("workspace list")["documents"]}
+        grant, = (each["spec"] for each in clone.plangate("grant list")["documents"] if each["id"].startswith("ci-"))
+        assert (sorted(grant["workspaces"]), grant["actions"]) == (sorted(workspaces[root] for root in ROOTS), ["read", "propose"])
+        assert [clone.plangate(f"principal get {name}")["document"]["spec"]["forge"][0]["user"] for name in ("alice", "bob")] == ids
+
+        # The file is back to logins and names, which belong to others now, and the job has an edit.
+        path, workflow = clone.folder / "deploy.json", clone.folder / ".github/workflows/plangate.yml"
+        settings, edited = json.loads(path.read_text()), workflow.read_text().replace("60", "30")
+        settings["people"]["bob"]["github"], settings["repositories"] = "bob", dict.fromkeys(settings["repositories"], {})
+        del settings["parameters"]["GitHubAppId"]
+        github.change_login("bob")
+        assert github.account("bob").id != ids[1]
+        repository.id += 5
+        path.write_text(json.dumps(settings))
+        workflow.write_text(edited)
+        assert re.search(r"changes to be made by .+\nnothing\n", clone.types(program))
+        assert (workflow.read_text(), len(github.registered)) == (edited, 1)
+
+        settings = json.loads(path.read_text())
+        settings["workspaces"]["storage"] = settings["workspaces"].pop("data")
+        del settings["repositories"]
+        path.write_text(json.dumps(settings))
+        clone.types(program, [("New name of `data`", "storage"), AGREES])
+        assert clone.plangate("workspace get storage")["document"]["id"] == workspaces["data"]
+        assert re.search(r"changes to be made by .+\nnothing\n", clone.types(program))
+        assert not [each for each in iam.list_roles()["Roles"] if "-ci-" in each["RoleName"]]
+        assert [each["id"] for each in clone.plangate("principal list")["documents"]] == ["alice", "bob"]
+
+
+def test_gitlab_and_single_sign_on_are_connected_across_an_interruption(clone, tmp_path):
+    with GitLab(tmp_path / "gitlab") as gitlab:
+        own_pipeline = "test:\n  script: [make]\n"
+        project = gitlab.create("acme/infrastructure", {"app/main.tf": 'terraform {\n  backend "local" {}\n}\n', ".gitlab-ci.yml": own_pipeline})
+        ids = [gitlab.account(login).id for login in ("alice", "bob")]
+        program, address = check_out(clone, project)
+
+        screen = clone.types(f"{program} --release {address} --without-sample", [
+            ("AWS region", ""), ("trial or production", ""), ("Connect this", ""), ("Software of", "gitlab"), ("IAM policy for", ""),
+            ("logins of", "alice bob=bob"), ("issuer", "https://id.example/realms/acme"), AGREES, ("GitLab access token:", gitlab.token),
+            ("Token of a maintainer:", "\x04")], expect=130)
+        screen += clone.types(f"{program} --without-sample", [
+            AGREES, ("Token of a maintainer:", gitlab.maintainer_token), ("Client ID:", "console"), ("Client secret", "sesame-for-the-console")])
+        gate, stored = clone.stacks()["plangatetrial"], clone.stack.client("ssm").get_parameters_by_path(Path="/", Recursive=True, WithDecryption=True)
+        assert (gate["ConsoleIssuer"], gate["ConsoleClientId"]) == ("https://id.example/realms/acme", "console") and "Not complete" not in screen
+        secrets = {gitlab.token, gitlab.secret, "sesame-for-the-console"}
+        assert {each["Value"] for each in stored["Parameters"]} == secrets
+        assert not any(each in screen + written_by_the_installer(clone) for each in (*secrets, gitlab.maintainer_token))
+        assert clone.plangate("principal get bob")["document"]["spec"]["forge"] == [{"host": gitlab.host, "user": ids[1]}]
+        assert (clone.folder / ".gitlab-ci.yml").read_text() == own_pipeline and "does not mention .gitlab/plangate.yml" in screen
+
+        clone.types(" && ".join(re.findall(r"^  (git .+)$", screen, re.M)))
+        request = gitlab.open(project, "bob", "larger", {"app/size.tf": RESOURCE % "large"})
+
+        def run(path, folder):
+            job = forge_jobs.on_gitlab(request, tmp_path / folder)
+            told = yaml.safe_load((job.checkout / ".gitlab/plangate.yml").read_text())["plangate-plan"]
+            token = identity_token(f"project_path:{path}:ref_type:branch:ref:larger", gitlab.url.partition("://")[2])
+            return run_job(clone, job, "\n".join(told["script"]), {**told["variables"], "PLANGATE_ID_TOKEN": token, "CI_API_V4_URL": f"{gitlab.url}/api/v4",
+                                                                   "CI_PROJECT_ID": str(project.id)})
+
+        assert "AssumeRoleWithWebIdentity" in run("acme/infrastructure-2", "stranger").stderr
+        done = run("acme/infrastructure", "job")
+        assert done.returncode == 0, done.stdout + done.stderr
+        comment_with(gitlab, request, "large")
