@@ -25,7 +25,7 @@ from .stack import ACCOUNT, ROOT, Stack, StackError
 # Tests start theirs under another name, beside that of a developer.
 NAME = os.environ.get("PLANGATE_STACK", "play")
 READ_ONLY, ADMINISTRATOR = "arn:aws:iam::aws:policy/ReadOnlyAccess", "arn:aws:iam::aws:policy/AdministratorAccess"
-# The same as the installer suggests for a trial, so that the sandbox hides no missing permission.
+# The policies that the installer suggests for a trial, and all secrets.
 ROLES = workspace_access.suggested("aws", ACCOUNT)
 
 # The emulator asks for this besides the trust of the role.
@@ -118,6 +118,8 @@ def up():
             forge = {"forge": [{"host": github.host, "user": github.users[spec["person"]]}]} if kind == "principal" else {}
             put(gate, kind, identity, {**spec, **forge})
         add_pipeline(gate)
+        put(gate, "principal", "auditor", {"person": "auditor", "iam": [{"account": ACCOUNT, "role": "auditor"}]})
+        put(gate, "grant", "auditor", {"person": "auditor", "workspaces": ["*"], "actions": ["read"]})
         known = {
             "outputs": gate.outputs, "administrator": gate.administrator, "engine": dataclasses.asdict(gate.engine),
             "mirror": mirror and os.path.abspath(mirror), "workspace": workspace, "slack": slack.api.removesuffix("/api"), "github": github.page,
@@ -214,6 +216,7 @@ def speak_as(person):
         variables["PLANGATE_ARCHIVE"] = gate.outputs["ArchiveBucket"]
     print(profiles.exports(variables))
     print(f'export PATH="{deploy.binary("plangate", "dev").parent}:$PATH"')
+    print(f'export PATH="{profiles.installer(gate.stack)}:$PATH"')
     # The engine that the set-up has installed: `propose` needs one for remote modules and lock files.
     print(f'command -v tofu >/dev/null || command -v terraform >/dev/null || export PATH="$PATH:{tools.ENGINE.parent}"')
 

@@ -6,8 +6,13 @@ long as its stack runs.
 
 import contextlib
 import json
+import pathlib
+import shlex
+import sys
 
-from .stack import ACCOUNT, MAY_ASSUME_ROLES, PEOPLE, REGION, Stack
+from ci.install import write_program
+
+from .stack import ACCOUNT, MAY_ASSUME_ROLES, PEOPLE, REGION, ROOT, Stack
 
 # Credentials in the environment would come before the profile.
 UNSET = ("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN", "AWS_ENDPOINT_URL")
@@ -52,6 +57,13 @@ def equip_administrator(stack: Stack) -> None:
     shared = "".join(line for line in path.read_text().splitlines(keepends=True) if line.startswith(("external_id", "source_profile")))
     with open(path, "a") as file:
         file.write(f"\n[profile {BREAK_GLASS}]\nrole_arn = {iam.get_role(RoleName=role)['Role']['Arn']}\n{shared}")
+
+
+def installer(stack: Stack) -> pathlib.Path:
+    """Writes the sandbox's `plangate-install`, and returns its directory. With -I, Python imports nothing from the working directory."""
+    start = f"import runpy, sys; sys.path.append({str(ROOT)!r}); runpy.run_module('local.workspaces', run_name='__main__')"
+    script = f'#!/bin/sh\nPLANGATE_STACK={shlex.quote(stack.name)} exec {shlex.join([sys.executable, "-I", "-c", start])} "$@"\n'
+    return write_program(stack.directory / "bin/plangate-install", script.encode()).parent
 
 
 def exports(variables: dict[str, str]) -> str:

@@ -1,5 +1,6 @@
-"""Creates and updates the workspaces of a `deploy.json` in the sandbox of `make up`, with the installer's own code."""
+"""`plangate-install` in the sandbox of `make up`: the installer's own steps for the workspaces of a `deploy.json`, and for their secrets."""
 
+import argparse
 import contextlib
 import dataclasses
 import hashlib
@@ -7,16 +8,20 @@ import json
 import os
 import pathlib
 import shutil
+import sys
 import tempfile
 from collections.abc import Iterator
+from typing import Any
 
-from deploy import DeployError, dist, errors, settings, template, workspace_fields
+from deploy import DeployError, dist, errors, secret, settings, template, workspace_fields
 from deploy.account import Account
-from deploy.install import steps, workspaces
+from deploy.install import renames, workspaces
+from deploy.install.installation import Installation
 from deploy.journal import Journal
 from deploy.release import Release
 
 from . import deploy, engines, play, profiles, shop
+from .slack import CHANNEL
 from .stack import REGION, ROOT, StackError
 
 GRANTED = ["read", "read-logs", "read-outputs", "propose", "destroy", "approve"]
@@ -31,54 +36,91 @@ def _release() -> Iterator[Release]:
         yield Release(template.parent, {"version": "sandbox"})
 
 
-def install(told: settings.Settings, path: pathlib.Path) -> dict[str, str]:
+def install(told: settings.Settings, path: pathlib.Path, asks: bool = False) -> dict[str, str]:
     """Takes the installer's step for workspaces, with the credentials of the environment. Returns the ids by name."""
     account = Account.of(REGION, 0.1)
     account.code_bucket(told.stack)
     with _release() as release:
-        one = steps.Installation(account, told, release, [], Journal(account, told.stack), path)
-        found, skipped = workspaces.find(account, told, release, one.administrator())
+        one = Installation(account, told, release, [], Journal(account, told.stack), path)
+        skipped = one.find_workspaces(asks)
         # The installer skips `shop` and the workspaces of `make workspace`, which matters only if the settings have the same name.
         workspaces.report_skipped([each for each in skipped if each.name in told.workspaces])
 
-        one.workspaces = [each for each in found if each.name in told.workspaces]
+        one.workspaces = [each for each in one.workspaces if each.name in told.workspaces]
+        for each in (each for each in one.workspaces if each.is_being_renamed):
+            print(f"renaming `{each.told['renamed_from']}` to `{each.name}`. Use the new name in plangate.yaml too")
         one.all_workspaces()
+        renames.remember(told, one.journal)
     return {each.name: each.identity for each in one.workspaces}
+
+
+def _read(gate: deploy.Gate, path: pathlib.Path) -> tuple[dict[str, Any], settings.Settings]:
+    """The file, and its settings for this installation."""
+    written = settings.read(path)
+    if not isinstance(written, dict):
+        raise DeployError(f"{path} is not a JSON object")
+    return written, settings.parse({**written, "region": REGION, "stack": gate.name, "parameters": {}}, str(path))
 
 
 def _for_sandbox(gate: deploy.Gate, path: pathlib.Path) -> settings.Settings:
     """The workspaces of the file, with the sandbox's people and roles where it names none."""
-    written = settings.read(path)
-    if not isinstance(written, dict):
-        raise DeployError(f"{path} is not a JSON object")
-    told = settings.parse({**written, "region": REGION, "stack": gate.name, "parameters": {}}, str(path))
+    _, told = _read(gate, path)
 
     # CloudFormation refuses an unknown parameter, and the emulator does not.
-    declared = template.read((ROOT / "infra/workspace.yaml").read_text())["Parameters"]
+    declared = template.declared(ROOT / "infra/workspace.yaml")
     if unknown := [each for name in told.workspaces for each in told.workspace(name).get("parameters", {}) if each not in declared]:
         raise DeployError(f"{path}: `{unknown[0]}` is not a known workspace parameter (docs/reference/parameters.md)")
 
     engines.provide(gate, {name: told.workspace(name)["engine"] for name in told.workspaces})
     parameters = {**play.ROLES, "AdoptPrincipalArns": gate.administrator, "BreakGlassPermissionSet": profiles.BREAK_GLASS}
-    return dataclasses.replace(told, slack={}, workspace_defaults=workspace_fields.with_defaults({"parameters": parameters}, told.workspace_defaults))
+    defaults = workspace_fields.with_defaults({"parameters": parameters}, told.workspace_defaults)
+    # The fake Slack has one channel, which stands for every name and id.
+    for each in (defaults, *told.workspaces.values()):
+        each |= {"slack": each["slack"] | {"channel": CHANNEL}} if each.get("slack") else {}
+    return dataclasses.replace(told, slack={"channel": CHANNEL}, workspace_defaults=defaults)
+
+
+def _update_workspaces(gate: deploy.Gate, arguments: argparse.Namespace) -> None:
+    ids = install(_for_sandbox(gate, arguments.settings), arguments.settings, asks=not arguments.yes and sys.stdin.isatty())
+    for person in (*shop.PEOPLE, "administrator"):
+        play.put(gate, "grant", f"{person}-in-all", {"person": person, "workspaces": ["*"], "actions": GRANTED})
+    print(f"\nReady: {json.dumps(ids, indent=2)}")
+
+
+def _store_secret(gate: deploy.Gate, arguments: argparse.Namespace) -> None:
+    """The workspaces of `make workspace` are in no file."""
+    path = arguments.settings
+    written, told = _read(gate, path) if path.exists() else ({}, settings.Settings(REGION, gate.name, {}, {}, {}, {}))
+    before = json.dumps(written)
+
+    def save() -> None:
+        # The settings share their workspaces with `written`, which has none of the sandbox's own values.
+        if json.dumps(written) != before:
+            path.write_text(json.dumps(written, indent=2) + "\n")
+
+    secret.store_variable(told, arguments, save)
 
 
 def main() -> None:
-    """The command line."""
-    path = settings.parser_for_make("local.workspaces").parse_args().settings
+    """The command line, with the arguments of `plangate-install` that the sandbox supports."""
+    is_secret = sys.argv[1:2] == ["secret"]
+    parser = argparse.ArgumentParser(prog="plangate-install" + " secret" * is_secret, description=__doc__)
+    parser.add_argument("--settings", type=pathlib.Path, default="deploy.json", metavar="FILE", help="the settings file (default: deploy.json)")
+    if is_secret:
+        secret.add_arguments(parser)
+    else:
+        parser.add_argument("--yes", action="store_true", help="ask nothing")
+    arguments = parser.parse_args(sys.argv[1 + is_secret:])
+
     try:
         gate = play.running()
         for name in ("AWS_PROFILE", "AWS_CONFIG_FILE", "AWS_SESSION_TOKEN"):
             os.environ.pop(name, None)
-        os.environ.update(gate.stack.environment())
+        os.environ.update(gate.stack.environment(), PLANGATE_API=gate.api)
         dist.PROGRAM = deploy.binary("plangate", "dev")
-
-        ids = install(_for_sandbox(gate, path), path)
-        for person in (*shop.PEOPLE, "administrator"):
-            play.put(gate, "grant", f"{person}-in-all", {"person": person, "workspaces": ["*"], "actions": GRANTED})
+        (_store_secret if is_secret else _update_workspaces)(gate, arguments)
     except StackError as error:
         raise DeployError(str(error)) from None
-    print(f"\nReady: {json.dumps(ids, indent=2)}")
 
 
 if __name__ == "__main__":

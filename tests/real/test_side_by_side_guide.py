@@ -43,7 +43,8 @@ def test_plans_read_the_state_that_was_applied_by_hand(newcomer, tmp_path):
 
     newcomer.plangate("administrator", "repo", "init", "--beside", "--settings", str(settings), "--default-region", "eu-central-1", folder=clone)
     assert json.loads(settings.read_text())["workspaces"]["network"]["beside"]["bucket"] == "acme-states"
-    created = subprocess.check_output([sys.executable, "-m", "local.workspaces", settings], cwd=ROOT, text=True, env=os.environ | {"PLANGATE_STACK": play.NAME})
+    created = subprocess.check_output([sys.executable, "-m", "local.workspaces", "--settings", settings], cwd=ROOT, text=True,
+                                    env=os.environ | {"PLANGATE_STACK": play.NAME})
     assert "`shop`" not in created
 
     run = newcomer.plangate("alice", "propose", "network", "--plan-only", "--watch", folder=clone).split()[0]

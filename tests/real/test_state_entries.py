@@ -35,7 +35,7 @@ def install(top, engines, path=None):
     workspaces = {name: {"engine": {"name": engine.name, "version": engine.version}, "policy": "default"} for name, engine in engines.items()}
     (top / "deploy.json").write_text(json.dumps({"workspaces": workspaces}))
     environment = os.environ | {"PLANGATE_STACK": play.NAME, "PATH": f"{path}:{os.environ['PATH']}"}
-    printed = subprocess.check_output([sys.executable, "-m", "local.workspaces", top / "deploy.json"], cwd=ROOT, text=True, env=environment)
+    printed = subprocess.check_output([sys.executable, "-m", "local.workspaces", "--settings", top / "deploy.json"], cwd=ROOT, text=True, env=environment)
     return json.loads(printed.partition("Ready: ")[2])
 
 

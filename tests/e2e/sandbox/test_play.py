@@ -1,17 +1,19 @@
 """`make up`, `make workspace` and `make down`, as a newcomer uses them."""
 
 import collections.abc
+import json
 import os
 import pathlib
 import re
 import subprocess
 import sys
+import urllib.request
 
 import pytest
 
 from local import play
 from local.deploy import find_engine
-from local.stack import ROOT, STATE
+from local.stack import ROOT, STATE, wait_for
 
 NAME = f"play-{os.getpid()}"
 
@@ -61,6 +63,7 @@ def test_a_newcomer_starts_plangate_and_adds_a_workspace(stack: None, capsys: py
     assert approved.returncode == 0, approved.stderr
     verified = shell("auditor", "plangate audit verify && plangate audit report")
     assert verified.returncode == 0 and '"approved","bob"' in verified.stdout, verified
+    assert "/sign-in?link=" in shell("auditor", "plangate console --print").stdout
 
 
 def test_a_newcomer_adopts_a_state_and_has_a_weaker_policy_reviewed(stack: None, tmp_path: pathlib.Path) -> None:
@@ -87,3 +90,38 @@ def test_a_newcomer_adopts_a_state_and_has_a_weaker_policy_reviewed(stack: None,
     accepted = shell("bob", f"plangate config accept {change} --yes")
     assert accepted.returncode == 0, accepted
     assert "total: 50" in shell("bob", "plangate policy get default").stdout
+
+
+def test_a_workspace_of_the_settings_gets_a_secret_posts_to_slack_and_keeps_its_state_when_renamed(stack: None, tmp_path: pathlib.Path) -> None:
+    def install(name, arguments="", **more):
+        entry = next(iter(json.loads(path.read_text())["workspaces"].values()))
+        path.write_text(json.dumps({"slack": {"channel": "#changes"}, "workspaces": {name: entry | more}}))
+        done = shell("administrator", f"cd {tmp_path} && printf sesame-of-the-ledger | plangate-install {arguments}")
+        assert done.returncode == 0, done.stdout + done.stderr
+        return done.stdout
+
+    def propose(name):
+        return shell("alice", f"plangate propose {tmp_path / 'ledger'} --workspace {name} --watch --interval 0.2")
+
+    play.up()
+    path, engine = tmp_path / "deploy.json", find_engine()
+    path.write_text(json.dumps({"workspaces": {"payments": {"engine": {"name": engine.name, "version": engine.version}, "policy": "default"}}}))
+    (tmp_path / "ledger").mkdir()
+    (tmp_path / "ledger/main.tf").write_text('variable "key" { sensitive = true }\nresource "terraform_data" "ledger" { input = var.key }\n')
+    install("payments")
+    assert "sesame" not in install("payments", "secret payments key") + path.read_text()
+
+    waiting = propose("payments")
+    assert waiting.returncode == 8, waiting
+    slack = json.loads((STATE / NAME / "gate.json").read_text())["slack"]
+    wait_for(lambda: "payments" in urllib.request.urlopen(slack).read().decode(), 60, "the message in Slack", 0.2)
+    assert shell("bob", f"plangate approve {waiting.stdout.split()[0]} --yes --watch --interval 0.2").returncode == 0
+
+    # Through the API first, and then in the file alone.
+    renaming = "plangate --json workspace get payments | jq '.document | .spec.name = \"billing\"' | plangate workspace put -"
+    assert shell("administrator", renaming).returncode == 0
+    for name, more in (("billing", {}), ("ledger", {"renamed_from": "billing"})):
+        install(name, **more)
+        planned = propose(name)
+        assert planned.returncode == 0 and "no_changes" in planned.stdout + planned.stderr, planned
+    assert len(json.loads(shell("administrator", "plangate --json workspace list").stdout)["documents"]) == 2
