@@ -81,7 +81,7 @@ def found(browser, question):
     ("how do I set up Slack?", "docs/guides/slack.html"), ("how much does it cost", "docs/operate/monitoring.html"),
     ("s3 backend", "docs/guides/workspaces.html#your-backend"), ("roll back", "docs/guides/drift.html"),
     ("distinct-approver-required", "docs/reference/reasons.html"),
-    ("docs/operate/deploy.md#settings", "docs/operate/deploy.html#settings")])
+    ("docs/operate/install.md#settings", "docs/operate/install.html#settings")])
 def test_the_search_has_the_answer_among_its_first_results(browser, question, page):
     best = found(browser, question)[:3]
     assert any(address.startswith(page) for address in best) and not any("decisions" in address for address in best), best
