@@ -262,8 +262,8 @@ class GitHubApi:
         for name, level in wanted.items():
             if name not in self.granted or LEVELS.index(self.granted[name]) < LEVELS.index(level):
                 raise Refused(422, "The permissions requested are not granted to this installation.")
-        known = {each.name: each.id for each in self.repositories.values()}
-        asked = {known.get(name) for name in body["repositories"]} if "repositories" in body else set(body.get("repository_ids", known.values()))
+        known = {each.name.lower(): each.id for each in self.repositories.values()}
+        asked = {known.get(name.lower()) for name in body["repositories"]} if "repositories" in body else set(body.get("repository_ids", known.values()))
         if not asked <= set(known.values()):
             raise Refused(422, "There is at least one repository that does not exist or is not accessible to the parent installation.")
         ends = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + TOKEN_SECONDS))

@@ -24,6 +24,12 @@ def resolve(settings: Settings, journal: Journal) -> list[str]:
                                   f'{account["id"]}. If {name} has a new login, correct `login`. To use the account {known} instead, set `id` to it')
             lines.append(f"{name} is the {forge.title} account `{login}`: {owner}, {forge.web}/{login}, ID {known}")
         settings.people[name][forge.kind] = {"login": login, "id": known}
+
+    owners: dict[tuple[str, int], str] = {}
+    for name, person in settings.people.items():
+        for kind in (kind for kind in forges.KINDS if kind in person):
+            if (first := owners.setdefault((kind, person[kind]["id"]), name)) != name:
+                raise DeployError(f"nothing was changed: {first} and {name} have the same {forges.KINDS[kind]} account. An account belongs to one person")
     return lines
 
 

@@ -7,7 +7,7 @@ from .. import errors, workspace_access
 from ..account import Account
 from ..journal import Journal
 from ..settings import Settings
-from . import people, roles
+from . import people, repositories, roles
 from .workspaces import Workspace, new_fields
 
 
@@ -39,6 +39,11 @@ def find(account: Account, settings: Settings, journal: Journal, workspaces: lis
                 yield f"{name}: the IAM role `{role}` was not created by this installation, so other people may be able to assume it", True
         elif role and _is_missing(account, "get_role", RoleName=role):
             yield f"{name}: the account has no IAM role `{role}`: create the role, or correct `role` under `people`", True
+    for name in settings.repositories:
+        if workspaces and not repositories.workspaces_of(name, workspaces):
+            # Together with a repository that leaves, it is a typo that would delete a working role.
+            yield (f"`repositories` has {name}, but no workspace has it as `pull_requests.repository`: check its spelling",
+                   bool(repositories.removed(settings, journal)))
     attached = set()
     for each in workspaces:
         written, parameters = new_fields(settings, journal, each) if each.document else each.told, each.told.get("parameters", {})

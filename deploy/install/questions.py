@@ -63,7 +63,8 @@ def repository(ask: Ask, here: Checkout, written: dict[str, Any]) -> dict[str, A
     """Offers to connect the repository. Returns the settings with its workspaces, or None."""
     found = here.root_modules(written)
     if not found and not written.get("workspaces"):
-        say(f"{here.repository} has no root modules, so it is not connected now. To add it later, see docs/guides/pull-requests.md#set-up-pull-requests")
+        say(f"{here.repository} is not connected now, because none of its directories has a backend, a provider block or a state, and so is known to be a "
+            "root module. To add it later, see docs/guides/pull-requests.md#set-up-pull-requests")
         return None
     say(f"plangate can plan the pull requests of {here.repository}" + (", in a workspace for each root module:" if found else "."))
     for each in found:

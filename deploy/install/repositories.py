@@ -58,7 +58,7 @@ def removed(settings: Settings, journal: Journal) -> list[str]:
 
 def show(account: Account, settings: Settings, journal: Journal, workspaces: list[Workspace]) -> list[str]:
     """What `connect` will do."""
-    lines = [f"- the CI role and the grant of {name}" for name in removed(settings, journal)]
+    lines = [f"- the CI role and the grant of {name}" for name in removed(settings, journal) if name.lower() not in map(str.lower, settings.repositories)]
     for name in settings.repositories:
         before, wanted = connection(journal, name), _wanted(settings, journal, name, workspaces)
         if wanted == before:
@@ -70,6 +70,8 @@ def show(account: Account, settings: Settings, journal: Journal, workspaces: lis
         trusted = f" ({wanted['subject']})" if "subject" in wanted else ""
         lines.append(f"  {'~' if before else '+'} the IAM role {role(settings, name)}, which only this repository's CI jobs can assume{trusted}")
         lines.append(f"  {'~' if before else '+'} its grant to read and propose in: {', '.join(each.name for each in workspaces_of(name, workspaces)) or '-'}")
+        lost = [each.name for each in workspaces if each.identity in before.get("workspaces", []) and each.identity not in wanted["workspaces"]]
+        lines += [f"  - its grant in: {', '.join(lost)}, whose `pull_requests.repository` is another one now"] if lost else []
         lines += [] if before else ["  + the CI job, in the checkout. Nothing is committed"]
     return lines
 
@@ -138,7 +140,7 @@ def _describe(account: Account, settings: Settings, forge: Forge, name: str) -> 
         described = github.describe(forge, name, forge.own_token())
     except ForgeError as error:
         advice = f". Sign in with `gh auth login`, or set {forge.token_variable} to a token that can read the repository" if error.status else ""
-        raise ForgeError(f"{error}{advice}") from None
+        raise ForgeError(f"{error}{'. Check the spelling of its name' * (error.status == 404)}{advice}") from None
     say(f"  {name}: make sure that plangate's GitHub App is installed in it")
     return described
 
@@ -185,12 +187,15 @@ def _write_grants(administrator: Administrator, person: str, workspaces: list[st
 
 def _disconnect(account: Account, settings: Settings, administrator: Administrator, journal: Journal, name: str) -> bool:
     """The role goes first: without it, nobody can use what is left."""
-    if role(settings, name) not in [role(settings, each) for each in settings.repositories]:  # unless only the letter case has changed
-        roles.remove(account, settings, role(settings, name))
-        if not _write_grants(administrator, bot(name), []):
-            return False
-        with contextlib.suppress(CommandFailed):  # somebody has given it another grant
-            documents.delete(administrator, "principal", bot(name))
+    if respelled := [each for each in settings.repositories if each.lower() == name.lower()]:
+        # It has the same role, which the journal must not lose.
+        journal.write({JOURNAL_PREFIX + name: None, JOURNAL_PREFIX + respelled[0]: connection(journal, respelled[0]) or connection(journal, name)})
+        return True
+    roles.remove(account, settings, role(settings, name))
+    if not _write_grants(administrator, bot(name), []):
+        return False
+    with contextlib.suppress(CommandFailed):  # somebody has given it another grant
+        documents.delete(administrator, "principal", bot(name))
     journal.write({JOURNAL_PREFIX + name: None})
     say(f"  {name}: removed")
     return True

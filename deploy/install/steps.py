@@ -187,7 +187,7 @@ def install(account: Account, settings: Settings, options: Options) -> None:
     if "ConsoleUrl" in stack:
         way = f"People sign in with {stack['ConsoleIssuer']}" if stack.get("ConsoleIssuer") else "`plangate console` signs you in"
         say(f"The console is at {stack['ConsoleUrl']}. {way}.")
-    workflows.write(account, one.settings, one.journal, one.release, stack, one.workspaces, options.path)
+    one.waiting += workflows.write(account, one.settings, one.journal, one.release, stack, one.workspaces, options.path)
     if one.waiting:
         say(f"\nNot complete yet: {', '.join(one.waiting)}. The output above says what is missing. A change that a second administrator accepts takes effect "
             "immediately.\nFor anything else, run the command again")

@@ -4,6 +4,7 @@ import hashlib
 import json
 import os
 import pathlib
+import re
 import shlex
 import string
 import subprocess
@@ -17,6 +18,9 @@ from . import checkout, forges, repositories
 from .workspaces import Workspace
 
 GITHUB_FILE, GITLAB_FILE, GITLAB_MAIN_FILE = ".github/workflows/plangate.yml", ".gitlab/plangate.yml", ".gitlab-ci.yml"
+
+# A job that people have written themselves can take the URL and the role from variables.
+RUNS_PLANGATE = re.compile(r"PLANGATE_|plangate repo |(uses|local|remote|project):.*plangate")
 
 GITHUB = """\
 # Plans each pull request and each merge with plangate (docs/guides/pull-requests.md#the-ci-job).
@@ -108,9 +112,9 @@ class Text(string.Template):
 
 
 def write(account: Account, settings: Settings, journal: Journal, release: Release, stack: dict[str, str], workspaces: list[Workspace],
-          path: pathlib.Path) -> None:
-    """Writes the job of the repository that is checked out here, and says what to commit. `path` is that of the settings."""
-    here = checkout.find() if settings.repositories else None
+          path: pathlib.Path) -> list[str]:
+    """Writes the job of the repository that is checked out here, and says what to commit. `path` is that of the settings. Returns what is left to do."""
+    here, waiting = checkout.find() if settings.repositories else None, []
     for name in settings.repositories:
         own, branches = repositories.workspaces_of(name, workspaces), repositories.connection(journal, name).get("branches")
         if not (own and branches):
@@ -128,7 +132,22 @@ def write(account: Account, settings: Settings, journal: Journal, release: Relea
             if not update(here.top, file, text) and (missing := [each for each in needed if each not in _read(here.top / file)]):
                 say(f"note: {file} was not changed, because it has your own edits. It does not mention {' or '.join(missing)} "
                     "(docs/guides/pull-requests.md#the-ci-job)")
-        _advise(here.top, [*files, "plangate.yaml", "plangate.yml", os.path.relpath(path.absolute(), here.top)], branches[0])
+                if not RUNS_PLANGATE.search(_read(here.top / file)):
+                    say(f"  {file} has no job of plangate: " + (f"include {GITLAB_FILE} in it" if file == GITLAB_MAIN_FILE else "rename it, and run the command again"))
+                    waiting.append(file)
+        for former, renamed in outdated_names(here.top, own).items():
+            say(f"plangate.yaml still names the workspace `{former}`, so its pull requests fail: change that to `{renamed}`, and commit it")
+            waiting.append("plangate.yaml")
+        if not waiting:
+            _advise(here.top, [*files, "plangate.yaml", "plangate.yml", os.path.relpath(path.absolute(), here.top)], branches[0])
+    return list(dict.fromkeys(waiting))
+
+
+def outdated_names(top: pathlib.Path, workspaces: list[Workspace]) -> dict[str, str]:
+    """The former names of renamed workspaces that the repository's settings still have, each with the new one."""
+    text = _read(top / "plangate.yaml") + _read(top / "plangate.yml")
+    named = set(re.findall(r"""\bworkspace:\s*["']?([^\s"',}]+)""", text)) - {each.name for each in workspaces}
+    return {each.told["renamed_from"]: each.name for each in workspaces if each.told.get("renamed_from") in named}
 
 
 def update(top: pathlib.Path, file: str, text: str) -> bool:

@@ -133,9 +133,14 @@ def test_five_commands_lead_to_a_plan_comment_on_github(clone, tmp_path):
 
         settings = json.loads(path.read_text())
         settings["workspaces"]["storage"] = settings["workspaces"].pop("data")
+        path.write_text(json.dumps(settings))
+        workflow.write_text("name: lint\n")
+        screen = clone.types(program, [("New name of `data`", "storage"), AGREES])
+        assert "Not complete yet: .github/workflows/plangate.yml, plangate.yaml." in screen
+        settings = json.loads(path.read_text())
         del settings["repositories"]
         path.write_text(json.dumps(settings))
-        clone.types(program, [("New name of `data`", "storage"), AGREES])
+        clone.types(program, [AGREES])
         assert clone.plangate("workspace get storage")["document"]["id"] == workspaces["data"]
         assert re.search(r"changes to be made by .+\nnothing\n", clone.types(program))
         assert not [each for each in iam.list_roles()["Roles"] if "-ci-" in each["RoleName"]]

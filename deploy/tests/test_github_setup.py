@@ -193,3 +193,24 @@ def test_a_job_is_updated_until_somebody_edits_it(tmp_path):
 
     (top / "linked").symlink_to(tmp_path)
     assert not workflows.update(top, "linked/job.yml", "a: 1\n") and not (tmp_path / "job.yml").exists()
+
+
+def test_two_people_cannot_share_an_account(fake):
+    fake.account("bob")
+    settings = settings_for(fake, people={name: {"github": "bob", "actions": ["read"]} for name in ("bob", "carol")})
+    with pytest.raises(DeployError, match="bob and carol"):
+        logins.resolve(settings, Journal(entries={}))
+
+
+def test_a_repository_that_only_changes_its_letter_case_keeps_its_role_in_the_journal(fake):
+    settings, connected = settings_for(fake), {"subject": "repo:acme/shop", "branch": "main", "branches": ["main"], "workspaces": []}
+    journal = Journal(entries={f"repository/{NAME.title()}": connected})
+    assert repositories._disconnect(None, settings, None, journal, NAME.title())
+    assert repositories.removed(settings, journal) == [] and repositories.connection(journal, NAME) == connected
+
+
+def test_a_former_name_in_the_repository_is_found(tmp_path):
+    renamed = [Workspace("storage", {"renamed_from": "data"})]
+    for text, expected in (("- {folder: data, workspace: data}", {"data": "storage"}), ("- folder: data\n  workspace: 'storage'\n", {})):
+        (tmp_path / "plangate.yaml").write_text(text)
+        assert workflows.outdated_names(tmp_path, renamed) == expected
