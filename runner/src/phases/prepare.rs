@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 use plangate_base::types::LockFile;
 use plangate_bundle::{Dialect, Limits, unpack_verified};
 use plangate_plan::setup::EngineWarnings;
+use plangate_plan::source_lines::SourceLines;
 use plangate_plan::state::State;
 use plangate_records::failure::FailureReason;
 use plangate_secrets::Configuration;
@@ -58,6 +59,8 @@ pub(crate) struct Prepared {
     pub(crate) configuration: plangate_bundle::CheckedConfiguration,
     /// The parsed modules, for the taint analysis.
     pub(crate) modules: Configuration,
+    /// Where their blocks are written. Only a plan has it.
+    pub(crate) source_lines: SourceLines,
     /// The providers that the workspace's bucket had.
     pub(crate) kept: KeptPackages,
     /// The platform of the engine, such as `linux_arm64`.
@@ -103,6 +106,10 @@ impl Prepared {
         }
         let configuration = source.make_ready(dialect, &folder.data())?;
         let modules = source.read_modules(&secret_names, &configuration, dialect)?;
+        let source_lines = match order.approved {
+            None => source.source_lines(&configuration, dialect)?,
+            Some(_) => SourceLines::default(),
+        };
         source.map_assumed_roles(&configuration, order)?;
         let mut reads = Reads::prepare(&folder, &source, &configuration, order)?;
         let inputs = inputs::bind(context, &source, &configuration, &mut reads)?;
@@ -148,6 +155,7 @@ impl Prepared {
             pinned,
             configuration,
             modules,
+            source_lines,
             kept,
             platform,
             warnings: EngineWarnings::default(),

@@ -1,14 +1,16 @@
-//! Publishes the outputs, addresses and objects of the state after an apply. A plan runs unreviewed code, so it publishes nothing.
+//! Publishes the outputs, addresses, ids and objects of the state after an apply. A plan runs unreviewed code, so it publishes nothing.
 
 use plangate_base::outputs::{HEAD_LIMIT, Head, MOST_OBJECTS, Publication};
 use plangate_base::record_format::Feature;
 use plangate_base::untrusted;
-use plangate_guardrails::objects;
+use plangate_guardrails::{objects, shared_objects};
 use plangate_plan::document::PlanDocument;
 use plangate_plan::provider_target::account_of;
 use plangate_plan::state::State;
-use plangate_projection::redact_state;
-use plangate_records::protocol::keys::{objects_key, outputs_head_key, outputs_key, resources_key};
+use plangate_projection::{Inventory, redact_state};
+use plangate_records::protocol::keys::{
+    inventory_key, objects_key, outputs_head_key, outputs_key, resources_key, uses_key,
+};
 use plangate_secrets::{FoundSecrets, RedactionPolicy, SecretInputs, SecretSearch, find_secrets};
 use serde::Serialize;
 
@@ -68,7 +70,7 @@ impl Publisher {
         context.log.filter.extend(secrets.take_message_filter(&prepared.modules, None));
         redaction::learn(
             context,
-            &RedactionPolicy::default(),
+            &self.redactions.clone().with_public(&[]),
             SecretInputs { state: Some(&mut state), ..SecretInputs::default() },
         );
         state.is_complete().then_some((state, secrets))
@@ -92,6 +94,13 @@ impl Publisher {
                 "plangate: the list of AWS objects that this workspace manages was not published, so plans of other workspaces may miss that they manage the same objects: {error}"
             ));
         }
+        if let Some(searched) = searched.filter(|_| context.invocation.record_format.allows(Feature::Inventory))
+            && let Err(error) = self.publish_inventory(context, folder, searched)
+        {
+            context.log.text(&format!(
+                "plangate: the ids of this workspace's resources were not published, so the console cannot find them, and plans of other workspaces may miss that it uses their objects: {error}"
+            ));
+        }
         let said = attempt(context, folder, searched).unwrap_or_else(|error| {
             format!("the outputs were not published for other workspaces (if the role is missing a permission, run `plangate-install`): {error}")
         });
@@ -105,15 +114,37 @@ impl Publisher {
         state: &State<'_>,
         secrets: &SecretSearch,
     ) -> Result<()> {
-        let document =
-            PlanDocument::parse_untrusted(&self.document).map_err(|_| RunnerError::gate("the plan cannot be read"))?;
-        let identity = context.evidence.estate_caller.as_ref().unwrap_or(&context.order.roles.apply);
-        let owned = objects::owned(&document, &self.redactions, account_of(identity), state, secrets);
+        let owned = objects::owned(&self.parse()?, &self.redactions, own_account(context), state, secrets);
         if owned.len() > MOST_OBJECTS {
             return Err(RunnerError::gate(format!("the workspace manages more than {MOST_OBJECTS} objects")));
         }
         write(context, folder, &objects_key(&context.order.workspace, &context.order.run), &owned)
     }
+
+    fn publish_inventory(
+        &self,
+        context: &PhaseContext<'_>,
+        folder: &Folder,
+        searched: (&State<'_>, &SecretSearch),
+    ) -> Result<()> {
+        let (workspace, run) = (&context.order.workspace, &context.order.run);
+        let may_be_secret = |text: &str| context.log.masker().mask(text) != text;
+        let Inventory { resources, uses } =
+            shared_objects::inventory(&self.parse()?, &self.redactions, own_account(context), searched, &may_be_secret);
+        if uses.len().max(resources.len()) > MOST_OBJECTS {
+            return Err(RunnerError::gate(format!("the workspace manages or uses more than {MOST_OBJECTS} objects")));
+        }
+        write(context, folder, &uses_key(workspace, run), &uses)?;
+        write(context, folder, &inventory_key(workspace, run), &resources)
+    }
+
+    fn parse(&self) -> Result<PlanDocument<'_>> {
+        PlanDocument::parse_untrusted(&self.document).map_err(|_| RunnerError::gate("the plan cannot be read"))
+    }
+}
+
+fn own_account<'c>(context: &'c PhaseContext<'_>) -> Option<&'c str> {
+    account_of(context.evidence.estate_caller.as_ref().unwrap_or(&context.order.roles.apply))
 }
 
 fn attempt(

@@ -43,7 +43,8 @@ pub(crate) fn add(
     let setup = configuration.setup();
     let providers = prepared.pinned.versions(&setup.providers);
     let apply_seconds = u32::try_from(context.config.limits.apply_seconds).ok();
-    let setup = PlanSetup { providers, warnings, replaced_states, account, apply_seconds, ..setup };
+    let source_lines = prepared.source_lines.clone();
+    let setup = PlanSetup { providers, warnings, replaced_states, account, apply_seconds, source_lines, ..setup };
     sections.extend(section(SETUP_SECTION, &setup)?);
     if !configuration.programs().is_empty() {
         sections.extend(section(PROGRAMS_SECTION, configuration.programs())?);

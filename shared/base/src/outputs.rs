@@ -18,6 +18,8 @@ pub const SOURCES_LIMIT: usize = 8 * 1024 * 1024;
 pub const MOST_OBJECTS: usize = 100_000;
 /// The most bytes of their list.
 pub const OBJECTS_LIMIT: usize = 8 * 1024 * 1024;
+/// The most bytes of a workspace's list of [`PublishedResource`]s.
+pub const INVENTORY_LIMIT: usize = 48 * 1024 * 1024;
 /// The most bytes of a [`Head`].
 pub const HEAD_LIMIT: usize = 4096;
 
@@ -89,6 +91,29 @@ impl Outputs {
         });
         state.to_string().into_bytes()
     }
+}
+
+/// What an apply publishes about a managed resource. No other attribute leaves the state.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct PublishedResource {
+    /// The address, with a secret instance key redacted.
+    pub address: String,
+    /// The attribute `id`, unless it is redacted.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub id: Option<String>,
+    /// The attribute `arn`, unless it is redacted.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub arn: Option<String>,
+    /// The digests by which other workspaces say that they use the object.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub identifiers: Vec<Digest>,
+    /// The first resources of the same state that use it.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub used_by: Vec<String>,
+    /// How many further ones do.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub more_users: Option<u64>,
 }
 
 /// One version of a workspace's outputs.

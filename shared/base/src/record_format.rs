@@ -79,6 +79,8 @@ pub enum Feature {
     ReviewedRollbacks,
     FewerRequests,
     Guests,
+    Inventory,
+    SourceLines,
 }
 
 impl Feature {
@@ -141,6 +143,8 @@ impl Feature {
             Self::ReviewedRollbacks => (RecordFormat::V6, "recording that a rollback returns to a reviewed merge"),
             Self::FewerRequests => (RecordFormat::V6, "reading and writing pull requests less often"),
             Self::Guests => (RecordFormat::V6, "signing in to the console as a member of a group"),
+            Self::Inventory => (RecordFormat::V6, "publishing the ids of resources, and which objects they use"),
+            Self::SourceLines => (RecordFormat::V6, "recording the file and line of a finding"),
             Self::Readers => (RecordFormat::V4, "recording which workspaces read changed outputs"),
             Self::Layers => (RecordFormat::V3, "sharing outputs between workspaces, or a dependency order"),
             Self::Targets => (RecordFormat::V4, "recording the target branch of a pull request's plans"),

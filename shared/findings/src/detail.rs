@@ -101,6 +101,8 @@ details! {
     MinorLossIn(String) = "a minor loss in " for AccessLost,
     /// These resources stay and use the object, in words for people.
     UsedBy(String) = "used by " for ServiceDisrupted,
+    /// This many other workspaces use the object. They are not named, because the run's readers may have no permission there.
+    UsedElsewhere(usize) = "other workspaces that use it: " for ServiceDisrupted,
     /// The id of a custom rule.
     Rule(String) = "" for CustomRuleDenied,
     /// This run was applied without a pull request, and its commit is not in the history of the pull request's.
@@ -127,6 +129,12 @@ impl Detail {
             Self::StandsFor(_, detail) => detail.as_ref()?.attribute(),
             _ => None,
         }
+    }
+
+    /// Whether the finding is about those who use an object, and not about what happens to it.
+    #[must_use]
+    pub const fn is_about_users(&self) -> bool {
+        matches!(self, Self::UsedBy(_) | Self::UsedElsewhere(_))
     }
 
     fn read_stand_in(stored: Reason, path: &str) -> Option<Self> {
@@ -178,6 +186,16 @@ impl StoredValue for String {
 
     fn read(text: &str) -> Option<Self> {
         Some(text.to_owned())
+    }
+}
+
+impl StoredValue for usize {
+    fn write(&self) -> Cow<'_, str> {
+        self.to_string().into()
+    }
+
+    fn read(text: &str) -> Option<Self> {
+        text.parse().ok().filter(|number: &Self| number.write() == text)
     }
 }
 

@@ -42,6 +42,12 @@ impl Headline {
     }
 }
 
+/// Begins the sentence about an object with users in `count` other workspaces.
+#[must_use]
+pub fn other_workspaces_use(count: usize) -> String {
+    if count == 1 { "1 other workspace still uses".to_owned() } else { format!("{count} other workspaces still use") }
+}
+
 /// Returns `None` if the detail only says where the finding is.
 fn from_detail(finding: &Finding, general: Headline) -> Option<Headline> {
     let provider = || finding.address.as_ref()?.strip_prefix("provider.");
@@ -65,6 +71,7 @@ fn from_detail(finding: &Finding, general: Headline) -> Option<Headline> {
             Headline { severity: Severity::Low, ..general.saying(text) }
         }
         (_, Detail::UsedBy(users)) => general.saying(format!("It is still used by {}", inert(users))),
+        (_, Detail::UsedElsewhere(count)) => general.saying(format!("{} it", other_workspaces_use(*count))),
         (_, Detail::UnknownStateOrigin) => general.saying(
             "plangate has applied no full plan since the state was migrated, or since an apply whose result is unknown",
         ),

@@ -31,7 +31,7 @@ pub use finding::Finding;
 pub use forbid_match::{Certainty, ForbidEffect, ForbidMatch};
 pub use grade::Grade;
 pub use guardrail_record::{GuardrailRecord, MAX_RECORDED_FINDINGS, RequiredApproval, RuleSetRecord};
-pub use headline::Headline;
+pub use headline::{Headline, other_workspaces_use};
 pub use quote::{code, quote};
 pub use reason::Reason;
 pub use record::FindingRecord;

@@ -3,7 +3,7 @@
 use std::cell::LazyCell;
 use std::collections::BTreeMap;
 
-use plangate_findings::{Detail, FindingRecord, Grade, Reason, Severity};
+use plangate_findings::{Detail, FindingRecord, Grade, Reason, Severity, other_workspaces_use};
 use plangate_projection::ProjectionView;
 
 use crate::access::losses::Losses;
@@ -61,6 +61,9 @@ pub fn describe<'f>(
         }
         let address = finding.address.as_deref()?;
         let resource = (*resources.get(address)?)?;
+        if let Some(Detail::UsedElsewhere(count)) = real.detail {
+            return Some(Description::ungraded(format!("{} {OBJECT}", other_workspaces_use(count))));
+        }
         if reason.is_about_objects() {
             return objects.as_ref()?.describe(finding, resource);
         }
@@ -105,7 +108,8 @@ pub fn describe<'f>(
             permissions::describe(finding).or_else(|| description(finding))
         };
 
-        let is_about_itself = Reason::of_code(&finding.reason).is_some_and(Reason::is_about_objects);
+        let is_about_itself = Reason::of_code(&finding.reason).is_some_and(Reason::is_about_objects)
+            || finding.detail().is_some_and(|detail| detail.is_about_users());
         let name = if is_about_itself { ObjectName::from_resource } else { ObjectName::from_target };
         let object = resource.filter(|_| description.is_some()).map(name);
         let description = description.map(|description| object.iter().fold(description, Description::name_object));

@@ -28,6 +28,7 @@ pub mod providers;
 mod resolved_policies;
 pub mod revisions;
 mod selection;
+pub mod shared_objects;
 mod sides;
 pub mod timeouts;
 pub mod unknown_values;

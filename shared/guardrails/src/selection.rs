@@ -106,8 +106,8 @@ impl Found<'_> {
     }
 
     /// Whether the finding names the users of an object, and so needs no description.
-    pub(super) const fn has_users(&self) -> bool {
-        matches!(self.detail, Some(Detail::UsedBy(_)))
+    pub(super) fn has_users(&self) -> bool {
+        self.detail.as_ref().is_some_and(|detail| detail.is_about_users())
     }
 
     fn counts_as_widened(&self, selector: Selector<'_>) -> bool {

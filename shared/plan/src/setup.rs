@@ -6,6 +6,8 @@ use plangate_base::digest::Digest;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use crate::source_lines::SourceLines;
+
 /// The section of a plan document with a [`PlanSetup`]. No projection is made of it.
 pub const SETUP_SECTION: &str = "plangate_setup";
 
@@ -30,6 +32,9 @@ pub struct PlanSetup {
     /// The image's time limit for an apply, which holds unless the workspace sets one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub apply_seconds: Option<u32>,
+    /// Where the blocks of the configuration begin.
+    #[serde(skip_serializing_if = "SourceLines::is_empty")]
+    pub source_lines: SourceLines,
     /// Present if the configuration can read any file of its repository.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub repository_files: Option<RepositoryFiles>,

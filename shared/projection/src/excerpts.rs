@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 use plangate_plan::actions::Actions;
-use plangate_plan::document::{PlanDocument, Reference, Referred, Row};
+use plangate_plan::document::{PlanDocument, Reference, Referred, Row, RowChange};
 use plangate_plan::state::State;
 use plangate_plan::value::Value;
 use plangate_secrets::{RedactionPolicy, SecretSearch, is_withheld};
@@ -16,7 +16,7 @@ pub type Excerpt<'d> = ResourceChange<'d, Value<'d>>;
 
 /// Makes excerpts of the resources of one plan.
 pub struct Excerpts<'m, 'd> {
-    plan: &'m PlanDocument<'d>,
+    pub(super) plan: &'m PlanDocument<'d>,
     policy: &'m RedactionPolicy,
     search: SecretSearch,
 }
@@ -36,27 +36,35 @@ impl<'m, 'd> Excerpts<'m, 'd> {
 
     /// The attributes of `row` with a wanted name.
     pub fn row(&self, row: &Row<'d>, is_wanted: impl Fn(&str) -> bool) -> Excerpt<'d> {
-        let change = row.excerpt(&is_wanted);
-        let withheld = self.policy.paths_for(&row.kind);
-        let mut attributes = ChangeProjector::new(&self.search, &withheld).attributes(&change);
+        ResourceChange {
+            address: row.address.clone(),
+            kind: row.kind.clone(),
+            actions: row.actions.clone(),
+            attributes: self.attributes(&row.kind, &row.excerpt(&is_wanted), &is_wanted),
+            details: Details::default(),
+        }
+    }
+
+    /// The attributes with a wanted name in a `change` of a resource of the type `kind`.
+    pub(super) fn attributes<'v>(
+        &self,
+        kind: &str,
+        change: &RowChange<'_, 'v>,
+        is_wanted: impl Fn(&str) -> bool,
+    ) -> Vec<Attribute<Value<'v>>> {
+        let withheld = self.policy.paths_for(kind);
+        let mut attributes = ChangeProjector::new(&self.search, &withheld).attributes(change);
 
         // The mask of unknown values still names the other attributes.
         attributes.retain(|one| one.path.is_empty() || one.path.split(['.', '[']).next().is_some_and(&is_wanted));
-        let owned = |one: Attribute<&Value<'d>>| Attribute {
+        let owned = |one: Attribute<&Value<'v>>| Attribute {
             path: one.path,
             before: one.before.map(Shown::cloned),
             after: one.after.map(Shown::cloned),
             outline: None,
             origin: None,
         };
-
-        ResourceChange {
-            address: row.address.clone(),
-            kind: row.kind.clone(),
-            actions: row.actions.clone(),
-            attributes: attributes.into_iter().map(owned).collect(),
-            details: Details::default(),
-        }
+        attributes.into_iter().map(owned).collect()
     }
 
     /// The attribute of another resource that an unknown attribute is proven to be.

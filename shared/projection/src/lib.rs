@@ -35,6 +35,8 @@ mod changes;
 mod difference;
 mod engine_form;
 mod excerpts;
+pub mod identifiers;
+mod inventory;
 mod origins;
 pub mod own_account;
 mod plan_json;
@@ -66,6 +68,7 @@ pub use changes::{
 };
 pub use difference::PlanDifference;
 pub use excerpts::{Excerpt, Excerpts};
+pub use inventory::Inventory;
 pub use plan_json::plan_json;
 pub use plangate_secrets::change::outline::Outline;
 pub use publication::redact_state;

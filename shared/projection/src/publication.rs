@@ -52,7 +52,7 @@ fn type_has_secret(kind: &Value<'_>, search: &SecretSearch) -> bool {
         || kind.children().any(|(_, child)| type_has_secret(child, search))
 }
 
-fn redact_address(address: &str, search: &SecretSearch) -> Option<String> {
+pub(super) fn redact_address(address: &str, search: &SecretSearch) -> Option<String> {
     let module = AddressParts::of(address)?.module.unwrap_or_default();
     let (_, key) = steps_of_address(address).pop()?;
     let resource = address.strip_prefix(module)?.strip_suffix(key)?;

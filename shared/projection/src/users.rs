@@ -17,7 +17,7 @@ use crate::changes::{Attribute, Shown, Users};
 
 /// The key of the entry among the attributes of a resource. No path begins with a bracket of this kind.
 pub(super) const KEY: &str = "(still used by)";
-const MAX_NAMED_USERS: usize = 20;
+pub(super) const MAX_NAMED_USERS: usize = 20;
 /// A shorter id is not taken for a generated one.
 const MIN_GENERATED_ID_BYTES: usize = 8;
 /// Attributes that mention an object without using it.
@@ -136,6 +136,11 @@ impl Names {
         }
     }
 
+    /// The ids and ARNs.
+    pub(super) fn texts(&self) -> impl Iterator<Item = &str> {
+        self.0.keys().map(String::as_str)
+    }
+
     /// Compiles the names into a search. Returns `None` if there are none.
     #[must_use]
     pub fn into_search(self) -> Option<NameSearch> {
@@ -204,7 +209,7 @@ impl Mentions {
 }
 
 /// Calls `visit` with the key and the text of each known string on one `side`, unless it only describes the resource.
-fn visit_texts<'v, V: Borrow<Value<'v>>>(
+pub(super) fn visit_texts<'v, V: Borrow<Value<'v>>>(
     attributes: &[Attribute<V>],
     side: impl Fn(&Attribute<V>) -> Option<&Shown<V>>,
     visit: &mut dyn FnMut(&str, &str),
@@ -240,7 +245,7 @@ fn stem(key: &str) -> &str {
 }
 
 /// Whether an attribute with this name refers to objects of the type `kind`, as `target_bucket` does to `aws_s3_bucket`.
-fn is_about(key: &str, kind: &str) -> bool {
+pub(super) fn is_about(key: &str, kind: &str) -> bool {
     let stem = stem(key);
     let noun = kind.rsplit('_').next().unwrap_or_default();
     // Groups of subnets, parameters and logs often have the same name.

@@ -61,12 +61,30 @@ impl<'a> ProjectionView<'a> {
     /// or missing field, wrong counts, bytes that are not canonical.
     pub fn parse(bytes: &'a [u8]) -> Result<Self, ViewError> {
         let view = Self::read(bytes)?;
-        let written = view.to_bytes(write::resource);
+        let written = view.canonical_bytes();
         if written == bytes {
             return Ok(view);
         }
         let offset = written.iter().zip(bytes).take_while(|(one, other)| one == other).count();
         Err(ViewError { problem: "JSON that is not canonical", offset })
+    }
+
+    /// Reads only the changes of the resource that has or had `address`.
+    ///
+    /// # Errors
+    /// The resources are not those of a projection.
+    pub fn of_resource(bytes: &'a [u8], address: &str) -> Result<Self, ViewError> {
+        let is_wanted = |one: &ResourceChange<'a, Value<'a>>| {
+            one.address == address || one.details.previous_address.as_deref() == Some(address)
+        };
+        let view = Self::read_resources(bytes, |resource| Some(resource).filter(is_wanted))?;
+        Ok(Self { counts: count(view.resources.iter().map(|resource| &resource.actions)), ..view })
+    }
+
+    /// Serializes the projection. [`Self::parse`] reads it back.
+    #[must_use]
+    pub fn canonical_bytes(&self) -> Vec<u8> {
+        self.to_bytes(write::resource)
     }
 
     /// Reads only the resources, and keeps what `select` leaves of each.

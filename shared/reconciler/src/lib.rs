@@ -44,6 +44,7 @@ mod next_steps;
 mod obstacles;
 mod order;
 mod pauses;
+mod planned_uses;
 mod publish;
 mod reconciler;
 mod repository_workspaces;

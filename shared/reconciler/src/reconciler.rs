@@ -49,6 +49,7 @@ use crate::held_back::{self, MERGE_COMMAND};
 use crate::inbox::{self, Inbox};
 use crate::next_steps::follow_renewals;
 use crate::pauses::resume_workspaces;
+use crate::planned_uses::adopt_planned_uses;
 use crate::publish::{Publisher, renew};
 use crate::repository_workspaces::RepositoryWorkspaces;
 use crate::requeue::requeue_at;
@@ -434,6 +435,12 @@ impl Reconciler<'_> {
             && let Some(reviewers) = surveyor.reviewers(situation, !record.merged).await?
         {
             record.reviewers = reviewers;
+        }
+        if context.format.allows(Feature::Inventory)
+            && situation.stage() == Stage::Merged
+            && !record.reviewers.is_empty()
+        {
+            adopt_planned_uses(context, surveyor, situation).await?;
         }
         if context.format.allows(Feature::WaysOut) {
             record.merged = situation.stage() == Stage::Merged;

@@ -1,8 +1,9 @@
-//! Reads the configuration of a ready bundle for the taint analysis.
+//! Reads the configuration of a ready bundle for the taint analysis, and for the lines of findings.
 
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 
+use plangate_plan::source_lines::{SourceLine, SourceLines};
 use plangate_secrets::{Configuration, ModuleFiles};
 
 use crate::configuration::working_directory::template_reader;
@@ -10,6 +11,39 @@ use crate::verifying::overrides::Module;
 use crate::{BundleError, CheckedConfiguration, Dialect, VerifiedBundle};
 
 impl VerifiedBundle {
+    /// Finds where the resources and the calls of modules are written, without those inside of downloaded modules.
+    ///
+    /// # Errors
+    /// A file cannot be read.
+    pub fn source_lines(
+        &self,
+        configuration: &CheckedConfiguration,
+        dialect: Dialect,
+    ) -> Result<SourceLines, BundleError> {
+        let is_downloaded =
+            |module: &Module| module.dir.split('/').any(|name| name.starts_with('.') && !matches!(name, "." | ".."));
+        let mut lines = SourceLines::default();
+        let mut by_directory = BTreeMap::new();
+        for module in Module::all(self, configuration)?.into_iter().filter(|module| !is_downloaded(module)) {
+            let files: &Vec<_> = match by_directory.entry(module.disk.clone()) {
+                Entry::Occupied(entry) => entry.into_mut(),
+                Entry::Vacant(entry) => entry.insert(module.files(dialect)?),
+            };
+            for (file, block) in
+                files.iter().flat_map(|file| file.facts.body.blocks.iter().map(move |block| (file, block)))
+            {
+                let kind = match block.kind.as_str() {
+                    "resource" => "",
+                    "module" => "module.",
+                    _ => continue,
+                };
+                let line = SourceLine { file: file.path.clone(), line: block.line.max(1) };
+                lines.0.entry(format!("{}{kind}{}", module.prefix, block.labels.join("."))).or_insert(line);
+            }
+        }
+        Ok(lines)
+    }
+
     /// Parses all modules, before any of their code runs. Workspace secrets set the root variables `secret_variables`.
     ///
     /// # Errors

@@ -56,7 +56,7 @@ pub(super) fn describe<'a>(records: &'a [FindingRecord], judged: &Judged<'a>) ->
 }
 
 pub(crate) fn names_users(record: &FindingRecord) -> bool {
-    matches!(record.to_real_finding().and_then(|finding| finding.detail), Some(Detail::UsedBy(_)))
+    record.to_real_finding().and_then(|finding| finding.detail).is_some_and(|detail| detail.is_about_users())
 }
 
 /// Makes the users of an object a detail of its gravest finding, which says what happens to it.

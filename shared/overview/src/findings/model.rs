@@ -7,6 +7,7 @@ use plangate_base::display::{capital, inert, list_some};
 use plangate_findings::{Grade, Severity, quote};
 use plangate_guardrails::ObjectName;
 use plangate_guardrails::unset_values::ConfigurationGaps;
+pub use plangate_plan::source_lines::SourceLine;
 use plangate_policy::Limits;
 use plangate_projection::ProjectionView;
 
@@ -98,13 +99,6 @@ pub struct KnownSeverity {
     pub severity: Option<Severity>,
     /// As in [`Finding`].
     pub is_over_budget: bool,
-}
-
-/// A line of a configuration file.
-#[derive(Debug, Clone, PartialEq, Eq, Hash)]
-pub struct SourceLine {
-    pub file: String,
-    pub line: usize,
 }
 
 impl Finding {

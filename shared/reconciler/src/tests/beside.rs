@@ -1,6 +1,7 @@
 //! Pull requests of workspaces that another tool applies.
 
 use plangate_base::types::Kind;
+use plangate_control::ports::store::Store as _;
 use plangate_forge::State;
 use plangate_records::config::DocumentKind;
 use plangate_records::run::lifecycle::Status;
@@ -83,4 +84,32 @@ async fn a_merge_proposes_only_the_apply_of_a_migrated_workspace() {
     world.reconcile().await.unwrap();
     world.schedule(25 * 3600).await;
     assert!(world.record().await.ended, "nobody waits for the other apply");
+}
+
+#[tokio::test]
+async fn only_a_reviewed_merge_into_the_branch_has_its_uses_adopted() {
+    for (is_merged, is_reviewed, branch) in
+        [(true, true, "main"), (false, true, "main"), (true, false, "main"), (true, true, "wip")]
+    {
+        let world = world_with(1, json!({ "require": [] })).await;
+        branch.clone_into(&mut world.forge.page().facts.target_branch);
+        world.forge.page().readiness.approved_by.retain(|_| is_reviewed);
+        world.reports(&commit('a'), 2, 2).await;
+        if is_merged {
+            let mut page = world.forge.page();
+            (page.facts.is_open, page.facts.merged_as) = (false, Some(commit('f')));
+        }
+        world.reports(&commit(if is_merged { 'f' } else { 'a' }), 2, 2).await;
+        world.all_become(Kind::PlanOnly, Status::Planned).await;
+        world.reconcile().await.unwrap();
+
+        let marks = world.store.list("READERS", None, false, 10).await.unwrap();
+        let expected = (is_merged && is_reviewed && branch == "main")
+            .then_some(world.record().await.runs[&workspace(1)].to_string());
+        assert_eq!(
+            Vec::from_iter(marks.into_iter().filter_map(|mark| Some(mark.lists?.1))),
+            Vec::from_iter(expected),
+            "{branch}"
+        );
+    }
 }
