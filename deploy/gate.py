@@ -61,9 +61,10 @@ class Deployment:
         if "Console" in declared:
             # An upgrade opens no route that anybody can call.
             given.setdefault("Console", stands.get("Console", "DISABLED") if stands else "ENABLED")
-        if "ConsoleErrors" in declared:
+        for name in ("ConsoleErrors", "ConsoleLogs"):
             # An upgrade shows no text of a log in a new place.
-            given.setdefault("ConsoleErrors", stands.get("ConsoleErrors", "DISABLED") if stands else "ENABLED")
+            if name in declared:
+                given.setdefault(name, stands.get(name, "DISABLED") if stands else "ENABLED")
         if "CondenseWidePullRequests" in declared:
             # A branch protection may require the status of a workspace.
             given.setdefault("CondenseWidePullRequests", stands.get("CondenseWidePullRequests", "DISABLED") if stands else "ENABLED")

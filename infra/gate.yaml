@@ -170,12 +170,12 @@ Parameters:
     AllowedValues: [ENABLED, DISABLED]
     Description: >-
       Whether plangate creates signed links to a web page that shows a run's redacted plan. Anyone who has such a link can read the page until the plan expires.
-  # The console (docs/guides/console.md).
+  # The console (docs/guides/approving.md#in-the-console).
   Console:
     Type: String
     Default: DISABLED
     AllowedValues: [ENABLED, DISABLED]
-    Description: Whether the web console is deployed. `plangate-install` enables it for a new installation. See docs/guides/console.md.
+    Description: Whether the web console is deployed. `plangate-install` enables it for a new installation. See docs/guides/approving.md#in-the-console.
   ConsoleDecisions:
     Type: String
     Default: DISABLED
@@ -194,8 +194,15 @@ Parameters:
     Default: DISABLED
     AllowedValues: [ENABLED, DISABLED]
     Description: >-
-      Whether the web console shows the redacted error of a failed run to people with the `read-logs` permission. `plangate-install` enables this for a new
+      Whether the web console shows the first redacted error of a failed run to people with the `read-logs` permission. `plangate-install` enables this for a new
       installation.
+  ConsoleLogs:
+    Type: String
+    Default: DISABLED
+    AllowedValues: [ENABLED, DISABLED]
+    Description: >-
+      Whether the web console shows the redacted plan and apply logs, and all errors of a run, to people with the `read-logs` permission. `plangate-install`
+      enables this for a new installation.
   ConsoleIssuer:
     Type: String
     Default: ""
@@ -222,14 +229,14 @@ Parameters:
     Description: >-
       A group in the ID tokens of ConsoleIssuer. Its members can read all workspaces in the web console without a principal, and can do nothing else. See
       docs/guides/people.md#let-a-group-read.
-  # Slack (docs/guides/slack.md). Without SlackSigningSecretParameter and SlackBotTokenParameter there is no route, no function and no message.
+  # Slack (docs/guides/approving.md#in-slack). Without SlackSigningSecretParameter and SlackBotTokenParameter there is no route, no function and no message.
   SlackSigningSecretParameter:
     Type: String
     Default: ""
     AllowedPattern: "(/(?!plangate/)[A-Za-z0-9_./-]+)?"
     Description: >-
       Name of the SSM parameter with the Slack app's signing secret. It must be a SecureString encrypted with the key in the output GateKeyArn. Its name must not
-      start with /plangate/, which is reserved for workspaces. If empty, the Slack integration is disabled. See docs/guides/slack.md.
+      start with /plangate/, which is reserved for workspaces. If empty, the Slack integration is disabled. See docs/guides/approving.md#in-slack.
   SlackPreviousSecretParameter:
     Type: String
     Default: ""
@@ -1655,7 +1662,7 @@ Resources:
           - Sid: ConfirmOwners
             Effect: Allow
             Action: s3:GetObject
-            Resource: !Sub "${ExchangeBucket.Arn}/outputs/*/objects.json"
+            Resource: [!Sub "${ExchangeBucket.Arn}/outputs/*/objects.json", !Sub "${ExchangeBucket.Arn}/outputs/*/uses.json"]
   GuardFunction:
     Type: AWS::Lambda::Function
     Properties:
@@ -2140,7 +2147,9 @@ Resources:
             - !Sub "${ExchangeBucket.Arn}/outputs/*/head.json"
             - !Sub "${ExchangeBucket.Arn}/outputs/*/outputs.json"
             - !Sub "${ExchangeBucket.Arn}/outputs/*/resources.json"
-          - Sid: ReadProgressAndErrors # text of a log leaves the function only with ConsoleErrors
+            - !Sub "${ExchangeBucket.Arn}/outputs/*/inventory.json"
+            - !Sub "${ExchangeBucket.Arn}/outputs/*/uses.json"
+          - Sid: ReadProgressAndErrors # text of a log leaves the function only with ConsoleErrors or ConsoleLogs
             Effect: Allow
             Action: s3:GetObject
             Resource: !Sub "${ExchangeBucket.Arn}/logs/*"
@@ -2269,6 +2278,7 @@ Resources:
           PLANGATE_CONSOLE_ACTIONS: !Ref ConsoleActions
           PLANGATE_CONSOLE_DECISIONS: !Ref ConsoleDecisions
           PLANGATE_CONSOLE_ERRORS: !Ref ConsoleErrors
+          PLANGATE_CONSOLE_LOGS: !Ref ConsoleLogs
           PLANGATE_CONSOLE_ISSUER: !Ref ConsoleIssuer
           PLANGATE_CONSOLE_CLIENT: !Ref ConsoleClientId
           PLANGATE_CONSOLE_SECRET: !Ref ConsoleClientSecretParameter
@@ -2855,7 +2865,13 @@ Resources:
           - Sid: ReadOutputs
             Effect: Allow
             Action: s3:GetObject
-            Resource: [!Sub "${ExchangeBucket.Arn}/outputs/*/head.json", !Sub "${ExchangeBucket.Arn}/outputs/*/objects.json"]
+            Resource:
+            - !Sub "${ExchangeBucket.Arn}/outputs/*/head.json"
+            - !Sub "${ExchangeBucket.Arn}/outputs/*/objects.json"
+            - !Sub "${ExchangeBucket.Arn}/outputs/*/resources.json"
+            - !Sub "${ExchangeBucket.Arn}/outputs/*/inventory.json"
+            - !Sub "${ExchangeBucket.Arn}/outputs/*/uses.json"
+            - !Sub "${ExchangeBucket.Arn}/projections/*.uses.json"
   DriftFunction:
     Type: AWS::Lambda::Function
     Properties:

@@ -279,7 +279,7 @@ def deploy_gate(stack, profile="dev", name="plangate", engine=None, provider_mir
         "GateName": name, "CodeBucket": CODE_BUCKET, "CodePrefix": CODE_PREFIX, "RunnerImage": IMAGE,
         "Architecture": ARCHITECTURE, "RecordFormat": "6", "SharedRolePaths": "DISABLED", "ReviewModelArns": ",".join(review_models),
         "AdministratorRoleArn": administrator, "Console": "ENABLED", "ConsoleDecisions": "ENABLED", "ConsoleActions": "ENABLED",
-        "ConsoleErrors": "ENABLED", "CondenseWidePullRequests": "ENABLED", **chat, **forges}
+        "ConsoleErrors": "ENABLED", "ConsoleLogs": "ENABLED", "CondenseWidePullRequests": "ENABLED", **chat, **forges}
     outputs = stack.deploy(ROOT / "infra/gate.yaml", name, parameters)
     say("building the runner image")
     build_image(stack, outputs, [engine], profile, provider_mirror, limits)

@@ -204,7 +204,7 @@ pub(crate) enum Command {
     /// Print a page of the manual
     #[command(after_help = examples::DOCS)]
     Docs {
-        /// Page path such as `docs/guides/slack.md`, or a name such as `slack`. Append `#ANCHOR` for one section [default: the list of pages]
+        /// Page path such as `docs/guides/approving.md`, or a name such as `approving`. Append `#ANCHOR` for one section [default: the list of pages]
         page: Option<String>,
     },
     /// Print a shell completion script

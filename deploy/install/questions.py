@@ -100,7 +100,7 @@ def _production(ask: Ask, begun: dict[str, Any], common: dict[str, Any]) -> None
         parameters |= {"SlackApiUrl": url} if (url := os.environ.get("SLACK_API_URL")) else {}
 
     say("The web console shows runs to people who sign in. If you allow approvals there, its Lambda function gets permission to record them "
-        "(docs/guides/console.md).")
+        "(docs/guides/approving.md#in-the-console).")
     if ask("Approve and reject in the console, yes or no", "yes|no|y|n", "enter yes or no", "no").startswith("y"):
         parameters["ConsoleDecisions"] = "ENABLED"
     say("The console can also be allowed to start and stop runs. Each person still needs their own permission to do so.")

@@ -59,7 +59,7 @@ def _call(settings: Settings, token: str, method: str, **arguments: str) -> Any:
     except (OSError, ValueError) as error:
         raise DeployError(f"{url} did not respond ({type(error).__name__}). Run the command again to resume") from None
     if not answer.get("ok"):
-        about, advice = next(iter(arguments.values()), "the token"), ADVICE.get(answer.get("error"), "See docs/guides/slack.md")
+        about, advice = next(iter(arguments.values()), "the token"), ADVICE.get(answer.get("error"), "See docs/guides/approving.md#in-slack")
         raise DeployError(f"Slack returned the error `{answer.get('error')}` for {about}. {advice}. Then run the command again to resume")
     return answer
 
@@ -122,7 +122,7 @@ def connect(account: Account, settings: Settings, administrator: Administrator, 
     for name, exists in unprotected.items():
         if exists:
             value = stored(name)
-            say(f"the secret {name} was not encrypted with this installation's KMS key, so others may have read it: rotate it in Slack (docs/guides/slack.md)")
+            say(f"the secret {name} was not encrypted with this installation's KMS key, so others may have read it: rotate it in Slack (docs/guides/approving.md#in-slack)")
         elif name == settings.parameters[TOKEN]:
             value = secret.line("Bot User OAuth Token, under OAuth & Permissions", "xoxb-[!-~]+", "starts with xoxb-")
             if value:

@@ -19,7 +19,7 @@ def sign_in(target: Target) -> Iterator[Finding]:
         yield Finding(f"`parameters` has {named[0]} but no {missing[0]}, so people could not sign in to the console through your identity provider.",
                       f"Add {missing[0]}. See docs/guides/people.md#set-up-single-sign-on")
     stays_off = target.stack and "Console" not in given and changes.parameters(target.stack).get("Console") != "ENABLED"
-    if stays_off and (named or "ENABLED" in map(given.get, ("ConsoleDecisions", "ConsoleActions", "ConsoleErrors"))):
+    if stays_off and (named or "ENABLED" in map(given.get, ("ConsoleDecisions", "ConsoleActions", "ConsoleErrors", "ConsoleLogs"))):
         yield Finding("`parameters` has console settings, but the console is disabled.", "Set Console to ENABLED")
     if given.get(SECRET):
         yield from secrets.stored(target, [given[SECRET]])

@@ -193,7 +193,7 @@ class TryOut:
             self.works("Slack", f"the approval request is in the channel {channel}")
         else:
             self.fails(Fault("Slack", f"no message about the run {run} is in the channel {channel} after {SLACK_SECONDS} seconds",
-                             "Invite the app to the channel, and check the bot token. The log of the function `notify` has the reason (docs/guides/slack.md)"))
+                             "Invite the app to the channel, and check the bot token. The log of the function `notify` has the reason (docs/guides/approving.md#in-slack)"))
 
     def sample(self, channel: str | None) -> None:
         """Creates and destroys a resource that exists only in the state."""

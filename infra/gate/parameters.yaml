@@ -149,12 +149,12 @@ PageLinks:
   AllowedValues: [ENABLED, DISABLED]
   Description: >-
     Whether plangate creates signed links to a web page that shows a run's redacted plan. Anyone who has such a link can read the page until the plan expires.
-# The console (docs/guides/console.md).
+# The console (docs/guides/approving.md#in-the-console).
 Console:
   Type: String
   Default: DISABLED
   AllowedValues: [ENABLED, DISABLED]
-  Description: Whether the web console is deployed. `plangate-install` enables it for a new installation. See docs/guides/console.md.
+  Description: Whether the web console is deployed. `plangate-install` enables it for a new installation. See docs/guides/approving.md#in-the-console.
 ConsoleDecisions:
   Type: String
   Default: DISABLED
@@ -173,8 +173,15 @@ ConsoleErrors:
   Default: DISABLED
   AllowedValues: [ENABLED, DISABLED]
   Description: >-
-    Whether the web console shows the redacted error of a failed run to people with the `read-logs` permission. `plangate-install` enables this for a new
+    Whether the web console shows the first redacted error of a failed run to people with the `read-logs` permission. `plangate-install` enables this for a new
     installation.
+ConsoleLogs:
+  Type: String
+  Default: DISABLED
+  AllowedValues: [ENABLED, DISABLED]
+  Description: >-
+    Whether the web console shows the redacted plan and apply logs, and all errors of a run, to people with the `read-logs` permission. `plangate-install`
+    enables this for a new installation.
 ConsoleIssuer:
   Type: String
   Default: ""
@@ -201,14 +208,14 @@ ConsoleReaderGroup:
   Description: >-
     A group in the ID tokens of ConsoleIssuer. Its members can read all workspaces in the web console without a principal, and can do nothing else. See
     docs/guides/people.md#let-a-group-read.
-# Slack (docs/guides/slack.md). Without SlackSigningSecretParameter and SlackBotTokenParameter there is no route, no function and no message.
+# Slack (docs/guides/approving.md#in-slack). Without SlackSigningSecretParameter and SlackBotTokenParameter there is no route, no function and no message.
 SlackSigningSecretParameter:
   Type: String
   Default: ""
   AllowedPattern: "(/(?!plangate/)[A-Za-z0-9_./-]+)?"
   Description: >-
     Name of the SSM parameter with the Slack app's signing secret. It must be a SecureString encrypted with the key in the output GateKeyArn. Its name must not
-    start with /plangate/, which is reserved for workspaces. If empty, the Slack integration is disabled. See docs/guides/slack.md.
+    start with /plangate/, which is reserved for workspaces. If empty, the Slack integration is disabled. See docs/guides/approving.md#in-slack.
 SlackPreviousSecretParameter:
   Type: String
   Default: ""

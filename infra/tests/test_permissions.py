@@ -288,7 +288,8 @@ def test_what_a_function_does_not_look_through_stays_closed(gate, name):
 def test_published_outputs_are_read_by_few_functions(gate, name):
     s3, readers = gate.client(f"plangate-{name}", "s3"), {
         "head.json": ("api", "console", "prepare", "drift", "project", "guard"), f"{RUN}/outputs.json": ("api", "console", "prepare", "authorize", "guard"),
-        f"{RUN}/objects.json": ("api", "drift", "guard")}
+        f"{RUN}/objects.json": ("api", "drift", "guard"), f"{RUN}/inventory.json": ("api", "console", "drift"),
+        f"{RUN}/uses.json": ("api", "console", "drift", "guard")}
     for file, names in readers.items():
         place = {"Bucket": gate.bucket, "Key": f"outputs/{OURS}/{file}"}
         gate.client(f"plangate-{OURS}-apply", "s3").put_object(**place, Body=b"{}")

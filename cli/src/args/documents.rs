@@ -142,6 +142,16 @@ pub(crate) enum StateCommand {
         /// Workspace name or ID
         workspace: String,
     },
+    /// Show a resource's ID and ARN, what uses it, and the runs that changed it
+    Show {
+        /// Workspace name or ID
+        workspace: String,
+        /// Resource address, as `plangate state list` prints it
+        address: String,
+        /// Continue the history where an earlier output ended
+        #[arg(long, value_name = "CURSOR")]
+        before: Option<String>,
+    },
 }
 
 /// `state adopt`

@@ -54,4 +54,4 @@ Examples:
 pub(super) const DOCS: &str = "\
 Examples:
   plangate docs                        # list the pages
-  plangate docs docs/guides/slack.md";
+  plangate docs docs/guides/approving.md";

@@ -45,7 +45,7 @@ const COMMANDS: &[(&[&str], &str)] = &[
     ),
     (&["state rm"], "propose a `removed` block with `destroy = false`, as in docs/guides/drift.md#change-the-state"),
     (
-        &["state pull", "state push", "state show", "state replace-provider"],
+        &["state pull", "state push", "state replace-provider"],
         "only runs can read or change a workspace's state; see docs/guides/drift.md#change-the-state",
     ),
     (&["version"], "`plangate --version` shows the version"),

@@ -26,7 +26,7 @@ mod tests {
     #[test]
     fn only_a_page_of_the_manual_is_a_citation() {
         for (text, cited) in [
-            ("see docs/guides/slack.md.", Some("docs/guides/slack.md")),
+            ("see docs/guides/approving.md.", Some("docs/guides/approving.md")),
             (
                 "docs/guides/review.md (docs/operate/install.md#settings), in docs/OURS.md",
                 Some("docs/operate/install.md#settings"),

@@ -18,7 +18,7 @@ pub(crate) struct Page {
     pub(crate) text: String,
 }
 
-/// The page with this path, or with a short name like `slack` or `operate/install`. The path on the site counts, too.
+/// The page with this path, or with a short name like `approving` or `operate/install`. The path on the site counts, too.
 pub(crate) fn named(name: &str) -> Option<Page> {
     let stem = name.strip_suffix(".md").or(name.strip_suffix(".html")).unwrap_or(name);
     let file = format!("{stem}.md");
@@ -47,7 +47,7 @@ mod tests {
 
     #[test]
     fn the_program_carries_the_pages_and_no_other_file() {
-        assert!(carried("docs/guides/slack.md").unwrap().lines().next().unwrap().contains("Slack"));
+        assert!(carried("docs/guides/approving.md").unwrap().lines().next().unwrap().contains("Approve"));
         for path in ["README.md", "docs/README.md", "docs/operate/install.md", "docs/reference/commands.md"] {
             assert!(carried(path).is_some(), "{path}");
         }

@@ -1,12 +1,10 @@
 //! Finds the run whose configuration `plangate rollback` proposes, and says what is unusual about it.
 
-use std::collections::BTreeSet;
-
 use plangate_base::display::shell_word;
 use plangate_base::ids::WorkspaceId;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_records::run::rollback::Applies;
+use plangate_records::run::rollback::{Applies, MAX_PAGES_WITHOUT_CHANGES, PAGE};
 use plangate_wire::RunView;
 
 use crate::api::Api;
@@ -17,11 +15,6 @@ use crate::format::{inert, moment};
 use crate::output::console::Console;
 use crate::runs::find_run::{Candidates, find};
 use crate::runs::run_list::{self, RunFilter};
-
-/// How many runs are read at once, and among how many applied and failed ones the default is searched.
-const PAGE: usize = 100;
-/// Drift checks can leave many runs without changes between two applies.
-const MAX_PAGES_WITHOUT_CHANGES: usize = 20;
 
 /// Returns the run in `--to`, or else the default.
 ///
@@ -92,26 +85,20 @@ fn is_merged(view: &RunView) -> bool {
     view.run.pull_request_id().is_none() || view.merged == Some(true)
 }
 
-/// The newest configuration that matched. One whose providers can certainly read the state comes first.
 fn default(api: &Api<'_>, applies: &Applies<'_>, name: &str) -> Result<RunView, CliError> {
     if applies.last.is_proposed_as_rollback() {
         // The default would be the configuration that was just given up.
         return Err(refusal(&format!("the last apply, {}, was a rollback itself", applies.last.id), name));
     }
     let unapplied = without_changes(api, applies)?;
-    // The apply itself has an approval.
-    let applied_or = |run| applies.former.filter(|former| former.has_configuration_of(run)).unwrap_or(run);
-    let mut candidates = Vec::from_iter(unapplied.iter().map(applied_or).chain(applies.former));
-    candidates.sort_by_key(|run| run.providers_older_than(applies.last).next().is_some());
-
     let mut unmerged_apply = None;
-    for candidate in candidates {
+    for candidate in applies.candidates(&unapplied) {
         let view = api.run(&candidate.id)?;
-        match view.run.status {
-            Status::Applied if view.merged == Some(false) => unmerged_apply = Some(view.run),
-            Status::Applied => return Ok(view),
-            _ if is_merged(&view) && view.bundle_purged.is_none() => return Ok(view),
-            _ => {}
+        if view.run.can_be_default_of_rollback(view.merged, view.bundle_purged.is_some()) {
+            return Ok(view);
+        }
+        if view.run.status == Status::Applied {
+            unmerged_apply = Some(view.run);
         }
     }
     // An even older configuration would undo more than was asked for.
@@ -132,18 +119,11 @@ fn without_changes(api: &Api<'_>, applies: &Applies<'_>) -> Result<Vec<Run>, Cli
     for _ in 0..MAX_PAGES_WITHOUT_CHANGES {
         let page = run_list::list(api, &filter, PAGE)?;
         runs.extend(page.runs.into_iter().map(|view| view.run));
-        let has_reached_former = applies.former.zip(runs.last()).is_some_and(|(former, oldest)| oldest.id < former.id);
         filter.before = page.cursor;
-        if has_reached_former || filter.before.is_none() {
+        if applies.is_reached_by(runs.last()) || filter.before.is_none() {
             break;
         }
     }
-
-    // Only the last plan of a pull request can be what was merged.
-    let mut pull_requests = BTreeSet::new();
-    runs.retain(|run| {
-        applies.has_matched_between(run) && run.pull_request_id().is_none_or(|id| pull_requests.insert(id))
-    });
     Ok(runs)
 }
 

@@ -1,7 +1,7 @@
 //! The engine's own account of a failed phase, from its log.
 
 use plangate_base::types::Phase;
-use plangate_records::run::engine_log::{ApplyProgress, FirstError, failed_phase};
+use plangate_records::run::engine_log::{ApplyProgress, EngineErrors, failed_phase};
 use plangate_wire::{LogAnswer, RunView};
 
 use crate::api::Api;
@@ -15,7 +15,7 @@ const PAGES: usize = 100;
 pub(crate) fn of(api: &Api<'_>, view: &RunView) -> Option<String> {
     let run = &view.run;
     let phase = failed_phase(run)?;
-    let mut error = FirstError::default();
+    let mut error = EngineErrors::default();
     let mut progress = ApplyProgress::default();
     let mut cursor: Option<String> = None;
     for _ in 0..PAGES {
@@ -30,7 +30,7 @@ pub(crate) fn of(api: &Api<'_>, view: &RunView) -> Option<String> {
     }
     let done = if phase == Phase::Apply { done(api, view, &progress) } else { None };
     // An engine that was stopped need not report an error.
-    let error = error.text().or_else(|| run.may_have_left_work_running().then(String::new))?;
+    let error = error.texts().next().or_else(|| run.may_have_left_work_running().then(String::new))?;
     Some(format!("{error}{}full log: plangate log {} {phase}\n", done.unwrap_or_default(), run.id))
 }
 

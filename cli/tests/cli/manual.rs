@@ -7,14 +7,14 @@ use crate::runs::{answer, projection, run_id};
 
 #[test]
 fn a_page_is_found_by_its_path_or_its_name_and_the_index_by_none() {
-    let page = run(None, &["docs", "docs/guides/slack.md"], &[]);
+    let page = run(None, &["docs", "docs/guides/approving.md"], &[]);
     assert_eq!((page.code, page.out.starts_with("# Approve in Slack"), page.err.as_str()), (0, true, ""), "{page:?}");
-    for name in ["slack", "guides/slack.md", "docs/guides/slack.html", "(docs/guides/slack.md)."] {
+    for name in ["approving", "guides/approving.md", "docs/guides/approving.html", "(docs/guides/approving.md)."] {
         assert_eq!(run(None, &["docs", name], &[]).out, page.out, "{name}");
     }
-    assert!(run(None, &["docs"], &[]).out.contains("](docs/guides/slack.md)"));
-    let json: serde_json::Value = serde_json::from_str(&run(None, &["docs", "slack", "--json"], &[]).out).unwrap();
-    assert_eq!(json, serde_json::json!({"page": "docs/guides/slack.md", "text": page.out}));
+    assert!(run(None, &["docs"], &[]).out.contains("](docs/guides/approving.md)"));
+    let json: serde_json::Value = serde_json::from_str(&run(None, &["docs", "approving", "--json"], &[]).out).unwrap();
+    assert_eq!(json, serde_json::json!({"page": "docs/guides/approving.md", "text": page.out}));
 }
 
 #[test]

@@ -64,7 +64,11 @@ pub(crate) async fn list(
 /// All workspaces that the caller may read, without their status.
 pub(crate) async fn workspaces(context: &RequestContext<'_>, caller: &Caller) -> Result<Vec<Document>, Error> {
     let some = caller.workspaces(Action::Read);
-    let listed = some.as_ref().map_or(Listed::All(DocumentKind::Workspace), Listed::Workspaces);
+    all(context, some.as_ref().map_or(Listed::All(DocumentKind::Workspace), Listed::Workspaces)).await
+}
+
+/// All pages of a list. It checks no permission.
+pub(crate) async fn all(context: &RequestContext<'_>, listed: Listed<'_>) -> Result<Vec<Document>, Error> {
     let mut all: Vec<Document> = Vec::new();
     loop {
         let after = all.last().map(|last| last.id.as_str());

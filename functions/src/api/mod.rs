@@ -21,6 +21,7 @@ mod policy_tests;
 mod pull_requests;
 pub(crate) mod reading;
 pub(crate) mod refusals;
+pub(crate) mod resource;
 pub(crate) mod routes;
 mod rule_check;
 pub(crate) mod run_list;

@@ -14,7 +14,9 @@ use crate::api::context::RequestContext;
 use crate::api::document_list;
 use crate::api::freezes::Change;
 use crate::api::refusals::refuse;
-use crate::api::{freezes, held_changes, outputs, pull_requests, reading, run_list, runs, sign_in, trials, whoami};
+use crate::api::{
+    freezes, held_changes, outputs, pull_requests, reading, resource, run_list, runs, sign_in, trials, whoami,
+};
 use crate::events::api_gateway::{HttpAnswer, HttpRequest};
 
 /// Answers a request.
@@ -87,6 +89,7 @@ async fn route(context: &RequestContext<'_>, event: &HttpRequest, caller: &Calle
         Route::GetMigration => configuration::migration(context, caller, id).await,
         Route::RecordMigration => configuration::record_migration(context, event, caller, id).await,
         Route::GetOutputs => outputs::get(context, caller, id).await,
+        Route::GetResource => resource::get(context, event, caller, id).await,
         Route::FreezeWorkspace => freezes::change(context, event, caller, Some(id), Change::Freeze).await,
         Route::UnfreezeWorkspace => freezes::change(context, event, caller, Some(id), Change::Lift).await,
         Route::FreezeGate => freezes::change(context, event, caller, None, Change::Freeze).await,

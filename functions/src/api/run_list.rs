@@ -40,6 +40,8 @@ pub(crate) struct Filter {
     pub(crate) contributor: Option<Person>,
     /// The run has a finding of this severity, or of a higher one.
     pub(crate) severity: Option<Severity>,
+    /// Words in lower case that the message of the run has.
+    pub(crate) words: Vec<String>,
 }
 
 impl Filter {
@@ -72,11 +74,17 @@ impl Filter {
         self.proposer.as_ref().is_none_or(|wanted| proposer == wanted || on_behalf_of == Some(wanted))
     }
 
+    fn allows_message(&self, run: &Run) -> bool {
+        let messages = || run.urgent().into_iter().chain(run.purpose.iter().filter_map(|one| one.message.as_ref()));
+        self.words.iter().all(|word| messages().any(|message| message.as_str().to_lowercase().contains(word)))
+    }
+
     fn allows(&self, run: &Run, caller: &Caller) -> bool {
         self.allows_status(run.status)
             && self.allows_workspace(&run.workspace, caller)
             && self.allows_proposer(&run.proposer.person, run.proposer.on_behalf_of.as_ref())
             && self.contributor.as_ref().is_none_or(|person| run.proposer.includes(person))
+            && self.allows_message(run)
             && self.severity.is_none_or(|least| {
                 TopFinding::new(run, None, RunContext::default()).is_some_and(|top| top.severity() <= least)
             })
@@ -84,7 +92,7 @@ impl Filter {
 
     /// Whether it asks for something that the entries of lists do not have.
     const fn needs_records(&self) -> bool {
-        self.contributor.is_some() || self.severity.is_some()
+        self.contributor.is_some() || self.severity.is_some() || !self.words.is_empty()
     }
 
     /// Whether the record of a listed run may be one that is wanted.
@@ -150,6 +158,23 @@ pub(crate) async fn page(
     before: Option<&RunId>,
     limit: usize,
 ) -> Result<RunsAnswer, Error> {
+    let (found, cursor) = records(context, caller, filter, before, limit).await?;
+    let mut runs: Vec<RunView> = found.into_iter().map(Into::into).collect();
+    add_hours(context, &mut runs).await?;
+    if let Err(error) = confirmations::add_to(context.store, &mut runs).await {
+        tracing::warn!(%error, "the answer does not say which applies were confirmed");
+    }
+    Ok(RunsAnswer { runs, cursor: cursor.map(|run| run.to_string()) })
+}
+
+/// Like [`page`], with the bare records. The id is `before` of the next page.
+pub(crate) async fn records(
+    context: &RequestContext<'_>,
+    caller: &Caller,
+    filter: &Filter,
+    before: Option<&RunId>,
+    limit: usize,
+) -> Result<(Vec<Run>, Option<RunId>), Error> {
     if let Some(workspace) = &filter.workspace {
         caller.require(Action::Read, Some(workspace))?;
     }
@@ -186,13 +211,7 @@ pub(crate) async fn page(
         found.truncate(fits);
         cursor = found.last().map(|run| run.id.clone());
     }
-    let cursor = cursor.map(|run| run.to_string());
-    let mut runs: Vec<RunView> = found.into_iter().map(Into::into).collect();
-    add_hours(context, &mut runs).await?;
-    if let Err(error) = confirmations::add_to(context.store, &mut runs).await {
-        tracing::warn!(%error, "the answer does not say which applies were confirmed");
-    }
-    Ok(RunsAnswer { runs, cursor })
+    Ok((found, cursor))
 }
 
 /// Those of the runs with these ids that the caller may read.

@@ -13,6 +13,7 @@ use plangate_wire::{CancelRequest, Reason};
 
 use super::action_form::ConsoleAction;
 use super::answers::{Answer, Page};
+use super::recovery;
 use super::visit::Visit;
 use crate::events::api_gateway::HttpRequest;
 
@@ -46,6 +47,8 @@ pub(super) async fn act(visit: &Visit<'_>, request: &HttpRequest) -> Result<Answ
         ConsoleAction::CheckDrift(workspace) => {
             urls.run(&Box::pin(check_drift(step, caller, &workspace, &api.new_run_id()?)).await?.id)
         }
+        ConsoleAction::UndoDrift(workspace) => urls.run(&Box::pin(recovery::undo_drift(visit, &workspace)).await?),
+        ConsoleAction::RollBack(apply) => urls.run(&Box::pin(recovery::roll_back(visit, &apply)).await?),
         ConsoleAction::Dismiss(workspace, name) => {
             dismiss_in(step, caller, &workspace, &name, reason).await?;
             urls.workspace(&workspace)

@@ -16,6 +16,9 @@ pub(super) enum ConsoleAction {
     Retry(RunId),
     Dismiss(WorkspaceId, Dismissed),
     CheckDrift(WorkspaceId),
+    UndoDrift(WorkspaceId),
+    /// Undoes this apply, unless another one has followed.
+    RollBack(RunId),
 }
 
 impl ConsoleAction {
@@ -35,6 +38,8 @@ impl ConsoleAction {
                 Self::Dismiss(workspace.parse().ok()?, name.ok()?)
             }
             ("check-drift", workspace) => Self::CheckDrift(workspace.parse().ok()?),
+            ("undo-drift", workspace) => Self::UndoDrift(workspace.parse().ok()?),
+            ("roll-back", run) => Self::RollBack(run.parse().ok()?),
             _ => return None,
         };
         Some((action, Digest::of(content.as_bytes())))
@@ -48,6 +53,8 @@ impl ConsoleAction {
             Self::Dismiss(workspace, Dismissed::Run(run)) => ("dismiss", format!("{workspace}/{run}")),
             Self::Dismiss(workspace, Dismissed::Merge(number)) => ("dismiss", format!("{workspace}/{number}")),
             Self::CheckDrift(workspace) => ("check-drift", workspace.to_string()),
+            Self::UndoDrift(workspace) => ("undo-drift", workspace.to_string()),
+            Self::RollBack(run) => ("roll-back", run.to_string()),
         }
     }
 }

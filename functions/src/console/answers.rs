@@ -6,7 +6,9 @@ use askama::Template;
 use plangate_base::display::{capital, inert};
 use plangate_base::ids::Person;
 use plangate_control::Error;
+use plangate_control::access::Caller;
 use plangate_page::hash_source;
+use plangate_records::config::grant::Action;
 
 use crate::browser::BrowserAnswer;
 
@@ -36,6 +38,7 @@ pub(super) enum Area {
     Runs,
     Workspaces,
     Decisions,
+    Administration,
     None,
 }
 
@@ -70,6 +73,7 @@ pub(super) struct Page {
 struct Frame<'a> {
     page: &'a Page,
     person: Option<&'a Person>,
+    is_administrator: bool,
     style: &'a str,
     script: &'a str,
 }
@@ -121,10 +125,12 @@ impl From<Page> for Answer {
 
 impl Answer {
     /// The answer for API Gateway. Only a person who has signed in gets the navigation.
-    pub(super) fn for_browser(self, person: Option<&Person>) -> BrowserAnswer {
+    pub(super) fn for_browser(self, caller: Option<&Caller>) -> BrowserAnswer {
         let answer = match self {
             Self::Page(page) => {
-                let frame = Frame { page: &page, person, style: &STYLE, script: &SCRIPT };
+                let person = caller.map(Caller::person);
+                let is_administrator = caller.is_some_and(|caller| caller.may(Action::Administer, None));
+                let frame = Frame { page: &page, person, is_administrator, style: &STYLE, script: &SCRIPT };
                 let answer = BrowserAnswer::html(page.status, rendered(&frame).unwrap_or_default(), &POLICY);
                 BrowserAnswer { cookies: page.cookies, ..answer }
             }

@@ -9,10 +9,13 @@ async function refresh() {
   const fresh = new DOMParser().parseFromString(await answer.text(), 'text/html');
   const status = page => page.getElementById('state')?.dataset.status;
   if (status(fresh) !== status(document)) return location.reload();
+  // A person who has scrolled up is reading.
+  const follows = document.querySelector('[data-followed]') && innerHeight + scrollY >= document.body.scrollHeight - 80;
   for (const part of all('[data-refreshed]')) {
     const next = fresh.getElementById(part.id);
     if (next) part.replaceChildren(...next.childNodes);
   }
+  if (follows) scrollTo(0, document.body.scrollHeight);
 }
 
 async function keepFresh() {
@@ -20,7 +23,10 @@ async function keepFresh() {
   setTimeout(keepFresh, PAUSE);
 }
 
-if ('live' in document.body.dataset) setTimeout(keepFresh, PAUSE);
+if ('live' in document.body.dataset) {
+  if (document.querySelector('[data-followed]')) scrollTo(0, document.body.scrollHeight);
+  setTimeout(keepFresh, PAUSE);
+}
 
 // The server checks all of the following again.
 for (const every of all('[data-all]')) {

@@ -9,6 +9,7 @@ mod answers;
 mod decide;
 mod pages;
 mod provider;
+mod recovery;
 mod request;
 mod routes;
 mod sign_in;
@@ -53,6 +54,7 @@ async fn handle(
             decisions: is_enabled("PLANGATE_CONSOLE_DECISIONS"),
             actions: is_enabled("PLANGATE_CONSOLE_ACTIONS"),
             errors: is_enabled("PLANGATE_CONSOLE_ERRORS"),
+            logs: is_enabled("PLANGATE_CONSOLE_LOGS"),
         },
         provider: provider.as_ref().map(|provider| provider as &dyn Provider),
     };

@@ -8,7 +8,9 @@ use plangate_records::audit::measure::Measurement;
 use plangate_wire::Reason;
 
 use super::answers::{Answer, Page};
-use super::pages::{decisions, home, pull_request, retry, run, runs, workspace, workspaces};
+use super::pages::{
+    decisions, home, log, people, policies, pull_request, resource, retry, run, runs, search, workspace, workspaces,
+};
 use super::visit::{Console, Visit};
 use super::{act, decide, sign_in};
 use crate::api::refusals::refusal;
@@ -22,13 +24,12 @@ pub(super) async fn answer(console: &Console<'_>, request: &HttpRequest) -> Brow
         Ok(answer) => answer,
         Err(error) => refuse(console, request, caller.as_ref(), error).await.into(),
     };
-    let person = caller.as_ref().map(Caller::person);
-    let answer = answer.for_browser(person).compressed_for(request);
+    let answer = answer.for_browser(caller.as_ref()).compressed_for(request);
     if answer.fits() {
         return answer;
     }
     let text = "the CLI has no size limit: use `plangate show`, `plangate output` or `plangate audit report`";
-    Answer::from(Page::notice(413, "This is too large for a page", text)).for_browser(person)
+    Answer::from(Page::notice(413, "This is too large for a page", text)).for_browser(caller.as_ref())
 }
 
 /// `identified` gets the caller as soon as there is one, because the page of a refusal needs it too.
@@ -82,6 +83,12 @@ async fn route(console: &Console<'_>, request: &HttpRequest, identified: &mut Op
         },
         ("GET", ["runs"]) => runs::page(&visit).await,
         ("GET", ["runs", id, "retries", request]) => retry::page(&visit, id, request).await,
+        ("GET", ["runs", id, "log", phase]) => log::page(&visit, id, phase).await,
+        ("GET", ["resource"]) => resource::page(&visit).await,
+        ("GET", ["search"]) => search::page(&visit).await,
+        ("GET", ["policies"]) => policies::list(&visit).await,
+        ("GET", ["policies", id]) => policies::page(&visit, id).await,
+        ("GET", ["people"]) => people::page(&visit).await,
         ("GET", ["runs", id]) => run::page(&visit, id).await,
         ("GET", ["pull-request"]) => pull_request::page(&visit).await,
         ("GET", ["decisions"]) => decisions::page(&visit).await,

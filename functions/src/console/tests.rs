@@ -8,16 +8,21 @@ mod grouping;
 mod growth;
 mod id_tokens;
 mod linking;
+mod logs;
 mod pages;
+mod recovery;
+mod resources;
 mod signing_in;
 mod urls;
 
+use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_control::StepContext;
-use plangate_control::ports::store::Store as _;
-use plangate_control::table::keys::{config_key, lock_key};
+use plangate_control::ports::store::{Item, Store as _, Write};
+use plangate_control::table::keys::{config_key, lock_key, policy_key};
 use plangate_control::table::rows::RunRow;
 use plangate_plan::document::PlanDocument;
+use plangate_policy::Policy;
 use plangate_projection::Projection;
 use plangate_records::config::DocumentKind;
 use plangate_records::run::lifecycle::Status;
@@ -84,7 +89,7 @@ impl World {
             let grant = json!({ "person": person, "workspaces": [workspace()], "actions": ["read", "approve"] });
             api.put(DocumentKind::Grant, person, grant).await;
         }
-        Self { api, enabled: Enabled { decisions: true, actions: true, errors: true }, provider: None }
+        Self { api, enabled: Enabled { decisions: true, actions: true, errors: true, logs: false }, provider: None }
     }
 
     async fn send(&self, request: Request) -> BrowserAnswer {
@@ -160,14 +165,27 @@ impl World {
             json!({ "address": format!("terraform_data.run{number}"), "type": "terraform_data", "change": change });
         self.plan(&run.id, json!([resource])).await;
         let spec = plangate_control::documents::known_workspace(&self.store, workspace).await.unwrap();
+        let policy = self.pin(json!({})).await;
         let plan = PlanRecord { approvers: None, ..plan_to_sign(self.now().plus_seconds(7200)) };
         edit_run(&self.store, &id, |run| {
-            run.pinned = Some(PinnedWorkspace { etag: "1".to_owned(), spec, policy: plan.receipt });
+            run.pinned = Some(PinnedWorkspace { etag: "1".to_owned(), spec, policy });
             (run.status, run.plan) = (Status::AwaitingApproval, Some(plan));
             edit(run);
         })
         .await;
         id
+    }
+
+    /// Stores a policy with these fields as a run's step does, and returns its digest.
+    async fn pin(&self, mut fields: Value) -> Digest {
+        fields["schema"] = json!("plangate.policy.v1");
+        let policy = Policy::parse_untrusted(fields.to_string().as_bytes()).unwrap();
+        let key = policy_key(&policy.digest());
+        if self.store.get(&key).await.unwrap().is_none() {
+            let body = String::from_utf8(policy.to_bytes().unwrap()).unwrap();
+            self.store.transact(vec![Write::Put(Item::new(key, body))]).await.unwrap();
+        }
+        policy.digest()
     }
 
     /// Gives a run the redacted plan of these resource changes.

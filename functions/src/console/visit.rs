@@ -15,12 +15,13 @@ use crate::api::context::RequestContext;
 use crate::events::api_gateway::HttpRequest;
 use crate::secret::Secret;
 
-/// The parameters `ConsoleDecisions`, `ConsoleActions` and `ConsoleErrors`.
+/// The parameters `ConsoleDecisions`, `ConsoleActions`, `ConsoleErrors` and `ConsoleLogs`.
 #[derive(Clone, Copy)]
 pub(super) struct Enabled {
     pub(super) decisions: bool,
     pub(super) actions: bool,
     pub(super) errors: bool,
+    pub(super) logs: bool,
 }
 
 /// The console of an installation.

@@ -70,8 +70,7 @@ impl<C> Notifier<'_, C> {
 
     /// What the readers of a message can do about a run.
     async fn next_steps(&self, run: &Run, workspace: &WorkspaceSpec) -> Result<Vec<NextStep>, Error> {
-        // A message outlives the name of its workspace.
-        let adviser = Adviser::new(&run.workspace, run.workspace.as_str(), workspace.pull_requests.as_ref());
+        let adviser = Adviser::of(&run.workspace, workspace);
         Box::pin(advice::next_steps(self.store, &adviser, run, self.now)).await
     }
 }

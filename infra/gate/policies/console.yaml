@@ -60,7 +60,9 @@
   - !Sub "${ExchangeBucket.Arn}/outputs/*/head.json"
   - !Sub "${ExchangeBucket.Arn}/outputs/*/outputs.json"
   - !Sub "${ExchangeBucket.Arn}/outputs/*/resources.json"
-- Sid: ReadProgressAndErrors # text of a log leaves the function only with ConsoleErrors
+  - !Sub "${ExchangeBucket.Arn}/outputs/*/inventory.json"
+  - !Sub "${ExchangeBucket.Arn}/outputs/*/uses.json"
+- Sid: ReadProgressAndErrors # text of a log leaves the function only with ConsoleErrors or ConsoleLogs
   Effect: Allow
   Action: s3:GetObject
   Resource: !Sub "${ExchangeBucket.Arn}/logs/*"

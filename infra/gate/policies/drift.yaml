@@ -41,4 +41,10 @@
 - Sid: ReadOutputs
   Effect: Allow
   Action: s3:GetObject
-  Resource: [!Sub "${ExchangeBucket.Arn}/outputs/*/head.json", !Sub "${ExchangeBucket.Arn}/outputs/*/objects.json"]
+  Resource:
+  - !Sub "${ExchangeBucket.Arn}/outputs/*/head.json"
+  - !Sub "${ExchangeBucket.Arn}/outputs/*/objects.json"
+  - !Sub "${ExchangeBucket.Arn}/outputs/*/resources.json"
+  - !Sub "${ExchangeBucket.Arn}/outputs/*/inventory.json"
+  - !Sub "${ExchangeBucket.Arn}/outputs/*/uses.json"
+  - !Sub "${ExchangeBucket.Arn}/projections/*.uses.json"

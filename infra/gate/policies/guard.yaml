@@ -24,4 +24,4 @@
 - Sid: ConfirmOwners
   Effect: Allow
   Action: s3:GetObject
-  Resource: !Sub "${ExchangeBucket.Arn}/outputs/*/objects.json"
+  Resource: [!Sub "${ExchangeBucket.Arn}/outputs/*/objects.json", !Sub "${ExchangeBucket.Arn}/outputs/*/uses.json"]

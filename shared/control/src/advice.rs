@@ -142,6 +142,7 @@ pub async fn statuses(
                     why,
                     is_unplanned,
                     was_rolled_back: false,
+                    was_rejected: false,
                 });
             }
         }
@@ -188,6 +189,7 @@ async fn look_closer(
         let Some(RunRow { run, .. }) = RunRow::find(store, &id).await? else { continue };
         for merge in status.unapplied.iter_mut().filter(|merge| merge.run == id) {
             merge.was_rolled_back = run.was_fully_applied();
+            merge.was_rejected = run.status == Status::Rejected;
         }
         if status.renewable.is_none() && renewals::is_possible(store, &run, now).await? {
             status.renewable = Some(id);
@@ -218,13 +220,16 @@ async fn is_made_good(store: &dyn Store, workspace: &WorkspaceId, failed: &RunId
     Ok(run.status == Status::NoChanges && run.options.is_default())
 }
 
-/// Whether the pull request of the last run has nothing left to do in the workspace.
-async fn is_obsolete(store: &dyn Store, workspace: &WorkspaceId, run: &RunId) -> Result<bool, Error> {
-    if last_applicable(&mut ChainRow::of_workspace(store, workspace).await?).as_ref() != Some(run) {
-        return Ok(false);
+/// Whether the last run is a plan that its pull request shows, or that pull request has nothing left to do in the workspace.
+async fn is_obsolete(store: &dyn Store, workspace: &WorkspaceId, id: &RunId) -> Result<bool, Error> {
+    let Some(RunRow { run, .. }) = RunRow::find(store, id).await? else { return Ok(false) };
+    if run.kind == Kind::PlanOnly {
+        return Ok(run.pull_request_id().is_some() && !run.looks_for_drift());
     }
-    match RunRow::load(store, run).await?.run.pull_request() {
-        Some(source) => Ok(!records::find(store, &source.id).await?.unapplied.contains_key(workspace)),
-        None => Ok(false),
+    match run.pull_request() {
+        Some(source) if last_applicable(&mut ChainRow::of_workspace(store, workspace).await?).as_ref() == Some(id) => {
+            Ok(!records::find(store, &source.id).await?.unapplied.contains_key(workspace))
+        }
+        _ => Ok(false),
     }
 }

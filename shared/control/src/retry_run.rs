@@ -1,11 +1,12 @@
-//! Retrying an ended run in the console: `propose --again`, or the command of its pull request.
+//! Proposing an ended run again in the console: as a retry, by the command of its pull request, as a rollback, or to undo drift.
 
 use std::collections::{BTreeMap, VecDeque};
 
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
+use plangate_base::purpose::{Message, Purpose};
 use plangate_base::record_format::Feature;
-use plangate_base::types::Kind;
+use plangate_base::types::{Kind, PlanOptions};
 use plangate_records::failure::FailureReason;
 use plangate_records::run::{EarlierRun, Origin, Run};
 use plangate_wire::{ProposeRequest, Reason};
@@ -73,6 +74,43 @@ pub async fn retry(
     Ok(Retried::Proposed(proposed.id))
 }
 
+/// Why the configuration of an earlier run is proposed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Recovery {
+    /// As `plangate rollback`.
+    Rollback,
+    /// As `plangate drift undo`.
+    UndoDrift,
+}
+
+/// Proposes the whole configuration of `target` as the applicable run `new`.
+///
+/// # Errors
+/// A refusal, or AWS does not respond.
+pub async fn recover(
+    context: &StepContext<'_>,
+    caller: &Caller,
+    recovery: Recovery,
+    target: &Run,
+    new: &RunId,
+) -> Result<Run, Error> {
+    let message = match recovery {
+        Recovery::Rollback => format!("Roll back to {}", target.id),
+        Recovery::UndoDrift => "Undo drift".to_owned(),
+    };
+    let former = target.purpose.as_deref().cloned().unwrap_or_default();
+    let request = ProposeRequest {
+        kind: Kind::Applicable,
+        options: PlanOptions::default(),
+        purpose: Some(Purpose { message: Message::shortened(&message), ..former }),
+        rollback: recovery == Recovery::Rollback,
+        undo_drift: recovery == Recovery::UndoDrift,
+        ..repetition(target, &[], new)?
+    };
+    permit(caller, &request.workspace, &request.options)?;
+    submit(context, caller, target, &request, &[], new).await
+}
+
 /// Proposes the runs again that failed only because they came after `retried`, each after the new run of its upstream workspace.
 async fn retry_followers(
     context: &StepContext<'_>,
@@ -130,14 +168,28 @@ async fn propose_again(
     after: &[EarlierRun],
     new: &RunId,
 ) -> Result<Run, Error> {
-    let spec = known_workspace(context.store, &run.workspace).await?;
-    let proposer = caller.to_proposer();
-    require_engine(&spec, &run.options)?;
-    if run.kind == Kind::Applicable {
-        require_allowed(&run.workspace, &spec, &proposer, caller.is_bot())?;
-    }
+    submit(context, caller, run, &repetition(run, after, new)?, after, new).await
+}
 
-    let request = ProposeRequest {
+async fn submit(
+    context: &StepContext<'_>,
+    caller: &Caller,
+    first: &Run,
+    request: &ProposeRequest,
+    after: &[EarlierRun],
+    new: &RunId,
+) -> Result<Run, Error> {
+    let spec = known_workspace(context.store, &request.workspace).await?;
+    let proposer = caller.to_proposer();
+    require_engine(&spec, &request.options)?;
+    if request.kind == Kind::Applicable {
+        require_allowed(&request.workspace, &spec, &proposer, caller.is_bot())?;
+    }
+    propose_as(context, Channel::Console { first }, request, (&proposer, caller.actor()), after, new).await
+}
+
+fn repetition(run: &Run, after: &[EarlierRun], new: &RunId) -> Result<ProposeRequest, Error> {
+    Ok(ProposeRequest {
         request_id: new.as_str().parse().map_err(|_| invalid("the run's id is not a valid request id"))?,
         workspace: run.workspace.clone(),
         kind: run.kind,
@@ -153,6 +205,5 @@ async fn propose_again(
         urgent: None,
         cancel_waiting: false,
         after: after.iter().map(|earlier| earlier.run.clone()).collect(),
-    };
-    propose_as(context, Channel::Console { first: run }, &request, (&proposer, caller.actor()), after, new).await
+    })
 }

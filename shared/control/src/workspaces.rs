@@ -2,10 +2,12 @@
 
 pub mod apply_history;
 pub mod branch_facts;
+pub mod catalog;
 pub mod creation;
 pub(crate) mod dependency_order;
 pub mod dismissal;
 pub mod drift_results;
+pub mod inventory;
 pub mod last_applied;
 pub mod migration;
 pub mod news;

@@ -57,6 +57,12 @@ impl<'a> Diff<'a> {
         Self { links, ..self }
     }
 
+    /// For a page with further diffs.
+    #[must_use]
+    pub fn among_others(self) -> Self {
+        Self { has_ids: false, ..self }
+    }
+
     #[must_use]
     pub fn search(&self) -> SearchForm<'_> {
         let sections = self.sections.iter().map(|section| (section.id, section.heading.as_str())).collect();
@@ -82,7 +88,13 @@ impl HtmlSafe for GroupedDiff<'_> {}
 impl<'a> GroupedDiff<'a> {
     #[must_use]
     pub fn new(section: &'a DiffSection) -> Self {
-        Self { section, diff: Diff { has_ids: false, ..Diff::new(&section.overview) } }
+        Self { section, diff: Diff::new(&section.overview).among_others() }
+    }
+
+    /// Marks the resources that have findings.
+    #[must_use]
+    pub fn linked(self, links: &'a ResourceLinks) -> Self {
+        Self { diff: self.diff.linked(links), ..self }
     }
 }
 

@@ -18,6 +18,9 @@ pub(crate) struct LinkTarget {
     pub(crate) pill: Pill,
 }
 
+/// Keeps the numbers of two diffs apart.
+const TARGETS_OF_A_DIFF: usize = 100_000;
+
 pub(crate) static NO_LINKS: ResourceLinks = ResourceLinks(BTreeMap::new());
 
 impl ResourceLinks {
@@ -35,6 +38,16 @@ impl ResourceLinks {
             }
         }
         Self(targets)
+    }
+
+    /// The links for one more diff of a page with several. `self` keeps the first target of each address, for the page's findings.
+    pub fn add_diff(&mut self, facts: &[Fact], overview: &Overview, position: usize) -> Self {
+        let mut own = Self::new(facts, overview);
+        for (address, target) in &mut own.0 {
+            target.number += position * TARGETS_OF_A_DIFF;
+            self.0.entry(address.clone()).or_insert(*target);
+        }
+        own
     }
 
     pub(crate) fn get(&self, address: &str) -> Option<LinkTarget> {

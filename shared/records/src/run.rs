@@ -38,6 +38,7 @@ use plangate_findings::{
 };
 use plangate_plan::provider_target::{ProviderTarget, account_of, common_account};
 use plangate_plan::setup::{CheckoutPaths, EngineWarnings, ProviderVersion, RepositoryFiles};
+use plangate_plan::source_lines::SourceLines;
 use plangate_secrets::RedactionNote;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -543,6 +544,9 @@ pub struct Run {
     /// What could interrupt the apply, besides the findings. Absent before record format 6.
     #[serde(skip_serializing_if = "ApplyWarnings::is_empty", default)]
     pub apply_warnings: Box<ApplyWarnings>,
+    /// Where the resources of the findings are written. Absent before record format 6.
+    #[serde(skip_serializing_if = "SourceLines::is_empty", default)]
+    pub source_lines: SourceLines,
     /// The workspaces that read outputs which the apply may change.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub readers: Option<Readers>,

@@ -177,7 +177,7 @@ impl WorkspaceStatus {
     }
 
     fn unapplied(&self, merge: &UnappliedMerge, adviser: &Adviser<'_>) -> Problem {
-        let UnappliedMerge { pull_request, run, why, is_unplanned, was_rolled_back } = merge;
+        let UnappliedMerge { pull_request, run, why, is_unplanned, was_rolled_back, was_rejected } = merge;
         let (remark, steps) = match why {
             _ if *is_unplanned => {
                 (", because its CI job has not planned it; run that job again".to_owned(), Vec::new())
@@ -188,6 +188,9 @@ impl WorkspaceStatus {
                     Vec::from_iter((self.unapplied.last() == Some(merge)).then(|| adviser.open_pull_request()));
                 steps.extend(adviser.spare(last_approver.as_ref(), adviser.unapplied(pull_request, !is_later)));
                 (", because it was rolled back; revert it, or apply it again".to_owned(), steps)
+            }
+            Unapplied::Ready { .. } if *was_rejected => {
+                (", because it was rejected; revert or correct it".to_owned(), vec![adviser.open_pull_request()])
             }
             // A later merge that waits for this one would send people in a circle.
             Unapplied::MissesRequirement {} => match self.unapplied.last().filter(|last| can_be_applied(&last.why)) {

@@ -10,8 +10,8 @@ use plangate_records::run::lifecycle::Status;
 use self::operation::{HTML, JSON, Operation, TEXT, iam, id_of, list_of, of, with_kind, without_iam};
 use crate::reason::Reason::*;
 use crate::{
-    audit, bundles, configuration, decisions, documents, freezes, locks, logs, pull_requests, reviewer_test, runs,
-    sign_in, state, stops, trial, whoami,
+    audit, bundles, configuration, decisions, documents, freezes, locks, logs, pull_requests, resources, reviewer_test,
+    runs, sign_in, state, stops, trial, whoami,
 };
 
 /// The most bytes of a request's body, unless its route names another limit.
@@ -190,6 +190,13 @@ plangate_base::coded_enum! {
         GetOutputs = "GET /v1/workspaces/{workspace}/outputs" => |_| iam("configuration", "the `read-outputs` permission")
             .answers(200, of::<state::OutputsAnswer>)
             .refuses(&[NotFound, NoSuchRoute, NotThereYet]),
+        /// Returns a resource's id and ARN, what uses it, and the runs that changed it, newest first. See
+        /// docs/guides/approving.md#find-a-resource.
+        GetResource = "GET /v1/workspaces/{workspace}/resource" => |_| iam("configuration", "the `read` and `read-outputs` permissions")
+            .query("address", |_, _| json_schema!({ "type": "string", "minLength": 1 }), "The address of the resource. It is required.")
+            .query("cursor", |_, _| json_schema!({ "type": "string" }), CURSOR)
+            .answers(200, of::<resources::ResourceAnswer>)
+            .refuses(&[NotFound, NoSuchRoute]),
         /// Freezes the workspace, so that no run is planned, approved or applied. See docs/guides/policies.md#freezes.
         FreezeWorkspace = "POST /v1/workspaces/{workspace}/freeze" => |_| iam("freezes", "the `administer` permission")
             .takes(of::<freezes::FreezeRequest>)
@@ -224,7 +231,7 @@ plangate_base::coded_enum! {
         Whoami = "GET /v1/whoami" => |_| iam("configuration", "an assumed IAM role, but no permission")
             .answers(200, of::<whoami::WhoamiAnswer>),
         /// Returns a link that signs the caller in to the console. The link works once, and expires after a minute. See
-        /// docs/guides/console.md.
+        /// docs/guides/approving.md#in-the-console.
         MakeSignInLink = "POST /v1/sign-in-links" => |_| iam("configuration", "a principal that is not a bot")
             .answers(201, of::<sign_in::SignInLink>)
             .refuses(&[NotFound]),
@@ -272,7 +279,7 @@ plangate_base::coded_enum! {
             .responds(404, HTML, "The link is not valid.")
             .responds(410, HTML, "The plan has expired, or the run has finished.")
             .responds(413, HTML, "The plan is too large for a link. The page shows the command that writes the plan to a file."),
-        /// Receives button clicks and form submissions from Slack. See docs/guides/slack.md.
+        /// Receives button clicks and form submissions from Slack. See docs/guides/approving.md#in-slack.
         Interact = "POST /slack/interactions" => |_| without_iam("slack", "slack", "Slack's signature instead of IAM")
             .requires("header", "X-Slack-Request-Timestamp", digits, "When Slack signed the request, in seconds since 1970.")
             .takes_as("application/x-www-form-urlencoded", slack_form)

@@ -33,9 +33,8 @@ impl RunView {
     pub fn summary<'a>(&'a self, plan: Option<&'a ProjectionView<'a>>) -> RunSummary<'a> {
         let mut summary = RunSummary::new(&self.run, plan, self.context());
         summary.workspace = self.workspace_name.as_deref().map_or(summary.workspace, inert);
-        summary.insert_after_findings(
-            self.other_owners.iter().map(owner).chain(self.run.review.iter().flat_map(objections)),
-        );
+        let others = self.other_owners.iter().map(owner).chain(self.other_users.iter().map(user));
+        summary.insert_after_findings(others.chain(self.run.review.iter().flat_map(objections)));
 
         let refused = self.refused_credential.iter();
         summary.facts.extend(refused.map(|why| Fact::new("apply waits", inert(&why.to_string()), Weight::Notice)));
@@ -102,6 +101,12 @@ fn changes(confirmation: &ConfirmationView) -> String {
 fn owner(owner: &OtherOwner) -> Fact {
     let text = format!("workspace {} also manages {}", owner.name, owner.addresses.join(", "));
     Fact::new("other owner", inert(&text), Weight::Danger)
+}
+
+/// A workspace that uses what the plan takes away.
+fn user(user: &OtherOwner) -> Fact {
+    let text = format!("workspace {} uses {}", user.name, user.addresses.join(", "));
+    Fact::new("other user", inert(&text), Weight::Danger)
 }
 
 /// Why the reviewer asks a person.

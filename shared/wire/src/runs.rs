@@ -131,6 +131,10 @@ pub struct RunView {
     /// lists.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub other_owners: Vec<OtherOwner>,
+    /// The other workspaces that use AWS objects which this plan destroys, replaces or disables, if the caller is
+    /// allowed to read them. Omitted in lists.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub other_users: Vec<OtherOwner>,
     /// How the plan differs from what upstream workspaces have applied, if the caller is allowed to read them. Omitted
     /// in lists.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
@@ -146,7 +150,7 @@ pub struct RunView {
     pub console: Option<String>,
 }
 
-/// The other workspace in a `same-object` finding.
+/// Another workspace that manages or uses objects of a plan.
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "api.OtherOwner")]
 pub struct OtherOwner {
@@ -154,7 +158,7 @@ pub struct OtherOwner {
     pub workspace: WorkspaceId,
     /// The workspace's name, or its id if it was deleted.
     pub name: String,
-    /// The resources in this run that refer to objects which that workspace manages.
+    /// The resources in this run that refer to objects which that workspace manages or uses.
     pub addresses: Vec<String>,
 }
 
@@ -187,6 +191,7 @@ impl From<Run> for RunView {
             merged: None,
             confirmation: None,
             other_owners: Vec::new(),
+            other_users: Vec::new(),
             upstream: Vec::new(),
             page: None,
             console: None,

@@ -105,6 +105,9 @@ pub struct UnappliedMerge {
     /// Whether the pull request was applied and then rolled back.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub was_rolled_back: bool,
+    /// Whether a person has rejected `run`.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub was_rejected: bool,
 }
 
 /// The last run of a workspace.
@@ -116,8 +119,8 @@ pub struct LastRun {
     pub status: Status,
     /// When it was proposed.
     pub proposed_at: Timestamp,
-    /// Whether the run's failure no longer matters, because its pull request was closed, reverted, or included in the
-    /// apply of another one.
+    /// Whether the run's failure no longer matters, because it is only the plan of a pull request, or its pull request
+    /// was closed, reverted, or included in the apply of another one.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub is_obsolete: bool,
 }

@@ -43,6 +43,22 @@ def test_every_button_works_with_the_permissions_of_console_actions_alone(tmp_pa
 
         shop.run(alice.act(f"/workspaces/{shop.name}", "check-drift")).ended_well("no_changes")
         wait_until(lambda: "not checked" not in alice.page(f"/workspaces/{shop.name}"), "the result of the check")
+
+        shop.edit("Summer sale", "Winter sale")
+        shop.applied().settled()
+        back = shop.run(alice.act(f"/workspaces/{shop.name}", "roll-back")).wait("awaiting_approval")
+        assert (back.record["derived_from"], back.record["provenance"]["rollback"]) == (retried.id, True)
+        back.approve()
+        back.ended_well("applied")
+
+        state = json.loads(shop.state()[0])
+        state["resources"] = [each for each in state["resources"] if each["name"] != "banner"]
+        shop.put_state(json.dumps(state | {"serial": state["serial"] + 1}))
+        check = shop.run(alice.act(f"/workspaces/{shop.name}", "check-drift"))
+        check.ended_well("planned")
+        assert "rift found" in alice.page(f"/runs/{check.id}")
+        undo = shop.run(alice.act("/", "undo-drift")).wait("awaiting_approval")
+        assert (undo.record["derived_from"], undo.record["provenance"]["undoes_drift"]) == (back.id, True)
         world.scan_for_secrets()
 
 

@@ -37,7 +37,8 @@ impl NextSteps {
         for step in steps {
             let merge = step.pull_request.as_ref().map(|id| Dismissed::Merge(id.number));
             let name = step.run.clone().map(Dismissed::Run).or(merge).filter(|_| step.action == StepKind::Dismiss);
-            next.add(visit, step, name.map(|name| ConsoleAction::Dismiss(step.workspace.clone(), name)))?;
+            let dismiss = name.map(|name| ConsoleAction::Dismiss(step.workspace.clone(), name));
+            next.add(visit, step, dismiss.or_else(|| recovery(step, shown)))?;
         }
         next.runs.retain(|run| Some(run) != shown);
         Ok(next)
@@ -47,7 +48,8 @@ impl NextSteps {
         let run = &view.run;
         let mut next = Self::default();
         for step in &view.next_steps {
-            next.add(visit, step, is_retry(visit, step, run).then(|| ConsoleAction::Retry(run.id.clone())))?;
+            let retry = is_retry(visit, step, run).then(|| ConsoleAction::Retry(run.id.clone()));
+            next.add(visit, step, retry.or_else(|| recovery(step, Some(&run.id))))?;
         }
         if let Some(action) = way_to_stop(visit, run) {
             next.forms.extend(ActionForm::new(visit, action)?);
@@ -70,13 +72,23 @@ impl NextSteps {
         match (action.map(|action| ActionForm::new(visit, action)).transpose()?.flatten(), &step.by) {
             (Some(form), None) => self.forms.push(form),
             (Some(_), Some(by)) => {
-                let text = format!("A retry has to come from {}, or nobody could approve the new run.", inert(by));
+                let what = if step.action == StepKind::UndoDrift { "The undo of the drift" } else { "A retry" };
+                let text = format!("{what} has to come from {}, or nobody could approve the new run.", inert(by));
                 self.commands.push((text.replace('`', ""), None));
             }
             (None, _) if is_on_run_page => self.runs.extend(step.run.clone()),
             (None, _) => self.commands.push((describe(step), step.command.as_deref().map(inert))),
         }
         Ok(())
+    }
+}
+
+/// The button of a step that undoes drift, or the `failed` apply.
+fn recovery(step: &NextStep, failed: Option<&RunId>) -> Option<ConsoleAction> {
+    match step.action {
+        StepKind::UndoDrift => Some(ConsoleAction::UndoDrift(step.workspace.clone())),
+        StepKind::RollBack if step.run.is_none() => failed.cloned().map(ConsoleAction::RollBack),
+        _ => None,
     }
 }
 

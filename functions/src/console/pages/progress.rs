@@ -10,6 +10,7 @@ use plangate_records::run::Run;
 use plangate_records::run::engine_log::{ApplyProgress, Outcome, ResourceProgress};
 use plangate_records::run::wording::State;
 
+use super::log_access::LogAccess;
 use super::phase_log::PhaseLog;
 
 /// The most resources that are listed.
@@ -42,7 +43,7 @@ impl Progress {
             return None;
         }
         let without_list = |remark| Self { remark: Some(remark), rows: Vec::new(), done: 0, total: 0 };
-        let Some(log) = log else {
+        let Some(log) = log.filter(|log| log.access != LogAccess::NotPermitted) else {
             return Some(without_list("To see the progress of each resource, you need the read-logs permission."));
         };
         if !log.is_whole {

@@ -9,7 +9,7 @@ use plangate_base::purpose::PullRequestId;
 use plangate_control::Error;
 use plangate_control::access::not_permitted;
 use plangate_overview::{FactKind, GroupSummary, RunSummary};
-use plangate_page::{Badge, ContextFacts, Findings, GroupedDiff};
+use plangate_page::{Badge, ContextFacts, Findings, GroupedDiff, ResourceLinks};
 use plangate_projection::ProjectionView;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
@@ -39,6 +39,7 @@ struct PullRequestPage<'a> {
     in_progress: usize,
     group: &'a GroupSummary,
     findings: Findings<'a>,
+    diffs: Vec<GroupedDiff<'a>>,
     context: ContextFacts<'a>,
     shown: Vec<Shown<'a>>,
     failed: RunLines,
@@ -100,12 +101,21 @@ pub(in crate::console) async fn page(visit: &Visit<'_>) -> Result<Answer, Error>
     group.facts.retain(|fact| fact.needs_attention() || fact.text != title && fact.kind != FactKind::Highlight);
     let workspaces = document_list::workspaces(visit.api, visit.caller).await?;
     let (failed, others): (Vec<_>, Vec<_>) = others.into_iter().partition(|one| one.view.run.status == Status::Failed);
+    // An address can be in several sections, and has its finding only in those of some runs.
+    let mut links = ResourceLinks::default();
+    let links_of_sections = Vec::from_iter(group.sections.iter().enumerate().map(|(position, section)| {
+        let runs = section.runs.iter().filter_map(|run| shown.get(*run));
+        links.add_diff(&Vec::from_iter(runs.flat_map(|run| run.summary.facts.clone())), &section.overview, position)
+    }));
+    let diffs =
+        group.sections.iter().zip(&links_of_sections).map(|(section, links)| GroupedDiff::new(section).linked(links));
     let content = PullRequestPage {
         id,
         title,
         in_progress,
         group: &group,
-        findings: Findings::new(&group.facts),
+        findings: Findings::new(&group.facts).linked(&links),
+        diffs: diffs.collect(),
         context: ContextFacts::new(&group.facts),
         shown,
         failed: RunLines::new(failed, &workspaces, visit.api.now),

@@ -2,24 +2,29 @@
 
 use askama::Template;
 use plangate_base::digest::Digest;
-use plangate_base::display::inert;
+use plangate_base::display::{capital, inert};
 use plangate_base::ids::RunId;
+use plangate_base::types::Phase;
 use plangate_control::Error;
 use plangate_control::console_urls::ConsoleUrls;
 use plangate_overview::{FactKind, RunSummary};
 use plangate_page::{Badge, ContextFacts, Diff, Findings, PolicySettings, Prose, ResourceLinks, Time};
+use plangate_records::config::grant::Action;
 use plangate_records::run::Run;
+use plangate_records::run::engine_log::failed_phase;
 use plangate_records::run::lifecycle::Status;
 use plangate_wire::RunView;
 
 use super::change::{self, Projection};
 use super::failure::Failure;
+use super::log::is_growing;
+use super::log_access::LogAccess;
 use super::next_steps::NextSteps;
 use super::offer::Offer;
 use super::phase_log::PhaseLog;
 use super::progress::Progress;
 use super::timeline::{self, Moment};
-use super::words::{Link, title};
+use super::words::{Link, name, title};
 use crate::api::reading::run_view;
 use crate::console::answers::{Answer, Area, Page};
 use crate::console::visit::Visit;
@@ -36,7 +41,11 @@ struct RunPage<'a> {
     pull_request: Option<Link>,
     related: Vec<Link>,
     failure: Option<Failure>,
+    rejection: Option<Rejection>,
     progress: Option<Progress>,
+    /// The end of the log that grows, or why it is not shown.
+    tail: Option<(Phase, Result<String, Prose>)>,
+    logs: Vec<Phase>,
     findings: Findings<'a>,
     diff: Option<Diff<'a>>,
     /// The redacted plan that the diff comes from.
@@ -48,13 +57,22 @@ struct RunPage<'a> {
     timeline: Vec<Moment>,
 }
 
+struct Rejection {
+    by: String,
+    reason: Option<String>,
+    remedy: &'static str,
+}
+
 pub(in crate::console) async fn page(visit: &Visit<'_>, id: &str) -> Result<Answer, Error> {
     let view = run_view(visit.api, visit.caller, id).await?;
     let run = &view.run;
     let projection = Projection::read(visit, &view).await?;
     let digest = projection.as_ref().map(|projection| projection.digest);
     let plan = projection.as_ref().map(Projection::view).transpose()?;
-    let log = PhaseLog::read(visit, run).await?;
+    let log = match shown_phase(visit, run) {
+        Some(phase) => Some(PhaseLog::read(visit, run, phase, None).await?),
+        None => None,
+    };
 
     let mut summary = change::summarize(&view, plan.as_ref());
     let title = title(run);
@@ -77,7 +95,13 @@ pub(in crate::console) async fn page(visit: &Visit<'_>, id: &str) -> Result<Answ
         workspace: Link::workspace(run.workspace.as_str(), name),
         pull_request: Link::pull_request_of(run),
         related: related(&view),
-        failure: Failure::new(visit, run, log.as_ref()),
+        failure: Failure::new(run, log.as_ref()),
+        rejection: rejection(run),
+        tail: log
+            .as_ref()
+            .filter(|log| visit.enabled.logs && is_growing(run, log.phase))
+            .and_then(|log| tail(run, log)),
+        logs: linked_logs(visit, run),
         progress: plan.as_ref().and_then(|plan| Progress::of(run, plan, log.as_ref())),
         findings: Findings::new(&summary.facts).linked(&links),
         diff: summary.overview.as_ref().map(|overview| Diff::new(overview).linked(&links)),
@@ -93,6 +117,33 @@ pub(in crate::console) async fn page(visit: &Visit<'_>, id: &str) -> Result<Answ
     // A page never changes while a person decides on it.
     page.is_live = !run.status.is_terminal() && run.status != Status::AwaitingApproval;
     Ok(page.into())
+}
+
+/// The phase whose log has something for the page.
+fn shown_phase(visit: &Visit<'_>, run: &Run) -> Option<Phase> {
+    let planning = Some(Phase::Plan).filter(|_| visit.enabled.logs && run.status == Status::Planning);
+    run.apply.as_ref().map(|_| Phase::Apply).or(failed_phase(run)).or(planning)
+}
+
+fn tail(run: &Run, log: &PhaseLog) -> Option<(Phase, Result<String, Prose>)> {
+    let text = log.access.obstacle(run, log.phase).map_or_else(|| Ok(log.tail_text()), |why| Err(Prose::new(&why)));
+    (log.access != LogAccess::NotPermitted).then_some((log.phase, text))
+}
+
+fn linked_logs(visit: &Visit<'_>, run: &Run) -> Vec<Phase> {
+    let phases = [(Phase::Plan, run.plan_order.is_some()), (Phase::Apply, run.apply.is_some())];
+    let may_read = visit.enabled.logs && visit.caller.may(Action::ReadLogs, Some(&run.workspace));
+    phases.into_iter().filter(|(_, has_begun)| *has_begun && may_read).map(|(phase, _)| phase).collect()
+}
+
+fn rejection(run: &Run) -> Option<Rejection> {
+    let decision = run.decision.as_ref().filter(|_| run.status == Status::Rejected)?;
+    let remedy = match run.pull_request() {
+        Some(source) if source.merged => "The change is merged. Revert or correct it in a new pull request.",
+        Some(_) => "Correct the change with a new commit.",
+        None => "Correct the change, and propose it again.",
+    };
+    Some(Rejection { by: name(&decision.by).to_owned(), reason: decision.reason.as_deref().map(inert), remedy })
 }
 
 /// The runs that this one waits for, and its renewal.

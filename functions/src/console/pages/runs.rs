@@ -9,6 +9,7 @@ use plangate_records::run::lifecycle::Status;
 use plangate_wire::{Document, RunsAnswer};
 
 use super::run_lines::{Ranked, RunLines, describe_first};
+use super::search::words;
 use crate::api::document_list;
 use crate::api::run_list::{self, Filter};
 use crate::console::answers::{Answer, Area, Page};
@@ -53,7 +54,8 @@ pub(in crate::console) async fn page(visit: &Visit<'_>) -> Result<Answer, Error>
 
 fn parse_filter(visit: &Visit<'_>, workspaces: &[Document]) -> Result<Filter, &'static str> {
     let given = |name| Some(visit.query.get(name)).filter(|value| !value.is_empty());
-    let mut filter = Filter { contributor: given("mine").map(|_| visit.caller.person().clone()), ..Filter::default() };
+    let contributor = given("mine").map(|_| visit.caller.person().clone());
+    let mut filter = Filter { contributor, words: words(visit.query.get("message")), ..Filter::default() };
 
     if let Some(text) = given("workspace") {
         let exact = workspaces.iter().find(|one| one.id == text || one.name() == text);

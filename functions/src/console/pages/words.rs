@@ -1,6 +1,7 @@
 //! Small parts that several pages show: links, titles and names.
 
 use plangate_base::display::inert;
+use plangate_base::ids::RunId;
 use plangate_base::purpose::PullRequestId;
 use plangate_control::console_urls::ConsoleUrls;
 use plangate_http::address::encoded;
@@ -19,8 +20,20 @@ impl Link {
 
     /// Names the run too. Otherwise the page could not find an old run that the pull request has not recorded.
     pub(super) fn pull_request_of(run: &Run) -> Option<Self> {
-        let link = Self::pull_request(&run.pull_request_id()?);
-        Some(Self { path: format!("{}&run={}", link.path, run.id), ..link })
+        Some(Self::pull_request_with(&run.pull_request_id()?, &run.id))
+    }
+
+    pub(super) fn pull_request_with(id: &PullRequestId, run: &RunId) -> Self {
+        let link = Self::pull_request(id);
+        Self { path: format!("{}&run={run}", link.path), ..link }
+    }
+
+    pub(super) fn resource(workspace: &str, address: &str) -> Self {
+        Self { path: format!("/resource?workspace={workspace}&address={}", encoded(address)), text: inert(address) }
+    }
+
+    pub(super) fn policy(id: &str) -> Self {
+        Self { path: format!("/policies/{}", encoded(id)), text: inert(id) }
     }
 
     pub(super) fn workspace(id: &str, name: &str) -> Self {

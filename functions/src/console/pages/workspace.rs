@@ -4,13 +4,14 @@ use askama::Template;
 use askama::filters::HtmlSafe;
 use percent_encoding::percent_decode_str;
 use plangate_base::digest::Digest;
-use plangate_base::display::inert;
+use plangate_base::display::{inert, shell_word};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_control::access::not_permitted;
 use plangate_control::approvals::candidates::Candidates;
 use plangate_control::documents::workspace_named;
 use plangate_control::{Error, Refusal};
 use plangate_page::Time;
+use plangate_plan::address::is_managed;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::Action;
 use plangate_records::protocol::keys::resources_key;
@@ -20,6 +21,7 @@ use serde_json::Value;
 
 use super::problems::Problems;
 use super::run_lines::{Ranked, RunLines};
+use super::setting_rows::SettingRows;
 use super::words::Link;
 use crate::api::run_list::Filter;
 use crate::api::{configuration, document_list, outputs, run_list};
@@ -60,6 +62,7 @@ struct History {
     drift_checked: Option<Time>,
     has_drifted: bool,
     check_drift: Option<ActionForm>,
+    roll_back: Option<ActionForm>,
     approvers: Vec<String>,
     problems: Problems,
     runs: RunLines,
@@ -82,7 +85,8 @@ struct Published {
     values: Vec<(String, String)>,
     withheld: Vec<(String, String)>,
     search: String,
-    resources: Vec<String>,
+    /// A data source has no page.
+    resources: Vec<(Link, bool)>,
     /// The number of resources that the search finds.
     found: usize,
 }
@@ -91,11 +95,13 @@ struct Published {
 #[template(path = "settings.html")]
 struct Settings {
     head: Head,
-    id: WorkspaceId,
+    /// The workspace as a word of a command.
+    argument: String,
     approvers: Vec<String>,
     needs_second_person: bool,
-    /// The name and the value of each setting, and whether that is its default.
-    settings: Vec<(String, String, bool)>,
+    /// For a person who may read it.
+    policy: Option<Link>,
+    settings: SettingRows,
 }
 
 /// Finds the readable workspace and the tab that the rest of a path names. A name can have slashes.
@@ -155,10 +161,17 @@ async fn history(visit: &Visit<'_>, id: &str) -> Result<Answer, Error> {
     let page = run_list::page(api, caller, &filter, before.as_ref(), RUNS).await?;
     let open = Vec::from_iter(page.runs.iter().filter(|view| !view.run.status.is_terminal()).cloned());
     let problems = Problems::of(visit, &documents, &open)?;
-    let [Document { lock, known, drift, status, .. }] = documents;
+    let [Document { lock, known, drift, status, spec, .. }] = documents;
     let (lock, current) = (lock.unwrap_or_default(), known.and_then(|known| known.current));
     let can_check = current.is_some() && lock.frozen.is_empty() && caller.may(Action::Propose, Some(&workspace));
+    // After a failed apply, its problem has the button.
+    let can_roll_back = can_check
+        && spec.pointer("/pull_requests/only") != Some(&Value::Bool(true))
+        && status.as_ref().is_some_and(|status| status.failed_apply.is_none());
+    let roll_back =
+        current.as_ref().filter(|_| can_roll_back).map(|current| ConsoleAction::RollBack(current.run.clone()));
     let content = History {
+        roll_back: roll_back.map(|action| ActionForm::new(visit, action)).transpose()?.flatten(),
         check_drift: ActionForm::new(visit, ConsoleAction::CheckDrift(workspace.clone()))?.filter(|_| can_check),
         head,
         current_pull_request: current
@@ -216,7 +229,11 @@ async fn published(visit: &Visit<'_>, workspace: &WorkspaceId, answer: OutputsAn
         values: answer.outputs.values.iter().map(|(name, output)| (inert(name), text(&output.value))).collect(),
         withheld: answer.outputs.withheld.iter().map(|(name, why)| (inert(name), why.to_string())).collect(),
         search: inert(search),
-        resources: addresses.iter().take(RESOURCES).map(|address| inert(address)).collect(),
+        resources: addresses
+            .iter()
+            .take(RESOURCES)
+            .map(|address| (Link::resource(workspace.as_str(), address), is_managed(address)))
+            .collect(),
         found: addresses.len(),
     })
 }
@@ -225,15 +242,15 @@ async fn settings(visit: &Visit<'_>, id: &str) -> Result<Answer, Error> {
     let (workspace, head, answer) = read(visit, id, "/settings").await?;
     let written = answer.document.spec;
     let effective = answer.effective.unwrap_or_default();
-    let setting = |(name, value): (&String, &Value)| (inert(name), text(value), written.get(name).is_none());
-    let mut settings: Vec<_> = effective.as_object().into_iter().flatten().map(setting).collect();
-    settings.sort_by_key(|(_, _, is_default)| *is_default);
+    let workspaces = document_list::workspaces(visit.api, visit.caller).await?;
+    let policy = effective.get("policy").and_then(Value::as_str).filter(|_| visit.caller.may(Action::Administer, None));
     let content = Settings {
+        argument: shell_word(if head.link.text.starts_with('-') { id } else { &head.link.text }),
         head,
         approvers: approvers(visit, &workspace).await?,
-        id: workspace,
         needs_second_person: effective.get("distinct_approver") != Some(&Value::Bool(false)),
-        settings,
+        policy: policy.map(Link::policy),
+        settings: SettingRows::new(&written, &effective, &workspaces),
     };
     Ok(Page::of(&format!("{}: settings", content.head.link.text), Area::Workspaces, &content)?.into())
 }

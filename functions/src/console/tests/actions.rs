@@ -8,7 +8,7 @@ use super::*;
 
 impl World {
     /// The request that the button `name` on a page would send, if `role` gets one.
-    async fn button(&self, role: &str, place: &str, name: &str) -> Option<Request> {
+    pub(super) async fn button(&self, role: &str, place: &str, name: &str) -> Option<Request> {
         let session = self.sign_in(role).await;
         let page = self.page(&session, place).await;
         let token =
@@ -16,7 +16,7 @@ impl World {
         Some(Request::post(&session, "/act", &[("act", token), ("reason", "a good reason")]))
     }
 
-    async fn allow(&self, person: &str, actions: &[&str]) {
+    pub(super) async fn allow(&self, person: &str, actions: &[&str]) {
         self.change(DocumentKind::Grant, person, |spec| spec["actions"] = json!(actions)).await;
     }
 

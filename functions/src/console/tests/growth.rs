@@ -1,12 +1,15 @@
-//! The requests of each page in a large control plane. `make bench-growth` has 1,000 workspaces and 100,000 runs.
+//! The requests of each page in a large control plane. `make bench-growth` has 1,000 workspaces, 100,000 resources and 100,000 runs.
 
 use plangate_control::memory::counted::{Counted, Meter};
 use plangate_control::memory::large_gate::fill;
+use plangate_control::workspaces::catalog;
 
 use super::*;
 
 /// The most requests of a page. States of workspaces are read a hundred at a time, and runs never all.
 const MOST_REQUESTS: u64 = 250;
+
+const RESOURCES: u32 = 100;
 
 /// The requests of each page, for a reader of all workspaces and for a reader of half of them.
 async fn requests(workspaces: u32, runs: u32) -> Vec<(String, u64)> {
@@ -16,8 +19,15 @@ async fn requests(workspaces: u32, runs: u32) -> Vec<(String, u64)> {
     let gate = fill(&world.store, &world.objects, &world.workflow, workspaces, runs, world.now()).await.unwrap();
     let half = Vec::from_iter(gate.workspaces.iter().step_by(2));
     for (number, some) in half.chunks(100).enumerate() {
-        let grant = json!({ "person": "eve", "workspaces": some, "actions": ["read", "approve"] });
+        let grant = json!({ "person": "eve", "workspaces": some, "actions": ["read", "approve", "read-outputs"] });
         world.put(DocumentKind::Grant, &format!("eve-{number}"), grant).await;
+    }
+    for (number, workspace) in gate.workspaces.iter().enumerate() {
+        let resource = |index| {
+            let id = format!("sg-{number:08}{index:09}");
+            json!({ "address": format!("aws_security_group.app[{index}]"), "arn": format!("arn:aws:ec2:eu-west-1:111122223333:security-group/{id}"), "id": id })
+        };
+        world.publish(workspace, &gate.ended, &json!(Vec::from_iter((0..RESOURCES).map(resource)))).await;
     }
     let (busy, queued) = (&gate.workspaces[0], &gate.last_queued);
     edit_run(&world.store, queued, in_pull_request).await;
@@ -27,7 +37,11 @@ async fn requests(workspaces: u32, runs: u32) -> Vec<(String, u64)> {
     let mut measured = Vec::new();
     for role in ["administrator", "eve"] {
         let session = world.sign_in(role).await;
-        for (name, place) in [
+        let resource = ("a resource", format!("/resource?workspace={busy}&address=aws_security_group.app[7]"));
+        let people = ("people", "/people".to_owned());
+        for (name, place) in [if role == "eve" { resource } else { people }].into_iter().chain([
+            ("a search", "/search?q=security_group".to_owned()),
+            ("a search without a result", "/search?q=sg-nowhere".to_owned()),
             ("inbox", "/".to_owned()),
             ("workspaces", "/workspaces".to_owned()),
             ("their order", "/workspaces/order".to_owned()),
@@ -41,7 +55,7 @@ async fn requests(workspaces: u32, runs: u32) -> Vec<(String, u64)> {
             ("a pull request", format!("{PULL_REQUEST}&run={queued}")),
             ("decisions", "/decisions".to_owned()),
             ("decisions of a person without any", "/decisions?person=zoe".to_owned()),
-        ] {
+        ]) {
             meter.take();
             let answer = world.send_through(&context, Request::get(&session, &place)).await;
             assert_eq!(answer.status_code, 200, "{place}: {}", content(&answer));
@@ -66,4 +80,26 @@ async fn bench() {
         println!("{name:<56}{few:>14}{many:>14}");
     }
     assert!(few.iter().zip(&many).all(|((_, few), (_, many))| *many <= MOST_REQUESTS && *many <= few + few / 10));
+}
+
+#[tokio::test]
+async fn a_search_reads_100_000_resources_of_1_000_workspaces_in_a_few_requests() {
+    let world = World::new().await;
+    let (run, ids) = (
+        RunId::new(world.now(), [1; 10]),
+        Vec::from_iter((0..1000_u16).map(|number| {
+            let [high, low] = number.to_be_bytes();
+            WorkspaceId::new([9, 9, 9, 9, 9, 9, 9, 9, high, low])
+        })),
+    );
+    for (number, workspace) in ids.iter().enumerate() {
+        let resource =
+            |index| json!({ "address": format!("aws_instance.app[{index}]"), "id": format!("i-{number}-{index}-x") });
+        world.publish(workspace, &run, &json!(Vec::from_iter((0..RESOURCES).map(resource)))).await;
+    }
+
+    let meter = Meter::default();
+    let (store, objects) = (Counted::new(&world.store, &meter), Counted::new(&world.objects, &meter));
+    let found = catalog::search(&store, &objects, &ids, "i-999-99-x").await.unwrap();
+    assert_eq!((found.total, &found.resources[0].0, found.stopped_at, meter.take().requests), (1, &ids[999], None, 10));
 }

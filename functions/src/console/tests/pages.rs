@@ -118,8 +118,7 @@ async fn workspaces_are_searched_filtered_and_drawn_in_their_order() {
 async fn progress_has_addresses_of_the_projection_and_no_text_of_the_log() {
     let mut world = World::new().await;
     let apply: ApplyRecord =
-        serde_json::from_value(json!({ "order": plangate_base::digest::Digest::of(b""), "ordered_at": world.now() }))
-            .unwrap();
+        serde_json::from_value(json!({ "order": Digest::of(b""), "ordered_at": world.now() })).unwrap();
     let run = world.waiting(1, &workspace(), |run| (run.status, run.apply) = (Status::Applying, Some(apply))).await;
     let log = [
         "terraform_data.run1: Creating...",

@@ -92,6 +92,7 @@ fn step(section: &Section<'_>, applies_all: bool) -> String {
         let command = if applies_all && *command == format!("{APPLY} {}", section.name) { APPLY } else { command };
         let aim = match view.map(|view| &view.run) {
             Some(run) if run.options.is_partial() => "For the whole change",
+            Some(run) if run.status == Status::Rejected => "To propose the same change again",
             Some(run) if run.kind == Kind::Applicable && run.status.is_terminal() => "To try again",
             _ => "To apply",
         };
@@ -105,9 +106,15 @@ fn run_step(view: &RunView) -> Vec<String> {
     let run = &view.run;
     let in_console = |text| view.console.as_ref().and_then(|url| link(text, url)).map(|link| format!("{link}."));
     match run.status {
-        Status::Rejected if let Some(link) = in_console("Read the reason") => vec![link],
         Status::AwaitingApproval => vec!["Read the whole change, then approve or reject it.".to_owned()],
-        Status::Rejected => vec![format!("Read the reason with {}.", code(&format!("plangate show {}", run.id)))],
+        Status::Rejected => {
+            let command = || format!("Read the reason with {}.", code(&format!("plangate show {}", run.id)));
+            let remedy = match run.pull_request().is_some_and(|source| source.merged) {
+                true => "Then revert or correct the change in a new pull request.",
+                false => "Then correct the change.",
+            };
+            vec![in_console("Read the reason").unwrap_or_else(command), remedy.to_owned()]
+        }
         Status::Failed => {
             let has_known_cause = run.failure.as_ref().is_some_and(|failure| failure.known_cause().is_some());
             let next = match &view.next_step {

@@ -6,6 +6,7 @@ use plangate_base::purpose::Purpose;
 use plangate_base::record_format::Feature;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Kind, PlanOptions, StoredObject};
+use plangate_plan::source_lines::SourceLines;
 use plangate_records::advice::Adviser;
 use plangate_records::audit::{Chain, EventKind};
 use plangate_records::config::DocumentKind;
@@ -233,7 +234,7 @@ pub(crate) enum Channel<'a> {
         bucket: &'a str,
         provenance: &'a Provenance,
     },
-    /// A retry of `first`.
+    /// A repetition of `first`.
     Console {
         first: &'a Run,
     },
@@ -517,6 +518,7 @@ pub(crate) async fn record_with(
         paths: None,
         engine_warnings: None,
         apply_warnings: Box::default(),
+        source_lines: SourceLines::default(),
         readers: None,
         required_approvals: Vec::new(),
         agreements: Vec::new(),

@@ -5,6 +5,7 @@
 
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::record_format::Feature;
 use plangate_base::types::Kind;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
@@ -19,7 +20,8 @@ use crate::table::retry::{Attempt, commit};
 use crate::table::rows::RunRow;
 use crate::workspaces::drift_results::DriftCheckRow;
 use crate::workspaces::last_applied::last_applied;
-use crate::workspaces::{outputs, owned_objects, workspace_overview};
+use crate::workspaces::owned_objects::Relation;
+use crate::workspaces::{catalog, outputs, owned_objects, workspace_overview};
 
 /// Checks the readers of all applies whose mark is open. Returns the number of proposed runs.
 ///
@@ -57,7 +59,10 @@ pub async fn check(
         return Ok(0);
     }
     let source = RunRow::load(store, applied).await?.run;
-    let indexed = owned_objects::index(store, objects, &source.workspace).await;
+    let indexed = match source.kind {
+        Kind::PlanOnly => owned_objects::adopt_uses(store, objects, &source.workspace, applied).await,
+        Kind::Applicable => index_publication(context, &source.workspace).await,
+    };
     if let Err(error) = &indexed {
         tracing::warn!(workspace = %source.workspace, %error, "the objects of a workspace were not indexed");
     }
@@ -91,6 +96,35 @@ pub async fn check(
         .await?;
     }
     Ok(proposed)
+}
+
+/// Opens the mark of the `plan` of a reviewed merge in side-by-side mode, so that the next check adopts the list of what it uses.
+///
+/// # Errors
+/// The table does not answer.
+pub async fn request_adoption(store: &dyn Store, plan: &RunId) -> Result<(), Error> {
+    commit(store, plan.as_str(), async || {
+        if store.get(&readers_key(plan)).await?.is_some() {
+            return Ok(Attempt::Done(()));
+        }
+        let lists = Some((UNCHECKED_READERS.to_owned(), plan.to_string()));
+        Ok(Attempt::Write(vec![Write::Put(Item { lists, ..Item::new(readers_key(plan), "{}".to_owned()) })], ()))
+    })
+    .await
+}
+
+/// Indexes what the last apply of a workspace has published: its objects, what it uses, and its resources.
+///
+/// # Errors
+/// AWS does not answer.
+pub async fn index_publication(context: &StepContext<'_>, workspace: &WorkspaceId) -> Result<(), Error> {
+    let StepContext { store, objects, format, .. } = *context;
+    owned_objects::index(store, objects, Relation::Owns, workspace).await?;
+    if format.allows(Feature::Inventory) {
+        owned_objects::index(store, objects, Relation::Uses, workspace).await?;
+        catalog::update(store, objects, workspace).await?;
+    }
+    Ok(())
 }
 
 /// The last drift check of `reader`, if neither that nor its last apply knows the outputs with this digest.

@@ -7,7 +7,7 @@ use plangate_base::record_format::Feature;
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_findings::{Finding, GuardrailRecord, Reason, RequiredApproval};
-use plangate_guardrails::{GuardContext, Guardrails, Installation, Outcome, objects, providers};
+use plangate_guardrails::{GuardContext, Guardrails, Installation, Outcome, objects, providers, shared_objects};
 use plangate_plan::document::PlanDocument;
 use plangate_plan::provider_target::{ProviderTarget, common_account};
 use plangate_plan::setup::{CheckoutPaths, PlanSetup};
@@ -40,7 +40,7 @@ use crate::table::rows::RunRow;
 use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::last_applied::{last_applied, offered_paths};
 use crate::workspaces::migration::MigrationRow;
-use crate::workspaces::owned_objects::Match;
+use crate::workspaces::owned_objects::{Match, Relation};
 use crate::workspaces::pauses::WorkspacePause;
 use crate::workspaces::readers::Impact;
 use crate::workspaces::stops::Stops;
@@ -109,7 +109,7 @@ pub async fn guard(
     store.reuse([state_tracker_key(workspace)]);
     let history = ApplyHistory::load(&store, &row.run.workspace).await?;
     let migration = MigrationRow::load(&store, &row.run.workspace).await?;
-    let Evaluation { outcome, mut approvals, setup, paths, targets, readers, matches, shown, summary } =
+    let Evaluation { outcome, mut approvals, setup, paths, targets, readers, matches, users, shown, summary } =
         evaluate(&store, context, engine, installation, &row.run, &history, &migration).await?;
     add_people(&mut approvals, &row.run);
     let refusal = match row.run.kind == Kind::Applicable && context.format.allows(Feature::TeamRules) {
@@ -137,6 +137,10 @@ pub async fn guard(
             row.run.engine_warnings = Some(setup.warnings.clone()).filter(|warnings| warnings.count > 0);
             row.run.paths = paths.clone();
         }
+        if context.format.allows(Feature::SourceLines) {
+            row.run.source_lines =
+                setup.source_lines.select(outcome.findings.iter().filter_map(|one| one.address.as_deref()));
+        }
         row.run.repository_files = setup.repository_files.filter(|_| context.format.allows(Feature::RepositoryFiles));
         row.run.readers = readers.clone().filter(|_| context.format.allows(Feature::Readers));
         row.run.severities = summary.severities;
@@ -145,7 +149,9 @@ pub async fn guard(
         if let Some(warnings) = &summary.apply_warnings {
             *row.run.apply_warnings = warnings.clone();
         }
-        let mut beside = Vec::from_iter(owned_objects::put_matches(run, &matches)?.into_iter().chain(shown.put(run)?));
+        let mut beside = Vec::from_iter(shown.put(run)?);
+        beside.extend(owned_objects::put_matches(Relation::Owns, run, &matches)?);
+        beside.extend(owned_objects::put_matches(Relation::Uses, run, &users)?);
         beside.extend(upstream_comparisons::put(run, &summary.upstream, now)?);
         let mut events = Vec::new();
         if !targets.is_empty() && context.format.allows(Feature::ProviderTargets) {
@@ -234,6 +240,7 @@ struct Evaluation {
     paths: Option<CheckoutPaths>,
     readers: Option<Readers>,
     matches: Vec<Match>,
+    users: Vec<Match>,
     shown: ShownReasons,
     summary: StoredSummary,
 }
@@ -301,7 +308,7 @@ async fn evaluate(
     if run.options.is_partial() {
         history_findings.push(Finding::plan(Reason::PartialPlan));
     }
-    let mut matches = Vec::new();
+    let (mut matches, mut users) = (Vec::new(), Vec::new());
     if let (Ok(document), Some(projection), Ok(withhold)) = (&parsed, &projection, redactions(pinned, &policy))
         && context.format.allows(Feature::Objects)
     {
@@ -309,6 +316,15 @@ async fn evaluate(
         for (claim, workspace) in owned_objects::of_others(store, context.objects, &run.workspace, claims).await? {
             history_findings.push(claim.finding());
             matches.push(Match::new(projection.addresses().displayed(&claim.address), workspace));
+        }
+        if context.format.allows(Feature::Inventory) {
+            let taken = shared_objects::taken_away(document, projection, &policy, &withhold, run.account());
+            for (address, others) in owned_objects::other_users(store, context.objects, &run.workspace, taken).await? {
+                history_findings.push(shared_objects::finding(&address, others.len()));
+                users.extend(
+                    others.into_iter().map(|other| Match::new(projection.addresses().displayed(&address), other)),
+                );
+            }
         }
     }
     let judged = GuardContext {
@@ -341,6 +357,7 @@ async fn evaluate(
         targets,
         readers: impact.readers,
         matches,
+        users,
         shown,
     })
 }
@@ -356,6 +373,7 @@ fn not_evaluated(pinned: &PinnedWorkspace, policy: Option<&Policy>, paths: Optio
         paths,
         readers: None,
         matches: Vec::new(),
+        users: Vec::new(),
         shown: ShownReasons::default(),
         summary: StoredSummary::default(),
     }

@@ -6,7 +6,7 @@ use plangate_base::ids::RunId;
 use plangate_base::record_format::{Feature, RecordFormat};
 use plangate_base::types::{FormerProjection, Kind, PlanExit, ProjectionRecord, StoredObject};
 use plangate_findings::GuardrailRecord;
-use plangate_guardrails::{GuardContext, Guardrails, Outcome};
+use plangate_guardrails::{GuardContext, Guardrails, Outcome, shared_objects};
 use plangate_overview::redaction_notes;
 use plangate_plan::document::{DocumentError, PlanDocument, PlanOutcome};
 use plangate_plan::setup::PlanSetup;
@@ -16,6 +16,7 @@ use plangate_records::audit::EventKind;
 use plangate_records::config::reviewer::ReviewerBinding;
 use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::failure::FailureReason;
+use plangate_records::protocol::keys::planned_uses_key;
 use plangate_records::protocol::receipt::PhaseFailure;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, PinnedWorkspace, PlanRecord, Run, failure};
@@ -29,7 +30,7 @@ use crate::ports::store::Store;
 use crate::runs::terminate::{Termination, terminate};
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
-use crate::table::rows::RunRow;
+use crate::table::rows::{self, RunRow};
 use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::outputs;
 
@@ -248,6 +249,7 @@ async fn render(
     let plan = run.plan.as_ref().ok_or(Error::NotReady { status: run.status })?;
     let withhold = redactions(pinned, policy)?;
     let explains = format.allows(Feature::RedactionNotes);
+    let lists_uses = pinned.spec.beside.is_some() && run.options.is_default() && format.allows(Feature::Inventory);
     let names_remote_outputs = format.allows(Feature::RemoteOutputs);
     let format = if format.allows(Feature::Projection2) { FORMAT } else { 1 };
     let bytes = match read_document(objects, run, plan).await? {
@@ -255,6 +257,11 @@ async fn render(
         StoredDocument::Replaced(failure) => return Ok(Rendered::Failed(failure, None)),
     };
     let parsed = PlanDocument::parse_untrusted(&bytes);
+    if let Some(document) = parsed.as_ref().ok().filter(|document| lists_uses && !document.errored()) {
+        let uses =
+            rows::write("the uses of a plan", &shared_objects::planned_uses(document, &withhold, run.account()))?;
+        objects.put_new(&planned_uses_key(&run.workspace, &run.id), uses.into_bytes()).await?;
+    }
     let rules = parsed.as_ref().map_or(RulesVersion::V1, |document| Projection::rules_of_runner(format, document));
     let projection = match parsed
         .as_ref()

@@ -232,6 +232,26 @@ pub(crate) fn indexed_objects_key(workspace: &WorkspaceId) -> Key {
     Key::new(drift_check_key(workspace).pk, "OBJECTS")
 }
 
+/// The key of the workspaces that use an object of AWS. IAM allows only `drift` to write it.
+pub(crate) fn object_users_key(identifier: &Digest) -> Key {
+    Key::new(object_key(identifier).pk, "USERS")
+}
+
+/// Like [`indexed_objects_key`], for the list of what a workspace uses.
+pub(crate) fn indexed_uses_key(workspace: &WorkspaceId) -> Key {
+    Key::new(drift_check_key(workspace).pk, "USES")
+}
+
+/// The key of one part of a workspace's searchable resources.
+pub(crate) fn catalog_key(workspace: &WorkspaceId, part: usize) -> Key {
+    Key::new(drift_check_key(workspace).pk, format!("RESOURCES#{part}"))
+}
+
+/// The key of the other workspaces that use objects which a run takes away.
+pub(crate) fn users_of_run_key(run: &RunId) -> Key {
+    Key::new(format!("CHAIN#{}", Chain::Run(run.clone())), "USERS")
+}
+
 /// The key of a run's comparisons with upstream workspaces. Releases before 0.5 never read it.
 pub(crate) fn upstream_comparisons_key(run: &RunId) -> Key {
     Key::new(format!("CHAIN#{}", Chain::Run(run.clone())), "UPSTREAM")
@@ -355,7 +375,8 @@ pub(crate) fn source_partition(source: &Source) -> String {
 }
 
 /// The key of a policy that was pinned under its digest.
-pub(crate) fn policy_key(digest: &Digest) -> Key {
+#[must_use]
+pub fn policy_key(digest: &Digest) -> Key {
     Key::new(format!("POLICY#{digest}"), "POLICY")
 }
 

@@ -38,5 +38,6 @@ mod stops;
 mod task_ahead;
 mod unlock;
 mod urgent;
+mod used_objects;
 mod verdicts;
 pub(crate) mod world;

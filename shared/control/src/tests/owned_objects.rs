@@ -21,7 +21,7 @@ use super::world::{BUCKET, CREATES, World, at, installation};
 use crate::background::readers::check;
 use crate::background::trial::try_policy;
 use crate::memory::counted::{Counted, Meter};
-use crate::workspaces::owned_objects::{Match, index, matches, of_others};
+use crate::workspaces::owned_objects::{Match, Relation, index, matches, of_others};
 
 fn id(number: u16) -> WorkspaceId {
     let [high, low] = number.to_be_bytes();
@@ -54,7 +54,7 @@ fn publish(world: &World, workspace: &WorkspaceId, run: &RunId, buckets: &[&str]
 
 async fn applies(world: &World, workspace: &WorkspaceId, number: u8, buckets: &[&str]) {
     publish(world, workspace, &RunId::new(at(0), [number; 10]), buckets);
-    index(world, &world.objects, workspace).await.unwrap();
+    index(world, &world.objects, Relation::Owns, workspace).await.unwrap();
 }
 
 /// A world in which the workspace `storage` owns the policy of the bucket `logs`.
@@ -80,7 +80,7 @@ async fn a_run_records_the_match_beside_its_record_and_a_trial_repeats_it() {
     let world = with_storage().await;
     let run = judged(&world, 1, "logs").await;
     assert!(is_found(&run) && !is_found(&judged(&world, 2, "reports").await));
-    assert_eq!(matches(&world, &run.id).await.unwrap(), [Match::new("aws_s3_bucket_policy.a", id(0))]);
+    assert_eq!(matches(&world, Relation::Owns, &run.id).await.unwrap(), [Match::new("aws_s3_bucket_policy.a", id(0))]);
     let record = serde_json::to_string(&run).unwrap();
     assert!(!record.contains(id(0).as_str()) && !record.contains("storage"));
 
@@ -106,7 +106,7 @@ async fn own_objects_and_those_of_a_deleted_workspace_are_no_match() {
 async fn a_damaged_list_fails_no_run_of_another_workspace() {
     let world = with_storage().await;
     world.objects.replace(&objects_key(&id(0), &RunId::new(at(0), [1; 10])), b"[1]");
-    index(&world, &world.objects, &id(0)).await.unwrap();
+    index(&world, &world.objects, Relation::Owns, &id(0)).await.unwrap();
     assert!(is_found(&judged(&world, 1, "logs").await));
     world.objects.replace(&outputs_head_key(&id(0)), b"{");
     assert!(is_found(&judged(&world, 2, "logs").await));
@@ -141,7 +141,7 @@ async fn requests_grow_with_what_is_new_and_not_with_the_workspaces() {
     let names: Vec<&str> = names.iter().map(String::as_str).collect();
     let requests = async |number: u8, buckets: &[&str]| {
         publish(&world, &id(0), &RunId::new(at(0), [number; 10]), buckets);
-        index(&store, &objects, &id(0)).await.unwrap();
+        index(&store, &objects, Relation::Owns, &id(0)).await.unwrap();
         meter.take().requests
     };
     assert!(requests(2, &names[1..]).await < 30);

@@ -227,7 +227,7 @@ pub(crate) fn recorded_findings(run: &Run) -> Vec<Finding> {
         matches!(reason, Reason::Rollback | Reason::MadeCurrent | Reason::StoppedChange | Reason::OutputRemoved)
             || *reason == Reason::EngineChanged
             || reason.is_broken_condition()
-            || *detail == Some(Detail::InOtherWorkspace)
+            || matches!(detail, Some(Detail::InOtherWorkspace | Detail::UsedElsewhere(_)))
     };
     run.findings().iter().filter_map(FindingRecord::to_finding).filter(is_ours).collect()
 }

@@ -1,7 +1,7 @@
-//! Which workspace owns an object of AWS.
+//! Which workspace owns an object of AWS, and which ones use it.
 //!
-//! Each apply publishes the list of its workspace. The index has an item for each object that a list has ever had, with those workspaces.
-//! Nothing is removed from it, so writers need no order: a check confirms each entry by the owner's current list.
+//! Each apply publishes both lists of its workspace. The index has an item for each object that a list has ever had, with those workspaces.
+//! Nothing is removed from it, so writers need no order: a check confirms each entry by the workspace's current list.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,20 +10,20 @@ use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::outputs::OBJECTS_LIMIT;
 use plangate_base::untrusted;
 use plangate_guardrails::objects::Claim;
-use plangate_records::protocol::keys::objects_key;
+use plangate_records::protocol::keys::{objects_key, planned_uses_key, uses_key};
 use serde::{Deserialize, Serialize};
 
 use crate::documents::existing_workspace;
 use crate::error::Error;
 use crate::ports::objects::{ObjectError, Objects};
 use crate::ports::store::{Item, Key, MOST_KEYS, Store, Write};
-use crate::table::keys::{indexed_objects_key, matches_key, object_key};
+use crate::table::keys::{
+    indexed_objects_key, indexed_uses_key, matches_key, object_key, object_users_key, users_of_run_key,
+};
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows;
 use crate::workspaces::outputs;
 
-/// How many workspaces an item of the index keeps. Short-lived ones can have the same object one after another.
-const MOST_OWNERS: usize = 20;
 /// How many workspaces one check looks up. The entries of further ones count without that.
 const MOST_CONFIRMED: usize = 50;
 /// How many matches a run keeps, as many as findings.
@@ -31,17 +31,69 @@ const MOST_MATCHES: usize = 100;
 /// The most characters of an address in them.
 const LONGEST_ADDRESS: usize = 512;
 
-/// The list that an apply has published. `None` if its runner wrote none, or an invalid one.
-async fn list(objects: &dyn Objects, workspace: &WorkspaceId, run: &RunId) -> Result<Option<BTreeSet<Digest>>, Error> {
-    let object = match objects.get(&objects_key(workspace, run), None, OBJECTS_LIMIT as u64).await {
-        Err(ObjectError::TooLarge { .. }) => None,
-        other => other?,
-    };
-    Ok(object.and_then(|object| untrusted::parse("objects", &object.bytes, OBJECTS_LIMIT).ok()))
+/// What a workspace has to do with the objects in one of its lists.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Relation {
+    /// It manages them.
+    Owns,
+    /// Its resources and data sources refer to them.
+    Uses,
+}
+
+impl Relation {
+    fn item_key(self, object: &Digest) -> Key {
+        match self {
+            Self::Owns => object_key(object),
+            Self::Uses => object_users_key(object),
+        }
+    }
+
+    fn indexed_key(self, workspace: &WorkspaceId) -> Key {
+        match self {
+            Self::Owns => indexed_objects_key(workspace),
+            Self::Uses => indexed_uses_key(workspace),
+        }
+    }
+
+    fn matches_key(self, run: &RunId) -> Key {
+        match self {
+            Self::Owns => matches_key(run),
+            Self::Uses => users_of_run_key(run),
+        }
+    }
+
+    /// How many workspaces an item of the index keeps. Short-lived ones can own the same object one after another.
+    const fn most_workspaces(self) -> usize {
+        match self {
+            Self::Owns => 20,
+            Self::Uses => 1000,
+        }
+    }
+
+    /// The list of a run. `None` if none was written, or an invalid one.
+    async fn list(
+        self,
+        objects: &dyn Objects,
+        workspace: &WorkspaceId,
+        run: &RunId,
+    ) -> Result<Option<BTreeSet<Digest>>, Error> {
+        let keys = match self {
+            Self::Owns => vec![objects_key(workspace, run)],
+            Self::Uses => vec![uses_key(workspace, run), planned_uses_key(workspace, run)],
+        };
+        for key in keys {
+            match objects.get(&key, None, OBJECTS_LIMIT as u64).await {
+                Ok(Some(object)) => return Ok(untrusted::parse("objects", &object.bytes, OBJECTS_LIMIT).ok()),
+                Ok(None) | Err(ObjectError::TooLarge { .. }) => {}
+                Err(error) => return Err(error.into()),
+            }
+        }
+        Ok(None)
+    }
 }
 
 /// The run of the last publication.
-async fn last_publisher(objects: &dyn Objects, workspace: &WorkspaceId) -> Result<Option<RunId>, Error> {
+pub(crate) async fn last_publisher(objects: &dyn Objects, workspace: &WorkspaceId) -> Result<Option<RunId>, Error> {
     match outputs::head(objects, workspace).await {
         Ok(head) => Ok(head.map(|head| head.current.run)),
         // A workspace writes this itself, and must not fail the runs of other workspaces with it.
@@ -50,47 +102,116 @@ async fn last_publisher(objects: &dyn Objects, workspace: &WorkspaceId) -> Resul
     }
 }
 
-/// Adds the current list of a workspace to the index. After an interruption, the next call goes on.
-pub(crate) async fn index(store: &dyn Store, objects: &dyn Objects, workspace: &WorkspaceId) -> Result<(), Error> {
+async fn last_indexed(store: &dyn Store, relation: Relation, workspace: &WorkspaceId) -> Result<Option<RunId>, Error> {
+    Ok(store.get(&relation.indexed_key(workspace)).await?.as_ref().map(rows::read).transpose()?)
+}
+
+/// Adds the published list of a workspace to the index. After an interruption, the next call goes on.
+pub(crate) async fn index(
+    store: &dyn Store,
+    objects: &dyn Objects,
+    relation: Relation,
+    workspace: &WorkspaceId,
+) -> Result<(), Error> {
     let Some(run) = last_publisher(objects, workspace).await? else { return Ok(()) };
-    let Some(current) = list(objects, workspace, &run).await? else { return Ok(()) };
-    let key = indexed_objects_key(workspace);
-    let former = match store.get(&key).await? {
-        Some(item) => list(objects, workspace, &rows::read(&item)?).await?.unwrap_or_default(),
+    index_list(store, objects, relation, workspace, &run).await
+}
+
+/// Lets what the `plan` of a reviewed merge uses stand for its workspace, unless the list of a later run does.
+pub(crate) async fn adopt_uses(
+    store: &dyn Store,
+    objects: &dyn Objects,
+    workspace: &WorkspaceId,
+    plan: &RunId,
+) -> Result<(), Error> {
+    if last_indexed(store, Relation::Uses, workspace).await?.is_some_and(|last| last >= *plan) {
+        return Ok(());
+    }
+    index_list(store, objects, Relation::Uses, workspace, plan).await
+}
+
+async fn index_list(
+    store: &dyn Store,
+    objects: &dyn Objects,
+    relation: Relation,
+    workspace: &WorkspaceId,
+    run: &RunId,
+) -> Result<(), Error> {
+    let Some(current) = relation.list(objects, workspace, run).await? else { return Ok(()) };
+    let former = match last_indexed(store, relation, workspace).await? {
+        Some(last) => relation.list(objects, workspace, &last).await?.unwrap_or_default(),
         None => BTreeSet::new(),
     };
-    let new: Vec<Key> = current.difference(&former).map(object_key).collect();
+    let new: Vec<Key> = current.difference(&former).map(|object| relation.item_key(object)).collect();
     for keys in new.chunks(MOST_KEYS) {
-        commit(store, run.as_str(), async || add_owner(store, keys, workspace).await).await?;
+        commit(store, run.as_str(), async || add_workspace(store, relation, keys, workspace).await).await?;
     }
     if current == former {
         return Ok(());
     }
+
+    let key = relation.indexed_key(workspace);
     commit(store, run.as_str(), async || {
         let version = store.get(&key).await?.map_or(0, |item| item.version);
-        let item = Item { version, ..Item::new(key.clone(), rows::write("the last indexed run", &run)?) };
+        let item = Item { version, ..Item::new(key.clone(), rows::write("the last indexed run", run)?) };
         Ok(Attempt::Write(vec![Write::Put(item)], ()))
     })
     .await
 }
 
-async fn add_owner(store: &dyn Store, keys: &[Key], workspace: &WorkspaceId) -> Result<Attempt<()>, Error> {
+async fn add_workspace(
+    store: &dyn Store,
+    relation: Relation,
+    keys: &[Key],
+    workspace: &WorkspaceId,
+) -> Result<Attempt<()>, Error> {
     let mut writes = Vec::new();
     for (key, item) in keys.iter().zip(store.get_all(keys).await?) {
-        let mut owners: Vec<WorkspaceId> = item.as_ref().map(rows::read).transpose()?.unwrap_or_default();
-        if owners.first() == Some(workspace) {
+        let mut listed: Vec<WorkspaceId> = item.as_ref().map(rows::read).transpose()?.unwrap_or_default();
+        if listed.first() == Some(workspace) {
             continue;
         }
-        owners.retain(|owner| owner != workspace);
-        owners.insert(0, workspace.clone());
-        owners.truncate(MOST_OWNERS);
+        listed.retain(|other| other != workspace);
+        listed.insert(0, workspace.clone());
+        listed.truncate(relation.most_workspaces());
         let version = item.map_or(0, |item| item.version);
         writes.push(Write::Put(Item {
             version,
-            ..Item::new(key.clone(), rows::write("the owners of an object", &owners)?)
+            ..Item::new(key.clone(), rows::write("the workspaces of an object", &listed)?)
         }));
     }
     Ok(if writes.is_empty() { Attempt::Done(()) } else { Attempt::Write(writes, ()) })
+}
+
+/// The workspaces other than `workspace` that have this relation to each of the `wanted` objects.
+async fn others(
+    store: &dyn Store,
+    objects: &dyn Objects,
+    relation: Relation,
+    workspace: &WorkspaceId,
+    wanted: BTreeSet<Digest>,
+) -> Result<BTreeMap<Digest, BTreeSet<WorkspaceId>>, Error> {
+    let mut by_workspace: BTreeMap<WorkspaceId, Vec<Digest>> = BTreeMap::new();
+    for chunk in Vec::from_iter(wanted).chunks(MOST_KEYS) {
+        let items = store.get_all(&Vec::from_iter(chunk.iter().map(|object| relation.item_key(object)))).await?;
+        for (object, item) in chunk.iter().zip(items) {
+            let listed: Vec<WorkspaceId> = item.as_ref().map(rows::read).transpose()?.unwrap_or_default();
+            for other in listed.into_iter().filter(|other| other != workspace) {
+                by_workspace.entry(other).or_default().push(*object);
+            }
+        }
+    }
+
+    let mut found: BTreeMap<Digest, BTreeSet<WorkspaceId>> = BTreeMap::new();
+    for (position, (other, mut listed)) in by_workspace.into_iter().enumerate() {
+        if position < MOST_CONFIRMED {
+            keep_current(store, objects, relation, &other, &mut listed).await?;
+        }
+        for object in listed {
+            found.entry(object).or_default().insert(other.clone());
+        }
+    }
+    Ok(found)
 }
 
 /// The claims on objects of other workspaces than `workspace`, each with an owner.
@@ -100,58 +221,65 @@ pub(crate) async fn of_others(
     workspace: &WorkspaceId,
     claims: Vec<Claim>,
 ) -> Result<Vec<(Claim, WorkspaceId)>, Error> {
-    let wanted = Vec::from_iter(BTreeSet::from_iter(claims.iter().map(|claim| claim.object)));
-    let mut by_owner: BTreeMap<WorkspaceId, Vec<Digest>> = BTreeMap::new();
-    for chunk in wanted.chunks(MOST_KEYS) {
-        let items = store.get_all(&Vec::from_iter(chunk.iter().map(object_key))).await?;
-        for (object, item) in chunk.iter().zip(items) {
-            let owners: Vec<WorkspaceId> = item.as_ref().map(rows::read).transpose()?.unwrap_or_default();
-            for owner in owners.into_iter().filter(|owner| owner != workspace) {
-                by_owner.entry(owner).or_default().push(*object);
-            }
-        }
-    }
-    let mut owners: BTreeMap<Digest, WorkspaceId> = BTreeMap::new();
-    for (position, (owner, mut owned)) in by_owner.into_iter().enumerate() {
-        if position < MOST_CONFIRMED {
-            keep_current(store, objects, &owner, &mut owned).await?;
-        }
-        for object in owned {
-            owners.entry(object).or_insert_with(|| owner.clone());
-        }
-    }
-    Ok(claims.into_iter().filter_map(|claim| owners.get(&claim.object).map(|owner| (claim, owner.clone()))).collect())
+    let wanted = claims.iter().map(|claim| claim.object).collect();
+    let owners = others(store, objects, Relation::Owns, workspace, wanted).await?;
+    let with_owner = |claim: Claim| owners.get(&claim.object)?.first().map(|owner| (claim, owner.clone()));
+    Ok(claims.into_iter().filter_map(with_owner).collect())
 }
 
-/// Removes the objects that `owner` is known to have given up.
+/// The workspaces other than `workspace` that use the objects of `claims`, by address.
+pub(crate) async fn other_users(
+    store: &dyn Store,
+    objects: &dyn Objects,
+    workspace: &WorkspaceId,
+    claims: Vec<Claim>,
+) -> Result<BTreeMap<String, BTreeSet<WorkspaceId>>, Error> {
+    let wanted = claims.iter().map(|claim| claim.object).collect();
+    let users = others(store, objects, Relation::Uses, workspace, wanted).await?;
+    let mut by_address: BTreeMap<String, BTreeSet<WorkspaceId>> = BTreeMap::new();
+    for Claim { address, object } in claims {
+        if let Some(users) = users.get(&object) {
+            by_address.entry(address).or_default().extend(users.iter().cloned());
+        }
+    }
+    Ok(by_address)
+}
+
+/// Removes the objects that `workspace` is known to have given up.
 async fn keep_current(
     store: &dyn Store,
     objects: &dyn Objects,
-    owner: &WorkspaceId,
-    owned: &mut Vec<Digest>,
+    relation: Relation,
+    workspace: &WorkspaceId,
+    listed: &mut Vec<Digest>,
 ) -> Result<(), Error> {
-    match existing_workspace(store, owner).await {
-        Ok(None) => owned.clear(),
+    match existing_workspace(store, workspace).await {
+        Ok(None) => listed.clear(),
         Err(Error::Store(error)) => return Err(error.into()),
         Ok(Some(_)) | Err(_) => {
-            if let Some(run) = last_publisher(objects, owner).await?
-                && let Some(current) = list(objects, owner, &run).await?
+            // An adopted list is in no publication.
+            let adopted = match relation {
+                Relation::Owns => None,
+                Relation::Uses => last_indexed(store, relation, workspace).await?,
+            };
+            if let Some(run) = last_publisher(objects, workspace).await?.max(adopted)
+                && let Some(current) = relation.list(objects, workspace, &run).await?
             {
-                owned.retain(|object| current.contains(object));
+                listed.retain(|object| current.contains(object));
             }
         }
     }
     Ok(())
 }
 
-/// A resource of a run, and the other workspace that owned its object when the run was judged. It is stored beside the run, because
+/// A resource of a run, and the other workspace that owned or used its object when the run was judged. It is stored beside the run, because
 /// every reader of the run gets its record.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Match {
     /// The displayed address.
     pub address: String,
-    /// The owner.
+    /// The other workspace.
     pub workspace: WorkspaceId,
 }
 
@@ -163,18 +291,21 @@ impl Match {
 }
 
 /// The write that stores the matches of a run, if it has any.
-pub(crate) fn put_matches(run: &RunId, matches: &[Match]) -> Result<Option<Write>, Error> {
+pub(crate) fn put_matches(relation: Relation, run: &RunId, matches: &[Match]) -> Result<Option<Write>, Error> {
     if matches.is_empty() {
         return Ok(None);
     }
     let kept = matches.get(..MOST_MATCHES).unwrap_or(matches);
-    Ok(Some(Write::Put(Item::new(matches_key(run), rows::write("the owners of a run's objects", &kept)?))))
+    Ok(Some(Write::Put(Item::new(
+        relation.matches_key(run),
+        rows::write("the other workspaces of a run's objects", &kept)?,
+    ))))
 }
 
 /// The matches of a run.
 ///
 /// # Errors
 /// The table does not answer.
-pub async fn matches(store: &dyn Store, run: &RunId) -> Result<Vec<Match>, Error> {
-    Ok(store.get(&matches_key(run)).await?.as_ref().map(rows::read).transpose()?.unwrap_or_default())
+pub async fn matches(store: &dyn Store, relation: Relation, run: &RunId) -> Result<Vec<Match>, Error> {
+    Ok(store.get(&relation.matches_key(run)).await?.as_ref().map(rows::read).transpose()?.unwrap_or_default())
 }

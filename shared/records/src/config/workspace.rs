@@ -367,7 +367,7 @@ pub struct WorkspaceSpec {
     #[schemars(length(max = LONGEST_REVIEW_POLICY), pattern(r"^[^\u0000-\u0008\u000b-\u001f\u007f-\u009f]*$"))]
     pub review_policy: String,
     /// The Slack channel in which this workspace's runs are posted and can be approved. If omitted, they are not
-    /// posted. See docs/guides/slack.md.
+    /// posted. See docs/guides/approving.md#in-slack.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub slack: Option<SlackChannel>,
     /// The number of hours between scheduled drift checks. If omitted, no drift checks are scheduled.

@@ -147,6 +147,24 @@ pub fn objects_key(workspace: &WorkspaceId, run: &RunId) -> String {
     format!("outputs/{workspace}/{run}/objects.json")
 }
 
+/// The key of the [`PublishedResource`](plangate_base::outputs::PublishedResource)s after an apply: a JSON list.
+#[must_use]
+pub fn inventory_key(workspace: &WorkspaceId, run: &RunId) -> String {
+    format!("outputs/{workspace}/{run}/inventory.json")
+}
+
+/// The key of the identifiers that the workspace uses after an apply: a JSON list of digests.
+#[must_use]
+pub fn uses_key(workspace: &WorkspaceId, run: &RunId) -> String {
+    format!("outputs/{workspace}/{run}/uses.json")
+}
+
+/// The key of the same list for a plan in side-by-side mode. It counts only once the control plane has adopted it.
+#[must_use]
+pub fn planned_uses_key(workspace: &WorkspaceId, run: &RunId) -> String {
+    format!("projections/{workspace}/{run}.uses.json")
+}
+
 /// The key of a phase's log, or of its first part.
 #[must_use]
 pub fn log_key(workspace: &WorkspaceId, run: &RunId, phase: Phase) -> String {

@@ -1,11 +1,11 @@
-//! What the log of a failed phase contains for people who may read logs: the engine's first error, and what an apply has done before it.
+//! What the log of a failed phase contains for people who may read logs: the engine's errors, and what an apply has done before them.
 //! Everybody else reads the detail of the run's failure, which names the file, the line and the resource without the engine's text (`R54`).
 
 mod apply_progress;
-mod first_error;
+mod errors;
 
 pub use apply_progress::{ApplyProgress, Outcome, ResourceProgress};
-pub use first_error::FirstError;
+pub use errors::EngineErrors;
 
 use plangate_base::types::Phase;
 

@@ -3,6 +3,8 @@
 //! That is not always an applied one. A provider upgrade without changes is never applied, but the next apply writes the state
 //! with the new provider, and the former provider may be unable to read it.
 
+use std::collections::BTreeSet;
+
 use plangate_plan::setup::ProviderVersion;
 
 use crate::failure::FailureReason;
@@ -12,6 +14,11 @@ use crate::state::StateIdentity;
 
 /// What people are told if [`Run::returns_to_unreviewed`].
 pub const UNREVIEWED: &str = "plangate knows of no approval or review of the configuration that this returns to, so whoever proposed that configuration cannot approve the rollback";
+
+/// How many runs are read at once, and among how many applied and failed ones the default is searched.
+pub const PAGE: usize = 100;
+/// Drift checks can leave many runs without changes between two applies.
+pub const MAX_PAGES_WITHOUT_CHANGES: usize = 20;
 
 /// The applies around a rollback.
 #[derive(Debug, Clone, Copy)]
@@ -39,6 +46,29 @@ impl<'r> Applies<'r> {
         let is_after_former = |run: &Run| former.is_none_or(|former| former.fence < run.fence);
         let undone = applies.iter().copied().find(|run| is_after_former(run) && !is_other(run)).unwrap_or(last);
         Some(Self { last, undone, former })
+    }
+
+    /// The runs to which a rollback can return by default, the best first: the newest configuration that matched, and among those one
+    /// whose providers can certainly read the state. `without_changes` are the runs with that status, newest first.
+    #[must_use]
+    pub fn candidates(&self, without_changes: &'r [Run]) -> Vec<&'r Run> {
+        // Only the last plan of a pull request can be what was merged.
+        let mut pull_requests = BTreeSet::new();
+        let matched = without_changes.iter().filter(|run| {
+            self.has_matched_between(run) && run.pull_request_id().is_none_or(|id| pull_requests.insert(id))
+        });
+
+        // The apply itself has an approval.
+        let applied_or = |run| self.former.filter(|former| former.has_configuration_of(run)).unwrap_or(run);
+        let mut candidates = Vec::from_iter(matched.map(applied_or).chain(self.former));
+        candidates.sort_by_key(|run| run.providers_older_than(self.last).next().is_some());
+        candidates
+    }
+
+    /// Whether the runs without changes are known as far back as they matter, if `oldest` is the last that was read.
+    #[must_use]
+    pub fn is_reached_by(&self, oldest: Option<&Run>) -> bool {
+        self.former.zip(oldest).is_some_and(|(former, oldest)| oldest.id < former.id)
     }
 
     /// Whether `run` has found no changes in a state between the former apply and the one that is undone.
@@ -89,6 +119,15 @@ impl Run {
     pub fn has_matched_without_apply(&self) -> bool {
         let is_proposed = matches!(self.origin, Origin::Person | Origin::Ci);
         self.status == Status::NoChanges && self.options.is_default() && is_proposed && !self.is_beside()
+    }
+
+    /// Whether one of the [`Applies::candidates`] may be chosen. `merged` is whether its pull request was, if that is known.
+    #[must_use]
+    pub fn can_be_default_of_rollback(&self, merged: Option<bool>, is_purged: bool) -> bool {
+        match self.status {
+            Status::Applied => merged != Some(false),
+            _ => (self.pull_request_id().is_none() || merged == Some(true)) && !is_purged,
+        }
     }
 
     /// Whether the run is a rollback to a configuration that was neither applied nor reviewed.

@@ -1,6 +1,7 @@
 //! The status of a run in words for people. Every surface uses these words, and adds its own details and markup.
 
 use crate::run::Run;
+use crate::run::drift::DriftStatus;
 use crate::run::lifecycle::Status;
 
 /// The state of a run or a workspace, the most urgent first.
@@ -70,6 +71,9 @@ impl Run {
                 "waiting for Fargate capacity".to_owned()
             }
             Status::Proposed if !self.after.is_empty() => format!("waiting for {}", self.earlier_names()),
+            Status::Planned if matches!(self.drift, Some(DriftStatus::Found { .. } | DriftStatus::Standing { .. })) => {
+                "drift found".to_owned()
+            }
             status => status.in_words().to_owned(),
         }
     }
