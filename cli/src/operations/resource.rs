@@ -55,6 +55,7 @@ fn facts(resource: &ResourceAnswer) -> String {
     };
     let state = match &resource.published_by {
         Some(run) => format!("as of {run}"),
+        None if resource.redaction_remark().is_some() => "as of its runs".to_owned(),
         None => "no longer in the state".to_owned(),
     };
     let rows = [
@@ -62,6 +63,7 @@ fn facts(resource: &ResourceAnswer) -> String {
         ("workspace", Some(format!("{}, {state}", resource.workspace_name))),
         ("id", resource.id.clone()),
         ("arn", resource.arn.clone()),
+        ("note", resource.redaction_remark().map(str::to_owned)),
         ("used by", listed(&resource.used_by)),
         ("also used in", listed(&resource.used_in)),
     ];

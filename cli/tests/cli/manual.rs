@@ -8,7 +8,7 @@ use crate::runs::{answer, projection, run_id};
 #[test]
 fn a_page_is_found_by_its_path_or_its_name_and_the_index_by_none() {
     let page = run(None, &["docs", "docs/guides/approving.md"], &[]);
-    assert_eq!((page.code, page.out.starts_with("# Approve in Slack"), page.err.as_str()), (0, true, ""), "{page:?}");
+    assert_eq!((page.code, page.out.starts_with("# Approve a run"), page.err.as_str()), (0, true, ""), "{page:?}");
     for name in ["approving", "guides/approving.md", "docs/guides/approving.html", "(docs/guides/approving.md)."] {
         assert_eq!(run(None, &["docs", name], &[]).out, page.out, "{name}");
     }
@@ -19,9 +19,9 @@ fn a_page_is_found_by_its_path_or_its_name_and_the_index_by_none() {
 
 #[test]
 fn an_unknown_section_gives_the_whole_page_and_an_unknown_page_an_error() {
-    let said = run(None, &["docs", "slack#nothing"], &[]);
+    let said = run(None, &["docs", "approving#nothing"], &[]);
     assert!(
-        said.code == 0 && said.out.starts_with("# Approve in Slack") && said.err.contains("no section `nothing`"),
+        said.code == 0 && said.out.starts_with("# Approve a run") && said.err.contains("no section `nothing`"),
         "{said:?}"
     );
     for name in ["nothing", "docs/../local/README.md", ""] {

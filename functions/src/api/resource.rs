@@ -70,7 +70,7 @@ pub(crate) async fn read(
     let (resource, published_by) = published.unzip();
     let history = History::read(context, caller, &workspace, address, cursor).await?;
     if resource.is_none() && cursor.is_empty() && history.is_empty() {
-        let message = "the workspace has no resource with this address, and no apply has changed one";
+        let message = "the workspace has no resource with this address, and no apply has changed one. `plangate state list` prints all addresses";
         return Err(Refusal::new(Reason::NotFound, message).into());
     }
 

@@ -33,7 +33,9 @@ pub fn taken_away(
     }
     let disabled = harm::check(document, &ResolvedPolicies::default(), policy, &mut Vec::new());
     let is_routine = |row: &Row<'_>| {
-        is_disposable_type(&row.kind) || is_planned_revision(row) || is_planned_release_replacement(row)
+        row.actions.replaces() && is_disposable_type(&row.kind)
+            || is_planned_revision(row)
+            || is_planned_release_replacement(row)
     };
     let is_taken =
         |row: &&Row<'_>| row.actions.destroys() && !is_routine(row) || disabled.contains(row.address.as_ref());

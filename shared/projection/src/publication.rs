@@ -58,7 +58,7 @@ pub(super) fn redact_address(address: &str, search: &SecretSearch) -> Option<Str
     let resource = address.strip_prefix(module)?.strip_suffix(key)?;
 
     let has_secret = Value::of_document(key).is_some_and(|key| key.texts().any(|text| search.is_in(text)));
-    let key = if has_secret { REDACTED_KEY } else { key };
+    let key = &if has_secret { REDACTED_KEY.to_owned() } else { as_in_plans(key) };
     // The module path is searched as one text, so everything from its first key on is redacted.
     Some(
         match module
@@ -69,6 +69,18 @@ pub(super) fn redact_address(address: &str, search: &SecretSearch) -> Option<Str
             None => [module, resource, key].concat(),
         },
     )
+}
+
+/// A state has an instance key as JSON, with `<` escaped. An address in a plan has it as a string of HCL.
+fn as_in_plans(key: &str) -> String {
+    let parsed = Value::of_document(key);
+    let Some(text) = parsed.as_ref().and_then(|key| key.element(0)?.text()) else { return key.to_owned() };
+    let escape = |letter: char| match letter {
+        '"' | '\\' | '\n' | '\r' | '\t' => letter.escape_default().to_string(),
+        _ if letter.is_control() => format!("\\u{:04x}", u32::from(letter)),
+        _ => letter.to_string(),
+    };
+    format!("[\"{}\"]", text.chars().map(escape).collect::<String>().replace("${", "$${").replace("%{", "%%{"))
 }
 
 #[cfg(test)]
@@ -141,6 +153,18 @@ mod tests {
             r#"module.m["(sensitive)"].t.c"#,
         ];
         assert_eq!(publish(&json!({}), &RedactionPolicy::default()).1, expected);
+    }
+
+    #[test]
+    fn an_instance_key_is_written_as_in_a_plan() {
+        for (stored, planned) in [
+            (r#"["R\u0026D \u003cé\u003e"]"#, r#"["R&D <é>"]"#),
+            (r#"["\"${a}\\\n"]"#, r#"["\"$${a}\\\n"]"#),
+            ("[1]", "[1]"),
+            ("", ""),
+        ] {
+            assert_eq!(as_in_plans(stored), planned);
+        }
     }
 
     #[test]

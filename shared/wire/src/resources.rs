@@ -75,6 +75,16 @@ pub struct ResourceHistoryEntry {
     pub projection: Option<Box<RawValue>>,
 }
 
+impl ResourceAnswer {
+    /// What people are told if the address has a redacted instance key.
+    #[must_use]
+    pub fn redaction_remark(&self) -> Option<&'static str> {
+        let remark =
+            "Its instance key is redacted, so plangate cannot tell which runs and which id belong to this instance.";
+        self.address.contains("[\"(sensitive").then_some(remark)
+    }
+}
+
 impl ResourceHistoryEntry {
     /// Says who approved the run.
     #[must_use]

@@ -31,6 +31,10 @@ resource "terraform_data" "host" {
 resource "terraform_data" "client" {
   %s = "db://${nonsensitive(var.database_password)}"
 }
+
+resource "terraform_data" "team" {
+  for_each = toset(["R&D <$${x}> \\"é\\""])
+}
 """
 
 
@@ -105,6 +109,8 @@ def test_three_typos_a_running_apply_and_who_opened_port_22(world, workspace):
 
         shown = world.person("alice").cli("state", "show", shop.name, "terraform_data.firewall").json
         assert (shown["id"], [(each["run"], each["approvers"]) for each in shown["changes"]]) == (identity, [(opened.id, ["bob"]), (run.id, ["bob"])])
+        team, = (each for each in world.person("alice").cli("state", "list", shop.name).json if ".team" in each)
+        assert [each["run"] for each in world.person("alice").cli("state", "show", shop.name, team).json["changes"]] == [run.id]
         world.person("bob").cli("state", "show", shop.name, "terraform_data.firewall", expect=3)
 
         browser.open(link(world.admin))

@@ -3,8 +3,10 @@
 use askama::Template;
 use askama::filters::HtmlSafe;
 use plangate_base::display::inert;
+use plangate_base::ids::WorkspaceId;
 use plangate_page::Badge;
 use plangate_plan::actions::Actions;
+use plangate_plan::address::is_managed;
 use plangate_projection::ProjectionView;
 use plangate_records::run::Run;
 use plangate_records::run::engine_log::{ApplyProgress, Outcome, ResourceProgress};
@@ -12,6 +14,9 @@ use plangate_records::run::wording::State;
 
 use super::log_access::LogAccess;
 use super::phase_log::PhaseLog;
+use super::words::Link;
+use crate::api::resource::may_read_resources;
+use crate::console::visit::Visit;
 
 /// The most resources that are listed.
 const LISTED: usize = 500;
@@ -30,6 +35,8 @@ impl HtmlSafe for Progress {}
 
 struct Row {
     address: String,
+    /// The page of the resource, for a person who may read it.
+    path: Option<String>,
     action: String,
     state: Option<Badge>,
     seconds: Option<u32>,
@@ -37,7 +44,12 @@ struct Row {
 
 impl Progress {
     /// `None` if the run has no apply that changes resources.
-    pub(super) fn of(run: &Run, planned: &ProjectionView<'_>, log: Option<&PhaseLog>) -> Option<Self> {
+    pub(super) fn of(
+        visit: &Visit<'_>,
+        run: &Run,
+        planned: &ProjectionView<'_>,
+        log: Option<&PhaseLog>,
+    ) -> Option<Self> {
         let has_ended = run.status.is_terminal();
         if run.apply.is_none() || ApplyProgress::default().resources(planned, has_ended).is_empty() {
             return None;
@@ -60,16 +72,17 @@ impl Progress {
             Outcome::NotBegun => 2,
             Outcome::Done => 3,
         });
+        let linked = Some(&run.workspace).filter(|workspace| has_ended && may_read_resources(visit.caller, workspace));
         Some(Self {
             remark: None,
-            rows: resources.iter().take(LISTED).map(row).collect(),
+            rows: resources.iter().take(LISTED).map(|resource| row(resource, linked)).collect(),
             done: resources.iter().filter(|one| one.outcome == Outcome::Done).count(),
             total: resources.len(),
         })
     }
 }
 
-fn row(resource: &ResourceProgress<'_>) -> Row {
+fn row(resource: &ResourceProgress<'_>, linked: Option<&WorkspaceId>) -> Row {
     let state = match resource.outcome {
         Outcome::NotBegun => None,
         Outcome::InProgress => Some((State::Running, "in progress")),
@@ -87,6 +100,9 @@ fn row(resource: &ResourceProgress<'_>) -> Row {
     };
     Row {
         address: inert(resource.address),
+        path: linked
+            .filter(|_| is_managed(resource.address))
+            .map(|workspace| Link::resource(workspace.as_str(), resource.address).path),
         action,
         state: state.map(|(state, text)| Badge::new(state, text)),
         seconds: resource.seconds,

@@ -102,7 +102,7 @@ pub(in crate::console) async fn page(visit: &Visit<'_>, id: &str) -> Result<Answ
             .filter(|log| visit.enabled.logs && is_growing(run, log.phase))
             .and_then(|log| tail(run, log)),
         logs: linked_logs(visit, run),
-        progress: plan.as_ref().and_then(|plan| Progress::of(run, plan, log.as_ref())),
+        progress: plan.as_ref().and_then(|plan| Progress::of(visit, run, plan, log.as_ref())),
         findings: Findings::new(&summary.facts).linked(&links),
         diff: summary.overview.as_ref().map(|overview| Diff::new(overview).linked(&links)),
         digest,

@@ -29,7 +29,7 @@ impl World {
         self.plan(&id, changes).await;
         edit_run(&self.store, &id, |run| {
             begin_apply(run);
-            let state = |serial: u8| json!({ "kind": "present", "lineage": "l", "serial": serial, "digest": run.bundle.digest });
+            let state = |serial: u8| json!({ "state": "present", "version_id": "v", "lineage": "l", "serial": serial, "digest": run.bundle.digest });
             let apply = run.apply.as_mut().unwrap();
             apply.state_before = serde_json::from_value(state(number - 1)).unwrap();
             apply.state_after = serde_json::from_value(state(number)).unwrap();
