@@ -29,28 +29,27 @@ def test_the_guides_judge_recorded_plans(tmp_path):
         """Without the lines on standard error that name the provider and the digest of the policy."""
         return "".join(line for line in transcript.splitlines(keepends=True) if not line.startswith(("provider aws: ", "policy sha256:")))
 
+    def findings(transcript):
+        return excerpt(transcript, "  (HIGH|MEDIUM) ", r" {14}\w")
+
     shutil.copytree(ROOT / "examples", tmp_path / "checkout/examples")
     checkout = Terminal(tmp_path / "checkout")
     guard = "plangate guard plan.json --policy policy.yaml"
     with Examples("plans") as examples:
-        examples.console("overwrite", judged(checkout.run("plangate guard examples/second-policy/plan.json --policy examples/policy.json", expect=3)))
         reviewed = checkout.run("plangate review examples/second-policy/plan.json")
         examples.console("review", reviewed)
         examples.console("first-screen", excerpt(reviewed, "  HIGH ", r" +aws_\S+ at "))
-        examples.console("guard", judged(beside("customers/dangerous/no backups").run(guard, expect=3)))
+        examples.console("guard", findings(beside("customers/dangerous/no backups").run("plangate review plan.json --policy policy.yaml")))
 
         replaced = beside("customers/dangerous/database replaced")
-        examples.console("may-fail", excerpt(replaced.run(guard, expect=3), "Requires manual approval", " "))
-        examples.console("remains", excerpt(replaced.run("plangate project plan.json"), r"-/\+ ", r" +\(remains\)"))
+        examples.console("may-fail", findings(replaced.run("plangate review plan.json")))
 
         password = beside("customers/person/another password")
         examples.console("masking", excerpt(password.run("plangate review plan.json"), "  ~ ", " +~ password", "1 change", "  aws_db", "    OpenTofu"))
-        examples.console("plan-json", password.run(
-            "plangate project plan.json --plan-json | jq '.resource_changes[0].change.after | {identifier, password}'"))
 
-        tags, = blocks("guides/custom-rules.md", "rego")
+        tags, = blocks("guides/policies.md", "rego")
         alarm = beside("customers/routine/little free storage", {"tags.rego": tags})
-        examples.console("own-rule", judged(alarm.run("plangate guard plan.json --policy tags.rego", expect=3)))
+        examples.console("own-rule", findings(alarm.run("plangate review plan.json --policy tags.rego")))
         part = "own_rules:\n  modules:\n    tags.rego: |\n" + "".join(f"      {line}\n" for line in tags.splitlines())
         examples.given("own-rules-policy", "yaml", part)
         alarm.write({"policy.yaml": with_part(part)})
@@ -73,7 +72,7 @@ def with_part(part):
     return json.dumps({**policy, "spec": policy["spec"] | yaml.safe_load(part)})
 
 
-@pytest.mark.parametrize("part", [*PARTS, *blocks("guides/variants.md", "yaml")], ids=lambda part: part.partition(":")[0])
+@pytest.mark.parametrize("part", [*PARTS, *blocks("guides/reviewer.md", "yaml")], ids=lambda part: part.partition(":")[0])
 def test_each_part_of_a_policy_in_the_guides_is_valid(tmp_path, part):
     terminal = Terminal(tmp_path)
     policy = yaml.safe_load(POLICY)
@@ -90,7 +89,7 @@ def test_the_guides_custom_rule_denies_a_moved_resource_only_without_its_tag(tmp
     change = {"actions": actions, "before": before, "after": before if actions == ["no-op"] else {**before, "delay_seconds": 5}}
     queue = {"address": "aws_sqs_queue.jobs", "previous_address": "aws_sqs_queue.old", "mode": "managed", "type": "aws_sqs_queue", "name": "jobs",
              "provider_name": "registry.opentofu.org/hashicorp/aws", "change": {**change, "after_unknown": {}, "before_sensitive": {}, "after_sensitive": {}}}
-    rule, = blocks("guides/custom-rules.md", "rego")
+    rule, = blocks("guides/policies.md", "rego")
     terminal = Terminal(tmp_path)
     terminal.write({"tags.rego": rule, "plan.json": json.dumps({"format_version": "1.2", "terraform_version": "1.11.5", "resource_changes": [queue]})})
 

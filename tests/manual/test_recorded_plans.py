@@ -3,11 +3,9 @@
 import difflib
 import json
 import re
-import shutil
 
 import pytest
 
-from local.stack import ROOT
 from tests.corpus import rows
 from tests.corpus.cases import WORKSPACES, Case
 from tests.manual.examples import Examples
@@ -20,11 +18,10 @@ def plans():
 
 
 def with_plan(plans, what, folder):
-    """The case, and a terminal in a folder with its plan and the example policy."""
+    """The case, and a terminal in a folder with its plan."""
     case, = (case for case in plans if case.what == what and case.label != "reverse")
     terminal = Terminal(folder)
     terminal.write({"plan.json": json.dumps(plans[case])})
-    shutil.copy(ROOT / "examples/policy.json", folder)
     return case, terminal
 
 
@@ -34,11 +31,11 @@ def test_an_open_port_is_a_finding(plans, tmp_path):
     difference = "\n".join(difflib.unified_diff(before.splitlines(), case.text.splitlines(), n=6))
     with Examples("findings") as examples:
         examples.given("edit", "diff", re.search(r'^ resource .*?^ }', difference, re.S | re.M)[0])
-        examples.console("guard", alice.run("plangate guard plan.json --policy policy.json", expect=3))
+        examples.console("guard", alice.run("plangate review plan.json"))
 
 
 def test_a_change_by_hand_is_drift(plans, tmp_path):
     case, alice = with_plan(plans, "retention shortened by hand", tmp_path)
     with Examples("drift") as examples:
         examples.given("by-hand", "sh", f"aws {WORKSPACES[case.workspace]['by hand']}")
-        examples.console("plan", alice.run("plangate project plan.json"))
+        examples.console("plan", alice.run("plangate review plan.json"))
