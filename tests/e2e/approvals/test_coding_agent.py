@@ -11,7 +11,7 @@ from people import Person
 from runs import ACTIONS
 from test_unlock import OUTSIDE, lock_of, put_lock
 
-GUIDE = sections("coding-agents.md")
+GUIDE = sections("reviewer.md", within="Let a coding agent propose changes")
 NAME = "coding-agent"
 FORBIDDEN = (403, {"message": "Forbidden"})  # the answer of API Gateway, before plangate sees the request
 

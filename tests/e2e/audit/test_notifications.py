@@ -10,7 +10,7 @@ from patience import wait_until
 
 from local.stack import ACCOUNT, REGION, ROOT
 
-DOCUMENT = (ROOT / "docs/guides/events.md").read_text()
+DOCUMENT = (ROOT / "docs/guides/api.md").read_text().split("\n## Receive run events")[1]
 EXAMPLE, *PATTERNS = (json.loads(block) for block in re.findall(r"^```json\n(.+?)^```", DOCUMENT, re.S | re.M))
 ASKED = ["proposed", "planning", "evaluating", "awaiting_approval"]
 

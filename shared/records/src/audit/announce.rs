@@ -206,7 +206,8 @@ mod tests {
 
     #[test]
     fn the_documentation_has_every_detail_type_and_field() {
-        let document = include_str!("../../../../docs/guides/events.md");
+        let page = include_str!("../../../../docs/guides/api.md");
+        let (_, document) = page.split_once("## Receive run events").unwrap();
         for status in Status::ALL {
             assert!(document.contains(&format!("`{}`", detail_type(*status))), "{status}");
         }
