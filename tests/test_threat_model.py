@@ -1,4 +1,4 @@
-"""The threat model in docs/operate/threat-model.md: every row says how an attack ends, and each test that tests/attacks.json names for it exists."""
+"""docs/operate/threat-model.md and tests/attacks.md: every row says how an attack ends, and each test that tests/attacks.json names for it exists."""
 
 import json
 import pathlib
@@ -6,14 +6,14 @@ import re
 
 ROOT = pathlib.Path(__file__).parents[1]
 MODEL = (ROOT / "docs/operate/threat-model.md").read_text()
+ATTACKS = (ROOT / "tests/attacks.md").read_text()
 SHOWN = json.loads((ROOT / "tests/attacks.json").read_text())
 NAMED = [name for attacks in SHOWN.values() for tests in attacks.values() for name in tests]
 
 
 def test_every_attack_has_its_end_and_a_test_that_shows_it():
-    risks, attacks = MODEL.split("## Attacks")
-    sections = re.findall(r"^\*\*(A compromised control plane)\*\*$(.*?)(?=^\*\*)", risks, re.M | re.S)
-    sections += re.findall(r"^### (.+?)$(.*?)(?=^##|\Z)", attacks, re.M | re.S)
+    sections = re.findall(r"^### (A compromised control plane)$(.*?)(?=^##)", MODEL, re.M | re.S)
+    sections += re.findall(r"^## (.+?)$(.*?)(?=^##|\Z)", ATTACKS, re.M | re.S)
     assert len(sections) == 18
     rows = {title: re.findall(r"^\| (?!attack |an attacker has )([^|]+)(?: \| [^|]+)+ \|$", section, re.M) for title, section in sections}
     assert rows == {title: list(attacks) for title, attacks in SHOWN.items()}, "a row lacks a test, or a test its row"
