@@ -1,7 +1,9 @@
 //! The schemas of providers, recorded once and replayed to `show`, which otherwise hashes and starts each provider only to ask for them.
 //!
 //! A schema decides what is marked as sensitive, and the `show` of an apply checks what the code of the plan has reported. So only the
-//! apply role stores a recording, and only in the workspace's own bucket (docs/decisions/recorded-schemas.md).
+//! apply role stores a recording, and only in the workspace's own bucket.
+//! The bucket's name comes from the runner's own role, because the control plane could put another one into the work
+//! order.
 
 pub(crate) mod excerpt;
 pub(crate) mod recorder;

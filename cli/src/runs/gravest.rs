@@ -2,6 +2,9 @@
 //!
 //! A record has the severities, but only the reason and the place of each finding. The headline needs the redacted plan, which is read
 //! only for runs that await approval or have a critical or high finding.
+//!
+//! A headline in the record would put values into the audit log, and one from the API would make every client wait for
+//! redacted plans.
 
 use std::collections::BTreeMap;
 

@@ -2,6 +2,10 @@
 //!
 //! Its routes have no authentication by IAM. Each page gets the [`Caller`](plangate_control::access::Caller) of its session, and reads
 //! with the code of the API, so both make the same checks (`R48`).
+//!
+//! It has its own HTTP API, so no other function receives its cookies. Forms also need the console's `Origin`: the API
+//! Gateway URLs of all AWS accounts share a parent domain, so `SameSite` is not enough. Pages are rendered on the
+//! server, so the browser holds no AWS credentials.
 
 mod act;
 mod action_form;

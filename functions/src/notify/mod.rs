@@ -1,5 +1,7 @@
 //! The function `notify`: messages in Slack about runs, pauses, drift, state changes and changes of the configuration, and private ones. It follows the table's stream,
 //! so no step of a run waits for Slack or fails with it.
+//!
+//! It takes the lease of a message before it reads the run, so an older status never overwrites a newer one.
 
 use plangate_base::ids::{ChangeId, RunId};
 use plangate_base::time::Timestamp;

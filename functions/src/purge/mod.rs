@@ -3,6 +3,8 @@
 //!
 //! Only its role may delete. API Gateway calls it with the identity that IAM has authenticated, so no other function can have a bundle
 //! deleted.
+//! A stolen role of `api` could otherwise remove the evidence of what was proposed. The administrator's role is a
+//! setting of this function, because `api` can write the principals and grants in the table.
 
 use std::sync::LazyLock;
 

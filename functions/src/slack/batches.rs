@@ -2,6 +2,7 @@
 //!
 //! Slack waits three seconds, which is too short for 100 runs. So the function passes Slack's request on to a second invocation of
 //! itself. That one checks the signature and the person again, and has no other source of trust.
+//! A stream or a queue would give another IAM role the power to approve.
 
 use std::collections::BTreeMap;
 

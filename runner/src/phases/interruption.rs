@@ -1,4 +1,8 @@
 //! A person's request to interrupt the apply. It is an object in the exchange bucket, and only its existence counts.
+//!
+//! The engine gets at most one signal, because it exits without saving the state after a second one. Before its first
+//! resource a signal is not enough: Terraform 1.15.5 prints "Stopping operation", and then applies the whole plan. So
+//! an engine that has reported no resource yet is killed.
 
 use std::sync::mpsc::{RecvTimeoutError, channel};
 use std::time::Duration;

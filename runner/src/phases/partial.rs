@@ -1,4 +1,8 @@
 //! The addresses of a partial plan. OpenTofu's plan document does not reveal them, so they are in the plan file, which signed approvals cover.
+//! Otherwise a compromised control plane could have people sign what looks like a full plan. An address that matches
+//! nothing is not an error, because the old address of a moved resource is in neither the plan nor the state.
+//! OpenTofu's partial apply can change an output that its plan does not list, and Terraform's leaves it outdated, so a
+//! partial apply publishes no changed outputs.
 
 use plangate_base::types::PlanOptions;
 use plangate_records::failure::FailureReason;

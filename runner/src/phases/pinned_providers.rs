@@ -3,6 +3,8 @@
 //! The bundle's lock file pins what the configuration needs. The state can need more, for instance to destroy the last `random_id`. That
 //! comes from the lock file of the last apply, which only the apply role can store. `init` gets both and drops the unused entries. It
 //! starts no provider, so one that it adds is refused before it runs.
+//!
+//! The runner cannot look up what a state needs, because the state can be encrypted.
 
 use std::fs;
 use std::io::{ErrorKind, Write as _};

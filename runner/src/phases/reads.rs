@@ -1,4 +1,6 @@
 //! The outputs of other workspaces that a phase reads. The order has their values, and each workspace's own apply role vouches for them.
+//!
+//! All workspaces can read the digest that vouches, so it is salted with the state's lineage against guessing.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;

@@ -2,6 +2,9 @@
 //!
 //! Nobody trusts the bucket: each package is compared with the lock file before the engine can see it. Whatever is missing, damaged or out of
 //! reach there is installed as if the bucket kept nothing.
+//!
+//! A cache for all workspaces would save downloads, but would expose private providers, and let any workspace send data
+//! to any other.
 
 use std::collections::BTreeMap;
 use std::ffi::OsString;

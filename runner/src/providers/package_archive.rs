@@ -1,5 +1,7 @@
 //! A provider's package as one archive (`.tar.zst`): its regular files, and nothing else. Whatever an archive contains, unpacking it writes
 //! only below the given folder, and only so much.
+//!
+//! Hashing in a second thread would gain nothing, because a task has one CPU by default.
 
 use std::fs::{self, File};
 use std::io::{self, Read, Write};

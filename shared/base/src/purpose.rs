@@ -2,6 +2,7 @@
 //!
 //! The proposer's machine reports all of this, and nobody verifies it. It is only shown to people: no rule and no reviewer gets
 //! it.
+//! A proposer could otherwise use it for prompt injection.
 
 use std::fmt;
 

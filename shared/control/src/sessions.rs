@@ -2,6 +2,9 @@
 //!
 //! Every function can read the table, so it has only digests of secrets. A session names an identity and no rights: these are read at each
 //! request. DynamoDB deletes ended items late, so each reader compares the time.
+//!
+//! Signed cookies would need a key, and could be neither revoked nor limited to one use. A used link that is opened in
+//! another browser ends its session, because one of the two people may have stolen it.
 
 use plangate_base::digest::Digest;
 use plangate_base::ids::Person;

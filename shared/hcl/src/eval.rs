@@ -4,7 +4,11 @@
 //! result can be. It also carries taint labels ([`ValueOrigin`]) for the inputs that can influence the result.
 //!
 //! Implement [`EvalContext`] to resolve references, then call [`EvalScope::evaluate`].
-//! docs/decisions/one-evaluator.md has an example.
+//! docs/develop/architecture.md#one-hcl-evaluator has an example.
+//!
+//! Two assumptions are unproven. A function does not produce `..` from strings without it, although `replace(".x.",
+//! "/x/", "")` does. And an unknown part of a string does not start with a combining accent. When you add a function,
+//! add it to `eval/tests/generator.rs`, whose expressions are compared with the real engine.
 
 mod conversion;
 mod functions;

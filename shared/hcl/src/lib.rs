@@ -7,7 +7,7 @@
 //! ```
 //!
 //! The crate does no I/O. A configuration can contain secrets, so neither a [`SyntaxError`] nor the `Debug` output of
-//! a [`Body`] quotes it. docs/decisions/hcl-parser.md explains why plangate has its own parser.
+//! a [`Body`] quotes it. docs/develop/architecture.md#an-hcl-parser-of-its-own explains why plangate has its own parser.
 //!
 //! # Example
 //!

@@ -1,4 +1,8 @@
 //! Origins: the resources of the same plan from which the unknown values of a projection come. They exist since rules 4.
+//!
+//! `PATH (reference)` is proven to be exactly that reference. `PATH (made from)` only mentions it, and `PATH (refers
+//! to)` takes its place if the configuration files were not read. The entries have the shape of attributes, so that
+//! older CLIs can show and sign them.
 
 use std::borrow::Cow;
 use std::cell::LazyCell;

@@ -1,4 +1,7 @@
 //! The published part of a state: its outputs without secrets, and the addresses of its resources.
+//!
+//! An output that contains a secret is left out completely, because a reader would otherwise apply a partly redacted
+//! value.
 
 use plangate_base::digest::Digest;
 use plangate_base::outputs::{OUTPUTS_LIMIT, Output, Outputs, Withheld};

@@ -1,4 +1,7 @@
 //! Finds copies of secrets in a text: plain, escaped, wrapped over lines, or encoded.
+//!
+//! There are too many ways to escape and indent a secret to search for each. So the search removes escapes and line
+//! breaks from the text instead.
 
 pub(crate) mod encodings;
 pub(crate) mod layers;

@@ -2,6 +2,10 @@
 //!
 //! The search finds a copy such as `"Bearer ${var.token}"`, but not `upper(var.token)`, whose place has to be marked instead. Every
 //! operation that is not known to copy counts as computing, so the analysis can find too many places and never too few.
+//!
+//! Declaring each variable with a workspace secret `sensitive` would change the plan, and fail it if an output or a
+//! `for_each` uses the variable. Tainting every result of a resource would redact harmless values such as a database's
+//! endpoint.
 
 mod blocks;
 mod configuration;

@@ -1,4 +1,6 @@
 //! The break-glass script. Its text is always the same; variables at its head contain the names of the workspace.
+//!
+//! The API may be down, so the script reads the other settings from the work order of an apply, directly from S3.
 
 use super::target::{SecondFactor, Target};
 use crate::format::quoted_for_shell;

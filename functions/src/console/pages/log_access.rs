@@ -1,4 +1,7 @@
 //! Decides whether text of a log may be on a page (`R29`).
+//!
+//! The redaction of logs has limits. So only the console shows their text, to people who can read the log through the
+//! API anyway. Slack, comments and signed links have unknown readers, and only link to it.
 
 use plangate_base::types::Phase;
 use plangate_control::Error;

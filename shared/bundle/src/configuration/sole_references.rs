@@ -1,6 +1,10 @@
 //! Proves that an unknown value of a plan is one reference alone, or that its argument is null.
 //!
 //! The HCL evaluator does the work. Each attribute of a resource is a symbol to it, and a proof is a result that still is that symbol.
+//!
+//! The plan's own `references` prove nothing: `x.json` and `replace(x.json, "Deny", "Allow")` have the same list. A
+//! data source that depends on a file or the environment gets no proof, because the apply evaluates its arguments again
+//! and does not compare them with the plan.
 
 mod module_instance;
 mod modules;

@@ -3,6 +3,9 @@
 //! A saved plan has the configuration of its providers, so both phases get the same blocks. A profile can differ between them, because the
 //! provider looks it up when it starts. A role can be any expression, so an override file lets the engine itself compare it with the mapped
 //! ones. A provider that fits one gets a profile in place of its blocks, and any other keeps its arguments.
+//!
+//! A local STS endpoint would need no override file, but would break the tokens of EKS and Vault, which are signed
+//! requests to STS.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,4 +1,7 @@
 //! Canceling a run before it is applied.
+//!
+//! A run that is planning keeps the workspace lock until its task has stopped. Otherwise the next run would start while
+//! that task is still working.
 
 use plangate_base::ids::RunId;
 use plangate_records::audit::EventKind;

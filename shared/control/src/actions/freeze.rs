@@ -5,6 +5,9 @@
 //! workspace's lock unchanged, which raises its version, so a step that read the lock before fails its transaction and reads
 //! again. (3) Return success. No transaction checks the item itself, because the transactions of all workspaces would contend
 //! for it.
+//!
+//! The list of workspaces has its own partition, because step 2 needs a consistent read and an index can lag. Approvals
+//! stay valid, or a short freeze would force people to plan and approve again.
 
 use futures_util::stream::{self, StreamExt as _, TryStreamExt as _};
 use plangate_base::ids::WorkspaceId;

@@ -1,4 +1,6 @@
 //! Interrupting an apply. The request is an object that the runner looks for, so the API needs no right on tasks or states (`R17`).
+//! Stopping the task would also be unsafe: ECS kills the engine two minutes later, even if it is still waiting for a
+//! resource.
 
 use plangate_base::ids::RunId;
 use plangate_base::record_format::Feature;

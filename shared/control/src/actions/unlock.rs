@@ -1,5 +1,9 @@
 //! Proposing to remove the lock of a state. It is an applicable run, so it has the workspace's lock, the approvals and the signed order of
 //! an apply. While it holds that lock, no other task of plangate can hold the lock of the state.
+//!
+//! plangate does not try to recognize a lock that its own task left behind: a killed task reports no lock ID, and the
+//! holder's name cannot be verified. The audit log has a separate event for an unlock, because reports take every other
+//! applied run as proof that the infrastructure matched the configuration.
 
 use plangate_base::digest::Digest;
 use plangate_base::ids::WorkspaceId;

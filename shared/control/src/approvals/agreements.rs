@@ -1,5 +1,8 @@
 //! Approvals of runs for which the policy asks for several people or for a group. The approval that completes the number is the
 //! decision (`R46`); those before it are agreements.
+//!
+//! The API answers an agreement with the error `approvals-missing`, so that a client which takes HTTP 200 for "decided"
+//! keeps waiting. An agreement cannot be withdrawn: its author rejects the run, which needs no further state.
 
 use plangate_auto_approval::is_auto_approved;
 use plangate_base::ids::{DocumentId, Person};

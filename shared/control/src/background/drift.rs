@@ -3,6 +3,8 @@
 //!
 //! The time of the last check is written in the same transaction as the new run. Neither a crash nor two schedulers at once can
 //! create a second run.
+//!
+//! A quarantined workspace is checked too, because lifting the quarantine requires a new plan-only run.
 
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;

@@ -1,4 +1,6 @@
 //! The expiry of bundles that were never planned: uploads without a run, and those of runs that ended before their plan.
+//!
+//! An S3 lifecycle rule cannot do this, because it cannot tell these bundles from the planned ones.
 
 use std::collections::{BTreeMap, BTreeSet};
 

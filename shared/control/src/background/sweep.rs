@@ -1,5 +1,8 @@
 //! The sweeper: concludes runs whose execution has ended, resumes runs whose wake-up call was lost, and starts executions that
 //! were never started. It also begins the hours of applies and causes reminders: no other process waits for a time.
+//!
+//! An event sweeps only its own run. Many executions can fail at once, and if each event swept all open runs, the
+//! number of AWS calls would grow quadratically.
 
 use std::collections::{BTreeMap, BTreeSet};
 

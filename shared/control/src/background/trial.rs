@@ -1,4 +1,8 @@
 //! Trying a policy on a past run. The function `guard` does it, because few functions may open plan documents. It records nothing.
+//!
+//! An administrator can try any number of policies, so patterns that were matched against redacted values would reveal
+//! them piece by piece. A trial therefore takes `gate_resources` and `public_values` from the run's original policy,
+//! and custom rules see nothing that either policy withholds.
 
 use plangate_base::ids::RunId;
 use plangate_findings::GuardrailRecord;

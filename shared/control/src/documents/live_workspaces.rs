@@ -1,5 +1,7 @@
 //! Which workspaces are live: those with an applied run or an adopted or observed state, and those that have got the state of such a workspace. They stay live when
 //! everything is destroyed or the workspace is deleted, because both can be followed by new infrastructure.
+//! Restoring a deleted workspace, or using its state under another ID, would put into effect everything that was
+//! changed in the meantime.
 
 use std::collections::BTreeSet;
 

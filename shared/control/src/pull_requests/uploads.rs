@@ -1,4 +1,7 @@
 //! Tells the pipeline of a merge where it need not plan, because the merge proposes the apply anyway.
+//!
+//! Only a bot can report a bundle without a run. No run records who made that bundle, so a person could otherwise
+//! upload files and then approve them.
 
 use std::collections::{BTreeMap, BTreeSet};
 

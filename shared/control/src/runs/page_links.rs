@@ -2,6 +2,9 @@
 //!
 //! A link contains the run and a MAC of it, which only KMS can compute. So no secret is stored, and a link cannot be guessed. When
 //! it ends is decided from the record of the run each time it is opened.
+//!
+//! A random token in the table would be readable by every function. A presigned S3 URL would not end with the run, and
+//! would come without a content security policy.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;

@@ -1,4 +1,7 @@
 //! Archiving the log of a phase after its run has ended (`R53`).
+//!
+//! A log is copied from CloudWatch only after the task has stopped. The object is written once, so an early, partial
+//! copy would keep the complete log from being stored.
 
 use plangate_base::types::Phase;
 use plangate_records::protocol::log_parts::{MAX_PARTS, next_part_line};

@@ -6,6 +6,8 @@
 //!
 //! Releases before these lists did not write the entries. The first request after an update notes the time (`StatusLists`), once no
 //! function of such a release can run any more. Runs that were proposed before are read from the lists of their workspaces.
+//!
+//! A new index would have to be filled during an upgrade, and a separate item would cost a write for each status.
 
 use std::collections::{BTreeSet, VecDeque};
 

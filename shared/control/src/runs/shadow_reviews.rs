@@ -1,4 +1,7 @@
 //! Reviews in shadow mode. They are stored beside the run's record, which approvers read: nobody sees a verdict before the decision.
+//!
+//! An approver who has read a verdict often follows it, which would spoil the comparison. For the same reason a shadow
+//! verdict is not an audit event.
 
 use plangate_base::ids::WorkspaceId;
 use plangate_records::config::workspace::WorkspaceSpec;

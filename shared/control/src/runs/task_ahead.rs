@@ -1,6 +1,9 @@
 //! The task of an apply that was started ahead: the handover of the order, and the end of the wait.
 //!
 //! A waiting task is never stopped, because it may just have taken the order. It ends by itself when it finds the handover closed.
+//!
+//! Each heartbeat of the task invokes the sweeper, which closes the handover if the wait should end. So rejections,
+//! freezes and upgrades need no code for waiting tasks.
 
 use std::time::Duration;
 

@@ -1,5 +1,6 @@
 //! The function `review-workspace`, which a workspace has if its model needs an API key: it reads the projection and the key, asks
 //! the model, and returns the answer to the step `review`. It has no access to the tables (`R21`, `R39`).
+//! The key is a secret of the workspace, which the control plane must not be able to read.
 
 use plangate_auto_approval::sample::{largest_sample, sample};
 use plangate_base::digest::Digest;

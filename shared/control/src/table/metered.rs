@@ -4,6 +4,9 @@
 //! A measurement is emitted by the process whose transaction the table has accepted. So the end of a run is counted once, however
 //! many processes tried to end it. If that process crashes or loses the answer, it is not counted: the record has authority, and
 //! the metrics serve monitoring.
+//!
+//! The workspace and the run are properties, not dimensions, because CloudWatch charges for each combination of
+//! dimensions. A span keeps the first run that it gets, so a loop over runs must open a span for each.
 
 use std::collections::BTreeMap;
 

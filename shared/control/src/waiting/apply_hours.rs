@@ -3,6 +3,10 @@
 //!
 //! No transaction checks the policy, because the transactions of all its workspaces would contend for it. To stop applies at
 //! once, people freeze.
+//!
+//! A run waits before its plan. Otherwise the plan would be outdated by the morning, and hold the lock all night.
+//! Closed hours are the error `Frozen`, which executions of every release handle. Each day of waiting uses about 150 of
+//! an execution's 25,000 history events, so a policy must allow applies at some time in any 92 days.
 
 use plangate_base::ids::{DocumentId, WorkspaceId};
 use plangate_base::time::Timestamp;

@@ -2,6 +2,9 @@
 //!
 //! A run notes itself beside the runs that it waits for, and then reads them again. The end of a run is written before
 //! its notes are read. So one of the two sees the other, and the sweeper makes up for a lost call.
+//!
+//! A run waits for runs, not for workspaces, and only for runs that exist when it is proposed. So there can be no
+//! cycle, and the dependency order needs no second workflow.
 
 use std::collections::BTreeSet;
 

@@ -2,6 +2,10 @@
 //!
 //! Each apply publishes both lists of its workspace. The index has an item for each object that a list has ever had, with those workspaces.
 //! Nothing is removed from it, so writers need no order: a check confirms each entry by the workspace's current list.
+//!
+//! Other workspaces can only add findings. A false claim can delay or fail another workspace's run, but never approve
+//! it. If a release changes what identifies a kind of object, those objects are compared again only after their next
+//! apply.
 
 use std::collections::{BTreeMap, BTreeSet};
 

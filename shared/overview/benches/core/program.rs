@@ -35,7 +35,7 @@ struct Case {
     goals: [(f64, f64); 3],
 }
 
-/// docs/decisions/plan-document-reader.md says how the baselines were measured.
+/// docs/develop/testing.md#speed-of-redaction says how the baselines were measured.
 const CASES: [Case; 3] = [
     Case {
         name: "mixed",

@@ -6,6 +6,10 @@
 //!
 //! Only live workspaces count, those in which a run was applied. People, groups, and grants for workspaces that do not exist yet count as soon as
 //! there is a live workspace, because other documents name them.
+//!
+//! Each document is compared alone: a grant that duplicates another one would remain after that one is deleted. A
+//! person without permissions counts too, because one human with two identities could write a change as one and approve
+//! it as the other.
 
 mod people;
 mod policy;

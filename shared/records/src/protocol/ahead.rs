@@ -1,6 +1,8 @@
 //! The task of an apply that is started ahead, while people decide (`apply_ahead_minutes`).
 //!
 //! Exactly one task may answer an apply order. So the waiting task and the control plane both try to create one object, the handover.
+//! If two tasks answered, the loser would write a receipt, and `conclude` would stop the winner in the middle of its
+//! apply.
 
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::types::Phase;

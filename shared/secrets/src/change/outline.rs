@@ -1,4 +1,7 @@
 //! Outlines: the parts of a redacted value that can be shown without revealing a secret.
+//!
+//! An outline has the JSON shape of an ordinary attribute, so the same digest covers it, and older CLIs can sign it.
+//! The lines of a sensitive script are not shown, because a line without a known secret can still contain its hash.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,4 +1,6 @@
 //! Recognizes credentials by their format.
+//!
+//! Each token prefix comes from its issuer's own documentation or source code, where some appear only as examples.
 
 use std::sync::LazyLock;
 
@@ -9,7 +11,7 @@ use crate::search::layers::decode_whole;
 use crate::sources::credentials::names::is_placeholder;
 use crate::sources::credentials::{OnCredential, Sign};
 
-/// Well-known token prefixes. `docs/decisions/copies-of-secrets.md` says where each issuer documents them.
+/// Well-known token prefixes.
 const TOKEN_PREFIXES: &str = "\
     AGE-SECRET-KEY- AIza NRAK SG. bedrock-api-key- dapi dckr_pat_ doo_v1_ dop_v1_ dor_v1_ \
     dp.audit. dp.ct. dp.pt. dp.sa. dp.said. dp.scim. dp.st. gho_ ghp_ ghr_ ghs_ ghu_ github_pat_ \
