@@ -125,7 +125,8 @@ def test_a_job_installs_the_pinned_programs(url, tmp_path, forge, replaced):
 
 @pytest.mark.skipif(not ACTIONLINT, reason="needs actionlint, which .ci/install installs")
 def test_actionlint_accepts_our_workflows_and_the_documented_one(tmp_path):
-    (tmp_path / "documented.yml").write_text(re.search(r"## GitHub\n.*?```yaml\n(.*?)```", (ROOT / "docs/guides/pull-requests.md").read_text(), re.DOTALL)[1])
+    guide = (ROOT / "docs/guides/pull-requests.md").read_text()
+    (tmp_path / "documented.yml").write_text(re.search(r"## Write a GitHub job\n.*?```yaml\n(.*?)```", guide, re.DOTALL)[1])
     for number, workflow in enumerate(re.findall(r"```yaml\n(on:.*?)```", (ROOT / "docs/guides/review.md").read_text(), re.DOTALL)):
         (tmp_path / f"review-{number}.yml").write_text(workflow)
     done = subprocess.run([ACTIONLINT, *tmp_path.glob("*.yml"), *(ROOT / ".github/workflows").iterdir()], capture_output=True, text=True)
