@@ -64,12 +64,12 @@ demo up: ONLY_NEEDS := $(if $(RELEASE),engine)
 workspace workspaces down: ONLY_NEEDS := python
 
 .PHONY: demo
-demo: $(SANDBOX) ## show a routine change, a dangerous change, a stale plan and an audit in a local sandbox; ALL=1 adds more chapters; with RELEASE=URL, Rust is not needed
+demo: $(SANDBOX) ## show a pull request with a routine and a dangerous change, a stale plan and an audit in a local sandbox; ALL=1 adds more chapters; with RELEASE=URL, Rust is not needed
 	@$(USE_RELEASE) $(PYTHON) -m local.demo $(if $(call on,ALL),--all)
 
 .PHONY: up
-up: $(SANDBOX) ## start the local sandbox, and print the commands to use it; with REVIEW=1, relaxing a control requires a second administrator; with RELEASE=URL, Rust is not needed
-	@$(USE_RELEASE) $(PYTHON) -m local.play up
+up: $(SANDBOX) ## start the local sandbox, and print the commands to use it; with SAMPLE=1, it has sample runs; with REVIEW=1, relaxing a control requires a second administrator; with RELEASE=URL, Rust is not needed
+	@$(USE_RELEASE) $(PYTHON) -m local.play up $(if $(call on,SAMPLE),--sample)
 	@$(if $(call on,REVIEW),$(PYTHON) -m local.play review)
 
 .PHONY: workspace

@@ -1,6 +1,6 @@
-"""Shows three changes and their audit in a local sandbox: `make demo`. With `ALL=1`, more chapters follow.
+"""Shows a pull request from its comment to its apply, a stale plan and the audit in a local sandbox: `make demo`. With `ALL=1`, more chapters follow.
 
-Everything in it is real but AWS: the functions, the state machine, the templates, the runner, the engine, the command line tool, and
+Everything in it is real but AWS, GitHub, Slack and one recorded plan: the functions, the state machine, the templates, the runner, the engine, the command line tool, and
 IAM, under which a proposer, an approver and an administrator act, each with a role of their own. Each step is checked; the story
 ends with exit code 0 only if all was as told.
 """
@@ -9,6 +9,7 @@ import argparse
 import contextlib
 import json
 import os
+import re
 import secrets
 import shlex
 import shutil
@@ -18,7 +19,7 @@ import sys
 import threading
 import time
 
-from . import deploy, forge_jobs, git_repository, shop
+from . import deploy, forge_jobs, git_repository, play, recorded, shop
 from .github import GitHub
 from .search import Search
 from .slack import TEAM, Slack
@@ -156,17 +157,16 @@ class Story:
     def tell(self, everything):
         """The story, and with `everything` the further chapters."""
         self.set_up()
-        self.change_the_banner()
-        run, version, state = self.replace_the_database()
+        pull = self.change_the_banner()
+        run, version, state = self.lose_the_table(pull)
         self.move_the_state()
         self.verify_the_audit()
-        self.find_an_overwrite()
         if everything:
+            self.find_an_overwrite()
             self.read_the_record(run, version, state)
             self.change_the_secret()
             self.propose_again()
             self.find_a_variant()
-            self.open_a_pull_request()
             self.search_everywhere()
 
     # -- set-up ---------------------------------------------------------------------------------------------------
@@ -174,7 +174,8 @@ class Story:
     def set_up(self):
         tell = self.narrator.tell
         self.narrator.part("Setup")
-        self.gate = deploy.deploy_gate(self.stack, self._profile, say=tell, slack=self.slack, github=self.github)
+        self.gate = deploy.deploy_gate(self.stack, self._profile, engine=recorded.replaying(self.stack, deploy.find_engine()), say=tell,
+                                       slack=self.slack, github=self.github)
         self.github.connect(self.gate.api)
         self.administrator = Person(self, "administrator", self.gate.admin())
         self.alice, self.bob = (Person(self, name, self.gate.person(name)) for name in shop.PEOPLE)
@@ -183,23 +184,19 @@ class Story:
         self._search = Search(self.stack)
         self.first_secret, self.second_secret = (f"sesame-{secrets.token_hex(12)}" for _ in range(2))
         tell("creating the workspace `shop` for alice and bob, and applying examples/shop")
-        self.outputs = self.gate.workspace(self.workspace)
+        self.outputs = self.gate.workspace(self.workspace, **play.ROLES)
         self.bucket = self.outputs["StateBucket"]
         self.gate.secret(self.outputs, "database_password", self.first_secret)
         for kind, identity, spec in shop.documents(self.gate, self.workspace, self.outputs, self.github):
-            if kind == "policy":
-                del spec["allow_release_replacements"]  # it would cover the terraform_data that stands in for the database
             if kind == "workspace":
-                self.pull_requests = spec.pop("pull_requests")
                 spec |= {"automatic_approval": True, "reviewer": {"binding": "rules"}}
             document = {"kind": kind, "id": identity, "namespace": "demo", "owner": "administrator", "spec": spec}
             (self.folder / f"{kind}-{identity}.json").write_text(json.dumps(document, indent=2) + "\n")
             self.administrator.asks(kind, "put", f"{kind}-{identity}.json")
-        # A repository of its own: plangate takes the reason of a change from the commit.
-        shutil.copytree(ROOT / "examples/shop", self.folder / "shop")
-        self.git("init", "--quiet", "--initial-branch", "main")
-        self.git("add", "--all")
-        self.git("commit", "--quiet", "--message", "Open the shop")
+        self.job = self.pipeline_role()
+        files = {"main.tf": (ROOT / "examples/shop/main.tf").read_text(), "plangate.yaml": "folders:\n  .: shop\n"}
+        self.repository = self.github.create(shop.REPOSITORY, files, by="alice")
+        subprocess.run(["git", "clone", "--quiet", self.repository.git.folder, "shop"], cwd=self.folder, env=git_repository.ENVIRONMENT, check=True)
         self.first_run = self.propose_quietly()
         self.bob.asks("approve", self.first_run["id"], "--projection", digest(self.first_run), "--watch")
 
@@ -224,38 +221,52 @@ class Story:
     # -- the chapters ---------------------------------------------------------------------------------------------
 
     def change_the_banner(self):
-        self.narrator.chapter("A routine change is auto-approved",
-                              "Alice changes the text of a banner. The policy checks report no findings, and the workspace allows auto-approval.")
-        reason = "Announce the autumn sale"
-        self.commit(reason, ("Summer sale", "Autumn sale"))
-        self.alice.does("propose", "shop", "--workspace", "shop", "--watch")
-        run = self.last_run()
-        self.check(run["status"] == "applied" and b"Autumn sale" in self.state()[0] and run["decision"]["by"] == {"kind": "automatic"}
-                   and (run["review"]["binding"], run["review"]["decision"]) == ("rules", "approve"),
-                       "auto-approved by the automated reviewer's rules, and applied")
-        self.check(run["purpose"]["message"] == reason, "the run records the commit message as the reason for the change")
+        self.narrator.chapter("A routine change is auto-approved", "Alice opens a pull request that changes the text of a banner. plangate comments with its plan.")
+        text = (self.folder / "shop" / "main.tf").read_text().replace("Summer sale", "Autumn sale")
+        pull = self.github.open(self.repository, "alice", "autumn", {"main.tf": text}, "Prepare the autumn sale")
+        self.plan(pull)
+        self.shows(pull, "| Planned |")
 
-    def replace_the_database(self):
-        self.narrator.chapter("A dangerous change is approved in Slack", "Alice proposes a new version of the database, which replaces it.")
-        reason, block = "Move the orders database to PostgreSQL 17", 'resource "terraform_data" "database" {\n'
-        self.commit(reason, (block, f'{block}  triggers_replace = "postgres-17"\n'))
-        run, version = self.propose_quietly(), self.state()[1]
-        message = self.slack.about(run["id"])
-        self.narrator.tell("", "(alice proposes it, and this appears in Slack)")
-        # After the digest come the texts of the buttons and of their dialog.
-        for line in "".join(message.text.partition(digest(run))[:2]).splitlines():
+        self.apply(pull)
+        self.comment(pull, "✅ Applied")
+        run = self.last_run()
+        self.check(run["status"] == "applied" and b"Autumn sale" in self.state()[0] and run["decision"]["by"] == {"kind": "automatic"},
+                   "the plan has no findings, so it was auto-approved and applied")
+        return pull
+
+    def lose_the_table(self, pull):
+        self.narrator.chapter(
+            "A dangerous change is approved in Slack", "Alice pushes a second commit, which changes the key of a table and the source of a firewall rule.",
+            f"Its plan is a recording of the real AWS provider ({recorded.EXAMPLE}), which would be a large download. The apply creates only a placeholder.")
+        self.github.push(self.repository, "alice", {"recorded.tf": recorded.PLACEHOLDER}, "autumn", "Key the ledger by entry, and let the vendor in")
+        self.plan(pull)
+        self.comment(pull, "will be lost")
+        self.apply(pull)
+        self.comment(pull, "Awaiting approval")
+
+        run, version = self.last_run(), self.state()[1]
+        message = self.slack.wait(lambda: [each for each in self.slack.messages if each.buttons], "the message in Slack", SECONDS)[0]
+        self.narrator.tell("", "(this appears in Slack)")
+        for line in message.text.partition("-/+ ")[0].strip().splitlines():
             self.narrator.output(line)
-        self.narrator.output("  ".join(f"[{button['text']['text']}]" for button in message.buttons.values()))
-        self.check(digest(run) in message.text and reason in message.text and self.first_secret not in message.text, "the message has the change and its reason, but no password")
+        self.narrator.output("(the diff)  " + "  ".join(f"[{button['text']['text']}]" for button in message.buttons.values()))
+        self.check(run["severities"]["critical"] == 2 and self.first_secret not in message.text, "the lost table and the open port are critical findings")
+
         alice, bob = (self.slack.user(name) for name in shop.PEOPLE)
         self.press(message, alice, "alice")
         word = self.slack.wait(lambda: [text for user, text in self.slack.told if user == alice], "a word to alice")[0]
-        self.narrator.output(f"(visible only to alice) {word}")
-        self.check("another approver" in word and self.run(run["id"])["status"] == "awaiting_approval", "alice cannot approve her own change")
+        self.narrator.output(f"(visible only to alice) {' '.join(word.split())}")
+        self.check(self.run(run["id"])["status"] == "awaiting_approval", "alice cannot approve her own change")
         self.press(message, bob, "bob")
-        self.slack.wait(lambda: message.headline.endswith(": applied"), "the message to say that it is applied", SECONDS)
-        self.check(not message.buttons and b"postgres-17" in self.state()[0] and self.run(run["id"])["plan"]["artifact"] == run["plan"]["artifact"],
-                   "exactly the plan that bob saw is applied")
+        self.comment(pull, "✅ Applied")
+        record = self.run(run["id"])
+        self.check(record["status"] == "applied" and record["decision"]["projection"] == digest(run) and record["plan"]["artifact"] == run["plan"]["artifact"],
+                   "bob's approval names the plan that he saw, and the stored plan file is applied")
+
+        self.github.merge(pull, "alice")
+        wait_for(lambda: "reserved_for" not in self.bob.asks("workspace", "get", "shop")["document"].get("status", {}), SECONDS, "the merge")
+        self.git("pull", "--quiet")
+        self.narrator.tell("", "(alice merges the pull request)")
         return run, version, self.state()
 
     def verify_the_audit(self):
@@ -266,21 +277,23 @@ class Story:
         wait_for(lambda: auditor.asks("audit", "verify")["pending"] == 0, SECONDS, "the archive")
         self.stack.client("lambda").invoke(FunctionName=self.gate.outputs["WitnessFunctionArn"])  # as its schedule does each hour
         auditor.does("audit", "verify")
-        auditor.does("audit", "report")
-        decisions = [(row["decided_by"], row["result"]) for row in auditor.asks("audit", "report")["decisions"]]
-        self.check(decisions == [("bob", "applied"), ("automatic", "applied"), ("bob", "applied"), ("bob", "failed")],
-                   "the report has all four approvals, starting with the approval during setup")
+        rows = auditor.asks("audit", "report")["decisions"]
+        self.narrator.tell("", "(`plangate audit report` has these approvals, the first from the setup)")
+        for row in rows:
+            approval = "auto-approved" if row["decided_by"] == "automatic" else f"approved by {row['decided_by']}"
+            self.narrator.output(f"{row['run']}  {approval:<16} {row['result']}")
+        self.check([(row["decided_by"], row["result"]) for row in rows] == [("bob", "applied"), ("automatic", "applied"), ("bob", "applied"), ("bob", "failed")],
+                   "the report has all four approvals")
 
     def find_an_overwrite(self):
         self.narrator.chapter("A plan can mislead", "This plan from the real AWS provider shows only `1 to add`, but applying it would remove a Deny statement "
                                                     "from a bucket policy.")
-        for name in ("second-policy/plan.json", "policy.json"):
-            shutil.copy(ROOT / "examples" / name, self.folder)
-        said = self.alice.does("guard", "plan.json", "--policy", "policy.json", expect=REFUSED)
-        self.check("same-object" in said and "overwrites" in said, "the finding warns the approver about the overwrite")
+        shutil.copy(ROOT / "examples/second-policy/plan.json", self.folder)
+        said = self.alice.does("review", "plan.json")
+        self.check("overwrites" in said, "the finding warns the approver about the overwrite")
 
     def read_the_record(self, run, version_before, state_after):
-        self.narrator.chapter("The record of a run", "The record of the database change shows who proposed and approved it, the plan's digest, the versions, "
+        self.narrator.chapter("The record of a run", "The record of the dangerous change shows who proposed and approved it, the plan's digest, the versions, "
                                                      "and the state before and after.")
         self.bob.does("show", run["id"], "--no-projection")
         record, state = self.run(run["id"]), json.loads(state_after[0])
@@ -304,7 +317,7 @@ class Story:
     def press(self, message, user, name):
         """Somebody presses Approve, and confirms it."""
         self.narrator.tell("", f"({name} presses Approve, and confirms)")
-        button = message.buttons["plangate.approve"]
+        button, = (button for name, button in message.buttons.items() if "approve" in name)
 
         def answered():
             go_on()
@@ -392,54 +405,43 @@ class Story:
         self.bob.does("approve", run["id"], "--projection", digest(run), "--watch")
         self.check(self.run(run["id"])["status"] == "applied" and self.second_secret.encode() in self.state()[0], "applied: the state has the new password")
 
-    def open_a_pull_request(self):
-        self.narrator.chapter(
-            "A pull request is planned, reviewed and applied",
-            "The shop is in a repository on GitHub. Its pipeline plans each push under a role of its own, and plangate comments on the pull request.")
-        path = self.folder / f"workspace-{self.workspace}.json"
-        document = json.loads(path.read_text())
-        document["spec"]["pull_requests"] = self.pull_requests
-        path.write_text(json.dumps(document, indent=2) + "\n")
-        self.administrator.does("workspace", "put", path.name)
-        text = (self.folder / "shop" / "main.tf").read_text()
-        repository = self.github.create(shop.REPOSITORY, {"shop/main.tf": text, "plangate.yaml": "folders:\n  shop: shop\n"})
-        pull = self.github.open(repository, "alice", "more-replicas", {"shop/main.tf": text.replace("replicas = 3", "replicas = 4")}, "Serve more customers")
-        self.narrator.tell("", f"(alice opens the pull request #{pull.number}: {pull.title})")
-        self.pipeline(pull).does("repo", "plan", "--interval", "0.2")
-        self.shows(pull, "| Planned |")
-        second_after(self.last_run()["proposed_at"])  # or the comment could go on to show this run as the newest one
-        self.github.review(pull, "bob")
-        self.narrator.tell("", "(bob approves the pull request, and alice comments: /plangate apply)")
-        self.github.comment(pull, "alice", "/plangate apply")
-        self.shows(pull, "Awaiting approval")
-        self.narrator.tell("", "(the last applied change is not in this repository, so the pull request could revert it, and requires manual approval)")
-        self.bob.does("approve", "--pull-request", str(pull.number), "--yes")
-        self.shows(pull, "✅ Applied")
-        run = self.last_run()
-        self.check(run["status"] == "applied" and run["proposer"]["person"] == "alice", "the comment started a run, with alice as its proposer")
-        self.check(self.github.checks(pull)["plangate/shop"].state == "success", "the commit's status check passed, so the pull request can be merged")
-
-    def pipeline(self, pull):
-        """The job of a pull request, with a role that may only propose."""
-        name, where = "pipeline", self.folder / "job"
-        session = self.gate.person(name)
+    def pipeline_role(self):
+        """The session of the pull request's job, with a role that may only propose."""
+        name = "pipeline"
         principal = {"person": name, "bot": True, "iam": [{"account": ACCOUNT, "role": name}]}
         grant = {"person": name, "workspaces": [self.workspace], "actions": ["read", "propose"]}
+        session = self.gate.person(name)
         for kind, spec in (("principal", principal), ("grant", grant)):
             (self.folder / "document.json").write_text(json.dumps({"kind": kind, "id": name, "namespace": "demo", "owner": "administrator", "spec": spec}))
             self.administrator.asks(kind, "put", "document.json")
-        return Person(self, name, session, forge_jobs.on_github(pull, where))
+        return session
 
-    def shows(self, pull, part):
-        """Waits until the comment of plangate on a pull request has this part, and prints its summary."""
+    def plan(self, pull):
+        """The CI job plans the newest commit."""
+        Person(self, "pipeline", self.job, forge_jobs.on_github(pull, self.folder / f"job-{secrets.token_hex(4)}")).asks("repo", "plan", "--interval", "0.2")
+
+    def apply(self, pull):
+        second_after(self.last_run()["proposed_at"])  # or the comment could go on to show the plan as the newest run
+        self.github.review(pull, "bob")
+        self.narrator.tell("", "(bob approves the pull request, and alice comments: /plangate apply)")
+        self.github.comment(pull, "alice", "/plangate apply")
+
+    def comment(self, pull, part):
+        """Waits until the comment of plangate on a pull request has this part."""
         def look():
             return [comment.body for comment in self.github.own_comments(pull) if part in comment.body]
         try:
             text, = self.github.server.wait(look, f"`{part}` in the comment on the pull request", SECONDS)
         except AssertionError as error:
             raise NotAsTold(f"{error}\n{[comment.body for comment in self.github.own_comments(pull)]}") from None
-        for line in (text.partition("<details")[0] + text.rpartition("</details>")[2]).splitlines():
-            if line and not line.startswith(("<!--", "pull request")):
+        return text
+
+    def shows(self, pull, part):
+        """Prints the summary of that comment."""
+        text = self.comment(pull, part)
+        self.narrator.tell("", f"(plangate's comment on #{pull.number})")
+        for line in re.sub(r"\[([^\]]+)\]\([^)]+\)", r"\1", text.partition("<details")[0] + text.rpartition("</details>")[2]).splitlines():
+            if line and not line.startswith(("<!--", "<sub>", "pull request", "|---", "Commands:")):
                 self.narrator.output(line)
 
     def search_everywhere(self):
@@ -513,7 +515,7 @@ def main():
     """Tells the story; gives the exit code."""
     parser = argparse.ArgumentParser(prog="python -m local.demo", description=__doc__.splitlines()[0])
     parser.add_argument("--profile", default="dev", help="the cargo profile of the binaries")
-    parser.add_argument("--all", action="store_true", help="also show a run's record, secrets, variants and a pull request")
+    parser.add_argument("--all", action="store_true", help="also show an overwrite, a run's record, secrets and variants")
     arguments = parser.parse_args()
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, interrupted)
@@ -521,7 +523,7 @@ def main():
     try:
         engine = deploy.find_engine()
         narrator.title(
-            "plangate: three changes and their audit",
+            "plangate: a pull request, a stale plan and their audit",
             f"Engine: {engine.name} {engine.version}. AWS: emulated on 127.0.0.1, with IAM enforced. The demo changes nothing outside this repository.")
         with Stack.start(f"demo-{os.getpid()}") as stack:
             # A folder of the stack's, so that it goes when the stack goes.
@@ -531,7 +533,7 @@ def main():
                 Story(narrator, stack, folder, arguments.profile, slack, github).tell(arguments.all)
             narrator.part("The end")
         narrator.tell(f"All checks have passed. The sandbox has been stopped and its files removed. ({time.monotonic() - began:.0f} s)")
-        narrator.tell("`make up` starts plangate for your own changes." + ("" if arguments.all else " `make demo ALL=1` shows six more chapters."))
+        narrator.tell("`make up SAMPLE=1` starts plangate with runs to look at, and for your own changes." + ("" if arguments.all else " `make demo ALL=1` shows six more chapters."))
         return 0
     except NotAsTold as error:
         narrator.bad("Failed:", error)

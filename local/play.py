@@ -1,6 +1,6 @@
 """Manages the local sandbox: `make up`, `make down`.
 
-    python -m local.play up               starts it with the sample workspace `shop`, and prints the next commands
+    python -m local.play up               starts it with the sample workspace `shop`, and prints the next commands; --sample adds runs
     python -m local.play workspace NAME   adds a workspace for another configuration
     python -m local.play review           makes alice and bob administrators, and turns the review of the configuration on
     python -m local.play as PERSON        prints the environment of alice, bob, the administrator or the auditor; use it with eval
@@ -8,7 +8,9 @@
 """
 
 import argparse
+import contextlib
 import dataclasses
+import io
 import json
 import os
 import secrets
@@ -19,7 +21,7 @@ import types
 
 from deploy import workspace_access
 
-from . import deploy, github_beside, profiles, shop, tools
+from . import deploy, github_beside, profiles, recorded, sample, shop, tools
 from .stack import ACCOUNT, ROOT, Stack, StackError
 
 # Tests start theirs under another name, beside that of a developer.
@@ -94,9 +96,11 @@ Pull requests are on {known["github"]}, a page that fakes GitHub (docs/guides/pu
 """
 
 
-def up():
+def up(with_sample=False):
     """Starts the stack with a gate and a workspace in it."""
     if (stack := loaded()) is not None and (stack.directory / "gate.json").exists():
+        if with_sample:
+            say("the sandbox is already running, so no sample data was added. To start again, run `make down` first")
         print(next_commands(json.loads((stack.directory / "gate.json").read_text())))
         return
     mirror = os.environ.get("PLANGATE_PROVIDER_MIRROR")
@@ -106,8 +110,9 @@ def up():
     stack = Stack.start(NAME, keep=True)
     try:
         slack, github = beside(stack, "local.slack"), beside(stack, "local.github_beside")
+        engine = deploy.confined_engine(stack)
         gate = deploy.deploy_gate(
-            stack, engine=deploy.confined_engine(stack), provider_mirror=mirror and os.path.abspath(mirror), say=say, slack=slack, github=github)
+            stack, engine=recorded.replaying(stack, engine) if with_sample else engine, provider_mirror=mirror and os.path.abspath(mirror), say=say, slack=slack, github=github)
         workspace = plangate(gate, "workspace", "new-id")["id"]
         say(f"deploying infra/workspace.yaml for the workspace {workspace}")
         outputs = gate.workspace(workspace, **ROLES)
@@ -125,6 +130,9 @@ def up():
             "mirror": mirror and os.path.abspath(mirror), "workspace": workspace, "slack": slack.api.removesuffix("/api"), "github": github.page,
             "programs": os.environ.get("PLANGATE_PROGRAMS")}
         (stack.directory / "gate.json").write_text(json.dumps(known))
+        if with_sample:
+            with contextlib.redirect_stdout(io.StringIO()):  # the advice for each new workspace
+                sample.fill(gate, add_workspace)
     except BaseException:
         stack.stop()
         raise
@@ -227,10 +235,11 @@ def main():
     parser.add_argument("command", choices=("up", "workspace", "review", "as", "down"))
     parser.add_argument("name", nargs="?", help="a person, or the name of the new workspace")
     parser.add_argument("--pull-requests", action="store_true", help="change the new workspace through pull requests on the fake GitHub")
+    parser.add_argument("--sample", action="store_true", help="start with further workspaces and runs")
     arguments = parser.parse_args()
     try:
         if arguments.command == "up":
-            up()
+            up(arguments.sample)
         elif arguments.command == "workspace":
             if not arguments.name:
                 raise StackError("specify the workspace's name, for example: make workspace NAME=network")

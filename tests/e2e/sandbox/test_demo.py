@@ -52,15 +52,14 @@ class Telling:
 
 @pytest.mark.deep
 @pytest.mark.stack
-def test_the_story_is_short_and_its_changes_have_their_own_reasons(tmp_path):
+def test_the_story_is_short_and_names_what_is_lost_and_opened(tmp_path):
     demo = Telling(tmp_path)
     assert demo.process.wait(300) == 0, demo.text
     assert demo.left() == []
     assert re.findall(r"^\d+\. (.+)$", demo.text, re.M) == [
-        "A routine change is auto-approved", "A dangerous change is approved in Slack", "A stale plan is not applied", "An auditor verifies the audit log", "A plan can mislead"]
+        "A routine change is auto-approved", "A dangerous change is approved in Slack", "A stale plan is not applied", "An auditor verifies the audit log"]
     assert len(demo.text.splitlines()) <= 120
-    assert "Announce the autumn sale" in demo.text and "Move the orders database" in demo.text
-    assert "Medium: Resource terraform_data.database is destroyed" in demo.text
+    assert all(words in demo.text for words in ("Autumn sale", "Critical: All data in table ledger will be lost", "Port 22 opens", "a recording"))
 
 
 @pytest.mark.stack
@@ -68,13 +67,13 @@ def test_the_demo_is_told_to_its_end_and_leaves_nothing(tmp_path):
     demo = Telling(tmp_path, "--all")
     assert demo.process.wait(300) == 0, demo.text
     assert demo.left() == []
-    for words in ("1. A routine change is auto-approved", "distinct-approver-required", "state-identity-mismatch", "9. A plan with a finding becomes a suggestion without findings", "10. A pull request", "11. Where the passwords are", "All checks have passed."):
+    for words in ("1. A routine change is auto-approved", "distinct-approver-required", "state-identity-mismatch", "9. A plan with a finding becomes a suggestion without findings", "10. Where the passwords are", "All checks have passed."):
         assert words in demo.text
     assert "\x1b" not in demo.text, "colour is for terminals"
 
 
 @pytest.mark.parametrize(("number", "words"), [
-    (signal.SIGINT, "alice$ plangate propose"), (signal.SIGINT, "uploading the functions"), (signal.SIGTERM, "bob$ plangate approve")])
+    (signal.SIGINT, "alice comments"), (signal.SIGINT, "uploading the functions"), (signal.SIGTERM, "bob$ plangate approve")])
 @pytest.mark.deep
 @pytest.mark.stack
 def test_a_demo_that_is_broken_off_leaves_nothing(tmp_path, number, words):

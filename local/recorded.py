@@ -1,0 +1,28 @@
+"""Replays a plan of the real AWS provider in the sandbox, so that the demo and the sample data need no download of that provider.
+
+The engine plans and applies a placeholder. Only its plan JSON is exchanged, so everything that plangate does with a plan is real.
+"""
+
+import json
+import shlex
+
+from . import deploy
+from .stack import ROOT, Stack
+
+EXAMPLE = "examples/ledger"
+# The file that a configuration gets in place of the example's resources.
+PLACEHOLDER = f'# The sandbox shows the recorded plan of {EXAMPLE} for the creation of this.\nresource "terraform_data" "recorded" {{\n  input = "{EXAMPLE}"\n}}\n'
+CREATED = f'"before":null,"after":{{"input":"{EXAMPLE}"'
+
+
+def replaying(stack: Stack, engine: deploy.Engine) -> deploy.Engine:
+    """An engine that shows the recorded plan in place of one that creates the placeholder."""
+    recorded = json.loads((ROOT / EXAMPLE / "plan.json").read_text()) | {"terraform_version": engine.version}
+    prelude = f"""if [ "$1" = show ]; then
+  shown=$({shlex.quote(engine.path)} "$@") || exit
+  case $shown in *{shlex.quote(CREATED)}*) shown={shlex.quote(json.dumps(recorded))};; esac
+  printf '%s\\n' "$shown"
+  exit
+fi
+"""
+    return deploy.quick_engine(stack, prelude, "replaying-engine", engine)
