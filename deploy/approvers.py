@@ -1,4 +1,4 @@
-"""The first list of the people who can sign approvals of a workspace, from its settings. Its own people change it later (docs/guides/signed-approvals.md)."""
+"""The first list of the people who can sign approvals of a workspace, from its settings. Its own people change it later (docs/guides/administration.md#require-signed-approvals)."""
 
 import pathlib
 import tempfile
@@ -12,7 +12,7 @@ def write_first_list(account: Account, administrator: Any, identity: str, approv
     name, ssm = f"/plangate/{identity}/approvers/1", account.client("ssm")
     if ssm.get_parameters(Names=[name])["Parameters"]:
         say("the workspace already has an approver list, so `approvers` in the settings file is ignored. Change the list with `plangate approvers` "
-            "(docs/guides/signed-approvals.md)")
+            "(docs/guides/administration.md#require-signed-approvals)")
         return False
     keys = [text for person, several in approvers["people"].items() for key in several for text in ("--add", f"{person}={key}")]
     with tempfile.TemporaryDirectory() as folder:

@@ -124,7 +124,7 @@ Resources:
           Condition: {StringLike: {sts:SourceIdentity: "run-??????????????????????????"}}
       ManagedPolicyArns: !If [HasApplyPolicies, !Ref ApplyPolicyArns, !Ref AWS::NoValue]
 
-  # For people, if plangate cannot apply (docs/operate/break-glass.md). Only the workspace's break-glass role can assume it, and that role requires a
+  # For people, if plangate cannot apply (docs/operate/recovery.md#apply-manually-in-an-emergency). Only the workspace's break-glass role can assume it, and that role requires a
   # second factor. The condition names it because IAM would refuse a principal that does not exist, and many workspaces have no such role.
   BreakGlassRole:
     Type: AWS::IAM::Role

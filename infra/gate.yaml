@@ -74,7 +74,7 @@ Parameters:
     AllowedValues: [first, first-second, second-first, second]
     Description: >-
       Which of the two KMS keys for signing work orders exist. A work order tells the runner to apply an approved plan. plangate signs with the key that the value
-      lists first. Change this to rotate the key (docs/operate/key-rotation.md).
+      lists first. Change this to rotate the key (docs/operate/recovery.md#rotate-keys-and-secrets).
   RunnerCpu: {Type: String, Default: "1024", Description: "CPU units of the Fargate task that runs a plan or an apply, unless the workspace sets `task_size`. 1024 units are one vCPU."}
   RunnerMemory: {Type: String, Default: "4096", Description: "Memory in MiB of the Fargate task that runs a plan or an apply, unless the workspace sets `task_size`."}
   AdministratorRoleArn:
@@ -153,7 +153,7 @@ Parameters:
     Type: String
     Default: default
     AllowedPattern: "[A-Za-z0-9._-]{1,256}"
-    Description: EventBridge bus in this account and region that receives each status change of a run. See docs/guides/events.md.
+    Description: EventBridge bus in this account and region that receives each status change of a run. See docs/guides/api.md#receive-run-events-from-eventbridge.
   AlarmTopicArn:
     Type: String
     Default: ""
@@ -297,7 +297,7 @@ Parameters:
     AllowedValues: [first, first-second, second-first, second]
     Description: >-
       Which of the two KMS keys for the GitHub App's private key exist. plangate signs with the key that the value lists first. Change this to rotate the private
-      key (docs/operate/key-rotation.md).
+      key (docs/operate/recovery.md#rotate-keys-and-secrets).
   GitLabTokenParameter:
     Type: String
     Default: ""
@@ -598,7 +598,7 @@ Resources:
             StringNotEquals: {aws:PrincipalTag/plangate-manages-gate: !Ref GateName}
 
   # Apply orders: authorize signs; every role with a policy for it can fetch the public key and verify. There are two keys, so that one can
-  # replace the other (docs/operate/key-rotation.md).
+  # replace the other (docs/operate/recovery.md#rotate-keys-and-secrets).
   OrderKey:
     Type: AWS::KMS::Key
     Condition: FirstOrderKey
@@ -730,7 +730,7 @@ Resources:
             StringNotEquals: {aws:PrincipalTag/plangate-manages-gate: !Ref GateName}
 
   # For the private key of the GitHub App, which `plangate-install github-app` imports. KMS never replaces an imported key, so there are two KMS keys, as for
-  # apply orders (docs/operate/key-rotation.md). They may go with their stack, because GitHub creates a new private key at any time.
+  # apply orders (docs/operate/recovery.md#rotate-keys-and-secrets). They may go with their stack, because GitHub creates a new private key at any time.
   GitHubKey:
     Type: AWS::KMS::Key
     Condition: FirstGitHubKey

@@ -102,7 +102,7 @@ Parameters:
     Type: CommaDelimitedList
     Default: ""
     Description: >-
-      IAM users or roles that can assume the break-glass role with MFA, to apply manually when plangate is unavailable. See docs/operate/break-glass.md.
+      IAM users or roles that can assume the break-glass role with MFA, to apply manually when plangate is unavailable. See docs/operate/recovery.md#apply-manually-in-an-emergency.
   BreakGlassPermissionSet:
     Type: String
     Default: ""
@@ -589,7 +589,7 @@ Resources:
               Action: kms:Sign
               Resource: !GetAtt PlanReceiptKey.Arn
             - !Ref AWS::NoValue
-          - Sid: LeaveApprovers # whatever other policies allow: an apply must not change who can sign the next one (docs/guides/signed-approvals.md)
+          - Sid: LeaveApprovers # whatever other policies allow: an apply must not change who can sign the next one (docs/guides/administration.md#require-signed-approvals)
             Effect: Deny
             Action: [ssm:PutParameter, ssm:DeleteParameter, ssm:DeleteParameters, ssm:LabelParameterVersion, ssm:UnlabelParameterVersion]
             Resource: !Sub arn:${AWS::Partition}:ssm:*:${AWS::AccountId}:parameter/plangate/ws-*/approvers/*
@@ -1139,7 +1139,7 @@ Resources:
           - !Sub arn:${AWS::Partition}:s3:::${ExchangeBucket}/results/${WorkspaceId}/*
           - !Sub arn:${AWS::Partition}:s3:::${ExchangeBucket}/receipts/${WorkspaceId}/*/apply.json
           - !Sub arn:${AWS::Partition}:s3:::${ExchangeBucket}/logs/${WorkspaceId}/*/apply.log
-        - Sid: LeaveApprovers # whatever other policies allow: an apply must not change who can sign the next one (docs/guides/signed-approvals.md)
+        - Sid: LeaveApprovers # whatever other policies allow: an apply must not change who can sign the next one (docs/guides/administration.md#require-signed-approvals)
           Effect: Deny
           Action: [ssm:PutParameter, ssm:DeleteParameter, ssm:DeleteParameters, ssm:LabelParameterVersion, ssm:UnlabelParameterVersion]
           Resource: !Sub arn:${AWS::Partition}:ssm:*:${AWS::AccountId}:parameter/plangate/ws-*/approvers/*

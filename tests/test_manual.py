@@ -76,8 +76,8 @@ def test_the_pages_and_sections_that_released_binaries_name_still_exist():
     assert [name for name in CITED if not exists(ROOT / "README.md", name)] == []
 
 
-def test_the_index_has_every_page():
-    listed = {target(INDEX, link) for link in links(INDEX.read_text())}
+def test_every_page_is_in_the_index_or_in_the_guide_for_contributors():
+    listed = {target(page, link) for page in (INDEX, ROOT / "CONTRIBUTING.md") for link in links(page.read_text())}
     assert [page for page in pages() if page.parent.name in ("guides", "operate", "develop", "reference") and page not in listed | MERGED] == []
 
 

@@ -222,7 +222,7 @@ class TryOut:
             self.works("registry", f"the runner downloaded {sample.PROVIDER} {sample.VERSION} from {registry}")
             return
         fault = diagnosis.find(found, self.log(found["id"], "plan"))
-        advice = f"Let the runner's subnets reach {registry} and github.com by HTTPS, or configure a provider mirror (docs/guides/repositories.md)"
+        advice = f"Let the runner's subnets reach {registry} and github.com by HTTPS, or configure a provider mirror (docs/guides/workspaces.md#assign-directories-to-workspaces)"
         if not needed:
             say(f"  -       registry: {fault.what}\n          => {advice}")
             return

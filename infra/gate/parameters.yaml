@@ -53,7 +53,7 @@ OrderKeys:
   AllowedValues: [first, first-second, second-first, second]
   Description: >-
     Which of the two KMS keys for signing work orders exist. A work order tells the runner to apply an approved plan. plangate signs with the key that the value
-    lists first. Change this to rotate the key (docs/operate/key-rotation.md).
+    lists first. Change this to rotate the key (docs/operate/recovery.md#rotate-keys-and-secrets).
 RunnerCpu: {Type: String, Default: "1024", Description: "CPU units of the Fargate task that runs a plan or an apply, unless the workspace sets `task_size`. 1024 units are one vCPU."}
 RunnerMemory: {Type: String, Default: "4096", Description: "Memory in MiB of the Fargate task that runs a plan or an apply, unless the workspace sets `task_size`."}
 AdministratorRoleArn:
@@ -132,7 +132,7 @@ EventBusName:
   Type: String
   Default: default
   AllowedPattern: "[A-Za-z0-9._-]{1,256}"
-  Description: EventBridge bus in this account and region that receives each status change of a run. See docs/guides/events.md.
+  Description: EventBridge bus in this account and region that receives each status change of a run. See docs/guides/api.md#receive-run-events-from-eventbridge.
 AlarmTopicArn:
   Type: String
   Default: ""
@@ -276,7 +276,7 @@ GitHubAppKey:
   AllowedValues: [first, first-second, second-first, second]
   Description: >-
     Which of the two KMS keys for the GitHub App's private key exist. plangate signs with the key that the value lists first. Change this to rotate the private
-    key (docs/operate/key-rotation.md).
+    key (docs/operate/recovery.md#rotate-keys-and-secrets).
 GitLabTokenParameter:
   Type: String
   Default: ""

@@ -38,7 +38,8 @@ def test_the_guides_judge_recorded_plans(tmp_path):
     with Examples("plans") as examples:
         reviewed = checkout.run("plangate review examples/second-policy/plan.json")
         examples.console("review", reviewed)
-        examples.console("first-screen", excerpt(reviewed, "  HIGH ", r" +aws_\S+ at "))
+        ledger = checkout.run("plangate review examples/ledger/plan.json")
+        examples.console("first-screen", excerpt(ledger, "  CRITICAL ", r" +aws_\S+ at ", "  NOT CHECKED ", "2 critical"))
         examples.console("guard", findings(beside("customers/dangerous/no backups").run("plangate review plan.json --policy policy.yaml")))
 
         replaced = beside("customers/dangerous/database replaced")

@@ -172,7 +172,7 @@ impl RuleEngine for ExplainingEngine {
         let (messages, result) = match explained {
             Ok(explanation) => (explain(&explanation), explanation.result()),
             Err(_) => (
-                vec!["the custom rules need too much memory or time; see docs/guides/custom-rules.md".to_owned()],
+                vec!["the custom rules need too much memory or time; see docs/guides/policies.md#write-custom-rules-in-rego".to_owned()],
                 None,
             ),
         };

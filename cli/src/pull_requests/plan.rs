@@ -49,7 +49,7 @@ impl Checkout {
         let mut settings = SettingsFile::read(&top)?;
         if change.settings.is_none() && settings.is_none() {
             let [name, _] = SETTINGS_FILE_NAMES;
-            let next = "this file assigns directories to workspaces; see docs/guides/repositories.md";
+            let next = "this file assigns directories to workspaces; see docs/guides/workspaces.md#assign-directories-to-workspaces";
             return Err(CliError::Usage(format!("the repository has no `{name}`: {next}")));
         }
         let assigning = change.settings.as_ref().map(|file| file.settings.clone()).unwrap_or_default();

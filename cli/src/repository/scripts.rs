@@ -38,7 +38,7 @@ impl Blindspot {
             }
             Self::ShortLivedWorkspaces => {
                 "this script creates or deletes OpenTofu/Terraform workspaces. Each of them needs its own plangate workspace, installed in \
-                 advance (docs/guides/repositories.md#engine-workspaces)"
+                 advance (docs/guides/workspaces.md#use-terraformworkspace)"
             }
         }
     }

@@ -1,4 +1,4 @@
-//! The output of `--json`. docs/guides/review.md lists its fields.
+//! The output of `--json`. review/README.md lists its fields.
 
 use plangate_files::FileError;
 use plangate_findings::{FindingRecord, ForbidMatch};

@@ -42,7 +42,7 @@ use crate::state;
 
 /// What to do if the configuration reads the state of another workspace without permission.
 const REMOTE_STATE_DENIED: &str = "; S3 denied access to the state that `terraform_remote_state` reads: list its workspace under `reads` \
-    (docs/guides/layers.md#readers), read the value from Parameter Store, or allow reading the whole state \
+    (docs/guides/workspaces.md#let-one-workspace-read-anothers-outputs), read the value from Parameter Store, or allow reading the whole state \
     with the parameter StateReaderArns";
 
 /// What to do if the plan role lacks a permission.
@@ -238,7 +238,7 @@ fn run(
         let hint = if ended.remote_state_denied {
             REMOTE_STATE_DENIED.to_owned()
         } else if ended.missing.state && !context.order.sources.is_empty() {
-            "; a `terraform_remote_state` block matches no entry in the workspace's `reads` (docs/guides/layers.md#readers)".to_owned()
+            "; a `terraform_remote_state` block matches no entry in the workspace's `reads` (docs/guides/workspaces.md#let-one-workspace-read-anothers-outputs)".to_owned()
         } else if ended.missing.identity {
             "; the configuration uses an AWS profile or role that the workspace does not have: map it in the \
              workspace's `aws_roles`, or for a `terraform_remote_state` in `reads` (docs/guides/permissions.md#provider-credentials)"

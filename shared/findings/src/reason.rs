@@ -65,7 +65,7 @@ coded_enum! {
         ProviderNotAllowed = "provider-not-allowed" => Some("allowed_providers"),
         /// The plan changes an output of the root module.
         OutputChanged = "output-changed" => Some("deny_output_changes"),
-        /// The plan removes an output that other workspaces can read. See docs/guides/layers.md#changing-outputs.
+        /// The plan removes an output that other workspaces can read. See docs/guides/workspaces.md#change-or-remove-an-output.
         OutputRemoved = "output-removed" => None,
         /// A resource has drifted: it was changed outside the configuration.
         DriftPresent = "drift-present" => Some("deny_drift"),
@@ -129,10 +129,10 @@ coded_enum! {
         /// The change reduces monitoring, such as logs, alarms, audit trails or threat detection.
         MonitoringReduced = "monitoring-reduced" => Some("deny_harm"),
         /// A principal or a network loses all its access to something that remains, is newly denied, or loses a route. See
-        /// docs/guides/findings.md#outages.
+        /// docs/guides/findings.md#harmful-changes.
         AccessLost = "access-lost" => Some("deny_harm"),
         /// The change sends traffic elsewhere, restarts or resizes an instance, or removes an object that is still in use. See
-        /// docs/guides/findings.md#outages.
+        /// docs/guides/findings.md#harmful-changes.
         ServiceDisrupted = "service-disrupted" => Some("deny_harm"),
         /// Two resource addresses, in this workspace or in two workspaces, manage the same real object. See
         /// docs/guides/findings.md#one-object-two-addresses.

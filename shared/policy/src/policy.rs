@@ -213,7 +213,7 @@ pub struct Policy {
     #[serde(default = "default_true")]
     pub deny_moves_and_imports: bool,
     /// If true, a provisioner, a data source or a provider action that runs a program raises a finding that requires
-    /// manual approval. It does not keep the program from running. See docs/guides/repositories.md#programs.
+    /// manual approval. It does not keep the program from running. See docs/guides/workspaces.md#run-scripts-and-other-programs.
     #[serde(default = "default_true")]
     pub deny_program_execution: bool,
     /// With `deny`, a change that may widen access, such as a new IAM permission or an open port, raises a finding that
@@ -247,7 +247,7 @@ pub struct Policy {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub gate_resources: Vec<Pattern>,
     /// Custom rules in Rego, at most 32768 bytes in total. Each denial raises a finding that requires manual approval.
-    /// See docs/guides/custom-rules.md.
+    /// See docs/guides/policies.md#write-custom-rules-in-rego.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub own_rules: Option<CustomRules>,
     /// The hours in which an apply is allowed to start (a maintenance window). They do not affect findings. Default:
@@ -260,12 +260,12 @@ pub struct Policy {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 20))]
     pub approvals: Vec<ApprovalRule>,
-    /// Changes that are blocked: a matching run fails, and no approval can override that. See docs/guides/forbid.md.
+    /// Changes that are blocked: a matching run fails, and no approval can override that. See docs/guides/policies.md#forbid-a-change.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 50))]
     pub forbid: Vec<ForbidEntry>,
     /// Alternative variable values that `plangate reassemble` tries in order to find a plan without findings. Other
-    /// runs are not affected. See docs/guides/variants.md.
+    /// runs are not affected. See docs/guides/reviewer.md#find-variable-values-that-avoid-a-finding.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reassembly: Option<ReassemblyRules>,
 }

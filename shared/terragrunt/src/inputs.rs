@@ -131,7 +131,7 @@ impl<'u> UnitInputs<'u> {
                     let shown = shown(name);
                     return Err(BundleError::unit(format!(
                         "`extra_arguments` passes {shown} to `plan`, but the runner would not get that argument: remove it \
-                         (docs/guides/repositories.md#plan-options)"
+                         (docs/guides/workspaces.md#destroy-replace-or-refresh-resources)"
                     )));
                 }
             }

@@ -186,7 +186,7 @@ plangate_base::coded_enum! {
             .answers(200, of::<state::MigrationAnswer>)
             .refuses(&[NotFound, NoSuchRoute, RequestIdReused, WrongMigrationStatus]),
         /// Returns the outputs and resource addresses that the workspace's last apply published. See
-        /// docs/guides/layers.md#outputs.
+        /// docs/guides/workspaces.md#look-up-outputs-and-resource-addresses.
         GetOutputs = "GET /v1/workspaces/{workspace}/outputs" => |_| iam("configuration", "the `read-outputs` permission")
             .answers(200, of::<state::OutputsAnswer>)
             .refuses(&[NotFound, NoSuchRoute, NotThereYet]),

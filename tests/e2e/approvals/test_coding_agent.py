@@ -1,4 +1,4 @@
-"""Plays docs/guides/coding-agents.md under the role of infra/agent.yaml, and tries what the agent must not do."""
+"""Plays docs/guides/reviewer.md#let-a-coding-agent-propose-changes under the role of infra/agent.yaml, and tries what the agent must not do."""
 
 import json
 import pathlib

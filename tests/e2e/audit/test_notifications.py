@@ -57,7 +57,7 @@ class Subscription:
 
 
 def each_once(events):
-    """The events in the order of their runs, without those that have come again. The bus promises neither (docs/guides/events.md)."""
+    """The events in the order of their runs, without those that have come again. The bus promises neither (docs/guides/api.md#receive-run-events-from-eventbridge)."""
     return sorted({event["detail"]["id"]: event for event in events}.values(), key=lambda event: (event["detail"]["run"], event["detail"]["event"]["seq"]))
 
 

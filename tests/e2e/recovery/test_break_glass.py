@@ -183,7 +183,7 @@ def test_with_the_gate_gone_a_named_person_with_a_second_factor_plans_and_applie
     failed = workspace.waiting()
     failed.approve()
     failed.ended_well("failed", "apply-errored")
-    # Kept for such a night, as docs/operate/break-glass.md advises.
+    # Kept for such a night, as docs/operate/recovery.md#apply-manually-in-an-emergency advises.
     saved = tmp_path / "workspace.json"
     saved.write_text(world.admin.cli("workspace", "get", workspace.id).out)
     before = json.loads(workspace.state()[0])

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Plans and applies one workspace manually, using its break-glass IAM role. It uses no function, state machine or API of plangate.
-# `plangate break-glass print` printed this script. docs/operate/break-glass.md describes when to use it and who is allowed to.
+# `plangate break-glass print` printed this script. docs/operate/recovery.md#apply-manually-in-an-emergency describes when to use it and who is allowed to.
 #
 # Read it, then run it in a terminal with `bash THIS-FILE`. It asks before it plans and before it applies. It needs bash, the AWS
 # CLI, the command `plangate`, the workspace's exact OpenTofu or Terraform version, and your own AWS credentials (for example AWS_PROFILE).

@@ -174,7 +174,7 @@ impl Reader<'_> {
                     let shown = shown(option);
                     return self.found.refusals.push(format!(
                         "`{name}` passes {shown} to OpenTofu/Terraform, but the runner would not get that argument: remove it \
-                         (docs/guides/repositories.md#plan-options)"
+                         (docs/guides/workspaces.md#destroy-replace-or-refresh-resources)"
                     ));
                 }
             }

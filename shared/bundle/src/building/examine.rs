@@ -209,7 +209,7 @@ fn unset_variables(source: &Source, blocks: &[&Block], given: &BTreeSet<String>)
     let names = Vec::from_iter(unset).join("`, `");
     let message = format!(
         "no variable file sets `{names}`: use the workspace's `var_files` or `secrets` \
-         (docs/guides/repositories.md#variables-and-secrets)"
+         (docs/guides/workspaces.md#set-variables-and-secrets)"
     );
     Some(Obstacle::note("values", place(source), message))
 }

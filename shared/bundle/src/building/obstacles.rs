@@ -124,11 +124,11 @@ const WEB_IDENTITY: Kind = edit(
 const REMOTE_STATE: Kind = setting(
     "remote-state",
     "this `terraform_remote_state` gets only the published outputs of a workspace if `reads` maps its state \
-     location to that workspace. Otherwise it reads the whole state (docs/guides/layers.md#readers)",
+     location to that workspace. Otherwise it reads the whole state (docs/guides/workspaces.md#let-one-workspace-read-anothers-outputs)",
 );
 const PROGRAM: Kind = setting(
     "program",
-    "the configuration runs a program that is not in the runner's default image (docs/guides/repositories.md#programs)",
+    "the configuration runs a program that is not in the runner's default image (docs/guides/workspaces.md#run-scripts-and-other-programs)",
 );
 pub(super) const PROGRAM_FILES: &str = "scripts on the runner get the repository's tracked files, but no git history. To plan a pull request that \
     changes only a file that a script reads, list that file under `include` in `plangate.yaml`";
@@ -146,7 +146,7 @@ const CREDENTIALS: Kind = setting(
 const LAMBDA_SOURCE: Kind = setting(
     "program",
     "with `source_path`, this module runs `python3`: add Python and the module's build tools to the runner's \
-     image (docs/guides/repositories.md#programs)",
+     image (docs/guides/workspaces.md#run-scripts-and-other-programs)",
 );
 const DOCKER: Kind = edit(
     "docker",
@@ -174,12 +174,12 @@ const OLD_ENGINE: Kind =
 const WORKSPACE: Kind = setting(
     "engine-workspace",
     "`terraform.workspace` is `default` on the runner, even with a `cloud` block, unless the workspace sets \
-     `engine_workspace` (docs/guides/repositories.md#engine-workspaces)",
+     `engine_workspace` (docs/guides/workspaces.md#use-terraformworkspace)",
 );
 const OWN_PATH: Kind = setting(
     "own-path",
     "this expression reads an absolute path, which on the runner matches your checkout only from the \
-     repository's directory name onward (docs/guides/repositories.md#paths)",
+     repository's directory name onward (docs/guides/workspaces.md#use-absolute-paths)",
 );
 
 /// Providers that need no credentials but those of AWS.

@@ -22,7 +22,7 @@ pub const SOURCE: &str = "plangate";
 
 schema_tag!(pub AnnouncementSchema = "plangate.run-status.v1");
 
-/// A change of a run's status: the `detail` of an EventBridge event. See docs/guides/events.md.
+/// A change of a run's status: the `detail` of an EventBridge event. See docs/guides/api.md#receive-run-events-from-eventbridge.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "run-status.v1", title = "A run status event")]

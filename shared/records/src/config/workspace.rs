@@ -267,18 +267,18 @@ pub struct WorkspaceSpec {
     #[schemars(length(max = 64))]
     pub secrets: Vec<SecretReference>,
     /// The OpenTofu or Terraform CLI workspace (`terraform.workspace`) to select. The state key must then have the form
-    /// `PREFIX/NAME/KEY`. If omitted, `default` is used. See docs/guides/repositories.md#engine-workspaces.
+    /// `PREFIX/NAME/KEY`. If omitted, `default` is used. See docs/guides/workspaces.md#use-terraformworkspace.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(pattern("^[A-Za-z0-9_-]{1,90}$"), extend("not" = { "const": "default" }))]
     pub engine_workspace: Option<String>,
     /// The name of the repository's root directory as it appears in `path.cwd` and `abspath()`. If omitted, the first
     /// applied run that reads an absolute path fixes the name. Setting it also switches an upgraded workspace from its
-    /// former paths to those of a checkout. See docs/guides/repositories.md#paths.
+    /// former paths to those of a checkout. See docs/guides/workspaces.md#use-absolute-paths.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(pattern(r"^[ -.0-~]{1,255}$"), extend("not" = { "enum": [".", ".."] }))]
     pub top_folder: Option<String>,
     /// Values for input variables, which must not be secret. They override `var_files` and the values that a run is
-    /// proposed with. See docs/guides/repositories.md#variables-and-secrets.
+    /// proposed with. See docs/guides/workspaces.md#set-variables-and-secrets.
     #[serde(skip_serializing_if = "BTreeMap::is_empty", default)]
     #[schemars(extend("propertyNames" = { "pattern": schema::VARIABLE }, "maxProperties" = 200))]
     pub variables: BTreeMap<String, Value>,
@@ -289,11 +289,11 @@ pub struct WorkspaceSpec {
     #[schemars(inner(length(max = 512), pattern(schema::expand(r"^[^/~\\<control>-][^\\<control>]*$"))))]
     pub var_files: Vec<String>,
     /// Credentials for private provider registries, and a provider mirror. See
-    /// docs/guides/repositories.md#private-registries-and-mirrors.
+    /// docs/guides/workspaces.md#use-private-registries-and-mirrors.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub providers: Option<ProviderSources>,
     /// The other workspaces whose outputs this workspace's configuration reads. When one change affects both, the other
-    /// workspace is applied first. See docs/guides/layers.md.
+    /// workspace is applied first. See docs/guides/workspaces.md#let-one-workspace-read-anothers-outputs.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[schemars(length(max = MOST_READS))]
     pub reads: Vec<Read>,
@@ -385,7 +385,7 @@ pub struct WorkspaceSpec {
     pub pull_requests: Option<PullRequestRules>,
     /// What CI pipelines do with a variant, which is a set of variable values that `plangate reassemble` found to avoid
     /// a plan's findings: only record it (`shadow`), or also suggest it in the pull request (`suggest`). See
-    /// docs/guides/variants.md#in-pull-requests.
+    /// docs/guides/reviewer.md#suggest-variants-in-pull-requests.
     #[serde(default, skip_serializing_if = "Variants::are_shadows")]
     #[schemars(!skip_serializing_if)]
     pub variants: Variants,
