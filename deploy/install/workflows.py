@@ -10,6 +10,8 @@ import string
 import subprocess
 import textwrap
 
+import yaml
+
 from ..account import Account, say
 from ..journal import Journal
 from ..release import Release
@@ -138,15 +140,18 @@ def write(account: Account, settings: Settings, journal: Journal, release: Relea
         for former, renamed in outdated_names(here.top, own).items():
             say(f"plangate.yaml still names the workspace `{former}`, so its pull requests fail: change that to `{renamed}`, and commit it")
             waiting.append("plangate.yaml")
-        if not waiting:
-            _advise(here.top, [*files, "plangate.yaml", "plangate.yml", os.path.relpath(path.absolute(), here.top)], branches[0])
+        _advise(here.top, [*files, "plangate.yaml", "plangate.yml", os.path.relpath(path.absolute(), here.top)], branches[0])
     return list(dict.fromkeys(waiting))
 
 
 def outdated_names(top: pathlib.Path, workspaces: list[Workspace]) -> dict[str, str]:
     """The former names of renamed workspaces that the repository's settings still have, each with the new one."""
-    text = _read(top / "plangate.yaml") + _read(top / "plangate.yml")
-    named = set(re.findall(r"""\bworkspace:\s*["']?([^\s"',}]+)""", text)) - {each.name for each in workspaces}
+    try:
+        folders = yaml.load(_read(top / "plangate.yaml") or _read(top / "plangate.yml"), yaml.BaseLoader)["folders"]
+        entries = [entry for value in folders.values() for entry in (value if isinstance(value, list) else [value])]
+        named = {entry["workspace"] if isinstance(entry, dict) else entry for entry in entries} - {each.name for each in workspaces}
+    except (yaml.YAMLError, AttributeError, KeyError, TypeError):  # the CI job says what is wrong with the file
+        return {}
     return {each.told["renamed_from"]: each.name for each in workspaces if each.told.get("renamed_from") in named}
 
 

@@ -161,7 +161,8 @@ def test_gitlab_and_single_sign_on_are_connected_across_an_interruption(clone, t
         screen += clone.types(f"{program} --without-sample", [
             AGREES, ("Token of a maintainer:", gitlab.maintainer_token), ("Client ID:", "console"), ("Client secret", "sesame-for-the-console")])
         gate, stored = clone.stacks()["plangatetrial"], clone.stack.client("ssm").get_parameters_by_path(Path="/", Recursive=True, WithDecryption=True)
-        assert (gate["ConsoleIssuer"], gate["ConsoleClientId"]) == ("https://id.example/realms/acme", "console") and "Not complete" not in screen
+        assert (gate["ConsoleIssuer"], gate["ConsoleClientId"]) == ("https://id.example/realms/acme", "console")
+        assert "Not complete yet: .gitlab-ci.yml." in screen, "only the pipeline's own file is left to edit"
         secrets = {gitlab.token, gitlab.secret, "sesame-for-the-console"}
         assert {each["Value"] for each in stored["Parameters"]} == secrets
         assert not any(each in screen + written_by_the_installer(clone) for each in (*secrets, gitlab.maintainer_token))

@@ -23,7 +23,7 @@ NAME, STACK = "github.com/acme/shop", {"ApiUrl": "https://api.example", "GateKey
 
 class Journal(SimpleNamespace):
     def write(self, entries):
-        self.entries |= entries
+        self.entries = {name: value for name, value in (self.entries | entries).items() if value is not None}
 
 
 @pytest.fixture
@@ -211,6 +211,7 @@ def test_a_repository_that_only_changes_its_letter_case_keeps_its_role_in_the_jo
 
 def test_a_former_name_in_the_repository_is_found(tmp_path):
     renamed = [Workspace("storage", {"renamed_from": "data"})]
-    for text, expected in (("- {folder: data, workspace: data}", {"data": "storage"}), ("- folder: data\n  workspace: 'storage'\n", {})):
+    found = {"data": "storage"}
+    for text, expected in (("folders:\n  data: data", found), ("folders:\n  data: [{workspace: data}]", found), ("folders: {data: storage}", {}), ("[", {})):
         (tmp_path / "plangate.yaml").write_text(text)
         assert workflows.outdated_names(tmp_path, renamed) == expected
