@@ -14,7 +14,7 @@ Grant = tuple[str, str, str, str]
 # What IAM was asked, by role: action, resource, and whether that was allowed.
 Journal = dict[str, set[tuple[str, str, bool]]]
 # Patterns of role, statement and action, with the reason why no life uses these grants.
-Reasons = Mapping[tuple[str, str, str], str]
+Reasons = Mapping[tuple[str, ...], str]
 
 
 @contextlib.contextmanager
@@ -63,7 +63,7 @@ def are_used(world: Any, journal: Journal, names: list[str], reasons: Reasons) -
         if not any(allowed and action == did and fnmatch.fnmatchcase(where, resource) for did, where, allowed in asked):
             unused.append((name, statement, action, resource))
 
-    def fits(grant: Grant, patterns: tuple[str, str, str]) -> bool:
+    def fits(grant: Grant, patterns: tuple[str, ...]) -> bool:
         return all(fnmatch.fnmatchcase(value, pattern) for value, pattern in zip(grant, patterns, strict=False))
 
     without_grant = [each for each in reasons if not any(fits(grant, each) for grant in granted)]

@@ -13,7 +13,7 @@ from test_outputs import LOCATION, NETWORK, OUTPUTS, OWNERS, using
 from local.slack import CHANNEL
 from local.stack import ACCOUNT
 
-# Role (a pattern, without the gate's name), statement, actions (a pattern): why no life below uses it. Each must be a grant that there is.
+# Role (a pattern, without the gate's name), statement, actions and perhaps resources (patterns): why no life below uses it. Each must exist.
 NOT_SEEN = {
     ("announce", "ReadEvents", "dynamodb:Query"): "of a run that it has not followed from its first event on, as after an update: shown in announce.rs",
     ("*", "WriteOwnLog", "logs:*"): "by Lambda's agent within the function's environment; the emulator writes logs as itself",
@@ -70,6 +70,10 @@ NOT_SEEN = {
     ("slack", "ListApprovers", "dynamodb:Query"): "to tell somebody who may not decide who may: test_slack.py",
     ("authorize", "CompareWithStops", "s3:GetObject"): "of an automatic approval beside an open stop: test_stops.py",
     ("guard", "ReadRights", "dynamodb:Query"): "of the proposer of a plan that destroys everything: test_adoption.py",
+    ("guard", "ConfirmOwners", "s3:GetObject", "*/uses.json"): "of an object that another workspace uses: tests/real/test_shared_objects.py",
+    ("console", "ReadProjectionsAndOutputs", "s3:GetObject", "*/uses.json"): "the same, on the page of that object: console/tests/resources.rs",
+    ("drift", "ReadOutputs", "s3:GetObject", "*/resources.json"): "of a workspace whose last apply published no ids: inventory.rs",
+    ("drift", "ReadOutputs", "s3:GetObject", "*/projections/*"): "of a workspace in side-by-side mode: used_objects.rs",
 }
 MACHINES = ["machine-plan-only", "machine-applicable"]
 # A resource whose making waits at a post, so that something is done at a known moment of an apply.
@@ -135,6 +139,7 @@ def builds_on(world, workspace):
     wait_until(reader.drift_runs, "a check of the reader")[0].ended_well("planned")
     world.person("alice").cli("state", "list", network.id)
     assert "terraform_data.vpc" in Visit(world.person("alice")).page(f"/workspaces/{network.id}/outputs")
+    assert "terraform_data.vpc" in Visit(world.person("alice")).page(f"/resource?workspace={network.id}&address=terraform_data.vpc")
     network.propose().ended_well("no_changes")
 
 
