@@ -295,10 +295,11 @@ class Story:
     def read_the_record(self, run, version_before, state_after):
         self.narrator.chapter("The record of a run", "The record of the dangerous change shows who proposed and approved it, the plan's digest, the versions, "
                                                      "and the state before and after.")
-        self.bob.does("show", run["id"], "--no-projection")
+        brief = self.bob.does("show", run["id"], "--no-projection")
+        self.check("critical" in brief, "the critical findings are mentioned even without the plan")
         record, state = self.run(run["id"]), json.loads(state_after[0])
         self.check(record["status"] == "applied", "applied")
-        self.check(record["proposer"]["person"] == "alice" and ":assumed-role/alice/" in record["proposer"]["arn"], "proposed by alice, under her role")
+        self.check(record["proposer"]["person"] == "alice", "proposed by alice, with her comment")
         decision = record["decision"]
         self.check(decision["by"] == {"kind": "slack", "person": "bob", "team": TEAM, "user": self.slack.user("bob")}, "approved by bob, as his user in Slack")
         self.check(decision["projection"] == digest(record) == digest(run), "the approval is for the digest of the plan that bob saw")

@@ -88,6 +88,10 @@ pub(crate) fn show(api: &Api<'_>, console: &Console, args: &Show) -> Result<Exit
         head += &format!("\n{error}");
     }
     let (Some(projection), Some(overview)) = (&projection, &summary.overview) else {
+        if !args.record && run.run.severities.is_some_and(|counts| counts.critical + counts.high > 0) {
+            head +=
+                "\nThis run has critical or high findings. Without its plan, the severities above can be too low.\n";
+        }
         console.out(&head)?;
         return Ok(Exit::Success);
     };
