@@ -65,7 +65,6 @@ def test_the_guides_judge_recorded_plans(tmp_path):
 
         checkout.write({"policy.yaml": with_part(next(part for part in PARTS if part.startswith("tests:")))})
         examples.console("policy-test", checkout.run("plangate policy test policy.yaml"))
-        examples.console("no-apply", excerpt(checkout.run("plangate apply", expect=2), "error"))
 
 
 def with_part(part):

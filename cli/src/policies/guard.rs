@@ -171,10 +171,9 @@ impl RuleEngine for ExplainingEngine {
         let explained = Sandbox::of_this_program().explain(rules, Some(input));
         let (messages, result) = match explained {
             Ok(explanation) => (explain(&explanation), explanation.result()),
-            Err(_) => (
-                vec!["the custom rules need too much memory or time; see docs/guides/policies.md#write-custom-rules-in-rego".to_owned()],
-                None,
-            ),
+            Err(_) => {
+                (vec!["the custom rules need too much memory or time; see docs/reference/limits.md".to_owned()], None)
+            }
         };
         self.0.lock().unwrap_or_else(PoisonError::into_inner).extend(messages);
         result

@@ -40,7 +40,7 @@ plangate_base::coded_enum! {
         InUse = "in-use" => (409, "first change or delete whatever still uses it"),
         /// The caller has written too much in the last minute, or the installation has reached its limit for this kind
         /// of item.
-        LimitReached = "limit-reached" => (429, "retry in a minute; docs/guides/administration.md lists the limits"),
+        LimitReached = "limit-reached" => (429, "retry in a minute; docs/reference/limits.md lists the limits"),
         /// The configuration change differs from the one that the caller reviewed, or is no longer waiting for a second
         /// administrator.
         ChangeMoved = "change-moved" => (409, "read the change again with `plangate config changes`, or for a directory with `plangate config plan`"),

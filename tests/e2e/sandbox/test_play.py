@@ -125,3 +125,14 @@ def test_a_workspace_of_the_settings_gets_a_secret_posts_to_slack_and_keeps_its_
         planned = propose(name)
         assert planned.returncode == 0 and "no_changes" in planned.stdout + planned.stderr, planned
     assert len(json.loads(shell("administrator", "plangate --json workspace list").stdout)["documents"]) == 2
+
+
+def test_the_sample_data_has_runs_to_decide_and_leaves_own_plans_alone(stack: None) -> None:
+    play.up(with_sample=True)
+    runs = json.loads(shell("bob", "plangate --json runs").stdout)["runs"]
+    assert sorted(run["status"] for run in runs) == [*["applied"] * 4, *["awaiting_approval"] * 2, "failed", "rejected"]
+    assert "aws_dynamodb_table.ledger" in "".join(
+        shell("bob", f"plangate show {run['id']}").stdout for run in runs if run["status"] == "awaiting_approval")
+
+    own = shell("alice", "plangate propose examples/shop --workspace shop --watch --interval 0.2")
+    assert own.returncode == 8 and "terraform_data.banner" in own.stdout and "ledger" not in own.stdout, own

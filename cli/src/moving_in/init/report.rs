@@ -147,7 +147,7 @@ fn next_steps(args: &RepoInit, is_installed: bool) -> String {
         .filter(|(is_missing, _)| *is_missing && !args.beside)
         .map(|(_, how)| format!("  If not yet set for the workspaces: {how}\n"));
     let last = if args.beside {
-        "Add the CI job (docs/guides/migrating.md#side-by-side-mode). After a week: plangate repo report"
+        "Connect the repository, if it is not yet (docs/guides/pull-requests.md#set-up-pull-requests). After a week: plangate repo report"
     } else {
         "plangate repo adopt --verify"
     };
