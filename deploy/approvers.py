@@ -1,4 +1,7 @@
-"""The first list of the people who can sign approvals of a workspace, from its settings. Its own people change it later (docs/guides/administration.md#require-signed-approvals)."""
+"""The first list of the people who can sign approvals of a workspace, from its settings.
+
+Its own people change it later (docs/guides/administration.md#require-signed-approvals).
+"""
 
 import pathlib
 import tempfile

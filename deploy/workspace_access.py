@@ -98,7 +98,8 @@ def ask(account: Account, settings: Settings, name: str, questions: bool) -> Set
         return settings
     given: dict[str, str] = {}
     if questions and sys.stdin.isatty() and not {PRINCIPALS, PERMISSION_SET} & set(parameters):
-        say(f"\nWho is allowed to change the infrastructure of `{name}` manually if plangate is unavailable (docs/operate/recovery.md#apply-manually-in-an-emergency)?")
+        say(f"\nWho is allowed to change the infrastructure of `{name}` manually if plangate is unavailable "
+            "(docs/operate/recovery.md#apply-manually-in-an-emergency)?")
         say("Enter ARNs of IAM users, separated by commas, or the name of a permission set of IAM Identity Center. Leave it empty to allow nobody.")
         given = _answer(account)
     if not given:

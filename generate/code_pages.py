@@ -12,7 +12,8 @@ Json = dict[str, Any]
 def commands(program: Json) -> str:
     index = table(["command", "purpose"], [
         (f"[`{each['name']}`](#{each['name'].replace(' ', '-')})", each["about"].split("\n")[0]) for each in program["commands"]])
-    introduction = prose("`plangate COMMAND --help` prints the same text as this page. docs/guides/approving.md#in-the-cli describes what all commands have in common.")
+    introduction = prose("`plangate COMMAND --help` prints the same text as this page. "
+                         "docs/guides/approving.md#in-the-cli describes what all commands have in common.")
     return page("Commands", "cli/src/args", introduction, index, *command_blocks(program, []))
 
 

@@ -11,7 +11,7 @@ from .stack import ROOT, Stack
 
 EXAMPLE = "examples/ledger"
 # The file that a configuration gets in place of the example's resources.
-PLACEHOLDER = f'# The sandbox shows the recorded plan of {EXAMPLE} for the creation of this.\nresource "terraform_data" "recorded" {{\n  input = "{EXAMPLE}"\n}}\n'
+PLACEHOLDER = f'# Creating this shows the recorded plan of {EXAMPLE}.\nresource "terraform_data" "recorded" {{\n  input = "{EXAMPLE}"\n}}\n'
 CREATED = f'"before":null,"after":{{"input":"{EXAMPLE}"'
 
 

@@ -317,7 +317,8 @@ class Installation:
                 yield f"the workspace `{each.name}` no longer exists, but its IAM roles do. To remove them: plangate-install remove-workspace {each.name}"
         if any(not {workspace_access.PRINCIPALS, workspace_access.PERMISSION_SET} & set(self.settings.workspace(name).get("parameters", {}))
                for name in self.settings.workspaces):
-            yield "some workspaces have no break-glass access, so nobody can apply them manually if plangate is unavailable (docs/operate/recovery.md#apply-manually-in-an-emergency)"
+            yield ("some workspaces have no break-glass access, so nobody can apply them manually if plangate is unavailable "
+                   "(docs/operate/recovery.md#apply-manually-in-an-emergency)")
         if not (self.settings.trial or stack.get("AlarmEmail") or stack.get("AlarmTopicArn")):
             yield ("alarms notify nobody, not even the alarm for tampering with the audit log. Set the parameter AlarmEmail or AlarmTopicArn "
                    "(docs/operate/monitoring.md)")

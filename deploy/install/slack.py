@@ -122,7 +122,8 @@ def connect(account: Account, settings: Settings, administrator: Administrator, 
     for name, exists in unprotected.items():
         if exists:
             value = stored(name)
-            say(f"the secret {name} was not encrypted with this installation's KMS key, so others may have read it: rotate it in Slack (docs/guides/approving.md#in-slack)")
+            say(f"the secret {name} was not encrypted with this installation's KMS key, so others may have read it: rotate it in Slack "
+                "(docs/guides/approving.md#in-slack)")
         elif name == settings.parameters[TOKEN]:
             value = secret.line("Bot User OAuth Token, under OAuth & Permissions", "xoxb-[!-~]+", "starts with xoxb-")
             if value:

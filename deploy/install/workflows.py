@@ -135,7 +135,8 @@ def write(account: Account, settings: Settings, journal: Journal, release: Relea
                 say(f"note: {file} was not changed, because it has your own edits. It does not mention {' or '.join(missing)} "
                     "(docs/guides/pull-requests.md#the-ci-job)")
                 if not RUNS_PLANGATE.search(_read(here.top / file)):
-                    say(f"  {file} has no job of plangate: " + (f"include {GITLAB_FILE} in it" if file == GITLAB_MAIN_FILE else "rename it, and run the command again"))
+                    advice = f"include {GITLAB_FILE} in it" if file == GITLAB_MAIN_FILE else "rename it, and run the command again"
+                    say(f"  {file} has no job of plangate: {advice}")
                     waiting.append(file)
         for former, renamed in outdated_names(here.top, own).items():
             say(f"plangate.yaml still names the workspace `{former}`, so its pull requests fail: change that to `{renamed}`, and commit it")

@@ -193,7 +193,8 @@ class TryOut:
             self.works("Slack", f"the approval request is in the channel {channel}")
         else:
             self.fails(Fault("Slack", f"no message about the run {run} is in the channel {channel} after {SLACK_SECONDS} seconds",
-                             "Invite the app to the channel, and check the bot token. The log of the function `notify` has the reason (docs/guides/approving.md#in-slack)"))
+                             "Invite the app to the channel, and check the bot token. The log of the function `notify` has the reason "
+                             "(docs/guides/approving.md#in-slack)"))
 
     def sample(self, channel: str | None) -> None:
         """Creates and destroys a resource that exists only in the state."""
@@ -222,7 +223,8 @@ class TryOut:
             self.works("registry", f"the runner downloaded {sample.PROVIDER} {sample.VERSION} from {registry}")
             return
         fault = diagnosis.find(found, self.log(found["id"], "plan"))
-        advice = f"Let the runner's subnets reach {registry} and github.com by HTTPS, or configure a provider mirror (docs/guides/workspaces.md#assign-directories-to-workspaces)"
+        advice = (f"Let the runner's subnets reach {registry} and github.com by HTTPS, or configure a provider mirror "
+                  "(docs/guides/workspaces.md#use-private-registries-and-mirrors)")
         if not needed:
             say(f"  -       registry: {fault.what}\n          => {advice}")
             return

@@ -95,7 +95,8 @@ def test_each_diagram_is_drawn(browser):
         awaited(browser, "!document.querySelector('code.language-mermaid') && document.querySelector('.diagram svg') !== null")
 
 
-@pytest.mark.parametrize(("old", "new"), [("slack.html", "guides/approving.html#in-slack"), ("deploy.html#make-destroy", "operate/install.html#remove-a-control-plane"),
+@pytest.mark.parametrize(("old", "new"), [("slack.html", "guides/approving.html#in-slack"),
+                                          ("deploy.html#make-destroy", "operate/install.html#remove-a-control-plane"),
                                           ("guides/stops.html", "guides/findings.html#stopped-changes")])
 def test_a_path_of_an_earlier_release_is_forwarded(browser, old, new):
     browser.open_forwarding(f"{OUT.as_uri()}/docs/{old}")

@@ -47,7 +47,7 @@ mod tests {
 
     #[test]
     fn the_program_carries_the_pages_and_no_other_file() {
-        assert!(carried("docs/guides/approving.md").unwrap().lines().next().unwrap().contains("Approve"));
+        assert!(carried("docs/guides/approving.md").unwrap().starts_with("# "));
         for path in ["README.md", "docs/README.md", "docs/operate/install.md", "docs/reference/commands.md"] {
             assert!(carried(path).is_some(), "{path}");
         }

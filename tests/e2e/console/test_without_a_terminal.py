@@ -3,13 +3,13 @@
 import json
 
 import pytest
-from test_console import MARKUP, WIDE, judge, sign_in_at_provider, text
 
 from console import JUDGES, Visit, link, proposed_by_job, provider_of
 from gate import gate_of_its_own
 from mischief import Post
 from patience import wait_until
 from runs import ACTIONS
+from test_console import MARKUP, WIDE, judge, sign_in_at_provider, text
 from tests import npm
 from tests.page import chromium
 

@@ -1,5 +1,7 @@
 //! The buttons for a rollback and for undoing drift, and what the console says after a rejection.
 
+use std::sync::atomic::{AtomicU32, Ordering};
+
 use plangate_base::types::Kind;
 use plangate_control::memory::MemoryTasks;
 use plangate_control::steps::conclude::conclude;
@@ -8,12 +10,15 @@ use plangate_wire::ProposeRequest;
 use super::*;
 use crate::secret::Secret;
 
+/// A token works only once, so each form gets its own.
+static SENT: AtomicU32 = AtomicU32::new(0);
+
 impl World {
     /// Sends a form with a token of this session, and returns the run that it has proposed, or the status of the refusal.
     async fn act(&self, role: &str, action: &str) -> Result<Run, u16> {
         let session = self.sign_in(role).await;
         let secret = Secret::parse(session.split_once('=').unwrap().1).unwrap();
-        let content = format!("{action}.random");
+        let content = format!("{action}.random{}", SENT.fetch_add(1, Ordering::Relaxed));
         let answer = self
             .send(Request::post(&session, "/act", &[("act", &format!("{content}.{}", secret.sign(&content)))]))
             .await;
