@@ -34,8 +34,8 @@ def test_a_user_who_may_be_somebody_else_is_refused(profile, reason):
 @pytest.mark.parametrize("team", [TEAM, "T0OTHERTEAM"])
 def test_a_principal_has_the_team_of_its_user(team, tmp_path):
     settings.save(connected(team_id=team), tmp_path / "deploy.json")
-    with mock.patch.object(people, "_put") as put:
-        people._write(mock.Mock(), settings.load(tmp_path / "deploy.json"), mock.Mock(), "bob", "api")
+    with mock.patch.object(people.documents, "put") as put:
+        people._write(mock.Mock(), settings.load(tmp_path / "deploy.json"), mock.Mock(ask=lambda *_, **__: None), "bob", "api", {})
     assert put.call_args_list[0].args[3]["slack"] == [{"team": team, "user": Slack.user("bob")}]
 
 

@@ -132,9 +132,9 @@ def test_a_sample_run_that_needs_a_second_person_does_not_stop_the_installation(
     one = steps.TryOut(None, {}, {}, SimpleNamespace(ask=ask), "ws-0123456789abcdef", tmp_path)
     monkeypatch.setattr(install, "try_out", lambda *_, **__: one.put("grant", steps.NAME, {}))
     due = {install.SAMPLE: True}
-    installation = install.Installation(None, Settings(REGION, "plangate", {}, {}, {}, {}), None, [], SimpleNamespace(write=due.update), tmp_path)
+    installation = SimpleNamespace(account=None, settings=Settings(REGION, "plangate", {}, {}, {}, {}), release=None, journal=SimpleNamespace(write=due.update))
     with contextlib.nullcontext() if advice else pytest.raises(CommandFailed):
-        installation.sample_run()
+        install._sample_run(installation)
     assert due == {install.SAMPLE: None if advice else True}
     assert advice is None or advice in capsys.readouterr().out
 

@@ -26,6 +26,7 @@ def test_whoever_may_assume_a_role_may_keep_a_source_identity_and_set_no_tag(nam
 
 def test_so_may_the_deployer_with_the_administrator_role():
     account = mock.Mock(caller={"Arn": "arn:aws:iam::111122223333:user/deployer"})
+    account.client().get_role.return_value = {"Role": None}
     administrator.create(account, mock.Mock(parameters={}, gate_tags={}))
     trusted, = json.loads(account.client().create_role.call_args.kwargs["AssumeRolePolicyDocument"])["Statement"]
     assert set(trusted["Action"]) == BOTH
