@@ -154,8 +154,12 @@ def test_a_gate_lives_through_a_release_with_a_run_in_flight_and_what_it_knew_ou
     assert "+ added AWS::DynamoDB::Table: AuditTable, MainTable" in said and "needs an interactive terminal" in said
     assert not [each for each in cloudformation.describe_stacks()["Stacks"] if each["StackName"] == STACK and each["StackStatus"] not in ("DELETE_COMPLETE", "REVIEW_IN_PROGRESS")]
 
+    def uploaded():
+        return stack.client("s3").list_object_versions(Bucket=f"{STACK}-code-{ACCOUNT}-{REGION}", Prefix=first.prefix)["Versions"]
+
+    before = uploaded()
     said = life.deploys(first, "--yes")
-    assert f"s3://{STACK}-code-{ACCOUNT}-{REGION}/{first.prefix}/ is already uploaded" in said, "uploaded once"
+    assert uploaded() == before, "uploaded once"
     assert f"ApiUrl: {life.outputs()['ApiUrl']}" in said and "make onboard" in said
     assert "created the service-linked role for ECS" in said and stack.client("iam").list_roles(PathPrefix="/aws-service-role/ecs.amazonaws.com/")["Roles"]
     assert all(life.code(name) == first.manifest["files"][f"{name}.zip"]["sha256"] for name in ("api", "authorize", "guard"))

@@ -46,7 +46,8 @@ DRAWN = hypothesis.settings(database=None, deadline=None, phases=[hypothesis.Pha
 # What random requests do not come to: a lock is quarantined only where a runner has died at the wrong moment, and a state is adopted
 # only where no run has made one. Nobody here has the role that purges. A random profile makes no valid workspace.
 OUT_OF_REACH = {
-    "POST /v1/workspaces/{workspace}/acknowledge", "POST /v1/workspaces/{workspace}/adopt", "POST /v1/runs/{run}/purge-bundle", "PUT /v1/profiles/{id}"}
+    "POST /v1/workspaces/{workspace}/acknowledge", "POST /v1/workspaces/{workspace}/adopt", "POST /v1/runs/{run}/purge-bundle", "PUT /v1/profiles/{id}",
+    "POST /v1/sign-in-codes"}  # a code comes only from a refused sign-in at an identity provider: functions/src/console/tests/linking.rs
 # What needs the etag of a document, or a report that fits a run. The last test does it, once each.
 PLAYED = {label for label in IAM if label.startswith("DELETE ")} | {"POST /v1/{kind}/{id}/transfer", "PUT /v1/pull-requests", "PUT /v1/workspaces/{workspace}"}
 PLAYED |= {"POST /v1/workspaces/{workspace}/dismiss"}
@@ -163,6 +164,8 @@ def with_real_ones(estate, draw, case):
     case.body = whole(case.body)
     if case.query and "workspace" in case.query:
         case.query["workspace"] = among(estate.workspaces)
+    if case.query and "address" in case.query and among([True, True, False]):
+        case.query = {"address": "terraform_data.banner"}
     body = case.body
     if not isinstance(body, dict):
         return

@@ -193,7 +193,7 @@ plangate_base::coded_enum! {
         /// Returns a resource's id and ARN, what uses it, and the runs that changed it, newest first. See
         /// docs/guides/approving.md#find-a-resource.
         GetResource = "GET /v1/workspaces/{workspace}/resource" => |_| iam("configuration", "the `read` and `read-outputs` permissions")
-            .query("address", |_, _| json_schema!({ "type": "string", "minLength": 1 }), "The address of the resource. It is required.")
+            .requires("query", "address", |_, _| json_schema!({ "type": "string", "minLength": 1 }), "The address of the resource.")
             .query("cursor", |_, _| json_schema!({ "type": "string" }), CURSOR)
             .answers(200, of::<resources::ResourceAnswer>)
             .refuses(&[NotFound, NoSuchRoute]),
