@@ -111,6 +111,8 @@ class Installation:
         flying = None if self.retire_runners and not self.spares_runs else deployment.in_flight(found)
         change_set = deployment.change_set(found, flying, self.retire_runners)
         self.refuse(change_set, deployment.objections(change_set, flying, self.retire_runners))
+        if flying and flying.runs and not self.anyway:
+            say(f"{len(flying.runs)} runs are in progress and will continue: {', '.join(flying.runs[:5])}{' and more' if len(flying.runs) > 5 else ''}")
         return change_set
 
     def refuse(self, change_set: changes.ChangeSet, objections: list[str]) -> None:

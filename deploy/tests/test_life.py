@@ -195,7 +195,7 @@ def test_a_gate_lives_through_a_release_with_a_run_in_flight_and_what_it_knew_ou
         told["States"]["Authorize"]["Catch"][0]["ErrorEquals"].remove("Frozen")
         return json.dumps(told)
     said = life.deploys(edited(copied(second, "third"), "run.asl.json", forgets), "--yes", expect=1)
-    assert f"`authorize` no longer reports the error `Frozen`, which runs in progress rely on: {', '.join(sorted([run.id, behind.id]))}" in said and "nothing was changed" in said
+    assert f"`authorize` no longer reports the error `Frozen`, which runs in progress rely on: {', '.join(sorted([run.id, behind.id]))}" in said and f"`{STACK}` was not changed" in said
     assert life.parameter("CodePrefix") == first.prefix
 
     # The next release: other programs, another state machine, another image. Both runs go on, by the definition and the image that they began with.

@@ -194,7 +194,7 @@ plangate_base::coded_enum! {
         /// docs/guides/approving.md#find-a-resource.
         GetResource = "GET /v1/workspaces/{workspace}/resource" => |_| iam("configuration", "the `read` and `read-outputs` permissions")
             .requires("query", "address", |_, _| json_schema!({ "type": "string", "minLength": 1 }), "The address of the resource.")
-            .query("cursor", |_, _| json_schema!({ "type": "string" }), CURSOR)
+            .query("cursor", |_, _| json_schema!({ "type": "string", "pattern": "^run-[0-7][0-9a-hjkmnp-tv-z]{25}:.+$" }), CURSOR)
             .answers(200, of::<resources::ResourceAnswer>)
             .refuses(&[NotFound, NoSuchRoute]),
         /// Freezes the workspace, so that no run is planned, approved or applied. See docs/guides/policies.md#freezes.
