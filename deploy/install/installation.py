@@ -65,6 +65,8 @@ class Installation:
     retire_runners: bool = False
     # What is left for the next time.
     waiting: list[str] = dataclasses.field(default_factory=list)
+    # The runs in flight that the person was told about.
+    named_runs: list[str] = dataclasses.field(default_factory=list)
     # The settings from before Slack was left out of them.
     postponed_slack: Settings | None = None
     # The options of `make deploy`. Its `retire_runners` spares runs in flight, unless it has `anyway`.
@@ -111,7 +113,8 @@ class Installation:
         flying = None if self.retire_runners and not self.spares_runs else deployment.in_flight(found)
         change_set = deployment.change_set(found, flying, self.retire_runners)
         self.refuse(change_set, deployment.objections(change_set, flying, self.retire_runners))
-        if flying and flying.runs and not self.anyway:
+        if flying and flying.runs and not self.anyway and flying.runs != self.named_runs:
+            self.named_runs = flying.runs
             say(f"{len(flying.runs)} runs are in progress and will continue: {', '.join(flying.runs[:5])}{' and more' if len(flying.runs) > 5 else ''}")
         return change_set
 
@@ -166,7 +169,7 @@ class Installation:
             self.planes = control_planes.find(account, settings.stack)
             workspaces.each_of([each for each in self.workspaces if each.has_stack], lambda each: self.prepare(each, stack | change_set.parameters))
         else:
-            template = Template((self.release.folder / "gate.yaml").read_text(), settings.parameters, account.number, account.region, account.partition)
+            template = self.template("gate.yaml", settings.parameters)
             services = collections.Counter(each["Type"].split("::")[1] for each in template.resources.values())
             lines += [f"control plane {settings.stack}:", "  + resources: " + ", ".join(f"{count} {name}" for name, count in services.most_common()),
                       f"  + an audit archive in which no event can be deleted for {template.values['ArchiveDays']} day(s)",
@@ -181,15 +184,16 @@ class Installation:
         lines += ["+ a sample run in the workspace try-out"] if not stack or SAMPLE in self.journal.entries else []
         return lines + ([] if stack else defaults.show(settings)) + self.cost(is_new=not stack)
 
+    def template(self, name: str, parameters: dict[str, str]) -> Template:
+        """A template of the release, as it would be deployed in this account."""
+        return Template((self.release.folder / name).read_text(), parameters, self.account.number, self.account.region, self.account.partition)
+
     def new_templates(self, is_new: bool) -> list[Template]:
         """Those of the stacks that will be created. That of a new control plane comes first."""
-        def template(name: str, parameters: dict[str, str]) -> Template:
-            return Template((self.release.folder / name).read_text(), parameters, self.account.number, self.account.region, self.account.partition)
-
-        added = [template("workspace.yaml", stack_parameters.for_counting(each.spec, each.told)) for each in self.workspaces if not each.has_stack]
+        added = [self.template("workspace.yaml", stack_parameters.for_counting(each.spec, each.told)) for each in self.workspaces if not each.has_stack]
         if not is_new:
             return added
-        return [template("gate.yaml", costs.NEW_INSTALLATION | self.settings.parameters), *added, template("workspace.yaml", {})]  # the last is try-out
+        return [self.template("gate.yaml", costs.NEW_INSTALLATION | self.settings.parameters), *added, self.template("workspace.yaml", {})]  # the last is try-out
 
     def cost(self, is_new: bool) -> list[str]:
         """What the new stacks cost without runs."""

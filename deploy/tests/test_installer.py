@@ -131,13 +131,15 @@ def test_each_step_takes_the_settings_as_an_option(step, monkeypatch, tmp_path):
         command.main()
 
 
-@pytest.mark.parametrize(("retire", "allowed"), [(False, "runner:1"), (True, "")])
-def test_earlier_runners_stay_allowed_unless_they_are_retired(retire, allowed, monkeypatch):
-    flying = mock.Mock(InFlight, **{"task_definitions.return_value": {"runner:1"}, "lacks.return_value": [], "loses.return_value": []})
+@pytest.mark.parametrize(("retire", "allowed", "mentions"), [(False, "runner:1", 1), (True, "", 0)])
+def test_earlier_runners_stay_allowed_unless_they_are_retired(retire, allowed, mentions, monkeypatch, capsys):
+    flying = mock.Mock(InFlight, runs=["run-1"], **{"task_definitions.return_value": {"runner:1"}, "lacks.return_value": [], "loses.return_value": []})
     monkeypatch.setattr(gate.Deployment, "upload", lambda _: 0)
     monkeypatch.setattr(gate.Deployment, "in_flight", lambda *_: flying)
     monkeypatch.setattr(gate.Deployment, "parameters", lambda _, found, earlier: {"EarlierTaskDefinitions": ",".join(earlier)})
     monkeypatch.setattr(changes, "describe", lambda *_: {"Outputs": [{"OutputKey": "TaskDefinition", "OutputValue": "runner:2"}]})
     monkeypatch.setattr(changes, "make", lambda _, stack, url, parameters, *__: mock.MagicMock(parameters=parameters))
     one = steps.Installation(mock.Mock(), Settings("eu-central-1", "gate", {}, {}, {}, {}), mock.MagicMock(), [], None, None, retire_runners=retire)
-    assert one.change_set({}).parameters["EarlierTaskDefinitions"] == allowed
+    for _ in ("preview", "update"):
+        assert one.change_set({}).parameters["EarlierTaskDefinitions"] == allowed
+    assert capsys.readouterr().out.count("run-1") == mentions, "a run that continues is named once"
