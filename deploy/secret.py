@@ -60,6 +60,12 @@ def line(what: str, pattern: str, form: str) -> str:
     return value
 
 
+def stored(account: Account, name: str) -> str:
+    """The value of a parameter, without the white space around it. Empty if there is none."""
+    found = account.client("ssm").get_parameters(Names=[name], WithDecryption=True)["Parameters"]
+    return str(found[0]["Value"]).strip() if found else ""
+
+
 def store(account: Account, name: str, value: str, key: str) -> None:
     """Writes a SecureString. The length is checked here, because AWS repeats a value that it refuses."""
     if not 0 < len(value.encode()) <= 8192:

@@ -75,5 +75,5 @@ def has_s3_states(root_modules: list[dict[str, Any]]) -> bool:
 
 
 def printable(text: str) -> str:
-    """Text from the repository, without escape sequences."""
+    """Text that others have written, without escape sequences."""
     return "".join(character if character.isprintable() else "?" for character in text)

@@ -87,8 +87,7 @@ def describe(forge: Forge, name: str, token: str) -> dict[str, str]:
 
 def _new_app(account: Account, settings: Settings) -> Any:
     """The App that was created and whose key is not in KMS yet, unless the settings have named another one since."""
-    found = account.client("ssm").get_parameters(Names=[own_names(settings)[1]], WithDecryption=True)["Parameters"]
-    app = json.loads(found[0]["Value"]) if found else None
+    app = json.loads(secret.stored(account, own_names(settings)[1]) or "null")
     return app if app and settings.parameters.get(APP, "") in ("", str(app["id"])) else None
 
 

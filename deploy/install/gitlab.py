@@ -32,7 +32,7 @@ def connect(account: Account, settings: Settings, journal: Journal, stack: dict[
     """Adds the secrets to the parameters, and the projects' details to the settings. Returns False if the person postpones a part."""
     forge, projects = forges.of_kind(settings, "gitlab"), forges.repositories(settings, "gitlab")
     names = {parameter: settings.parameters.get(parameter) or name for parameter, name in own_names(settings).items()}
-    token = _stored(account, names[TOKEN])
+    token = secret.stored(account, names[TOKEN])
     if not token:
         say(f"Create an access token with the Developer role and the scope `api`. For a project:\n  {forge.web}/{forge.path_of(projects[0])}/-/settings/"
             "access_tokens\nTo do this later, press Enter.")
@@ -41,7 +41,7 @@ def connect(account: Account, settings: Settings, journal: Journal, stack: dict[
         describe(forge, projects[0], token)  # before a wrong token is stored
         secret.store(account, names[TOKEN], token, stack["GateKeyArn"])
 
-    if not (webhook_secret := _stored(account, names[WEBHOOK_SECRET])):
+    if not (webhook_secret := secret.stored(account, names[WEBHOOK_SECRET])):
         webhook_secret = secrets.token_hex(32)
         secret.store(account, names[WEBHOOK_SECRET], webhook_secret, stack["GateKeyArn"])
     settings.parameters.update(names)
@@ -65,7 +65,7 @@ def describe(forge: Forge, name: str, token: str) -> dict[str, str]:
 
 def stored_token(account: Account, settings: Settings) -> str:
     """plangate's own token, if it has one."""
-    return _stored(account, settings.parameters[TOKEN]) if settings.parameters.get(TOKEN) else ""
+    return secret.stored(account, settings.parameters[TOKEN]) if settings.parameters.get(TOKEN) else ""
 
 
 def _key(name: str) -> str:
@@ -74,11 +74,6 @@ def _key(name: str) -> str:
 
 def _project(forge: Forge, name: str) -> str:
     return f"/projects/{urllib.parse.quote(forge.path_of(name), safe='')}"
-
-
-def _stored(account: Account, name: str) -> str:
-    found = account.client("ssm").get_parameters(Names=[name], WithDecryption=True)["Parameters"]
-    return str(found[0]["Value"]).strip() if found else ""
 
 
 def _ask(what: str) -> str:

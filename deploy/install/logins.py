@@ -7,6 +7,7 @@ from .. import DeployError
 from ..journal import Journal
 from ..settings import Settings
 from . import forges
+from .checkout import printable
 from .forges import Forge, ForgeError
 
 
@@ -64,6 +65,6 @@ def _look_up(forge: Forge, person: str, login: str) -> tuple[int, str]:
     for account in found if isinstance(found, list) else [found]:
         if account.get("login", account.get("username", "")).lower() == login.lower() and account.get("type", "User") == "User":
             # Anybody can put escape sequences into their profile.
-            return int(account["id"]), "".join(filter(str.isprintable, account.get("name") or "no name"))
+            return int(account["id"]), printable(account.get("name") or "no name")
     raise DeployError(f"{forge.title} shows no person with the login `{login}`: correct the entry of {person} in the settings file. For an account that is "
                       f"not public, set {forge.token_variable}")
