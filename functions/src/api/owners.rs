@@ -10,7 +10,7 @@ use plangate_control::workspaces::owned_objects;
 use plangate_control::workspaces::owned_objects::{Match, Relation};
 use plangate_findings::Detail;
 use plangate_records::config::grant::Action;
-use plangate_wire::{OtherOwner, RunView};
+use plangate_wire::{OtherWorkspace, RunView};
 
 use crate::api::context::RequestContext;
 
@@ -32,7 +32,7 @@ async fn readable(
     caller: &Caller,
     relation: Relation,
     run: &RunId,
-) -> Result<Vec<OtherOwner>, Error> {
+) -> Result<Vec<OtherWorkspace>, Error> {
     let mut by_workspace: BTreeMap<_, Vec<String>> = BTreeMap::new();
     for Match { address, workspace } in owned_objects::matches(context.store, relation, run).await? {
         if caller.may(Action::Read, Some(&workspace)) {
@@ -44,7 +44,7 @@ async fn readable(
     for (workspace, addresses) in by_workspace {
         let spec = existing_workspace(context.store, &workspace).await?;
         let name = spec.map_or_else(|| workspace.to_string(), |spec| spec.name);
-        others.push(OtherOwner { workspace, name, addresses });
+        others.push(OtherWorkspace { workspace, name, addresses });
     }
     Ok(others)
 }

@@ -9,7 +9,7 @@ use plangate_records::run::confirmation::ConfirmationResult;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::wording::State;
 
-use crate::{ConfirmationView, OtherOwner, RunView};
+use crate::{ConfirmationView, OtherWorkspace, RunView};
 
 /// How many remarks of a reviewer stand among the facts.
 const REMARKS: usize = 3;
@@ -98,15 +98,15 @@ fn changes(confirmation: &ConfirmationView) -> String {
 }
 
 /// The workspace that has objects of the plan too.
-fn owner(owner: &OtherOwner) -> Fact {
+fn owner(owner: &OtherWorkspace) -> Fact {
     let text = format!("workspace {} also manages {}", owner.name, owner.addresses.join(", "));
     Fact::new("other owner", inert(&text), Weight::Danger)
 }
 
 /// A workspace that uses what the plan takes away.
-fn user(user: &OtherOwner) -> Fact {
+fn user(user: &OtherWorkspace) -> Fact {
     let text = format!("workspace {} uses {}", user.name, user.addresses.join(", "));
-    Fact::new("other user", inert(&text), Weight::Danger)
+    Fact::new("still in use", inert(&text), Weight::Danger)
 }
 
 /// Why the reviewer asks a person.

@@ -130,11 +130,11 @@ pub struct RunView {
     /// The other workspaces that manage AWS objects in this plan, if the caller is allowed to read them. Omitted in
     /// lists.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
-    pub other_owners: Vec<OtherOwner>,
+    pub other_owners: Vec<OtherWorkspace>,
     /// The other workspaces that use AWS objects which this plan destroys, replaces or disables, if the caller is
     /// allowed to read them. Omitted in lists.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
-    pub other_users: Vec<OtherOwner>,
+    pub other_users: Vec<OtherWorkspace>,
     /// How the plan differs from what upstream workspaces have applied, if the caller is allowed to read them. Omitted
     /// in lists.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
@@ -152,8 +152,8 @@ pub struct RunView {
 
 /// Another workspace that manages or uses objects of a plan.
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
-#[schemars(rename = "api.OtherOwner")]
-pub struct OtherOwner {
+#[schemars(rename = "api.OtherOwner")] // published under this name
+pub struct OtherWorkspace {
     /// The workspace.
     pub workspace: WorkspaceId,
     /// The workspace's name, or its id if it was deleted.
