@@ -193,7 +193,8 @@ class Installation:
         added = [self.template("workspace.yaml", stack_parameters.for_counting(each.spec, each.told)) for each in self.workspaces if not each.has_stack]
         if not is_new:
             return added
-        return [self.template("gate.yaml", costs.NEW_INSTALLATION | self.settings.parameters), *added, self.template("workspace.yaml", {})]  # the last is try-out
+        # The last one is that of try-out.
+        return [self.template("gate.yaml", costs.NEW_INSTALLATION | self.settings.parameters), *added, self.template("workspace.yaml", {})]
 
     def cost(self, is_new: bool) -> list[str]:
         """What the new stacks cost without runs."""
