@@ -197,8 +197,15 @@ fn a_new_writer_of_the_metric_of_an_existing_alarm_has_a_finding() {
         let tracking = json!([{ "customized_metric_specification": [metric] }]);
         kept("aws_appautoscaling_policy.a", &json!({ "target_tracking_scaling_policy_configuration": tracking }))
     };
+    let predicting = |metric: Value| {
+        let load = json!([{ "metric_data_query": [{ "metric_stat": [{ "metric": [metric] }] }] }]);
+        let settings = json!([{ "metric_specification": [{ "customized_load_metric_specification": load }] }]);
+        kept("aws_appautoscaling_policy.a", &json!({ "predictive_scaling_policy_configuration": settings }))
+    };
 
     for (alarm, is_found) in [
+        (predicting(metric("Latency")), true),
+        (predicting(metric("Calls")), false),
         (kept(ALARM, &metric("Latency")), true),
         (kept(ALARM, &json!({ "metric_query": [{ "metric": [metric("Latency")] }] })), true),
         (kept(ALARM, &json!({ "metric_query": [{ "expression": "SELECT AVG(Latency) FROM Api" }] })), true),

@@ -12,16 +12,11 @@ use crate::sides::{self, is_unseen};
 
 /// AWS creates alarms for a scaling policy that tracks a target.
 const READERS: [&str; 3] = ["aws_cloudwatch_metric_alarm", "aws_appautoscaling_policy", "aws_autoscaling_policy"];
-/// The nested blocks in which these name metrics.
-const METRIC_BLOCKS: [&str; 7] = [
-    "metric_query",
-    "target_tracking_configuration",
-    "target_tracking_scaling_policy_configuration",
-    "customized_metric_specification",
-    "metrics",
-    "metric_stat",
-    "metric",
-];
+
+/// Every attribute that names a metric, or has blocks that do, has one of these words.
+fn may_name_metric(attribute: &str) -> bool {
+    ["metric", "namespace", "configuration"].iter().any(|word| attribute.contains(word))
+}
 
 /// A part is `None` if it is unknown or redacted.
 #[derive(PartialEq, Eq)]
@@ -54,12 +49,7 @@ pub(crate) fn check<'d>(
     findings: &mut Vec<Finding>,
 ) {
     let rows = |kind: &'static str| document.planned().rows.iter().filter(move |row| row.kind == kind);
-    let values = |row: &Row<'d>| {
-        sides::of_projection(
-            &excerpts
-                .row(row, |name| name == "namespace" || name.starts_with("metric_") || METRIC_BLOCKS.contains(&name)),
-        )
-    };
+    let values = |row: &Row<'d>| sides::of_projection(&excerpts.row(row, may_name_metric));
     let watched = LazyCell::new(|| {
         let alarms =
             READERS.into_iter().flat_map(rows).filter(|row| !matches!(row.actions, Actions::Create | Actions::Delete));
@@ -92,7 +82,9 @@ fn read_by(block: &Value<'_>) -> Vec<Metric> {
     if is_unseen(expression) || expression.text().is_some_and(|text| text.to_ascii_uppercase().contains("SELECT")) {
         return vec![Metric::ANY];
     }
-    let nested = METRIC_BLOCKS.iter().flat_map(|name| block.get(name).as_list()).flat_map(read_by);
+    let is_text = |name: &str| matches!(name, "namespace" | "metric_name" | "metric_aggregation_type");
+    let blocks = block.fields().iter().filter(|(name, _)| may_name_metric(name) && !is_text(name));
+    let nested = blocks.flat_map(|(_, blocks)| blocks.as_list()).flat_map(read_by);
     let own = Some(Metric::from_block(block, "metric_name")).filter(|metric| metric.name.as_deref() != Some(""));
     nested.chain(own).collect()
 }
