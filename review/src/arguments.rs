@@ -50,7 +50,7 @@ pub struct ReviewArguments {
     /// Take the finding with this id out of `--fail-on`, and show it with the reason. Can be repeated
     #[arg(long = "accept", value_name = "ID[:REASON]")]
     pub(crate) accepted: Vec<AcceptedId>,
-    /// File with the output of `plan -json`, to show the titles and places of its warnings and errors. After an error, no plan is read
+    /// File with the output of `plan -json`, to show its warnings and errors. After an error, only the plans of other Terragrunt units are read
     #[arg(long, value_name = "FILE")]
     pub(crate) log: Option<PathBuf>,
     /// Print Markdown that fits a pull request comment

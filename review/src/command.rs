@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeSet, HashMap};
 use std::io::{IsTerminal as _, Write as _};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use plangate_base::display::{inert, inert_json};
 use plangate_files::FileError;
@@ -16,10 +16,12 @@ use plangate_projection::ProjectionView;
 use plangate_records::rule_sets::ReviewRules;
 
 use crate::arguments::ReviewArguments;
+use crate::batch::{Batch, LoadedInput};
 use crate::inputs::PlanInput;
 use crate::judge::{Judge, JudgedPlan, default_policy};
 use crate::output::{json, sarif, text};
-use crate::{acceptance, diagnostics, inputs, names, overwrites, rule_messages};
+use crate::shared_outputs::SharedOutputs;
+use crate::{acceptance, diagnostics, names, overwrites, rule_messages};
 
 /// The exit codes, which [`crate::HELP`] describes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -48,19 +50,14 @@ pub fn run(arguments: &ReviewArguments, wants_json: bool) -> ReviewExit {
 }
 
 fn review(arguments: &ReviewArguments, wants_json: bool) -> Result<ReviewExit, FileError> {
-    let diagnostics = arguments.log.as_deref().map(diagnostics::read).transpose()?.unwrap_or_default();
-    let mut errors = arguments.log.as_deref().map(|log| diagnostics::to_errors(log, &diagnostics)).unwrap_or_default();
-    let stdin = [PathBuf::from("-")];
-    let paths = match arguments.plans.as_slice() {
-        // A plan file is then incomplete, or left from an earlier run.
-        _ if !errors.is_empty() => &[],
-        [] => stdin.as_slice(),
-        paths => paths,
-    };
-    let inputs = inputs::collect(paths, arguments.configuration.as_deref(), &mut errors);
+    let mut judge = new_judge(arguments)?;
+    let Batch { inputs, has_several_plans, outputs, diagnostics, failed_units, mut errors } =
+        Batch::read(arguments, &judge.redactions)?;
+    judge.has_several_plans = has_several_plans;
+    judge.outputs = outputs;
 
-    let mut judge = new_judge(arguments, inputs.len())?;
-    let mut plans = judge_all(&mut judge, &inputs, &mut errors);
+    let mut plans = judge_all(&judge, &inputs, &mut errors);
+    drop(inputs);
     for doubt in BTreeSet::from_iter(plans.iter().flat_map(|plan| &plan.custom_rules.doubts)) {
         note(&format!("note: {}", inert(doubt)));
     }
@@ -101,7 +98,14 @@ fn review(arguments: &ReviewArguments, wants_json: bool) -> Result<ReviewExit, F
         None if arguments.markdown => print(&plangate_comment::of_review(&review))?,
         None if arguments.sarif => print(&inert_json(&sarif::write(&review, &plans)))?,
         None if wants_json => {
-            print(&inert_json(&json::write(&review, &plans, &errors, &diagnostics, failure.as_deref())))?;
+            print(&inert_json(&json::write(
+                &review,
+                &plans,
+                &errors,
+                &diagnostics,
+                &failed_units,
+                failure.as_deref(),
+            )))?;
         }
         None => print(&text::write(&review))?,
     }
@@ -117,7 +121,7 @@ fn review(arguments: &ReviewArguments, wants_json: bool) -> Result<ReviewExit, F
     })
 }
 
-fn new_judge(arguments: &ReviewArguments, plan_count: usize) -> Result<Judge, FileError> {
+fn new_judge(arguments: &ReviewArguments) -> Result<Judge, FileError> {
     if let Some(directory) = arguments.configuration.as_ref().filter(|directory| !directory.is_dir()) {
         return Err(FileError::invalid(directory, "`--configuration` needs a directory"));
     }
@@ -134,26 +138,25 @@ fn new_judge(arguments: &ReviewArguments, plan_count: usize) -> Result<Judge, Fi
         policy,
         has_own_policy: path.is_some(),
         has_configuration_flag: arguments.configuration.is_some(),
-        has_several_plans: plan_count > 1,
+        has_several_plans: false,
+        outputs: SharedOutputs::default(),
         routine_rules: ReviewRules::for_routine(&arguments.sets),
     })
 }
 
 /// A plan file and its JSON count once. As two plans, each would overwrite the other's objects.
-fn judge_all(judge: &mut Judge, inputs: &[PlanInput], errors: &mut Vec<FileError>) -> Vec<JudgedPlan> {
-    let may_have_twins = inputs.iter().any(|one| one.is_binary) && inputs.iter().any(|one| !one.is_binary);
+fn judge_all(judge: &Judge, inputs: &[LoadedInput], errors: &mut Vec<FileError>) -> Vec<JudgedPlan> {
+    let may_have_twins = inputs.iter().any(|one| one.input.is_binary) && inputs.iter().any(|one| !one.input.is_binary);
     let mut unpaired = HashMap::<_, Vec<&PlanInput>>::new();
     let mut plans = Vec::new();
 
-    for input in inputs {
-        let documents = input.load();
-        judge.has_several_plans |= documents.len() > 1;
-        for document in documents {
+    for loaded @ LoadedInput { input, .. } in inputs {
+        loaded.visit(|document| {
             let judged = document.and_then(|json| {
                 json.note().into_iter().for_each(|text| note(&format!("note: {text}")));
-                Ok((judge.judge(&json)?, may_have_twins.then(|| json.identity())))
+                Ok((judge.judge(json)?, may_have_twins.then(|| json.identity())))
             });
-            let Ok((plan, identity)) = judged.map_err(|error| errors.push(error)) else { continue };
+            let Ok((plan, identity)) = judged.map_err(|error| errors.push(error)) else { return };
 
             let others = unpaired.entry(identity).or_default();
             if let Some(twin) = others.iter().position(|other| other.may_be_twin_of(input)) {
@@ -162,7 +165,7 @@ fn judge_all(judge: &mut Judge, inputs: &[PlanInput], errors: &mut Vec<FileError
                 others.push(input);
                 plans.push(plan);
             }
-        }
+        });
     }
     plans
 }
@@ -174,6 +177,7 @@ fn summarize<'a>(judge: &Judge, plan: &'a JudgedPlan, view: &'a ProjectionView<'
         bytes: Some(plan.projection.len() as u64),
         account: plan.account.as_deref(),
         gaps: Some(&plan.gaps),
+        hidden: Some(&plan.hidden),
     };
 
     let rules = || if plan.has_ignored_files { Vec::new() } else { judge.accepted(plan) };

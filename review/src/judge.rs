@@ -10,7 +10,7 @@ use plangate_files::FileError;
 use plangate_findings::{Detail, Finding, FindingRecord, ForbidMatch, Reason};
 use plangate_guardrails::unset_values::ConfigurationGaps;
 use plangate_guardrails::users::PlanUsage;
-use plangate_guardrails::{GuardContext, Guardrails, providers};
+use plangate_guardrails::{GuardContext, Guardrails, HiddenValues, providers};
 use plangate_overview::{Fact, FactKind, Judged, KnownSeverity, Weight, redaction_notes};
 use plangate_plan::document::PlanDocument;
 use plangate_plan::provider_target::{ProviderTarget, Setting};
@@ -24,6 +24,7 @@ use crate::checks::FailedCheck;
 use crate::overwrites::PlanObjects;
 use crate::plan_json::PlanJson;
 use crate::redaction::{ConfigurationGap, Redaction};
+use crate::shared_outputs::SharedOutputs;
 use crate::source_map::SourceMap;
 use crate::unguessed::UnguessedResult;
 use crate::{checks, configuration, redaction};
@@ -38,6 +39,7 @@ pub(crate) struct Judge {
     pub(crate) has_own_policy: bool,
     pub(crate) has_configuration_flag: bool,
     pub(crate) has_several_plans: bool,
+    pub(crate) outputs: SharedOutputs,
     /// The rule sets that decide which changes are routine.
     pub(crate) routine_rules: ReviewRules,
 }
@@ -58,6 +60,7 @@ pub(crate) struct JudgedPlan {
     /// Such files can have what plan JSON leaves out, so nothing is routine.
     pub(crate) has_ignored_files: bool,
     pub(crate) gaps: ConfigurationGaps,
+    pub(crate) hidden: HiddenValues,
     pub(crate) facts: Vec<Fact>,
     pub(crate) objects: PlanObjects,
     pub(crate) usage: PlanUsage,
@@ -79,6 +82,7 @@ impl JudgedPlan {
         let without_path = certain.map(|one| FindingRecord { path: None, ..one.clone() });
         let mut known = BTreeSet::from_iter(without_path.chain(self.records.iter().cloned()));
         self.records.extend(result.records.into_iter().filter(|record| known.insert(record.clone())));
+        self.hidden.add_guessed_credentials(result.guessed_credentials);
         self.severities = result.severities;
         self.objects = result.objects;
         self.add_forbid(result.forbid);
@@ -104,6 +108,7 @@ impl Judge {
             return Err(json.error(detail));
         }
 
+        self.outputs.declare_in(&mut plan);
         let outline = PlanOutline::from_plan(&plan);
         let (directory, why_ignored) = json
             .configuration
@@ -136,7 +141,9 @@ impl Judge {
 
         // The notes would call a guess "marked as sensitive".
         let note_count = if redaction.gap.is_some() { 0 } else { MAX_REDACTION_NOTES };
-        let unguessed = if redaction.gap.is_some() || redaction.secrets.has_unchecked_outputs {
+        // A value can equal another plan's output by chance, as `0.0.0.0/0` does.
+        let may_hide_output = !plan.foreign_outputs().is_empty() && !projection.redacted_changes().is_empty();
+        let unguessed = if may_hide_output || redaction.gap.is_some() || redaction.secrets.has_unchecked_outputs {
             Some(self.judge_unguessed(json, directory.as_ref(), is_outdated, &context, &projection)?)
         } else {
             None
@@ -167,6 +174,7 @@ impl Judge {
             rules_account: plan.account().or_else(|| own_account::from_plan(&plan, &projection.view().ok()?)),
             has_ignored_files: why_ignored.is_some(),
             gaps,
+            hidden: HiddenValues::new(&plan, &projection, &self.redactions, outcome.findings(), account.as_deref()),
             redactions: redaction_notes(&projection, &plan, &self.redactions, note_count),
             projection: projection.into_bytes(),
             account,
@@ -228,7 +236,9 @@ impl Judge {
         let [view, displayed] =
             [&projection, displayed].map(|one| one.view().map_err(|error| FileError::invalid(&json.path, error)));
         let gaps = Some(&ConfigurationGaps::new(&plan, &projection));
-        let judged = Judged { change: Some(&view?), account: context.account.as_deref(), gaps, ..Judged::default() };
+        let account = context.account.as_deref();
+        let hidden = Some(&HiddenValues::new(&plan, &projection, &self.redactions, outcome.findings(), account));
+        let judged = Judged { change: Some(&view?), account, gaps, hidden, ..Judged::default() };
         Ok(UnguessedResult::new(&records, outcome.forbid(), objects.unwrap_or_default(), &judged, &displayed?))
     }
 

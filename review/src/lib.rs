@@ -1,9 +1,10 @@
 //! `plangate review`: the findings and the redacted diff of a plan, without credentials, a network or an installation.
 //!
 //! ```text
-//! inputs ── engine ── plan_json ── redaction ── judge ── overwrites ── acceptance ── output
-//!                         │            │          │                                   │
-//!                     documents  configuration ── source_map, checks             diagnostics
+//! inputs ── engine ── plan_json ── batch ── redaction ── judge ── overwrites ── acceptance ── output
+//!                         │          │          │          │                                   │
+//!                     documents      │    configuration ── source_map, checks                  │
+//!                                    └─ shared_outputs, units, engine_log ── planned_files ── diagnostics
 //! ```
 //!
 //! Nothing after `judge` has a secret. `project` and `guard` share the steps up to `redaction`:
@@ -15,23 +16,28 @@
 
 mod acceptance;
 mod arguments;
+mod batch;
 mod checks;
 mod command;
 mod configuration;
 mod diagnostics;
 mod documents;
 mod engine;
+mod engine_log;
 mod inputs;
 mod judge;
 mod names;
 mod output;
 mod overwrites;
 mod plan_json;
+mod planned_files;
 mod redaction;
 mod rule_messages;
+mod shared_outputs;
 mod source_map;
 mod threshold;
 mod unguessed;
+mod units;
 mod wrong_input;
 
 pub use arguments::{HELP, ReviewArguments, named_set};

@@ -1,5 +1,5 @@
 //! Keeps a guess from lowering a severity. A review redacts values that only may be secrets: those that might be computed from one,
-//! if files are missing, and the outputs of other states. The plan is judged once more with these values, and only the codes,
+//! if files are missing, and the outputs of other states and plans. The plan is judged once more with these values, and only the codes,
 //! places and severities of that result are kept. Known secrets are redacted both times.
 
 use std::collections::HashMap;
@@ -15,6 +15,8 @@ use crate::overwrites::PlanObjects;
 /// What the plan has without the guess, at the addresses that the review displays.
 pub(crate) struct UnguessedResult {
     pub(crate) records: Vec<FindingRecord>,
+    /// Those of the records that are guessed from a name. `severities` raises one that also stands for a certain credential.
+    pub(crate) guessed_credentials: Vec<FindingRecord>,
     pub(crate) severities: Vec<KnownSeverity>,
     pub(crate) forbid: Vec<ForbidMatch>,
     pub(crate) objects: PlanObjects,
@@ -38,10 +40,13 @@ impl UnguessedResult {
             |path: &Option<String>| path.clone().filter(|path| is_name(path) || *path == Detail::UnknownName.to_path());
 
         // A finding about the whole plan depends on no value, and a key in another address may be what the guess redacts.
-        let placed = records.iter().filter_map(|record| {
+        let placed = |record: &FindingRecord| {
             let own = record.address.as_deref().filter(|own| addresses.contains_key(own) || !own.contains('['))?;
             Some(FindingRecord { reason: record.reason.clone(), address: Some(address(own)), path: path(&record.path) })
-        });
+        };
+        let guessed =
+            records.iter().filter(|one| judged.hidden.is_some_and(|hidden| hidden.is_guessed_credential(one)));
+        let guessed_credentials = guessed.filter_map(placed).collect();
 
         let mut severities = Vec::new();
         for finding in explain_all(records, judged) {
@@ -55,6 +60,12 @@ impl UnguessedResult {
 
         let forbid =
             forbid.iter().map(|one| ForbidMatch { address: one.address.as_deref().map(address), ..one.clone() });
-        Self { records: placed.collect(), severities, objects, forbid: forbid.collect() }
+        Self {
+            records: records.iter().filter_map(placed).collect(),
+            guessed_credentials,
+            severities,
+            objects,
+            forbid: forbid.collect(),
+        }
     }
 }

@@ -9,7 +9,7 @@ use plangate_findings::{
 };
 use plangate_guardrails::objects::moved_blocks;
 use plangate_guardrails::unset_values::ConfigurationGaps;
-use plangate_guardrails::{Described, GuardContext, Guardrails, describe, providers};
+use plangate_guardrails::{Described, GuardContext, Guardrails, HiddenValues, describe, providers};
 use plangate_overview::{Judged, UnreviewableWarning};
 use plangate_plan::document::PlanDocument;
 use plangate_plan::provider_target::Setting;
@@ -68,7 +68,18 @@ pub(crate) fn guard(console: &Console, args: &Guard) -> Result<Exit, CliError> {
     let bytes = projection.map(|projection| projection.bytes().len() as u64);
     let gaps = document.ok().zip(projection).map(|(document, projection)| ConfigurationGaps::new(document, projection));
     let account = context.account.as_deref();
-    let judged = Judged { limits: Some(policy.limits()), change: view.as_ref(), bytes, account, gaps: gaps.as_ref() };
+    let hidden = document
+        .ok()
+        .zip(projection)
+        .map(|(plan, made)| HiddenValues::new(plan, made, &redactions, outcome.findings(), account));
+    let judged = Judged {
+        limits: Some(policy.limits()),
+        change: view.as_ref(),
+        bytes,
+        account,
+        gaps: gaps.as_ref(),
+        hidden: hidden.as_ref(),
+    };
     let warning = view.as_ref().and_then(UnreviewableWarning::from_plan);
     let notes = record.forbid.iter().map(ToString::to_string).chain(warning.map(|warning| warning.to_note()));
     let warning: String = notes.chain(record.rule_warnings.to_sentences()).map(|note| format!("  {note}\n")).collect();

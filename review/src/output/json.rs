@@ -34,6 +34,8 @@ struct JsonReview<'a> {
     errors: Vec<Value>,
     #[serde(skip_serializing_if = "<[_]>::is_empty")]
     diagnostics: &'a [Diagnostic],
+    #[serde(skip_serializing_if = "<[_]>::is_empty")]
+    failed_units: &'a [String],
     plans: Vec<JsonPlan<'a>>,
 }
 
@@ -59,6 +61,7 @@ pub(crate) fn write(
     plans: &[JudgedPlan],
     errors: &[FileError],
     diagnostics: &[Diagnostic],
+    failed_units: &[String],
     failure: Option<&str>,
 ) -> String {
     let plans = Vec::from_iter(review.plans.iter().zip(plans).map(|(summary, plan)| to_plan(summary, plan)));
@@ -72,6 +75,7 @@ pub(crate) fn write(
         error: errors.first().map(to_error),
         errors: errors.iter().map(to_error).collect(),
         diagnostics,
+        failed_units,
         plans,
     };
     serde_json::to_string(&output).unwrap_or_default() + "\n"

@@ -4,6 +4,7 @@
 
 mod acceptance;
 mod custom_rules;
+mod drift;
 mod evidence;
 mod exit_codes;
 mod formats;
@@ -13,4 +14,5 @@ mod project;
 mod redaction;
 mod several_plans;
 mod severities;
+mod unmarked;
 mod verdicts;

@@ -5,7 +5,7 @@
 mod consequence;
 mod deletions;
 mod reverted_drift;
-mod staying_drift;
+pub(crate) mod staying_drift;
 
 use plangate_projection::ProjectionView;
 

@@ -17,6 +17,7 @@ mod description;
 mod empty_blocks;
 pub mod forbid;
 mod harm;
+mod hidden_values;
 mod metric_writers;
 mod object_name;
 pub mod objects;
@@ -43,7 +44,7 @@ use std::sync::LazyLock;
 use plangate_base::digest::Digest;
 use plangate_base::record_format::Feature;
 use plangate_findings::{
-    Detail, Finding, FindingRecord, ForbidMatch, GuardrailRecord, MAX_RECORDED_FINDINGS, Reason, RequiredApproval,
+    Finding, FindingRecord, ForbidMatch, GuardrailRecord, MAX_RECORDED_FINDINGS, Reason, RequiredApproval,
     RuleSetRecord, RuleWarnings,
 };
 use plangate_plan::address::type_of_address;
@@ -62,6 +63,7 @@ pub use change_limits::{ExceededLimit, kept_replacements};
 pub use custom_rules::{Denial, NoRuleEngine, RuleEngine, RuleResult};
 pub use describe::{Described, describe};
 pub use description::Description;
+pub use hidden_values::HiddenValues;
 pub use object_name::ObjectName;
 pub use plangate_resources::{GuardContext, Installation};
 
@@ -221,11 +223,7 @@ impl Guardrails {
                     metric_writers::check(document, projection, &excerpts, &mut findings);
                     users::check(document, projection, &excerpts, &disabled, &mut findings);
                 }
-                let credentials = plain_credentials(document, &redactions).into_iter();
-                findings.extend(credentials.map(|one| Finding {
-                    detail: one.path.map(Detail::Attribute),
-                    ..Finding::at(Reason::CredentialInPlainText, one.address)
-                }));
+                findings.extend(plain_credentials(document, &redactions).into_iter().map(hidden_values::to_finding));
             }
             Err(error) => findings.push(Finding::plan(match error {
                 DocumentError::Unparseable { .. } => Reason::PlanUnparseable,

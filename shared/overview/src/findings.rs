@@ -10,7 +10,7 @@ mod model;
 use std::collections::BTreeMap;
 
 use plangate_base::display::inert;
-use plangate_findings::{FindingRecord, Severity, SeverityCounts};
+use plangate_findings::{FindingRecord, Reason, Severity, SeverityCounts};
 
 use crate::fact::Fact;
 use crate::group::split;
@@ -60,7 +60,10 @@ impl Explanation {
             let own = finding.subjects.iter().filter_map(|subject| by_subject.get(&(&subject.address, &subject.path)));
             let own = Vec::from_iter(own.flatten());
             finding.is_over_budget |= own.iter().any(|one| one.is_over_budget);
-            let severity = own.iter().filter_map(|one| one.severity).min();
+            let hidden =
+                judged.hidden.filter(|_| finding.reasons.iter().any(|code| code == Reason::DriftPresent.code()));
+            let of_drift = finding.subjects.iter().filter_map(|subject| hidden?.severity_of_drift(&subject.address));
+            let severity = own.iter().filter_map(|one| one.severity).chain(of_drift).min();
             if let Some(severity) = severity.filter(|severity| finding.is_vague || *severity < finding.severity) {
                 (finding.severity, finding.is_vague) = (severity, false);
                 finding.details.push("plangate checked the redacted value, which decides this severity".to_owned());

@@ -93,7 +93,7 @@ fn old_id(resource: &Resource) -> Option<Line> {
 
 /// A resource that was changed outside. The projection has only its changed parts, which make no whole elements.
 pub(super) fn drifted(resource: &ResourceChange<'_, Value<'_>>) -> Resource {
-    read(resource, &resource.attributes, by_path)
+    read(resource, &resource.with_placeholders().attributes, by_path)
 }
 
 /// The heading of a replacement that is a new revision. No attribute of it can change in place, so that is no reason to give.

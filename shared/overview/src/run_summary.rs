@@ -130,7 +130,8 @@ fn insert_verdicts(facts: &mut Vec<Fact>, verdicts: &ChangeVerdicts, changes: &[
 
 fn explanation(run: &Run, plan: Option<&ProjectionView<'_>>, context: RunContext<'_>) -> Explanation {
     let bytes = context.plan_bytes.or(run.projection.as_ref().map(|projection| projection.object.bytes));
-    let judged = Judged { limits: context.limits, change: plan, bytes, account: Some(run.own_account()), gaps: None };
+    let judged =
+        Judged { limits: context.limits, change: plan, bytes, account: Some(run.own_account()), ..Judged::default() };
     let mut explanation = Explanation::new(run.findings(), &judged, &[]);
     for finding in &mut explanation.effects {
         finding.subjects.iter_mut().for_each(|one| one.source = run.source_lines.locate(&one.address).cloned());

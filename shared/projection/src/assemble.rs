@@ -1,17 +1,24 @@
 //! Assembles the parts of a projection from the entries of plan JSON.
 
 use std::borrow::Cow;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::types::PlanOptions;
+use plangate_plan::actions::Actions;
 use plangate_plan::document::{Additions, Import, Invocation, PlanDocument, Row, RowChange, RowDetails};
 use plangate_plan::drift::{self, Drifted};
 use plangate_plan::value::Value;
 use plangate_secrets::change::DiffNode;
-use plangate_secrets::{DisplayedAddresses, RedactionPolicy, RulesVersion, SecretSearch, redact_variables};
+use plangate_secrets::free_text::TextOmitter;
+use plangate_secrets::{
+    DisplayedAddresses, RedactionPolicy, RulesVersion, SecretSearch, manifest_secret_paths, redact_variables,
+};
 
 use crate::attributes::ChangeProjector;
-use crate::changes::{ActionInvocation, DeferredChange, Details, PlanWide, ResourceChange, Shown, VariableValue};
+use crate::changes::{
+    ActionInvocation, Attribute, DeferredChange, Details, PlanWide, ResourceChange, Shown, VariableValue,
+};
+use crate::drift::omit_free_text;
 
 /// The attributes that identify an object. An object that is only moved or imported is shown with these.
 const IDENTIFYING_ATTRIBUTES: [&str; 3] = ["arn", "id", "name"];
@@ -66,7 +73,10 @@ impl<'s> Assembler<'s> {
         row: &'s Row<'d>,
         change: &'s RowChange<'s, 'd>,
     ) -> ResourceChange<'s, &'s Value<'d>> {
-        let withheld = self.policy.paths_for(&row.kind);
+        let mut withheld = self.policy.paths_for(&row.kind);
+        if self.search.covers(RulesVersion::V7) {
+            withheld.extend(manifest_secret_paths(change));
+        }
         let projector = ChangeProjector::new(self.search, &withheld);
 
         let mut attributes = projector.attributes(change);
@@ -116,15 +126,7 @@ impl<'s> Assembler<'s> {
         parsed: &'s ParsedAdditions<'s, 'd>,
     ) -> PlanWide<'s, &'s Value<'d>> {
         let additions = plan.additions();
-        let drift = parsed.drift.iter().map(|(Drifted { row, explained }, change)| {
-            let mut drifted = self.resource(row, change);
-            // Keep only the attributes that drifted. For a redacted value, the outline shows whether it did.
-            drifted.attributes.retain(|one| one.before != one.after || one.after == Some(Shown::Sensitive));
-            drifted
-                .attributes
-                .retain(|one| one.path.split(['.', '[']).next().is_none_or(|name| !explained.contains(name)));
-            drifted
-        });
+        let drift = self.drift(plan, parsed);
 
         let deferred = additions.deferred.iter().map(|change| DeferredChange {
             actions: change.actions.clone(),
@@ -141,7 +143,7 @@ impl<'s> Assembler<'s> {
 
         PlanWide {
             deferred: deferred.collect(),
-            drift: drift.collect(),
+            drift,
             errored: plan.errored(),
             incomplete: additions.complete == Some(false),
             invocations: invocations.collect(),
@@ -155,6 +157,39 @@ impl<'s> Assembler<'s> {
                 })
                 .collect(),
         }
+    }
+
+    fn drift<'d>(
+        self,
+        plan: &'s PlanDocument<'d>,
+        parsed: &'s ParsedAdditions<'s, 'd>,
+    ) -> Vec<ResourceChange<'s, &'s Value<'d>>> {
+        // The engine prints all drift only if the plan exists to accept it.
+        let omits = self.search.covers(RulesVersion::V7) && !plan.options().is_some_and(|options| options.refresh_only);
+        let changed = plan.planned().rows.iter().filter(|row| !parsed.drift.is_empty() && !row.actions.is_no_op());
+        let planned = BTreeMap::from_iter(changed.map(|row| (row.object(), row)));
+
+        let drift = parsed.drift.iter().map(|(Drifted { row, explained }, change)| {
+            let mut drifted = self.resource(row, change);
+            let has_drifted = |one: &Attribute<_>| match self.search.rules() >= RulesVersion::V7 {
+                true => !one.keeps_value(),
+                false => one.before != one.after || one.after == Some(Shown::Sensitive),
+            };
+            drifted.attributes.retain(|one| has_drifted(one) && !explained.contains(one.name()));
+            if !omits {
+                return drifted;
+            }
+
+            let mut omitter = TextOmitter::default();
+            if let Some(planned) = planned.get(&row.object()).map(|row| row.change()) {
+                omitter.keep_changed(planned.before.as_ref(), planned.after.as_ref());
+            }
+            if let Some(deleted) = change.before.as_ref().filter(|_| row.actions == Actions::Delete) {
+                IDENTIFYING_ATTRIBUTES.iter().for_each(|name| omitter.keep_changed(deleted.field(name), None));
+            }
+            ResourceChange { attributes: omit_free_text(drifted.attributes, &mut omitter), ..drifted }
+        });
+        drift.collect()
     }
 
     fn options(self, options: &PlanOptions) -> PlanOptions {

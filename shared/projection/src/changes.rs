@@ -57,7 +57,19 @@ pub enum Proof {
     NotSought,
 }
 
+impl<V> Attribute<V> {
+    /// Returns the top-level attribute that the path is in.
+    pub fn name(&self) -> &str {
+        self.path.split(['.', '[']).next().unwrap_or_default()
+    }
+}
+
 impl<V: PartialEq> Attribute<V> {
+    /// Like [`Self::stays`], even if the value gains or loses its sensitive mark.
+    pub fn keeps_value(&self) -> bool {
+        self.stays() || self.outline.as_deref().and_then(Outline::change_of_mark).is_some()
+    }
+
     /// Whether the value is certain to stay the same. A redacted value is compared by its outline.
     pub fn stays(&self) -> bool {
         let is_same = |outline: &Outline| outline.before == outline.after;

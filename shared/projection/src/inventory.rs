@@ -10,7 +10,7 @@ use plangate_plan::document::RowChange;
 use plangate_plan::mask::Mask;
 use plangate_plan::state::{State, StateObject};
 use plangate_plan::value::Value;
-use plangate_secrets::SecretSearch;
+use plangate_secrets::{SecretSearch, is_generated};
 
 use crate::changes::{Attribute, Shown};
 use crate::excerpts::Excerpts;
@@ -123,7 +123,9 @@ impl Excerpts<'_, '_> {
             let is_hex = |id: &str| id.len() >= 32 && id.bytes().all(|byte| byte.is_ascii_hexdigit());
             name == "id" && object.has_marks() && value.text().is_some_and(is_hex)
         };
-        let is_wanted = |name: &str| (object.is_managed || names_found_object(name)) && !is_marked(name);
+        let is_wanted = |name: &str| {
+            (object.is_managed || names_found_object(name)) && !is_marked(name) && !is_generated(&object.kind, name)
+        };
 
         let fields = values.fields().iter().filter(|(name, value)| is_wanted(name) && !is_checksum(name, value));
         let change = RowChange {

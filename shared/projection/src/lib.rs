@@ -33,6 +33,7 @@ mod assemble;
 mod attributes;
 mod changes;
 mod difference;
+mod drift;
 mod engine_form;
 mod excerpts;
 pub mod identifiers;
@@ -139,7 +140,8 @@ impl Projection {
     #[must_use]
     pub fn rules_of_runner(format: u32, plan: &PlanDocument<'_>) -> RulesVersion {
         match (plan.origin().map_or(1, |origin| origin.projection), format) {
-            (6.., _) => RulesVersion::V6,
+            (7.., _) => RulesVersion::V7,
+            (6, _) => RulesVersion::V6,
             (5, _) => RulesVersion::V5,
             (4, _) => RulesVersion::V4,
             (3, _) => RulesVersion::V3,
@@ -151,7 +153,7 @@ impl Projection {
     /// The projection with `digest` and its format, whichever release has made it.
     #[must_use]
     pub fn with_digest(digest: Digest, plan: &PlanDocument<'_>, policy: &RedactionPolicy) -> Option<(Self, u32)> {
-        [RulesVersion::V6, RulesVersion::V5, RulesVersion::V4, RulesVersion::V3]
+        [RulesVersion::V7, RulesVersion::V6, RulesVersion::V5, RulesVersion::V4, RulesVersion::V3]
             .into_iter()
             .flat_map(|rules| [(rules, 2), (rules, 1)])
             .chain([(RulesVersion::V2, 2), (RulesVersion::V1, 1)])

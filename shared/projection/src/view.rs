@@ -7,6 +7,7 @@ use plangate_plan::actions::Actions;
 use plangate_plan::json::{ReadError, ReadResult, Reader};
 use plangate_plan::value::Value;
 use plangate_secrets::change::outline::{self, Outline, SUFFIX};
+use plangate_secrets::is_generated;
 
 use crate::changes::{
     ActionInvocation, Attribute, DeferredChange, Details, FORMAT, Origin, OutputChange, PlanWide, ResourceChange,
@@ -141,7 +142,19 @@ impl<'a> ProjectionView<'a> {
         let addresses =
             resources.flat_map(|resource| [Some(&resource.address), resource.details.previous_address.as_ref()]);
         let mut addresses = addresses.flatten().chain(self.plan.invocations.iter().map(|action| &action.address));
-        addresses.any(|address| address.contains("\"(sensitive ")) || !self.redacted_changes().is_empty()
+        addresses.any(|address| address.contains("\"(sensitive "))
+            || !self.redacted_changes().is_empty()
+            || self.plan.drift.iter().flat_map(|drift| &drift.attributes).any(|one| one.omission().is_some())
+    }
+
+    /// Leaves out what `random_*` resources have generated, for a place that outlasts the review of the plan.
+    pub fn drop_generated_values(&mut self) {
+        for resource in self.resources.iter_mut().chain(&mut self.plan.drift) {
+            resource.attributes.retain(|one| !is_generated(&resource.kind, one.name()));
+            if let Some(id) = resource.details.import.as_mut().filter(|_| is_generated(&resource.kind, "id")) {
+                *id = Shown::Sensitive;
+            }
+        }
     }
 
     fn to_bytes(&self, resource: fn(&mut Vec<u8>, &ResourceChange<'a, Value<'a>>)) -> Vec<u8> {

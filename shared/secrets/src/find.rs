@@ -274,11 +274,13 @@ fn copy_data_source_marks(plan: &PlanDocument<'_>, state: &mut State<'_>) {
 /// Adds the attributes with secrets: those of the state, which is newer, or else those of the plan.
 fn add_taint_sources(sources: &SecretSources<'_>, found: &CollectedSecrets<'_>, taint_sources: &mut TaintSources) {
     let has_secrets = !found.search.is_empty();
-    // The engine marks such a variable only inside the module.
+    // The engine marks such a variable only inside the module, and not at all if another plan's output sets it.
+    let has_foreign_outputs = sources.plan.is_some_and(|plan| !plan.foreign_outputs().is_empty());
     if let Some(plan) = sources.plan.filter(|_| has_secrets).map(PlanDocument::sources) {
         let (passed, marked) = (plan.variables_of_sensitive_inputs(), plan.sensitive_variables());
         let variables = plan.variables().into_iter();
-        let unmarked = variables.filter(|(name, _)| passed.contains(name.as_ref()) && !marked.contains(name));
+        let unmarked = variables
+            .filter(|(name, _)| (has_foreign_outputs || passed.contains(name.as_ref())) && !marked.contains(name));
         let secret = unmarked.filter(|(_, value)| found.search.is_in_value(value));
         secret.for_each(|(name, _)| taint_sources.add_value(format!("var.{name}")));
     }

@@ -1,4 +1,4 @@
-//! The rules of releases 0.1 to 0.5. They never change, and only confirm the digests of those releases' runners and functions.
+//! The rules of releases 0.1 to 0.6. They never change, and only confirm the digests of those releases' runners and functions.
 
 mod v1;
 mod v2;
@@ -19,8 +19,8 @@ impl SecretSearch {
             RulesVersion::V1 => v1::build_search(plan, policy),
             RulesVersion::V2 => v2::build_search(plan, policy),
             RulesVersion::V3 => v3::build_search(plan, policy),
-            // Rules 4 and 5 are today's code without the branches for later versions.
-            RulesVersion::V4 | RulesVersion::V5 | RulesVersion::V6 => {
+            // Rules 4 to 6 are today's code without the branches for later versions.
+            RulesVersion::V4 | RulesVersion::V5 | RulesVersion::V6 | RulesVersion::V7 => {
                 SecretSources { rules, ..SecretSources::from_plan(plan, policy) }.collect().search
             }
         }

@@ -19,6 +19,8 @@ pub struct PlainCredential {
     pub address: String,
     /// The attribute. `None` for an output, and if its keys have a secret.
     pub path: Option<String>,
+    /// Whether only its name suggests a credential, and not its format.
+    pub is_guess: bool,
 }
 
 /// The credentials that a resource or an output has after the change and not before, and that nothing marks or withholds.
@@ -36,13 +38,19 @@ pub fn plain_credentials(plan: &PlanDocument<'_>, policy: &RedactionPolicy) -> V
         if let Some(before) = before {
             scanner.scan_value(name, before, None, &mut |_, text, _| known.extend([text.to_owned()]));
         }
+        let mut new = Vec::new();
+        let mut with_format = BTreeSet::new();
         scanner.scan_value(name, after.unwrap_or(&Value::Null), Some(&mut String::new()), &mut |path, text, sign| {
+            with_format.extend((sign == Sign::Form).then(|| text.to_owned()));
             let is_new = sign != Sign::Undecodable && !is_marked(mask, path) && known.insert(text.to_owned());
             if is_new && !marked.is_in(text) && all.set.is_searched(text, sign.cause()) {
                 let path = Some(path.to_owned()).filter(|path| name.is_empty() && !all.search.is_in(path));
-                found.push(PlainCredential { address: address.to_owned(), path });
+                new.push((path, text.to_owned()));
             }
         });
+        for (path, text) in new {
+            found.push(PlainCredential { address: address.to_owned(), path, is_guess: !with_format.contains(&text) });
+        }
     };
 
     for row in plan.planned().rows.iter().filter(|row| !row.actions.is_no_op()) {

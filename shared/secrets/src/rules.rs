@@ -19,9 +19,12 @@ pub enum RulesVersion {
     /// Release 0.6 redacts the outputs of other states and what Helm or a template renders from a secret. It parses YAML, and leaves the `image` and
     /// `host` of marked JSON readable.
     V6 = 6,
+    /// Release 0.7 omits the free text of drift that stays. It redacts what a block with a telling label generates, the data of a
+    /// Kubernetes `Secret`, and the value of an API Gateway key.
+    V7 = 7,
 }
 
 impl RulesVersion {
     /// The rules of this release.
-    pub const NEWEST: Self = Self::V6;
+    pub const NEWEST: Self = Self::V7;
 }

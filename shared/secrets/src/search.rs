@@ -183,6 +183,11 @@ impl SecretSearch {
         self.rules
     }
 
+    /// Whether it redacts all that `rules` do: as its own rules, or because of [`Self::with_newest`].
+    pub fn covers(&self, rules: RulesVersion) -> bool {
+        self.rules >= rules || self.newest.is_some()
+    }
+
     /// Whether there is nothing to find.
     pub fn is_empty(&self) -> bool {
         self.index.is_empty() && self.newest.as_ref().is_none_or(|newest| newest.is_empty())

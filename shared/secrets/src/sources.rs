@@ -1,11 +1,12 @@
 //! The sources of secrets. [`SecretSources::collect`] reads them in order, and each later one builds on the secrets found so far.
 
 pub(crate) mod credentials;
+pub(crate) mod declared;
 mod helm;
 pub(crate) mod marks;
 pub(crate) mod objects;
-mod provider_results;
-mod random;
+pub(crate) mod provider_results;
+pub(crate) mod random;
 pub(crate) mod remote_state;
 pub(crate) mod rotated;
 mod templates;
@@ -122,6 +123,9 @@ impl<'s> SecretSources<'s> {
         if since_v6 {
             remote_state::add(&objects, self.plan, self.remote_outputs, &mut set);
         }
+        if self.rules >= RulesVersion::V7 {
+            declared::add(&objects, &mut set);
+        }
         self.add_credentials(&objects, &mut set);
         if set.needs_resource_names() {
             set.resource_names = names.clone();
@@ -165,6 +169,9 @@ impl<'s> SecretSources<'s> {
         self.sensitive_values.iter().for_each(|text| set.add(NOWHERE, text, SecretCause::Marked));
         self.known.iter().for_each(|known| set.add(NOWHERE, &known.text, SecretCause::Credential));
         self.outdated.iter().for_each(|text| set.add(NOWHERE, text, SecretCause::Former));
+        for (name, value) in self.plan.into_iter().flat_map(PlanDocument::foreign_outputs) {
+            set.add_value((&format!("output.{name} of another plan"), ""), value, SecretCause::Marked);
+        }
         set.protected.extend(self.workspace_secrets.iter().map(|secret| secret.text.clone()));
 
         if let Some(former) = self.plan.and_then(PlanDocument::former_secrets) {

@@ -14,6 +14,7 @@ mod expressions;
 mod functions;
 mod paths;
 mod plan_outline;
+mod reach;
 #[cfg(test)]
 mod tests;
 
@@ -27,11 +28,12 @@ use serde::{Deserialize, Serialize};
 
 pub(crate) use blocks::{ComputingBlocks, Exposure};
 pub use configuration::{Configuration, ModuleFiles, TemplateReader};
-use configuration::{Definition, DefinitionContent};
+pub(crate) use configuration::{Definition, DefinitionContent};
 pub(crate) use copies::TaintSources;
 use expressions::{TaintContext, TaintScope};
 use paths::{Taint, TaintKind, TaintStep};
 pub use plan_outline::PlanOutline;
+pub(crate) use reach::Reach;
 
 /// The places where a configuration has values that it computes from secrets. It contains no value.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -74,6 +76,8 @@ pub(crate) struct TaintAnalysis {
     json_fields: BTreeSet<Option<String>>,
     /// The `check` blocks with a tainted message.
     checks: BTreeSet<String>,
+    /// The tainted variables, such as `module.db.var.password`.
+    variables: BTreeSet<String>,
 }
 
 impl TaintAnalysis {
@@ -209,7 +213,9 @@ impl TaintAnalysis {
 
         // The object of a `removed` block has no arguments any more, so any attribute can be a secret.
         let instance = format!("{name} instance");
-        let object = if name == "removed" { Taint::whole(TaintKind::Copy) } else { scope.lookup(&instance) };
+        let is_unseen = scope.context.unseen_results.contains_key(&address);
+        let object =
+            if name == "removed" || is_unseen { Taint::whole(TaintKind::Copy) } else { scope.lookup(&instance) };
         let scope =
             scope.bind("each", collection.as_ref().map(Taint::iterator).unwrap_or_default()).bind("self", object);
         let arguments = blocks.iter().map(|block| scope.arguments(&block.body)).collect();
@@ -218,7 +224,7 @@ impl TaintAnalysis {
             arguments.grow(arguments.field("input").below_key("output"));
         } else if name.starts_with("ephemeral.") {
             arguments.grow(scope.engine_mark());
-        } else if name.starts_with("data.") && scope.context.follows_every_use {
+        } else if name.starts_with("data.") && scope.context.follows_every_use || is_unseen {
             // What it reads with a secret can be one.
             arguments = arguments.into_computed();
         }
@@ -240,6 +246,9 @@ impl TaintAnalysis {
                     && scope.context.configuration.secret_variables.iter().any(|secret| secret == variable)
                 {
                     taint.grow(Taint::whole(TaintKind::Copy));
+                }
+                if scope.context.reach.is_some() && !taint.is_empty() {
+                    self.variables.insert(format!("{prefix}var.{variable}"));
                 }
                 let is_set = matches!(argument("type"), Some(Expression::Call(call)) if call.name == "set");
                 vec![(format!("{prefix}var.{variable}"), if is_set { taint.into_set() } else { taint })]

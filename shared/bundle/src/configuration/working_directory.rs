@@ -42,6 +42,12 @@ impl WorkingDirectory {
     #[must_use]
     pub fn read(root: &Path, data_directory: Option<&Path>, plan: &PlanDocument<'_>) -> Option<Self> {
         let dialect = if plan.is_of_terraform() { Dialect::Terraform } else { Dialect::OpenTofu };
+        Self::read_as(dialect, root, data_directory)
+    }
+
+    /// Like [`Self::read`], without a plan.
+    #[must_use]
+    pub fn read_as(dialect: Dialect, root: &Path, data_directory: Option<&Path>) -> Option<Self> {
         file_names(root, dialect).filter(|names| !names.is_empty())?;
         let manifest =
             read_file(&root.join(data_directory.unwrap_or(Path::new(".terraform"))).join("modules/modules.json"));

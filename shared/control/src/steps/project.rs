@@ -41,7 +41,7 @@ pub const DOCUMENT_LIMIT: u64 = 256 * 1024 * 1024;
 const MAX_REDACTION_NOTES: usize = 10;
 
 const RUNNER_TOO_OLD: &str = "the runner image is too old: it cannot confirm this change with the redaction rules and the rule sets of \
-     release 0.6; propose again, and if this recurs, ask an administrator to deploy the image of 0.6 (parameter \
+     release 0.7; propose again, and if this recurs, ask an administrator to deploy the image of 0.7 (parameter \
      RunnerImage)";
 
 /// The result of this step.

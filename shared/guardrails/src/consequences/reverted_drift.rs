@@ -1,10 +1,13 @@
 //! Describes applies that undo a change that was made outside the configuration.
 
+use std::collections::BTreeSet;
+
 use plangate_findings::{Severity, code};
 use plangate_plan::actions::Actions;
-use plangate_plan::path;
+use plangate_plan::path::{self, PathStep};
 use plangate_plan::value::Value;
 use plangate_projection::ProjectionView;
+use plangate_secrets::free_text::is_public;
 
 use super::consequence::{Consequence, ConsequenceKind};
 use crate::description::{Description, OBJECT};
@@ -25,7 +28,8 @@ pub(super) fn describe<'v>(plan: &'v ProjectionView<'_>) -> Vec<Consequence<'v>>
     let consequences = plan.plan.drift.iter().filter_map(|drift| {
         let resource = planned.get(drift.address.as_ref())?;
         let object = ObjectName::from_resource(resource);
-        let description = revert(drift, resource)?.with_severity(Severity::Medium).name_object(&object);
+        let description =
+            revert(&drift.with_placeholders(), resource)?.with_severity(Severity::Medium).name_object(&object);
         Some(Consequence {
             address: &drift.address,
             kind: ConsequenceKind::RevertedDrift,
@@ -47,30 +51,61 @@ fn revert(drift: &Resource<'_>, planned: &Resource<'_>) -> Option<Description> {
     }
 
     let [current, next] = sides::of_projection(planned);
-    let paths = Vec::from_iter(drift.attributes.iter().map(|attribute| attribute.path.as_str()));
+    let [former, found] = sides::of_projection(drift);
+    let kept = planned.attributes.iter().filter(|one| one.keeps_value());
+    let kept = BTreeSet::from_iter(kept.map(|one| one.path.as_str()));
+    // Before rules 7, drift has every redacted attribute.
+    let drifted = drift.attributes.iter().filter(|one| !one.keeps_value()).map(|one| one.path.as_str());
+    let paths = Vec::from_iter(drifted.filter(|path| !kept.contains(path)));
     let repeats_tag = |path: &str| {
         path.starts_with("tags_all") && paths.iter().any(|other| other.starts_with("tags.") || *other == "tags")
     };
-    let details = paths.iter().filter(|path| !repeats_tag(path)).filter_map(|path| {
-        let current = value_at(&current, path)?;
-        let next = value_at(&next, path)?;
-        // A value that the provider computes again is not reverted.
-        let is_reverted = current != next && *next != sides::UNKNOWN;
-        is_reverted.then(|| match (short(current), short(next)) {
-            (Some(current), Some(next)) => format!("{} goes from {current} to {next}", code(path)),
-            _ => format!("{} is overwritten", code(path)),
-        })
-    });
+    let mut parts = Vec::new();
+    for path in paths.iter().filter(|path| !repeats_tag(path)) {
+        let sides = [&former, &found, &current, &next].map(|side| value_at(side, path).unwrap_or(&Value::Null));
+        collect_overwritten(&mut (*path).to_owned(), sides, &mut parts);
+    }
 
+    let details = parts.iter().map(|(path, [_, _, current, next])| {
+        // The engine does not print the elements that stay.
+        let is_printed = || current.texts().all(|text| is_public(text) || next.texts().all(|other| other != text));
+        match (short(current), short(next)) {
+            (Some(current), Some(next)) if is_printed() => format!("{} goes from {current} to {next}", code(path)),
+            _ => format!("{} is overwritten", code(path)),
+        }
+    });
     let details = Vec::from_iter(details);
-    let [former, _] = sides::of_projection(drift);
-    let is_third_value = |path: &&str| {
-        let [former, current, next] = [&former, &current, &next].map(|side| value_at(side, path).and_then(short));
-        former.is_some() && next.is_some() && next != former && next != current
-    };
-    let verb = if paths.iter().any(is_third_value) { "overwrites" } else { "reverts" };
+    let has_third_value = parts
+        .iter()
+        .any(|(_, [former, _, _, next])| short(former).zip(short(next)).is_some_and(|(old, new)| old != new));
+    let verb = if has_third_value { "overwrites" } else { "reverts" };
     let text = format!("This apply {verb} a change made outside the configuration to {OBJECT}");
     (!details.is_empty()).then(|| Description { details, ..Description::graded(text, []) })
+}
+
+/// A value in the state, as the drift shows it now, as the planned change shows it now, and after the apply.
+type Sides<'v, 'a> = [&'v Value<'a>; 4];
+
+/// Finds the drifted parts that the apply changes. It can also change what only stands beside them.
+fn collect_overwritten<'v, 'a>(path: &mut String, sides: Sides<'v, 'a>, parts: &mut Vec<(String, Sides<'v, 'a>)>) {
+    let [former, found, current, next] = sides;
+    // A value that the provider computes again is not reverted.
+    if former == found || current == next || *next == sides::UNKNOWN {
+        return;
+    }
+
+    let is_map = |value: &Value<'_>| !value.fields().is_empty();
+    let steps = if sides.iter().all(|side| matches!(side.elements(), [block] if is_map(block))) {
+        vec![PathStep::Position(0)]
+    } else if sides.into_iter().any(is_map) && sides.iter().all(|side| is_map(side) || side.is_empty()) {
+        former.differing(found).into_iter().map(PathStep::Key).collect()
+    } else {
+        return parts.push((path.clone(), sides));
+    };
+    for step in steps {
+        let children = sides.map(|side| side.child(step).unwrap_or(&Value::Null));
+        path::descend(path, step, |path| collect_overwritten(path, children, parts));
+    }
 }
 
 fn value_at<'v, 'a>(resource: &'v Value<'a>, path: &str) -> Option<&'v Value<'a>> {

@@ -1,11 +1,12 @@
 //! Describes a change that was made outside the configuration, and that the apply leaves in place, as if it were planned.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_findings::Severity;
 use plangate_plan::actions::Actions;
 use plangate_plan::value::Value;
 use plangate_projection::ProjectionView;
+use plangate_secrets::free_text::has_omission;
 
 use super::consequence::{Consequence, ConsequenceKind};
 use crate::access::StepBudget;
@@ -26,20 +27,7 @@ pub(super) fn describe<'v>(plan: &'v ProjectionView<'_>, account: Option<&str>) 
     let (planned, budget, mut tables) = (by_address(plan), StepBudget::new(), harm::Tables::default());
     let consequences = plan.plan.drift.iter().filter(|drift| drift.actions == Actions::Update).filter_map(|drift| {
         let planned = planned.get(drift.address.as_ref()).copied().filter(|one| !one.actions.is_no_op());
-        let [before, after] = &sides_that_stay(drift, planned)?;
-        let change = Change { kind: &drift.kind, actions: &Actions::Update, before, after };
-
-        let mut all = access::widenings(change, account, &budget);
-        all.extend(Losses::from_change(&drift.address, change).descriptions().cloned());
-        all.extend(harm::describe_all(change, tables.of(&drift.kind), &budget));
-        all.retain(|one| !one.is_vague && one.is_certain);
-
-        // Grades are for `approvals` and `forbid`, to which this stays drift.
-        let joined = Description::joined(all)?;
-        let severity = joined.severity().unwrap_or(Severity::Medium).min(Severity::Medium);
-        let mut description = Description { grades: BTreeSet::new(), ..joined.with_severity(severity) };
-        description.details.insert(0, CAUSE.to_owned());
-
+        let description = describe_one(&drift.with_placeholders(), planned, account, &budget, tables.of(&drift.kind))?;
         let object = ObjectName::from_target(planned.unwrap_or(drift));
         let description = description.name_object(&object);
         Some(Consequence {
@@ -53,11 +41,40 @@ pub(super) fn describe<'v>(plan: &'v ProjectionView<'_>, account: Option<&str>) 
     consequences.collect()
 }
 
+/// Returns `None` if what stays of the drift does no harm.
+pub(crate) fn describe_one<'a>(
+    drift: &Resource<'a>,
+    planned: Option<&Resource<'a>>,
+    account: Option<&str>,
+    budget: &StepBudget,
+    entries: &harm::Entries,
+) -> Option<Description> {
+    let [before, after] = &sides_that_stay(drift, planned)?;
+    let change = Change { kind: &drift.kind, actions: &Actions::Update, before, after };
+
+    let mut all = access::widenings(change, account, budget);
+    all.extend(Losses::from_change(&drift.address, change).descriptions().cloned());
+    all.extend(harm::describe_all(change, entries, budget));
+    all.retain(|one| !one.is_vague && one.is_certain);
+
+    // Grades are for `approvals` and `forbid`, to which this stays drift.
+    let joined = Description::joined(all)?;
+    let severity = joined.severity().unwrap_or(Severity::Medium).min(Severity::Medium);
+    let mut description = Description { grades: BTreeSet::new(), ..joined.with_severity(severity) };
+    description.details.insert(0, CAUSE.to_owned());
+    Some(description)
+}
+
 /// The resource without the drift, and with the part of it that stays. Only a planned change has the other attributes.
 fn sides_that_stay<'a>(drift: &Resource<'a>, planned: Option<&Resource<'a>>) -> Option<[Value<'a>; 2]> {
     let [former, current] = sides::of_projection(drift);
     let next = match planned {
-        Some(planned) if planned.actions == Actions::Update => sides::of_projection(planned).into_iter().next_back()?,
+        Some(planned) if planned.actions == Actions::Update => {
+            let [unomitted, next] = sides::of_projection(planned);
+            let mut placeholders = BTreeMap::new();
+            pair_texts(&unomitted, &current, &mut placeholders);
+            replace_texts(&next, &placeholders)
+        }
         Some(planned) if planned.actions != Actions::Forget => return None,
         _ => current.clone(),
     };
@@ -76,6 +93,24 @@ fn sides_that_stay<'a>(drift: &Resource<'a>, planned: Option<&Resource<'a>>) -> 
     });
     let (before, after): (Vec<_>, Vec<_>) = fields.unzip();
     Some([before, after].map(|fields| Value::Object(fields.into())))
+}
+
+/// Finds the placeholder that `drift` has for each text of `planned`. A planned change has its unchanged attributes whole.
+fn pair_texts<'v, 'a>(planned: &'v Value<'a>, drift: &'v Value<'a>, pairs: &mut BTreeMap<&'v str, &'v Value<'a>>) {
+    pairs.extend(planned.text().filter(|_| drift.text().is_some_and(has_omission)).map(|text| (text, drift)));
+    for (step, part) in drift.children() {
+        planned.child(step).into_iter().for_each(|planned| pair_texts(planned, part, pairs));
+    }
+}
+
+fn replace_texts<'a>(value: &Value<'a>, by: &BTreeMap<&str, &Value<'a>>) -> Value<'a> {
+    match value {
+        Value::Array(items) => Value::Array(items.iter().map(|item| replace_texts(item, by)).collect()),
+        Value::Object(fields) => {
+            Value::Object(fields.iter().map(|(key, field)| (key.clone(), replace_texts(field, by))).collect())
+        }
+        _ => value.text().and_then(|text| by.get(text).copied()).unwrap_or(value).clone(),
+    }
 }
 
 /// Applies to `former` what both `current` and `next` have changed in it.

@@ -28,6 +28,10 @@ pub(super) fn from_record(record: &FindingRecord, judged: &Judged<'_>) -> Findin
     let address = record.address.as_deref().filter(|_| !names_address);
     finding.resources.extend(place(address, record.path.as_deref().filter(|_| !names_detail)));
 
+    if judged.hidden.is_some_and(|hidden| hidden.is_guessed_credential(record)) {
+        finding.severity = Severity::Medium;
+        "A value with the name of a credential is written in plain text".clone_into(&mut finding.headline);
+    }
     if let Some((setting, headline)) = exceeded_limit(found.reason, judged) {
         finding.headline = headline;
         finding.settings = vec![setting];

@@ -5,8 +5,8 @@ use std::hash::Hash;
 
 use plangate_base::display::{capital, inert, list_some};
 use plangate_findings::{Grade, Severity, quote};
-use plangate_guardrails::ObjectName;
 use plangate_guardrails::unset_values::ConfigurationGaps;
+use plangate_guardrails::{HiddenValues, ObjectName};
 pub use plangate_plan::source_lines::SourceLine;
 use plangate_policy::Limits;
 use plangate_projection::ProjectionView;
@@ -32,6 +32,8 @@ pub struct Judged<'a> {
     pub account: Option<&'a str>,
     /// What the plan leaves open about its configuration. That of a run has no gaps.
     pub gaps: Option<&'a ConfigurationGaps>,
+    /// What the values say that the redacted plan does not show.
+    pub hidden: Option<&'a HiddenValues>,
 }
 
 /// What will happen, and how much it matters. All text is safe to print, has names in backticks, and no final period.

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::mask::Mask;
+use crate::value::Value;
 
 /// The additions to a plan.
 #[derive(Default)]
@@ -10,6 +11,7 @@ pub(super) struct AddedMarks<'a> {
     /// The new masks by their field names, for each JSON object that has one, in document order.
     pub(super) masks: BTreeMap<(usize, &'a str), BTreeMap<&'static str, Mask<'a>>>,
     pub(super) texts: BTreeSet<String>,
+    pub(super) foreign_outputs: Vec<(&'a str, Value<'a>)>,
 }
 
 /// The values of a plan that [`super::PlanDocument::add_marks`] visits.

@@ -62,6 +62,16 @@ impl<'a> PlanDocument<'a> {
         &self.added_marks.texts
     }
 
+    /// Declares the sensitive outputs of other plans, with their names. Terragrunt passes them on as variables, without their marks.
+    pub fn set_foreign_outputs(&mut self, outputs: Vec<(&'a str, Value<'a>)>) {
+        self.added_marks.foreign_outputs = outputs;
+    }
+
+    /// Returns the declared outputs of other plans.
+    pub fn foreign_outputs(&self) -> &[(&'a str, Value<'a>)] {
+        &self.added_marks.foreign_outputs
+    }
+
     /// Returns the plan JSON with the added marks, in the form that the engine gives to its own.
     #[must_use]
     pub fn to_marked_json(&self) -> Vec<u8> {

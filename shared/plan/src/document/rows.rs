@@ -54,6 +54,11 @@ struct RawSides<'a> {
 }
 
 impl<'a> Row<'a> {
+    /// Returns the address and the deposed key. An interrupted replacement leaves several objects at one address.
+    pub fn object(&self) -> (&str, Option<&str>) {
+        (&self.address, self.details.as_ref().and_then(|details| details.deposed.as_deref()))
+    }
+
     /// Whether the apply leaves the object and its entry in the state as they are.
     pub fn is_unchanged(&self) -> bool {
         self.actions.is_no_op() && !self.is_relocated()

@@ -30,7 +30,7 @@ pub(super) fn numbered(place: usize) -> String {
 }
 
 /// Whether a text reads like a mask.
-pub(super) fn is_mask(text: &str) -> bool {
+pub(crate) fn is_mask(text: &str) -> bool {
     text.starts_with("(sensitive value") || text == CHANGED
 }
 

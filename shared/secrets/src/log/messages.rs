@@ -7,6 +7,7 @@ use plangate_plan::address::{block_of_address, is_data_source};
 use serde_json::{Value, json};
 
 use crate::log::masker::Masker;
+use crate::log::titles::{Repeats, classify, is_fixed_headline};
 use crate::search::SensitiveText;
 use crate::taint::{ComputingBlocks, Exposure};
 
@@ -16,56 +17,9 @@ const ADDRESSES: [&str; 3] = ["/diagnostic/address", "/hook/resource/addr", "/ch
 const PROGRESS: [&str; 4] = ["apply_start", "apply_progress", "apply_complete", "apply_errored"];
 const REASON: &str = "it can repeat what is computed from a secret (docs/guides/masking.md#computed-values)";
 
-/// The values that the text below a fixed headline can repeat.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Repeats {
-    Nothing,
-    UnmarkedValues,
-    FunctionArguments,
-    Anything,
-}
-
 /// Replaces the omitted text of this common first error.
 const UNSET_VARIABLE: &str =
     "Set the variable that is declared there. If it is a secret, add it to the workspace's `secrets`.";
-
-/// Classifies the engines' fixed headlines. Any other headline can have a value itself.
-fn classify(headline: &str) -> Option<Repeats> {
-    Some(match headline {
-        "Call to unknown function"
-        | "Invalid data source"
-        | "Invalid resource type"
-        | "Missing required argument"
-        | "Reference to undeclared input variable"
-        | "Reference to undeclared local value"
-        | "Reference to undeclared module"
-        | "Reference to undeclared resource"
-        | "Unsupported argument"
-        | "Unsupported block type" => Repeats::Nothing,
-        "Check block assertion failed"
-        | "Invalid count argument"
-        | "Invalid for_each argument"
-        | "Invalid index"
-        | "Invalid reference"
-        | "Invalid value for variable"
-        | "Module output value precondition failed"
-        | "No value for required variable"
-        | "Output refers to sensitive values"
-        | "Resource postcondition failed"
-        | "Resource precondition failed"
-        | "Unsupported attribute" => Repeats::UnmarkedValues,
-        "Error in function call" | "Invalid function argument" => Repeats::FunctionArguments,
-        "Duplicate object key" | "Incorrect attribute value type" | "Invalid value for input variable" => {
-            Repeats::Anything
-        }
-        _ => return None,
-    })
-}
-
-/// Whether the headline of a diagnostic is a fixed text of the engines, without a value.
-pub fn is_fixed_headline(headline: &str) -> bool {
-    classify(headline).is_some()
-}
 
 /// Filters the engine's machine-readable messages.
 #[derive(Default)]

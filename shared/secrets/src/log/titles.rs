@@ -1,67 +1,93 @@
-//! Makes the title of an engine's warning or error safe to show when no secrets are known, as after a plan that failed.
+//! The fixed titles of warnings and errors. A provider can put any value into another title.
 
-const WORDS: &str = include_str!("titles.txt");
-const MAX_WORDS: usize = 30;
-const OMITTED: &str = "…";
+/// Common titles without a value. Nothing is known about the texts below them.
+const OTHER_TITLES: [&str; 35] = [
+    "Argument is deprecated",
+    "Argument or block definition required",
+    "Attribute Deprecated",
+    "Backend initialization required, please run \"terraform init\"",
+    "Backend initialization required, please run \"tofu init\"",
+    "Cannot assume IAM Role",
+    "Cannot import non-existent remote object",
+    "Conflicting configuration arguments",
+    "Deprecated attribute",
+    "Deprecated Parameter",
+    "Deprecated Resource",
+    "Error acquiring the state lock",
+    "External Program Execution Failed",
+    "Failed to load state",
+    "Failed to read variables file",
+    "Inconsistent conditional result types",
+    "Inconsistent dependency lock file",
+    "Instance cannot be destroyed",
+    "Invalid Attribute Combination",
+    "Invalid Attribute Value",
+    "Invalid combination of arguments",
+    "Invalid expression",
+    "Invalid operand",
+    "Invalid provider configuration",
+    "Invalid template interpolation value",
+    "Module not installed",
+    "No configuration files",
+    "No valid credential sources found",
+    "Provider configuration not present",
+    "Required plugins are not installed",
+    "Resource targeting is in effect",
+    "Unclosed configuration block",
+    "Value for undeclared variable",
+    "Values for undeclared variables",
+    "Variables not allowed",
+];
 
-/// Keeps the listed words of a title, and the name of the argument in the line of `code` that it is about. A provider can put any value
-/// into a title.
+/// The values that the text below a fixed headline can repeat.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Repeats {
+    Nothing,
+    UnmarkedValues,
+    FunctionArguments,
+    Anything,
+}
+
+/// Classifies the engines' fixed headlines. Any other headline can have a value itself.
+pub(crate) fn classify(headline: &str) -> Option<Repeats> {
+    Some(match headline {
+        "Call to unknown function"
+        | "Invalid data source"
+        | "Invalid resource type"
+        | "Missing required argument"
+        | "Reference to undeclared input variable"
+        | "Reference to undeclared local value"
+        | "Reference to undeclared module"
+        | "Reference to undeclared resource"
+        | "Unsupported argument"
+        | "Unsupported block type" => Repeats::Nothing,
+        "Check block assertion failed"
+        | "Invalid count argument"
+        | "Invalid for_each argument"
+        | "Invalid index"
+        | "Invalid reference"
+        | "Invalid value for variable"
+        | "Module output value precondition failed"
+        | "No value for required variable"
+        | "Output refers to sensitive values"
+        | "Resource postcondition failed"
+        | "Resource precondition failed"
+        | "Unsupported attribute" => Repeats::UnmarkedValues,
+        "Error in function call" | "Invalid function argument" => Repeats::FunctionArguments,
+        "Duplicate object key" | "Incorrect attribute value type" | "Invalid value for input variable" => {
+            Repeats::Anything
+        }
+        _ => return None,
+    })
+}
+
+/// Whether the headline of a diagnostic is a fixed text of the engines, without a value.
+pub fn is_fixed_headline(headline: &str) -> bool {
+    classify(headline).is_some()
+}
+
+/// Whether a title can be shown without knowing any secret.
 #[must_use]
-pub fn public_title(title: &str, code: &str) -> String {
-    let argument = code.split_once('=').map(|(name, _)| name.trim()).filter(|name| !name.contains([' ', '"']));
-    let title = argument.into_iter().fold(title.to_owned(), |title, name| title.replace(&format!("\"{name}\""), name));
-
-    let mut words = Vec::new();
-    let mut is_quoted = false;
-    for word in title.split_whitespace().take(MAX_WORDS) {
-        let core = word.trim_end_matches([',', '.', ':']);
-        words.push(if !is_quoted && (is_listed(core) || Some(core) == argument) { word } else { OMITTED });
-        is_quoted ^= word.matches(['"', '`']).count() % 2 == 1;
-    }
-
-    words.extend((words.len() < title.split_whitespace().count() || words.is_empty()).then_some(OMITTED));
-    words.dedup_by(|one, other| *one == OMITTED && one == other);
-    words.join(" ")
-}
-
-fn is_listed(word: &str) -> bool {
-    WORDS.lines().skip(1).flat_map(str::split_whitespace).any(|listed| listed.eq_ignore_ascii_case(word))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn usual_titles_stay_whole() {
-        for title in [
-            "Argument is deprecated",
-            "Attribute Deprecated",
-            "Check block assertion failed",
-            "Error acquiring the state lock",
-            "Invalid for_each argument",
-            "No valid credential sources found",
-            "no matching EC2 VPC found",
-            "Resource targeting is in effect",
-            "Value for undeclared variable",
-        ] {
-            assert_eq!(public_title(title, ""), title);
-        }
-    }
-
-    #[test]
-    fn a_value_is_left_out_wherever_it_stands() {
-        for (title, shown) in [
-            ("reading IAM Role (walnut): AccessDenied: kettle", "reading IAM Role … AccessDenied: …"),
-            ("\"policy_arn\" (walnut) is an invalid ARN", "policy_arn … is an invalid ARN"),
-            ("Cycle: local.a, local.b", "Cycle: …"),
-            ("invalid token walnut kettle for user", "invalid token … for user"),
-            ("invalid value \"not a valid key\"", "invalid value …"),
-            ("invalid key not-a-valid-key", "invalid key …"),
-            ("walnut", "…"),
-            ("", "…"),
-        ] {
-            assert_eq!(public_title(title, "  policy_arn = var.walnut"), shown);
-        }
-    }
+pub fn is_public_title(title: &str) -> bool {
+    is_fixed_headline(title) || OTHER_TITLES.iter().any(|known| known.eq_ignore_ascii_case(title))
 }

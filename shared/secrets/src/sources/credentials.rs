@@ -1,7 +1,7 @@
 //! Credentials that nothing marks. They are found by their form or by their name, and only redact more. Rules 4 depend on every detail.
 
 mod forms;
-mod names;
+pub(crate) mod names;
 mod settings;
 
 use std::sync::LazyLock;

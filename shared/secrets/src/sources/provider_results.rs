@@ -154,7 +154,7 @@ fn is_crc(id: &str) -> bool {
     id.len() < "111122223333".len() && id.parse::<i64>().is_ok()
 }
 
-fn can_compute_anything(kind: &str) -> bool {
+pub(crate) fn can_compute_anything(kind: &str) -> bool {
     let provider = kind.split('_').next().unwrap_or(kind);
     // Outputs and variables have no type.
     !kind.is_empty() && !KNOWN_PROVIDERS.contains(&provider) || kind == "aws_lambda_invocation"

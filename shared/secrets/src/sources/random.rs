@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use aho_corasick::AhoCorasick;
+use plangate_plan::address::type_of_address;
 use plangate_plan::value::Value;
 
 use crate::search::encodings::base64_patterns;
@@ -39,10 +40,22 @@ pub(super) fn add(
 }
 
 pub(super) fn is_random(object: &ScannedObject<'_>) -> bool {
-    object.kind.starts_with("random_")
+    is_generated(object.kind, "id")
 }
 
-fn random_values(resource: &ScannedObject<'_>) -> Vec<String> {
+/// Whether an attribute of a resource of the type `kind` spells its random value, as the `id` does.
+#[must_use]
+pub fn is_generated(kind: &str, attribute: &str) -> bool {
+    kind.starts_with("random_") && !ARGUMENTS.contains(&attribute)
+}
+
+/// Whether the id of the resource at `address` is its random value. Nothing tells whether that is used as a secret.
+#[must_use]
+pub fn has_generated_id(address: &str) -> bool {
+    address.contains("random_") && type_of_address(address).is_some_and(|kind| is_generated(kind, "id"))
+}
+
+pub(super) fn random_values(resource: &ScannedObject<'_>) -> Vec<String> {
     let mut values = Vec::new();
     for side in resource.sides() {
         let results = side.fields().iter().filter(|(name, _)| !ARGUMENTS.contains(&name.as_ref()));

@@ -1,6 +1,6 @@
 //! The parsed configuration that the taint analysis reads.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use plangate_hcl::{Attribute, Block, Body, Expression};
@@ -20,6 +20,31 @@ impl Default for Configuration {
     }
 }
 
+impl Configuration {
+    /// Whether it has the files of every module that is called.
+    pub(crate) fn has_all_modules(&self) -> bool {
+        let read = self.modules.iter().filter(|module| !module.files.is_empty());
+        let prefixes = BTreeSet::from_iter(read.map(|module| &module.prefix));
+        self.modules.iter().all(|module| {
+            let mut calls = module.files.iter().flat_map(|file| file.blocks_of("module")).filter_map(Block::label);
+            calls.all(|name| prefixes.contains(&format!("{}module.{name}.", module.prefix)))
+        })
+    }
+
+    /// Returns the root variables that anything other than a `variable` block refers to.
+    #[must_use]
+    pub fn used_variables(&self) -> BTreeSet<&str> {
+        let files = self.modules.iter().filter(|module| module.prefix.is_empty()).flat_map(|module| &module.files);
+        let mut names = BTreeSet::new();
+        for block in files.flat_map(|file| &file.blocks).filter(|block| block.kind != "variable") {
+            block.body.visit(&mut |expression, _| {
+                names.extend(expression.reference().and_then(|(kind, name)| (kind == "var").then_some(name)));
+            });
+        }
+        names
+    }
+}
+
 /// Parses the template at a path that is relative to the root module.
 pub type TemplateReader = dyn Fn(&str) -> Option<Expression> + Send + Sync;
 
@@ -34,21 +59,21 @@ pub struct ModuleFiles {
 }
 
 /// A node of the dependency graph.
-pub(super) struct Definition<'a> {
-    pub(super) module: &'a ModuleFiles,
+pub(crate) struct Definition<'a> {
+    pub(crate) module: &'a ModuleFiles,
     /// The name within the module, such as `local.name` or `data.aws_ami.web`.
-    pub(super) name: String,
-    pub(super) content: DefinitionContent<'a>,
+    pub(crate) name: String,
+    pub(crate) content: DefinitionContent<'a>,
 }
 
-pub(super) enum DefinitionContent<'a> {
+pub(crate) enum DefinitionContent<'a> {
     Local(&'a Attribute),
     /// A block, and those that override it.
     Blocks(Vec<&'a Block>),
 }
 
 impl ModuleFiles {
-    pub(super) fn definitions(&self) -> impl Iterator<Item = Definition<'_>> {
+    pub(crate) fn definitions(&self) -> impl Iterator<Item = Definition<'_>> {
         let blocks = || self.files.iter().flat_map(|file| &file.blocks);
         let in_checks = blocks().filter(|block| block.kind == "check").flat_map(|block| block.body.blocks_of("data"));
 

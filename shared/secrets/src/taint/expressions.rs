@@ -10,6 +10,7 @@ use plangate_hcl::{Attribute, Block, Body, Expression, ForExpression, FunctionCa
 use crate::taint::blocks::Exposure;
 use crate::taint::configuration::{Configuration, ModuleFiles};
 use crate::taint::paths::{Taint, TaintKind, TaintStep};
+use crate::taint::reach::{Reach, is_credential};
 
 /// The state of one analysis.
 pub(super) struct TaintContext<'a> {
@@ -17,6 +18,10 @@ pub(super) struct TaintContext<'a> {
     pub(super) follows_marks: bool,
     /// Whether any expression with a tainted part counts as computed.
     pub(super) follows_every_use: bool,
+    /// Set if there are no values to search for, so that a mere copy counts as computed too.
+    pub(super) reach: Option<Reach>,
+    /// The types of the blocks whose results can be secrets, by their addresses.
+    pub(super) unseen_results: BTreeMap<String, String>,
     has_tainted_part: Cell<bool>,
     /// The taints of all names, by their full addresses.
     pub(super) taints: BTreeMap<String, Taint>,
@@ -36,6 +41,8 @@ impl<'a> TaintContext<'a> {
             configuration,
             follows_marks,
             follows_every_use: false,
+            reach: None,
+            unseen_results: BTreeMap::new(),
             has_tainted_part: Cell::default(),
             taints: BTreeMap::new(),
             json_fields: RefCell::default(),
@@ -131,7 +138,8 @@ impl<'a> TaintScope<'a> {
     pub(super) fn taint(&self, expression: &Expression) -> Taint {
         let has_tainted_sibling = self.context.has_tainted_part.replace(false);
         let mut taint = self.evaluate(expression);
-        if self.context.follows_every_use && self.context.has_tainted_part.get() {
+        let is_reached = self.context.reach.is_some() && (!taint.is_empty() || is_credential(expression));
+        if is_reached || self.context.follows_every_use && self.context.has_tainted_part.get() {
             taint = Taint::whole(TaintKind::Computed);
         }
         self.context.has_tainted_part.set(has_tainted_sibling || !taint.is_empty());
@@ -208,7 +216,11 @@ impl<'a> TaintScope<'a> {
         };
         let Some((own, rest)) = keys.split_at_checked(count) else { return Taint::default() };
         name.extend(own.iter().flatten().filter_map(Expression::as_str));
-        self.traverse(self.lookup(&name.join(".")), rest)
+        let name = name.join(".");
+        if self.is_unseen_result(&name, rest) {
+            return Taint::whole(TaintKind::Computed);
+        }
+        self.traverse(self.lookup(&name), rest)
     }
 
     fn for_loop(&self, each: &ForExpression) -> Taint {

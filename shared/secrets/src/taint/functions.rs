@@ -11,6 +11,9 @@ pub(super) const UNFOLLOWED: &str = "(unfollowed)";
 
 impl TaintScope<'_> {
     pub(super) fn call(&self, call: &FunctionCall) -> Taint {
+        if let Some(reach) = self.context.reach {
+            return self.reach_of_call(reach, call);
+        }
         let may_reveal = call.name == "nonsensitive" || call.name.contains("file") || call.name.contains("::");
         if call.name == UNFOLLOWED || self.context.follows_every_use && may_reveal {
             return Taint::whole(TaintKind::Computed);

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use plangate_findings::{Severity, code};
+use plangate_secrets::free_text::is_public_in_policy;
 
 use crate::access::iam::compare::is_covered;
 use crate::access::iam::gains::uncovered;
@@ -307,6 +308,10 @@ impl Caller<'_> {
             _ if name.contains(":user/") => format!("user {}", last()),
             _ => code(name),
         };
-        self.source.into_iter().fold(who, |who, (_, value)| format!("{who} for {}", code(value)))
+        match self.source {
+            Some((key, value)) if is_public_in_policy(key, value) => format!("{who} for {}", code(value)),
+            Some((key, _)) => format!("{who} with a certain {}", code(key)),
+            None => who,
+        }
     }
 }

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use plangate_base::display::list_some;
 use plangate_findings::{Grade, code};
+use plangate_secrets::free_text::is_public_in_policy;
 
 use crate::access::iam::name_set::{NamePattern as _, NameSet};
 use crate::access::iam::policy::Statement;
@@ -125,11 +126,12 @@ fn conditions(statement: &Statement) -> String {
     }
 
     let texts = all.iter().map(|condition| match condition.required(&condition.key) {
-        [] => format!("under a condition on {}", code(&condition.key)),
-        values => {
+        // A referer or an external id is a password, and headlines reach lists and code scanning.
+        values @ [_, ..] if values.iter().all(|value| is_public_in_policy(&condition.key, value)) => {
             let values = list_some(values.iter().map(|value| code(value)), MAX_LISTED_NAMES);
             format!("if {} matches {values}", code(&condition.key))
         }
+        _ => format!("under a condition on {}", code(&condition.key)),
     });
     if all.is_empty() { String::new() } else { format!(" {}", list_some(texts, MAX_LISTED_CONDITIONS)) }
 }

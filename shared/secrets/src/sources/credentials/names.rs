@@ -40,8 +40,14 @@ const HARMLESS_VALUES: &str = "\
     active api_key auto days disabled enabled hours minutes none optional password required seconds secret string token undefined";
 
 /// Returns the sign if `name` suggests that its `value` is a credential.
-pub(super) fn classify(name: &str, value: &str) -> Option<Sign> {
+pub(crate) fn classify(name: &str, value: &str) -> Option<Sign> {
     may_name_credential(name).then(|| classify_words(name, value))?.filter(|_| value != name && !is_harmless(value))
+}
+
+/// Whether `name` suggests one or more credentials, whatever its value is.
+pub(crate) fn is_telling(name: &str) -> bool {
+    let mut forms = std::iter::once(name).chain(name.strip_suffix(['s', 'S']));
+    may_name_credential(name) && forms.any(|name| classify_words(name, "").is_some())
 }
 
 fn classify_words(name: &str, value: &str) -> Option<Sign> {

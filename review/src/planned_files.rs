@@ -1,0 +1,92 @@
+//! The files of a root module that a log may be about, and what they prove about its texts.
+
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+
+use plangate_bundle::WorkingDirectory;
+use plangate_hcl::Expression;
+use plangate_secrets::{EngineError, ErrorTexts, RedactionPolicy, Withholding};
+
+use crate::configuration::{self, TERRAGRUNT_FILE};
+use crate::engine_log::{EngineLog, RawDiagnostic};
+
+/// With these, a Terragrunt unit can pass a secret to any variable.
+const OUTSIDE_VALUES: [&str; 4] = ["dependency.", "get_env", "run_cmd", "file("];
+
+/// What is the same for all root modules of a log.
+pub(crate) struct FileRules<'r> {
+    pub(crate) policy: &'r RedactionPolicy,
+    /// Whether the user vouches for files that are newer than the log.
+    pub(crate) has_configuration_flag: bool,
+    pub(crate) has_sensitive_outputs: bool,
+}
+
+pub(crate) struct PlannedFiles {
+    /// Where the engine has run.
+    directory: PathBuf,
+    analysis: Option<(WorkingDirectory, ErrorTexts)>,
+}
+
+impl PlannedFiles {
+    pub(crate) fn read(root: &Path, log: &EngineLog, rules: &FileRules<'_>) -> Self {
+        let directory = configuration::working_directory(root);
+        let files = WorkingDirectory::read_as(log.dialect, &directory, Some(&configuration::data_directory()));
+        let files = files.filter(|files| {
+            files.is_complete() && (rules.has_configuration_flag || !configuration::is_newer_than(files, &log.path))
+        });
+
+        let analysis = files.and_then(|files| {
+            let secret_variables = outside_inputs(root, &files, rules.has_sensitive_outputs);
+            let texts = ErrorTexts::new(files.to_configuration(secret_variables), rules.policy)?;
+            Some((files, texts))
+        });
+        Self { directory, analysis }
+    }
+
+    /// Whether these files have the code that a diagnostic quotes, at its lines.
+    pub(crate) fn may_cause(&self, diagnostic: &RawDiagnostic) -> bool {
+        let Some(range) = &diagnostic.range else { return true };
+        let Some(snippet) = &diagnostic.snippet else { return false };
+        let path = self.directory.join(&range.filename);
+        let Some(text) = path.is_file().then(|| std::fs::read_to_string(path).ok()).flatten() else { return false };
+
+        let plain = |line: &str| line.trim_start_matches('\u{feff}').trim().to_owned();
+        let lines = text.lines().skip(snippet.start_line.unwrap_or(range.start.line).saturating_sub(1));
+        lines.take(snippet.code.lines().count().max(1)).map(plain).eq(snippet.code.lines().map(plain))
+    }
+
+    pub(crate) fn why_withheld(&self, diagnostic: &RawDiagnostic) -> Option<Withholding> {
+        let Some((files, texts)) = &self.analysis else { return Some(Withholding::NoFiles) };
+        let error = EngineError { title: &diagnostic.summary, detail: &diagnostic.detail };
+        let Some(range) = &diagnostic.range else { return texts.why_withheld(&error) };
+
+        // Several calls can share a file, and a diagnostic does not name its module.
+        let path = self.directory.join(&range.filename);
+        let path = path.parent().and_then(|module| Some(module.canonicalize().ok()?.join(path.file_name()?)));
+        let calls = Vec::from_iter(files.files().filter(|(_, file, _)| Some(file) == path.as_ref()));
+        let line = (!range.filename.ends_with(".json")).then_some(range.start.line);
+
+        let why = calls.iter().filter_map(|(prefix, _, body)| texts.why_withheld_at(&error, prefix, body, line)).min();
+        why.or(calls.is_empty().then_some(Withholding::NoFiles))
+    }
+}
+
+/// Returns the variables to which a Terragrunt unit may pass a secret: all but those that it sets to a constant.
+fn outside_inputs(unit: &Path, files: &WorkingDirectory, has_sensitive_outputs: bool) -> Vec<String> {
+    let Ok(bytes) = std::fs::read(unit.join(TERRAGRUNT_FILE)) else { return Vec::new() };
+    let text = String::from_utf8_lossy(&bytes);
+    if !has_sensitive_outputs && !OUTSIDE_VALUES.iter().any(|name| text.contains(name)) {
+        return Vec::new();
+    }
+
+    let unit = plangate_hcl::parse(&bytes).unwrap_or_default();
+    let is_fixed = |name: &str| unit.value("inputs").and_then(|inputs| inputs.field(name)).is_some_and(is_constant);
+    let root = files.files().filter(|(prefix, ..)| prefix.is_empty());
+    let names = root.flat_map(|(.., body)| body.blocks_of("variable")).filter_map(|variable| variable.label());
+    BTreeSet::from_iter(names).into_iter().filter(|name| !is_fixed(name)).map(str::to_owned).collect()
+}
+
+fn is_constant(expression: &Expression) -> bool {
+    !matches!(expression, Expression::Variable(_) | Expression::Call(_))
+        && expression.parts().into_iter().all(is_constant)
+}

@@ -1,0 +1,102 @@
+//! The severities that depend on values which the redacted plan does not show. Only the severities leave this module.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use plangate_findings::{Detail, Finding, FindingRecord, Reason, Severity};
+use plangate_plan::actions::Actions;
+use plangate_plan::document::PlanDocument;
+use plangate_plan::drift::{self, Drifted};
+use plangate_projection::{Excerpts, Projection};
+use plangate_secrets::{PlainCredential, RedactionPolicy, plain_credentials};
+
+use crate::access::StepBudget;
+use crate::consequences::staying_drift;
+use crate::harm;
+
+/// What the hidden values of a plan say about its findings.
+#[derive(Debug, Clone, Default)]
+pub struct HiddenValues {
+    guessed_credentials: BTreeSet<FindingRecord>,
+    /// By displayed addresses.
+    drift: BTreeMap<String, Severity>,
+}
+
+impl HiddenValues {
+    /// `findings` are those of `plan`, and `account` is the one in which it acts.
+    #[must_use]
+    pub fn new(
+        plan: &PlanDocument<'_>,
+        projection: &Projection,
+        policy: &RedactionPolicy,
+        findings: &[Finding],
+        account: Option<&str>,
+    ) -> Self {
+        let has = |reason| findings.iter().any(|finding| finding.reason == reason);
+        let displayed = |address: &str| projection.addresses().displayed(address).to_owned();
+        let mut values = Self::default();
+
+        if has(Reason::CredentialInPlainText) {
+            let record = |one: PlainCredential| {
+                FindingRecord::with_whole_address(&to_finding(PlainCredential {
+                    address: displayed(&one.address),
+                    ..one
+                }))
+            };
+            let (guessed, certain): (Vec<_>, _) =
+                plain_credentials(plan, policy).into_iter().partition(|one| one.is_guess);
+            let [guessed, certain] = [guessed, certain].map(|all| BTreeSet::from_iter(all.into_iter().map(record)));
+            values.guessed_credentials = &guessed - &certain;
+        }
+        if has(Reason::DriftPresent) {
+            let excerpts = Excerpts::new(plan, policy, projection.secrets(plan, policy));
+            for (address, severity) in harmful_drift(plan, &excerpts, account) {
+                let known = values.drift.entry(displayed(address)).or_insert(severity);
+                *known = severity.min(*known);
+            }
+        }
+        values
+    }
+
+    /// Whether only a name suggests that the value behind a finding is a credential.
+    #[must_use]
+    pub fn is_guessed_credential(&self, record: &FindingRecord) -> bool {
+        self.guessed_credentials.contains(record)
+    }
+
+    /// Adds such findings from another judgement of the same plan.
+    pub fn add_guessed_credentials(&mut self, records: impl IntoIterator<Item = FindingRecord>) {
+        self.guessed_credentials.extend(records);
+    }
+
+    /// Returns the severity of the drift that stays at `address`, by its omitted texts too.
+    #[must_use]
+    pub fn severity_of_drift(&self, address: &str) -> Option<Severity> {
+        self.drift.get(address).copied()
+    }
+}
+
+pub(crate) fn to_finding(PlainCredential { address, path, .. }: PlainCredential) -> Finding {
+    Finding { detail: path.map(Detail::Attribute), ..Finding::at(Reason::CredentialInPlainText, address) }
+}
+
+fn harmful_drift<'p, 'd>(
+    plan: &'p PlanDocument<'d>,
+    excerpts: &Excerpts<'_, 'd>,
+    account: Option<&str>,
+) -> Vec<(&'p str, Severity)> {
+    let changed = plan.planned().rows.iter().filter(|row| !row.actions.is_no_op());
+    let changed = BTreeMap::from_iter(changed.map(|row| (row.object(), row)));
+    let budget = StepBudget::new();
+    let mut tables = harm::Tables::default();
+
+    let updated = drift::of(plan).into_iter().filter(|one| one.row.actions == Actions::Update);
+    let harmful = updated.filter_map(|Drifted { row, explained }| {
+        let mut drift = excerpts.row(row, |name| !explained.contains(name));
+        drift.attributes.retain(|one| !one.stays());
+        let planned = changed.get(&row.object()).map(|row| excerpts.row(row, |_| true));
+        let description =
+            staying_drift::describe_one(&drift, planned.as_ref(), account, &budget, tables.of(&row.kind))?;
+        Some((row.address.as_ref(), description.severity()?))
+    });
+    harmful.collect()
+}

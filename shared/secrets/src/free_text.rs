@@ -1,0 +1,118 @@
+//! Tells free text from public forms, for the values that the engine never prints. Nobody has had a reason to mark those.
+//!
+//! Rules 7 depend on every detail.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::net::IpAddr;
+
+use plangate_plan::value::Value;
+
+use crate::change::outline::is_mask;
+use crate::set::exceptions::{has_public_form, is_too_short};
+
+/// The beginning of the placeholder for a text. A number and a parenthesis follow.
+const OMITTED: &str = "(not shown ";
+
+/// The fixed choices of AWS's settings, which stand where other APIs have booleans.
+const CHOICES: &str = "\
+    accept active advanced aes256 allow allow-all archive audit authenticated-read aws:kms aws_iam basic block breaching \
+    bucketownerenforced bucketownerpreferred compliance continuous count critical daily debug default delete deny disabled egress \
+    enabled enforced enhanced error false fargate fargate_spot fatal fixed-response forward governance http http-only https https-only \
+    icmp icmpv6 ignore immutable inactive info ingress internal internet-facing manual match-viewer missing mutable none notbreaching \
+    objectwriter on_demand optional passthrough pay_per_request permissive plaintext private provisioned public public-read \
+    public-read-write readonly redirect redirect-to-https reject required retain running securestring spot standard stop stopped \
+    strict string stringlist suspended terminate tls_plaintext trace true warn warning writeonly";
+
+/// The elements of an IAM policy whose values AWS defines.
+const POLICY_GRAMMAR: [&str; 4] = ["Action", "Effect", "NotAction", "Version"];
+
+/// Whether the form of `text` shows that it is no secret.
+#[must_use]
+pub fn is_public(text: &str) -> bool {
+    is_too_short(text)
+        || has_public_form(text)
+        || text.parse::<IpAddr>().is_ok()
+        || CHOICES.split(' ').any(|choice| choice.eq_ignore_ascii_case(text))
+}
+
+/// Whether the value of `key` in an IAM policy is public. That includes the names of callers, which AWS or an identity provider attests.
+#[must_use]
+pub fn is_public_in_policy(key: &str, value: &str) -> bool {
+    let prefixes: &[&str] = match key.rsplit(':').next().unwrap_or(key).to_ascii_lowercase().as_str() {
+        "sub" => &["repo:", "project_path:", "system:serviceaccount:", "organization:"],
+        "principalorgid" | "principalorgpaths" | "resourceorgid" | "sourceorgid" => &["o-"],
+        "sourcevpc" | "sourcevpce" => &["vpc-", "vpce-"],
+        _ => &["arn:"],
+    };
+    is_public(value) || prefixes.iter().any(|prefix| value.starts_with(prefix)) && !value.contains(char::is_whitespace)
+}
+
+/// Whether `text` is or has a placeholder of [`TextOmitter`].
+#[must_use]
+pub fn has_omission(text: &str) -> bool {
+    text.contains(OMITTED)
+}
+
+/// Replaces the free texts of one resource by placeholders, which are equal only if the texts are.
+#[derive(Default)]
+pub struct TextOmitter {
+    printed: BTreeSet<String>,
+    numbers: BTreeMap<String, usize>,
+}
+
+impl TextOmitter {
+    /// Keeps the texts that the engine prints for a change from `before` to `after`: those that come or go.
+    pub fn keep_changed(&mut self, before: Option<&Value<'_>>, after: Option<&Value<'_>>) {
+        let mut balance = BTreeMap::<&str, isize>::new();
+        for (side, step) in [(before, -1), (after, 1)] {
+            side.into_iter().flat_map(Value::texts).for_each(|text| *balance.entry(text).or_default() += step);
+        }
+
+        for (text, _) in balance.into_iter().filter(|(_, balance)| *balance != 0) {
+            // The state can have the same policy in another notation.
+            self.printed.extend(as_policy(text).iter().flat_map(Value::texts).chain([text]).map(str::to_owned));
+        }
+    }
+
+    /// Returns `value` with placeholders. Its keys are paths, and stay.
+    pub fn omit<'d>(&mut self, value: &Value<'d>) -> Value<'d> {
+        self.omit_below(None, value)
+    }
+
+    /// `element` is the nearest key, inside an IAM policy.
+    fn omit_below<'d>(&mut self, element: Option<&str>, value: &Value<'d>) -> Value<'d> {
+        match value {
+            Value::Array(items) => Value::Array(items.iter().map(|item| self.omit_below(element, item)).collect()),
+            Value::Object(fields) => Value::Object(
+                fields.iter().map(|(key, one)| (key.clone(), self.omit_below(element.map(|_| &**key), one))).collect(),
+            ),
+            Value::String(text) if !self.is_kept(element, text) => {
+                match as_policy(text).filter(|_| element.is_none()) {
+                    Some(policy) => match self.omit_below(Some(""), &policy) {
+                        shown if shown == policy => value.clone(),
+                        shown => Value::String(shown.to_json().into()),
+                    },
+                    None => {
+                        let next = self.numbers.len() + 1;
+                        Value::String(
+                            format!("{OMITTED}{})", self.numbers.entry(text.to_string()).or_insert(next)).into(),
+                        )
+                    }
+                }
+            }
+            _ => value.clone(),
+        }
+    }
+
+    fn is_kept(&self, element: Option<&str>, text: &str) -> bool {
+        let is_only_mask = is_mask(text) && text.find(')') == Some(text.len() - 1);
+        is_only_mask
+            || self.printed.contains(text)
+            || element
+                .map_or_else(|| is_public(text), |key| POLICY_GRAMMAR.contains(&key) || is_public_in_policy(key, text))
+    }
+}
+
+fn as_policy(text: &str) -> Option<Value<'_>> {
+    Value::of_document(text).filter(|document| document.field("Statement").is_some())
+}
