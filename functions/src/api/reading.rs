@@ -22,6 +22,7 @@ use plangate_records::config::grant::Action;
 use plangate_records::protocol::log_parts::{MAX_PARTS, names_next_part};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
+use plangate_secrets::log::redact_generated_ids;
 use plangate_wire::{AuditAnswer, EventView, LogAnswer, ProjectionAnswer, Reason, Release, RunAnswer, RunView};
 use serde_json::value::RawValue;
 
@@ -180,7 +181,8 @@ pub(crate) async fn log(
     let complete = still && over;
     let cursor = page.next.filter(|_| !complete).map(|token| format!("live:{token}"));
     let cursor = cursor.or_else(|| (!complete).then(|| "line:0".to_owned()));
-    Ok(HttpAnswer::of(200, &LogAnswer { lines: page.lines, cursor, complete })?)
+    let lines = page.lines.iter().map(|line| redact_generated_ids(line)).collect();
+    Ok(HttpAnswer::of(200, &LogAnswer { lines, cursor, complete })?)
 }
 
 /// The next line of an archived log that a client wants.
@@ -210,7 +212,7 @@ fn archived_page(text: &str, from: Place) -> LogAnswer {
     let mut rest = text.lines().skip(from.line).peekable();
     while let Some(line) = rest.next_if(|_| lines.len() < LOG_LINES && bytes < LOG_BYTES) {
         bytes += line.len();
-        lines.push(line.to_owned());
+        lines.push(redact_generated_ids(line));
     }
     let next = if rest.peek().is_some() {
         Some(Place { line: from.line + lines.len(), ..from })
@@ -265,6 +267,15 @@ mod tests {
     use plangate_records::protocol::log_parts::next_part_line;
 
     use super::*;
+
+    #[test]
+    fn an_archived_log_loses_the_ids_of_random_resources() {
+        let page = archived_page(
+            "random_id.a: Destroying... [id=walnut]\nx.a: Destroying... [id=walnut]",
+            Place { part: 1, line: 0 },
+        );
+        assert_eq!(Vec::from_iter(page.lines.iter().map(|line| line.contains("walnut"))), [false, true]);
+    }
 
     #[test]
     fn an_archived_log_is_read_page_by_page_and_nothing_is_lost() {

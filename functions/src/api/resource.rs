@@ -159,7 +159,7 @@ impl History {
     }
 
     fn add(&mut self, run: &Run, plan: Option<&[u8]>) {
-        let Some(view) = plan.and_then(|bytes| ProjectionView::of_resource(bytes, &self.address).ok()) else {
+        let Some(mut view) = plan.and_then(|bytes| ProjectionView::of_resource(bytes, &self.address).ok()) else {
             return self.unread.push(run.id.clone());
         };
         if view.resources.iter().all(|change| change.actions.only_reads()) {
@@ -170,6 +170,7 @@ impl History {
             self.address = former.to_string();
         }
 
+        view.drop_generated_values();
         let text = String::from_utf8(view.canonical_bytes()).ok().filter(|text| text.len() <= MOST_SHOWN_BYTES);
         let decisions = run.agreements.iter().map(|agreement| &agreement.decision).chain(&run.decision);
         let approvers = BTreeSet::from_iter(decisions.filter_map(|decision| decision.by.person()).cloned());

@@ -10,6 +10,7 @@ use plangate_control::runs::phase_logs::PART_LIMIT;
 use plangate_records::protocol::log_parts::{MAX_PARTS, names_next_part};
 use plangate_records::run::Run;
 use plangate_records::run::engine_log::{ApplyProgress, EngineErrors};
+use plangate_secrets::log::redact_generated_ids;
 
 use super::log_access::LogAccess;
 use crate::console::visit::Visit;
@@ -95,6 +96,7 @@ impl PhaseLog {
     }
 
     fn add(&mut self, lines: &[String]) {
+        let lines = &Vec::from_iter(lines.iter().map(|lines| redact_generated_ids(lines)));
         self.progress.read(lines);
         if matches!(self.access, LogAccess::Whole | LogAccess::FirstError) {
             self.errors.read(lines);

@@ -116,3 +116,17 @@ async fn with_withheld_values_only_the_log_of_an_apply_that_has_masked_them_is_s
     edit_run(&world.store, &run, |run| run.apply.as_mut().unwrap().log = Some(run.bundle.clone())).await;
     assert!(shows(&world, &run, "apply").await);
 }
+
+#[tokio::test]
+async fn a_stored_log_loses_the_ids_of_random_resources() {
+    let world = with_logs().await;
+    let run = world.waiting(1, &workspace(), |_| ()).await;
+    world.archive(
+        &run,
+        Phase::Plan,
+        "random_id.a: Refreshing state... [id=walnut]\nx.a: Refreshing state... [id=kettle]\n",
+    );
+
+    let page = world.page(&world.sign_in("ana").await, &format!("/runs/{run}/log/plan")).await;
+    assert!(page.contains("kettle") && !page.contains("walnut"), "{page}");
+}

@@ -204,3 +204,20 @@ async fn policies_and_people_are_pages_without_a_form_that_only_administrators_r
         "{settings}"
     );
 }
+
+#[tokio::test]
+async fn the_id_of_a_random_resource_that_an_earlier_release_has_stored_is_on_no_page() {
+    let (world, session) = with_reader().await;
+    let values = |id| json!({ "id": id, "b64_url": id, "byte_length": 24 });
+    let change =
+        json!({ "actions": ["delete", "create"], "before": values("walnut-old"), "after": values("walnut-new") });
+    let run =
+        world.applied(1, "Rotate", json!([{ "address": "random_id.a", "type": "random_id", "change": change }])).await;
+    let resources = json!([{ "address": "random_id.a", "id": "walnut-new" }, { "address": "aws_s3_bucket.random_name", "id": "logs-4f2a" }]);
+    world.publish(&workspace(), &run, &resources).await;
+
+    let search = world.page(&session, "/search?q=random").await;
+    let page = world.page(&session, &place("random_id.a")).await;
+    assert!(search.contains("random_id.a") && search.contains("logs-4f2a") && page.contains("Rotate"));
+    assert!(!(search + &page).contains("walnut"));
+}

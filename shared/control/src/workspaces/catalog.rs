@@ -6,6 +6,7 @@
 use futures_util::future::try_join_all;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::outputs::PublishedResource;
+use plangate_secrets::has_generated_id;
 use serde::{Deserialize, Serialize};
 
 use crate::error::Error;
@@ -131,7 +132,9 @@ struct Search {
 
 impl Search {
     fn add(&mut self, workspace: &WorkspaceId, entries: impl IntoIterator<Item = Entry>) {
-        for entry in entries {
+        for mut entry in entries {
+            // Release 0.6 has cataloged these ids. They go before the comparison, or a search could test a guess.
+            entry.id.take_if(|_| has_generated_id(&entry.address));
             let texts = Vec::from_iter(entry.texts().map(|text| text.to_lowercase()));
             self.bytes += texts.iter().map(String::len).sum::<usize>();
             if !self.text.split_whitespace().all(|word| texts.iter().any(|text| text.contains(word))) {
@@ -194,4 +197,20 @@ pub async fn search(
         search.add(workspace, inventory.into_iter().flat_map(|inventory| inventory.resources).map(Entry::from));
     }
     Ok(Found { stopped_at: last.filter(|last| Some(*last) != workspaces.last()).cloned(), ..search.found })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_cataloged_id_of_a_random_resource_is_neither_shown_nor_found() {
+        let workspace = "ws-01j8m2k7q9v3x5c4b6n8d0f2gh".parse().unwrap();
+        let ids = |text: &str| {
+            let mut search = Search { text: text.to_owned(), found: Found::default(), bytes: 0 };
+            search.add(&workspace, [Entry { address: "random_id.a".into(), id: Some("walnut".into()), arn: None }]);
+            Vec::from_iter(search.found.resources.into_iter().map(|(_, entry)| entry.id))
+        };
+        assert_eq!([ids("random"), ids("walnut")], [vec![None], vec![]]);
+    }
 }

@@ -7,6 +7,7 @@ use plangate_base::outputs::{INVENTORY_LIMIT, PublishedResource};
 use plangate_base::untrusted;
 use plangate_guardrails::objects::Claim;
 use plangate_records::protocol::keys::{inventory_key, resources_key};
+use plangate_secrets::has_generated_id;
 use serde::de::DeserializeOwned;
 
 use crate::error::Error;
@@ -29,7 +30,9 @@ pub struct Inventory {
 /// The bucket does not answer.
 pub async fn read(objects: &dyn Objects, workspace: &WorkspaceId) -> Result<Option<Inventory>, Error> {
     let Some(run) = owned_objects::last_publisher(objects, workspace).await? else { return Ok(None) };
-    if let Some(resources) = parse(objects, &inventory_key(workspace, &run)).await? {
+    if let Some(mut resources) = parse::<Vec<PublishedResource>>(objects, &inventory_key(workspace, &run)).await? {
+        // Release 0.6 has published these ids.
+        resources.iter_mut().filter(|one| has_generated_id(&one.address)).for_each(|one| one.id = None);
         return Ok(Some(Inventory { run, resources }));
     }
     let addresses: Option<Vec<String>> = parse(objects, &resources_key(workspace, &run)).await?;
