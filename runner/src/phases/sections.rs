@@ -33,6 +33,9 @@ pub(crate) fn add(
     let order = context.order;
     let configuration = &prepared.configuration;
     let mut variables = prepared.variables.recorded(configuration, &document)?;
+    // An unused value decides nothing, and nobody has had a reason to mark it.
+    let used = prepared.modules.used_variables();
+    variables.iter_mut().filter(|one| !used.contains(one.name.as_str())).for_each(|one| one.value = None);
     // They can lead a provider elsewhere, so approvers see and sign them.
     variables.extend(order.provider_settings());
     variables.sort_by(|one, other| one.name.cmp(&other.name));
