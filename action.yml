@@ -33,11 +33,11 @@ inputs:
     required: false
     default: ""
   log:
-    description: With `plans`, a file with the output of `plan -json`. The review shows the titles and places of its warnings and errors.
+    description: With `plans`, a file with the output of `plan -json`. The review shows its warnings and errors, without the texts that a secret can reach.
     required: false
     default: ""
   plan-outcome:
-    description: With `plans`, the `outcome` of the step that plans. Unless it is `success` or empty, no plan is read, and the comment says that planning failed.
+    description: With `plans`, the `outcome` of the step that plans. Unless it is `success` or empty, the comment says that planning failed, and only the plans of Terragrunt's other units are read.
     required: false
     default: ""
   name:

@@ -3,7 +3,7 @@
     PLANGATE_PLANS           plan files, plan JSON, directories or patterns, separated by spaces or line breaks
     PLANGATE_FOLDER          the directory that all paths are relative to
     PLANGATE_FAIL_ON, PLANGATE_POLICY, PLANGATE_CONFIGURATION, PLANGATE_LOG, PLANGATE_ALLOW_UNKNOWN (true)     the flags of `plangate review`
-    PLANGATE_PLAN_OUTCOME    how planning ended. Unless it is empty or `success`, no plan is read
+    PLANGATE_PLAN_OUTCOME    how planning ended. After a failure, only the plans of Terragrunt's other units are read
     PLANGATE_NAME, PLANGATE_MATRIX     a name, and the JSON of a matrix leg, that tell this review from others of the same job
     PLANGATE_ACCEPT_FROM_DESCRIPTION   true: lines `plangate accept ID: reason` in the request's description accept findings
     PLANGATE_SARIF           a file to write SARIF to
@@ -197,14 +197,16 @@ def write_outputs(report: dict[str, Any]) -> None:
 
 
 def report_failed_plan(job: Any, command: list[str], title: str) -> int:
-    """Shows the errors of the log. A plan file that is there is from an earlier run, so the review gets an empty input instead."""
-    diagnostics = parse(review(command, ["-"], "--json")).get("diagnostics", []) if setting("PLANGATE_LOG") else []
-    has_errors = any(diagnostic["severity"] == "error" for diagnostic in diagnostics)
-    markdown = review(command, ["-"], "--markdown").stdout if has_errors else NO_PLAN
+    """Shows the errors of the log, and the Terragrunt units that were planned. If the step was skipped, even the log is from an earlier run."""
+    plans = expand_paths(setting("PLANGATE_PLANS")) if setting("PLANGATE_PLAN_OUTCOME") == "failure" else ["-"]
+    report = parse(review(command, plans, "--json")) if setting("PLANGATE_LOG") else {}
+    # An older binary does not know the outcome, and would review a plan file that an earlier run has left.
+    is_explained = report.get("failed_units") or any(diagnostic["severity"] == "error" for diagnostic in report.get("diagnostics", []))
+    markdown = review(command, plans, "--markdown").stdout if is_explained else NO_PLAN
     with without_workflow_commands():
         print(markdown, end="")
     publish(job, title + markdown)
-    write_outputs({})
+    write_outputs(report | {"verdict": None} if is_explained else {})
     return INCOMPLETE
 
 

@@ -121,6 +121,48 @@ def test_every_unit_of_terragrunt_is_reviewed_under_its_name(new_runner, forge, 
     assert not has_secret(runner.log + failing.log + comment + forge.comments[0]["body"])
 
 
+def terragrunt_job(command):
+    job = recipe("GitHub Actions")["jobs"]["review"]
+    job["steps"][2]["run"], job["steps"][3]["with"]["plans"] = command, "."
+    return job
+
+
+def write_unit(directory, settings, text):
+    directory.mkdir(exist_ok=True)
+    (directory / "terragrunt.hcl").write_text(settings)
+    (directory / "main.tf").write_text(text)
+
+
+def test_a_failed_unit_is_named_and_the_others_are_reviewed_without_its_old_plan(new_runner, forge, tmp_path):
+    sized = 'variable "size" {\n validation {\n condition = var.size != "medium"\n error_message = "Choose small or large."\n }\n}\n'
+    texts = {unit: sized + f'resource "terraform_data" "in_{unit}" {{}}\n' for unit in ("dev", "prod", "staging")}
+    for unit, text in texts.items():
+        write_unit(tmp_path / "repo" / unit, 'inputs = { size = "small" }', text)
+    job = terragrunt_job("terragrunt run --all -- plan -json -out tfplan >plan.log")
+    assert new_runner().job(job).code == 0
+
+    # The first fails in `init`, which is in no log. The second writes no plan file, and the third an incomplete one.
+    for size, more, explanation in [("small", 'module "a" { source = "./none" }', ""), ("small", 'output "a" { value = var.zone }', '"zone"'),
+                                    ("medium", "", "Choose small or large.")]:
+        write_unit(tmp_path / "repo/staging", f'inputs = {{ size = "{size}" }}', texts["staging"] + more)
+        assert new_runner().job(job).code == 1
+        comment = forge.comments[0]["body"]
+        assert re.findall(r"^\| `(.*?)`", comment, re.MULTILINE) == ["dev", "prod"]
+        assert "`staging`" in comment and explanation in comment and "in_staging" not in comment, comment
+
+
+def test_the_sensitive_output_of_a_dependency_is_in_no_diff_and_no_error(new_runner, forge, tmp_path):
+    write_unit(tmp_path / "repo/db", "", 'variable "token" {}\noutput "login" {\n value = var.token\n sensitive = true\n}\n')
+    assert shell(new_runner(), "cd db && terragrunt apply -auto-approve").returncode == 0
+    settings = 'dependency "db" { config_path = "../db" }\ninputs = { all = { CACHE = dependency.db.outputs.login, RELEASE = "4.1.0" } }'
+
+    for code, value in enumerate(["var.all", "tonumber(upper(var.all.CACHE))"]):
+        write_unit(tmp_path / "repo/app", settings, f'variable "all" {{ type = map(string) }}\nresource "terraform_data" "a" {{ input = {value} }}\n')
+        assert new_runner().job(terragrunt_job("terragrunt run --all -- plan -json -out tfplan >plan.log")).code == code
+        comment = forge.comments[0]["body"]
+        assert not has_secret(comment) and ("main.tf:2" if code else "4.1.0") in comment, comment
+
+
 def test_only_a_routine_plan_skips_the_reviewers_and_only_the_reviewed_file_is_applied(new_runner, forge, tmp_path):
     jobs = recipe("A GitHub environment")["jobs"]
     (app := tmp_path / "repo/app").mkdir()
