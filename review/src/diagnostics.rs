@@ -138,7 +138,7 @@ const fn explain(why: Withholding) -> &'static str {
         Withholding::Provider => "it can quote the credentials of a provider or a backend",
         Withholding::NoPlace => "it is about no block, so the `.tf` files cannot prove that it has no secret",
         Withholding::NoFiles => {
-            "the planned `.tf` files or their modules are missing, have changed, or cannot be parsed; pass `--configuration DIRECTORY`"
+            "the planned `.tf` files or their modules have a syntax error, have changed, or are elsewhere (`--configuration`)"
         }
     }
 }

@@ -33,6 +33,7 @@ mod plan_json;
 mod planned_files;
 mod redaction;
 mod rule_messages;
+mod secret_inputs;
 mod shared_outputs;
 mod source_map;
 mod threshold;

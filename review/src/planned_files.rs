@@ -1,17 +1,12 @@
 //! The files of a root module that a log may be about, and what they prove about its texts.
 
-use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use plangate_bundle::WorkingDirectory;
-use plangate_hcl::Expression;
 use plangate_secrets::{EngineError, ErrorTexts, RedactionPolicy, Withholding};
 
-use crate::configuration::{self, TERRAGRUNT_FILE};
 use crate::engine_log::{EngineLog, RawDiagnostic};
-
-/// With these, a Terragrunt unit can pass a secret to any variable.
-const OUTSIDE_VALUES: [&str; 4] = ["dependency.", "get_env", "run_cmd", "file("];
+use crate::{configuration, secret_inputs};
 
 /// What is the same for all root modules of a log.
 pub(crate) struct FileRules<'r> {
@@ -36,7 +31,7 @@ impl PlannedFiles {
         });
 
         let analysis = files.and_then(|files| {
-            let secret_variables = outside_inputs(root, &files, rules.has_sensitive_outputs);
+            let secret_variables = secret_inputs::find(root, &files, rules.has_sensitive_outputs);
             let texts = ErrorTexts::new(files.to_configuration(secret_variables), rules.policy)?;
             Some((files, texts))
         });
@@ -69,24 +64,4 @@ impl PlannedFiles {
         let why = calls.iter().filter_map(|(prefix, _, body)| texts.why_withheld_at(&error, prefix, body, line)).min();
         why.or(calls.is_empty().then_some(Withholding::NoFiles))
     }
-}
-
-/// Returns the variables to which a Terragrunt unit may pass a secret: all but those that it sets to a constant.
-fn outside_inputs(unit: &Path, files: &WorkingDirectory, has_sensitive_outputs: bool) -> Vec<String> {
-    let Ok(bytes) = std::fs::read(unit.join(TERRAGRUNT_FILE)) else { return Vec::new() };
-    let text = String::from_utf8_lossy(&bytes);
-    if !has_sensitive_outputs && !OUTSIDE_VALUES.iter().any(|name| text.contains(name)) {
-        return Vec::new();
-    }
-
-    let unit = plangate_hcl::parse(&bytes).unwrap_or_default();
-    let is_fixed = |name: &str| unit.value("inputs").and_then(|inputs| inputs.field(name)).is_some_and(is_constant);
-    let root = files.files().filter(|(prefix, ..)| prefix.is_empty());
-    let names = root.flat_map(|(.., body)| body.blocks_of("variable")).filter_map(|variable| variable.label());
-    BTreeSet::from_iter(names).into_iter().filter(|name| !is_fixed(name)).map(str::to_owned).collect()
-}
-
-fn is_constant(expression: &Expression) -> bool {
-    !matches!(expression, Expression::Variable(_) | Expression::Call(_))
-        && expression.parts().into_iter().all(is_constant)
 }

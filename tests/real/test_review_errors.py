@@ -55,12 +55,13 @@ ERRORS = {
     "wrong type": (call("days = 1", "services = { (local.v) = {} }"), '"port" is required'),
     "validation": (call("days = 1", "size = local.v"), "Choose small"),
     "function": (note("input = cidrhost(local.v, 1)"), "invalid CIDR"),
-    "missing file": (note("input = file(local.v)"), None),
+    "missing file": (note('input = file("${var.given}.sh")'), "no file exists"),
     "missing file with a fixed path": (note('input = [local.v, file("${path.module}/start.sh")]'), "start.sh"),
     "duplicate key": (note("input = { for one in [local.v, local.v] : one => 1 }"), "Two different items"),
     "unsupported argument": (note("inptu = local.v"), '"inptu"'),
     "undeclared variable": (note("input = [local.v, var.zone]"), '"zone"'),
     "for_each": (note("for_each = [local.v]"), "tuple"),
+    "unknown count": (note("input = local.v") + note("count = length(terraform_data.a.id)", name="b"), "until apply"),
     "provider's validation": (block('resource "random_string" "a"', "length = -length(local.v)"), "at least 1"),
 }
 FAILS = note("input = tonumber(local.v)", name="fails")
@@ -93,6 +94,10 @@ def fail(request, tmp_path):
     def run(*command):
         return subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, text=True, check=False)
 
+    # Terraform's `init` itself prints a wrong argument of a module, and then installs none.
+    (tmp_path / "main.tf").write_text(call("days = 1"))
+    run(engine, "init")
+
     def review(text, reviewed=None):
         (tmp_path / "main.tf").write_text(text)
         run(engine, "init", f"-plugin-dir={providers}")
@@ -115,7 +120,7 @@ def has_value(*texts):
 def test_an_everyday_error_is_explained_and_its_twin_keeps_its_secret(fail, name):
     text, explanation = ERRORS[name]
     errors, printed, _ = fail(PLAIN + text)
-    assert explanation in printed[1] if explanation else errors[0]["withheld"] == "unseen-value", printed[1]
+    assert explanation in printed[1]
 
     twins, printed, _ = fail(MARKED + text)
     assert not has_value(*printed)
@@ -128,6 +133,14 @@ def test_a_text_is_withheld_whichever_way_a_secret_takes(fail, name):
     (error,), printed, log = fail(text + FAILS)
     assert has_value(log) and not has_value(*printed)
     assert (error["withheld"], error["file"]) == (why, "main.tf")
+
+
+@pytest.mark.parametrize(("file", "value"), [("terraform.tfvars", f'all = {{ password = "{VALUE}" }}'),
+                                             ("a.auto.tfvars.json", json.dumps({"all": {"url": f"mysql://app:{VALUE}@db"}}))])
+def test_a_credential_in_a_variable_file_makes_its_variable_a_secret(fail, tmp_path, file, value):
+    (tmp_path / file).write_text(value)
+    _, printed, log = fail('variable "all" {}\nlocals { v = split("@", values(var.all)[0])[0] }\n' + FAILS)
+    assert has_value(log) and not has_value(*printed)
 
 
 def test_a_secret_elsewhere_in_the_block_hides_no_message(fail):

@@ -45,7 +45,8 @@ def test_planted_values_are_only_where_the_engine_prints_them(newcomer, tmp_path
     events.put_rule(Name="ignored", ScheduleExpression="rate(1 day)", Description="plantedindrift")
     events.tag_resource(ResourceARN=events.describe_rule(Name="changed")["Arn"], Tags=[{"Key": "Pipeline", "Value": "plantedintag"}])
     ssh = {"IpProtocol": "tcp", "FromPort": 22, "ToPort": 22, "IpRanges": [{"CidrIp": "0.0.0.0/0", "Description": "plantedinrule"}]}
-    ec2.authorize_security_group_ingress(GroupName="web", IpPermissions=[ssh])
+    group, = ec2.describe_security_groups(Filters=[{"Name": "group-name", "Values": ["web"]}])["SecurityGroups"]
+    ec2.authorize_security_group_ingress(GroupId=group["GroupId"], IpPermissions=[ssh])
 
     def slack():
         with urllib.request.urlopen(json.loads((newcomer.stack.directory / "gate.json").read_text())["slack"]) as page:

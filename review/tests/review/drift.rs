@@ -85,6 +85,19 @@ fn harmful_drift_keeps_its_severity() {
 }
 
 #[test]
+fn a_minor_upgrade_by_aws_is_not_taken_for_a_major_one() {
+    for (former, current, severity) in [
+        ("15.4", "15.5", "medium"),
+        ("15.4", "16.1", "high"),
+        ("8.0.mysql_aurora.3.04.0", "8.0.mysql_aurora.3.05.2", "medium"),
+    ] {
+        let project =
+            staying("aws_db_instance.a", json!({ "engine_version": former }), json!({ "engine_version": current }));
+        assert_eq!(project.json("-")["findings"][0]["severity"], severity, "{current}");
+    }
+}
+
+#[test]
 fn a_port_that_stays_open_is_critical_beside_a_planned_rule() {
     let rule = |port| json!({ "protocol": "tcp", "from_port": port, "to_port": port, "cidr_blocks": ["0.0.0.0/0"], "description": "for the vendor" });
     let sides = [vec![], vec![rule(22)], vec![rule(22), rule(443)]].map(|rules| json!({ "ingress": rules }));

@@ -13,8 +13,11 @@ use crate::sources::credentials::find_credentials;
 use crate::sources::provider_results::can_compute_anything;
 use crate::taint::{Configuration, Exposure, Reach, TaintAnalysis};
 use declared::DeclaredSecrets;
+pub use declared::has_secret_part;
 
 const ALL_LINES: [usize; 2] = [0, usize::MAX];
+/// These providers take no credentials from their environment.
+const LOCAL_PROVIDERS: [&str; 4] = ["archive", "local", "time", "tls"];
 const CONDITIONS: [&str; 3] = ["assert", "precondition", "postcondition"];
 
 coded_enum! {
@@ -132,7 +135,14 @@ impl ErrorTexts {
         let own_lines = attribute.map(|one| [one.line, one.end_line]);
         let input = |one: &Attribute| self.reached_variable(&format!("{address}."), &one.key);
 
-        if line.is_some() && has_only_names(error, attribute) {
+        if matches!(
+            error.title,
+            "Module not installed" | "No value for required variable" | "Output refers to sensitive values"
+        ) {
+            return None;
+        }
+        let is_public_variable = |name: &str| self.reached_variable(prefix, name).is_none();
+        if line.is_some() && has_only_names(error, attribute, &is_public_variable) {
             // A secret that lacks its quotes is a name.
             let is_secret = own_lines.is_some_and(|lines| self.is_declared(&address, lines))
                 || attribute.is_some_and(|one| self.is_declared(&format!("{address}.var.{}", one.key), ALL_LINES))
@@ -177,7 +187,9 @@ impl ErrorTexts {
                     && self.reached(&address, lines_of(one)).is_some()
             })
         });
-        let can_repeat_anything = kind.is_empty() || can_compute_anything(kind) || provider == Some("helm");
+        let can_repeat_anything = kind.is_empty()
+            || can_compute_anything(kind) && !LOCAL_PROVIDERS.contains(&provider.unwrap_or_default())
+            || provider == Some("helm");
         (has_secret_settings || can_repeat_anything)
             .then_some(Withholding::Provider)
             .or_else(|| self.reached("import", ALL_LINES))
@@ -223,27 +235,37 @@ impl ErrorTexts {
     }
 }
 
-/// Whether the text can repeat only names and paths that the files spell out.
-fn has_only_names(error: &EngineError<'_>, attribute: Option<&Attribute>) -> bool {
+/// Whether the text can repeat only names, and paths that are no secrets.
+fn has_only_names(
+    error: &EngineError<'_>,
+    attribute: Option<&Attribute>,
+    is_public_variable: &dyn Fn(&str) -> bool,
+) -> bool {
     match error.title {
         "Unsupported attribute" => error.detail.starts_with("This object has no argument, nested block, or exported"),
+        "Invalid count argument" | "Invalid for_each argument" => {
+            error.detail.contains("cannot be determined until apply")
+        }
         "Invalid function argument" => {
             error.detail.starts_with("Invalid value for \"path\" parameter: no file exists")
-                && attribute.is_some_and(|one| has_fixed_paths(&one.value))
+                && attribute.is_some_and(|one| has_public_paths(&one.value, is_public_variable))
         }
         title => classify(title) == Some(Repeats::Nothing),
     }
 }
 
-fn has_fixed_paths(expression: &Expression) -> bool {
-    let is_fixed = |part: &Expression| part.as_str().is_some() || matches!(part.reference(), Some(("path", _)));
+fn has_public_paths(expression: &Expression, is_public_variable: &dyn Fn(&str) -> bool) -> bool {
+    let is_fixed = |part: &Expression| match part.reference() {
+        Some(("var", name)) => is_public_variable(name),
+        other => part.as_str().is_some() || matches!(other, Some(("path", _))),
+    };
     let path = match expression {
         Expression::Call(call) if call.name.contains("file") => call.arguments.first(),
         _ => None,
     };
     path.is_none_or(
         |path| if let Expression::Template(parts) = path { parts.iter().all(is_fixed) } else { is_fixed(path) },
-    ) && expression.parts().into_iter().all(has_fixed_paths)
+    ) && expression.parts().into_iter().all(|part| has_public_paths(part, is_public_variable))
 }
 
 const fn overlap([first, last]: [usize; 2], [other_first, other_last]: [usize; 2]) -> bool {

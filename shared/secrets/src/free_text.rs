@@ -31,8 +31,24 @@ const POLICY_GRAMMAR: [&str; 4] = ["Action", "Effect", "NotAction", "Version"];
 pub fn is_public(text: &str) -> bool {
     is_too_short(text)
         || has_public_form(text)
+        || is_version_or_size(text)
         || text.parse::<IpAddr>().is_ok()
         || CHOICES.split(' ').any(|choice| choice.eq_ignore_ascii_case(text))
+}
+
+/// `15.4`, `db.t3.large`, or the name of a TLS policy.
+fn is_version_or_size(text: &str) -> bool {
+    const SIZES: [&str; 7] = ["nano", "micro", "small", "medium", "large", "xlarge", "metal"];
+    const TLS_POLICIES: [&str; 3] = ["ELBSecurityPolicy-", "Policy-Min-TLS-", "TLSv1"];
+    let is_number = |part: &str| (1..=3).contains(&part.len()) && part.bytes().all(|byte| byte.is_ascii_digit());
+    let is_size = |(family, size): (&str, &str)| {
+        family.len() <= "cache.r6gd-flex".len()
+            && SIZES.contains(&size.trim_start_matches(|c: char| c.is_ascii_digit()))
+    };
+
+    text.splitn(3, '.').all(is_number)
+        || text.rsplit_once('.').is_some_and(is_size)
+        || TLS_POLICIES.iter().any(|prefix| text.starts_with(prefix)) && !text.contains(char::is_whitespace)
 }
 
 /// Whether the value of `key` in an IAM policy is public. That includes the names of callers, which AWS or an identity provider attests.

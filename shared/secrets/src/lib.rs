@@ -61,7 +61,7 @@ mod variables;
 
 pub use addresses::DisplayedAddresses;
 pub use check_messages::CheckMessages;
-pub use error_texts::{EngineError, ErrorTexts, Withholding};
+pub use error_texts::{EngineError, ErrorTexts, Withholding, has_secret_part};
 pub use explanation::{Explainer, RedactionNote, RedactionReason};
 pub use find::{FoundSecrets, SecretInputs, find_secrets};
 pub use plain_credentials::{PlainCredential, plain_credentials};

@@ -33,7 +33,7 @@ pub(crate) use copies::TaintSources;
 use expressions::{TaintContext, TaintScope};
 use paths::{Taint, TaintKind, TaintStep};
 pub use plan_outline::PlanOutline;
-pub(crate) use reach::Reach;
+pub(crate) use reach::{Reach, is_credential};
 
 /// The places where a configuration has values that it computes from secrets. It contains no value.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]

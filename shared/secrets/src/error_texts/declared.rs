@@ -3,19 +3,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_hcl::{Attribute, Block, Body, Expression};
-use plangate_plan::value::Value;
 
 use crate::policy::RedactionPolicy;
 use crate::set::exceptions::is_exempt;
-use crate::sources::credentials::find_credentials;
 use crate::sources::credentials::names::{classify, is_telling};
-use crate::sources::declared::{MANIFEST_FIELDS, collect_manifests};
-use crate::taint::{Configuration, Definition, DefinitionContent, ModuleFiles, TaintSources};
+use crate::sources::declared::MANIFEST_FIELDS;
+use crate::taint::{Configuration, Definition, DefinitionContent, ModuleFiles, TaintSources, is_credential};
 
 /// In a block that stores a secret, one of these arguments has it.
 const CONTENT_ARGUMENTS: [&str; 7] = ["binary_data", "data", "data_json", "data_wo", "plaintext", "value", "value_wo"];
-/// Stands for an interpolation while a template is searched for credentials.
-const INTERPOLATED: &str = "Interpolated4Value";
 
 #[derive(Default)]
 pub(super) struct DeclaredSecrets {
@@ -179,13 +175,10 @@ fn setting_name<'e>(key: &'e str, name: Option<&'e Expression>) -> &'e str {
 fn secret_parts<'e>(name: &str, value: &'e Expression) -> Vec<&'e Expression> {
     let is_secret = match value {
         Expression::Null | Expression::Bool(_) => false,
-        Expression::String(text) | Expression::Number(text) => classify(name, text).is_some() || has_credential(text),
+        Expression::String(text) | Expression::Number(text) => classify(name, text).is_some() || is_credential(value),
         _ if is_telling(name) => true,
         Expression::Call(call) => call.name == "sensitive",
-        Expression::Template(parts) => {
-            has_credential(&String::from_iter(parts.iter().map(|part| part.as_str().unwrap_or(INTERPOLATED))))
-        }
-        _ => false,
+        _ => is_credential(value),
     };
 
     match value {
@@ -209,8 +202,8 @@ fn secret_parts<'e>(name: &str, value: &'e Expression) -> Vec<&'e Expression> {
     }
 }
 
-fn has_credential(text: &str) -> bool {
-    let mut found = find_credentials(text);
-    collect_manifests(&Value::String(text.into()), 0, &mut found);
-    !found.is_empty()
+/// Whether the `value` that a variable gets from outside the configuration has a part with the name or the form of a credential.
+#[must_use]
+pub fn has_secret_part(value: &Expression) -> bool {
+    !secret_parts("", value).is_empty()
 }

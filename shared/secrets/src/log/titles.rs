@@ -1,7 +1,7 @@
 //! The fixed titles of warnings and errors. A provider can put any value into another title.
 
 /// Common titles without a value. Nothing is known about the texts below them.
-const OTHER_TITLES: [&str; 35] = [
+const OTHER_TITLES: [&str; 42] = [
     "Argument is deprecated",
     "Argument or block definition required",
     "Attribute Deprecated",
@@ -22,11 +22,17 @@ const OTHER_TITLES: [&str; 35] = [
     "Instance cannot be destroyed",
     "Invalid Attribute Combination",
     "Invalid Attribute Value",
+    "Invalid block definition",
+    "Invalid character",
     "Invalid combination of arguments",
     "Invalid expression",
+    "Invalid multi-line string",
     "Invalid operand",
     "Invalid provider configuration",
     "Invalid template interpolation value",
+    "Missing attribute separator",
+    "Missing item separator",
+    "Missing newline after argument",
     "Module not installed",
     "No configuration files",
     "No valid credential sources found",
@@ -34,6 +40,7 @@ const OTHER_TITLES: [&str; 35] = [
     "Required plugins are not installed",
     "Resource targeting is in effect",
     "Unclosed configuration block",
+    "Unterminated template string",
     "Value for undeclared variable",
     "Values for undeclared variables",
     "Variables not allowed",

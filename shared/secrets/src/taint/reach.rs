@@ -1,8 +1,10 @@
 //! The taint analysis without a plan. No value is known, so nothing can be searched for, and no schema says which results are sensitive.
 
 use plangate_hcl::{Expression, FunctionCall};
+use plangate_plan::value::Value;
 
 use crate::sources::credentials::find_credentials;
+use crate::sources::declared::collect_manifests;
 use crate::taint::TaintAnalysis;
 use crate::taint::configuration::{Configuration, DefinitionContent, ModuleFiles};
 use crate::taint::copies::TaintSources;
@@ -72,6 +74,15 @@ impl TaintScope<'_> {
     }
 }
 
-pub(super) fn is_credential(expression: &Expression) -> bool {
-    expression.as_str().is_some_and(|text| !find_credentials(text).is_empty())
+/// Whether a string or a template spells out a credential, or the place of one.
+pub(crate) fn is_credential(expression: &Expression) -> bool {
+    const INTERPOLATED: &str = "Interpolated4Value";
+    let text = match expression {
+        Expression::String(text) => text.clone(),
+        Expression::Template(parts) => parts.iter().map(|part| part.as_str().unwrap_or(INTERPOLATED)).collect(),
+        _ => return false,
+    };
+    let mut found = find_credentials(&text);
+    collect_manifests(&Value::String(text.into()), 0, &mut found);
+    !found.is_empty()
 }
