@@ -7,7 +7,7 @@ use plangate_auto_approval::rules;
 use plangate_auto_approval::rules::{Acceptance, Circumstances};
 use plangate_bundle::WorkingDirectory;
 use plangate_files::FileError;
-use plangate_findings::{Detail, Finding, FindingRecord, ForbidMatch, Reason};
+use plangate_findings::{Detail, Finding, FindingRecord, ForbidMatch, Reason, filter_path};
 use plangate_guardrails::unset_values::ConfigurationGaps;
 use plangate_guardrails::users::PlanUsage;
 use plangate_guardrails::{GuardContext, Guardrails, HiddenValues, providers};
@@ -79,7 +79,8 @@ impl JudgedPlan {
     fn add_unguessed(&mut self, result: UnguessedResult) {
         // A path that was left out must not repeat a finding that has it. A possible overwrite does not stand for a certain one.
         let certain = self.records.iter().filter(|one| one.detail() != Some(Detail::UnknownName));
-        let without_path = certain.map(|one| FindingRecord { path: None, ..one.clone() });
+        let without_path =
+            certain.map(|one| FindingRecord { path: filter_path(one.path.as_deref(), |_| false), ..one.clone() });
         let mut known = BTreeSet::from_iter(without_path.chain(self.records.iter().cloned()));
         self.records.extend(result.records.into_iter().filter(|record| known.insert(record.clone())));
         self.hidden.add_guessed_credentials(result.guessed_credentials);

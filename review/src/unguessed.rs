@@ -4,7 +4,7 @@
 
 use std::collections::HashMap;
 
-use plangate_findings::{Detail, FindingRecord, ForbidMatch};
+use plangate_findings::{Detail, FindingRecord, ForbidMatch, filter_path};
 use plangate_overview::{Judged, KnownSeverity, explain_all};
 use plangate_plan::address::block_of_address;
 use plangate_plan::path::is_name;
@@ -36,8 +36,8 @@ impl UnguessedResult {
         let addresses: HashMap<_, _> = resources.map(|(one, shown)| (one.address.as_ref(), &shown.address)).collect();
         let address =
             |address: &str| addresses.get(address).map_or_else(|| block_of_address(address), ToString::to_string);
-        let path =
-            |path: &Option<String>| path.clone().filter(|path| is_name(path) || *path == Detail::UnknownName.to_path());
+        let is_safe = |detail: &str| is_name(detail) || detail == Detail::UnknownName.to_path();
+        let path = |path: &Option<String>| filter_path(path.as_deref(), is_safe);
 
         // A finding about the whole plan depends on no value, and a key in another address may be what the guess redacts.
         let placed = |record: &FindingRecord| {

@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 
 use plangate_guardrails::policy_documents::PolicyDocuments;
+use plangate_guardrails::subject_key;
 use plangate_plan::actions::Actions;
 use plangate_projection::ProjectionView;
 
@@ -27,6 +28,8 @@ pub enum Subject<'v> {
 pub struct Change<'v> {
     /// The address of a resource or an action, or `output.NAME`.
     pub address: Cow<'v, str>,
+    /// The key of a deposed object, as findings have it.
+    pub deposed: Option<&'v str>,
     /// The part that changes.
     pub subject: Subject<'v>,
     /// Whether the rules accept it.
@@ -37,12 +40,12 @@ pub struct Change<'v> {
 #[must_use]
 pub fn list<'v>(view: &'v ProjectionView<'_>, accepted: &[Acceptance]) -> (Vec<Change<'v>>, bool) {
     let (accepted, documents, drifted) = (Accepted::of(accepted), PolicyDocuments::of(view), drifted(view));
-    let mut parts: Vec<(Cow<'v, str>, Subject<'v>, Part<'_>)> = Vec::new();
+    let mut parts: Vec<(Cow<'v, str>, _, Subject<'v>, Part<'_>)> = Vec::new();
 
     for resource in &view.resources {
-        let address = resource.address.as_ref();
+        let (address, deposed) = subject_key(resource);
         let mut add = |subject, part| {
-            parts.push((address.into(), subject, if drifted.contains(address) { Part::Left } else { part }));
+            parts.push((address.into(), deposed, subject, if drifted.contains(address) { Part::Left } else { part }));
         };
         let whole = match accepted.assess(resource, &documents) {
             Assessment::Attributes(attributes) => {
@@ -63,16 +66,17 @@ pub fn list<'v>(view: &'v ProjectionView<'_>, accepted: &[Acceptance]) -> (Vec<C
 
     for output in view.outputs.iter().filter(|output| !output.actions.is_no_op()) {
         let part = accepted.outputs.get(&*output.name).map_or(Part::Left, |rule| Part::Accepted(rule));
-        parts.push((format!("output.{}", output.name).into(), Subject::Output(&output.name), part));
+        parts.push((format!("output.{}", output.name).into(), None, Subject::Output(&output.name), part));
     }
     let actions = view.plan.invocations.iter().map(|one| &one.address);
     let others = actions.chain(view.plan.deferred.iter().map(|one| &one.address));
-    parts.extend(others.map(|address| (address.as_ref().into(), Subject::Whole, Part::Left)));
+    parts.extend(others.map(|address| (address.as_ref().into(), None, Subject::Whole, Part::Left)));
 
     // As for the reviewer, a change without effect only goes through beside one that a rule accepts.
     let accepts_any = parts.iter().any(|(.., part)| matches!(part, Part::Accepted(_)));
-    let changes = parts.into_iter().map(|(address, subject, part)| Change {
+    let changes = parts.into_iter().map(|(address, deposed, subject, part)| Change {
         address,
+        deposed,
         subject,
         is_accepted: accepts_any && part != Part::Left,
     });

@@ -80,9 +80,6 @@ details! {
     /// No outside write of the state was noticed, but none can be ruled out.
     UnknownStateOrigin = "no full run has been applied to this state yet" for StateWrittenOutside,
     ---
-    /// The finding is about the leftover object with this key, and not about the one in use.
-    Deposed(String) = "deposed object " for UnknownAction | GuardrailError | ProtectedDeleted | ProtectedReplaced
-        | ProtectedForgotten | ProtectedChanged | TypeNotAllowed | ProviderNotAllowed | ProgramExecution,
     /// The resource had this address.
     MovedFrom(String) = "moved from " for MovedOrImported,
     /// New resources go to this region, because their provider sets none.
@@ -148,6 +145,35 @@ impl Detail {
         let real = Reason::of_code(code).filter(|real| real.stand_in().is_some_and(|(_, other)| other == stored))?;
         Some(Self::StandsFor(real, detail.map(|detail| Box::new(Self::from_path(real, detail)))))
     }
+}
+
+const DEPOSED_PREFIX: &str = "deposed object ";
+
+/// Returns the key of a deposed object as a finding has it. Engines write hexadecimal keys, and any other text could be a value.
+#[must_use]
+pub fn deposed_key(key: &str) -> &str {
+    if key.bytes().all(|byte| byte.is_ascii_hexdigit()) { key } else { "?" }
+}
+
+/// Writes a whole stored path. The key comes first, so that a shortened path keeps it.
+pub(crate) fn join_path<'d>(deposed: Option<&str>, detail: Option<&'d Detail>) -> Option<Cow<'d, str>> {
+    match (deposed, detail.map(Detail::to_path)) {
+        (None, path) => path,
+        (Some(key), None) => Some(format!("{DEPOSED_PREFIX}{key}").into()),
+        (Some(key), Some(path)) => Some(format!("{DEPOSED_PREFIX}{key}: {path}").into()),
+    }
+}
+
+/// Splits a whole stored path into the key of a deposed object and the text of the detail.
+pub(crate) fn split_path(path: &str) -> (Option<&str>, Option<&str>) {
+    let Some(rest) = path.strip_prefix(DEPOSED_PREFIX) else { return (None, Some(path)) };
+    rest.split_once(": ").map_or((Some(rest), None), |(key, detail)| (Some(key), Some(detail)))
+}
+
+/// Drops the detail of a stored path unless `keeps` accepts its text. A deposed key stays, because it is a part of the subject.
+pub fn filter_path(path: Option<&str>, keeps: impl Fn(&str) -> bool) -> Option<String> {
+    let (deposed, detail) = split_path(path?);
+    if detail.is_some_and(keeps) { path.map(str::to_owned) } else { join_path(deposed, None).map(Cow::into_owned) }
 }
 
 /// A provider's version, and that of the last applied run.

@@ -6,7 +6,7 @@ use std::fmt;
 
 use plangate_base::record_format::RecordFormat;
 
-use crate::detail::Detail;
+use crate::detail::{Detail, deposed_key, join_path};
 use crate::reason::Reason;
 
 /// One reason why a run cannot be auto-approved, with its location. It never has a value from the plan.
@@ -15,6 +15,8 @@ pub struct Finding {
     pub reason: Reason,
     /// The address of the resource, or the name of the output, check or block.
     pub address: Option<String>,
+    /// The key of the object, if an interrupted replacement has left it at the address of the one in use.
+    pub deposed: Option<String>,
     pub detail: Option<Detail>,
 }
 
@@ -22,12 +24,24 @@ impl Finding {
     /// Creates a finding about the plan as a whole.
     #[must_use]
     pub const fn plan(reason: Reason) -> Self {
-        Self { reason, address: None, detail: None }
+        Self { reason, address: None, deposed: None, detail: None }
     }
 
     /// Creates a finding at an address.
     pub fn at(reason: Reason, address: impl Into<String>) -> Self {
-        Self { reason, address: Some(address.into()), detail: None }
+        Self { reason, address: Some(address.into()), deposed: None, detail: None }
+    }
+
+    /// Creates a finding about the object with this address and deposed key.
+    #[must_use]
+    pub fn about(reason: Reason, (address, deposed): (&str, Option<&str>)) -> Self {
+        Self { deposed: deposed.map(|key| deposed_key(key).to_owned()), ..Self::at(reason, address) }
+    }
+
+    /// Returns the address, unless the finding is about a deposed object.
+    #[must_use]
+    pub fn address_in_use(&self) -> Option<&str> {
+        self.address.as_deref().filter(|_| self.deposed.is_none())
     }
 
     /// Adds a detail.
@@ -63,7 +77,7 @@ impl Finding {
 
     /// Findings are compared as they are stored, which keeps the order of every record and test vector.
     fn as_stored(&self) -> (Reason, Option<&str>, Option<Cow<'_, str>>) {
-        (self.reason, self.address.as_deref(), self.detail.as_ref().map(Detail::to_path))
+        (self.reason, self.address.as_deref(), join_path(self.deposed.as_deref(), self.detail.as_ref()))
     }
 }
 

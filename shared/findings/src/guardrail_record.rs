@@ -1,6 +1,6 @@
 //! What the record of a run keeps of the guardrails' result.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::digest::Digest;
 use plangate_base::ids::DocumentId;
@@ -77,13 +77,45 @@ pub struct GuardrailRecord {
     pub rule_warnings: RuleWarnings,
 }
 
-/// These say most about a plan, so no number of other findings may displace them.
+/// An approval counts as having seen these, so findings about resources do not displace them.
 const fn is_always_recorded(reason: Reason) -> bool {
     reason.is_broken_condition()
         || matches!(reason, Reason::DestroyRequested | Reason::Rollback | Reason::StoppedChange)
 }
 
+/// Returns the positions of `records`, those that a cut drops at the end. Later decisions ask whether a run has a reason, so the
+/// first finding of each reason stays. One without an address counts apart, because it can match other entries of `forbid`.
+fn by_priority(records: &[FindingRecord]) -> Vec<usize> {
+    let mut seen = BTreeSet::new();
+    let keys = records.iter().enumerate().map(|(position, record)| {
+        let reason = record.to_real_finding().map(|finding| finding.reason);
+        let has_address = record.address.is_some();
+        let is_first = seen.insert((reason, has_address));
+        (!is_first, if is_first { has_address } else { !reason.is_some_and(is_always_recorded) }, position)
+    });
+    BTreeSet::from_iter(keys).into_iter().map(|(.., position)| position).collect()
+}
+
+fn stored_bytes(record: &FindingRecord) -> usize {
+    serde_json::to_string(record).map_or(0, |text| text.len())
+}
+
 impl GuardrailRecord {
+    /// Whether `findings` have to be ordered by severity, because a cut drops the last ones. Half of a record is left for late
+    /// findings, which are added without the plan that tells the severities.
+    #[must_use]
+    pub fn may_cut(findings: &[Finding]) -> bool {
+        findings.len() > MAX_RECORDED_FINDINGS / 2
+            || findings.iter().map(|finding| stored_bytes(&finding.into())).sum::<usize>() > MAX_RECORDED_BYTES
+    }
+
+    /// Whether the record has every finding, each with its whole address.
+    #[must_use]
+    pub fn is_complete(&self) -> bool {
+        self.findings_total <= self.findings.len() as u64
+            && !self.findings.iter().any(FindingRecord::has_shortened_address)
+    }
+
     /// Records as many `findings` as fit, in their order. Only the checks are allowed to call this (`clippy.toml`).
     #[must_use]
     pub fn new(
@@ -94,16 +126,15 @@ impl GuardrailRecord {
         findings: &[Finding],
         forbid: &[ForbidMatch],
     ) -> Self {
-        let mut findings: Vec<(usize, &Finding)> = findings.iter().enumerate().collect();
-        findings.sort_by_key(|(_, finding)| !is_always_recorded(finding.reason));
+        let records = Vec::from_iter(findings.iter().map(FindingRecord::from));
         let mut bytes = 0;
-        let fits = |(_, finding): &(usize, FindingRecord)| {
-            bytes += serde_json::to_string(finding).map_or(0, |text| text.len());
+        let fits = |(_, record): &(usize, FindingRecord)| {
+            bytes += stored_bytes(record);
             bytes <= MAX_RECORDED_BYTES
         };
-        let records =
-            findings.iter().take(MAX_RECORDED_FINDINGS).map(|(place, one)| (*place, FindingRecord::from(*one)));
-        let recorded: BTreeMap<_, _> = records.take_while(fits).collect();
+        let kept = by_priority(&records).into_iter().take(MAX_RECORDED_FINDINGS);
+        let kept = kept.filter_map(|position| Some((position, records.get(position)?.clone())));
+        let recorded = BTreeMap::from_iter(kept.take_while(fits));
 
         Self {
             rule_set,
@@ -129,12 +160,11 @@ impl GuardrailRecord {
         if self.findings.contains(&record) {
             return;
         }
-        if self.findings.len() >= MAX_RECORDED_FINDINGS {
-            let is_displaced = |one: &FindingRecord| !Reason::of_code(&one.reason).is_some_and(is_always_recorded);
-            self.findings.remove(self.findings.iter().rposition(is_displaced).unwrap_or(MAX_RECORDED_FINDINGS - 1));
-        }
 
         self.findings.insert(0, record);
+        if let Some(displaced) = by_priority(&self.findings).get(MAX_RECORDED_FINDINGS) {
+            self.findings.remove(*displaced);
+        }
         self.findings_total += 1;
         self.eligible = false;
     }

@@ -27,7 +27,7 @@ mod rule_warnings;
 mod severity;
 mod verdicts;
 
-pub use detail::{Detail, MissingPermission, PermissionObstacle, VersionChange};
+pub use detail::{Detail, MissingPermission, PermissionObstacle, VersionChange, deposed_key, filter_path};
 pub use finding::Finding;
 pub use forbid_match::{Certainty, ForbidEffect, ForbidMatch};
 pub use grade::Grade;

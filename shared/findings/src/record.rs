@@ -3,7 +3,7 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::detail::Detail;
+use crate::detail::{Detail, join_path, split_path};
 use crate::finding::Finding;
 use crate::headline::Headline;
 use crate::reason::Reason;
@@ -31,7 +31,12 @@ impl FindingRecord {
     /// Reads the record. Returns `None` for a reason that only a newer release knows.
     #[must_use]
     pub fn to_finding(&self) -> Option<Finding> {
-        Some(Finding { reason: Reason::of_code(&self.reason)?, address: self.address.clone(), detail: self.detail() })
+        Some(Finding {
+            reason: Reason::of_code(&self.reason)?,
+            address: self.address.clone(),
+            deposed: self.deposed(),
+            detail: self.detail(),
+        })
     }
 
     /// Like [`Self::to_finding`], with the real reason of an outage.
@@ -40,13 +45,30 @@ impl FindingRecord {
         self.to_finding().map(Finding::without_stand_in)
     }
 
-    /// Reads the `path`.
+    /// Returns the address and the deposed key of what the finding is about.
+    #[must_use]
+    pub fn object(&self) -> Option<(&str, Option<&str>)> {
+        Some((self.address.as_deref()?, self.path.as_deref().and_then(|path| split_path(path).0)))
+    }
+
+    /// Returns the key of the deposed object that the finding is about. `None` for the object in use.
+    #[must_use]
+    pub fn deposed(&self) -> Option<String> {
+        split_path(self.path.as_ref()?).0.map(str::to_owned)
+    }
+
+    /// Whether the record has only the start of a long address.
+    pub(crate) fn has_shortened_address(&self) -> bool {
+        self.address.as_ref().is_some_and(|address| address.ends_with('…'))
+    }
+
+    /// Reads the `path`, apart from a deposed key.
     #[must_use]
     pub fn detail(&self) -> Option<Detail> {
-        let path = self.path.as_ref()?;
+        let path = split_path(self.path.as_ref()?).1?;
         Some(
             Reason::of_code(&self.reason)
-                .map_or_else(|| Detail::Attribute(path.clone()), |reason| Detail::from_path(reason, path)),
+                .map_or_else(|| Detail::Attribute(path.to_owned()), |reason| Detail::from_path(reason, path)),
         )
     }
 
@@ -78,7 +100,7 @@ impl From<&Finding> for FindingRecord {
         Self {
             reason: finding.reason.code().to_owned(),
             address: finding.address.as_deref().map(shorten),
-            path: finding.detail.as_ref().map(|detail| shorten(&detail.to_path())),
+            path: join_path(finding.deposed.as_deref(), finding.detail.as_ref()).as_deref().map(shorten),
         }
     }
 }

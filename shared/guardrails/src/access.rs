@@ -111,7 +111,7 @@ pub(super) fn check<'d>(
         found.retain(|_| is_denied);
         found.extend(granted.into_iter().map(|name| (Reason::PlanRoleGranted, Some(name))));
         findings.extend(found.into_iter().map(|(reason, attribute)| {
-            let finding = Finding::at(reason, row.address.as_ref());
+            let finding = Finding::about(reason, row.object());
             attribute.map_or(finding.clone(), |name| finding.attribute(name))
         }));
     }

@@ -32,7 +32,10 @@ pub(crate) fn check(document: &PlanDocument<'_>, findings: &mut Vec<Finding>) {
         let existing = rows.iter().chain(drifted.iter().map(|one| one.row));
         let own = existing.filter(|row| row.kind.starts_with("aws_") && is_managed(&row.address));
         let own = own.filter(|row| provider_of(row).is_none_or(|key| key == provider));
-        let regions = BTreeSet::from_iter(own.filter_map(|row| region_of(&row.excerpt(has_region).before?)));
+        let regions = BTreeSet::from_iter(own.filter_map(|row| {
+            // A deposed object does not show that the default region is still meant.
+            region_of(&row.excerpt(has_region).before?).filter(|region| !row.is_deposed() || region != default)
+        }));
 
         if !regions.is_empty() && !regions.contains(default) {
             let finding = Finding::at(Reason::ProviderChanged, format!("provider.{provider}"));

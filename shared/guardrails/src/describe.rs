@@ -1,7 +1,6 @@
 //! Describes findings from the projection, and orders them by severity.
 
 use std::cell::LazyCell;
-use std::collections::BTreeMap;
 
 use plangate_findings::{Detail, FindingRecord, Grade, Reason, Severity, other_workspaces_use};
 use plangate_plan::actions::Actions;
@@ -13,6 +12,7 @@ use crate::description::{Description, OBJECT};
 use crate::object_name::ObjectName;
 use crate::objects::Sentences;
 use crate::revisions::is_revision;
+use crate::subject::by_subject;
 use crate::{access, harm, permissions, sides};
 
 const PLAN_ROLE: &str = "The plan role gains permissions, which every plan can use before it is reviewed";
@@ -40,12 +40,15 @@ pub fn describe<'f>(
     view: Option<&ProjectionView<'_>>,
     account: Option<&str>,
 ) -> Vec<Described<'f>> {
-    let mut resources = BTreeMap::new();
-    for resource in view.into_iter().flat_map(|view| &view.resources) {
-        // A leftover object has the address of the one in use, and a finding can be about either.
-        resources.entry(resource.address.as_ref()).and_modify(|one| *one = None).or_insert(Some(resource));
-    }
-    let has_cluster = resources.values().flatten().any(|one| one.kind.starts_with("aws_eks_"));
+    let resources = view.map(by_subject).unwrap_or_default();
+    let resource_of = |finding: &'f FindingRecord| {
+        let subject = finding.object()?;
+        let mut at_address = resources.range((subject.0, None)..).take_while(|((address, _), _)| *address == subject.0);
+        // Before 0.7, most findings about a deposed object lack its key.
+        let only = at_address.next().filter(|_| subject.1.is_none() && at_address.next().is_none());
+        resources.get(&subject).or(only.map(|(_, resource)| resource)).copied()
+    };
+    let has_cluster = resources.values().any(|one| one.kind.starts_with("aws_eks_"));
     // Better words must not use up the steps on which grades depend.
     let (budget, budget_for_words) = (StepBudget::new(), StepBudget::new());
     let origins = view.map(|view| Origins::of(view, account, &budget));
@@ -62,8 +65,9 @@ pub fn describe<'f>(
             let remedy = [PLAN_ROLE_REMEDY, if has_cluster { EKS } else { "" }].concat();
             return Some(Description::ungraded(PLAN_ROLE).with_remedy(remedy));
         }
-        let address = finding.address.as_deref()?;
-        let resource = (*resources.get(address)?)?;
+        let subject = finding.object()?;
+        let resource = resource_of(finding)?;
+        let is_in_use = resource.details.deposed.is_none();
         if let Some(Detail::UsedElsewhere(count)) = real.detail {
             return Some(Description::ungraded(format!("{} {OBJECT}", other_workspaces_use(count))));
         }
@@ -76,12 +80,14 @@ pub fn describe<'f>(
         let attribute = finding.attribute();
         let path = attribute.as_deref();
         let origins = origins.as_ref()?;
-        last.take_if(|(known, _)| *known != address);
-        let (_, [before, after]) = &*last.get_or_insert_with(|| (address, origins.sides(resource)));
+        last.take_if(|(known, _)| *known != subject);
+        let (_, [before, after]) = &*last.get_or_insert_with(|| (subject, origins.sides(resource)));
         let change = sides::Change { kind: &resource.kind, actions: &resource.actions, before, after };
         let of_harm = harm::describe(change, tables.of(&resource.kind), reason, path, &budget);
         if reason == Reason::AccessLost {
-            let lost = Description::joined(of_harm.into_iter().chain(losses.describe(address, path)).collect());
+            let lost = Description::joined(
+                of_harm.into_iter().chain(losses.describe(subject.0, path).filter(|_| is_in_use)).collect(),
+            );
             if lost.is_none()
                 && resource.actions == Actions::Update
                 && [before, after].into_iter().any(sides::has_hidden)
@@ -108,10 +114,14 @@ pub fn describe<'f>(
             return Some(found);
         }
         let found = access::with_context(found, change, path, account, &budget_for_words);
-        Some(if access::losses::gives_access(&resource.kind) { losses.correct(resource, path, found) } else { found })
+        Some(if is_in_use && access::losses::gives_access(&resource.kind) {
+            losses.correct(resource, path, found)
+        } else {
+            found
+        })
     };
     let described = |finding: &'f FindingRecord| {
-        let resource = finding.address.as_deref().and_then(|address| *resources.get(address)?);
+        let resource = resource_of(finding);
         let is_replaced = finding.reason == Reason::ProtectedReplaced.code() && finding.path.is_none();
         let description = if is_replaced && resource.is_some_and(is_revision) {
             let text = format!("A new revision of {OBJECT} requires manual approval");

@@ -30,6 +30,7 @@ use crate::reference_types::is_proven_to_fit;
 use crate::resolved_policies::ResolvedPolicies;
 use crate::sides;
 use crate::sides::{Change, UNKNOWN, has_hidden, has_unseen, is_hidden, is_unseen};
+use crate::subject::SubjectKey;
 
 pub(super) use table::{Tables, digest_lines};
 
@@ -37,13 +38,13 @@ pub(super) use table::{Tables, digest_lines};
 const NAMES: [&str; 8] =
     ["name", "rule_name", "id", "device_name", "log_type", "path_pattern", "region_name", "origin_id"];
 
-/// Adds a finding for each attribute with a harmful change. Returns the addresses of the objects that are disabled.
+/// Adds a finding for each attribute with a harmful change. Returns the objects that are disabled.
 pub(super) fn check<'m, 'd>(
     document: &'m PlanDocument<'d>,
     policies: &ResolvedPolicies<'_, 'd>,
     policy: &Policy,
     findings: &mut Vec<Finding>,
-) -> BTreeSet<&'m str> {
+) -> BTreeSet<SubjectKey<'m>> {
     let is_denied = |reason: Reason| {
         if reason.is_harm() { policy.deny_harm } else { policy.access_widening == AccessWidening::Deny }
     };
@@ -68,12 +69,12 @@ pub(super) fn check<'m, 'd>(
         }
         let change = Change { kind: &row.kind, actions: &row.actions, before: &before, after: &after };
         let found = harms(change, entries, &budget);
-        disabled.extend(found.iter().any(|harm| harm.disables).then_some(row.address.as_ref()));
+        disabled.extend(found.iter().any(|harm| harm.disables).then_some(row.object()));
         // Each finding is described by searching the whole resource again.
         let denied = found.into_iter().filter(|harm| is_denied(harm.reason)).map(|harm| (harm.reason, harm.attribute));
         findings.extend(BTreeSet::from_iter(denied).into_iter().map(|(reason, attribute)| Finding {
             detail: attribute.map(Detail::Attribute),
-            ..Finding::at(reason, &*row.address)
+            ..Finding::about(reason, row.object())
         }));
     }
     disabled

@@ -27,25 +27,25 @@ mod plangate_resources;
 pub mod policy_documents;
 pub mod policy_preview;
 pub mod providers;
+mod ranking;
 mod reference_types;
 mod resolved_policies;
 pub mod revisions;
 mod selection;
 pub mod shared_objects;
 mod sides;
+mod subject;
 pub mod timeouts;
 pub mod unknown_values;
 pub mod unset_values;
 pub mod users;
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
 use plangate_base::digest::Digest;
 use plangate_base::record_format::Feature;
 use plangate_findings::{
-    Finding, FindingRecord, ForbidMatch, GuardrailRecord, MAX_RECORDED_FINDINGS, Reason, RequiredApproval,
-    RuleSetRecord, RuleWarnings,
+    Finding, FindingRecord, ForbidMatch, GuardrailRecord, Reason, RequiredApproval, RuleSetRecord, RuleWarnings,
 };
 use plangate_plan::address::type_of_address;
 use plangate_plan::document::{DocumentError, PlanDocument, Row};
@@ -66,9 +66,7 @@ pub use description::Description;
 pub use hidden_values::HiddenValues;
 pub use object_name::ObjectName;
 pub use plangate_resources::{GuardContext, Installation};
-
-/// The largest projection that is read again only to choose the gravest findings. That takes several times its size in memory.
-const MAX_RANKED_BYTES: usize = 4 * 1024 * 1024;
+pub use subject::{SubjectKey, subject_key};
 
 /// The version of the rules. Increase it with each change that could affect the result for any plan.
 const VERSION: &str = "13";
@@ -295,25 +293,22 @@ fn ineligible(
     let shown: Vec<Finding> = shown.collect();
 
     let is_graded = !policy.forbid.is_empty() || policy.approvals.iter().any(|rule| !rule.grades.is_empty());
-    let is_ranked =
-        shown.len() > MAX_RECORDED_FINDINGS && projection.is_some_and(|made| made.bytes().len() <= MAX_RANKED_BYTES);
+    let is_ranked = GuardrailRecord::may_cut(&shown);
     let needs_view =
         is_ranked || is_graded && shown.iter().any(|one| one.clone().without_stand_in().reason.is_described());
     let view = projection.filter(|_| needs_view).and_then(|made| ProjectionView::parse(made.bytes()).ok());
-    let records: Vec<FindingRecord> = shown.iter().map(FindingRecord::from).collect();
+    let records: Vec<FindingRecord> = shown.iter().map(FindingRecord::with_whole_address).collect();
     let described = describe(&records, view.as_ref(), context.account.as_deref());
     let consequences = view
         .as_ref()
         .filter(|_| is_ranked)
         .map(|view| consequences::consequences(view, context.account.as_deref()))
         .unwrap_or_default();
-    let losses: BTreeMap<_, _> =
-        consequences.iter().filter_map(|one| Some((one.address, one.description.severity()?))).collect();
-    let rank = |one: &Described<'_>| {
-        let loss = one.finding.address.as_deref().and_then(|address| losses.get(address));
-        loss.map_or(one.rank(), |severity| one.rank().min((*severity, 0)))
-    };
-    let ranks = described.iter().map(rank);
+    let hidden = document.zip(projection).filter(|_| is_ranked).map(|(document, projection)| {
+        let redactions = policy.withhold().unwrap_or_default();
+        HiddenValues::new(document, projection, &redactions, findings, context.account.as_deref())
+    });
+    let ranks = ranking::ranks(&described, &consequences, &hidden.unwrap_or_default());
     let has_entries = !(policy.approvals.is_empty() && policy.forbid.is_empty());
     let found = if has_entries { Found::all(document, findings, &described) } else { Vec::new() };
     let approvals = approvals::required(policy, &found);
@@ -321,13 +316,9 @@ fn ineligible(
 
     let mut ranked: Vec<(Finding, _)> = shown.into_iter().zip(ranks).collect();
     ranked.sort_unstable();
-    ranked.dedup();
-    if ranked.len() > MAX_RECORDED_FINDINGS {
-        // The record keeps one finding of each reason, and then the gravest.
-        let mut reasons = BTreeSet::new();
+    ranked.dedup_by(|(one, _), (other, _)| one == other);
+    if is_ranked {
         ranked.sort_by_key(|(_, rank)| *rank);
-        let (firsts, others): (Vec<_>, Vec<_>) = ranked.into_iter().partition(|(one, _)| reasons.insert(one.reason));
-        ranked = [firsts, others].concat();
     }
     Outcome::Ineligible {
         findings: ranked.into_iter().map(|(finding, _)| finding).collect(),

@@ -66,8 +66,7 @@ pub(crate) fn check<'d>(
         let is_written = |metric: &Metric| after.iter().any(|written| written.may_be(metric));
         if let Some((alarm, _)) = watched.iter().find(|(_, metrics)| metrics.iter().any(is_written)) {
             let alarm = projection.addresses().displayed(&alarm.address).to_owned();
-            findings
-                .push(Finding::at(Reason::MonitoringReduced, row.address.as_ref()).with(Detail::WritesMetricOf(alarm)));
+            findings.push(Finding::about(Reason::MonitoringReduced, row.object()).with(Detail::WritesMetricOf(alarm)));
         }
     }
 }

@@ -56,21 +56,29 @@ pub fn check(
 pub struct Claim {
     /// The address, as the document has it.
     pub address: String,
+    /// The key of a deposed object.
+    pub deposed: Option<String>,
     /// The digest of the object's kind, account, region and name.
     pub object: Digest,
 }
 
 impl Claim {
+    pub(crate) fn new(row: &Row<'_>, object: Digest) -> Self {
+        let (address, deposed) = row.object();
+        Self { address: address.to_owned(), deposed: deposed.map(str::to_owned), object }
+    }
+
     /// The finding if another workspace owns the object.
     #[must_use]
     pub fn finding(&self) -> Finding {
-        Finding::at(Reason::SameObject, &self.address).with(Detail::InOtherWorkspace)
+        Finding::about(Reason::SameObject, (&self.address, self.deposed.as_deref())).with(Detail::InOtherWorkspace)
     }
 
     /// Like [`Self::finding`], for a reader who is allowed to know the `owner`.
     #[must_use]
     pub fn finding_with_owner(&self, owner: &str) -> Finding {
-        Finding::at(Reason::SameObject, &self.address).with(Detail::SameAs(owner.to_owned()))
+        Finding::about(Reason::SameObject, (&self.address, self.deposed.as_deref()))
+            .with(Detail::SameAs(owner.to_owned()))
     }
 }
 
@@ -88,7 +96,7 @@ pub fn claims(
     let mut claims = Vec::new();
     for row in document.planned().rows.iter().filter(is_claim) {
         let objects = namer.of_row(row).into_iter().flatten().filter_map(|name| name.digest());
-        claims.extend(objects.map(|object| Claim { address: row.address.to_string(), object }));
+        claims.extend(objects.map(|object| Claim::new(row, object)));
     }
     claims.dedup();
     claims
@@ -107,7 +115,7 @@ pub fn managed_after_apply(
 
     let objects = document.planned().rows.iter().filter_map(|row| {
         let [_, after] = namer.of_row(row);
-        Some(Claim { address: row.address.to_string(), object: after?.digest()? })
+        Some(Claim::new(row, after?.digest()?))
     });
     objects.collect()
 }

@@ -70,7 +70,7 @@ pub(crate) fn check(document: &PlanDocument<'_>, findings: &mut Vec<Finding>) {
             if let Some(obstacle) = obstacles.entry((name, need.clone())).or_insert_with(|| role.obstacle(&need)) {
                 let actions = need.split('|').map(str::to_owned).collect();
                 let missing = Detail::MissingPermission(MissingPermission { actions, obstacle: *obstacle });
-                findings.push(Finding::at(Reason::ApplyMayFail, row.address.as_ref()).with(missing));
+                findings.push(Finding::about(Reason::ApplyMayFail, row.object()).with(missing));
             }
         }
     }

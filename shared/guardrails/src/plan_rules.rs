@@ -65,7 +65,9 @@ fn destroys_everything(document: &PlanDocument<'_>) -> bool {
     if document.is_partial() && document.leaves_out_resources() {
         return false;
     }
-    let actions = document.planned().rows.iter().map(|row| &row.actions);
+    // A deposed object that is forgotten, or gone already, is no resource that is left.
+    let rows = document.planned().rows.iter().filter(|row| !row.is_deposed() || row.actions.destroys());
+    let actions = rows.map(|row| &row.actions);
     let mut existing = actions.filter(|actions| **actions != Actions::Create && !actions.only_reads()).peekable();
     document.facts().has_state && existing.peek().is_some() && existing.all(|actions| *actions == Actions::Delete)
 }
@@ -78,9 +80,6 @@ fn check_rows(document: &PlanDocument<'_>, policy: &Policy, findings: &mut Vec<F
         let address = row.address.as_ref();
         let details = row.details.as_deref();
         let previous = details.and_then(|details| details.previous.as_deref());
-        let is_key = |key: &&str| key.bytes().all(|byte| byte.is_ascii_hexdigit());
-        let deposed = details.and_then(|details| details.deposed.as_deref());
-        let label = deposed.map(|key| Detail::Deposed(Some(key).filter(is_key).unwrap_or("?").to_owned()));
         let relocated = row.is_relocated();
         if relocated && (policy.deny_moves_and_imports || !is_shown) {
             let from = match previous.filter(|old| is_address(old)) {
@@ -88,9 +87,9 @@ fn check_rows(document: &PlanDocument<'_>, policy: &Policy, findings: &mut Vec<F
                 None if details.is_some_and(|details| details.moved) => Detail::Moved,
                 None => Detail::Imported,
             };
-            findings.push(Finding::at(Reason::MovedOrImported, address).with(from));
+            findings.push(Finding::about(Reason::MovedOrImported, row.object()).with(from));
         }
-        let mut add = |reason| findings.push(Finding { detail: label.clone(), ..Finding::at(reason, address) });
+        let mut add = |reason| findings.push(Finding::about(reason, row.object()));
         if matches!(actions, Actions::Unknown(_)) {
             add(Reason::UnknownAction);
         }
@@ -128,11 +127,11 @@ fn check_rows(document: &PlanDocument<'_>, policy: &Policy, findings: &mut Vec<F
     }
 }
 
-/// Whether the plan changes a resource or an output. If an apply only does something else, such as a move or an action of a
+/// Whether the plan changes an object in use or an output. If an apply only does something else, such as a move or an action of a
 /// provider, a person decides whatever the policy allows.
 fn has_changes(document: &PlanDocument<'_>) -> bool {
     let planned = document.planned();
-    planned.rows.iter().any(|row| !row.actions.is_no_op())
+    planned.rows.iter().any(|row| !row.actions.is_no_op() && !row.is_deposed())
         || planned.outputs.iter().any(|output| !output.actions.is_no_op())
 }
 
@@ -185,8 +184,7 @@ fn check_facts(document: &PlanDocument<'_>, policy: &Policy, findings: &mut Vec<
     }
     findings.extend(facts.failed_checks.iter().map(|name| Finding::at(Reason::CheckFailed, name.as_ref())));
     if policy.deny_drift {
-        findings
-            .extend(drift::of(document).iter().map(|one| Finding::at(Reason::DriftPresent, one.row.address.as_ref())));
+        findings.extend(drift::of(document).iter().map(|one| Finding::about(Reason::DriftPresent, one.row.object())));
     }
     if policy.deny_program_execution {
         let empty = EmptyBlocks::new(document);
@@ -200,6 +198,7 @@ fn check_facts(document: &PlanDocument<'_>, policy: &Policy, findings: &mut Vec<
         findings.extend(facts.programs.iter().map(|[address, path]| Finding {
             reason: Reason::ProgramExecution,
             address: owned(address),
+            deposed: None,
             detail: owned(path).map(Detail::Attribute),
         }));
     }

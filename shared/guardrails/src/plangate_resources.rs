@@ -125,7 +125,7 @@ pub(super) fn check(document: &PlanDocument<'_>, policy: &Policy, context: &Guar
         }
         let previous = row.details.as_ref().and_then(|details| details.previous.as_deref());
         if protected.in_text(&row.address) || previous.is_some_and(|old| protected.in_text(old)) {
-            findings.push(Finding::at(Reason::TouchesGate, row.address.as_ref()));
+            findings.push(Finding::about(Reason::TouchesGate, row.object()));
         }
         let change = row.change();
         let named = |value: &Value<'_>| {
@@ -138,7 +138,7 @@ pub(super) fn check(document: &PlanDocument<'_>, policy: &Policy, context: &Guar
                 || has_text(value, &[], &|text| protected.in_text(text))
                 || !is_description && named(value)
             {
-                findings.push(Finding::at(Reason::TouchesGate, row.address.as_ref()).attribute(name));
+                findings.push(Finding::about(Reason::TouchesGate, row.object()).attribute(name));
             }
         }
     }

@@ -15,6 +15,8 @@ use plangate_plan::path;
 use plangate_plan::value::Value;
 use plangate_projection::{Attribute, Origin, ProjectionView, Proof, ResourceChange, Shown};
 
+use crate::subject::in_use_by_address;
+
 pub use render::render;
 
 /// The type of the data source.
@@ -25,15 +27,6 @@ const RESULTS: [&str; 2] = ["json", "minified_json"];
 const MAX_DEPTH: usize = 8;
 
 pub(crate) type Resource<'a> = ResourceChange<'a, Value<'a>>;
-
-/// The resources of a projection by their addresses. A leftover object has the address of the one in use, and then neither is listed.
-pub(crate) fn by_address<'v, 'a>(view: &'v ProjectionView<'a>) -> BTreeMap<&'v str, &'v Resource<'a>> {
-    let mut resources = BTreeMap::new();
-    for resource in &view.resources {
-        resources.entry(resource.address.as_ref()).and_modify(|one| *one = None).or_insert(Some(resource));
-    }
-    resources.into_iter().filter_map(|(address, resource)| Some((address, resource?))).collect()
-}
 
 /// The documents of a projection.
 #[derive(Debug)]
@@ -48,7 +41,7 @@ impl<'v, 'a> PolicyDocuments<'v, 'a> {
     /// Finds the documents that are read at the apply.
     #[must_use]
     pub fn of(view: &'v ProjectionView<'a>) -> Self {
-        let mut reads = by_address(view);
+        let mut reads = in_use_by_address(view);
         reads.retain(|_, resource| resource.kind == KIND && resource.actions == Actions::Read);
         let origins = view.resources.iter().flat_map(|resource| &resource.attributes).filter_map(proven);
         let referred = origins.flat_map(|origin| origin.referred.all()).map(|one| one.address.as_str()).collect();

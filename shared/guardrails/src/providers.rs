@@ -66,10 +66,15 @@ pub fn findings(targets: &[ProviderTarget], applied: &[ProviderTarget], format: 
     let finding = |reason, target: &ProviderTarget, detail: Option<Detail>| {
         let address = Some(format!("provider.{}", target.provider));
         if format.allows(Feature::ProviderTargets) {
-            return Finding { reason, address, detail };
+            return Finding { reason, address, deposed: None, detail };
         }
         // The run cannot record its targets, so the finding names this one.
-        Finding { reason: Reason::ProviderNotAllowed, address, detail: Some(Detail::Cause(target.to_string())) }
+        Finding {
+            reason: Reason::ProviderNotAllowed,
+            address,
+            deposed: None,
+            detail: Some(Detail::Cause(target.to_string())),
+        }
     };
     let mut findings = Vec::new();
     for target in targets {

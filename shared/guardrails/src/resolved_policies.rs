@@ -9,8 +9,9 @@ use plangate_plan::mask::Mask;
 use plangate_plan::value::Value;
 use plangate_projection::{Projection, ProjectionView};
 
-use crate::policy_documents::{KIND, PolicyDocuments, by_address};
+use crate::policy_documents::{KIND, PolicyDocuments};
 use crate::revisions;
+use crate::subject::in_use_by_address;
 
 /// The policies of a plan that its documents give.
 #[derive(Default)]
@@ -37,10 +38,10 @@ impl<'m, 'd> ResolvedPolicies<'m, 'd> {
             return resolved;
         }
         let Ok(view) = ProjectionView::parse(projection.bytes()) else { return resolved };
-        let (resources, documents) = (by_address(&view), PolicyDocuments::of(&view));
+        let (resources, documents) = (in_use_by_address(&view), PolicyDocuments::of(&view));
         let shown = |row: &Row<'_>| resources.get(projection.addresses().displayed(&row.address)).copied();
         let mut has_unknown_policy = false;
-        for row in rows.iter().filter(|row| !row.is_unchanged() && !is_read(row)) {
+        for row in rows.iter().filter(|row| !row.is_unchanged() && !row.is_deposed() && !is_read(row)) {
             let mut policies = BTreeMap::new();
             if let Some(resource) = shown(row) {
                 for attribute in &resource.attributes {
@@ -77,7 +78,7 @@ impl<'m, 'd> ResolvedPolicies<'m, 'd> {
 
     /// Whether `row` gets a policy from a document.
     pub(crate) fn fills(&self, row: &Row<'_>) -> bool {
-        self.rows.contains_key(row.address.as_ref())
+        !row.is_deposed() && self.rows.contains_key(row.address.as_ref())
     }
 
     /// Whether `row` is a document that is judged where it is used.

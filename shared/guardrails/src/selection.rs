@@ -15,8 +15,8 @@ pub(super) struct Found<'f> {
     pub(super) reason: Reason,
     pub(super) address: Option<&'f str>,
     detail: Option<Detail>,
-    /// The address before a move. A move must not avoid an entry.
-    previous: Option<&'f str>,
+    /// The addresses before a move, of every object at the address. A move must not avoid an entry.
+    previous: Vec<&'f str>,
     /// The grades that it may have.
     grades: Vec<Grade>,
     description: Option<&'f Description>,
@@ -31,10 +31,12 @@ impl<'f> Found<'f> {
         described: &'f [Described<'_>],
     ) -> Vec<Self> {
         let rows = document.map_or(&[][..], |document| &document.planned().rows);
-        let moved: BTreeMap<&str, &str> = rows
-            .iter()
-            .filter_map(|row| Some((row.address.as_ref(), row.details.as_deref()?.previous.as_deref()?)))
-            .collect();
+        let mut moved = BTreeMap::<&str, Vec<&str>>::new();
+        for row in rows {
+            if let Some(previous) = row.details.as_deref().and_then(|details| details.previous.as_deref()) {
+                moved.entry(&row.address).or_default().push(previous);
+            }
+        }
 
         let found = findings.iter().enumerate().map(|(index, finding)| {
             let described = described.get(index);
@@ -48,7 +50,7 @@ impl<'f> Found<'f> {
                 reason,
                 address,
                 detail,
-                previous: address.and_then(|address| moved.get(address).copied()),
+                previous: address.and_then(|address| moved.get(address).cloned()).unwrap_or_default(),
                 grades: Grade::ALL.iter().copied().filter(may_have).collect(),
                 description,
                 is_over_budget: described.is_some_and(|one| one.is_over_budget),
@@ -62,7 +64,7 @@ impl<'f> Found<'f> {
             reason: Reason::of_code(&finding.reason).unwrap_or(Reason::GuardrailError),
             address: finding.address.as_deref(),
             detail: finding.detail(),
-            previous: None,
+            previous: Vec::new(),
             // A record has no grades, and all wider access counts as this one.
             grades: vec![Grade::FurtherActions],
             description: None,
@@ -92,7 +94,7 @@ impl Found<'_> {
             if self.address.and_then(type_of_address).is_none() {
                 return hides_another();
             }
-            if !self.address.into_iter().chain(self.previous).any(|address| selector.covers(address)) {
+            if !self.address.iter().chain(&self.previous).any(|address| selector.covers(address)) {
                 return false;
             }
         }

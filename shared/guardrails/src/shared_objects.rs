@@ -17,6 +17,7 @@ use crate::objects::Claim;
 use crate::providers::targets_without;
 use crate::resolved_policies::ResolvedPolicies;
 use crate::revisions::{is_planned_release_replacement, is_planned_revision};
+use crate::subject::SubjectKey;
 
 /// The identifiers of the objects that a plan destroys, replaces or disables. There are none if the policy allows harmful changes.
 /// `account` is that of the workspace's own roles.
@@ -37,8 +38,7 @@ pub fn taken_away(
             || is_planned_revision(row)
             || is_planned_release_replacement(row)
     };
-    let is_taken =
-        |row: &&Row<'_>| row.actions.destroys() && !is_routine(row) || disabled.contains(row.address.as_ref());
+    let is_taken = |row: &&Row<'_>| row.actions.destroys() && !is_routine(row) || disabled.contains(&row.object());
     let rows = Vec::from_iter(document.planned().rows.iter().filter(is_taken));
     if rows.is_empty() {
         return Vec::new();
@@ -48,15 +48,15 @@ pub fn taken_away(
     let account = acting_account(document, &excerpts, account);
     let claims = rows.into_iter().flat_map(|row| {
         let objects = identifiers::of_object(&row.kind, &excerpts.row(row, |_| true).attributes, &account);
-        objects.into_iter().map(|object| Claim { address: row.address.to_string(), object })
+        objects.into_iter().map(|object| Claim::new(row, object))
     });
     claims.collect()
 }
 
-/// The finding if `count` other workspaces use the object at `address`.
+/// The finding if `count` other workspaces use an object.
 #[must_use]
-pub fn finding(address: &str, count: usize) -> Finding {
-    Finding::at(Reason::ServiceDisrupted, address).with(Detail::UsedElsewhere(count))
+pub fn finding(subject: SubjectKey<'_>, count: usize) -> Finding {
+    Finding::about(Reason::ServiceDisrupted, subject).with(Detail::UsedElsewhere(count))
 }
 
 /// See [`Excerpts::inventory`].

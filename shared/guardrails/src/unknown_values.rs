@@ -17,6 +17,7 @@ pub use crate::access::definitions::DefinitionKind;
 use crate::policy_documents::{PolicyDocuments, Resource, proven};
 use crate::policy_preview::identifier_placeholders;
 use crate::reference_types::fits;
+use crate::subject::in_use_by_address;
 
 /// An attribute of a resource. Both texts come from the plan, and must be escaped for display.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -99,7 +100,7 @@ struct ChangedResources<'v, 'a> {
 
 impl<'v, 'a> ChangedResources<'v, 'a> {
     fn new(plan: &'v ProjectionView<'a>) -> Self {
-        let by_address = plan.resources.iter().map(|resource| (resource.address.as_ref(), resource)).collect();
+        let by_address = in_use_by_address(plan);
         let arns = plan.resources.iter().filter_map(|resource| {
             let arn = resource.attributes.iter().find(|attribute| attribute.path == "arn")?;
             Some((known_text(arn.after.as_ref())?, resource.address.as_ref()))

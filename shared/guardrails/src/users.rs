@@ -13,6 +13,7 @@ use plangate_projection::{Excerpt, Excerpts, Mentions, Names, Projection, Shown}
 use crate::consequences::is_disposable_type;
 use crate::harm;
 use crate::resolved_policies::ResolvedPolicies;
+use crate::subject::SubjectKey;
 
 const MAX_NAMED_USERS: usize = 3;
 
@@ -21,12 +22,12 @@ pub(super) fn check<'d>(
     document: &PlanDocument<'d>,
     projection: &Projection,
     excerpts: &Excerpts<'_, 'd>,
-    disabled: &BTreeSet<&str>,
+    disabled: &BTreeSet<SubjectKey<'_>>,
     findings: &mut Vec<Finding>,
 ) {
     let rows = &document.planned().rows;
     let mut names = Names::default();
-    for (index, row) in rows.iter().enumerate().filter(|(_, row)| disabled.contains(row.address.as_ref())) {
+    for (index, row) in rows.iter().enumerate().filter(|(_, row)| disabled.contains(&row.object())) {
         names.add(index, &row.kind, &excerpts.row(row, |_| true).attributes);
     }
     let Some(search) = names.into_search() else { return };
@@ -38,15 +39,15 @@ pub(super) fn check<'d>(
             users.entry(object).or_default().push(code(projection.addresses().displayed(&row.address)));
         }
     }
-    findings.extend(users.into_iter().filter_map(|(object, users)| Some(finding(&rows.get(object)?.address, users))));
+    findings.extend(users.into_iter().filter_map(|(object, users)| Some(finding(rows.get(object)?.object(), users))));
 }
 
 fn remains(row: &Row<'_>) -> bool {
-    !matches!(row.actions, Actions::Delete | Actions::Forget) && !row.actions.only_reads()
+    !matches!(row.actions, Actions::Delete | Actions::Forget) && !row.actions.only_reads() && !row.is_deposed()
 }
 
-fn finding(address: &str, users: Vec<String>) -> Finding {
-    Finding::at(Reason::ServiceDisrupted, address).with(Detail::UsedBy(list_some(users, MAX_NAMED_USERS)))
+fn finding(subject: SubjectKey<'_>, users: Vec<String>) -> Finding {
+    Finding::about(Reason::ServiceDisrupted, subject).with(Detail::UsedBy(list_some(users, MAX_NAMED_USERS)))
 }
 
 /// The type and the id of an object.
@@ -56,8 +57,8 @@ type Identity = (String, String);
 #[derive(Default)]
 pub struct PlanUsage {
     account: Option<String>,
-    /// The destroyed and the disabled objects, which `names` refers to by position.
-    removed: Vec<(String, Option<Identity>)>,
+    /// The destroyed and the disabled objects with their deposed keys. `names` refers to them by position.
+    removed: Vec<(String, Option<String>, Option<Identity>)>,
     names: Names,
     managed: BTreeSet<Identity>,
     mentions: Vec<(String, Mentions)>,
@@ -75,10 +76,10 @@ impl PlanUsage {
         for row in &document.planned().rows {
             let excerpt = excerpts.row(row, |_| true);
             let address = projection.addresses().displayed(&row.address).to_owned();
-            usage.managed.extend(identity(&excerpt));
-            if row.actions.destroys() && !is_disposable_type(&row.kind) || disabled.contains(row.address.as_ref()) {
+            usage.managed.extend(identity(&excerpt).filter(|_| !row.is_deposed()));
+            if row.actions.destroys() && !is_disposable_type(&row.kind) || disabled.contains(&row.object()) {
                 usage.names.add(usage.removed.len(), &row.kind, &excerpt.attributes);
-                usage.removed.push((address.clone(), identity(&excerpt)));
+                usage.removed.push((address.clone(), row.object().1.map(str::to_owned), identity(&excerpt)));
             }
             usage.mentions.extend(remains(row).then(|| (address, Mentions::new(&excerpt.attributes))));
         }
@@ -98,8 +99,9 @@ pub fn in_other_plans(plans: &[(&str, &PlanUsage)]) -> Vec<Vec<Finding>> {
     let (mut names, mut objects) = (Names::default(), Vec::new());
     for (owner, (_, plan)) in plans.iter().enumerate() {
         names.extend(&plan.names, objects.len());
-        objects
-            .extend(plan.removed.iter().map(|(address, identity)| (owner, plan.account.as_ref(), address, identity)));
+        objects.extend(plan.removed.iter().map(|(address, deposed, identity)| {
+            (owner, plan.account.as_ref(), (address.as_str(), deposed.as_deref()), identity)
+        }));
     }
 
     let mut users = BTreeMap::<usize, Vec<String>>::new();
@@ -128,10 +130,10 @@ pub fn in_other_plans(plans: &[(&str, &PlanUsage)]) -> Vec<Vec<Finding>> {
 
     let mut findings = vec![Vec::new(); plans.len()];
     for (object, users) in users {
-        if let Some((own, address)) =
-            objects.get(object).and_then(|(owner, _, address, _)| Some((findings.get_mut(*owner)?, address)))
+        if let Some((own, subject)) =
+            objects.get(object).and_then(|(owner, _, subject, _)| Some((findings.get_mut(*owner)?, *subject)))
         {
-            own.push(finding(address, users));
+            own.push(finding(subject, users));
         }
     }
     findings

@@ -27,12 +27,9 @@ pub(super) struct Origins<'m, 'd> {
 }
 
 impl<'m, 'd> Origins<'m, 'd> {
-    pub(super) const fn new(
-        plan: &'m PlanDocument<'d>,
-        search: &'m SecretSearch,
-        addresses: &'m DisplayedAddresses,
-    ) -> Self {
-        Self { plan, unproven: Unproven::of(plan), search, addresses }
+    pub(super) fn new(plan: &'m PlanDocument<'d>, search: &'m SecretSearch, addresses: &'m DisplayedAddresses) -> Self {
+        let unproven = if search.rules() >= RulesVersion::V7 { Unproven::of(plan) } else { Unproven::by_rules_6(plan) };
+        Self { plan, unproven, search, addresses }
     }
 
     /// Adds origins to the attributes of `row`. A redacted attribute gets none.

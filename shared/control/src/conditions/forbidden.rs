@@ -36,6 +36,7 @@ pub(crate) async fn check(
     let shown = run.guardrails.as_ref().map_or(&[][..], |outcome| &outcome.forbid);
 
     let matches = if current == *pinned {
+        // `shown` has the matches of all earlier findings. A late one matches by its reason alone, which no cut drops.
         recorded_matches(&current, run.findings())
     } else if !current.forbid.iter().any(ForbidEntry::is_enforced) {
         Vec::new()
@@ -51,6 +52,15 @@ pub(crate) async fn check(
     if let Some(entry) = matches.iter().chain(shown).find(|entry| entry.is_blocking()) {
         return Ok(Some(failure_of(entry)));
     }
+    // A trial takes the findings about providers and other workspaces from the record, so it misses those that were cut.
+    let needs_findings = |entry: &ForbidEntry| {
+        entry.is_enforced() && entry.selector().is_about_reasons() && !pinned.forbid.contains(entry)
+    };
+    if run.guardrails.as_ref().is_some_and(|record| !record.is_complete()) && current.forbid.iter().any(needs_findings)
+    {
+        return Ok(Some(failure(FailureReason::ApprovalsLapsed, NOT_CHECKED)));
+    }
+
     let mut open = matches.iter().filter(|entry| entry.effect == ForbidEffect::ManualApproval);
     let unseen = open.find(|entry| !shown.iter().any(|old| old.name == entry.name && old.effect == entry.effect));
     Ok(unseen.map(|entry| {

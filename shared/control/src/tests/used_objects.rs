@@ -107,7 +107,7 @@ async fn the_list_of_a_plan_in_side_by_side_mode_counts_only_once_it_is_adopted(
         |group: &str| plan("aws_instance", &["create"], &Value::Null, &json!({ "vpc_security_group_ids": [group] }));
     let is_used = async || {
         check_all(&world.context(at(30)), BUCKET, || Some([1; 10])).await.unwrap();
-        let claim = Claim { address: String::new(), object: Digest::of(GROUP.as_bytes()) };
+        let claim = Claim { address: String::new(), deposed: None, object: Digest::of(GROUP.as_bytes()) };
         !other_users(&world, &world.objects, &WorkspaceId::new([1; 10]), vec![claim]).await.unwrap().is_empty()
     };
 

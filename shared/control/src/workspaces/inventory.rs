@@ -59,6 +59,10 @@ pub async fn other_users(
     resource: &PublishedResource,
 ) -> Result<BTreeSet<WorkspaceId>, Error> {
     // A runner publishes those of the id and of the ARN.
-    let claims = resource.identifiers.iter().take(2).map(|object| Claim { address: String::new(), object: *object });
+    let claims = resource.identifiers.iter().take(2).map(|object| Claim {
+        address: String::new(),
+        deposed: None,
+        object: *object,
+    });
     Ok(owned_objects::other_users(store, objects, workspace, claims.collect()).await?.into_values().flatten().collect())
 }

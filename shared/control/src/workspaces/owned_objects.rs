@@ -231,22 +231,22 @@ pub(crate) async fn of_others(
     Ok(claims.into_iter().filter_map(with_owner).collect())
 }
 
-/// The workspaces other than `workspace` that use the objects of `claims`, by address.
+/// The workspaces other than `workspace` that use the objects of `claims`, by address and deposed key.
 pub(crate) async fn other_users(
     store: &dyn Store,
     objects: &dyn Objects,
     workspace: &WorkspaceId,
     claims: Vec<Claim>,
-) -> Result<BTreeMap<String, BTreeSet<WorkspaceId>>, Error> {
+) -> Result<BTreeMap<(String, Option<String>), BTreeSet<WorkspaceId>>, Error> {
     let wanted = claims.iter().map(|claim| claim.object).collect();
     let users = others(store, objects, Relation::Uses, workspace, wanted).await?;
-    let mut by_address: BTreeMap<String, BTreeSet<WorkspaceId>> = BTreeMap::new();
-    for Claim { address, object } in claims {
+    let mut by_subject: BTreeMap<_, BTreeSet<WorkspaceId>> = BTreeMap::new();
+    for Claim { address, deposed, object } in claims {
         if let Some(users) = users.get(&object) {
-            by_address.entry(address).or_default().extend(users.iter().cloned());
+            by_subject.entry((address, deposed)).or_default().extend(users.iter().cloned());
         }
     }
-    Ok(by_address)
+    Ok(by_subject)
 }
 
 /// Removes the objects that `workspace` is known to have given up.

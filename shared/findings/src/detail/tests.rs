@@ -19,7 +19,6 @@ fn stored_paths() -> Vec<(Reason, &'static str, Detail)> {
         (Reason::MovedOrImported, "moved", Moved),
         (Reason::MovedOrImported, "imported", Imported),
         (Reason::MovedOrImported, "moved from a.b", MovedFrom("a.b".into())),
-        (Reason::ProtectedDeleted, "deposed object 1a2b", Deposed("1a2b".into())),
         (Reason::ProviderChanged, "new", NewProvider),
         (Reason::ProviderChanged, "was 1 in eu-west-1", FormerTarget("1 in eu-west-1".into())),
         (Reason::ProviderChanged, "removed, was 1", RemovedTarget("1".into())),
@@ -71,12 +70,26 @@ fn details_are_stored_as_earlier_releases_store_them() {
 fn each_detail_has_its_headline_and_severity() {
     let lines = stored_paths().into_iter().map(|(reason, path, detail)| {
         let is_of_provider = matches!(reason, Reason::ProviderChanged | Reason::ProviderVersionUnlocked);
-        let finding = Finding { reason, address: is_of_provider.then(|| "provider.aws".into()), detail: Some(detail) };
+        let finding =
+            Finding { address: is_of_provider.then(|| "provider.aws".into()), ..Finding::plan(reason).with(detail) };
         let Headline { text, cause, .. } = Headline::new(&finding);
         let cause = cause.map(|cause| format!(" ({cause})")).unwrap_or_default();
         format!("{reason} | {path}\n    {}: {text}{cause}\n", FindingRecord::from(&finding).severity())
     });
     insta::assert_snapshot!(String::from_iter(lines));
+}
+
+#[test]
+fn a_deposed_key_is_stored_before_any_detail() {
+    let path = |key| FindingRecord::from(&Finding::about(Reason::ProtectedDeleted, ("a.b", Some(key)))).path.unwrap();
+    assert_eq!([path("1a2b"), path("hunter2")], ["deposed object 1a2b", "deposed object ?"]);
+
+    for (reason, _, detail) in stored_paths() {
+        for key in [None, Some("1a2b")] {
+            let record = FindingRecord::from(&Finding::about(reason, ("a.b", key)).with(detail.clone()));
+            assert_eq!((record.deposed().as_deref(), record.detail().as_ref()), (key, Some(&detail)));
+        }
+    }
 }
 
 proptest! {

@@ -22,7 +22,12 @@ pub(crate) fn check(document: &PlanDocument<'_>, policy: &Policy, account: Optio
     let of_access =
         findings.iter().filter(|one| matches!(one.reason, Reason::AccessWidened | Reason::AccessNotUnderstood));
     let reported: BTreeSet<_> = of_access
-        .map(|one| (one.address.clone(), one.detail.as_ref().and_then(Detail::attribute).map(str::to_owned)))
+        .map(|one| {
+            (
+                one.address_in_use().map(str::to_owned),
+                one.detail.as_ref().and_then(Detail::attribute).map(str::to_owned),
+            )
+        })
         .collect();
     let redactions = policy.withhold().unwrap_or_default();
     // Only the paths of unknown values are read from them.
@@ -37,7 +42,7 @@ pub(crate) fn check(document: &PlanDocument<'_>, policy: &Policy, account: Optio
         let [before, after] = sides::of_row(&row.change(), &redactions.paths_for(&row.kind));
         let change = Change { kind: &row.kind, actions: &row.actions, before: &before, after: &after };
         if sides::is_unseen(&after) {
-            findings.push(Finding::at(Reason::AccessWidened, &*row.address));
+            findings.push(Finding::about(Reason::AccessWidened, row.object()));
             continue;
         }
         for name in before.differing(&after) {
@@ -46,9 +51,9 @@ pub(crate) fn check(document: &PlanDocument<'_>, policy: &Policy, account: Optio
                 continue;
             }
             if widens(change, name, account) {
-                findings.push(Finding::at(Reason::AccessWidened, &*row.address).attribute(name));
+                findings.push(Finding::about(Reason::AccessWidened, row.object()).attribute(name));
             } else if destinations::is_computed(document, row, name, &excerpts, &unproven) {
-                findings.push(Finding::at(Reason::AccessNotUnderstood, &*row.address).attribute(name));
+                findings.push(Finding::about(Reason::AccessNotUnderstood, row.object()).attribute(name));
             }
         }
     }

@@ -158,12 +158,12 @@ fn redacted_losses<'d>(
     // A secret that equals the name of an attribute redacts the whole resource.
     let is_all_redacted = || sides::of_projection(&excerpts.row(row, |_| true)).iter().any(sides::is_hidden);
     if may_take_away(row) && (is_unread(None) || is_all_redacted()) {
-        return vec![Finding::at(Reason::AccessLost, row.address.as_ref())];
+        return vec![Finding::about(Reason::AccessLost, row.object())];
     }
 
     let [before, after] = sides::of_row(&row.difference(), &[]);
     let names = before.differing(&after).into_iter().filter(|name| is_unread(Some(name)));
-    names.map(|name| Finding::at(Reason::AccessLost, row.address.as_ref()).attribute(name)).collect()
+    names.map(|name| Finding::about(Reason::AccessLost, row.object()).attribute(name)).collect()
 }
 
 /// Adds the findings `access-lost`. It also corrects those that are about less than they seem: a list of rules that becomes empty
@@ -174,7 +174,7 @@ pub(crate) fn check<'d>(
     excerpts: &Excerpts<'_, 'd>,
     findings: &mut Vec<Finding>,
 ) {
-    let rows = document.planned().rows.iter().filter(|row| gives_access(&row.kind));
+    let rows = document.planned().rows.iter().filter(|row| gives_access(&row.kind) && !row.is_deposed());
     let (unchanged, changed): (Vec<&PlanRow<'d>>, Vec<_>) = rows.partition(|row| row.actions.is_no_op());
     if !changed.iter().any(|row| may_take_away(row)) {
         return;
@@ -188,7 +188,7 @@ pub(crate) fn check<'d>(
     findings.retain(|finding| {
         let attribute = finding.detail.as_ref().and_then(Detail::attribute);
         let place = Place {
-            address: finding.address.as_deref().map_or("", |one| projection.addresses().displayed(one)),
+            address: finding.address_in_use().map_or("", |one| projection.addresses().displayed(one)),
             attribute,
         };
         let is_about_rules =
@@ -196,7 +196,7 @@ pub(crate) fn check<'d>(
         !(is_about_rules && losses.compared.get(&place) == Some(&true) && !losses.found.contains_key(&place))
     });
 
-    let reported = BTreeSet::from_iter(findings.iter().filter_map(|finding| finding.address.clone()));
+    let reported = BTreeSet::from_iter(findings.iter().filter_map(Finding::address_in_use).map(str::to_owned));
     for row in changed.iter().filter(|row| row.actions == Actions::Update && !reported.contains(row.address.as_ref())) {
         findings.extend(redacted_losses(row, projection.addresses().displayed(&row.address), &losses, excerpts));
     }
@@ -205,7 +205,7 @@ pub(crate) fn check<'d>(
     let removals =
         findings.iter_mut().filter(|one| matches!(one.reason, Reason::ProtectedDeleted | Reason::ProtectedReplaced));
     for removal in removals.filter(|one| one.detail.is_none()) {
-        let address = removal.address.as_deref().map_or("", |one| projection.addresses().displayed(one));
+        let address = removal.address_in_use().map_or("", |one| projection.addresses().displayed(one));
         if losses.is_dispensable(address) && !visible.is_dispensable(address) {
             removal.detail = Some(Detail::AccessStays);
         }

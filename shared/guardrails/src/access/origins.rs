@@ -23,9 +23,10 @@ use crate::access::table;
 use crate::access::table::{AttributeRule, RowShape};
 use crate::description::{Description, OBJECT, codes};
 use crate::objects::arn_of_namesake;
-use crate::policy_documents::{PolicyDocuments, Resource, by_address, proven};
+use crate::policy_documents::{PolicyDocuments, Resource, proven};
 use crate::sides;
 use crate::sides::Change;
+use crate::subject::in_use_by_address;
 
 /// Blocks that connect a workload to a network. Their flags open access only while they are true.
 const NETWORK_BLOCKS: [&str; 4] = ["network_configuration", "network_interfaces", "vpc_config", "vpc_options"];
@@ -44,7 +45,7 @@ pub(crate) struct Origins<'v, 'a> {
 
 impl<'v, 'a> Origins<'v, 'a> {
     pub(crate) fn of(view: &'v ProjectionView<'a>, account: Option<&'v str>, budget: &'v StepBudget) -> Self {
-        Self { resources: by_address(view), documents: PolicyDocuments::of(view), account, budget }
+        Self { resources: in_use_by_address(view), documents: PolicyDocuments::of(view), account, budget }
     }
 
     /// Both sides of a resource, with the policies that documents give.

@@ -4,6 +4,7 @@ use plangate_findings::Severity;
 
 use crate::description::Description;
 use crate::object_name::ObjectName;
+use crate::subject::SubjectKey;
 
 /// What kind of thing happens.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -21,6 +22,8 @@ pub enum ConsequenceKind {
 pub struct Consequence<'v> {
     /// The address, as the redacted plan has it.
     pub address: &'v str,
+    /// The key of a deposed object, as findings have it.
+    pub deposed: Option<&'v str>,
     /// What kind of thing happens.
     pub kind: ConsequenceKind,
     /// What the description calls the resource.
@@ -31,7 +34,13 @@ pub struct Consequence<'v> {
     pub owner: Option<&'v str>,
 }
 
-impl Consequence<'_> {
+impl<'v> Consequence<'v> {
+    /// Returns the object that it happens to.
+    #[must_use]
+    pub const fn subject(&self) -> SubjectKey<'v> {
+        (self.address, self.deposed)
+    }
+
     /// Takes into account that unchanged resources give all access that the removed one does. The redacted plan lacks them.
     pub fn keep_access(&mut self) {
         if self.kind == ConsequenceKind::Removal {

@@ -16,6 +16,7 @@ use crate::objects::{Remains, remains};
 use crate::policy_documents::Resource;
 use crate::revisions::{is_release_replacement, is_revision};
 use crate::sides;
+use crate::subject::subject_key;
 
 /// Types that hold no data, serve no traffic and grant nothing, and that the configuration can create again. `*` is any start.
 const DISPOSABLE_TYPES: &str = "*_dashboard *_log_metric_filter *_metric_alarm *_query_definition aws_api_gateway_deployment \
@@ -48,6 +49,7 @@ pub(super) fn describe<'v>(plan: &'v ProjectionView<'_>) -> Vec<Consequence<'v>>
         let removal = if is_dispensable { removal.with_severity(Severity::Medium) } else { removal };
         Consequence {
             address: &resource.address,
+            deposed: subject_key(resource).1,
             kind: ConsequenceKind::Removal,
             description: with_data_loss(removal, remains).name_object(&object),
             object,
@@ -77,7 +79,7 @@ impl<'v> Dependencies<'v> {
         let mut found = Self::default();
         let Some(search) = names.into_search() else { return found };
 
-        for (index, user) in resources.iter().enumerate() {
+        for (index, user) in resources.iter().enumerate().filter(|(_, one)| one.details.deposed.is_none()) {
             for target in search.used_in(&user.attributes, |attribute| attribute.before.as_ref()) {
                 let Some(used) = resources.get(target).filter(|used| used.address != user.address) else { continue };
                 let is_setting = user.kind.strip_prefix(used.kind.as_ref()).is_some_and(|rest| rest.starts_with('_'));

@@ -12,9 +12,10 @@ use plangate_secrets::free_text::is_public;
 use super::consequence::{Consequence, ConsequenceKind};
 use crate::description::{Description, OBJECT};
 use crate::object_name::ObjectName;
-use crate::policy_documents::{Resource, by_address};
+use crate::policy_documents::Resource;
 use crate::sides;
 use crate::sides::{has_unseen, is_unseen};
+use crate::subject::{by_subject, subject_key};
 
 /// A longer value is left to the diff.
 const MAX_VALUE_BYTES: usize = 60;
@@ -24,14 +25,15 @@ pub(super) fn describe<'v>(plan: &'v ProjectionView<'_>) -> Vec<Consequence<'v>>
         return Vec::new();
     }
 
-    let planned = by_address(plan);
+    let planned = by_subject(plan);
     let consequences = plan.plan.drift.iter().filter_map(|drift| {
-        let resource = planned.get(drift.address.as_ref())?;
+        let resource = planned.get(&subject_key(drift))?;
         let object = ObjectName::from_resource(resource);
         let description =
             revert(&drift.with_placeholders(), resource)?.with_severity(Severity::Medium).name_object(&object);
         Some(Consequence {
             address: &drift.address,
+            deposed: subject_key(drift).1,
             kind: ConsequenceKind::RevertedDrift,
             object,
             description,

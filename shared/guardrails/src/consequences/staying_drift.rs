@@ -13,8 +13,9 @@ use crate::access::StepBudget;
 use crate::access::losses::Losses;
 use crate::description::Description;
 use crate::object_name::ObjectName;
-use crate::policy_documents::{Resource, by_address};
+use crate::policy_documents::Resource;
 use crate::sides::{self, Change, has_unseen};
+use crate::subject::{by_subject, subject_key};
 use crate::{access, harm};
 
 const CAUSE: &str = "This was changed outside the configuration, and the apply leaves it that way";
@@ -24,14 +25,15 @@ pub(super) fn describe<'v>(plan: &'v ProjectionView<'_>, account: Option<&str>) 
         return Vec::new();
     }
 
-    let (planned, budget, mut tables) = (by_address(plan), StepBudget::new(), harm::Tables::default());
+    let (planned, budget, mut tables) = (by_subject(plan), StepBudget::new(), harm::Tables::default());
     let consequences = plan.plan.drift.iter().filter(|drift| drift.actions == Actions::Update).filter_map(|drift| {
-        let planned = planned.get(drift.address.as_ref()).copied().filter(|one| !one.actions.is_no_op());
+        let planned = planned.get(&subject_key(drift)).copied().filter(|one| !one.actions.is_no_op());
         let description = describe_one(&drift.with_placeholders(), planned, account, &budget, tables.of(&drift.kind))?;
         let object = ObjectName::from_target(planned.unwrap_or(drift));
         let description = description.name_object(&object);
         Some(Consequence {
             address: &drift.address,
+            deposed: subject_key(drift).1,
             kind: ConsequenceKind::StayingDrift,
             object,
             description,
@@ -55,7 +57,8 @@ pub(crate) fn describe_one<'a>(
     let mut all = access::widenings(change, account, budget);
     all.extend(Losses::from_change(&drift.address, change).descriptions().cloned());
     all.extend(harm::describe_all(change, entries, budget));
-    all.retain(|one| !one.is_vague && one.is_certain);
+    // A sentence about placeholders can be wrong. `HiddenValues` has the severity by their texts.
+    all.retain(|one| !one.is_vague && one.is_certain && !has_omission(&one.text));
 
     // Grades are for `approvals` and `forbid`, to which this stays drift.
     let joined = Description::joined(all)?;

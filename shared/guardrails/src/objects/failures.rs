@@ -82,8 +82,7 @@ pub(super) fn findings<'d>(row: &Row<'d>, excerpts: &Excerpts<'_, 'd>) -> Vec<Fi
         return Vec::new();
     }
     let excerpt = excerpts.row(row, |attribute| rules().any(|rule| rule.reads(attribute)));
-    let finding =
-        |failure: Failure| Finding::at(Reason::ApplyMayFail, row.address.as_ref()).attribute(failure.attribute);
+    let finding = |failure: Failure| Finding::about(Reason::ApplyMayFail, row.object()).attribute(failure.attribute);
     of(&excerpt).into_iter().map(finding).collect()
 }
 

@@ -41,16 +41,13 @@ pub(super) fn findings<'d>(rows: &[Row<'d>], namer: &Namer<'_, 'd>, projection: 
     let rows: Vec<&Row<'_>> = rows.iter().filter(is_related).collect();
 
     let mut findings = Vec::new();
-    for mut holders in shared(&rows, namer) {
-        holders.sort_by_key(|holder| holder.role);
-        for (position, holder) in holders.iter().enumerate() {
-            let Some(other) = holders.get(usize::from(position == 0)) else { continue };
+    for holders in shared(&rows, namer) {
+        for (holder, other) in conflicts(holders, &rows) {
             let (Some(row), Some(other_row)) = (rows.get(holder.row), rows.get(other.row)) else { continue };
-            let is_own_policy = other.role == Role::Shows && row.actions != Actions::Create;
-            if !is_reported(holder.role, other.role) || is_own_policy {
+            if other.role == Role::Shows && row.actions != Actions::Create {
                 continue;
             }
-            let finding = |reason| Finding::at(reason, row.address.as_ref());
+            let finding = |reason| Finding::about(reason, row.object());
             let is_replacement = holder.row == other.row && row.actions == Actions::CreateThenDelete;
             let fails = || {
                 let [_, after] = sides::of_projection(&namer.excerpt(row));
@@ -67,6 +64,33 @@ pub(super) fn findings<'d>(rows: &[Row<'d>], namer: &Namer<'_, 'd>, projection: 
         }
     }
     findings
+}
+
+/// Pairs each holder of one object that gets a finding with the holder that the finding names.
+fn conflicts(mut holders: Vec<Holder>, rows: &[&Row<'_>]) -> Vec<(Holder, Holder)> {
+    holders.sort_by_key(|holder| holder.role);
+    let (deposed, in_use): (Vec<_>, Vec<_>) =
+        holders.into_iter().partition(|holder| rows.get(holder.row).is_some_and(|row| row.is_deposed()));
+
+    let pairs = in_use
+        .iter()
+        .enumerate()
+        .filter_map(|(position, holder)| Some((*holder, *in_use.get(usize::from(position == 0))?)));
+    let mut pairs = Vec::from_iter(pairs.filter(|(holder, other)| is_reported(holder.role, other.role)));
+
+    // A deposed object only adds a conflict, and never takes the place of another holder.
+    let Some(&first) = in_use.first() else { return pairs };
+    let address = |holder: Holder| rows.get(holder.row).map(|row| &row.address);
+    for leftover in deposed {
+        let affects_first = is_reported(first.role, leftover.role);
+        let deletes_successor = affects_first && leftover.role == Role::Destroys && address(leftover) == address(first);
+        if deletes_successor || is_reported(leftover.role, first.role) {
+            pairs.push((leftover, first));
+        } else if affects_first {
+            pairs.push((first, leftover));
+        }
+    }
+    pairs
 }
 
 /// Whether an address in `role` gets a finding, if the first other holder has the role `other`.

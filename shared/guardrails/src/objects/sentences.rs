@@ -13,6 +13,7 @@ use crate::objects::failures;
 use crate::objects::failures::{Cause, Obstacle};
 use crate::objects::names::{Collision, collision};
 use crate::sides;
+use crate::subject::{SubjectKey, in_use_by_address, subject_key};
 
 const RENAME: &str = "Remove `create_before_destroy`, or change the name";
 const HOW_TO_MOVE: &str = "To move it between workspaces, see docs/guides/drift.md#change-the-state";
@@ -21,8 +22,8 @@ const HOW_TO_MOVE: &str = "To move it between workspaces, see docs/guides/drift.
 pub(crate) struct Sentences<'v, 'a> {
     view: &'v ProjectionView<'a>,
     by_address: OnceCell<BTreeMap<&'v str, &'v Excerpt<'a>>>,
-    /// For the address of each deletion that may fail, the resources that are destroyed before it.
-    gone_first: OnceCell<BTreeMap<&'v str, Vec<&'v str>>>,
+    /// For each deletion that may fail, the resources that are destroyed before it.
+    gone_first: OnceCell<BTreeMap<SubjectKey<'v>, Vec<&'v str>>>,
 }
 
 impl<'v, 'a> Sentences<'v, 'a> {
@@ -92,8 +93,7 @@ impl<'v, 'a> Sentences<'v, 'a> {
     }
 
     fn resource(&self, address: &str) -> Option<&'v Excerpt<'a>> {
-        let all =
-            self.by_address.get_or_init(|| self.view.resources.iter().map(|one| (one.address.as_ref(), one)).collect());
+        let all = self.by_address.get_or_init(|| in_use_by_address(self.view));
         all.get(address).copied()
     }
 
@@ -106,7 +106,7 @@ impl<'v, 'a> Sentences<'v, 'a> {
     fn moved(&self, finding: &FindingRecord) -> Option<Move> {
         let (old, new) = (self.other(finding)?, self.resource(finding.address.as_deref()?)?);
         let is_new = new.actions == Actions::Create || new.details.import.is_some();
-        let is_movable = old.actions == Actions::Delete && old.details.deposed.is_none() && old.kind == new.kind;
+        let is_movable = old.actions == Actions::Delete && old.kind == new.kind;
         if is_new && is_movable { Some(Move { from: inert(&old.address), to: inert(&new.address) }) } else { None }
     }
 
@@ -153,7 +153,7 @@ impl<'v, 'a> Sentences<'v, 'a> {
 
     /// What the apply does although the change of `resource` fails.
     fn half_done(&self, resource: &Excerpt<'_>) -> Option<String> {
-        let gone = self.gone_first.get_or_init(|| gone_first(self.view)).get(resource.address.as_ref());
+        let gone = self.gone_first.get_or_init(|| gone_first(self.view)).get(&subject_key(resource));
         let changes = self.view.resources.iter().filter(|one| one.actions.counted().is_some());
         match gone.filter(|_| is_destroyed_first(resource)) {
             Some(gone) => Some(format!("By then, {} will be gone", codes(gone))),
@@ -163,18 +163,18 @@ impl<'v, 'a> Sentences<'v, 'a> {
 }
 
 /// The engine destroys what depends on an object before the object itself.
-fn gone_first<'v>(view: &'v ProjectionView<'_>) -> BTreeMap<&'v str, Vec<&'v str>> {
+fn gone_first<'v>(view: &'v ProjectionView<'_>) -> BTreeMap<SubjectKey<'v>, Vec<&'v str>> {
     let destroyed: Vec<&Excerpt<'_>> = view.resources.iter().filter(|one| is_destroyed_first(one)).collect();
     let mut names = Names::default();
     for (position, resource) in destroyed.iter().enumerate().filter(|(_, one)| !failures::of(one).is_empty()) {
         names.add(position, &resource.kind, &resource.attributes);
     }
-    let mut gone: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+    let mut gone: BTreeMap<_, Vec<&str>> = BTreeMap::new();
     let Some(search) = names.into_search() else { return gone };
-    for (position, user) in destroyed.iter().enumerate() {
+    for (position, user) in destroyed.iter().enumerate().filter(|(_, one)| one.details.deposed.is_none()) {
         let used = search.used_in(&user.attributes, |attribute| attribute.before.as_ref());
         for used in used.into_iter().filter(|used| *used != position).filter_map(|used| destroyed.get(used)) {
-            gone.entry(&used.address).or_default().push(&user.address);
+            gone.entry(subject_key(used)).or_default().push(&user.address);
         }
     }
     gone

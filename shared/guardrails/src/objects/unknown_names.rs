@@ -29,7 +29,7 @@ struct Holder<'m, 'd> {
 
 /// The findings about the creations that have none among the `certain` ones.
 pub(super) fn findings<'d>(document: &PlanDocument<'d>, namer: &Namer<'_, 'd>, certain: &[Finding]) -> Vec<Finding> {
-    let reported: HashSet<&str> = certain.iter().filter_map(|finding| finding.address.as_deref()).collect();
+    let reported: HashSet<&str> = certain.iter().filter_map(Finding::address_in_use).collect();
     let mut findings = Vec::new();
 
     for holders in holders_by_family(document, namer).values() {

@@ -1,5 +1,7 @@
 //! What the checks find in single changes. Each case that passes stands beside a similar one that must not.
 
+mod cuts;
+mod deposed;
 mod drift;
 mod harm;
 mod no_new_access;
@@ -21,6 +23,15 @@ struct Judgement {
     /// Reason, address and path.
     findings: Vec<String>,
     projection: Value,
+}
+
+fn opens_ssh() -> Value {
+    let group = |range| json!({ "name": "jump", "ingress": [{ "protocol": "tcp", "from_port": 22, "to_port": 22, "cidr_blocks": [range] }] });
+    row("security_group", group("172.16.0.0/12"), group("0.0.0.0/0"))
+}
+
+fn forbids_public() -> Value {
+    json!({ "forbid": [{ "name": "private", "message": "Use the VPN.", "grades": ["public"] }] })
 }
 
 fn judge(plan: &Value) -> Judgement {

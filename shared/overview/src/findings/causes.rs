@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_base::display::{inert, list_some};
+use plangate_base::display::list_some;
 use plangate_findings::{Detail, FindingRecord, Reason, Severity, code};
 use plangate_guardrails::consequences::{Consequence, ConsequenceKind, consequences};
 use plangate_guardrails::unset_values::{has_unreviewable_part, is_left_unset, risk_of_default};
-use plangate_guardrails::{Described, Description, ObjectName};
+use plangate_guardrails::{Described, Description, ObjectName, SubjectKey, subject_key};
 use plangate_plan::actions::Actions;
 use plangate_plan::value::Value;
 use plangate_projection::ResourceChange;
@@ -20,8 +20,8 @@ const MAX_DETAILS: usize = 4;
 
 /// One record or consequence.
 struct Part<'a> {
-    /// The address and, for an update, the attribute. `None` for the plan as a whole.
-    cause: Option<(&'a str, Option<String>)>,
+    /// The object and, for an update, the attribute. `None` for the plan as a whole.
+    cause: Option<(SubjectKey<'a>, Option<String>)>,
     finding: Finding,
     /// Whether another part of the same cause makes its sentences unnecessary.
     is_implied: bool,
@@ -33,8 +33,8 @@ struct Part<'a> {
 pub(super) fn describe<'a>(records: &'a [FindingRecord], judged: &Judged<'a>) -> Vec<Finding> {
     let mut consequences = judged.change.map(|plan| consequences(plan, judged.account)).unwrap_or_default();
     let kept = records.iter().filter(|record| record.detail() == Some(Detail::AccessStays));
-    let kept = BTreeSet::from_iter(kept.filter_map(|record| record.address.as_deref()));
-    consequences.iter_mut().filter(|one| kept.contains(one.address)).for_each(Consequence::keep_access);
+    let kept = BTreeSet::from_iter(kept.filter_map(FindingRecord::object));
+    consequences.iter_mut().filter(|one| kept.contains(&one.subject())).for_each(Consequence::keep_access);
     let plan = PlanIndex::new(judged, &consequences);
     let mut described = plangate_guardrails::describe(records, judged.change, judged.account);
     described.sort_by_key(Described::rank);
@@ -67,7 +67,10 @@ fn add_users(findings: &mut Vec<Finding>, users: impl Iterator<Item = Finding>) 
     }
 
     for used in users {
-        let index = used.subjects.first().and_then(|subject| gravest.get(&inert(&subject.address)));
+        let index = used
+            .subjects
+            .first()
+            .and_then(|subject| gravest.get(&label((&subject.address, subject.deposed.as_deref()))));
         let Some(finding) = index.and_then(|index| findings.get_mut(*index)) else {
             findings.push(used);
             continue;
@@ -102,44 +105,49 @@ fn join(parts: Vec<Part<'_>>) -> Option<Finding> {
     Some(Finding { details: sentences.into_iter().skip(1).collect(), remedy, ..joined })
 }
 
-/// What the plan does at each address.
+/// Names an object as the engine does, safe to print.
+fn label((address, deposed): SubjectKey<'_>) -> String {
+    attribute_place(address, &deposed.map(|key| format!("deposed object {key}")).unwrap_or_default())
+}
+
+/// What the plan does to each object.
 struct PlanIndex<'a> {
-    resources: BTreeMap<&'a str, &'a ResourceChange<'a, Value<'a>>>,
+    resources: BTreeMap<SubjectKey<'a>, &'a ResourceChange<'a, Value<'a>>>,
     /// The removed resources, each with the one that it is destroyed with.
-    removals: BTreeMap<&'a str, Option<&'a str>>,
+    removals: BTreeMap<SubjectKey<'a>, Option<&'a str>>,
     /// The resources whose drift has a sentence.
-    drifted: BTreeSet<&'a str>,
+    drifted: BTreeSet<SubjectKey<'a>>,
 }
 
 impl<'a> PlanIndex<'a> {
     fn new(judged: &Judged<'a>, consequences: &[Consequence<'a>]) -> Self {
-        // A deposed object shares its address with the one in use.
-        let resources =
-            judged.change.iter().flat_map(|plan| &plan.resources).filter(|one| one.details.deposed.is_none());
+        let resources = judged.change.iter().flat_map(|plan| &plan.resources);
         let of_kind = |kind| consequences.iter().filter(move |consequence| consequence.kind == kind);
         Self {
-            resources: resources.map(|resource| (resource.address.as_ref(), resource)).collect(),
-            removals: of_kind(ConsequenceKind::Removal).map(|one| (one.address, one.owner)).collect(),
+            resources: resources.map(|resource| (subject_key(resource), resource)).collect(),
+            removals: of_kind(ConsequenceKind::Removal).map(|one| (one.subject(), one.owner)).collect(),
             drifted: of_kind(ConsequenceKind::RevertedDrift)
                 .chain(of_kind(ConsequenceKind::StayingDrift))
-                .map(|one| one.address)
+                .map(Consequence::subject)
                 .collect(),
         }
     }
 
     /// Follows the owners: a listener's rule belongs to the listener, and that to the load balancer.
-    fn owner(&self, address: &'a str) -> &'a str {
+    fn owner(&self, subject: SubjectKey<'a>) -> SubjectKey<'a> {
         const MAX_DEPTH: usize = 4;
-        let owners = std::iter::successors(Some(address), |address| *self.removals.get(address)?);
-        owners.take(MAX_DEPTH).last().unwrap_or(address)
+        let owners =
+            std::iter::successors(Some(subject), |subject| self.removals.get(subject)?.map(|owner| (owner, None)));
+        owners.take(MAX_DEPTH).last().unwrap_or(subject)
     }
 
     fn consequence_part(&self, consequence: &Consequence<'a>) -> Part<'a> {
-        let Consequence { address, description, object, owner, .. } = consequence;
+        let Consequence { description, object, owner, .. } = consequence;
+        let subject = consequence.subject();
         let severity = description.severity().unwrap_or(Severity::Medium);
         let finding =
-            Finding { resources: vec![inert(address)], ..from_description(severity, description, Some(object)) };
-        let cause = if owner.is_some() { self.owner(address) } else { address };
+            Finding { resources: vec![label(subject)], ..from_description(severity, description, Some(object)) };
+        let cause = if owner.is_some() { self.owner(subject) } else { subject };
         Part { cause: Some((cause, None)), finding, is_implied: owner.is_some(), unassessed: None }
     }
 
@@ -156,18 +164,19 @@ impl<'a> PlanIndex<'a> {
                 ..from_description(described.severity(), description, object.as_ref())
             };
         }
-        let Some(address) = record.address.as_deref() else {
+        let Some(subject @ (address, _)) = record.object() else {
             return Part { cause: None, finding, is_implied: false, unassessed: None };
         };
 
         let is_about_access = matches!(reason, Some(Reason::AccessWidened | Reason::AccessNotUnderstood));
-        let (resource, attribute) = (self.resources.get(address).copied(), record.attribute());
+        let (resource, attribute) = (self.resources.get(&subject).copied(), record.attribute());
         let is_unreviewable = is_about_access
             && description.as_ref().zip(resource).is_none_or(|(description, resource)| {
                 description.has_unseen_part && has_unreviewable_part(resource, attribute.as_deref(), judged.gaps)
             });
         finding.subjects.push(Subject {
             address: address.to_owned(),
+            deposed: record.deposed(),
             path: record.path.clone(),
             source: None,
             is_unreviewable,
@@ -194,29 +203,29 @@ impl<'a> PlanIndex<'a> {
 
         let is_part_of_removal = match reason {
             Some(Reason::ProtectedDeleted | Reason::ProtectedReplaced | Reason::ProtectedForgotten) => {
-                self.removals.contains_key(address)
+                self.removals.contains_key(&subject)
             }
             // A deleted bucket does not become public by losing its public access block.
-            _ => is_about_settings && (is_minor || actions == Some(&Actions::Delete)) && self.owner(address) != address,
+            _ => is_about_settings && (is_minor || actions == Some(&Actions::Delete)) && self.owner(subject) != subject,
         };
-        let is_described_drift = reason == Some(Reason::DriftPresent) && self.drifted.contains(address);
+        let is_described_drift = reason == Some(Reason::DriftPresent) && self.drifted.contains(&subject);
         let is_implied = is_part_of_removal || is_described_drift || is_minor || finding.is_vague;
         if is_implied || unset.is_some() || description.as_ref().is_some_and(|description| description.is_certain) {
-            finding.resources = vec![inert(address)];
+            finding.resources = vec![label(subject)];
         }
 
         let path = attribute.or(record.path.clone());
         let cause = match actions {
-            _ if is_part_of_removal => Some((self.owner(address), None)),
-            None => is_described_drift.then_some((address, None)),
-            Some(Actions::Update) => Some((address, path)),
+            _ if is_part_of_removal => Some((self.owner(subject), None)),
+            None => is_described_drift.then_some((subject, None)),
+            Some(Actions::Update) => Some((subject, path)),
             // What a replacement also opens or switches off must not end as a detail of the replacement.
             Some(actions)
                 if actions.replaces() && is_about_settings && !is_implied && finding.severity <= Severity::High =>
             {
-                Some((address, path))
+                Some((subject, path))
             }
-            Some(_) => Some((address, None)),
+            Some(_) => Some((subject, None)),
         };
         Part { cause, finding, is_implied, unassessed }
     }

@@ -119,3 +119,22 @@ fn a_redacted_value_is_in_no_sentence() {
     assert!(outcome.findings().len() >= 2);
     assert!(!format!("{outcome:?}{findings:?}").contains("walnut"));
 }
+
+#[test]
+fn the_deletion_of_a_deposed_object_is_a_further_finding() {
+    let group =
+        |range| json!({ "ingress": [{ "protocol": "tcp", "from_port": 22, "to_port": 22, "cidr_blocks": [range] }] });
+    let in_use = create("aws_security_group.jump", group("0.0.0.0/0"));
+    let mut old = delete("aws_security_group.jump", group("172.16.0.0/12"));
+    old["deposed"] = "5e1f00d2".into();
+    let about = |rows: &[Value], key: Option<&str>| {
+        let findings = judge_by(&plan(rows), json!({}), None).1.into_iter();
+        let own = findings.filter(|one| one.subjects.iter().any(|subject| subject.deposed.as_deref() == key));
+        Vec::from_iter(own.map(|one| (one.severity, one.reasons)))
+    };
+
+    for rows in [[old.clone(), in_use.clone()], [in_use, old]] {
+        assert_eq!(about(&rows, None), [(Severity::Critical, vec!["access-widened".to_owned()])]);
+        assert_eq!(about(&rows, Some("5e1f00d2")), [(Severity::High, vec!["protected-resource-deleted".to_owned()])]);
+    }
+}

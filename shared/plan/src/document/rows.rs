@@ -59,6 +59,11 @@ impl<'a> Row<'a> {
         (&self.address, self.details.as_ref().and_then(|details| details.deposed.as_deref()))
     }
 
+    /// Whether an interrupted replacement has left the object at the address of the one in use.
+    pub fn is_deposed(&self) -> bool {
+        self.object().1.is_some()
+    }
+
     /// Whether the apply leaves the object and its entry in the state as they are.
     pub fn is_unchanged(&self) -> bool {
         self.actions.is_no_op() && !self.is_relocated()

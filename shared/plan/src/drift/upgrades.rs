@@ -104,9 +104,15 @@ impl<'m, 'd> Upgrades<'m, 'd> {
         if before.field(name) != Some(&Value::Null) || !is_default {
             return false;
         }
-        let planned = self
-            .planned
-            .get_or_init(|| self.document.planned().rows.iter().map(|row| (row.address.as_ref(), row)).collect());
+        let planned = self.planned.get_or_init(|| {
+            self.document
+                .planned()
+                .rows
+                .iter()
+                .filter(|row| !row.is_deposed())
+                .map(|row| (row.address.as_ref(), row))
+                .collect()
+        });
         let planned = planned.get(row.address.as_ref()).and_then(|row| row.change().after);
         let arguments = self.arguments.get_or_init(|| self.document.sources().arguments());
         let arguments = arguments.get(&block_of_address(&row.address)).and_then(|source| Value::of_document(source));
