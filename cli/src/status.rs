@@ -11,7 +11,7 @@ use plangate_records::config::grant::Action;
 use plangate_records::run::lifecycle::Status;
 use plangate_terminal::sheet::Sheet;
 use plangate_terminal::style::Tone;
-use plangate_wire::{ChangesAnswer, Reason, RunsAnswer, WhoamiAnswer};
+use plangate_wire::{ChangesAnswer, Reason, RunsAnswer, WhoamiAnswer, group_incidents};
 use serde::Serialize;
 
 use self::entries::{Entry, Reader};
@@ -43,9 +43,14 @@ struct Overview {
     workspaces: usize,
     waiting: Vec<Entry>,
     problems: Vec<Entry>,
+    /// The same problems, as people read them.
+    #[serde(skip)]
+    incidents: Vec<Entry>,
     open: Vec<Entry>,
     /// Whether `open` has all runs in progress.
     complete: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    old_record_format: Option<u32>,
 }
 
 /// Shows what waits for the caller, what runs, and what is wrong.
@@ -82,10 +87,13 @@ pub(crate) fn status(api: &Api<'_>, console: &Console, html: Option<&Path>) -> R
             Err(error) => return Err(error),
         }
     }
+    let problems = reader.problems(&workspaces, &listed);
     let overview = Overview {
         workspaces: workspaces.len(),
         waiting,
-        problems: reader.problems(&listed),
+        problems: problems.iter().map(|one| reader.problem(one)).collect(),
+        incidents: group_incidents(&problems).iter().map(|one| reader.incident(one)).collect(),
+        old_record_format: me.old_record_format,
         open,
         complete: moving.cursor.is_none(),
     };
@@ -96,14 +104,15 @@ pub(crate) fn status(api: &Api<'_>, console: &Console, html: Option<&Path>) -> R
             let order = order::entries(&workspaces, reader.now);
             let sections = vec![
                 section("waiting", WAITING, &overview.waiting),
-                section("problems", PROBLEMS, &overview.problems),
+                section("problems", PROBLEMS, &overview.incidents),
                 section("open", OPEN, &overview.open),
                 section("recent", "Recent runs", &recent),
                 section("order", "All workspaces", &order),
             ];
             let (summary, name) =
                 (overview.summary(), me.person.as_ref().map_or(me.identity.as_str(), |person| person.as_str()));
-            let page = StatusPage { summary: &summary, reader: name, at: reader.now, sections };
+            let page =
+                StatusPage { summary: &summary, notice: overview.notice(), reader: name, at: reader.now, sections };
             write_html(console, file, &page.html(), &format!("the status: {summary}"))?;
         }
         None if console.json => console.out_json(&overview)?,
@@ -121,6 +130,7 @@ fn section<'a>(id: &'static str, heading: &'static str, entries: &'a [Entry]) ->
     let entries = entries.iter().map(|one| StatusEntry {
         name: &one.name,
         text: &one.text,
+        details: &one.details,
         finding: one.finding.as_ref(),
         next: &one.next,
     });
@@ -128,12 +138,21 @@ fn section<'a>(id: &'static str, heading: &'static str, entries: &'a [Entry]) ->
 }
 
 impl Overview {
+    fn notice(&self) -> Option<String> {
+        self.old_record_format.map(|format| {
+            format!(
+                "This installation still uses record format {format}, so some newer features are off. Once you no \
+                 longer need to downgrade, run `plangate-install --raise-format`."
+            )
+        })
+    }
+
     fn summary(&self) -> String {
         format!(
             "{}: {} for you to decide, {}, {}{} in progress",
             count(self.workspaces as u64, "workspace"),
             self.waiting.len(),
-            count(self.problems.len() as u64, "problem"),
+            count(self.incidents.len() as u64, "problem"),
             if self.complete { "" } else { "more than " },
             count(self.open.len() as u64, "run")
         )
@@ -142,7 +161,7 @@ impl Overview {
     fn text(&self, console: &Console) -> String {
         let sections = [
             (WAITING, &self.waiting, Tone::Wait),
-            (PROBLEMS, &self.problems, Tone::Bad),
+            (PROBLEMS, &self.incidents, Tone::Bad),
             (OPEN, &self.open, Tone::Strong),
         ];
         let names = sections.iter().flat_map(|(_, entries, _)| *entries).map(|one| one.name.chars().count());
@@ -152,11 +171,15 @@ impl Overview {
             sheet.heading(&heading);
             for entry in entries {
                 sheet.row(&inert(&entry.name), &inert(&entry.text));
+                entry.details.iter().for_each(|detail| sheet.row("", &format!("- {}", inert(detail))));
                 if let Some(finding) = &entry.finding {
                     sheet.row("", &gravest::line(finding, console.paint));
                 }
                 entry.next.iter().for_each(|next| sheet.unbroken_row("", &format!("  {}", inert(next))));
             }
+        }
+        if let Some(notice) = self.notice() {
+            sheet.heading(&notice);
         }
         sheet.heading(&self.summary());
         sheet.into_text()

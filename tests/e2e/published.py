@@ -292,6 +292,8 @@ def printed(command, text):
     """Raises Unpublished unless the command line tool may print this for a command that went well."""
     if command in PRINTED and not _is_of_a_forgery(text):
         answers = json.loads(text) if command == "approve" and text.startswith("[") else [json.loads(text)]
+        if command == "dismiss":
+            answers[0].pop("places", None)  # The CLI adds them for `--everywhere`.
         # `dismiss --workspace` calls another route.
         name = "DismissCauseAnswer" if command == "dismiss" and "run" not in answers[0] else PRINTED[command]
         errors = [error for answer in answers for error in component(name).iter_errors(answer)]

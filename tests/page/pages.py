@@ -92,7 +92,7 @@ def of_status(folder: pathlib.Path, count: int) -> pathlib.Path:
                           "purpose": {"message": why}, **fields}
 
     last = {"id": example["id"], "status": "applied", "proposed_at": moment(-3000)}
-    layers = [("network", {"drift": example["id"]}), ("cluster", {"frozen": ["workspace"]}),
+    layers = [("network", {"drift": f"{example['id'][:-2]}zz"}), ("cluster", {"frozen": ["workspace"]}),
               ("payments-of-the-shop-production", {"failed_apply": example["id"]})]
     named = [*layers, *((f"service-{number}", {}) for number in range(len(layers), count))]
     workspaces = [

@@ -181,5 +181,5 @@ def test_the_status_of_a_thousand_workspaces_can_be_read_searched_and_filtered(b
         assert (search(browser, "<img"), browser.evaluate("document.images.length")) == ("1 of 1006", 0)
         search(browser, "network")
         browser.evaluate("document.querySelector('[value=problems]').click()")
-        assert seen(browser, "main code")[1:] == ["plangate drift undo network", "plangate drift accept network FOLDER"]
+        assert seen(browser, "main code") == ["plangate drift undo network"]
         assert complaints(browser) == []

@@ -68,16 +68,23 @@ pub(crate) struct Renew {
 
 /// `dismiss`
 #[derive(Debug, Args)]
+#[command(group = clap::ArgGroup::new("place").args(["workspace", "everywhere"]))]
 pub(crate) struct Dismiss {
     /// The run that identifies the stopped change or the cause of the pause, as listed by `plangate status`
     #[arg(required_unless_present = "pull_request")]
     pub(crate) run: Option<RunName>,
     /// Instead of a run: the number of a merged pull request that was canceled
-    #[arg(long, value_name = "NUMBER", conflicts_with = "run", requires = "workspace")]
+    #[arg(long, value_name = "NUMBER", conflicts_with = "run", requires = "place")]
     pub(crate) pull_request: Option<u64>,
     /// Name or ID of the workspace in which to dismiss it [default: the run's own]
     #[arg(long, short)]
     pub(crate) workspace: Option<String>,
+    /// List the workspaces that have this cause, and dismiss it in each one where you are allowed to
+    #[arg(long)]
+    pub(crate) everywhere: bool,
+    /// With --everywhere: do not ask for confirmation
+    #[arg(long, short)]
+    pub(crate) yes: bool,
     /// Why the stopped change is now acceptable; recorded in the audit log
     #[arg(long, value_name = "TEXT")]
     pub(crate) reason: String,

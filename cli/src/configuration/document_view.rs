@@ -6,7 +6,7 @@ use plangate_records::config::DocumentKind;
 use plangate_records::config::profile::ProfileUse;
 use plangate_terminal::sheet::Sheet;
 use plangate_terminal::style::{Paint, Tone};
-use plangate_wire::{Document, DocumentAnswer, FreezeScope, LockStatus, WorkspaceStatus};
+use plangate_wire::{Document, DocumentAnswer, FreezeScope, LockStatus, WorkspaceCondition, WorkspaceStatus};
 use serde_json::{Map, Value, json};
 
 use crate::configuration::workspace_names::{WorkspaceNames, granted};
@@ -91,7 +91,7 @@ pub(crate) fn documents(
     // Control planes of release 0.1 do not return the status.
     let with_status = documents.iter().any(|document| document.status.is_some());
     let columns: &[&str] = match kind {
-        DocumentKind::Workspace if with_status => &["ID", "OWNER", "NAME", "ENGINE", "LOCK", "LAST RUN"],
+        DocumentKind::Workspace if with_status => &["ID", "OWNER", "NAME", "ENGINE", "LOCK", "LAST RUN", "STATUS"],
         DocumentKind::Workspace => &["ID", "OWNER", "NAME", "ENGINE"],
         DocumentKind::Policy | DocumentKind::Profile => &["ID", "OWNER"],
         DocumentKind::Grant => &["ID", "OWNER", "PERSON", "ACTIONS", "WORKSPACES"],
@@ -128,6 +128,7 @@ fn cell(document: &Document, column: &str, names: &WorkspaceNames, now: Timestam
         "NAME" => text("/name"),
         "ENGINE" => format!("{} {}", text("/engine/name"), text("/engine/version")),
         "LOCK" => document.status.as_ref().map_or_else(|| "?".to_owned(), lock),
+        "STATUS" => WorkspaceCondition::from_document(document).label.to_owned(),
         "LAST RUN" => {
             let last = document.status.as_ref().and_then(|status| status.last_run.as_ref());
             last.map_or_else(

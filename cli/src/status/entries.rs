@@ -12,7 +12,8 @@ use plangate_records::run::Run;
 use plangate_records::run::approval_rights::{ApprovalRights, Approver};
 use plangate_records::run::lifecycle::Status;
 use plangate_wire::{
-    AdvisedWorkspace, ChangeStatus, ChangeView, Document, FROZEN, FreezeScope, Problem, RunView, WhoamiAnswer,
+    AdvisedWorkspace, ChangeStatus, ChangeView, Document, Incident, IncidentStep, PlacedProblem, Problem, ProblemKind,
+    RunView, WhoamiAnswer, find_problems,
 };
 use serde::{Serialize, Serializer};
 use serde_json::json;
@@ -25,7 +26,7 @@ use crate::runs::run_table::size;
 const NAMED: usize = 3;
 
 /// One line of the status. Its texts are not escaped yet.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Default, Serialize)]
 pub(super) struct Entry {
     /// The name of the workspace, or what else it is about.
     pub(super) name: String,
@@ -34,6 +35,9 @@ pub(super) struct Entry {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) run: Option<RunId>,
     pub(super) text: String,
+    /// The further problems of an incident. JSON has an entry for each.
+    #[serde(skip)]
+    pub(super) details: Vec<String>,
     /// The gravest finding of a run.
     #[serde(skip_serializing_if = "Option::is_none", serialize_with = "finding_as_json")]
     pub(super) finding: Option<TopFinding>,
@@ -58,12 +62,13 @@ fn finding_as_json<S: Serializer>(finding: &Option<TopFinding>, serializer: S) -
 }
 
 impl Entry {
-    fn of(name: &str, Problem { state, run, text, steps }: Problem) -> Self {
+    fn new(name: &str, state: &'static str, run: Option<RunId>, text: String, steps: Vec<NextStep>) -> Self {
         Self {
             name: name.to_owned(),
             state,
             run,
             text,
+            details: Vec::new(),
             finding: None,
             next: steps.iter().map(NextStep::line).collect(),
             steps,
@@ -162,7 +167,7 @@ impl<'a> Reader<'a> {
         let name = self.workspaces.get(run.workspace.as_str()).map_or(run.workspace_name(), |one| one.name());
         let text = format!("{}{}{why}", if run.urgent().is_some() { "URGENT, " } else { "" }, parts.join(", "));
         let steps = vec![choose(&Adviser::new(&run.workspace, name, None), &run.id)];
-        let entry = Entry::of(name, Problem { state: run.status.as_str(), run: Some(run.id.clone()), text, steps });
+        let entry = Entry::new(name, run.status.as_str(), Some(run.id.clone()), text, steps);
         Entry { finding: self.findings.get(view).cloned(), ..entry }
     }
 
@@ -181,45 +186,40 @@ impl<'a> Reader<'a> {
             text: format!("{documents} by {}{effect}", change.by.name()),
             finding: None,
             next: vec![format!("plangate config accept {}", change.id)],
-            steps: Vec::new(),
+            ..Entry::default()
         })
     }
 
     /// The problems of all workspaces, by their names. `open` are the runs in progress.
-    pub(super) fn problems(&self, open: &[&Run]) -> Vec<Entry> {
-        let mut found: Vec<Entry> = self.workspaces.values().flat_map(|one| problems_of(self, one, open)).collect();
-        found.sort_by(|one, other| one.name.cmp(&other.name));
-        let mut statuses = self.workspaces.values().filter_map(|one| one.status.as_ref());
-        let steps = [(Action::Read, "plangate gate"), (Action::Administer, "plangate unfreeze --gate --reason TEXT")];
-        let steps = steps.into_iter().filter(|(action, _)| self.may(*action, None));
-        let gate = statuses.any(|status| status.frozen.contains(&FreezeScope::Gate)).then(|| Entry {
-            name: "all workspaces".to_owned(),
-            state: "frozen",
-            run: None,
-            text: FROZEN.to_owned(),
-            finding: None,
-            next: steps.map(|(_, command)| command.to_owned()).collect(),
-            steps: Vec::new(),
-        });
-        let credentials =
-            plangate_wire::service_problems(self.workspaces.values().filter_map(|one| one.status.as_ref()));
-        let credentials = credentials.into_iter().map(|problem| Entry::of("plangate", problem));
-        gate.into_iter().chain(credentials).chain(found).collect()
+    pub(super) fn problems<'w>(&self, workspaces: &'w [Document], open: &[&Run]) -> Vec<PlacedProblem<'w>> {
+        find_problems(workspaces, open, self.me.person.as_ref(), |action, one| self.may(action, Some(one)))
     }
-}
 
-fn problems_of(reader: &Reader<'_>, document: &Document, open: &[&Run]) -> Vec<Entry> {
-    let Some(workspace) = AdvisedWorkspace::of(document) else { return Vec::new() };
-    let adviser = reader.adviser(&workspace, document);
-    let open: Vec<&Run> = open.iter().copied().filter(|run| run.workspace.as_str() == document.id).collect();
-    let problems = match &document.status {
-        Some(status) => status.problems(&adviser, &open),
-        None => vec![Problem {
-            state: "unknown",
-            run: None,
-            text: "the status is unknown".to_owned(),
-            steps: vec![adviser.inspect()],
-        }],
-    };
-    problems.into_iter().map(|problem| Entry::of(document.name(), problem)).collect()
+    /// A problem with all its steps, for programs.
+    pub(super) fn problem(&self, placed: &PlacedProblem<'_>) -> Entry {
+        let Problem { kind, state, run, text, steps, .. } = placed.problem.clone();
+        let mut entry = Entry::new(placed.place(), state, run, text, steps);
+        if kind == ProblemKind::AllFrozen {
+            let steps =
+                [(Action::Read, "plangate gate"), (Action::Administer, "plangate unfreeze --gate --reason TEXT")];
+            let steps = steps.into_iter().filter(|(action, _)| self.may(*action, None));
+            entry.next = steps.map(|(_, command)| command.to_owned()).collect();
+        }
+        entry
+    }
+
+    /// An incident with its next step, for people.
+    pub(super) fn incident(&self, incident: &Incident<'_>) -> Entry {
+        let mut first = self.problem(&incident.first);
+        let next = match incident.next_step() {
+            _ if incident.first.workspace.is_none() => Vec::from_iter(first.next.pop()),
+            IncidentStep::InWorkspace(steps) => steps.iter().map(NextStep::line).collect(),
+            IncidentStep::DismissEverywhere(command) => vec![command],
+        };
+        // `show` and `dismiss` need the run. The description of a stopped change has it already.
+        let run = first.run.as_ref().filter(|_| incident.first.problem.kind != ProblemKind::Stop);
+        let run = run.map(|run| format!(" ({run})")).unwrap_or_default();
+        let text = format!("{}: {}{run}", incident.hold().in_words(), first.text);
+        Entry { text, details: incident.details(), next, ..first }
+    }
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use plangate_base::time::Timestamp;
-use plangate_wire::{Document, WorkspaceOrder};
+use plangate_wire::{Document, WorkspaceCondition, WorkspaceOrder};
 
 use super::entries::Entry;
 use crate::format::age;
@@ -29,21 +29,14 @@ pub(super) fn entries(workspaces: &[Document], now: Timestamp) -> Vec<Entry> {
                 format!("last run {} ago: {}", age(run.proposed_at.seconds_until(now)), run.status.in_words())
             });
         let parts = [
+            Some(WorkspaceCondition::from_document(workspace).label.to_owned()),
             listed("after", Vec::from_iter(workspace.sources())),
             listed("before", order.readers(id).to_vec()),
             order.layer(id).is_none().then(|| "in or downstream of a dependency cycle".to_owned()),
             Some(last.unwrap_or_else(|| "no run yet".to_owned())),
         ];
         let text = parts.into_iter().flatten().collect::<Vec<_>>().join("; ");
-        Entry {
-            name: workspace.name().to_owned(),
-            state: "workspace",
-            run: None,
-            text,
-            finding: None,
-            next: Vec::new(),
-            steps: Vec::new(),
-        }
+        Entry { name: workspace.name().to_owned(), state: "workspace", text, ..Entry::default() }
     };
     sorted.into_iter().map(entry).collect()
 }

@@ -39,6 +39,7 @@ fn workspace() -> Document {
             renewable: None,
             last_approver: None,
             holder_has_ended: None,
+            holder_status: None,
             reserved_for: None,
             unapplied: Vec::new(),
             current_pull_request: None,
@@ -406,8 +407,8 @@ fn a_quarantined_workspace_says_so_and_is_opened_by_who_has_looked() {
         said.out,
         format!(
             "\
-ID                   OWNER     NAME      ENGINE           LOCK                 LAST RUN
-{id}  team-pay  payments  opentofu 1.11.6  quarantined, frozen  -
+ID                   OWNER     NAME      ENGINE           LOCK                 LAST RUN  STATUS
+{id}  team-pay  payments  opentofu 1.11.6  quarantined, frozen  -         quarantined
 "
         )
     );

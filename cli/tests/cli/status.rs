@@ -1,4 +1,4 @@
-//! `plangate status`
+//! `plangate status`, and `plangate dismiss --everywhere`
 
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_records::run::lifecycle::Status;
@@ -10,6 +10,10 @@ use crate::runs::{now, run, run_id};
 fn id(number: u16) -> WorkspaceId {
     let [high, low] = number.to_be_bytes();
     WorkspaceId::new([high, low, 0, 0, 0, 0, 0, 0, 0, 0])
+}
+
+fn numbered(number: u8) -> RunId {
+    RunId::new(now(), [number; 10])
 }
 
 fn workspace(number: u16, name: &str, reads: &[u16], mut status: Value) -> Value {
@@ -35,6 +39,7 @@ fn gate(workspaces: Vec<Value>, waiting: Vec<Value>) -> Gate {
         }
         ("/v1/workspaces", Some("true")) => ok(&json!({ "documents": workspaces })),
         ("/v1/runs", Some("awaiting_approval")) => ok(&json!({ "runs": waiting })),
+        (path, _) if path.ends_with("/dismiss") => ok(&json!({ "dismissed": true })),
         _ => ok(&json!({ "runs": [] })),
     })
 }
@@ -72,21 +77,20 @@ fn no_next_step_would_be_refused_or_repeat_an_open_run() {
 
 #[test]
 fn each_problem_among_a_thousand_workspaces_has_a_next_step_after_four_requests() {
-    let run = run_id();
-    let last = json!({ "id": run, "status": "failed", "proposed_at": now() });
+    let last = |number| json!({ "id": numbered(number), "status": "failed", "proposed_at": now() });
     let problems = [
         (
             "a",
-            json!({ "lock": "quarantined", "run": run, "failed_apply": run, "last_run": last }),
+            json!({ "lock": "quarantined", "run": numbered(1), "failed_apply": numbered(1), "last_run": last(1) }),
             "quarantined",
             "workspace get a".to_owned(),
         ),
-        ("b", json!({ "lock": "held", "run": run }), "locked", "workspace get b".to_owned()),
+        ("b", json!({ "lock": "held", "run": numbered(2) }), "locked", "workspace get b".to_owned()),
         ("c; rm", json!({ "frozen": ["workspace"] }), "frozen", "workspace get 'c; rm'".to_owned()),
-        ("d", json!({ "failed_apply": run, "last_run": last }), "apply-failed", "rollback d".to_owned()),
-        ("e", json!({ "last_run": last }), "failed", format!("show {run}")),
-        ("f", json!({ "drift": run }), "drifted", "drift accept f FOLDER".to_owned()),
-        ("g", json!({ "failed_check": run }), "drift-check-failed", format!("show {run}")),
+        ("d", json!({ "failed_apply": numbered(3), "last_run": last(3) }), "apply-failed", "rollback d".to_owned()),
+        ("e", json!({ "last_run": last(4) }), "failed", format!("show {}", numbered(4))),
+        ("f", json!({ "drift": numbered(5) }), "drifted", "drift accept f FOLDER".to_owned()),
+        ("g", json!({ "failed_check": numbered(6) }), "drift-check-failed", format!("show {}", numbered(6))),
     ];
     let mut workspaces: Vec<Value> =
         (0..).zip(&problems).map(|(at, (name, status, ..))| workspace(at, name, &[], status.clone())).collect();
@@ -145,4 +149,118 @@ fn the_page_lists_workspaces_after_those_that_they_read_and_keeps_names_as_text(
     assert_eq!(names, ["net&#60;script&#62;", "cluster", "app", "a-loop", "b-loop"]);
     assert!(page.contains("after net&#60;script&#62;; before app; no run yet"), "{page}");
     assert_eq!((page.matches("dependency cycle").count(), page.matches("<script>").count()), (2, 1));
+}
+
+/// A stopped change or a cause of a pause, with other fields.
+fn stopped(run: u8, fields: Value) -> Value {
+    let mut entry = json!({ "run": numbered(run), "text": "a change", "can_dismiss": true });
+    entry.as_object_mut().unwrap().extend(fields.as_object().unwrap().clone());
+    entry
+}
+
+fn with_statuses(statuses: impl IntoIterator<Item = Value>) -> Gate {
+    gate((0..).zip(statuses).map(|(at, status)| workspace(at, &format!("shop-{at}"), &[], status)).collect(), vec![])
+}
+
+fn dismissals(gate: &Gate) -> Vec<(String, Value)> {
+    let sent = gate.seen().into_iter().filter(|request| request.method == "POST");
+    sent.map(|request| (request.path().split('/').nth(3).unwrap().to_owned(), request.json()["run"].take())).collect()
+}
+
+/// The apply of run 1 has failed. Run 9 is another incident with the same words.
+fn after_a_failed_apply() -> Gate {
+    let after = |runs: &[u8]| {
+        let upstream = Vec::from_iter(runs.iter().copied().map(numbered));
+        json!({ "origin": { "kind": "upstream", "upstream": upstream } })
+    };
+    with_statuses([
+        json!({ "failed_apply": numbered(1), "paused": [stopped(1, json!({})), stopped(9, json!({}))] }),
+        json!({ "stops": [stopped(2, after(&[1]))], "paused": [stopped(9, json!({}))] }),
+        json!({ "stops": [stopped(3, after(&[2]))] }),
+        json!({ "paused": [stopped(1, json!({ "can_dismiss": false }))] }),
+        json!({ "stops": [stopped(4, after(&[1, 8]))] }),
+        json!({ "paused": [stopped(1, json!({ "origin": { "kind": "other", "has_older": true } }))] }),
+    ])
+}
+
+#[test]
+fn people_read_one_entry_and_one_step_for_each_incident_and_json_keeps_all() {
+    let gate = after_a_failed_apply();
+    assert_eq!(gate.run(&["--json", "status"]).json()["problems"].as_array().unwrap().len(), 9);
+
+    let text = gate.run(&["status"]).out;
+    let commands = Vec::from_iter(text.lines().map(str::trim).filter(|line| line.starts_with("plangate ")));
+    let dismiss = format!("plangate dismiss {} --everywhere --reason TEXT", numbered(9));
+    assert_eq!(commands, ["plangate rollback shop-0", &dismiss]);
+    assert!((0..6).all(|at| text.contains(&format!("shop-{at}"))), "{text}");
+    for shown in [text, gate.run(&["status", "--html", "-"]).out] {
+        assert_eq!(["blocked: ", "needs approval: "].map(|hold| shown.matches(hold).count()), [1, 1]);
+    }
+}
+
+#[test]
+fn a_cause_is_dismissed_after_its_list_and_only_where_it_is_permitted_and_alone() {
+    let gate = after_a_failed_apply();
+    let run = numbered(1);
+    let arguments = ["--json", "dismiss", run.as_str(), "--everywhere", "--reason", "harmless", "--yes"];
+    let unconfirmed = gate.run(&arguments[..6]);
+    assert_eq!((unconfirmed.code, dismissals(&gate)), (2, vec![]));
+    assert!((0..6).all(|at| unconfirmed.err.contains(&format!("shop-{at}"))), "{unconfirmed:?}");
+
+    let places = gate.run(&arguments).json()["places"].take();
+    let obstacles = Vec::from_iter(places.as_array().unwrap().iter().filter_map(|one| one["obstacle"].as_str()));
+    assert_eq!(obstacles, ["not-permitted", "other-cause", "other-cause"]);
+    assert_eq!(dismissals(&gate), [(0, 1), (1, 2), (2, 3)].map(|(at, run)| (id(at).to_string(), json!(numbered(run)))));
+}
+
+#[test]
+fn a_cancel_is_one_cause_only_within_its_repository() {
+    let of = |run, repository: &str, kind: &str| {
+        let id = json!({ "repository": format!("github.com/acme/{repository}"), "number": 2 });
+        json!({ "stops": [stopped(run, json!({ "pull_request": id, "origin": { "kind": kind } }))] })
+    };
+    let gate =
+        with_statuses([of(1, "a", "canceled"), of(2, "A", "canceled"), of(3, "b", "canceled"), of(4, "a", "rejected")]);
+    let dismiss = |name| gate.run(&["dismiss", name, "--everywhere", "--reason", "harmless", "--yes"]).code;
+    assert_eq!((dismiss("--pull-request=2"), dismissals(&gate)), (2, vec![]));
+
+    let run = numbered(1);
+    assert_eq!(dismiss(run.as_str()), 0);
+    assert_eq!(dismissals(&gate), [(0, 1), (1, 2)].map(|(at, run)| (id(at).to_string(), json!(numbered(run)))));
+}
+
+#[test]
+fn a_workspace_is_listed_as_applied_only_if_nothing_else_matters() {
+    let last =
+        |is_obsolete| json!({ "id": run_id(), "status": "failed", "proposed_at": now(), "is_obsolete": is_obsolete });
+    for (mut status, label) in [
+        (json!({ "last_run": last(true) }), "applied"),
+        (json!({ "last_run": last(false) }), "last run failed"),
+        (json!({ "lock": "held", "run": run_id(), "holder_status": "awaiting_approval" }), "awaiting approval"),
+        (json!({ "lock": "held", "run": run_id(), "frozen": ["gate"] }), "frozen"),
+        (json!({ "migration": "beside" }), "side by side"),
+        (json!({ "drift": run_id() }), "drifted"),
+        (json!({ "destroyed": true }), "destroyed"),
+    ] {
+        status["last_apply"] = json!(numbered(1));
+        let said = with_statuses([status]).run(&["workspace", "list"]);
+        assert!(said.out.ends_with(&format!("  {label}\n")), "{label}: {said:?}");
+    }
+}
+
+#[test]
+fn an_old_record_format_is_named_and_is_no_problem() {
+    for format in [Some(5), None] {
+        let answer = json!({ "identity": "arn", "old_record_format": format });
+        let gate = Gate::answering(move |request, _| match request.path() {
+            "/v1/whoami" => ok(&answer),
+            "/v1/workspaces" => ok(&json!({ "documents": [] })),
+            _ => ok(&json!({ "runs": [] })),
+        });
+        for arguments in [&["status"][..], &["status", "--html", "-"]] {
+            assert_eq!(gate.run(arguments).out.contains("record format 5"), format.is_some());
+        }
+        let status = gate.run(&["--json", "status"]).json();
+        assert_eq!((&status["old_record_format"], &status["problems"]), (&json!(format), &json!([])));
+    }
 }

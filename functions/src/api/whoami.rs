@@ -6,7 +6,7 @@ use plangate_control::documents::groups_of;
 use plangate_control::{Error, Refusal};
 use plangate_records::config::grant::GrantSpec;
 use plangate_records::config::principal::{IamMatch, SINGLE_SIGN_ON};
-use plangate_wire::{Reason, WhoamiAnswer};
+use plangate_wire::{Reason, Release, WhoamiAnswer};
 
 use crate::api::context::RequestContext;
 use crate::events::api_gateway::{HttpAnswer, HttpRequest};
@@ -21,12 +21,15 @@ pub(crate) async fn whoami(context: &RequestContext<'_>, event: &HttpRequest) ->
         grants: Vec::new(),
         groups: Vec::new(),
         iam: None,
+        old_record_format: None,
     };
     // Users of IAM are nobody to plangate, because they have long-lived keys.
     if let Some(identity) = event.caller() {
         match identify(context.store, &identity, context.administrator, context.now).await {
             Ok(caller) => {
                 answer.person = Some(caller.person().clone());
+                let release = Release::of_format(context.format);
+                answer.old_record_format = (release < Release::CURRENT).then(|| release.record_format());
                 answer.bot = caller.is_bot();
                 answer.first_administrator = caller.is_first_administrator();
                 // Every client expects a person in a grant.

@@ -1,6 +1,7 @@
 //! The pages. Each reads what the API would give the person, and fills its template.
 
 mod change;
+mod condition;
 pub(super) mod decisions;
 mod drawing;
 mod failure;

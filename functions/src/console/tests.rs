@@ -173,6 +173,12 @@ impl World {
             edit(run);
         })
         .await;
+
+        // Lists read the status from the head of the run's chain.
+        let is_head = |item: &Item| item.key.pk.contains(id.as_str()) && item.key.sk == "HEAD";
+        let mut head = self.store.items().into_iter().find(is_head).unwrap();
+        head.attributes.insert("status".to_owned(), self.record(&id).await.status.as_str().to_owned());
+        self.store.transact(vec![Write::Put(head)]).await.unwrap();
         id
     }
 

@@ -5,7 +5,7 @@ use plangate_base::display::inert;
 use plangate_base::time::Timestamp;
 use plangate_overview::TopFinding;
 
-use crate::inline::{FindingLine, Time};
+use crate::inline::{FindingLine, Prose, Time};
 use crate::search::SearchForm;
 
 /// What the page shows.
@@ -14,6 +14,8 @@ use crate::search::SearchForm;
 pub struct StatusPage<'a> {
     /// The most important numbers, in one line.
     pub summary: &'a str,
+    /// What to know about the installation as a whole.
+    pub notice: Option<String>,
     /// The reader. The page has what this person may read.
     pub reader: &'a str,
     /// The time at which the page is written.
@@ -40,6 +42,8 @@ pub struct StatusEntry<'a> {
     pub name: &'a str,
     /// What there is to know.
     pub text: &'a str,
+    /// The further problems of an incident.
+    pub details: &'a [String],
     /// The gravest finding of a run.
     pub finding: Option<&'a TopFinding>,
     /// The commands for the next step.

@@ -34,6 +34,12 @@ impl Release {
         Some(Self(numbers.next()??, numbers.next()??))
     }
 
+    /// The number of the newest record format that the release reads.
+    #[must_use]
+    pub const fn record_format(self) -> u32 {
+        self.1
+    }
+
     /// The oldest release that has to read records of this format.
     #[must_use]
     pub fn of_format(format: RecordFormat) -> Self {
@@ -54,6 +60,7 @@ mod tests {
     #[test]
     fn releases_compare_as_numbers_and_the_current_one_is_the_version() {
         assert_eq!(Release::parse(env!("CARGO_PKG_VERSION")), Some(Release::CURRENT));
+        assert_eq!(RecordFormat::of_parameter(&Release::CURRENT.record_format().to_string()), RecordFormat::NEWEST);
         assert!(Release::parse("0.10") > Release::parse(" 0.9.4"));
         assert_eq!(["", "3", "0.x", "latest"].map(Release::parse), [None; 4]);
     }

@@ -12,10 +12,53 @@ use serde::{Deserialize, Serialize};
 pub struct OpenStop {
     /// The run whose change was stopped.
     pub run: RunId,
+    /// The pull request of the change, if it has one.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub pull_request: Option<PullRequestId>,
+    /// What has happened to the change.
+    #[serde(default)]
+    pub origin: StopOrigin,
     /// A description of the change, and of how it was stopped.
     pub text: String,
     /// Whether the caller is allowed to dismiss the stopped change.
     pub can_dismiss: bool,
+}
+
+/// What has led to a stopped change or a pause.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "api.StopOrigin")]
+pub struct StopOrigin {
+    /// The kind of event.
+    pub kind: StopKind,
+    /// With `rejected`: the person who has rejected the change.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub rejected_by: Option<String>,
+    /// With `upstream`: the upstream runs that have not succeeded.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub upstream: Vec<RunId>,
+    /// Whether the entry also stands for older ones, for which the record had no room.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub has_older: bool,
+}
+
+/// The kind of event behind a stopped change or a pause.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+#[schemars(rename = "api.StopKind")]
+pub enum StopKind {
+    /// A person has rejected the change.
+    Rejected,
+    /// A person has canceled the change.
+    Canceled,
+    /// The change was rolled back.
+    RolledBack,
+    /// The change was merged without a required review or check.
+    MissedRequirement,
+    /// The change has not succeeded in an upstream workspace, or was rolled back there.
+    Upstream,
+    /// Another event of the run, such as a failed, interrupted or urgent apply.
+    #[default]
+    Other,
 }
 
 /// `POST /v1/runs/{id}/dismiss-stop`.
@@ -49,6 +92,9 @@ pub struct OpenPauseCause {
     /// The pull request of the change, if it has one.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub pull_request: Option<PullRequestId>,
+    /// What has happened to the change.
+    #[serde(default)]
+    pub origin: StopOrigin,
     /// A description of what happened.
     pub text: String,
     /// Whether the caller is allowed to dismiss the cause.

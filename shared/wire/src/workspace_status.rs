@@ -25,6 +25,9 @@ pub struct WorkspaceStatus {
     /// edited.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub holder_has_ended: Option<bool>,
+    /// If the lock is held: the status of the run that holds it.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub holder_status: Option<Status>,
     /// The freezes that apply to the workspace.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub frozen: Vec<FreezeScope>,

@@ -52,6 +52,7 @@ async fn a_list_shows_lock_freezes_and_last_run() {
         renewable: None,
         last_approver: None,
         holder_has_ended: None,
+        holder_status: None,
         reserved_for: None,
         unapplied: Vec::new(),
         current_pull_request: None,
@@ -151,4 +152,14 @@ async fn a_document_comes_with_the_values_that_it_leaves_out() {
         (&json!(3600), &json!("payments"))
     );
     assert_eq!(answer["document"]["spec"].get("plan_expiry_seconds"), None);
+}
+
+#[tokio::test]
+async fn only_an_old_record_format_is_named_and_not_to_strangers() {
+    let newest = plangate_wire::Release::CURRENT.record_format();
+    let mut world = World::new().await;
+    for (format, role, expected) in [(newest, "ana", None), (6, "ana", Some(6)), (6, "stranger", None)] {
+        world.record_format = format;
+        assert_eq!(world.whoami(role).await.old_record_format, expected);
+    }
 }

@@ -5,7 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use askama::Template;
 use askama::filters::HtmlSafe;
 use plangate_base::display::inert;
-use plangate_wire::{Document, LockStatus, WorkspaceOrder};
+use plangate_records::run::wording::State;
+use plangate_wire::{Document, WorkspaceCondition, WorkspaceOrder};
 
 use super::words::Link;
 
@@ -111,19 +112,18 @@ fn connected<'a>(
 }
 
 fn node(workspace: &Document, by_id: &BTreeMap<&str, &Document>, x: usize, y: usize) -> Node {
-    let (class, state) = match &workspace.status {
-        Some(status) if status.failed_apply.is_some() || status.lock == LockStatus::Quarantined => {
-            ("bad", "its last apply has failed")
-        }
-        Some(status) if status.drift.is_some() => ("warn", "drifted"),
-        Some(status) if status.lock == LockStatus::Held => ("busy", "a run holds its lock"),
-        Some(status) if status.last_apply.is_some() => ("good", "applied"),
-        _ => ("none", "never applied"),
+    let WorkspaceCondition { label, state, .. } = WorkspaceCondition::from_document(workspace);
+    let class = match state {
+        Some(State::Failed) => "bad",
+        Some(State::Waiting) => "warn",
+        Some(State::Running) => "busy",
+        Some(State::Passed) => "good",
+        None => "none",
     };
     let link = Link::workspace(&workspace.id, workspace.name());
     let sources: Vec<&str> = workspace.sources().into_iter().filter_map(|id| Some(by_id.get(id)?.name())).collect();
     let after = if sources.is_empty() { String::new() } else { format!(", after {}", inert(&sources.join(", "))) };
-    Node { label: shortened(&link.text), description: format!("{}: {state}{after}", link.text), link, class, x, y }
+    Node { label: shortened(&link.text), description: format!("{}: {label}{after}", link.text), link, class, x, y }
 }
 
 /// Names often differ only at their end, so the middle goes.

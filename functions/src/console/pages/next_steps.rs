@@ -44,6 +44,10 @@ impl NextSteps {
         Ok(next)
     }
 
+    pub(super) fn for_command(sentence: &str, command: String) -> Self {
+        Self { commands: vec![(sentence.to_owned(), Some(command))], ..Self::default() }
+    }
+
     pub(super) fn for_run(visit: &Visit<'_>, view: &RunView) -> Result<Self, Refusal> {
         let run = &view.run;
         let mut next = Self::default();

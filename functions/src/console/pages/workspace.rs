@@ -19,6 +19,7 @@ use plangate_records::run::lifecycle::Status;
 use plangate_wire::{CurrentView, Document, DocumentAnswer, FreezeView, LockStatus, OutputsAnswer, Reason};
 use serde_json::Value;
 
+use super::condition::ConditionBadge;
 use super::problems::Problems;
 use super::run_lines::{Ranked, RunLines};
 use super::setting_rows::SettingRows;
@@ -53,6 +54,7 @@ impl HtmlSafe for Head {}
 struct History {
     head: Head,
     id: WorkspaceId,
+    condition: ConditionBadge,
     current: Option<CurrentView>,
     current_pull_request: Option<Link>,
     lock: LockStatus,
@@ -160,8 +162,10 @@ async fn history(visit: &Visit<'_>, id: &str) -> Result<Answer, Error> {
     let before: Option<RunId> = visit.query.get("before").parse().ok();
     let page = run_list::page(api, caller, &filter, before.as_ref(), RUNS).await?;
     let open = Vec::from_iter(page.runs.iter().filter(|view| !view.run.status.is_terminal()).cloned());
-    let problems = Problems::of(visit, &documents, &open)?;
-    let [Document { lock, known, drift, status, spec, .. }] = documents;
+    let problems = Problems::for_workspace(visit, &documents, &open)?;
+    let [document] = documents;
+    let condition = ConditionBadge::new(&document);
+    let Document { lock, known, drift, status, spec, .. } = document;
     let (lock, current) = (lock.unwrap_or_default(), known.and_then(|known| known.current));
     let can_check = current.is_some() && lock.frozen.is_empty() && caller.may(Action::Propose, Some(&workspace));
     // After a failed apply, its problem has the button.
@@ -187,6 +191,7 @@ async fn history(visit: &Visit<'_>, id: &str) -> Result<Answer, Error> {
         has_drifted: status.is_some_and(|status| status.drift.is_some()),
         approvers: approvers(visit, &workspace).await?,
         id: workspace,
+        condition,
         problems,
         runs: RunLines::new(page.runs.into_iter().map(Ranked::from), &[], api.now),
         older: page.cursor.map(|cursor| visit.query.query_with("before", &cursor)),

@@ -4,15 +4,15 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use askama::Template;
 use askama::filters::HtmlSafe;
-use plangate_base::display::{count, inert};
+use plangate_base::display::inert;
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
 use plangate_control::Error;
-use plangate_page::{Badge, Time};
+use plangate_page::Time;
 use plangate_records::run::Run;
-use plangate_records::run::wording::State;
 use plangate_wire::{Document, LockStatus, WorkspaceStatus};
 
+use super::condition::ConditionBadge;
 use super::drawing::Drawing;
 use super::words::Link;
 use crate::api::{document_list, run_list};
@@ -27,7 +27,7 @@ type Condition = fn(&WorkspaceStatus) -> bool;
 /// The filters: the value in the query, the label, and the condition.
 const FILTERS: [(&str, &str, Condition); 6] = [
     ("failed", "Last apply failed", |status| status.failed_apply.is_some()),
-    ("unapplied", "Never applied", |status| status.last_apply.is_none()),
+    ("unapplied", "Never applied by plangate", |status| status.last_apply.is_none()),
     ("drifted", "Drifted", |status| status.drift.is_some()),
     ("locked", "Locked", |status| status.lock != LockStatus::Free),
     ("frozen", "Frozen", |status| !status.frozen.is_empty()),
@@ -70,12 +70,10 @@ struct Order {
 struct Row {
     link: Link,
     owner: String,
-    last_apply: Option<(RunId, Badge, Time)>,
-    drift: Option<(RunId, Badge)>,
+    condition: ConditionBadge,
+    last_apply: Option<(RunId, Time)>,
+    has_drifted: bool,
     drift_checked: Option<Time>,
-    lock: Option<(RunId, Badge)>,
-    is_frozen: bool,
-    stops: Option<Badge>,
 }
 
 /// The workspaces by name, with their status.
@@ -142,27 +140,12 @@ pub(in crate::console) async fn order(visit: &Visit<'_>) -> Result<Answer, Error
 
 fn row(workspace: &Document, last_apply: Option<&Run>, now: Timestamp) -> Row {
     let status = workspace.status.as_ref();
-    let drift = |status: &WorkspaceStatus| match (&status.drift, &status.failed_check) {
-        (Some(run), _) => Some((run.clone(), Badge::new(State::Waiting, "drifted"))),
-        (None, Some(run)) => Some((run.clone(), Badge::new(State::Failed, "checks fail"))),
-        (None, None) => None,
-    };
-    let lock = |status: &WorkspaceStatus| {
-        let badge = match status.lock {
-            LockStatus::Held => Badge::new(State::Running, "lock held"),
-            other => Badge::new(State::Failed, other.code()),
-        };
-        Some((status.run.clone()?, badge))
-    };
-    let stops = status.map_or(0, |status| status.stops.len() as u64);
     Row {
         link: Link::workspace(&workspace.id, workspace.name()),
         owner: inert(&workspace.owner),
-        last_apply: last_apply.map(|run| (run.id.clone(), Badge::from_run(run), Time::from_now(run.updated_at, now))),
-        drift: status.and_then(drift),
+        last_apply: last_apply.map(|run| (run.id.clone(), Time::from_now(run.updated_at, now))),
+        condition: ConditionBadge::new(workspace),
+        has_drifted: status.is_some_and(|status| status.drift.is_some()),
         drift_checked: status.and_then(|status| status.drift_checked_at).map(|at| Time::from_now(at, now)),
-        lock: status.and_then(lock),
-        is_frozen: status.is_some_and(|status| !status.frozen.is_empty()),
-        stops: (stops > 0).then(|| Badge::new(State::Waiting, count(stops, "stopped change"))),
     }
 }

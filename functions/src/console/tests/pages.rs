@@ -106,7 +106,7 @@ async fn workspaces_are_searched_filtered_and_drawn_in_their_order() {
     }
     let drawing = world.page(&session, "/workspaces/order").await;
     assert!(
-        drawing.contains("payments: a run holds its lock, after Network<")
+        drawing.contains("payments: awaiting approval, after Network<")
             && drawing.matches("class=\"arrow\"").count() == 1,
         "{drawing}"
     );

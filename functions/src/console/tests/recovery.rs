@@ -92,3 +92,23 @@ async fn a_failed_plan_of_a_pull_request_is_in_no_inbox() {
         assert_eq!(world.page(&world.sign_in("bob").await, "/").await.contains(id.as_str()), !is_preview);
     }
 }
+
+#[tokio::test]
+async fn the_list_and_the_page_of_a_workspace_have_the_same_status() {
+    let world = World::new().await;
+    let session = world.sign_in("bob").await;
+    let expect = async |label: &str| {
+        for (place, start) in [("/workspaces", "<tbody>"), ("/workspaces/payments", "<dt>status")] {
+            let page = world.page(&session, place).await;
+            assert!(page.split_once(start).unwrap().1.contains(&format!(">{label}<")), "{label}: {page}");
+        }
+    };
+    expect("never applied").await;
+
+    let run = world.waiting(1, &workspace(), |_| ()).await;
+    expect("awaiting approval").await;
+
+    world.decide_as("bob", &run, "reject", "no").await;
+    expect("stopped change").await;
+    assert_eq!(world.page(&session, "/").await.matches(">needs approval<").count(), 1);
+}

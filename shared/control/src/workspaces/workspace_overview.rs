@@ -15,7 +15,7 @@ use plangate_records::run::drift::Drift;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::{Lock, LockState};
 use plangate_records::run::state_tracker::StateTracker;
-use plangate_wire::{FreezeScope, LastRun, LockStatus, OpenPauseCause, OpenStop, WorkspaceStatus};
+use plangate_wire::{FreezeScope, LastRun, LockStatus, OpenPauseCause, OpenStop, StopKind, WorkspaceStatus};
 use serde::de::DeserializeOwned;
 
 use crate::access::Caller;
@@ -68,7 +68,7 @@ pub(crate) async fn statuses(
 ) -> Result<BTreeMap<WorkspaceId, WorkspaceStatus>, Error> {
     let gate_is_frozen = GlobalFreezeRow::load(store).await?.freeze.frozen.is_some();
     let locks = read(store, workspaces, lock_key).await?;
-    let stuck = held_by_ended_runs(store, &locks).await?;
+    let Holders { statuses: holders, stuck } = holders(store, &locks).await?;
     let last_runs = last_runs(store, workspaces).await?;
     let mut problems = problems(store, workspaces).await?;
     let credentials = RefusedCredentials::load(store).await?;
@@ -107,6 +107,7 @@ pub(crate) async fn statuses(
         let status = WorkspaceStatus {
             lock: state,
             holder_has_ended: (state == LockStatus::Held).then(|| stuck.contains(workspace)),
+            holder_status: holders.get(workspace).copied(),
             run,
             frozen: own.into_iter().chain(gate_is_frozen.then_some(FreezeScope::Gate)).collect(),
             last_run: last_runs.get(workspace).cloned(),
@@ -141,14 +142,44 @@ pub(crate) async fn statuses(
             status.migration = Some(MigrationStatus::Beside);
         }
     }
+    add_failed_upstream_runs(store, &mut found).await?;
     Ok(found)
 }
 
-/// The workspaces whose lock is held by a run that has ended. A run can end between two reads, so such a lock is read again.
-async fn held_by_ended_runs(
+/// Gives each stop that follows from upstream the runs that have not succeeded there.
+async fn add_failed_upstream_runs(
     store: &dyn Store,
-    locks: &BTreeMap<WorkspaceId, Item>,
-) -> Result<BTreeSet<WorkspaceId>, Error> {
+    statuses: &mut BTreeMap<WorkspaceId, WorkspaceStatus>,
+) -> Result<(), Error> {
+    let stops = statuses.values_mut().flat_map(|status| &mut status.stops);
+    let mut stops = Vec::from_iter(stops.filter(|stop| stop.origin.kind == StopKind::Upstream));
+    let unknown =
+        BTreeSet::from_iter(stops.iter().filter(|stop| stop.origin.upstream.is_empty()).map(|stop| stop.run.clone()));
+    let records = read(store, &Vec::from_iter(unknown), run_key).await?;
+    for stop in &mut stops {
+        if let Some(Ok(row)) = records.get(&stop.run).map(RunRow::from_item) {
+            stop.origin.upstream.extend(row.run.after.iter().map(|earlier| earlier.run.clone()));
+        }
+    }
+
+    let upstream = BTreeSet::from_iter(stops.iter().flat_map(|stop| stop.origin.upstream.clone()));
+    let heads = read(store, &Vec::from_iter(upstream), |run| chain_head_key(&Chain::Run(run.clone()))).await?;
+    let has_failed = |status: Status| status.is_terminal() && !matches!(status, Status::Applied | Status::NoChanges);
+    for stop in stops {
+        stop.origin.upstream.retain(|run| heads.get(run).and_then(status_of).is_none_or(has_failed));
+    }
+    Ok(())
+}
+
+/// The runs that hold locks.
+struct Holders {
+    statuses: BTreeMap<WorkspaceId, Status>,
+    /// The workspaces whose holder has ended.
+    stuck: BTreeSet<WorkspaceId>,
+}
+
+/// A run can end between two reads, so a lock whose holder has ended is read again.
+async fn holders(store: &dyn Store, locks: &BTreeMap<WorkspaceId, Item>) -> Result<Holders, Error> {
     let holder = |(workspace, item): (&WorkspaceId, &Item)| match rows::read::<Lock>(item).ok()?.lock {
         LockState::Held { run } => Some((workspace.clone(), run)),
         _ => None,
@@ -158,7 +189,9 @@ async fn held_by_ended_runs(
     held.retain(|one| heads.get(one).and_then(status_of).is_none_or(Status::is_terminal));
     let suspects: Vec<WorkspaceId> = held.iter().map(|(workspace, _)| workspace.clone()).collect();
     let again = read(store, &suspects, lock_key).await?;
-    Ok(again.iter().filter_map(holder).filter(|one| held.contains(one)).map(|(workspace, _)| workspace).collect())
+    let stuck = again.iter().filter_map(holder).filter(|one| held.contains(one)).map(|(workspace, _)| workspace);
+    let statuses = heads.into_iter().filter_map(|((workspace, _), head)| Some((workspace, status_of(&head)?)));
+    Ok(Holders { statuses: statuses.collect(), stuck: stuck.collect() })
 }
 
 /// The head of a run's chain has its status, and is much smaller than the record.
@@ -170,6 +203,8 @@ fn status_of(head: &Item) -> Option<Status> {
 fn open_stops(stops: &Stops, pause: &WorkspacePause, caller: &Caller) -> Vec<OpenStop> {
     let views = stops.open().iter().filter(|stop| !stop.is_corrected()).map(|stop| OpenStop {
         run: stop.run.clone(),
+        pull_request: stop.pull_request.clone(),
+        origin: stop.origin(),
         text: stop.to_string(),
         can_dismiss: Dismissed::Run(stop.run.clone()).permit(caller, stops, pause).is_ok(),
     });
@@ -182,7 +217,13 @@ fn open_causes(stops: &Stops, pause: &WorkspacePause, caller: &Caller) -> Vec<Op
         let name =
             cause.run.clone().map(Dismissed::Run).or(pull_request.as_ref().map(|id| Dismissed::Merge(id.number)));
         let can_dismiss = name.is_some_and(|name| name.permit(caller, stops, pause).is_ok());
-        OpenPauseCause { run: cause.run.clone(), pull_request, text: cause.to_string(), can_dismiss }
+        OpenPauseCause {
+            run: cause.run.clone(),
+            pull_request,
+            origin: cause.origin(),
+            text: cause.to_string(),
+            can_dismiss,
+        }
     });
     views.collect()
 }

@@ -9,6 +9,7 @@ mod ending_stops;
 mod every_step;
 mod false_alarms;
 mod gate;
+mod incidents;
 mod job_roles;
 mod kept_history;
 mod late_findings;

@@ -6,6 +6,7 @@ use std::fmt;
 use plangate_base::ids::{Person, RunId};
 use plangate_base::purpose::PullRequestId;
 use plangate_base::time::Timestamp;
+use plangate_wire::{StopKind, StopOrigin};
 use serde::{Deserialize, Serialize};
 
 /// What has happened to a change.
@@ -72,6 +73,18 @@ impl PauseCause {
             proposers,
             has_older: false,
         }
+    }
+
+    /// What the API says about the event.
+    pub(crate) fn origin(&self) -> StopOrigin {
+        let kind = match self.kind {
+            PauseKind::Rejected => StopKind::Rejected,
+            PauseKind::Canceled => StopKind::Canceled,
+            PauseKind::RolledBack => StopKind::RolledBack,
+            PauseKind::UrgentFix | PauseKind::ApplyFailed | PauseKind::ApplyInterrupted => StopKind::Other,
+        };
+        let rejected_by = (kind == StopKind::Rejected).then(|| self.by.clone());
+        StopOrigin { kind, rejected_by, upstream: Vec::new(), has_older: self.has_older }
     }
 
     /// Whether the merge with this number was canceled, here or upstream.

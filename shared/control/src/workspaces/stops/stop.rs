@@ -10,7 +10,7 @@ use plangate_records::config::grant::Action;
 use plangate_records::failure::{FailureReason, TASK_STOPPED};
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, Run};
-use plangate_wire::Reason;
+use plangate_wire::{Reason, StopKind, StopOrigin};
 use serde::{Deserialize, Serialize};
 
 use crate::access::{Caller, not_permitted};
@@ -163,6 +163,20 @@ impl Stop {
             remaining: None,
             upstream: upstream.filter(|runs| runs.len() <= MAX_UPSTREAM_RUNS).unwrap_or_default(),
         }
+    }
+
+    /// What the API says about its cause. The stop of a run leaves the upstream runs to that run's record.
+    pub(crate) fn origin(&self) -> StopOrigin {
+        let kind = match self.cause {
+            Cause::Rejected => StopKind::Rejected,
+            Cause::Canceled => StopKind::Canceled,
+            Cause::RolledBack => StopKind::RolledBack,
+            Cause::MergeMissesRequirement => StopKind::MissedRequirement,
+            Cause::EarlierRunFailed | Cause::MergeFailedEarlier => StopKind::Upstream,
+            Cause::Interrupted | Cause::UrgentFix => StopKind::Other,
+        };
+        let rejected_by = (kind == StopKind::Rejected).then(|| self.by.clone());
+        StopOrigin { kind, rejected_by, upstream: self.upstream.clone(), has_older: self.has_older }
     }
 
     /// What tells the stop of a merge from others. Its plan does not, because it can be repeated.

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::CommitId;
+use plangate_base::record_format::RecordFormat;
 use plangate_base::types::Kind;
 use plangate_control::access::{Caller, identify_forge};
 use plangate_control::actions::decide::decide;
@@ -21,7 +22,7 @@ use plangate_records::config::DocumentKind;
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Choice, Proposer, Run, Surface};
-use plangate_wire::{DecisionRequest, DocumentPut, FreezeRequest, ProposeRequest, Push};
+use plangate_wire::{DecisionRequest, DocumentPut, FreezeRequest, ProposeRequest, Push, Release};
 use serde_json::{Value, json};
 
 use super::repository::{Host, Method, Resources, account};
@@ -164,6 +165,12 @@ impl Team {
             self.world.put(DocumentKind::Grant, job, grant).await;
         }
         self.has_job_roles = true;
+    }
+
+    /// An upgrade keeps the previous record format, so one seed in five does. Five is independent of the other choices of a seed.
+    pub(super) fn chooses_format(&mut self, seed: u64) {
+        let number = Release::CURRENT.record_format() - u32::from(seed % 5 == 1);
+        self.world.fixture.format = RecordFormat::of_parameter(&number.to_string());
     }
 
     /// Sets fields in the document of a workspace.

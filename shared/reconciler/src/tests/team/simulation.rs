@@ -6,6 +6,7 @@ mod team_of_two;
 
 use std::collections::BTreeSet;
 
+use plangate_base::record_format::RecordFormat;
 use plangate_control::workspaces::stops::Cause;
 use plangate_records::advice::{NextStep, StepKind};
 use plangate_records::config::DocumentKind;
@@ -98,7 +99,11 @@ async fn play(seed: u64, kind: DayKind, withheld: Option<Withheld>) -> Result<us
     let apply = if is_before { "before-merge" } else { "after-merge" };
     let rules = json!({ "apply": apply, "propose_on_merge": on_merge && !is_before, "only": only });
     let mut team = Team::new(rules.clone()).await;
-    team.adds_job_roles().await;
+    team.chooses_format(seed);
+    // Before format 7, all CI jobs share one role.
+    if team.world.fixture.format >= RecordFormat::V7 {
+        team.adds_job_roles().await;
+    }
     let reviewer = json!({ "automatic_approval": is_automatic, "reviewer": { "binding": "rules" } });
     // The simulated job does not see that a revert or an inherited resource affects staging.
     if has_staging && kind != DayKind::WithStacks {

@@ -92,6 +92,7 @@ async fn a_second_person_sees_each_change_of_a_team_of_two_and_nobody_is_stuck()
     let mut by_review = 0;
     for seed in 0..if std::env::var_os("PLANGATE_DEEP").is_some() { 200 } else { 12 } {
         let mut team = Team::new(json!({ "propose_on_merge": true, "reviewer_may_merge": true })).await;
+        team.chooses_format(seed);
         team.configures(1, accepts_reviewed_plans()).await;
         team.is_routine = |(_, name)| name.is_multiple_of(4);
         for person in ["cleo", "dan"] {

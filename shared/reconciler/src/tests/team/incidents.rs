@@ -1,0 +1,138 @@
+//! One incident is one entry of `plangate status`, and one cause is dismissed everywhere.
+
+use plangate_base::ids::RunId;
+use plangate_control::advice::statuses;
+use plangate_control::documents::known_workspace;
+use plangate_records::advice::StepKind;
+use plangate_records::run::Choice;
+use plangate_wire::{
+    CauseName, Document, Hold, Incident, IncidentStep, PlacedProblem, ProblemKind, StopKind, StopOrigin,
+    find_dismissals, find_problems, group_incidents,
+};
+use serde_json::json;
+
+use super::auto_approval::auto_approval;
+use super::gate::{Mishap, STAGING, Team};
+use super::pauses::two_environments;
+use crate::tests::world::{ANA, BOB, DAN, workspace};
+
+impl Team {
+    async fn listed_workspaces(&self, reader: u64) -> Vec<Document> {
+        let store = &self.world.store;
+        let caller = self.caller(reader).await;
+        let mut listed = Vec::new();
+        for (id, status) in statuses(store, &caller, &[workspace(STAGING), workspace(1)]).await.unwrap() {
+            let spec = known_workspace(store, &id).await.unwrap();
+            let fields = json!({
+                "kind": "workspace", "id": id, "namespace": "n", "owner": "o", "etag": "1", "spec": spec, "status": status,
+            });
+            listed.push(serde_json::from_value(fields).unwrap());
+        }
+        listed
+    }
+
+    async fn dismisses_everywhere(&mut self, by: u64, name: &CauseName) {
+        let listed = self.listed_workspaces(by).await;
+        for one in find_dismissals(&problems(&listed), name).unwrap().iter().filter(|one| one.obstacle.is_none()) {
+            self.takes(by, one.ends[0].steps.last().unwrap()).await.unwrap();
+        }
+    }
+
+    async fn stops_and_pauses(&self) -> Vec<(Option<RunId>, StopOrigin)> {
+        self.problems(DAN).await.into_iter().filter_map(|one| Some((one.run, one.origin?))).collect()
+    }
+
+    async fn fails_in_staging(&mut self) {
+        self.mishaps.insert(workspace(STAGING), Mishap::Fails);
+        self.lands(ANA, BOB).await;
+    }
+}
+
+fn problems(listed: &[Document]) -> Vec<PlacedProblem<'_>> {
+    find_problems(listed, &[], None, |_, _| true)
+}
+
+fn only_incident(listed: &[Document]) -> Incident<'_> {
+    let problems = problems(listed);
+    let [incident] = group_incidents(&problems).try_into().unwrap();
+    assert_eq!(incident.problems.len(), problems.len());
+    incident
+}
+
+#[tokio::test]
+async fn an_event_in_staging_is_one_incident_with_one_step_and_one_dismissal() {
+    for (kind, hold, action) in [
+        (ProblemKind::ApplyFailed, Hold::Blocked, StepKind::RollBack),
+        (ProblemKind::MergeCanceled, Hold::NeedsApproval, StepKind::OpenPullRequest),
+        (ProblemKind::MergeRejected, Hold::NeedsApproval, StepKind::OpenPullRequest),
+        (ProblemKind::MergeRolledBack, Hold::NeedsApproval, StepKind::OpenPullRequest),
+        (ProblemKind::MergeExpired, Hold::NeedsApproval, StepKind::Renew),
+    ] {
+        for is_automatic in [true, false] {
+            let mut team = two_environments().await;
+            match kind {
+                ProblemKind::ApplyFailed => team.fails_in_staging().await,
+                ProblemKind::MergeRolledBack => {
+                    team.release_is_auto_approved().await;
+                    team.rolls_back(STAGING).await;
+                    team.webhook(2).await;
+                }
+                _ => {
+                    let run = team.release_waits_in(STAGING).await;
+                    match kind {
+                        ProblemKind::MergeCanceled => team.says(2, ANA, "cancel").await,
+                        ProblemKind::MergeRejected => assert!(team.decides_on(BOB, run, Choice::Reject).await),
+                        _ => team.waits(61).await,
+                    }
+                }
+            }
+            for place in [STAGING, 1] {
+                team.configures(place, auto_approval(is_automatic)).await;
+            }
+
+            let listed = team.listed_workspaces(DAN).await;
+            let incident = only_incident(&listed);
+            assert_eq!((incident.first.problem.kind, incident.hold()), (kind, hold));
+            let IncidentStep::InWorkspace(steps) = incident.next_step() else { panic!("{kind:?}") };
+            assert_eq!(Vec::from_iter(steps.iter().map(|step| step.action)), [action]);
+
+            let stop = incident.problems.iter().find(|one| one.problem.origin.is_some()).unwrap();
+            let name = CauseName::Run(stop.problem.run.clone().unwrap());
+            let before = team.stops_and_pauses().await;
+            team.dismisses_everywhere(ANA, &name).await;
+            assert_eq!(team.stops_and_pauses().await, before, "the author dismisses nothing");
+            team.dismisses_everywhere(DAN, &name).await;
+            assert_eq!(team.stops_and_pauses().await, [], "{kind:?}");
+        }
+    }
+}
+
+#[tokio::test]
+async fn dismissing_a_failed_apply_leaves_the_rejection_of_its_retry() {
+    let mut team = two_environments().await;
+    team.fails_in_staging().await;
+    let of_failure = team.stops_and_pauses().await;
+    let failed = only_incident(&team.listed_workspaces(DAN).await).first.problem.run.unwrap();
+
+    team.says(2, ANA, "apply").await;
+    assert!(team.decides(BOB, Choice::Reject).await);
+    only_incident(&team.listed_workspaces(DAN).await);
+    let mut expected = team.stops_and_pauses().await;
+    expected.retain(|one| !of_failure.contains(one));
+    assert!(expected.iter().any(|(_, origin)| origin.kind == StopKind::Rejected));
+
+    team.dismisses_everywhere(DAN, &CauseName::Run(failed)).await;
+    assert_eq!(team.stops_and_pauses().await, expected);
+}
+
+#[tokio::test]
+async fn a_cancel_after_a_failed_apply_takes_over_its_run_so_both_are_one_cause() {
+    let mut team = two_environments().await;
+    team.fails_in_staging().await;
+    team.says(2, ANA, "cancel").await;
+    let run = only_incident(&team.listed_workspaces(DAN).await).first.problem.run.unwrap();
+    assert!(team.stops_and_pauses().await.iter().all(|(_, origin)| origin.kind != StopKind::Other));
+
+    team.dismisses_everywhere(DAN, &CauseName::Run(run)).await;
+    assert_eq!(team.stops_and_pauses().await, []);
+}
