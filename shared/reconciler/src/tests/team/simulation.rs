@@ -483,7 +483,7 @@ async fn play_days(kind: DayKind, usual_seeds: impl Iterator<Item = u64>) {
 async fn the_simulation_notices_each_protection_that_is_taken_out() {
     let stops = |causes: &'static [Cause], how| (Withheld::Stops(causes), Harm::StoppedUntold(how));
     'protections: for ((withheld, harm), first) in [
-        ((Withheld::Order, Harm::UndoneUntold), 0),
+        ((Withheld::Order, Harm::UndoneUntold), 128),
         ((Withheld::Reservations, Harm::UndoneBeforeItsMerge), 65),
         ((Withheld::Pushers, Harm::OwnCodeApproved), 288),
         (stops(&[Cause::RolledBack], Stopped::RolledBack), 422),
