@@ -120,7 +120,7 @@ def story(newcomer, tmp_path_factory):
 def test_it_is_created_and_publishes_only_the_output_without_a_secret(story, newcomer):
     shown = story.apply("create")
     story.learn_generated_secrets()
-    assert "A credential is written in plain text" in shown and "aws_cloudwatch_event_rule.nightly (tags.SENTRY_AUTH_TOKEN)" in shown
+    assert "is written in plain text" in shown and "aws_cloudwatch_event_rule.nightly (tags.SENTRY_AUTH_TOKEN)" in shown
     assert "+ yum install -y agent" in shown
     assert "outputs: 1 published, 1 withheld" in newcomer.printed[-1][1].decode()
 

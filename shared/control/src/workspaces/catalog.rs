@@ -205,7 +205,7 @@ mod tests {
 
     #[test]
     fn a_cataloged_id_of_a_random_resource_is_neither_shown_nor_found() {
-        let workspace = "ws-01j8m2k7q9v3x5c4b6n8d0f2gh".parse().unwrap();
+        let workspace = "ws-0123456789abcdef".parse().unwrap();
         let ids = |text: &str| {
             let mut search = Search { text: text.to_owned(), found: Found::default(), bytes: 0 };
             search.add(&workspace, [Entry { address: "random_id.a".into(), id: Some("walnut".into()), arn: None }]);

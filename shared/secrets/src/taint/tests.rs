@@ -36,7 +36,7 @@ fn computed_with(modules: &[(&str, &str)], sources: &TaintSources) -> TaintAnaly
 }
 
 impl TaintAnalysis {
-    fn reach(&self, address: &str) -> bool {
+    fn marks(&self, address: &str) -> bool {
         self.places.marker(address).is_some()
     }
 }
@@ -81,7 +81,7 @@ fn a_selected_field_of_a_json_secret_is_a_copy_that_is_searched_for() {
         );
         let found = computed_with(&[("", &text)], &sources);
 
-        assert_eq!([found.reach("c.d"), found.blocks.has_object("c.d")], [fields.is_none(); 2], "{expression}");
+        assert_eq!([found.marks("c.d"), found.blocks.has_object("c.d")], [fields.is_none(); 2], "{expression}");
         assert!(fields.is_none_or(|fields| found.selected_fields(SECRET) == fields), "{expression}");
         // Release 0.4 reads the stored places.
         let stored = serde_json::to_string(&found.places).unwrap();
@@ -111,7 +111,7 @@ resource "terraform_data" "kept" { input = var.secret }
 
 fn is_computed(expression: &str) -> bool {
     let text = format!("{AROUND}\nresource \"a\" \"b\" {{\n value = {expression}\n}}\n");
-    computed(&[("", &text)]).reach("a.b")
+    computed(&[("", &text)]).marks("a.b")
 }
 
 #[test]
@@ -219,7 +219,7 @@ fn a_secret_is_followed_into_modules_and_out_of_them() {
         output "hash" { value = a.b.hash }
         output "name" { value = var.login.name }"#;
     let found = computed(&[("", top), ("module.inner.", inner)]);
-    assert!(found.reach("output.hash") && found.reach(r#"module.inner["a"].a.b"#) && !found.reach("output.name"));
+    assert!(found.marks("output.hash") && found.marks(r#"module.inner["a"].a.b"#) && !found.marks("output.name"));
     assert_eq!(Vec::from_iter(&found.blocks.keyed), ["module.inner.a.user"]);
 }
 
@@ -263,7 +263,7 @@ fn a_copy_by_a_provider_is_followed_unless_the_engine_does_that() {
     ] {
         let text = format!("resource \"db\" \"one\" {{ count = 1 }}\noutput \"a\" {{ value = {expression} }}\n");
         let found = computed_with(&[("", &text)], &copies);
-        assert_eq!(found.reach("output.a"), is_computed, "{expression}");
+        assert_eq!(found.marks("output.a"), is_computed, "{expression}");
         let stored = serde_json::to_string(&found.places).unwrap();
         assert!(
             serde_json::from_str::<ComputedPlaces>(&stored).unwrap() == found.places && !stored.contains("hunter2")
@@ -337,5 +337,5 @@ fn long_chains_wide_trees_and_circles_end_and_lose_nothing() {
         "locals {{\n{locals}chain5000 = local.circle\ncircle = [local.circle, local.tree0]\ntree40 = var.secret\n}}\n\
          output \"a\" {{ value = md5(jsonencode(local.chain0)) }}\n"
     );
-    assert!(computed(&[("", &text)]).reach("output.a"));
+    assert!(computed(&[("", &text)]).marks("output.a"));
 }
