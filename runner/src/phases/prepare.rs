@@ -61,6 +61,7 @@ pub(crate) struct Prepared {
     pub(crate) modules: Configuration,
     /// Where their blocks are written. Only a plan has it.
     pub(crate) source_lines: SourceLines,
+    pub(crate) directory: Option<String>,
     /// The providers that the workspace's bucket had.
     pub(crate) kept: KeptPackages,
     /// The platform of the engine, such as `linux_arm64`.
@@ -106,6 +107,7 @@ impl Prepared {
         }
         let configuration = source.make_ready(dialect, &folder.data())?;
         let modules = source.read_modules(&secret_names, &configuration, dialect)?;
+        let directory = source.planned_directory();
         let source_lines = match order.approved {
             None => source.source_lines(&configuration, dialect)?,
             Some(_) => SourceLines::default(),
@@ -156,6 +158,7 @@ impl Prepared {
             configuration,
             modules,
             source_lines,
+            directory,
             kept,
             platform,
             warnings: EngineWarnings::default(),

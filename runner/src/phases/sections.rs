@@ -47,7 +47,16 @@ pub(crate) fn add(
     let providers = prepared.pinned.versions(&setup.providers);
     let apply_seconds = u32::try_from(context.config.limits.apply_seconds).ok();
     let source_lines = prepared.source_lines.clone();
-    let setup = PlanSetup { providers, warnings, replaced_states, account, apply_seconds, source_lines, ..setup };
+    let setup = PlanSetup {
+        providers,
+        warnings,
+        replaced_states,
+        account,
+        apply_seconds,
+        source_lines,
+        directory: prepared.directory.clone(),
+        ..setup
+    };
     sections.extend(section(SETUP_SECTION, &setup)?);
     if !configuration.programs().is_empty() {
         sections.extend(section(PROGRAMS_SECTION, configuration.programs())?);

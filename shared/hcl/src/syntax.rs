@@ -1,6 +1,7 @@
 //! The abstract syntax tree. It keeps neither comments nor layout.
 
 use std::cmp::Ordering;
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 /// The content of a file or a block.
@@ -105,6 +106,17 @@ pub struct ForExpression {
 }
 
 impl Body {
+    /// Iterates over the lines of the attributes, and of the nested blocks that occur once. Of several, any could be meant.
+    pub fn argument_lines(&self) -> impl Iterator<Item = (&str, usize)> {
+        let attributes = self.attributes.iter().map(|one| (one.key.as_str(), one.line));
+        let nested = self.blocks.iter().map(|one| (one.label().unwrap_or(&one.kind), one.line));
+        let mut lines = BTreeMap::new();
+        for (name, line) in attributes.chain(nested).filter(|(_, line)| *line > 0) {
+            lines.entry(name).and_modify(|known| *known = None).or_insert(Some(line));
+        }
+        lines.into_iter().filter_map(|(name, line)| Some((name, line?)))
+    }
+
     pub fn attribute(&self, key: &str) -> Option<&Attribute> {
         self.attributes.iter().rfind(|attribute| attribute.key == key)
     }

@@ -35,6 +35,8 @@ pub struct PlanSetup {
     /// Where the blocks of the configuration begin.
     #[serde(skip_serializing_if = "SourceLines::is_empty")]
     pub source_lines: SourceLines,
+    /// The planned directory in the repository, if the bundle has kept its path.
+    pub directory: Option<String>,
     /// Present if the configuration can read any file of its repository.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub repository_files: Option<RepositoryFiles>,

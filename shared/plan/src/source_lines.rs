@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use relative_path::RelativePath;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -22,6 +23,15 @@ pub struct SourceLine {
     pub line: usize,
 }
 
+impl SourceLine {
+    /// Puts `directory` before the path. Returns `None` if that leads out of the directory's root.
+    #[must_use]
+    pub fn below(self, directory: &str) -> Option<Self> {
+        let file = RelativePath::new(directory).join_normalized(&self.file);
+        (!file.starts_with("..")).then(|| Self { file: file.into_string(), ..self })
+    }
+}
+
 /// The first line of each block, by its address without instance keys. Paths begin at the planned directory.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(inline)]
@@ -37,6 +47,15 @@ impl SourceLines {
     #[must_use]
     pub fn locate(&self, address: &str) -> Option<&SourceLine> {
         self.entry(&block_of_address(address)).map(|(_, line)| line)
+    }
+
+    /// The line of the argument that `path` begins with, if a runner has recorded it as `BLOCK.ARGUMENT`.
+    #[must_use]
+    pub fn locate_argument(&self, address: &str, path: Option<&str>) -> Option<&SourceLine> {
+        let argument = path.and_then(|path| path.split(['.', '[']).next());
+        argument
+            .and_then(|name| self.0.get(&format!("{}.{name}", block_of_address(address))))
+            .or_else(|| self.locate(address))
     }
 
     /// What locates the first of these `addresses`.

@@ -6,12 +6,19 @@ use std::collections::btree_map::Entry;
 use plangate_plan::source_lines::{SourceLine, SourceLines};
 use plangate_secrets::{Configuration, ModuleFiles};
 
+use crate::configuration::unit::UnitNotes;
 use crate::configuration::working_directory::template_reader;
 use crate::verifying::overrides::Module;
 use crate::{BundleError, CheckedConfiguration, Dialect, VerifiedBundle};
 
 impl VerifiedBundle {
-    /// Finds where the resources and the calls of modules are written, without those inside of downloaded modules.
+    /// Returns the planned directory in the repository, unless the bundle has only that directory.
+    #[must_use]
+    pub fn planned_directory(&self) -> Option<String> {
+        Some(self.tree.planned.clone()).filter(|directory| !directory.is_empty())
+    }
+
+    /// Finds where the resources, their arguments and the calls of modules are written, without those inside of downloaded modules.
     ///
     /// # Errors
     /// A file cannot be read.
@@ -22,6 +29,8 @@ impl VerifiedBundle {
     ) -> Result<SourceLines, BundleError> {
         let is_downloaded =
             |module: &Module| module.dir.split('/').any(|name| name.starts_with('.') && !matches!(name, "." | ".."));
+        // Terragrunt has copied these files into the unit, so the repository does not have them there.
+        let is_unit = UnitNotes::read(&self.tree, &self.limits)?.is_some();
         let mut lines = SourceLines::default();
         let mut by_directory = BTreeMap::new();
         for module in Module::all(self, configuration)?.into_iter().filter(|module| !is_downloaded(module)) {
@@ -37,8 +46,13 @@ impl VerifiedBundle {
                     "module" => "module.",
                     _ => continue,
                 };
-                let line = SourceLine { file: file.path.clone(), line: block.line.max(1) };
-                lines.0.entry(format!("{}{kind}{}", module.prefix, block.labels.join("."))).or_insert(line);
+                let address = format!("{}{kind}{}", module.prefix, block.labels.join("."));
+                let arguments = block.body.argument_lines().filter(|_| kind.is_empty() && !is_unit);
+                let arguments = Vec::from_iter(arguments.map(|(name, line)| (format!("{address}.{name}"), line)));
+                for (name, line) in arguments.into_iter().chain([(address, block.line.max(1))]) {
+                    let (file, line) = if is_unit { ("terragrunt.hcl", 1) } else { (file.path.as_str(), line) };
+                    lines.0.entry(name).or_insert_with(|| SourceLine { file: file.to_owned(), line });
+                }
             }
         }
         Ok(lines)
