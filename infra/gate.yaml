@@ -1017,7 +1017,19 @@ Resources:
           Principal: "*"
           Action: s3:PutObject
           Resource: !Sub "${ExchangeBucket.Arn}/projections/*"
-          Condition: {ArnNotEquals: {aws:PrincipalArn: !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-project"}}
+          Condition: {ArnNotEquals: {aws:PrincipalArn: [!Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-project", !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-guard"]}}
+        - Sid: GuardWritesOnlyJudgements
+          Effect: Deny
+          Principal: "*"
+          Action: s3:PutObject
+          NotResource: !Sub "${ExchangeBucket.Arn}/projections/*.judgement.json"
+          Condition: {ArnEquals: {aws:PrincipalArn: !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-guard"}}
+        - Sid: GuardAloneJudges
+          Effect: Deny
+          Principal: "*"
+          Action: s3:PutObject
+          Resource: !Sub "${ExchangeBucket.Arn}/projections/*.judgement.json"
+          Condition: {ArnNotEquals: {aws:PrincipalArn: !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-guard"}}
         - Sid: ApplyRolesAndConclusionsAloneClaim
           Effect: Deny
           Principal: "*"
@@ -1655,6 +1667,10 @@ Resources:
             Effect: Allow
             Action: s3:GetObject
             Resource: !Sub "${ExchangeBucket.Arn}/projections/*"
+          - Sid: StoreJudgements
+            Effect: Allow
+            Action: s3:PutObject
+            Resource: !Sub "${ExchangeBucket.Arn}/projections/*.judgement.json"
           - Sid: FindRemovedOutputs
             Effect: Allow
             Action: s3:GetObject

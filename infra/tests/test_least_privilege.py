@@ -47,6 +47,7 @@ WILDCARDS = {
     r"\$\{\w+Bucket\.Arn\}/[a-z]+/\*(/[a-z*./]+\.json)?": "objects of one folder: keys hold ids that do not exist yet",
     r"\$\{ExchangeBucket\.Arn\}/waiting/\*/(handover|heartbeat-\*)": "objects of waiting tasks: keys hold ids of runs, and heartbeats their numbers",
     r"\$\{ExchangeBucket\.Arn\}/projections/\*\.uses\.json": "the lists of what plans use, without the redacted plans beside them",
+    r"\$\{ExchangeBucket\.Arn\}/projections/\*\.judgement\.json": "the judgements of all runs, without the redacted plans beside them",
     r"\$\{ArchiveBucket\.Arn\}/\*": "the auditor reads the whole archive",
     r"arn:aws:s3:::\S+/\*(\.tflock|/[a-z*]+\.(json|log))?": "objects of one folder of a workspace: keys hold ids of runs",
     r"arn:aws:logs:\S+:log-group:[^*]+:\*": "the streams of one log group: Lambda and ECS name them",

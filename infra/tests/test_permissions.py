@@ -25,6 +25,7 @@ WRITERS = {
     f"receipts/{OURS}/%/apply.json": {f"plangate-{OURS}-apply"},
     f"documents/{OURS}/%.json": {f"plangate-{OURS}-plan"},
     f"projections/{OURS}/%.json": {"plangate-project"},
+    f"projections/{OURS}/%.judgement.json": {"plangate-guard"},
     f"claims/{OURS}/%": {f"plangate-{OURS}-apply", "plangate-conclude", "plangate-sweep"},
     f"waiting/{OURS}/%/handover": {f"plangate-{OURS}-apply", "plangate-authorize", "plangate-conclude", "plangate-sweep"},
     f"waiting/{OURS}/%/heartbeat-0": {f"plangate-{OURS}-apply"},

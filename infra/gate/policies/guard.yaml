@@ -17,6 +17,10 @@
   Effect: Allow
   Action: s3:GetObject
   Resource: !Sub "${ExchangeBucket.Arn}/projections/*"
+- Sid: StoreJudgements
+  Effect: Allow
+  Action: s3:PutObject
+  Resource: !Sub "${ExchangeBucket.Arn}/projections/*.judgement.json"
 - Sid: FindRemovedOutputs
   Effect: Allow
   Action: s3:GetObject

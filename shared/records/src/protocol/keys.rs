@@ -165,6 +165,12 @@ pub fn planned_uses_key(workspace: &WorkspaceId, run: &RunId) -> String {
     format!("projections/{workspace}/{run}.uses.json")
 }
 
+/// The key of a run's findings and verdicts as people read them. It is beside the projection, because it has some of its values.
+#[must_use]
+pub fn judgement_key(workspace: &WorkspaceId, run: &RunId) -> String {
+    format!("projections/{workspace}/{run}.judgement.json")
+}
+
 /// The key of a phase's log, or of its first part.
 #[must_use]
 pub fn log_key(workspace: &WorkspaceId, run: &RunId, phase: Phase) -> String {
