@@ -70,11 +70,13 @@ ALSO_SAFETY = [
 # Slow Rust tests that guard one feature, as modules or names. `make test` runs all others.
 SLOW_RUST_TESTS = {
     "engines": ["pinned_providers::", "recorded_schemas::"],
+    "policies": ["deposed_objects_lower_no_severity_and_lift_no_forbid_entry_in_the_corpus"],
     "pull-requests": ["the_simulation_notices_each_protection_that_is_taken_out",
                       "no_single_interference_does_harm_while_production_lags", "no_single_interference_does_harm_while_production_keeps_up",
                       "no_pair_of_interferences_does_harm_while_production_lags", "no_pair_of_interferences_does_harm_while_production_keeps_up",
                       "a_pull_request_for_200_workspaces_that_are_far_behind_stays_within_its_requests",
                       "five_hundred_quiet_pull_requests_take_few_requests_and_a_lost_webhook_is_noticed"],
+    "runs": ["all_of_150_findings_are_counted_beyond_each_larger_limit"],
     "repositories": ["same_plan::", "with_a_third_change_no_order_of_steps_loses_a_state_either"],
 }
 

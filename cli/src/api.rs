@@ -99,6 +99,7 @@ impl<'a> Api<'a> {
         let mut view = self.get::<RunAnswer>(&["v1", "runs", run.as_str()], &[])?.run;
         // Control planes before release 0.3 do not do this themselves.
         view.run.failure = view.run.failure.map(PhaseFailure::explained);
+        view.is_for_signer = view.run.approvers().is_some() && !view.run.status.is_terminal();
         Ok(view)
     }
 

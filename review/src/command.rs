@@ -21,7 +21,7 @@ use crate::inputs::PlanInput;
 use crate::judge::{Judge, JudgedPlan, default_policy};
 use crate::output::{json, sarif, text};
 use crate::shared_outputs::SharedOutputs;
-use crate::{acceptance, diagnostics, names, overwrites, rule_messages};
+use crate::{acceptance, diagnostics, names, overwrites, rule_messages, source_map};
 
 /// The exit codes, which [`crate::HELP`] describes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -183,7 +183,7 @@ fn summarize<'a>(judge: &Judge, plan: &'a JudgedPlan, view: &'a ProjectionView<'
     let rules = || if plan.has_ignored_files { Vec::new() } else { judge.accepted(plan) };
     let mut summary = PlanSummary::new(name, view, &plan.records, &plan.redactions, judged, &plan.severities, rules);
     summary.is_routine &= !plan.has_ignored_files;
-    summary.locate(|address, path| plan.sources.locate(address, path));
+    summary.locate(|address, path| plan.sources.locate(address, path), source_map::files_url().as_deref());
     for finding in summary.findings_mut() {
         let checks = finding.subjects.iter().filter_map(|subject| plan.checks.get(&subject.address));
         finding.details.extend(checks.flat_map(|check| check.sentences.iter().cloned()));

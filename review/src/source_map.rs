@@ -51,11 +51,11 @@ impl SourceMap {
                     _ if block.kind == "resource" => block.labels.join("."),
                     _ => format!("{}.{}", block.kind, block.labels.join(".")),
                 };
-                let attributes = block.body.attributes.iter().map(|one| (one.key.clone(), one.line));
-                let nested =
-                    block.body.blocks.iter().map(|one| (one.label().unwrap_or(&one.kind).to_owned(), one.line));
                 let start = SourceLine { file: file.clone(), line: block.line.max(1) };
-                let lines = BlockLines { start, arguments: attributes.chain(nested).collect() };
+                let lines = BlockLines {
+                    start,
+                    arguments: block.body.argument_lines().map(|(name, line)| (name.to_owned(), line)).collect(),
+                };
                 blocks.entry(format!("{prefix}{name}")).or_insert(lines);
             }
         }
@@ -73,12 +73,23 @@ impl SourceMap {
             return calls.next().map(|call| &call.start).or(self.unit.as_ref()).cloned();
         };
 
-        // Of several nested blocks, any could be the cause.
         let name = path.and_then(|path| path.split(['.', '[']).next());
-        let mut arguments = block.arguments.iter().filter(|(key, line)| Some(key.as_str()) == name && *line > 0);
-        let only = arguments.next().filter(|_| arguments.next().is_none());
+        let only = block.arguments.iter().find(|(key, _)| Some(key.as_str()) == name);
         Some(SourceLine { line: only.map_or(block.start.line, |(_, line)| *line), ..block.start.clone() })
     }
+}
+
+/// Returns the URL of the commit that a job of GitHub Actions or GitLab has checked out.
+pub(crate) fn files_url() -> Option<String> {
+    let variable = |name| std::env::var(name).ok().filter(|value| !value.is_empty());
+    let (checkout, url) = match variable("CI_PROJECT_URL") {
+        Some(project) => (variable("CI_PROJECT_DIR")?, format!("{project}/-/blob/{}", variable("CI_COMMIT_SHA")?)),
+        None => {
+            let [server, name, commit] = ["GITHUB_SERVER_URL", "GITHUB_REPOSITORY", "GITHUB_SHA"].map(variable);
+            (variable("GITHUB_WORKSPACE")?, format!("{}/{}/blob/{}", server?, name?, commit?))
+        }
+    };
+    (url.starts_with("https://") && Path::new(&checkout).canonicalize().ok()? == repository_root()).then_some(url)
 }
 
 /// Returns the top of the git repository, or else the current directory.

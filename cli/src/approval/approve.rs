@@ -222,6 +222,7 @@ fn show(api: &Api<'_>, console: &Console, view: &RunView, args: &Approve) -> Res
     if let Some(warning) = state_lock::warning(&view.run, now) {
         console.note(warning.trim_end());
     }
+    console.note(facts::verdict(&summary).trim_end());
     Ok(Shown { digest: projection.digest(), tally: summary.tally() })
 }
 
@@ -249,6 +250,7 @@ fn show_grouped(console: &Console, runs: &[(RunId, VerifiedProjection, RunView)]
 
     let heading = format!("{} awaiting approval", count(runs.len() as u64, "run"));
     console.note(&facts::before_prompt(&heading, &group.facts, clock::now()?, (paint, console.width())));
+    console.note(&format!("\n{}", group.verdict));
     Ok(())
 }
 

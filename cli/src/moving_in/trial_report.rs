@@ -4,7 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_auto_approval::rules;
 use plangate_auto_approval::rules::Circumstances;
-use plangate_findings::Reason;
+use plangate_findings::{Reason, Severity};
+use plangate_overview::Judgement as PlanJudgement;
 use plangate_plan::provider_target::{Setting, common_account};
 use plangate_records::review::verdict::{Judgement, Verdict};
 use plangate_records::rule_sets::{NamedSet, ReviewRules};
@@ -46,6 +47,9 @@ struct TrialReport {
     failures: BTreeMap<String, Vec<String>>,
     /// The runs by the reasons of their findings.
     findings: BTreeMap<String, Vec<String>>,
+    /// The runs by the severities and the headlines of their findings. `None` is an unknown severity.
+    #[serde(skip)]
+    headlines: BTreeMap<(Option<Severity>, String), BTreeSet<String>>,
     /// The runs that each choice of rule sets would have approved.
     auto_approved: BTreeMap<String, Vec<String>>,
 }
@@ -102,6 +106,7 @@ impl TrialReport {
         let view = api.run(&run.id)?;
         let reasons = BTreeSet::from_iter(view.run.findings().iter().map(|finding| finding.reason.as_str()));
         reasons.iter().for_each(|reason| list(&mut self.findings, reason));
+        self.add_headlines(api, &view);
         if reasons.iter().all(|reason| ends_with_first_apply(reason, &view.run)) {
             let plan = projection::fetch(api, &view)?;
             for sets in CHOICES.into_iter().filter(|sets| approves(sets, &view.run, &plan) == Some(true)) {
@@ -109,6 +114,27 @@ impl TrialReport {
             }
         }
         Ok(())
+    }
+
+    fn add_headlines(&mut self, api: &Api<'_>, view: &RunView) {
+        let is_older = view.judgement.is_none() && view.run.findings_total() > 0;
+        let plan = is_older.then(|| projection::fetch(api, view).ok()).flatten();
+        let plan = plan.as_ref().and_then(|plan| plan.view().ok());
+        for finding in PlanJudgement::of_run(&view.run, plan.as_ref(), view.context()).findings() {
+            let key = ((!finding.is_unrated).then_some(finding.severity), finding.headline.clone());
+            self.headlines.entry(key).or_default().insert(view.run.id.to_string());
+        }
+    }
+
+    /// The most severe first, and of those the most frequent.
+    fn headline_rows(&self) -> Vec<Vec<String>> {
+        let mut all = Vec::from_iter(&self.headlines);
+        all.sort_by_key(|((severity, _), runs)| (*severity, std::cmp::Reverse(runs.len())));
+        let rows = all.into_iter().map(|((severity, headline), runs)| {
+            let severity = severity.map_or("unknown", Severity::code).to_owned();
+            vec![severity, runs.len().to_string(), runs.last().cloned().unwrap_or_default(), headline.clone()]
+        });
+        rows.collect()
     }
 
     fn to_text(&self) -> String {
@@ -142,7 +168,7 @@ impl TrialReport {
                 count(plans as u64, "plan")
             ),
             section(&["FAILURE", "PLANS", "LATEST"], by_frequency(&self.failures)),
-            section(&["FINDING", "PLANS", "LATEST"], by_frequency(&self.findings)),
+            section(&["SEVERITY", "PLANS", "LATEST", "FINDING"], self.headline_rows()),
             section(&["RULE SETS", "WOULD AUTO-APPROVE"], shares.collect()),
             "\n`plangate show RUN` explains a failure or a finding.\n".to_owned(),
         ]

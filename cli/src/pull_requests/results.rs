@@ -6,7 +6,7 @@ use std::time::Duration;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::types::Kind;
 use plangate_comment::{PullRequestComment, Section, SectionContent, of_pull_request};
-use plangate_overview::{GroupSummary, RunContext, RunSummary};
+use plangate_overview::{FactKind, GroupSummary, RunContext, RunSummary};
 use plangate_projection::ProjectionView;
 use plangate_records::run::lifecycle::Status;
 use plangate_terminal::sheet::Sheet;
@@ -324,18 +324,25 @@ impl Results<'_> {
         let summaries = Vec::from_iter(planned.filter_map(|(planned, change)| {
             let view = planned.run.as_ref().ok()?;
             // Whoever reads the job's log may not be allowed to see the comparison with other runs.
-            let mut summary =
-                RunSummary::new(&view.run, Some(change.as_ref()?), RunContext { upstream: &[], ..view.context() });
+            let context = RunContext { upstream: &[], directory: Some(&planned.workspace.folder), ..view.context() };
+            let mut summary = RunSummary::new(&view.run, change.as_ref(), context);
+            summary.verdict()?;
             summary.workspace = inert(planned.workspace.name());
             Some(summary)
         }));
         let mut sheet = Sheet::new(paint, facts::LABELS);
         let group = GroupSummary::new(&Vec::from_iter(&summaries));
-        group.facts.iter().filter(|fact| fact.is_prose()).for_each(|fact| sheet.add_fact(fact));
+        group
+            .facts
+            .iter()
+            .filter(|fact| fact.is_prose() || fact.kind == FactKind::Unchecked)
+            .for_each(|fact| sheet.add_fact(fact));
         text += &sheet.into_text();
 
         let untouched = count(self.unaffected.len() as u64, "workspace");
-        text + &format!("{untouched} without a change\n")
+        text += &format!("{untouched} without a change\n");
+        text.extend((!summaries.is_empty()).then(|| format!("{}\n", group.verdict)));
+        text
     }
 
     /// The comment for the pull request.

@@ -57,7 +57,7 @@ pub(crate) fn print_planned(
         print(console, overview, &ChangeArguments::everything(), "\n")?;
     }
     let question = facts::question(&summary, now, (console.paint, console.width()));
-    console.out(&format!("\n{question}\n{}", next_steps(run, projection.digest(), now)))
+    console.out(&format!("\n{question}\n{}{}", next_steps(run, projection.digest(), now), facts::verdict(&summary)))
 }
 
 /// How to decide on a run, and what is in the way of its apply. Empty unless the run waits for approval.

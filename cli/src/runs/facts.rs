@@ -15,6 +15,11 @@ pub(crate) fn question(summary: &RunSummary<'_>, now: Timestamp, screen: (Paint,
     before_prompt(&format!("{}: {}", summary.workspace, summary.tally()), &summary.facts, now, screen)
 }
 
+/// The verdict as the last paragraph, if the run has one.
+pub(crate) fn verdict(summary: &RunSummary<'_>) -> String {
+    summary.verdict().map(|verdict| format!("\n{verdict}\n")).unwrap_or_default()
+}
+
 /// Lays out facts with the findings last, next to the prompt.
 pub(crate) fn before_prompt(
     heading: &str,

@@ -1,10 +1,7 @@
 //! The gravest finding of each run in a list.
 //!
-//! A record has the severities, but only the reason and the place of each finding. The headline needs the redacted plan, which is read
-//! only for runs that await approval or have a critical or high finding.
-//!
-//! A headline in the record would put values into the audit log, and one from the API would make every client wait for
-//! redacted plans.
+//! The API adds it from the stored judgement. An older run has none, so its redacted plan is read if the run awaits approval, or may
+//! have a critical or high finding.
 
 use std::collections::BTreeMap;
 

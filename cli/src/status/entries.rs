@@ -50,13 +50,15 @@ pub(super) struct Entry {
 
 fn finding_as_json<S: Serializer>(finding: &Option<TopFinding>, serializer: S) -> Result<S::Ok, S::Error> {
     let as_json = |top: &TopFinding| {
+        // Programs know four severities, and an unknown one counts as critical.
+        let severity = top.severity().unwrap_or(Severity::Critical);
         // `gravity` has the three levels of release 0.4.
-        let gravity = match top.severity() {
+        let gravity = match severity {
             Severity::Critical | Severity::High => "danger",
             Severity::Medium => "finding",
             Severity::Low => "limit",
         };
-        json!({ "gravity": gravity, "severity": top.severity(), "reason": top.finding.reasons.first(), "text": top.to_fact().text })
+        json!({ "gravity": gravity, "severity": severity, "reason": top.finding.reasons.first(), "text": top.to_fact().text })
     };
     finding.as_ref().map(as_json).serialize(serializer)
 }

@@ -78,18 +78,20 @@ fn a_run_that_waits_for_approval_ends_the_watch_with_what_is_to_be_decided() {
 Plan: 1 to add, 0 to change, 0 to destroy.
 
 {workspace}: 1 to add
-  verdict        1 change was not checked
   creates        terraform_data.greeting
+  redacted       1 change is redacted: terraform_data.greeting (input)
   account        123456789012, unless a provider assumes a role
   proposed by    ana
   expires        2026-11-30 06:00:00 UTC
 
+  unknown        an access setting cannot be reviewed, because it is unknown until apply or redacted: terraform_data.greeting (input)
   NOT CHECKED    terraform_data.greeting will be created
-  redacted       1 change is redacted: terraform_data.greeting (input)
 
 To decide (usually not the proposer):
   plangate approve {run} --projection {digest}
   plangate reject {run} --reason TEXT
+
+No findings. Of 1 resource, 1 was not checked.
 "
         )
     );

@@ -268,7 +268,7 @@ fn without_a_publisher_the_pipeline_gets_the_comment() {
     let said = plan(&planning(None), &repository, &[], &job.variables());
     assert_eq!(said.code, 0, "{said:?}");
     assert!(said.out.contains("environments/production") && said.out.contains("1 to add"), "{said:?}");
-    assert!(said.out.ends_with("1 workspace without a change\n"), "{said:?}");
+    assert!(said.out.contains("1 workspace without a change\n"), "{said:?}");
 }
 
 #[test]

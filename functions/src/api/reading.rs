@@ -13,6 +13,7 @@ use plangate_control::ports::logs::LogPage;
 use plangate_control::ports::objects::log_part_key;
 use plangate_control::pull_requests::merge_status::MergeStatus;
 use plangate_control::runs::confirmations;
+use plangate_control::runs::judgements;
 use plangate_control::runs::phase_logs::PART_LIMIT;
 use plangate_control::runs::projections;
 use plangate_control::table::rows::RunRow;
@@ -81,6 +82,7 @@ pub(crate) async fn run_view(context: &RequestContext<'_>, caller: &Caller, run:
     owners::add_to(context, caller, &mut run).await?;
     run.upstream = upstream_comparisons::find(context.store, &run.run).await?;
     run.upstream.retain(|comparison| caller.may(Action::Read, Some(&comparison.workspace)));
+    run.judgement = judgements::find(context.objects, &run.run).await;
     run.limits = judged_limits(context.store, &run.run).await;
     if run.run.status.is_terminal() {
         run.bundle_purged = purged_bundle(context.store, &run.run.workspace, &run.run.bundle.digest).await?;

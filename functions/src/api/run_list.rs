@@ -2,14 +2,16 @@
 
 use std::collections::BTreeSet;
 
+use futures_util::future::join_all;
 use plangate_base::ids::{Person, RunId, WorkspaceId};
 use plangate_control::access::{Caller, not_permitted};
 use plangate_control::documents;
 use plangate_control::ports::store::MOST_KEYS;
 use plangate_control::runs::confirmations;
+use plangate_control::runs::judgements;
 use plangate_control::runs::run_lists::{self, Content, ListedRun, RunLists, StatusLists};
 use plangate_control::{Error, Refusal};
-use plangate_overview::{RunContext, Severity, TopFinding};
+use plangate_overview::{Judgement, RunContext, Severity};
 use plangate_records::config::grant::Action;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Run, Surface};
@@ -24,6 +26,9 @@ use crate::events::api_gateway::{HttpAnswer, HttpRequest};
 const COMPARED: usize = 10_000;
 /// How many entries the record of a run counts as, because it is that much larger.
 const RECORD: usize = 10;
+/// The same for the headlines of a run, which take a request of their own.
+const HEADLINES: usize = 25;
+const MAX_CONCURRENT_READS: usize = 10;
 /// The most workspaces whose own lists are read. Each costs a request, so a reader of more gets the lists by status.
 const FEW_WORKSPACES: usize = 25;
 
@@ -40,7 +45,7 @@ pub(crate) struct Filter {
     pub(crate) contributor: Option<Person>,
     /// The run has a finding of this severity, or of a higher one.
     pub(crate) severity: Option<Severity>,
-    /// Words in lower case that the message of the run has.
+    /// Words in lower case that the message of the run has, or one of its headlines.
     pub(crate) words: Vec<String>,
 }
 
@@ -84,10 +89,21 @@ impl Filter {
             && self.allows_workspace(&run.workspace, caller)
             && self.allows_proposer(&run.proposer.person, run.proposer.on_behalf_of.as_ref())
             && self.contributor.as_ref().is_none_or(|person| run.proposer.includes(person))
-            && self.allows_message(run)
+            && (self.allows_message(run) || run.findings_total() > 0)
             && self.severity.is_none_or(|least| {
-                TopFinding::new(run, None, RunContext::default()).is_some_and(|top| top.severity() <= least)
+                Judgement::of_run(run, None, RunContext::default()).verdict.worst().is_some_and(|worst| worst <= least)
             })
+    }
+
+    /// For a run that it [allows](Self::allows): whether the message or one headline has the words.
+    async fn has_words(&self, context: &RequestContext<'_>, run: &Run) -> bool {
+        if self.allows_message(run) {
+            return true;
+        }
+        let view = RunView { judgement: judgements::find(context.objects, run).await, ..run.clone().into() };
+        let judgement = judgements::for_list(context.objects, &view).await;
+        let mut headlines = judgement.findings().map(|finding| finding.headline.to_lowercase());
+        headlines.any(|headline| self.words.iter().all(|word| headline.contains(word)))
     }
 
     /// Whether it asks for something that the entries of lists do not have.
@@ -147,7 +163,19 @@ pub(crate) async fn runs(
         None => None,
         Some(text) => Some(text.parse::<RunId>().map_err(|_| invalid("`cursor` is invalid"))?),
     };
-    Ok(HttpAnswer::of(200, &page(context, caller, &filter, before.as_ref(), limit).await?)?)
+    let mut answer = page(context, caller, &filter, before.as_ref(), limit).await?;
+    judgements::add_briefs(
+        context.objects,
+        answer.runs.iter_mut().filter(|view| view.run.findings_total() > 0).collect(),
+    )
+    .await;
+    if let fits @ 1.. = within(&answer.runs, limit)
+        && fits < answer.runs.len()
+    {
+        answer.runs.truncate(fits);
+        answer.cursor = answer.runs.last().map(|view| view.run.id.to_string());
+    }
+    Ok(HttpAnswer::of(200, &answer)?)
 }
 
 /// At most `limit` runs that the caller may read, and that are older than `before`.
@@ -203,8 +231,16 @@ pub(crate) async fn records(
         if listed.is_empty() {
             break;
         }
-        let runs = run_lists::records(context.store, listed).await?;
-        found.extend(runs.into_iter().filter(|run| filter.allows(run, caller)));
+        let mut runs = run_lists::records(context.store, listed).await?;
+        runs.retain(|run| filter.allows(run, caller));
+        compared += HEADLINES * runs.iter().filter(|run| !filter.allows_message(run)).count();
+        let mut matches = Vec::new();
+        for some in runs.chunks(MAX_CONCURRENT_READS) {
+            matches.extend(
+                join_all(Vec::from_iter(some.iter().map(|run| Box::pin(filter.has_words(context, run))))).await,
+            );
+        }
+        found.extend(runs.into_iter().zip(matches).filter_map(|(run, is_match)| is_match.then_some(run)));
     }
     let fits = within(&found, limit);
     if found.len() > fits {

@@ -8,6 +8,7 @@ use plangate_control::Error;
 use plangate_control::background::notices::{self, LeasedNotice, Topic};
 use plangate_control::credentials::{self, Service};
 use plangate_control::documents::{find_workspace, judged_limits};
+use plangate_control::runs::judgements;
 use plangate_control::table::rows::{LockRow, RunRow};
 use plangate_control::waiting::decision::waiting;
 use plangate_control::workspaces::upstream_comparisons;
@@ -83,7 +84,8 @@ impl<C> Notifier<'_, C> {
             let slack = find_workspace(self.store, &comparison.workspace).await?.and_then(|spec| spec.slack);
             upstream.extend(slack.filter(|slack| slack.channel == channel).map(|_| comparison));
         }
-        Ok(Surroundings { waiting, upstream, page, console: self.console.map(|urls| urls.run(&run.id)) })
+        let judgement = judgements::find(self.objects, run).await;
+        Ok(Surroundings { judgement, waiting, upstream, page, console: self.console.map(|urls| urls.run(&run.id)) })
     }
 
     /// If `run` has joined or left the queue, updates the message about the run that it waits for.

@@ -12,6 +12,7 @@ use plangate_control::documents::judged_limits;
 use plangate_control::ports::objects::Objects;
 use plangate_control::ports::page_key::PageKey;
 use plangate_control::ports::store::Store;
+use plangate_control::runs::judgements;
 use plangate_control::runs::page_links::{has_page, open};
 use plangate_control::runs::projections;
 use plangate_control::table::rows::RunRow;
@@ -113,10 +114,15 @@ async fn page(sources: &Sources<'_>, run: &Run, console: Option<&str>) -> Result
     let bytes = projections::read(sources.objects, stored, PROJECTION_LIMIT).await?;
     let change = ProjectionView::parse(&bytes).map_err(projections::invalid)?;
     let limits = judged_limits(sources.store, run).await;
+    let judgement = judgements::find(sources.objects, run).await;
     let waiting = waiting(sources.store, run, sources.now).await?;
 
     // A link is for one run, so the page has no comparison with others.
-    let summary = &RunSummary::new(run, Some(&change), RunContext { limits, waiting, ..RunContext::default() });
+    let summary = &RunSummary::new(
+        run,
+        Some(&change),
+        RunContext { judgement: judgement.as_deref(), limits, waiting, ..RunContext::default() },
+    );
     let part = RunPart { summary, console, at: sources.now };
     let page =
         |overview| Page { heading: run.workspace_name(), run: Some(part), overview, projection: stored.digest }.html();

@@ -70,7 +70,7 @@ pub(crate) fn write(
         notice: ReviewSummary::NOTICE,
         verdict: plans.iter().map(|plan| plan.verdict).fold(best, Verdict::max),
         failure,
-        severities: review.group.severities,
+        severities: review.group.verdict.severities,
         findings: review.group.findings.iter().map(|shared| to_shared_finding(shared, review)).collect(),
         error: errors.first().map(to_error),
         errors: errors.iter().map(to_error).collect(),

@@ -1,23 +1,27 @@
 //! The summary of a run as a pull request may see it, and its rows in Markdown.
 
 use plangate_base::display::{capital, moment_utc, truncate};
-use plangate_findings::ChangeVerdicts;
 use plangate_overview::{
-    Fact, FactKind, Finding, RunContext, RunSummary, SeverityCounts, Weight, brief_verdicts, describe_omitted,
-    settings, severity_sign,
+    Fact, FactKind, Finding, RunContext, RunSummary, VerdictLine, Weight, describe_omitted, settings, severity_sign,
 };
 use plangate_projection::ProjectionView;
 use plangate_wire::RunView;
 
-use crate::markdown::{code, sentences, take_fitting};
+use crate::diffs::fold;
+use crate::markdown::{code, html_code, link, sentences, take_fitting};
 
 /// One finding with many sentences must not displace the others.
 const MAX_DETAIL_CHARS: usize = 3_000;
+const MAX_TITLE_CHARS: usize = 200;
 
 /// Leaves out what the readers of a repository are not known to be allowed to see.
-pub(crate) fn summarize<'a>(view: &'a RunView, plan: Option<&'a ProjectionView<'a>>) -> RunSummary<'a> {
+pub(crate) fn summarize<'a>(
+    view: &'a RunView,
+    plan: Option<&'a ProjectionView<'a>>,
+    directory: Option<&str>,
+) -> RunSummary<'a> {
     let upstream = Vec::from_iter(view.upstream.iter().filter(|comparison| comparison.from_same_repository).cloned());
-    RunSummary::new(&view.run, plan, RunContext { upstream: &upstream, ..view.context() })
+    RunSummary::new(&view.run, plan, RunContext { upstream: &upstream, directory, ..view.context() })
 }
 
 /// Writes as many of the first `facts` as fit into `room`, and then what is missing. Also returns whether nothing is.
@@ -45,8 +49,7 @@ pub(crate) fn fact_row(fact: &Fact) -> String {
         .unwrap_or_default();
     let mut row = format!("- {}{}{place}: {text}", fact.sign(), capital(&fact.label.to_lowercase()));
 
-    let location =
-        Vec::from_iter(workspaces.into_iter().chain((!fact.resources.is_empty()).then(|| code(&fact.resources))));
+    let location = Vec::from_iter(workspaces.into_iter().chain((!fact.resources.is_empty()).then(|| resources(fact))));
     if !location.is_empty() {
         row += &format!(" ({})", location.join(": "));
     }
@@ -62,11 +65,37 @@ pub(crate) fn settings_line(findings: &[Finding]) -> String {
 }
 
 /// Writes a table's cell: `🟠 1 high, 2 not checked`.
-pub(crate) fn findings_cell(severities: SeverityCounts, verdicts: &ChangeVerdicts) -> String {
-    let findings = severities.highest().map(|(highest, _)| format!("{}{severities}", severity_sign(highest)));
-    let others = brief_verdicts(verdicts, findings.is_some());
-    match Vec::from_iter(findings.into_iter().chain(others)).join(", ") {
+pub(crate) fn findings_cell(verdict: VerdictLine) -> String {
+    match verdict.to_brief() {
         text if text.is_empty() => "None".to_owned(),
-        text => capital(&text),
+        text => format!("{}{}", verdict.worst().map_or("", severity_sign), capital(&text)),
     }
+}
+
+/// Whether a fact has a row of its own in the summary.
+pub(crate) fn is_unfolded(fact: &Fact) -> bool {
+    fact.needs_attention() && (fact.kind != FactKind::Comparison || fact.weight == Weight::Danger)
+}
+
+/// Folds the comparisons of workspaces below their result and the rarest difference. Also returns the other folded facts.
+pub(crate) fn fold_comparisons<'f>(facts: impl IntoIterator<Item = &'f Fact>, room: usize) -> (String, Vec<&'f Fact>) {
+    let folded = facts.into_iter().filter(|fact| !is_unfolded(fact));
+    let (comparisons, others): (Vec<_>, _) = folded.partition(|fact| fact.kind == FactKind::Comparison);
+    let Some((first, rest)) = comparisons.split_first() else { return (String::new(), others) };
+
+    let named = [first].into_iter().chain(rest.iter().find(|fact| fact.needs_attention()));
+    let title = Vec::from_iter(named.map(|fact| fact.text.replace('`', ""))).join(". ");
+    (fold(&html_code(&truncate(&title, MAX_TITLE_CHARS)), false, &fitting_rows(&comparisons, room).0), others)
+}
+
+/// Writes the resources, with their files as links.
+fn resources(fact: &Fact) -> String {
+    let pieces =
+        fact.with_links(&fact.resources).into_iter().map(|(text, url)| match (text.strip_suffix(" at "), url) {
+            (_, Some(url)) => link(&code(text), url).unwrap_or_else(|| code(text)),
+            (Some(addresses), None) => format!("{} at ", code(addresses)),
+            (None, None) if text.starts_with([',', ' ']) => sentences(text),
+            (None, None) => code(text),
+        });
+    pieces.collect()
 }

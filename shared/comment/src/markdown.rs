@@ -28,7 +28,7 @@ pub(crate) fn code(text: &str) -> String {
 
 /// A link to a page of plangate. `None` if the address has characters that Markdown can read as something else.
 pub(crate) fn link(text: &str, address: &str) -> Option<String> {
-    let is_plain = address.chars().all(|c| c.is_ascii_alphanumeric() || "-._:/?=&%".contains(c));
+    let is_plain = address.chars().all(|c| c.is_ascii_alphanumeric() || "-._:/?=&%#".contains(c));
     is_plain.then(|| format!("[{text}]({address})"))
 }
 

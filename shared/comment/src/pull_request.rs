@@ -7,7 +7,7 @@ mod table;
 
 use plangate_base::display::{count, inert, moment_utc, truncate};
 use plangate_base::ids::RunId;
-use plangate_overview::{FactKind, GroupSummary, RunSummary};
+use plangate_overview::{FactKind, GroupSummary, RunSummary, VerdictLine};
 use plangate_records::pull_request::CommandAnswer;
 use plangate_records::run::lifecycle::Status;
 
@@ -16,7 +16,7 @@ pub use self::model::{PullRequestComment, Section, SectionContent};
 use self::next_steps::NextSteps;
 use crate::LIMIT;
 use crate::diffs::{diffs, fold};
-use crate::facts::{fact_row, fitting_rows, settings_line, summarize};
+use crate::facts::{fact_row, fitting_rows, fold_comparisons, is_unfolded, settings_line, summarize};
 use crate::markdown::{code, length, link, sentences, take_fitting};
 
 /// The hidden beginning. `ci/propose.py` replaces the comment that begins with its first line. This is also the case for a comment about
@@ -48,14 +48,12 @@ pub fn with_whole_plans(comment: &PullRequestComment<'_>) -> (String, Vec<RunId>
     }));
 
     // The pull request itself shows the commit, and the next step has the expiry.
-    let facts = group
-        .facts
-        .iter()
-        .filter(|fact| !matches!(fact.kind, FactKind::Source | FactKind::Expiry | FactKind::Verdicts));
-    let (alerts, context): (Vec<_>, Vec<_>) =
-        facts.partition(|fact| fact.needs_attention() || fact.kind == FactKind::Highlight);
-    let (alerts, has_all_alerts) = fitting_rows(&alerts, LIMIT / 4);
-    let top = [head(comment, &group), table::write(&entries, LIMIT / 8), alerts].concat();
+    let facts = group.facts.iter().filter(|fact| !matches!(fact.kind, FactKind::Source | FactKind::Expiry));
+    let (comparisons, context) = fold_comparisons(facts.clone(), LIMIT / 16);
+    let (alerts, has_all_alerts) = fitting_rows(&Vec::from_iter(facts.filter(|fact| is_unfolded(fact))), LIMIT / 4);
+    let is_judged = summaries.iter().flatten().map(|summary| summary.verdict().is_some()).min() == Some(true);
+    let verdict = if is_judged { format!("{}\n\n", group.verdict) } else { String::new() };
+    let top = [head(comment, &group), verdict, table::write(&entries, LIMIT / 8), alerts, comparisons].concat();
 
     let steps = NextSteps::new(comment.workspaces);
     let findings = Vec::from_iter(summaries.iter().flatten().flat_map(|summary| summary.findings.iter().cloned()));
@@ -89,7 +87,7 @@ fn summary<'a>(section: &Section<'a>) -> Option<RunSummary<'a>> {
         return None;
     }
 
-    let mut summary = summarize(view, change);
+    let mut summary = summarize(view, change, Some(section.folder));
     summary.workspace = inert(section.name);
     Some(summary)
 }
@@ -97,9 +95,14 @@ fn summary<'a>(section: &Section<'a>) -> Option<RunSummary<'a>> {
 fn head(comment: &PullRequestComment<'_>, group: &GroupSummary) -> String {
     let affected = comment.workspaces.len();
     let workspaces = if affected > 1 { format!(" across {affected} workspaces") } else { String::new() };
-    let findings = group.severities.highest().map(|(severity, number)| count(number, &format!("{severity} finding")));
-    let unchecked = (group.unchecked > 0).then(|| format!("{} not checked", count(group.unchecked, "change")));
-    let findings = findings.or(unchecked).map(|text| format!(": {text}{workspaces}"));
+    let VerdictLine { severities, unrated, resources, .. } = group.verdict;
+    let unrated =
+        (unrated > 0 && severities.critical == 0).then(|| format!("{} of unknown severity", count(unrated, "finding")));
+    let findings = severities.highest().map(|(severity, number)| count(number, &format!("{severity} finding")));
+    let unchecked = resources
+        .filter(|all| all.unchecked > 0)
+        .map(|all| format!("{} not checked", count(all.unchecked, "resource")));
+    let findings = unrated.or(findings).or(unchecked).map(|text| format!(": {text}{workspaces}"));
     let mut text = format!("{MARKER}### plangate{}\n\n", findings.unwrap_or_default());
     let all = affected + comment.unaffected;
     if all > 0 {

@@ -7,7 +7,7 @@ use plangate_overview::{PlanSummary, ReviewSummary};
 
 use crate::LIMIT;
 use crate::diffs::{diffs, fold};
-use crate::facts::{findings_cell, fitting_rows};
+use crate::facts::{findings_cell, fitting_rows, fold_comparisons, is_unfolded};
 use crate::markdown::{cell, code, length, take_fitting};
 
 /// Room for the lines that say what is left out, and for a marker or a heading that a pipeline adds.
@@ -22,12 +22,16 @@ const MAX_OPEN_ROWS: usize = 5;
 pub fn of_review(review: &ReviewSummary<'_>) -> String {
     let mut text = format!("### plangate review: {}\n\n{}", review.verdict(), table(&review.plans));
 
-    let room = LIMIT.saturating_sub(MARGIN + MIN_DIFF_LENGTH + length(&text));
-    let (facts, has_all_facts) = fitting_rows(&Vec::from_iter(&review.group.facts), room);
-    text += &facts;
+    let (comparisons, context) = fold_comparisons(&review.group.facts, LIMIT / 16);
+    let context =
+        if context.is_empty() { String::new() } else { fold("Details", false, &fitting_rows(&context, LIMIT / 16).0) };
+    let room = LIMIT.saturating_sub(MARGIN + MIN_DIFF_LENGTH + length(&text) + length(&comparisons) + length(&context));
+    let (facts, has_all_facts) =
+        fitting_rows(&Vec::from_iter(review.group.facts.iter().filter(|fact| is_unfolded(fact))), room);
+    text += &(facts + &comparisons);
 
-    let diffs = diffs(&review.group.sections, LIMIT.saturating_sub(MARGIN + length(&text)));
-    text += &diffs.text;
+    let diffs = diffs(&review.group.sections, LIMIT.saturating_sub(MARGIN + length(&text) + length(&context)));
+    text += &(diffs.text + &context);
     if !has_all_facts || !diffs.incomplete.is_empty() {
         let part = if diffs.incomplete.is_empty() { "Some findings are" } else { "Parts of the diff are" };
         text += &format!("\n**{part} left out to fit a comment.** The text and `--html` outputs have no such limit.\n");
@@ -39,12 +43,12 @@ fn table(plans: &[PlanSummary<'_>]) -> String {
     let mut sorted = Vec::from_iter(plans.iter().map(|plan| (plan.severities(), plan)));
     sorted.sort_by_key(|(severities, plan)| Reverse((*severities, plan.verdicts.unchecked_total)));
 
-    let rows = sorted.iter().map(|(severities, plan)| {
+    let rows = sorted.iter().map(|(_, plan)| {
         format!(
             "| {} | {} | {} |\n",
             cell(&code(&plan.name)),
             capital(&plan.tally()),
-            findings_cell(*severities, &plan.verdicts)
+            findings_cell(plan.judgement.verdict)
         )
     });
     let (mut rows, missing) = take_fitting(rows, LIMIT / 8);

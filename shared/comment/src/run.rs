@@ -1,13 +1,14 @@
 //! The comment about one run, which a pipeline writes.
 
 use plangate_base::display::{capital, inert};
-use plangate_overview::{Marks, Overview, RunSummary, TextStyle};
+use plangate_overview::{Fact, Marks, Overview, RunSummary, TextStyle};
 use plangate_projection::ProjectionView;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_wire::RunView;
 
 use crate::LIMIT;
+use crate::diffs::fold;
 use crate::facts::{fitting_rows, settings_line, summarize};
 use crate::markdown::{code, fenced, length, link};
 
@@ -25,9 +26,10 @@ fn marker(run: &Run) -> String {
 /// The comment about one run. `change` is the verified projection, if there is one.
 #[must_use]
 pub fn of_run(view: &RunView, change: Option<&ProjectionView<'_>>) -> String {
-    let summary = summarize(view, change);
-    let (facts, has_all_facts) = fitting_rows(&Vec::from_iter(&summary.facts), LIMIT / 2);
-    let head = head(view, &summary, &facts);
+    let summary = summarize(view, change, None);
+    let (alerts, context): (Vec<_>, Vec<_>) = summary.facts.iter().partition(|fact| fact.needs_attention());
+    let (facts, has_all_facts) = fitting_rows(&alerts, LIMIT / 2);
+    let head = head(view, &summary, &facts) + &details(view, &context);
     let RunSummary { overview: Some(overview), findings, .. } = summary else { return bounded(&head, "") };
     let text = overview.text(&TextStyle { marks: Marks::Diff, narrow: true, ..TextStyle::default() });
     let whole = format!("{head}\n{}{}{}", folded(&text), settings_line(&findings), commands(view));
@@ -45,6 +47,7 @@ fn head(view: &RunView, summary: &RunSummary<'_>, facts: &str) -> String {
     if run.projection.is_some() {
         text += &format!("{}\n\n", summary.tally());
     }
+    text.extend(summary.verdict().map(|verdict| format!("{verdict}\n\n")));
     text += facts;
     let mut row = |label: &str, value: &str| text += &format!("- {}: {value}\n", capital(label));
     if let Some(failure) = &run.failure {
@@ -59,11 +62,15 @@ fn head(view: &RunView, summary: &RunSummary<'_>, facts: &str) -> String {
     if let Some(console) = view.console.as_ref().and_then(|url| link("open the run", url)) {
         row("console", &console);
     }
-    row("run", &format!("{}, {}, {}", code(run.id.as_str()), code(run.status.as_str()), run.kind));
-    if let Some(digest) = view.projection_digest() {
-        row("projection", &code(&digest.to_string()));
-    }
     text
+}
+
+fn details(view: &RunView, context: &[&Fact]) -> String {
+    let run = &view.run;
+    let mut text = fitting_rows(context, LIMIT / 8).0;
+    text += &format!("- Run: {}, {}, {}\n", code(run.id.as_str()), code(run.status.as_str()), run.kind);
+    text.extend(view.projection_digest().map(|digest| format!("- Projection: {}\n", code(&digest.to_string()))));
+    fold("Details", false, &text)
 }
 
 /// The change in a block, which is folded if it is long.

@@ -1,6 +1,7 @@
 //! What belongs to a run besides its record: orders, receipts, logs, pages and its end. And lists of runs.
 
 pub mod confirmations;
+pub mod judgements;
 pub(crate) mod open_runs;
 pub mod orders;
 pub mod page_links;

@@ -58,7 +58,29 @@ impl SeverityCounts {
         self.nonzero().map(|(_, count)| count).sum()
     }
 
-    fn nonzero(&self) -> impl Iterator<Item = (Severity, u64)> {
+    /// Adds the findings of `other`.
+    #[must_use]
+    pub fn plus(self, other: Self) -> Self {
+        self.combine(other, u64::saturating_add)
+    }
+
+    /// Returns how many findings of each severity it has more than `other`.
+    #[must_use]
+    pub fn beyond(self, other: Self) -> Self {
+        self.combine(other, u64::saturating_sub)
+    }
+
+    fn combine(self, other: Self, with: fn(u64, u64) -> u64) -> Self {
+        Self {
+            critical: with(self.critical, other.critical),
+            high: with(self.high, other.high),
+            medium: with(self.medium, other.medium),
+            low: with(self.low, other.low),
+        }
+    }
+
+    /// Iterates over the severities that occur, with their counts.
+    pub fn nonzero(self) -> impl Iterator<Item = (Severity, u64)> {
         let counts = [self.critical, self.high, self.medium, self.low];
         Severity::ALL.iter().copied().zip(counts).filter(|(_, count)| *count > 0)
     }

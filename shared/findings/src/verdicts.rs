@@ -36,12 +36,16 @@ impl ChangeVerdicts {
     /// Shortens the list to what a run stores.
     #[must_use]
     pub fn into_record(mut self) -> Self {
-        self.unchecked.truncate(MAX_RECORDED_CHANGES);
-        for text in
-            self.unchecked.iter_mut().flat_map(|place| std::iter::once(&mut place.address).chain(&mut place.path))
-        {
-            *text = plangate_base::display::truncate(text, MAX_CHARS);
-        }
+        self.unchecked = self.unchecked.into_iter().take(MAX_RECORDED_CHANGES).map(ChangePlace::shortened).collect();
         self
+    }
+}
+
+impl ChangePlace {
+    /// Shortens its texts to what a run stores.
+    #[must_use]
+    pub fn shortened(self) -> Self {
+        let shorten = |text: String| plangate_base::display::truncate(&text, MAX_CHARS);
+        Self { address: shorten(self.address), path: self.path.map(shorten) }
     }
 }

@@ -40,7 +40,7 @@ const OWNERS: [(&str, &str, &str); 11] = [
 const VAGUE_NOUNS: [&str; 9] = ["account", "acl", "cluster", "filter", "gateway", "group", "instance", "plan", "vault"];
 
 /// The kind and the name of an object. Both are safe to print.
-#[derive(Debug, Clone, PartialEq, Eq, Hash)]
+#[derive(Debug, Clone, PartialEq, Eq, Hash, serde::Serialize, serde::Deserialize)]
 pub struct ObjectName {
     /// For example `log group`.
     pub noun: String,

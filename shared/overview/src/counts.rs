@@ -36,6 +36,10 @@ impl Tense {
         })
     }
 
+    pub(crate) fn tally(self, counts: ChangeCounts, others: &str) -> String {
+        Vec::from_iter([&self.count(counts), others].into_iter().filter(|part| !part.is_empty())).join(", ")
+    }
+
     const fn choose(self, planned: &'static str, done: &'static str) -> &'static str {
         match self {
             Self::Planned => planned,
@@ -48,8 +52,7 @@ impl Overview {
     /// What happens to how many resources, counted as the engine does: `299 to change, 1 to destroy`.
     #[must_use]
     pub fn tally(&self, tense: Tense) -> String {
-        let others = self.other_counts(tense);
-        Vec::from_iter([tense.count(self.counts), others].into_iter().filter(|part| !part.is_empty())).join(", ")
+        tense.tally(self.counts, &self.other_counts(tense))
     }
 
     /// Counts what the engine's three numbers leave out.

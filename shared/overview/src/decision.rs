@@ -21,11 +21,12 @@ use plangate_records::run::{CancelRecord, Run};
 use crate::counts::Tense;
 use crate::coverage::NOT_COMPARED;
 use crate::fact::{Fact, FactKind, Weight};
-use crate::findings::{Finding, to_facts};
+use crate::findings::to_facts;
 use crate::group::split;
+use crate::judgement::Judgement;
 use crate::model::Overview;
 use crate::notes::HOLDER_UNKNOWN;
-use crate::{apply_warnings, plan_facts, readers};
+use crate::{apply_warnings, plan_facts, readers, unchecked};
 
 /// How many of the people who can sign are named, and how many accounts.
 const NAMED: usize = 10;
@@ -44,14 +45,14 @@ pub struct Waiting {
 /// The facts of a decision about `run`, in the order in which people need them: what is lost or dangerous, what else changes,
 /// where, who and why, and what a decision means.
 #[must_use]
-pub fn facts(run: &Run, overview: Option<&Overview>, findings: &[Finding], waiting: Waiting) -> Vec<Fact> {
+pub fn facts(run: &Run, overview: Option<&Overview>, judgement: &Judgement, waiting: Waiting) -> Vec<Fact> {
     let urgent = |reason: &Message| Fact::new("urgent", inert(reason.subject()), Weight::Danger);
     let mut facts = Vec::from_iter(run.guardrails.iter().flat_map(|outcome| &outcome.forbid).map(Fact::from));
     facts.extend(partial(run));
     facts.extend(run.urgent().map(urgent));
     let can_plan_again = !matches!(run.status, Status::Applying | Status::Applied);
-    facts.extend(overview.into_iter().flat_map(|overview| plan_facts::unreviewable(overview, can_plan_again)));
-    facts.extend(dangers(run, overview, findings));
+    facts.extend(judgement.warnings.unreviewable(can_plan_again));
+    facts.extend(dangers(run, judgement));
     facts.extend(apply_warnings::facts(run));
     facts.extend(run.guardrails.iter().flat_map(|outcome| Fact::from_rule_warnings(&outcome.rule_warnings)));
     facts.extend(run.cancel.as_ref().map(canceled));
@@ -61,8 +62,11 @@ pub fn facts(run: &Run, overview: Option<&Overview>, findings: &[Finding], waiti
     facts.extend(accounts(run));
     facts.extend(layers(run));
     facts.extend(new_versions(run));
-    facts
-        .extend(run.engine_warnings.as_ref().map(|all| Fact::new("warnings", inert(&all.to_string()), Weight::Notice)));
+    facts.extend(
+        run.engine_warnings
+            .as_ref()
+            .map(|all| Fact::new("warnings", inert(&all.to_string()), Weight::Notice).with_kind(FactKind::Background)),
+    );
     if run.repository_files == Some(RepositoryFiles::Omitted) {
         facts.push(Fact::new("files", RepositoryFiles::OMITTED.to_owned(), Weight::Notice));
     }
@@ -75,13 +79,17 @@ pub fn facts(run: &Run, overview: Option<&Overview>, findings: &[Finding], waiti
     }
     facts.extend(people(run));
     facts.extend(consequences(run, waiting));
+    unchecked::drop_repeated_highlights(&mut facts);
     facts
 }
 
 /// What is lost, and what the rules have found.
-fn dangers(run: &Run, overview: Option<&Overview>, findings: &[Finding]) -> Vec<Fact> {
-    let mut facts = to_facts(findings.iter().map(|finding| (finding.clone(), String::new())).collect());
-    let more = run.unrecorded_findings();
+fn dangers(run: &Run, judgement: &Judgement) -> Vec<Fact> {
+    let mut facts = to_facts(judgement.effects.iter().map(|finding| (finding.clone(), String::new())).collect());
+    facts.extend(Judgement::omitted_facts(judgement.omitted));
+    facts.extend(unchecked::to_facts(&judgement.unchecked, judgement.more_unchecked));
+    // A stored judgement has counted the findings before they were cut.
+    let more = if judgement.projection.is_some() { 0 } else { run.unrecorded_findings() };
     facts.extend(
         (more > 0).then(|| Fact::new("findings", format!("{more} more findings are not shown"), Weight::Notice)),
     );
@@ -104,9 +112,9 @@ fn dangers(run: &Run, overview: Option<&Overview>, findings: &[Finding]) -> Vec<
     }
     if let Some(readers) = &run.readers {
         let weight = if readers.effect == ReaderEffect::Removed { Weight::Danger } else { Weight::Notice };
-        facts.push(Fact::new("readers", readers::in_words(readers), weight));
+        facts.push(Fact::new("readers", readers::in_words(readers), weight).with_kind(FactKind::Background));
     }
-    facts.extend(overview.and_then(plan_facts::instance_refresh));
+    facts.extend(judgement.warnings.instance_refresh());
     facts
 }
 
@@ -356,7 +364,7 @@ fn new_versions(run: &Run) -> Option<Fact> {
         Some(inert(&format!("{} {}", name.unwrap_or(&one.provider), one.change()?)))
     });
     let text = Vec::from_iter(changes).join("; ");
-    (!text.is_empty()).then(|| Fact::new("providers", text, Weight::Notice))
+    (!text.is_empty()).then(|| Fact::new("providers", text, Weight::Notice).with_kind(FactKind::Background))
 }
 
 /// Where an apply acts: one fact for all providers with the same account, role and region, those with another role first.

@@ -25,8 +25,8 @@ pub enum FactKind {
     Finding(Severity),
     /// Changes that are neither a finding nor routine.
     Unchecked,
-    /// How many changes are routine, and how many were not checked.
-    Verdicts,
+    /// Something that is good to know, and no part of the summary.
+    Background,
     /// An entry of the policy's `forbid` matches, or may.
     Forbidden,
     /// A custom rule warns.
@@ -72,6 +72,8 @@ pub struct Fact {
     pub resources: String,
     /// The whole addresses of a finding, the main one first, for links to the diff.
     pub addresses: Vec<String>,
+    /// The files and lines in `resources` that have a URL, in their order.
+    pub links: Vec<(String, String)>,
     /// Further sentences, with names in backticks.
     pub detail: String,
     /// The workspaces that it holds for, in a summary of several runs.
@@ -95,6 +97,7 @@ impl Fact {
             text: text.into(),
             resources: String::new(),
             addresses: Vec::new(),
+            links: Vec::new(),
             detail: String::new(),
             workspaces: String::new(),
             finding_count: 0,
@@ -123,10 +126,14 @@ impl Fact {
         matches!(self.kind, FactKind::Finding(_))
     }
 
-    /// Whether it is more than the context of the run, and so must not be folded away.
+    /// Whether it belongs to the summary, and so must not be folded away.
     #[must_use]
     pub fn needs_attention(&self) -> bool {
-        self.weight != Weight::Plain || self.is_prose()
+        match self.kind {
+            FactKind::Background => self.weight == Weight::Danger,
+            FactKind::Comparison => self.weight != Weight::Plain,
+            _ => self.weight != Weight::Plain || self.is_prose(),
+        }
     }
 
     /// Whether the text is a sentence with names in backticks. Other texts are shown exactly as they are.
@@ -151,6 +158,24 @@ impl Fact {
             (workspaces, "") => format!("in {workspaces}"),
             (workspaces, resources) => format!("in {workspaces}: {resources}"),
         }
+    }
+
+    /// Splits `text`, which has some of `resources`, into pieces with and without a URL.
+    #[must_use]
+    pub fn with_links<'f>(&'f self, mut text: &'f str) -> Vec<(&'f str, Option<&'f str>)> {
+        let mut pieces = Vec::new();
+        for (place, url) in &self.links {
+            let is_whole = |(before, after): &(&str, &str)| {
+                (before.is_empty() || before.ends_with(' ')) && !after.starts_with(|c: char| c.is_ascii_digit())
+            };
+            if let Some((before, after)) = text.split_once(place.as_str()).filter(is_whole) {
+                pieces.extend([(before, None), (place.as_str(), Some(url.as_str()))]);
+                text = after;
+            }
+        }
+        pieces.push((text, None));
+        pieces.retain(|(text, _)| !text.is_empty());
+        pieces
     }
 
     /// The sign before the label, with a space, for interfaces without colored text.

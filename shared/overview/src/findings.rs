@@ -94,12 +94,12 @@ pub(crate) fn to_facts(findings: Vec<(Finding, String)>) -> Vec<Fact> {
     let (kept, folded): (Vec<_>, Vec<_>) = findings.into_iter().partition(|one| {
         let count = seen.entry(kind(one)).or_default();
         *count += 1;
-        one.0.severity <= Severity::High || *count <= MAX_SIMILAR_FINDINGS
+        one.0.severity <= Severity::High || one.0.is_unverified || *count <= MAX_SIMILAR_FINDINGS
     });
 
     let rows = kept.into_iter().map(|one| vec![one]).chain(split(folded, kind)).filter_map(|similar| {
         let (findings, mut workspaces): (Vec<_>, Vec<_>) = similar.into_iter().unzip();
-        let finding_count = findings.iter().filter(|finding| finding.is_recorded()).count() as u64;
+        let finding_count = severities(findings.iter().filter(|finding| finding.is_recorded())).total();
         let finding = Finding::summarize(findings)?;
         Some((finding.severity, Fact { workspaces: workspaces.pop()?, finding_count, ..finding.to_fact() }))
     });
@@ -108,15 +108,15 @@ pub(crate) fn to_facts(findings: Vec<(Finding, String)>) -> Vec<Fact> {
     rows.into_iter().map(|(_, fact)| fact).collect()
 }
 
-/// Counts findings by severity.
+/// Counts the findings whose severity is known.
 #[must_use]
-pub fn severities(findings: &[Finding]) -> SeverityCounts {
-    findings.iter().map(|finding| finding.severity).collect()
+pub fn severities<'f>(findings: impl IntoIterator<Item = &'f Finding>) -> SeverityCounts {
+    findings.into_iter().filter(|finding| !finding.is_unrated).map(|finding| finding.severity).collect()
 }
 
 /// Lists the policy settings behind findings: `protect, max_changes.total`.
 #[must_use]
 pub fn settings(findings: &[Finding]) -> Option<String> {
-    let names = model::distinct(findings.iter().flat_map(|finding| &finding.settings).copied());
+    let names = model::distinct(findings.iter().flat_map(|finding| &finding.settings).cloned());
     (!names.is_empty()).then(|| names.join(", "))
 }

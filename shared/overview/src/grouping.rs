@@ -1,9 +1,9 @@
 //! Shows what the plans of several workspaces have in common once.
 //!
 //! 1. [`crate::items`] cuts each plan into items, such as a resource or an output, and takes the values out of them.
-//! 2. [`shared`] finds equal items by hashing, so the work grows with the total size of the plans.
+//! 2. [`shared`] finds the equal items of plans that share addresses by hashing, so the work grows with the total size of the plans.
 //! 3. [`sections`] puts the items that the same workspaces have into one diff, with a table of the values that differ.
-//! 4. [`differences`] names what is unusual, for the first screen.
+//! 4. [`differences`] names what is unusual.
 //!
 //! Only the text that a reader sees is compared. Two redacted or unknown values look equal, which proves nothing.
 
@@ -18,11 +18,13 @@ use std::cmp::Reverse;
 use plangate_findings::{Severity, SeverityCounts};
 
 use crate::fact::{Fact, FactKind};
-use crate::findings::{Finding, to_facts};
+use crate::findings::{Finding, severities, to_facts};
 use crate::group::split;
+use crate::judgement::Judgement;
 use crate::plan_summary::PlanSummary;
 use crate::run_summary::RunSummary;
 use crate::unchecked::{self, UncheckedChange};
+use crate::verdict_line::VerdictLine;
 use input::GroupInput;
 pub use sections::{DiffSection, ValueRow, ValueTable};
 use workspace_names::WorkspaceNames;
@@ -36,12 +38,8 @@ pub struct GroupSummary {
     pub facts: Vec<Fact>,
     /// All findings, the most severe first. One that several workspaces share is listed once.
     pub findings: Vec<SharedFinding>,
-    /// The numbers of these findings.
-    pub severities: SeverityCounts,
-    /// The number of changes that were not checked, in all plans together.
-    pub unchecked: u64,
-    /// The same for routine changes.
-    pub routine: u64,
+    /// The verdict on all plans together, which counts a shared finding once too.
+    pub verdict: VerdictLine,
     /// The diffs, which together contain every change of every available plan.
     pub sections: Vec<DiffSection>,
     /// The positions of the runs whose change is not the common one.
@@ -70,46 +68,57 @@ impl GroupSummary {
 
     fn from_inputs(runs: &[GroupInput<'_>]) -> Self {
         let names = WorkspaceNames::new(runs.iter().map(|run| run.workspace).collect());
-        let items = shared::collect(runs);
-        let differences = differences::find(&items, runs, &names);
+        let mut items = Vec::new();
+        let mut differences = differences::Differences::default();
+        for positions in input::related(runs) {
+            let shared = shared::collect(runs, &positions);
+            let found = differences::find(&shared, runs, positions, &names);
+            differences.facts.extend(found.facts);
+            differences.outliers.extend(found.outliers);
+            items.extend(shared);
+        }
+        differences.outliers.sort_unstable();
         let sections = sections::build(&items, &differences.outliers, &names);
 
         let findings = merged_findings(runs);
         let recorded = findings.iter().filter(|merged| merged.finding.is_recorded());
         let recorded = Vec::from_iter(recorded.cloned());
-        let severities = recorded.iter().map(|merged| merged.finding.severity).collect();
+        let judgements = || runs.iter().map(|run| run.judgement);
+        let unlisted = judgements().map(|one| one.verdict.severities.beyond(severities(one.findings())));
+        let all = unlisted.fold(severities(recorded.iter().map(|merged| &merged.finding)), SeverityCounts::plus);
+        let verdict = VerdictLine::sum(judgements().map(|one| &one.verdict), all);
+        let omitted = judgements().map(|one| one.omitted).fold(SeverityCounts::default(), SeverityCounts::plus);
 
         let workspaces =
             |at: &[usize]| if runs.len() > 1 { names.list(at, MAX_NAMED_WORKSPACES) } else { String::new() };
         let mut facts =
             to_facts(findings.into_iter().map(|merged| (merged.finding, workspaces(&merged.runs))).collect());
+        facts.extend(Judgement::omitted_facts(omitted));
         facts.extend(differences.facts);
         facts.extend(merged_unchecked(runs, workspaces));
         facts.extend(merged_facts(runs, &names));
         unchecked::drop_repeated_highlights(&mut facts);
         facts.sort_by_key(position);
 
-        let unchecked = runs.iter().map(|run| run.verdicts.unchecked_total).sum();
-        let routine = runs.iter().map(|run| run.verdicts.routine).sum();
-        Self { facts, findings: recorded, severities, unchecked, routine, sections, outliers: differences.outliers }
+        Self { facts, findings: recorded, verdict, sections, outliers: differences.outliers }
     }
 }
 
-/// A difference between workspaces comes before the findings that only need a look.
-fn position(fact: &Fact) -> u8 {
+fn position(fact: &Fact) -> (u8, Option<Severity>) {
     match fact.kind {
-        FactKind::Forbidden | FactKind::Partial | FactKind::Unreviewable => 0,
-        FactKind::Finding(Severity::Critical | Severity::High) => 1,
-        FactKind::Comparison => 2,
-        FactKind::Finding(_) => 3,
-        _ if fact.needs_attention() => 4,
-        _ => 5,
+        FactKind::Forbidden | FactKind::Partial | FactKind::Unreviewable => (0, None),
+        FactKind::Finding(severity) => (1, Some(severity)),
+        _ if fact.needs_attention() => (2, None),
+        _ => (3, None),
     }
 }
 
 /// Within a severity, the finding of the fewest workspaces comes first.
 fn merged_findings(runs: &[GroupInput<'_>]) -> Vec<SharedFinding> {
-    let all = runs.iter().enumerate().flat_map(|(index, run)| run.effects.iter().map(move |one| (index, one.clone())));
+    let all = runs
+        .iter()
+        .enumerate()
+        .flat_map(|(index, run)| run.judgement.effects.iter().map(move |one| (index, one.clone())));
     // With other addresses, the row would claim resources for workspaces that do not have them.
     let mut equal = split(all.collect(), |(_, finding)| (finding.merge_key(), finding.resources.clone()));
     equal.sort_by_key(|same| (same.first().map(|(_, finding)| finding.severity), same.len()));
@@ -122,7 +131,10 @@ fn merged_findings(runs: &[GroupInput<'_>]) -> Vec<SharedFinding> {
 }
 
 fn merged_unchecked(runs: &[GroupInput<'_>], workspaces: impl Fn(&[usize]) -> String) -> Vec<Fact> {
-    let all = runs.iter().enumerate().flat_map(|(index, run)| run.unchecked.iter().map(move |change| (index, change)));
+    let all = runs
+        .iter()
+        .enumerate()
+        .flat_map(|(index, run)| run.judgement.unchecked.iter().map(move |change| (index, change)));
     let mut equal = split(all.collect(), |&(_, change)| &change.place);
     equal.sort_by_key(|same| (same.first().map(|(_, change)| change.place.path.is_none()), same.len()));
 
@@ -130,7 +142,7 @@ fn merged_unchecked(runs: &[GroupInput<'_>], workspaces: impl Fn(&[usize]) -> St
         let (positions, changes): (Vec<_>, Vec<_>) = same.into_iter().unzip();
         UncheckedChange::merge(&changes, workspaces(&positions))
     });
-    let unlisted = runs.iter().map(|run| run.verdicts.unchecked_total.saturating_sub(run.unchecked.len() as u64));
+    let unlisted = runs.iter().map(|run| run.judgement.more_unchecked);
     unchecked::to_facts(&Vec::from_iter(merged), unlisted.sum())
 }
 

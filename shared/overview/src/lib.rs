@@ -1,8 +1,8 @@
 //! What people read of a change. The terminal, Slack, comments, pages and the console only lay it out.
 //!
 //! - [`Overview`] is the diff of one redacted plan. Resources with the same change are one group.
-//! - [`RunSummary`] adds the [`Finding`]s and the context of a run, as rows of a first screen ([`Fact`]).
-//! - [`PlanVerdicts`] says of each change whether it is a finding, routine, or not checked.
+//! - [`Judgement`] has its [`Finding`]s, and says of each resource whether it has one, is routine, or was not checked.
+//! - [`RunSummary`] adds the context of a run, as rows of a first screen ([`Fact`]).
 //! - [`PlanSummary`] is the summary of a plan that belongs to no run.
 //! - [`GroupSummary`] shows what the runs of several workspaces have in common once.
 //!
@@ -13,7 +13,7 @@
 //! }
 //! ```
 //!
-//! The only inputs are run records and redacted plans, and all text is [`inert`](plangate_base::display::inert).
+//! The only inputs are run records, redacted plans and their judgements, and all text is [`inert`](plangate_base::display::inert).
 
 mod apply_warnings;
 mod compare;
@@ -30,6 +30,7 @@ mod hidden;
 mod highlights;
 mod instance_refresh;
 mod items;
+mod judgement;
 mod losses;
 mod members;
 mod model;
@@ -43,20 +44,24 @@ mod redaction_notes;
 mod replacement;
 mod resource;
 mod review_summary;
+mod run_context;
 mod run_summary;
+mod source_links;
 mod text;
 mod top_finding;
 mod unchecked;
 mod unreadable;
 mod unreviewable;
 mod upstream;
+mod verdict_line;
 mod verdicts;
 
 use plangate_base::parallel;
 use plangate_findings::FindingRecord;
 use plangate_guardrails::objects::moved_blocks;
 use plangate_guardrails::unknown_values::UnknownValues;
-use plangate_projection::ProjectionView;
+use plangate_plan::value::Value;
+use plangate_projection::{ProjectionView, ResourceChange};
 use plangate_records::run::Run;
 
 pub use counts::{Tense, summary};
@@ -67,6 +72,7 @@ pub use findings::{
     Finding, FindingId, Judged, KnownSeverity, SourceLine, Subject, explain, explain_all, finding, settings, severities,
 };
 pub use grouping::{DiffSection, GroupSummary, SharedFinding, ValueRow, ValueTable};
+pub use judgement::{Judgement, MAX_JUDGEMENT_BYTES};
 pub use model::{
     Content, Effect, Folded, Group, InstanceRefresh, Invocation, Line, Mark, Member, Overview, Row, Unreadable,
 };
@@ -75,12 +81,13 @@ pub use plangate_findings::{Severity, SeverityCounts};
 pub use plangate_guardrails::revisions::is_revision;
 pub use redaction_notes::redaction_notes;
 pub use review_summary::ReviewSummary;
-pub use run_summary::{RunContext, RunSummary, explain_run};
+pub use run_context::RunContext;
+pub use run_summary::RunSummary;
 pub use text::{Marks, TextStyle};
 pub use top_finding::TopFinding;
-pub use unchecked::brief_verdicts;
 pub use unreviewable::UnreviewableWarning;
 pub use upstream::{already_followed, upstream_differences};
+pub use verdict_line::{VerdictCounts, VerdictLine};
 pub use verdicts::{PlanVerdicts, Verdict};
 
 impl Overview {
@@ -99,8 +106,17 @@ impl Overview {
     /// The overview of a projection. What a finding is about has a line of its own.
     #[must_use]
     pub fn with_findings(view: &ProjectionView<'_>, findings: &[FindingRecord]) -> Self {
+        Self::of_some(view, findings, |_| true)
+    }
+
+    /// The same, in which only some resources have a diff.
+    fn of_some(
+        view: &ProjectionView<'_>,
+        findings: &[FindingRecord],
+        is_wanted: impl Fn(&ResourceChange<'_, Value<'_>>) -> bool,
+    ) -> Self {
         let plan = &view.plan;
-        let planned = resource::all_planned(view, findings);
+        let planned = resource::some_planned(view, findings, is_wanted);
         let gaps = || (unreadable::rank(&view.redacted_changes()).collect(), UnknownValues::from_plan(view));
         let (groups, (unreadable, unknown)) = parallel::join(planned.len(), || group::group(planned.into_iter()), gaps);
         Self {

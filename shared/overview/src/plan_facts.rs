@@ -2,27 +2,64 @@
 
 use std::collections::HashSet;
 
+use serde::{Deserialize, Serialize};
+
 use crate::compare::top;
 use crate::counts::Tense;
 use crate::fact::{Fact, FactKind, Weight};
-use crate::findings::Explanation;
+use crate::findings::{Explanation, Finding};
 use crate::model::{Effect, Overview};
 use crate::places::{attribute_place, list_places};
+use crate::unreviewable::UnreviewableWarning;
 
-/// The access changes that are redacted or unknown until apply.
-pub(crate) fn unreviewable(overview: &Overview, can_plan_again: bool) -> Vec<Fact> {
-    let redacted = overview.unreadable_access().map(|text| Fact::new("redacted", text, Weight::Danger));
-    let mut facts = Vec::from_iter(redacted.map(|fact| fact.with_kind(FactKind::Unreviewable)));
-
-    if let Some(warning) = overview.unreviewable_warning() {
-        let [headline, remedy] = warning.to_facts();
-        facts.push(headline);
-        facts.extend(can_plan_again.then_some(remedy));
-    }
-    facts
+/// What a reader has to know of a plan, even without its diff.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct PlanWarnings {
+    redacted_access: Option<String>,
+    unknown_definitions: Option<UnreviewableWarning>,
+    unknown_settings: Option<String>,
+    instance_refresh: Option<String>,
 }
 
-/// The addresses and paths that [`unreviewable`] names.
+impl PlanWarnings {
+    pub(crate) fn new(overview: &Overview, explanation: &Explanation) -> Self {
+        Self {
+            redacted_access: overview.unreadable_access(),
+            unknown_definitions: overview.unreviewable_warning(),
+            unknown_settings: other_unreviewable(overview, explanation),
+            instance_refresh: overview.instance_refresh(),
+        }
+    }
+
+    /// The access changes that are redacted or unknown until apply.
+    pub(crate) fn unreviewable(&self, can_plan_again: bool) -> Vec<Fact> {
+        let row = |label, text: &String, weight| Fact::new(label, text, weight).with_kind(FactKind::Unreviewable);
+        let mut facts = Vec::from_iter(self.redacted_access.iter().map(|text| row("redacted", text, Weight::Danger)));
+        if let Some(warning) = &self.unknown_definitions {
+            let [headline, remedy] = warning.to_facts();
+            facts.push(headline);
+            facts.extend(can_plan_again.then_some(remedy));
+        }
+        facts.extend(self.unknown_settings.iter().map(|text| row("unknown", text, Weight::Notice)));
+        facts
+    }
+
+    pub(crate) fn instance_refresh(&self) -> Option<Fact> {
+        Some(
+            Fact::new("instances", self.instance_refresh.as_ref()?, Weight::Notice)
+                .with_kind(FactKind::InstanceRefresh),
+        )
+    }
+
+    pub(crate) fn texts_mut(&mut self) -> impl Iterator<Item = &mut String> {
+        let Self { redacted_access, unknown_definitions, unknown_settings, instance_refresh } = self;
+        let definitions = unknown_definitions.iter_mut().flat_map(|one| [&mut one.headline, &mut one.remedy]);
+        [redacted_access, unknown_settings, instance_refresh].into_iter().flatten().chain(definitions)
+    }
+}
+
+/// The addresses and paths of the policies, network rules and container definitions that cannot be reviewed.
 pub(crate) fn unreviewable_definitions(overview: &Overview) -> impl Iterator<Item = (&str, &str)> {
     let redacted = overview.unreadable.iter().filter(|one| one.is_access);
     let unknown = overview.unknown.unreviewable.iter().map(|one| (&*one.location.address, &*one.location.path));
@@ -30,24 +67,22 @@ pub(crate) fn unreviewable_definitions(overview: &Overview) -> impl Iterator<Ite
 }
 
 /// Those of the findings that depend on such a value.
-pub(crate) fn unreviewable_subjects(explanation: &Explanation) -> impl Iterator<Item = (&str, &str)> {
-    let subjects = explanation.recorded().flat_map(|finding| &finding.subjects).filter(|one| one.is_unreviewable);
+pub(crate) fn unreviewable_subjects<'f>(
+    findings: impl Iterator<Item = &'f Finding>,
+) -> impl Iterator<Item = (&'f str, &'f str)> {
+    let subjects = findings.flat_map(|finding| &finding.subjects).filter(|one| one.is_unreviewable);
     subjects.map(|subject| (&*subject.address, subject.path.as_deref().unwrap_or_default()))
 }
 
 /// The access changes that cannot be reviewed, and that are no policy, network rule or container definition.
-pub(crate) fn other_unreviewable(overview: &Overview, explanation: &Explanation) -> Option<Fact> {
+fn other_unreviewable(overview: &Overview, explanation: &Explanation) -> Option<String> {
     let mut named = HashSet::new();
     named.extend(unreviewable_definitions(overview).flat_map(|(address, path)| [(address, top(path)), (address, "")]));
-    let others = unreviewable_subjects(explanation).filter(|place| named.insert(*place));
+    let others = unreviewable_subjects(explanation.recorded()).filter(|place| named.insert(*place));
 
     let places = list_places(others.map(|(address, path)| attribute_place(address, path)));
     let text = format!("an access setting cannot be reviewed, because it is unknown until apply or redacted: {places}");
-    (!places.is_empty()).then(|| Fact::new("unknown", text, Weight::Notice).with_kind(FactKind::Unreviewable))
-}
-
-pub(crate) fn instance_refresh(overview: &Overview) -> Option<Fact> {
-    Some(Fact::new("instances", overview.instance_refresh()?, Weight::Notice).with_kind(FactKind::InstanceRefresh))
+    (!places.is_empty()).then_some(text)
 }
 
 /// The most common changes, and the redacted ones.
@@ -56,7 +91,7 @@ pub(crate) fn changes(overview: &Overview, tense: Tense) -> Vec<Fact> {
     let redacted = overview.unreadable_changes().filter(|_| has_other_redactions);
 
     let mut facts = highlights(overview, tense);
-    facts.extend(redacted.map(|text| Fact::new("redacted", text, Weight::Notice)));
+    facts.extend(redacted.map(|text| Fact::new("redacted", text, Weight::Notice).with_kind(FactKind::Background)));
     facts
 }
 

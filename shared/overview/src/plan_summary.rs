@@ -11,9 +11,9 @@ use plangate_secrets::RedactionNote;
 use crate::counts::Tense;
 use crate::fact::Fact;
 use crate::findings::{Explanation, Finding, Judged, KnownSeverity, SourceLine};
+use crate::judgement::Judgement;
 use crate::model::Overview;
 use crate::plan_facts;
-use crate::unchecked::UncheckedChange;
 use crate::verdicts::PlanVerdicts;
 
 /// The summary of a plan. Its text is safe to print.
@@ -29,8 +29,9 @@ pub struct PlanSummary<'a> {
     pub verdicts: ChangeVerdicts,
     /// As in [`PlanVerdicts`].
     pub is_routine: bool,
-    pub(crate) explanation: Explanation,
-    pub(crate) unchecked: Vec<UncheckedChange>,
+    /// The findings and the verdict. No list is cut.
+    pub judgement: Judgement,
+    vague: Vec<Finding>,
     pub(crate) records: &'a [FindingRecord],
     pub(crate) plan: &'a ProjectionView<'a>,
 }
@@ -54,53 +55,50 @@ impl<'a> PlanSummary<'a> {
         let explanation = Explanation::new(records, &Judged { change: Some(plan), ..judged }, known);
         let all = PlanVerdicts::from_explanation(plan, records, &explanation, rules);
         let (verdicts, is_routine) = (all.summary(), all.is_routine);
-        let unchecked = UncheckedChange::all(&verdicts.unchecked, Some(&overview));
+        let judgement = Judgement::from_overview(plan, &explanation, &all, &verdicts, &overview);
 
-        let mut facts = plan_facts::unreviewable(&overview, true);
-        facts.extend(plan_facts::other_unreviewable(&overview, &explanation));
-        facts.extend(plan_facts::instance_refresh(&overview));
+        let mut facts = judgement.warnings.unreviewable(true);
+        facts.extend(judgement.warnings.instance_refresh());
         facts.extend(plan_facts::changes(&overview, Tense::Planned));
-        Self { name: inert(name), overview, facts, verdicts, is_routine, explanation, unchecked, records, plan }
+        let vague = explanation.vague;
+        Self { name: inert(name), overview, judgement, facts, verdicts, is_routine, vague, records, plan }
     }
 
-    /// Gives the findings their files and lines. `locate` takes an address and a path.
-    pub fn locate(&mut self, locate: impl Fn(&str, Option<&str>) -> Option<SourceLine>) {
-        for subject in self
-            .explanation
-            .effects
-            .iter_mut()
-            .chain(&mut self.explanation.vague)
-            .flat_map(|finding| &mut finding.subjects)
-        {
+    /// Gives the findings their files and lines, as [`Judgement::locate`] and [`Judgement::link`] do. The files begin at the repository's root.
+    pub fn locate(&mut self, locate: impl Fn(&str, Option<&str>) -> Option<SourceLine>, files_url: Option<&str>) {
+        self.judgement.root_at("");
+        self.judgement.locate(self.plan, &locate);
+        self.judgement.link(files_url);
+        for subject in self.vague.iter_mut().flat_map(|finding| &mut finding.subjects) {
             subject.source = locate(&subject.address, subject.path.as_deref());
         }
     }
 
     /// Iterates over the findings, the most severe first.
     pub fn findings(&self) -> impl Iterator<Item = &Finding> {
-        self.explanation.recorded().filter(|finding| !finding.is_vague)
+        self.judgement.findings()
     }
 
     /// Like [`Self::findings`], to add what only a review knows.
     pub fn findings_mut(&mut self) -> impl Iterator<Item = &mut Finding> {
-        self.explanation.effects.iter_mut().filter(|finding| finding.is_recorded())
+        self.judgement.effects.iter_mut().filter(|finding| finding.is_recorded())
     }
 
     /// Iterates over the findings, and then over the records that are only shown as "not checked".
     pub fn all_findings(&self) -> impl Iterator<Item = &Finding> {
-        self.explanation.recorded()
+        self.findings().chain(&self.vague)
     }
 
     /// Counts the findings by severity.
     #[must_use]
     pub fn severities(&self) -> SeverityCounts {
-        self.findings().map(|finding| finding.severity).collect()
+        self.judgement.verdict.severities
     }
 
     /// Lists the addresses and paths of the access changes that are redacted or unknown until apply.
     #[must_use]
     pub fn unreviewable_access(&self) -> Vec<(&str, &str)> {
-        let subjects = plan_facts::unreviewable_subjects(&self.explanation);
+        let subjects = plan_facts::unreviewable_subjects(self.all_findings());
         plan_facts::unreviewable_definitions(&self.overview).chain(subjects).collect()
     }
 

@@ -48,8 +48,17 @@ type Comparison = fn(&[Attribute<Value<'_>>], &mut Vec<Line>) -> usize;
 
 /// The resources that a plan changes. What a finding is about has a line of its own.
 pub(super) fn all_planned(plan: &ProjectionView<'_>, findings: &[FindingRecord]) -> Vec<Resource> {
+    some_planned(plan, findings, |_| true)
+}
+
+pub(super) fn some_planned(
+    plan: &ProjectionView<'_>,
+    findings: &[FindingRecord],
+    is_wanted: impl Fn(&ResourceChange<'_, Value<'_>>) -> bool,
+) -> Vec<Resource> {
     let found = Found::of(findings);
-    let resources = Vec::from_iter(plan.resources.iter().zip(losses::of(&plan.resources)));
+    let resources =
+        Vec::from_iter(plan.resources.iter().zip(losses::of(&plan.resources)).filter(|(one, _)| is_wanted(one)));
     parallel::map(&resources, |(resource, loss)| planned(resource, loss.as_ref(), &found))
 }
 

@@ -5,7 +5,6 @@ use plangate_base::display::count;
 use crate::fact::{Fact, FactKind, Weight};
 use crate::grouping::GroupSummary;
 use crate::plan_summary::PlanSummary;
-use crate::unchecked;
 
 /// The summary of all reviewed plans. Its text is safe to print.
 #[derive(Debug, Clone)]
@@ -43,28 +42,15 @@ impl<'a> ReviewSummary<'a> {
         self.group.facts.splice(position..position, rows);
     }
 
-    /// States the result, such as `1 critical finding in 3 plans. 2 changes were not checked`. It has no text of a plan.
+    /// States the result, such as `1 critical finding in 3 plans. Of 4 resources, …`. It has no text of a plan.
     #[must_use]
     pub fn verdict(&self) -> String {
-        let severities = self.group.severities;
-        let findings = match severities.total() {
-            _ if self.plans.is_empty() => return "no plan could be reviewed".to_owned(),
-            0 => "no findings".to_owned(),
-            1 => format!("{severities} finding"),
-            total if severities.highest().is_some_and(|(_, count)| count == total) => format!("{severities} findings"),
-            total => format!("{total} findings ({severities})"),
-        };
-
         let plans = if self.plans.len() > 1 { format!(" in {} plans", self.plans.len()) } else { String::new() };
-        let has_findings = severities.total() > 0;
-        let others = match unchecked::sentence(self.group.unchecked, self.group.routine, has_findings) {
-            Some(sentence) => format!(". {sentence}"),
-            None if has_findings => String::new(),
-            None => ", and no changes".to_owned(),
-        };
+        let verdict = self.group.verdict.to_clause(&plans);
         match self.errors.len() {
-            0 => findings + &plans + &others,
-            errors => format!("incomplete, with {}; {findings}{plans}{others}", count(errors as u64, "error")),
+            _ if self.plans.is_empty() => "no plan could be reviewed".to_owned(),
+            0 => verdict,
+            errors => format!("incomplete, with {}; {verdict}", count(errors as u64, "error")),
         }
     }
 }

@@ -3,53 +3,53 @@
 use std::cmp::Reverse;
 
 use plangate_findings::{Severity, SeverityCounts};
-use plangate_projection::ProjectionView;
-use plangate_records::run::Run;
 
 use crate::fact::Fact;
-use crate::findings::{Finding, severities};
-use crate::run_summary::{RunContext, explain_run};
+use crate::findings::Finding;
+use crate::judgement::Judgement;
+use crate::verdict_line::VerdictLine;
 
 /// The most severe finding of a run, and how many there are.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TopFinding {
-    /// The finding. Without the plan, another one can be the most severe.
+    /// The finding. If its severity is unknown, another one can be the most severe.
     pub finding: Finding,
-    /// The counts of all findings.
-    pub counts: SeverityCounts,
+    /// The counts.
+    pub verdict: VerdictLine,
 }
 
 impl TopFinding {
-    /// Returns `None` for a run without findings. Without the `plan`, the counts are those that the run has stored.
+    /// Returns `None` for a run without findings.
     #[must_use]
-    pub fn new(run: &Run, plan: Option<&ProjectionView<'_>>, context: RunContext<'_>) -> Option<Self> {
-        let findings = explain_run(run, plan, context);
-        let counts = run.severities.filter(|_| plan.is_none()).unwrap_or_else(|| severities(&findings));
-        Some(Self { finding: findings.into_iter().next().filter(|_| counts.total() > 0)?, counts })
+    pub fn new(judgement: &Judgement) -> Option<Self> {
+        judgement.verdict.worst()?;
+        Some(Self { finding: judgement.findings().next()?.clone(), verdict: judgement.verdict })
     }
 
-    /// Returns the highest severity of the run.
+    /// Returns the highest severity of the run, unless it is unknown.
     #[must_use]
-    pub fn severity(&self) -> Severity {
-        self.counts.highest().map_or(self.finding.severity, |(severity, _)| severity)
+    pub fn severity(&self) -> Option<Severity> {
+        self.verdict.worst().filter(|_| self.verdict.unrated == 0 || self.verdict.severities.critical > 0)
     }
 
     /// Returns a key that sorts the most severe run first, and runs without findings last.
     #[must_use]
     pub fn rank(top: Option<&Self>) -> Reverse<SeverityCounts> {
-        Reverse(top.map(|top| top.counts).unwrap_or_default())
+        top.map(|top| top.verdict).unwrap_or_default().rank()
     }
 
     /// Converts it to one row.
     #[must_use]
     pub fn to_fact(&self) -> Fact {
-        let text = match self.counts.total() {
+        let counts = self.verdict.severities_in_words();
+        let text = match self.verdict.severities.total() + self.verdict.unrated {
             0 | 1 => self.finding.to_brief(),
-            _ if self.finding.severity == self.severity() => format!("{} ({})", self.finding.to_brief(), self.counts),
-            total => format!("{total} findings ({})", self.counts),
+            total if self.finding.is_unrated => format!("{total} findings ({counts})"),
+            _ => format!("{} ({counts})", self.finding.to_brief()),
         };
 
-        let mut finding = Finding::new(self.severity(), text);
+        let mut finding = Finding::new(self.severity().unwrap_or(Severity::Critical), text);
+        finding.is_unrated = self.severity().is_none();
         finding.reasons.clone_from(&self.finding.reasons);
         finding.to_fact()
     }

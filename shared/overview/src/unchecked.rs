@@ -1,10 +1,11 @@
-//! The rows and the sentence about changes that are routine, or were not checked.
+//! The rows about changes that were not checked.
 
 use std::collections::HashMap;
 
 use plangate_base::display::{count, inert, list_some};
-use plangate_findings::{ChangePlace, ChangeVerdicts};
+use plangate_findings::ChangePlace;
 use plangate_plan::address::type_of_address;
+use serde::{Deserialize, Serialize};
 
 use crate::compare::{is_below, top};
 use crate::fact::{Fact, FactKind, NOT_CHECKED, Weight};
@@ -17,7 +18,7 @@ const MAX_ROWS: usize = 8;
 const MAX_NAMED_ATTRIBUTES: usize = 4;
 
 /// A change that was not checked. Its texts are safe to print.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct UncheckedChange {
     pub(crate) place: ChangePlace,
     /// What happens to the whole resource, if that is the change: `will be created`.
@@ -25,6 +26,7 @@ pub(crate) struct UncheckedChange {
     /// The change in a line, with its values if they are short.
     text: String,
     /// The names of its workspaces, in a summary of several.
+    #[serde(skip)]
     pub(crate) workspaces: String,
 }
 
@@ -113,30 +115,6 @@ fn to_fact(group: &[&UncheckedChange]) -> Option<Fact> {
         None => format!("{subject}: {attributes}"),
     };
     Some(Fact { workspaces: first.workspaces.clone(), ..row(text) })
-}
-
-/// Counts the changes without a finding: `2 changes were not checked, and 1 is routine`. `None` if there are none.
-#[must_use]
-pub(crate) fn sentence(unchecked: u64, routine: u64, has_findings: bool) -> Option<String> {
-    let verb = |number, one, several| if number == 1 { one } else { several };
-    let not_checked = format!("{} {} not checked", count(unchecked, "change"), verb(unchecked, "was", "were"));
-    Some(match (unchecked, routine) {
-        (0, 0) => return None,
-        (0, _) if has_findings => format!("{} {} routine", count(routine, "change"), verb(routine, "is", "are")),
-        (0, 1) => "The only change is routine".to_owned(),
-        (0, _) => format!("All {routine} changes are routine"),
-        (_, 0) => not_checked,
-        _ => format!("{not_checked}, and {routine} {} routine", verb(routine, "is", "are")),
-    })
-}
-
-/// Writes the same for a cell of a table: `2 not checked`, or `routine` if all changes are.
-#[must_use]
-pub fn brief_verdicts(verdicts: &ChangeVerdicts, has_findings: bool) -> Option<String> {
-    match verdicts.unchecked_total {
-        0 => (verdicts.routine > 0 && !has_findings).then(|| "routine".to_owned()),
-        unchecked => Some(format!("{unchecked} not checked")),
-    }
 }
 
 /// Drops the highlights that only repeat a change which was not checked.

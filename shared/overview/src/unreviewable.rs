@@ -5,12 +5,13 @@ use std::collections::BTreeSet;
 use plangate_base::display::inert;
 use plangate_guardrails::unknown_values::{DefinitionKind, UnknownValues, UnreviewableValue};
 use plangate_projection::ProjectionView;
+use serde::{Deserialize, Serialize};
 
 use crate::fact::{Fact, FactKind, Weight};
 use crate::places::{attribute_place, list_places};
 
 /// What cannot be reviewed, and how to get a plan in which it can. Both texts are safe to print.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UnreviewableWarning {
     /// `1 policy cannot be reviewed, because it is unknown until apply: a.b (policy)`
     pub headline: String,

@@ -5,20 +5,23 @@ use std::collections::{HashMap, HashSet};
 use plangate_auto_approval::changes::{self, Change, Subject};
 use plangate_auto_approval::rules::Acceptance;
 use plangate_findings::{ChangePlace, ChangeVerdicts, FindingRecord, Reason};
+use plangate_guardrails::SubjectKey;
 use plangate_projection::ProjectionView;
+use serde::{Deserialize, Serialize};
 
 use crate::compare::top;
 use crate::findings::{Explanation, Judged, names_users};
 
-/// What plangate can say about one change.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+/// What plangate can say about one change. The worst sorts first.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
 pub enum Verdict {
     /// It can say what happens, and why that matters.
     Finding,
+    /// It is neither a finding nor routine. A person should read it.
+    NotChecked,
     /// A rule set accepts it, and it has no record of a finding.
     Routine,
-    /// Everything else. A person should read it.
-    NotChecked,
 }
 
 /// The verdicts on the changes of a plan.
@@ -28,6 +31,8 @@ pub struct PlanVerdicts {
     pub changes: Vec<(ChangePlace, Verdict)>,
     /// Whether the plan has no record of a finding, and has no changes or the rules accept all of it.
     pub is_routine: bool,
+    /// The positions of the `changes` that are about a deposed object.
+    deposed: HashSet<usize>,
 }
 
 impl PlanVerdicts {
@@ -57,7 +62,18 @@ impl PlanVerdicts {
             (place, records_at.verdict(change))
         }));
         changes.extend(records_at.without_change(&all).into_iter().map(|place| (place, Verdict::NotChecked)));
-        Self { changes, is_routine: records.is_empty() && (all.is_empty() || is_approved) }
+        let deposed =
+            all.iter().enumerate().filter_map(|(position, change)| change.deposed.map(|_| position)).collect();
+        Self { changes, is_routine: records.is_empty() && (all.is_empty() || is_approved), deposed }
+    }
+
+    /// Iterates over the changes, without those of deposed objects.
+    pub(crate) fn in_use(&self) -> impl Iterator<Item = &(ChangePlace, Verdict)> {
+        self.changes
+            .iter()
+            .enumerate()
+            .filter(|(position, _)| !self.deposed.contains(position))
+            .map(|(_, change)| change)
     }
 
     /// Lists the changes that were not checked, and counts the routine ones.
@@ -87,7 +103,8 @@ struct Records {
     has_other_finding: bool,
 }
 
-struct RecordIndex<'r>(HashMap<(&'r str, bool), Records>);
+/// By the subject, and whether that is an output.
+struct RecordIndex<'r>(HashMap<(SubjectKey<'r>, bool), Records>);
 
 impl<'r> RecordIndex<'r> {
     fn new(records: &'r [FindingRecord], explanation: &Explanation) -> Self {
@@ -96,10 +113,10 @@ impl<'r> RecordIndex<'r> {
 
         let mut index = HashMap::<_, Records>::new();
         for record in records {
-            let Some(address) = &record.address else { continue };
+            let (Some(address), Some(subject)) = (&record.address, record.object()) else { continue };
             let reason = record.to_real_finding().map(|finding| finding.reason);
             let is_output = matches!(reason, Some(Reason::OutputChanged | Reason::OutputRemoved));
-            let own = index.entry((address.as_str(), is_output)).or_default();
+            let own = index.entry((subject, is_output)).or_default();
 
             let attribute = record.attribute().map(|path| top(&path).to_owned());
             let is_about_settings = reason.is_some_and(|reason| reason.is_described() && !reason.is_about_objects())
@@ -116,8 +133,12 @@ impl<'r> RecordIndex<'r> {
     }
 
     fn of<'s>(&'s self, change: &'s Change<'_>) -> Option<&'s Records> {
-        let key = if let Subject::Output(name) = change.subject { (name, true) } else { (&*change.address, false) };
-        let index: &HashMap<(&str, bool), Records> = &self.0;
+        let key = if let Subject::Output(name) = change.subject {
+            ((name, None), true)
+        } else {
+            ((&*change.address, change.deposed), false)
+        };
+        let index: &HashMap<(SubjectKey<'_>, bool), Records> = &self.0;
         index.get(&key)
     }
 
@@ -150,16 +171,19 @@ impl<'r> RecordIndex<'r> {
 
     /// The vague records about a value that stays, and now applies to another object.
     fn without_change(&self, changes: &[Change<'_>]) -> Vec<ChangePlace> {
-        let changed: HashSet<(&str, Option<&str>)> = HashSet::from_iter(changes.iter().map(|change| {
-            (&*change.address, if let Subject::Attribute(path) = change.subject { Some(top(path)) } else { None })
+        let changed: HashSet<(SubjectKey<'_>, Option<&str>)> = HashSet::from_iter(changes.iter().map(|change| {
+            (
+                (&*change.address, change.deposed),
+                if let Subject::Attribute(path) = change.subject { Some(top(path)) } else { None },
+            )
         }));
 
         let mut places = Vec::new();
-        for ((address, _), own) in self.0.iter().filter(|((address, _), _)| !changed.contains(&(*address, None))) {
+        for ((subject, _), own) in self.0.iter().filter(|((subject, _), _)| !changed.contains(&(*subject, None))) {
             let unchanged =
-                own.vague.iter().flatten().filter(|name| !changed.contains(&(*address, Some(name.as_str()))));
+                own.vague.iter().flatten().filter(|name| !changed.contains(&(*subject, Some(name.as_str()))));
             places
-                .extend(unchanged.map(|name| ChangePlace { address: (*address).to_owned(), path: Some(name.clone()) }));
+                .extend(unchanged.map(|name| ChangePlace { address: subject.0.to_owned(), path: Some(name.clone()) }));
         }
         places.sort();
         places.dedup();

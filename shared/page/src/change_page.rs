@@ -12,6 +12,7 @@ use crate::diff::Diff;
 use crate::facts::{ContextFacts, Findings, PolicySettings};
 use crate::inline::{Badge, Time};
 use crate::resource_links::ResourceLinks;
+use crate::verdict_bar::VerdictBar;
 
 /// What a page shows.
 #[derive(Debug, Clone, Copy, Template)]
@@ -47,6 +48,7 @@ impl Page<'_> {
 
     fn links(&self) -> ResourceLinks {
         ResourceLinks::new(self.run.map_or(&[], |part| &part.summary.facts), self.overview)
+            .with_verdicts(self.run.map(|part| &part.summary.judgement))
     }
 
     /// What happens to how many resources.

@@ -76,9 +76,9 @@ impl Pill {
     pub(crate) const fn from_fact(fact: &Fact) -> Self {
         let severity = match (fact.kind, fact.weight) {
             (FactKind::Finding(severity), _) => severity,
+            (FactKind::Unchecked, _) | (_, Weight::Plain) => Severity::Low,
             (_, Weight::Danger) => Severity::High,
             (_, Weight::Notice) => Severity::Medium,
-            (_, Weight::Plain) => Severity::Low,
         };
         Self { severity, label: fact.label }
     }

@@ -14,6 +14,7 @@ mod resource_links;
 mod review;
 mod search;
 mod status;
+mod verdict_bar;
 
 pub use assets::{SCRIPT, STYLE, content_security_policy, hash_source};
 pub use change_page::{Page, RunPart, notice};
@@ -24,6 +25,7 @@ pub use resource_links::ResourceLinks;
 pub use review::review_page;
 pub use search::SearchForm;
 pub use status::{StatusEntry, StatusPage, StatusSection};
+pub use verdict_bar::VerdictBar;
 
 #[cfg(test)]
 mod tests;

@@ -21,6 +21,8 @@ struct ReviewPage<'a> {
 #[must_use]
 pub fn review_page(review: &ReviewSummary<'_>) -> String {
     let only = review.plans.first().filter(|_| review.plans.len() == 1);
-    let links = only.map(|plan| ResourceLinks::new(&review.group.facts, &plan.overview)).unwrap_or_default();
+    let links = only
+        .map(|plan| ResourceLinks::new(&review.group.facts, &plan.overview).with_verdicts([&plan.judgement]))
+        .unwrap_or_default();
     ReviewPage { review, only, links }.to_string()
 }

@@ -9,6 +9,7 @@ use plangate_control::console_urls::ConsoleUrls;
 use plangate_control::documents::judged_limits;
 use plangate_control::ports::objects::Objects;
 use plangate_control::ports::store::Store;
+use plangate_control::runs::judgements;
 use plangate_control::runs::page_links::PageLinks;
 use plangate_control::table::metered::emit;
 use plangate_control::table::rows::LockRow;
@@ -130,6 +131,7 @@ impl Publisher<'_> {
     async fn tell(&self, run: &Run, room: &mut u64) -> RunDetails {
         let mut view = RunView::from(run.clone());
         view.limits = judged_limits(self.store, run).await;
+        view.judgement = judgements::find(self.objects, run).await;
         view.page = self.page(run).await;
         view.console = self.console.map(|urls| urls.run(&run.id));
         if run.status == RunStatus::AwaitingApproval {

@@ -29,8 +29,8 @@ pub(crate) fn blocks(facts: &[Fact]) -> Vec<Value> {
 
 /// The blocks with all of `facts`, if they fit.
 pub(crate) fn complete_blocks(facts: &[Fact]) -> Option<Vec<Value>> {
-    let (alerts, context) = facts.split_at(facts.iter().take_while(|fact| fact.needs_attention()).count());
-    let paragraphs = || [alerts, context].into_iter().filter(|facts| !facts.is_empty());
+    let (alerts, context) = facts.iter().cloned().partition::<Vec<_>, _>(Fact::needs_attention);
+    let paragraphs = || [&alerts, &context].into_iter().filter(|facts| !facts.is_empty());
 
     let mut attempts =
         LENGTHS.into_iter().map(|max| Vec::from_iter(paragraphs().map(|facts| rich_text(&paragraph(facts, max)))));
@@ -69,7 +69,11 @@ fn paragraph(facts: &[Fact], max_chars: usize) -> Vec<Value> {
 
         match truncate(&fact.location(), max_chars) {
             location if location.is_empty() => {}
-            location if fact.is_finding() => parts.push(text(&format!("\n{location}"))),
+            location if fact.is_finding() => {
+                let pieces = fact.with_links(&location).into_iter();
+                parts.push(text("\n"));
+                parts.extend(pieces.map(|(words, url)| url.map_or_else(|| text(words), |url| link(url, words))));
+            }
             location => parts.push(text(&format!(" ({location})"))),
         }
         if !fact.detail.is_empty() {

@@ -1,10 +1,10 @@
-//! The message about a run: made from its record and the projection's bytes alone (`R54`). It has buttons only if it shows
+//! The message about a run: made from its record, its judgement and the projection's bytes alone (`R54`). It has buttons only if it shows
 //! the whole change.
 
 use plangate_base::digest::Digest;
 use plangate_base::display::{capital, inert};
 use plangate_overview::{
-    Fact, Finding, Overview, RunContext, RunSummary, TextStyle, Waiting, Weight, settings, summary,
+    Fact, Finding, Judgement, Overview, RunContext, RunSummary, TextStyle, Waiting, Weight, settings, summary,
 };
 use plangate_policy::Limits;
 use plangate_projection::ProjectionView;
@@ -59,6 +59,8 @@ impl Subject<'_> {
 /// What surrounds a run at the time of a message.
 #[derive(Debug, Clone, Default)]
 pub struct Surroundings {
+    /// Its stored judgement.
+    pub judgement: Option<Box<Judgement>>,
     /// What its workspace waits for.
     pub waiting: Waiting,
     /// The comparisons with upstream workspaces that post to the same channel.
@@ -90,6 +92,7 @@ impl Message {
 
         let mut head = vec![header(&format!("{}: {}", subject.workspace, headline(run)))];
         head.extend((!tally.is_empty()).then(|| section(&capital(&tally))));
+        head.extend(summary.verdict().map(|verdict| section(&verdict.to_string())));
         head.extend(decided(run));
         let links = facts::links(&[
             (surroundings.page.as_deref(), "Read the whole change"),
@@ -184,9 +187,10 @@ pub(crate) fn summarize<'a>(
     let run = subject.run;
     let context = RunContext {
         limits: subject.limits,
-        plan_bytes: None,
+        judgement: surroundings.judgement.as_deref(),
         waiting: surroundings.waiting,
         upstream: &surroundings.upstream,
+        ..RunContext::default()
     };
     let mut summary = RunSummary::new(run, view, context);
     summary.workspace = inert(subject.workspace);
@@ -259,10 +263,9 @@ fn elsewhere(run: &Run, waits: bool) -> String {
     )
 }
 
-/// The small print: the run, its projection, and the settings of the policy behind its findings.
+/// The small print: the run, and the settings of the policy behind its findings.
 pub(crate) fn footer(run: &Run, findings: &[Finding]) -> Value {
-    let digest = run.projection.as_ref().map(|projection| projection.object.digest.to_string());
-    let mut text = format!("{}, {}, projection {}", run.id, run.kind, digest.unwrap_or_else(|| "none".to_owned()));
+    let mut text = run.id.to_string();
     if let Some(settings) = settings(findings) {
         text += &format!(", policy settings: {settings}");
     }

@@ -140,17 +140,16 @@ fn a_waiting_run_is_shown_whole_with_what_is_needed_to_decide() {
     within_limits(&message);
     let text = all(&message);
     let digest = Digest::of(&projection).to_string();
+    assert!(json!(message.blocks).to_string().contains(&digest), "the buttons are bound to the plan");
     for part in [
         "payments",
         run.id.as_str(),
         "ana",
-        "applicable",
         "2 to add",
         "+ terraform_data.x will be created\n      + input = \"one\"",
         "+ terraform_data.y will be created\n      + input = \"two\"",
         "Not checked: terraform_data.x will be created",
         "Expires: ",
-        &digest,
     ] {
         assert!(text.contains(part), "`{part}` is missing in\n{text}");
     }

@@ -1,11 +1,10 @@
 //! The one message about all runs of a pull request in a channel, or about all that verify migrated states. Its Approve button
 //! covers only runs whose whole change it shows.
 
-use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use plangate_base::display::{capital, count, inert, list_some, truncate};
-use plangate_overview::{GroupSummary, RunSummary, TextStyle};
+use plangate_overview::{GroupSummary, RunSummary, TextStyle, VerdictLine};
 use plangate_records::run::Run;
 use plangate_records::run::batch::{MAX_BATCH_RUNS, RunBatch};
 use plangate_records::run::lifecycle::Status;
@@ -86,7 +85,12 @@ impl PullRequestRuns<'_> {
             Vec::from_iter(waiting.iter().map(|(run, plan)| summarize(&run.subject, plan.as_ref(), run.surroundings)));
         let waiting = Vec::from_iter(&summaries);
         let group = GroupSummary::new(&waiting);
-        let layout = Layout { all: self, waiting: &waiting, all_facts: facts::complete_blocks(&group.facts) };
+        let layout = Layout {
+            all: self,
+            waiting: &waiting,
+            verdict: group.verdict,
+            all_facts: facts::complete_blocks(&group.facts),
+        };
 
         // Short changes come first, so that a long one does not keep the others out.
         let mut candidates = waiting.clone();
@@ -112,6 +116,7 @@ fn narrow() -> TextStyle<'static> {
 struct Layout<'a> {
     all: &'a PullRequestRuns<'a>,
     waiting: &'a [&'a RunSummary<'a>],
+    verdict: VerdictLine,
     /// The first screen of all waiting runs, if it fits.
     all_facts: Option<Vec<Value>>,
 }
@@ -148,7 +153,8 @@ impl Layout<'_> {
             waiting => format!("{about}: {} awaiting approval", count(waiting as u64, "run")),
         };
 
-        let mut blocks = [vec![header(&title)], facts, changes].concat();
+        let verdict = Vec::from_iter((!self.waiting.is_empty()).then(|| section(&self.verdict.to_string())));
+        let mut blocks = [vec![header(&title)], verdict, facts, changes].concat();
         blocks.extend(self.uncovered(covered));
         blocks.extend(self.statuses(covered));
         let source = runs.iter().find_map(|run| run.subject.run.purpose.as_ref()?.pull_request.as_ref());
@@ -163,7 +169,7 @@ impl Layout<'_> {
     /// Says how to decide the waiting runs that Approve does not cover, and links the most severe.
     fn uncovered(&self, covered: &[&RunSummary<'_>]) -> Option<Value> {
         let mut others = Vec::from_iter(self.waiting.iter().filter(|summary| !contains(covered, summary.run)));
-        others.sort_by_key(|summary| Reverse(summary.severities()));
+        others.sort_by_key(|summary| summary.judgement.verdict.rank());
 
         let runs = count(others.len() as u64, "run");
         let selection = self.all.number.map(|number| format!(" --pull-request {number}")).unwrap_or_default();

@@ -1,10 +1,10 @@
 //! The answer about a run in words, for the command line and the console.
 
 use plangate_base::display::{count, inert};
-use plangate_overview::{Fact, NOT_COMPARED, RunContext, RunSummary, Severity, TopFinding, Weight};
+use plangate_overview::{Fact, Judgement, NOT_COMPARED, RunContext, RunSummary, Severity, TopFinding, Weight};
 use plangate_projection::ProjectionView;
 use plangate_records::review::ReviewRecord;
-use plangate_records::review::verdict::Judgement;
+use plangate_records::review::verdict;
 use plangate_records::run::confirmation::ConfirmationResult;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::wording::State;
@@ -21,6 +21,10 @@ impl RunView {
     #[must_use]
     pub fn context(&self) -> RunContext<'_> {
         RunContext {
+            judgement: self.judgement.as_deref(),
+            is_for_signer: self.is_for_signer,
+            directory: None,
+            plan_digest: self.projection_digest(),
             limits: self.limits,
             plan_bytes: self.projection_bytes(),
             waiting: self.waiting(),
@@ -44,15 +48,15 @@ impl RunView {
     /// Returns what a list shows of the findings.
     #[must_use]
     pub fn top_finding(&self, plan: Option<&ProjectionView<'_>>) -> Option<TopFinding> {
-        TopFinding::new(&self.run, plan, self.context())
+        TopFinding::new(&Judgement::of_run(&self.run, plan, self.context()))
     }
 
-    /// Whether a list should read the plan to get the headline of `top`.
+    /// Whether a list should read the plan to get the headline of `top`, because the run is older than stored judgements.
     #[must_use]
     pub fn is_worth_describing(&self, top: Option<&TopFinding>) -> bool {
         let is_small = self.projection_bytes().is_some_and(|bytes| bytes <= LARGEST_IN_LIST);
         let least = if self.run.status == Status::AwaitingApproval { Severity::Medium } else { Severity::High };
-        is_small && top.is_some_and(|top| top.severity() <= least)
+        self.judgement.is_none() && is_small && top.is_some_and(|top| top.severity().is_none_or(|own| own <= least))
     }
 
     /// Whether the apply was confirmed, in one line. `None` if its workspace does not ask for that.
@@ -111,7 +115,7 @@ fn user(user: &OtherWorkspace) -> Fact {
 
 /// Why the reviewer asks a person.
 fn objections(review: &ReviewRecord) -> Vec<Fact> {
-    if review.decision == Judgement::Approve {
+    if review.decision == verdict::Judgement::Approve {
         return Vec::new();
     }
     let remarks = review.findings.iter().take(REMARKS).map(|remark| match &remark.address {

@@ -5,7 +5,7 @@ use plangate_base::ids::{Person, RequestId, RunId, WorkspaceId};
 use plangate_base::purpose::{Message, Purpose};
 use plangate_base::types::{Kind, PlanOptions};
 use plangate_base::{schema, schema_type};
-use plangate_overview::Waiting;
+use plangate_overview::{Judgement, Waiting};
 use plangate_policy::Limits;
 use plangate_projection::FORMAT;
 use plangate_records::advice::NextStep;
@@ -111,6 +111,14 @@ pub struct RunView {
     /// The limits in the run's policy, for describing findings. Omitted in lists.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub limits: Option<Limits>,
+    /// The findings and verdicts as plangate shows them, for its own clients. The fields of this object can change in any
+    /// release. In lists, only runs with findings have it, with the most severe one.
+    #[serde(skip_serializing_if = "Option::is_none", default, deserialize_with = "Judgement::read_untrusted")]
+    #[schemars(with = "Option<serde_json::Map<String, serde_json::Value>>")]
+    pub judgement: Option<Box<Judgement>>,
+    /// Whether the reader would sign an approval. Only the CLI sets this.
+    #[serde(skip)]
+    pub is_for_signer: bool,
     /// Who still has to approve, if the run waits for approval by several people or by a group.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub missing_approvals: Vec<MissingApproval>,
@@ -186,6 +194,8 @@ impl From<Run> for RunView {
             queue: None,
             refused_credential: None,
             limits: None,
+            judgement: None,
+            is_for_signer: false,
             whole_projection,
             bundle_purged: None,
             merged: None,

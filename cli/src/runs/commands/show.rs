@@ -19,7 +19,7 @@ use crate::output::console::Console;
 use crate::runs::find_run::{Candidates, find};
 use crate::runs::old_masking;
 use crate::runs::projection::VerifiedProjection;
-use crate::runs::{change, engine_error, projection, run_events, run_view, state_lock};
+use crate::runs::{change, engine_error, facts, projection, run_events, run_view, state_lock};
 
 /// The output of `show --json`.
 #[derive(Serialize)]
@@ -88,10 +88,7 @@ pub(crate) fn show(api: &Api<'_>, console: &Console, args: &Show) -> Result<Exit
         head += &format!("\n{error}");
     }
     let (Some(projection), Some(overview)) = (&projection, &summary.overview) else {
-        if !args.record && run.run.severities.is_some_and(|counts| counts.critical + counts.high > 0) {
-            head +=
-                "\nThis run has critical or high findings. Without its plan, the severities above can be too low.\n";
-        }
+        head.extend((!args.record).then(|| facts::verdict(&summary)));
         console.out(&head)?;
         return Ok(Exit::Success);
     };
@@ -104,6 +101,7 @@ pub(crate) fn show(api: &Api<'_>, console: &Console, args: &Show) -> Result<Exit
     } else if waits {
         console.out("\nThis is only a part of the change. Read it without --only before you decide.\n")?;
     }
+    console.out(&facts::verdict(&summary))?;
     Ok(Exit::Success)
 }
 

@@ -131,6 +131,13 @@ fn assert_run_counts(plan: [usize; 3]) {
     assert_eq!(in_page(&run.show(&["--html", "-"])), expected);
     assert_eq!(in_message(&run.slack()), expected, "{}", run.slack());
     let comment = run.pull_request();
+    let short = run.show(&["--no-projection"]);
+    assert_eq!(in_terminal(&short), expected);
+    assert_eq!(run.without_plan().map(|text| in_message(&text)), [expected; 2]);
+    let others = [comment.clone(), run.slack(), run.show(&[]), run.show(&["--html", "-"])];
+    for text in run.without_plan().into_iter().chain(others) {
+        assert!(text.contains(short.lines().next_back().unwrap()), "{text}");
+    }
     assert_eq!(in_message(&comment), expected);
     assert_eq!(stated(comment.split_once("### plangate: ").unwrap().1)[0], expected[0]);
 }
@@ -149,6 +156,7 @@ proptest! {
 fn a_comment_or_message_that_cannot_hold_all_findings_counts_the_missing_ones() {
     assert_review_counts(&[[600, 40, 10]]);
     assert_run_counts([60, 30, 5]);
+    assert_run_counts([70, 50, 30]);
 
     let markdown = review(&[changes([600, 40, 10])]).remove("--markdown").unwrap();
     let slack = Waiting::of(&changes([60, 30, 5])).slack();

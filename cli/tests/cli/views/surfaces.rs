@@ -5,7 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::ids::RunId;
 use plangate_comment::{PullRequestComment, Section, SectionContent, of_pull_request};
+use plangate_findings::FindingRecord;
 use plangate_guardrails::{GuardContext, Guardrails};
+use plangate_overview::{Judged, Judgement};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
 use plangate_projection::Projection;
@@ -48,7 +50,16 @@ impl Waiting {
         let stored = record.projection.as_mut().unwrap();
         (stored.object.digest, stored.object.bytes, stored.counts) = (digest, bytes, projection.counts());
         let queue = Some(QueueView { length: 2, ..QueueView::default() });
-        let view = RunView { queue, limits: Some(policy.limits()), ..record.into() };
+        let records = Vec::from_iter(outcome.findings().iter().map(FindingRecord::from));
+        let judged = Judged {
+            limits: Some(policy.limits()),
+            bytes: Some(bytes),
+            account: Some(record.own_account()),
+            ..Judged::default()
+        };
+        let (judgement, _) = Judgement::new(&projection.view().unwrap(), &records, judged, Vec::new);
+        let judgement = Some(Box::new(judgement.into_stored(digest, records.into_iter())));
+        let view = RunView { judgement, queue, limits: Some(policy.limits()), ..record.into() };
 
         let exact = Some(serde_json::from_slice(projection.bytes()).unwrap());
         let answers =
@@ -76,8 +87,26 @@ impl Waiting {
         let (run, limits) = (&self.view.run, self.view.limits);
         let subject =
             Subject { run, workspace: "payments", projection: Some(self.projection.bytes()), limits, next: &[] };
-        json!(Message::of(&subject, &Surroundings { waiting: self.view.waiting(), ..Default::default() }).blocks)
-            .to_string()
+        json!(
+            Message::of(
+                &subject,
+                &Surroundings {
+                    judgement: self.view.judgement.clone(),
+                    waiting: self.view.waiting(),
+                    ..Default::default()
+                }
+            )
+            .blocks
+        )
+        .to_string()
+    }
+
+    /// The message and the comment, as for a plan that is too large for them.
+    pub(super) fn without_plan(&self) -> [String; 2] {
+        let subject = Subject { run: &self.view.run, workspace: "payments", projection: None, limits: None, next: &[] };
+        let message =
+            Message::of(&subject, &Surroundings { judgement: self.view.judgement.clone(), ..Default::default() });
+        [json!(message.blocks).to_string(), plangate_comment::of_run(&self.view, None)]
     }
 
     pub(super) fn pull_request(&self) -> String {
@@ -303,7 +332,7 @@ fn lists_have_the_gravest_finding_of_each_run_and_the_gravest_waiting_run_first(
     let numbered = choice.lines().filter(|line| line.starts_with(" 1 ") || line.starts_with(" 2 "));
     assert_eq!(numbered.filter(|line| line.contains("awaiting_approval")).count(), 2, "{choice}");
 
-    let recorded = "MEDIUM: Access may be widened, in aws_security_group_rule.ssh";
+    let recorded = "UNKNOWN: Access may be widened, in aws_security_group_rule.ssh";
     assert!(listing(views.clone(), false).run(&["runs"]).out.contains(recorded));
     let ended = views.map(|mut view| {
         view.run.status = Status::Expired;
@@ -440,7 +469,7 @@ fn one_difference_in_fifty_real_plans_is_on_each_first_screen() {
     let first_screens = [
         terminal.lines().rev().take(12).collect::<String>(),
         slack.chars().take(1200).collect(),
-        comment.lines().take(15).collect(),
+        comment.split_once("</summary>").unwrap().0.to_owned(),
     ];
     for screen in first_screens {
         assert!(

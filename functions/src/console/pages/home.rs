@@ -18,7 +18,7 @@ use serde::Deserialize as _;
 
 use super::held_changes::{self, HeldChange};
 use super::problems::Problems;
-use super::run_lines::{Ranked, RunLines, by_gravity, newest};
+use super::run_lines::{RunLines, by_gravity, described, newest};
 use super::words::Link;
 use crate::api::document_list;
 use crate::console::answers::{Answer, Area, Page};
@@ -70,7 +70,7 @@ pub(in crate::console) async fn page(visit: &Visit<'_>) -> Result<Answer, Error>
         changes: held_changes::waiting(visit, &workspaces).await?,
         problems,
         has_more: has_more_waiting || has_more_moving || open.len() > IN_PROGRESS,
-        open: RunLines::new(open.into_iter().take(IN_PROGRESS).map(Ranked::from), &workspaces, api.now),
+        open: RunLines::new(described(visit, open.into_iter().take(IN_PROGRESS).collect()).await, &workspaces, api.now),
     };
     Ok(Page::of("Inbox", Area::Waiting, &home)?.into())
 }

@@ -63,7 +63,8 @@ impl Offer {
             _ if !takes_decisions => "Approving and rejecting are disabled in this console. Use the CLI:",
             None => "This page does not show the change, so approve or reject with the CLI:",
             Some(_) => {
-                let critical = summary.severities().critical.max(run.severities.map_or(0, |stored| stored.critical));
+                let critical =
+                    summary.judgement.verdict.critical().max(run.severities.map_or(0, |stored| stored.critical));
                 let token = Token::issue(visit.session, run, shown, critical)?;
                 return Ok(Self::Decide { token, obstacle: obstacle(visit, view).await?, critical });
             }

@@ -9,7 +9,7 @@ use plangate_base::purpose::PullRequestId;
 use plangate_control::Error;
 use plangate_control::access::not_permitted;
 use plangate_overview::{FactKind, GroupSummary, RunSummary};
-use plangate_page::{Badge, ContextFacts, Findings, GroupedDiff, ResourceLinks};
+use plangate_page::{Badge, ContextFacts, Findings, GroupedDiff, ResourceLinks, VerdictBar};
 use plangate_projection::ProjectionView;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
@@ -105,7 +105,13 @@ pub(in crate::console) async fn page(visit: &Visit<'_>) -> Result<Answer, Error>
     let mut links = ResourceLinks::default();
     let links_of_sections = Vec::from_iter(group.sections.iter().enumerate().map(|(position, section)| {
         let runs = section.runs.iter().filter_map(|run| shown.get(*run));
-        links.add_diff(&Vec::from_iter(runs.flat_map(|run| run.summary.facts.clone())), &section.overview, position)
+        links
+            .add_diff(
+                &Vec::from_iter(runs.clone().flat_map(|run| run.summary.facts.clone())),
+                &section.overview,
+                position,
+            )
+            .with_verdicts(runs.map(|run| &run.summary.judgement))
     }));
     let diffs =
         group.sections.iter().zip(&links_of_sections).map(|(section, links)| GroupedDiff::new(section).linked(links));

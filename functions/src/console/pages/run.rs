@@ -8,7 +8,7 @@ use plangate_base::types::Phase;
 use plangate_control::Error;
 use plangate_control::console_urls::ConsoleUrls;
 use plangate_overview::{FactKind, RunSummary};
-use plangate_page::{Badge, ContextFacts, Diff, Findings, PolicySettings, Prose, ResourceLinks, Time};
+use plangate_page::{Badge, ContextFacts, Diff, Findings, PolicySettings, Prose, ResourceLinks, Time, VerdictBar};
 use plangate_records::config::grant::Action;
 use plangate_records::run::Run;
 use plangate_records::run::engine_log::failed_phase;
@@ -82,8 +82,11 @@ pub(in crate::console) async fn page(visit: &Visit<'_>, id: &str) -> Result<Answ
     summary.facts.retain(|fact| {
         fact.needs_attention() || fact.text != title && !matches!(fact.kind, FactKind::Highlight | FactKind::Proposer)
     });
-    let links =
-        summary.overview.as_ref().map(|overview| ResourceLinks::new(&summary.facts, overview)).unwrap_or_default();
+    let links = summary
+        .overview
+        .as_ref()
+        .map(|overview| ResourceLinks::new(&summary.facts, overview).with_verdicts([&summary.judgement]))
+        .unwrap_or_default();
 
     let name = view.workspace_name.as_deref().unwrap_or(run.workspace_name());
     let content = RunPage {

@@ -8,18 +8,19 @@ use futures_util::future::join_all;
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
 use plangate_control::Error;
-use plangate_overview::TopFinding;
-use plangate_page::{Badge, FindingLine, Time};
+use plangate_control::runs::judgements;
+use plangate_overview::{TopFinding, VerdictLine};
+use plangate_page::{Badge, FindingLine, Time, VerdictBar};
 use plangate_records::run::change_counts::ChangeCounts;
 use plangate_records::run::lifecycle::Status;
 use plangate_wire::{Document, MOST_RUNS_OF_A_PAGE, RunView};
 
-use super::change::Projection;
 use super::words::{Link, title};
 use crate::api::run_list::{self, Filter};
 use crate::console::visit::Visit;
 
-/// The most projections that are read for one list.
+/// The most judgements that are read for one list, and the most projections of older runs.
+const MOST_JUDGEMENTS: usize = 100;
 const MOST_READ: usize = 25;
 
 /// The newest runs with one of these statuses, from at most `pages` pages of the API, and whether there are more.
@@ -45,16 +46,17 @@ pub(super) async fn newest(
 pub(super) struct Ranked {
     pub(super) view: RunView,
     gravest: Option<TopFinding>,
+    verdict: Option<VerdictLine>,
 }
 
 impl From<RunView> for Ranked {
     /// The finding has the words of the record.
     fn from(view: RunView) -> Self {
-        Self { gravest: view.top_finding(None), view }
+        Self { gravest: view.top_finding(None), verdict: None, view }
     }
 }
 
-/// The runs by their gravest finding, with an urgent one before its equals. The first are described by their projections.
+/// The runs by their gravest finding, with an urgent one before its equals.
 pub(super) async fn by_gravity(visit: &Visit<'_>, runs: Vec<RunView>) -> Vec<Ranked> {
     let rank = |one: &Ranked| (TopFinding::rank(one.gravest.as_ref()), one.view.run.urgent().is_none());
     let mut ranked: Vec<Ranked> = runs.into_iter().map(Ranked::from).collect();
@@ -64,18 +66,24 @@ pub(super) async fn by_gravity(visit: &Visit<'_>, runs: Vec<RunView>) -> Vec<Ran
     ranked
 }
 
-/// Gives the first runs with severe findings the headlines from their plans.
-pub(super) async fn describe_first(visit: &Visit<'_>, runs: &mut [Ranked]) {
-    let worth_reading = runs.iter_mut().filter(|one| one.view.is_worth_describing(one.gravest.as_ref()));
-    join_all(worth_reading.take(MOST_READ).map(|one| describe(visit, one))).await;
+/// The runs in their order, the first with their judgements.
+pub(super) async fn described(visit: &Visit<'_>, runs: Vec<RunView>) -> Vec<Ranked> {
+    let mut runs = Vec::from_iter(runs.into_iter().map(Ranked::from));
+    describe_first(visit, &mut runs).await;
+    runs
 }
 
-/// A run keeps the words of its record if its projection cannot be read: a list decides nothing.
-async fn describe(visit: &Visit<'_>, ranked: &mut Ranked) {
-    if let Ok(Some(projection)) = Projection::read(visit, &ranked.view).await
-        && let Ok(change) = projection.view()
-    {
-        ranked.gravest = ranked.view.top_finding(Some(&change));
+/// Any other run keeps the words of its record: a list decides nothing.
+async fn describe_first(visit: &Visit<'_>, runs: &mut [Ranked]) {
+    let objects = visit.api.objects;
+    judgements::add_briefs(objects, runs.iter_mut().take(MOST_JUDGEMENTS).map(|one| &mut one.view).collect()).await;
+
+    let (stored, older): (Vec<_>, Vec<_>) = runs.iter_mut().partition(|one| one.view.judgement.is_some());
+    let older = older.into_iter().filter(|one| one.view.is_worth_describing(one.gravest.as_ref())).take(MOST_READ);
+    let described = Vec::from_iter(stored.into_iter().chain(older));
+    let all = join_all(Vec::from_iter(described.iter().map(|one| judgements::for_list(objects, &one.view)))).await;
+    for (one, judgement) in described.into_iter().zip(all) {
+        (one.gravest, one.verdict) = (TopFinding::new(&judgement), Some(judgement.verdict));
     }
 }
 
@@ -99,6 +107,7 @@ struct RunLine {
     proposed: Time,
     counts: Option<ChangeCounts>,
     finding: Option<FindingLine>,
+    verdict: Option<VerdictBar>,
     missing_approvals: Option<String>,
     expires: Option<Time>,
 }
@@ -107,7 +116,7 @@ impl RunLines {
     /// A line names the workspace of its run if that is among `workspaces`.
     pub(super) fn new(runs: impl IntoIterator<Item = Ranked>, workspaces: &[Document], now: Timestamp) -> Self {
         let names: BTreeMap<&str, &str> = workspaces.iter().map(|one| (one.id.as_str(), one.name())).collect();
-        let line = |Ranked { view, gravest }: Ranked| {
+        let line = |Ranked { view, gravest, verdict }: Ranked| {
             let run = &view.run;
             let waits = run.status == Status::AwaitingApproval;
             RunLine {
@@ -122,6 +131,7 @@ impl RunLines {
                 proposed: Time::from_now(run.proposed_at, now),
                 counts: run.change_counts(),
                 finding: gravest.as_ref().map(FindingLine::new),
+                verdict: verdict.map(VerdictBar::small),
                 missing_approvals: (!view.missing_approvals.is_empty())
                     .then(|| view.run.missing_in_words(&view.missing_approvals).replace('`', "")),
                 expires: run.plan.as_ref().filter(|_| waits).map(|plan| Time::from_now(plan.expires_at, now)),

@@ -8,7 +8,7 @@ use plangate_overview::Severity;
 use plangate_records::run::lifecycle::Status;
 use plangate_wire::{Document, RunsAnswer};
 
-use super::run_lines::{Ranked, RunLines, describe_first};
+use super::run_lines::{RunLines, described};
 use super::search::words;
 use crate::api::document_list;
 use crate::api::run_list::{self, Filter};
@@ -40,8 +40,7 @@ pub(in crate::console) async fn page(visit: &Visit<'_>) -> Result<Answer, Error>
         Err(_) => RunsAnswer { runs: Vec::new(), cursor: None },
     };
 
-    let mut runs = Vec::from_iter(page.runs.into_iter().map(Ranked::from));
-    describe_first(visit, &mut runs).await;
+    let runs = described(visit, page.runs).await;
     let content = RunsPage {
         query,
         workspaces: &workspaces,

@@ -1,4 +1,4 @@
-//! The search box: resources by address, id or ARN, and runs by message. It reads only what the person may read.
+//! The search box: resources by address, id or ARN, and runs by message or headline. It reads only what the person may read.
 
 use std::collections::BTreeMap;
 
@@ -10,7 +10,7 @@ use plangate_control::workspaces::catalog::{self, Entry, Found};
 use plangate_http::address::encoded;
 use plangate_wire::Document;
 
-use super::run_lines::{Ranked, RunLines};
+use super::run_lines::{RunLines, described};
 use super::words::Link;
 use crate::api::document_list;
 use crate::api::resource::may_read_resources;
@@ -54,7 +54,7 @@ struct FoundResource {
 pub(in crate::console) async fn page(visit: &Visit<'_>) -> Result<Answer, Error> {
     let text = visit.query.get("q");
     let results = match text.split_whitespace().count() {
-        0 => Err("Enter a part of a resource's address, id or ARN, or words from the message of a run."),
+        0 => Err("Enter a part of a resource's address, id or ARN, or words from the message or a finding of a run."),
         words if words > MOST_WORDS || text.len() > LONGEST_TEXT => {
             Err("A search can have at most 10 words and 2,048 characters.")
         }
@@ -94,7 +94,7 @@ async fn search(visit: &Visit<'_>, text: &str) -> Result<Results, Error> {
         total,
         closed: closed.len(),
         further: stopped_at.map(|last| query.query_with("after", last.as_str())),
-        runs: RunLines::new(runs.into_iter().map(Ranked::from), &workspaces, api.now),
+        runs: RunLines::new(described(visit, runs).await, &workspaces, api.now),
         all_runs: format!("/runs?message={}", encoded(text)),
     })
 }

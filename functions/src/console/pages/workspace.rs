@@ -21,7 +21,7 @@ use serde_json::Value;
 
 use super::condition::ConditionBadge;
 use super::problems::Problems;
-use super::run_lines::{Ranked, RunLines};
+use super::run_lines::{RunLines, described};
 use super::setting_rows::SettingRows;
 use super::words::Link;
 use crate::api::run_list::Filter;
@@ -193,7 +193,7 @@ async fn history(visit: &Visit<'_>, id: &str) -> Result<Answer, Error> {
         id: workspace,
         condition,
         problems,
-        runs: RunLines::new(page.runs.into_iter().map(Ranked::from), &[], api.now),
+        runs: RunLines::new(described(visit, page.runs).await, &[], api.now),
         older: page.cursor.map(|cursor| visit.query.query_with("before", &cursor)),
     };
     Ok(Page::of(&content.head.link.text, Area::Workspaces, &content)?.into())

@@ -101,3 +101,17 @@ async fn runs_are_filtered_by_proposer_status_workspace_and_severity() {
         assert_eq!(runs.each_ref().map(|run| page.contains(run.as_str())), expected, "{role} {query}");
     }
 }
+
+#[tokio::test]
+async fn the_search_finds_the_headline_of_an_older_run_only_for_its_readers() {
+    let world = World::new().await;
+    let [critical, harmless] = two_runs(&world).await;
+
+    let session = world.sign_in("bob").await;
+    let page = world.page(&session, "/search?q=Ledger").await;
+    assert!(page.contains(critical.as_str()) && !page.contains(harmless.as_str()), "{page}");
+    assert!(!world.page(&session, "/search?q=invoices").await.contains(critical.as_str()));
+
+    world.allow("ana", &["propose"]).await;
+    assert!(!world.page(&world.sign_in("ana").await, "/search?q=ledger").await.contains(critical.as_str()));
+}

@@ -33,15 +33,9 @@ pub(super) fn write(entries: &[Entry<'_>], room: usize) -> String {
     let mut rows = BTreeMap::<Row, Vec<&str>>::new();
     for Entry { section, summary, is_outlier, .. } in entries {
         let (state, status) = status(section);
-        let severities = summary.map(RunSummary::severities).unwrap_or_default();
+        let severities = summary.and_then(RunSummary::verdict).unwrap_or_default().rank();
         let cells = [summary.map(changes).unwrap_or_default(), summary.map(findings).unwrap_or_default(), status];
-        let row = Row {
-            is_healthy: state != State::Failed,
-            severities: Reverse(severities),
-            state,
-            is_usual: !is_outlier,
-            cells,
-        };
+        let row = Row { is_healthy: state != State::Failed, severities, state, is_usual: !is_outlier, cells };
         rows.entry(row).or_default().push(section.name);
     }
 
@@ -70,8 +64,7 @@ fn changes(summary: &RunSummary<'_>) -> String {
 }
 
 fn findings(summary: &RunSummary<'_>) -> String {
-    let is_judged = summary.run.guardrails.is_some();
-    if is_judged { findings_cell(summary.severities(), &summary.verdicts) } else { String::new() }
+    summary.verdict().map(findings_cell).unwrap_or_default()
 }
 
 /// Returns the status in a few words. Only a change that is applied gets a check mark: a plan has not passed anything.

@@ -321,8 +321,9 @@ async fn evaluate(
         }
         if context.format.allows(Feature::Inventory) {
             let taken = shared_objects::taken_away(document, projection, &policy, &withhold, run.account());
-            for (address, others) in owned_objects::other_users(store, context.objects, &run.workspace, taken).await? {
-                history_findings.push(shared_objects::finding(&address, others.len()));
+            let used = owned_objects::other_users(store, context.objects, &run.workspace, taken).await?;
+            for ((address, deposed), others) in used {
+                history_findings.push(shared_objects::finding((&address, deposed.as_deref()), others.len()));
                 users.extend(
                     others.into_iter().map(|other| Match::new(projection.addresses().displayed(&address), other)),
                 );
@@ -347,6 +348,7 @@ async fn evaluate(
         projection,
         outcome: &outcome,
         record: &record,
+        policy: &policy,
         account,
     });
     let summary = StoredSummary::new(context, engine, run, applied.as_ref(), plan);

@@ -3,10 +3,11 @@
 use plangate_auto_approval::rules::{self, AcceptanceEngine, Circumstances};
 use plangate_base::record_format::Feature;
 use plangate_findings::{ChangeVerdicts, FindingRecord, GuardrailRecord, SeverityCounts};
-use plangate_guardrails::Outcome;
-use plangate_overview::{Judged, PlanVerdicts, explain, severities};
+use plangate_guardrails::{HiddenValues, Outcome};
+use plangate_overview::{Judged, Judgement};
 use plangate_plan::document::PlanDocument;
-use plangate_projection::Projection;
+use plangate_policy::Policy;
+use plangate_projection::{Projection, ProjectionView};
 use plangate_records::rule_sets::ReviewRules;
 use plangate_records::run::Run;
 use plangate_records::run::apply_warnings::ApplyWarnings;
@@ -14,10 +15,12 @@ use plangate_records::run::upstream_comparison::UpstreamComparison;
 
 use crate::context::StepContext;
 use crate::error::Error;
+use crate::runs::judgements;
 use crate::steps::apply_warnings;
+use crate::table::reports;
 use crate::workspaces::upstream_comparisons;
 
-/// Parsing a redacted plan takes several times its size in memory.
+/// A larger redacted plan is not given to the rule sets, and is not compared with others. Its findings are the same.
 const MAX_PLAN_BYTES: usize = 16 * 1024 * 1024;
 
 #[derive(Default)]
@@ -36,10 +39,11 @@ pub(super) struct JudgedPlan<'p, 'd> {
     pub(super) outcome: &'p Outcome,
     pub(super) record: &'p GuardrailRecord,
     pub(super) account: &'p str,
+    pub(super) policy: &'p Policy,
 }
 
 impl StoredSummary {
-    /// `previous` is the last apply of the workspace.
+    /// Stores the judgement, and returns what the record keeps. `previous` is the last apply of the workspace.
     pub(super) async fn new(
         context: &StepContext<'_>,
         engine: &dyn AcceptanceEngine,
@@ -47,36 +51,98 @@ impl StoredSummary {
         previous: Option<&Run>,
         plan: Option<JudgedPlan<'_, '_>>,
     ) -> Result<Self, Error> {
-        let Some(plan) = plan.filter(|_| context.format.allows(Feature::Summaries)) else {
+        let Some((plan, view)) = plan.and_then(|plan| plan.projection.view().ok().map(|view| (plan, view))) else {
             return Ok(Self::default());
         };
-        let kept = plangate_guardrails::kept_replacements(plan.document);
-        let mut summary = Self { kept_replacements: (kept > 0).then_some(kept), ..Self::default() };
-
-        let view = (plan.projection.bytes().len() <= MAX_PLAN_BYTES).then(|| plan.projection.view().ok()).flatten();
-        summary.apply_warnings = context
-            .format
-            .allows(Feature::ApplyWarnings)
-            .then(|| apply_warnings::of_plan(run, plan.document, view.as_ref()));
-        if let Some(view) = view {
-            let judged = Judged { change: Some(&view), account: Some(plan.account), ..Judged::default() };
-            let findings = &plan.record.findings;
-            summary.severities = (!findings.is_empty()).then(|| severities(&explain(findings, &judged)));
-            summary.verdicts = context.format.allows(Feature::Verdicts).then(|| plan.verdicts(engine, run, &judged));
-            summary.upstream = upstream_comparisons::compare(context, run, &view, previous).await?;
+        // The object comes before the record, so that whoever sees the findings there finds it.
+        let (mut judgement, verdicts) = plan.judge(engine, run, &view);
+        if judgement.findings().any(|finding| finding.subjects.iter().any(|subject| subject.source.is_some())) {
+            planned_directory(context, run, plan.document)
+                .await?
+                .iter()
+                .for_each(|directory| judgement.root_at(directory));
         }
-        Ok(summary)
+        let records =
+            plan.record.findings.iter().cloned().chain(plan.outcome.findings().iter().map(FindingRecord::from));
+        let judgement = judgement.into_stored(plan.projection.digest(), records);
+        judgements::put(context.objects, run, &judgement).await;
+
+        if !context.format.allows(Feature::Summaries) {
+            return Ok(Self::default());
+        }
+        let kept = plangate_guardrails::kept_replacements(plan.document);
+        Ok(Self {
+            severities: (!plan.record.findings.is_empty()).then_some(judgement.verdict.severities),
+            verdicts: context.format.allows(Feature::Verdicts).then_some(verdicts),
+            kept_replacements: (kept > 0).then_some(kept),
+            upstream: match plan.is_small() {
+                true => upstream_comparisons::compare(context, run, &view, previous).await?,
+                false => Vec::new(),
+            },
+            apply_warnings: context
+                .format
+                .allows(Feature::ApplyWarnings)
+                .then(|| apply_warnings::of_plan(run, plan.document, Some(&view))),
+        })
     }
 }
 
 impl JudgedPlan<'_, '_> {
-    fn verdicts(&self, engine: &dyn AcceptanceEngine, run: &Run, judged: &Judged<'_>) -> ChangeVerdicts {
+    fn is_small(&self) -> bool {
+        self.projection.bytes().len() <= MAX_PLAN_BYTES
+    }
+
+    fn judge(
+        &self,
+        engine: &dyn AcceptanceEngine,
+        run: &Run,
+        view: &ProjectionView<'_>,
+    ) -> (Judgement, ChangeVerdicts) {
         let sets = run.pinned.as_ref().map_or(&[][..], |pinned| pinned.spec.reviewer.sets());
         let circumstances = Circumstances { policy: "", account: self.account };
-        let rules = || rules::evaluate(engine, &ReviewRules::for_routine(sets), self.projection.bytes(), circumstances);
+        let rules = || match self.is_small() {
+            true => rules::evaluate(engine, &ReviewRules::for_routine(sets), self.projection.bytes(), circumstances)
+                .unwrap_or_default(),
+            false => Vec::new(),
+        };
 
-        // A change is not routine just because its finding did not fit into the record.
-        let records = Vec::from_iter(self.outcome.findings().iter().map(FindingRecord::with_whole_address));
-        PlanVerdicts::new(&records, judged, || rules().unwrap_or_default()).summary().into_record()
+        let (findings, account) = (self.outcome.findings(), Some(self.account));
+        let withhold = self.policy.withhold().unwrap_or_default();
+        let judged = Judged {
+            limits: Some(self.policy.limits()),
+            bytes: Some(self.projection.bytes().len() as u64),
+            account,
+            hidden: Some(&HiddenValues::new(self.document, self.projection, &withhold, findings, account)),
+            ..Judged::default()
+        };
+        // These are all findings, also those that do not fit into the record.
+        let records = Vec::from_iter(findings.iter().map(FindingRecord::with_whole_address));
+        let (mut judgement, verdicts) = Judgement::new(view, &records, judged, rules);
+        judgement
+            .locate(view, |address, path| self.document.setup()?.source_lines.locate_argument(address, path).cloned());
+        (judgement, verdicts)
     }
+}
+
+/// A bundle with only one directory has lost its path. The pipeline of a pull request has reported it.
+async fn planned_directory(
+    context: &StepContext<'_>,
+    run: &Run,
+    plan: &PlanDocument<'_>,
+) -> Result<Option<String>, Error> {
+    let of_bundle = plan.setup().and_then(|setup| setup.directory.clone());
+    let commit = run.pull_request().map(|source| &source.commit).or_else(|| run.purpose.as_ref()?.commit.as_ref());
+    let (None, Some(id), Some(commit)) = (&of_bundle, run.pull_request_id(), commit) else { return Ok(of_bundle) };
+
+    let report = match (
+        reports::find_stored_report(context.store, &id, commit).await?.map(|stored| stored.report),
+        run.pull_request(),
+    ) {
+        (None, Some(source)) => {
+            reports::find_push_report(context.store, &id.repository, &source.branch, commit).await?
+        }
+        (report, _) => report,
+    };
+    let mut reported = report.into_iter().flat_map(|report| report.workspaces);
+    Ok(reported.find(|one| one.workspace == run.workspace).map(|one| one.folder))
 }

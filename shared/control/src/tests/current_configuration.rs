@@ -84,7 +84,7 @@ async fn a_repeated_run_keeps_its_proposers_and_shows_the_rejection_and_the_bypa
     let second = proposes(&world, "ana", 2, "one", json!({ "derived_from": first })).await.unwrap();
     let third = proposes(&world, "ana", 3, "one", json!({ "derived_from": second })).await.unwrap();
     world.to_approval(&third).await;
-    let told = format!("{:?}", facts(&world.run(&third).await, None, &[], Waiting::default()));
+    let told = format!("{:?}", facts(&world.run(&third).await, None, &Default::default(), Waiting::default()));
     assert!(
         ["a change by bob", "rejected by cleo", "bypasses pull requests"].iter().all(|part| told.contains(part)),
         "{told}"

@@ -77,6 +77,24 @@ async fn an_entry_that_is_added_while_a_run_waits_stops_only_a_matching_apply() 
 }
 
 #[tokio::test]
+async fn a_new_entry_is_not_checked_against_findings_that_were_cut() {
+    let deletions = |count| {
+        let change = json!({ "actions": ["delete"], "before": {} });
+        let rows = (0..count)
+            .map(|n| json!({ "address": format!("random_pet.a{n}"), "type": "random_pet", "change": change }));
+        let mut plan: Value = serde_json::from_str(CREATES).unwrap();
+        plan["resource_changes"].as_array_mut().unwrap().extend(rows);
+        plan.to_string()
+    };
+    let overwrites = || json!({ "reasons": ["same-object"] });
+
+    assert_eq!(added_while_waiting(&deletions(90), overwrites()).await, None);
+    assert_eq!(added_while_waiting(&deletions(150), overwrites()).await, Some(ApprovalsLapsed));
+    assert_eq!(added_while_waiting(&deletions(150), json!({ "types": ["aws_*"] })).await, None);
+    assert_eq!(added_while_waiting(&deletions(150), every_change()).await, Some(PolicyForbidden));
+}
+
+#[tokio::test]
 async fn an_open_match_can_be_approved_only_by_somebody_who_was_shown_it() {
     let unknown = CREATES.replace("terraform_data", "aws_sqs_queue_policy").replace(r#""id":true"#, r#""policy":true"#);
     assert_eq!(added_while_waiting(&unknown, json!({ "grades": ["public"] })).await, Some(ApprovalsLapsed));
@@ -85,7 +103,12 @@ async fn an_open_match_can_be_approved_only_by_somebody_who_was_shown_it() {
     forbid(&world, json!({ "grades": ["public"] })).await;
     let run = world.propose(Kind::Applicable, 1).await;
     world.plans_to_approval(&run, &unknown).await;
-    let facts = plangate_overview::facts(&world.run(&run).await, None, &[], plangate_overview::Waiting::default());
+    let facts = plangate_overview::facts(
+        &world.run(&run).await,
+        None,
+        &Default::default(),
+        plangate_overview::Waiting::default(),
+    );
     assert!(facts[0].text.starts_with("Policy rule `frozen` may forbid"), "{facts:?}");
     world.decide("bob", &run, Choice::Approve, at(7)).await.unwrap();
     world.authorize(&run, at(7)).await.unwrap();

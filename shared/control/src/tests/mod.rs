@@ -16,6 +16,7 @@ mod forbid;
 mod freeze;
 mod interrupted_outputs;
 mod interruptions;
+mod judgements;
 mod layer;
 mod limits;
 mod logs;

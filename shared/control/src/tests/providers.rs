@@ -24,7 +24,7 @@ fn document(role: Option<&str>) -> String {
 }
 
 fn accounts(run: &Run) -> Vec<String> {
-    let facts = facts(run, None, &[], Waiting::default()).into_iter();
+    let facts = facts(run, None, &Default::default(), Waiting::default()).into_iter();
     facts.filter(|fact| fact.label == "account").map(|fact| fact.text).collect()
 }
 
@@ -102,7 +102,7 @@ async fn a_new_version_is_shown_and_needs_a_person_unless_a_commit_chose_it() {
         let providers = json!([{"provider": "registry.opentofu.org/a/b", "version": version, "committed": committed}]);
         let setup = json!({"providers": providers, "warnings": {"count": 2, "places": ["a.tf line 3"]}});
         let run = applied_with(&world, number, Some(setup)).await;
-        let facts = facts(&run, None, &[], Waiting::default());
+        let facts = facts(&run, None, &Default::default(), Waiting::default());
         let fact = |label: &str| facts.iter().find(|fact| fact.label == label).map(|fact| fact.text.as_str());
         assert_eq!(fact("providers"), shown);
         assert_eq!(fact("warnings"), Some("2 from OpenTofu/Terraform, in a.tf line 3 (see `plangate log`)"));

@@ -65,7 +65,7 @@ async fn steps(world: &World, run: &RunId) -> Vec<String> {
 }
 
 fn told(run: &Run, label: &str) -> String {
-    let facts = plangate_overview::facts(run, None, &[], Default::default());
+    let facts = plangate_overview::facts(run, None, &Default::default(), Default::default());
     facts.into_iter().find(|fact| fact.label == label).unwrap().text
 }
 

@@ -138,7 +138,7 @@ async fn an_exception_says_why_people_decide() {
         let world = World::with(automatic).await;
         let run = proposes(&world, "ana", 1, "bundle", request).await.unwrap();
         world.to_approval(&run).await;
-        let told = facts(&world.run(&run).await, None, &[], Waiting::default());
+        let told = facts(&world.run(&run).await, None, &Default::default(), Waiting::default());
         let expected = format!("none. This run {why}, so it requires manual approval.");
         assert!(told.iter().any(|fact| fact.text == expected), "{told:?}");
     }

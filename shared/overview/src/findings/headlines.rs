@@ -21,7 +21,7 @@ pub(super) fn from_record(record: &FindingRecord, judged: &Judged<'_>) -> Findin
     finding.headline = text;
     finding.details.extend(cause.map(|cause| format!("Cause: {cause}")));
     finding.remedy = remedy.map(str::to_owned);
-    finding.settings.extend(found.reason.setting());
+    finding.settings.extend(found.reason.setting().map(str::to_owned));
     if let Some(Detail::Rule(id)) = &found.detail {
         finding.custom_rule = Some(id.clone());
     }
@@ -34,7 +34,7 @@ pub(super) fn from_record(record: &FindingRecord, judged: &Judged<'_>) -> Findin
     }
     if let Some((setting, headline)) = exceeded_limit(found.reason, judged) {
         finding.headline = headline;
-        finding.settings = vec![setting];
+        finding.settings = vec![setting.to_owned()];
     }
     finding
 }

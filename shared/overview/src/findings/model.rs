@@ -10,9 +10,11 @@ use plangate_guardrails::{HiddenValues, ObjectName};
 pub use plangate_plan::source_lines::SourceLine;
 use plangate_policy::Limits;
 use plangate_projection::ProjectionView;
+use serde::{Deserialize, Serialize};
 
 use crate::fact::{Fact, FactKind, NOT_CHECKED, Weight};
 use crate::members::some_addresses;
+use crate::source_links::line_url;
 
 /// Stands for the object while findings are compared. Escaped text cannot contain it.
 const PLACEHOLDER: &str = "\u{1}";
@@ -37,7 +39,7 @@ pub struct Judged<'a> {
 }
 
 /// What will happen, and how much it matters. All text is safe to print, has names in backticks, and no final period.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Finding {
     /// How much it matters.
     pub severity: Severity,
@@ -56,7 +58,7 @@ pub struct Finding {
     /// The grades of wider access.
     pub grades: BTreeSet<Grade>,
     /// The policy settings that cause it.
-    pub settings: Vec<&'static str>,
+    pub settings: Vec<String>,
     /// The addresses and attributes behind it, the main one first.
     pub subjects: Vec<Subject>,
     /// Whether plangate cannot say what happens. People then see a change that was not checked, and no finding.
@@ -64,11 +66,22 @@ pub struct Finding {
     /// Whether the comparisons ran out of steps, so that the severity can be too low.
     pub is_over_budget: bool,
     /// In `plangate review`, its id in each plan that has it.
+    #[serde(skip)]
     pub ids: Vec<FindingId>,
     /// In `plangate review`, why it is accepted, as the user has written it. It can be empty.
+    #[serde(skip)]
     pub acceptance: Option<String>,
+    /// Whether its severity is unknown, because the plan of an older run is missing. `severity` is then critical, for decisions.
+    #[serde(skip)]
+    pub is_unrated: bool,
+    /// Whether somebody who signs has it only from the control plane.
+    #[serde(skip)]
+    pub is_unverified: bool,
+    /// The URL below which its files are.
+    #[serde(skip)]
+    pub(crate) files_url: Option<String>,
     /// What the sentences call the resources.
-    pub(super) objects: Vec<ObjectName>,
+    pub(crate) objects: Vec<ObjectName>,
 }
 
 /// What `--accept` calls a finding of one plan.
@@ -80,10 +93,12 @@ pub struct FindingId {
 }
 
 /// The place that a finding is about.
-#[derive(Debug, Clone, PartialEq, Eq, Hash)]
+#[derive(Debug, Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Subject {
     /// The address as the redacted plan has it, not escaped.
     pub address: String,
+    /// The key of the object, if an interrupted replacement has left it beside the one in use.
+    pub deposed: Option<String>,
     /// The path of the finding's record, which is usually an attribute.
     pub path: Option<String>,
     /// Where it is written, if the configuration is at hand.
@@ -124,6 +139,9 @@ impl Finding {
             is_over_budget: false,
             ids: Vec::new(),
             acceptance: None,
+            is_unrated: false,
+            is_unverified: false,
+            files_url: None,
             objects: Vec::new(),
         }
     }
@@ -143,6 +161,7 @@ impl Finding {
             Severity::Low => ("LOW", Weight::Plain),
         };
         let label = match (self.is_vague, self.is_recorded()) {
+            _ if self.is_unrated => "UNKNOWN",
             (true, _) => NOT_CHECKED,
             (false, true) => label,
             (false, false) => "note",
@@ -150,8 +169,13 @@ impl Finding {
 
         let fact = Fact::new(label, &self.headline, weight).with_kind(FactKind::Finding(self.severity));
         let sources = distinct(self.subjects.iter().filter_map(|subject| subject.source.as_ref()));
-        let sources =
-            list_some(sources.iter().map(|one| format!("{}:{}", inert(&one.file), one.line)), MAX_NAMED_OBJECTS);
+        let place = |one: &SourceLine| format!("{}:{}", inert(&one.file), one.line);
+        let links = sources
+            .iter()
+            .take(MAX_NAMED_OBJECTS)
+            .filter_map(|one| Some((place(one), line_url(self.files_url.as_ref()?, one)?)));
+        let links = Vec::from_iter(links);
+        let sources = list_some(sources.into_iter().map(place), MAX_NAMED_OBJECTS);
         let resources = match self.unnamed_resources() {
             resources if resources.is_empty() || sources.is_empty() => resources + &sources,
             resources => format!("{resources} at {sources}"),
@@ -162,7 +186,8 @@ impl Finding {
             resources: resources.join(", "),
             addresses: addresses.into_iter().map(|address| inert(address)).collect(),
             detail: self.detail(),
-            finding_count: self.is_recorded().into(),
+            links,
+            finding_count: (self.is_recorded() && !self.is_unrated).into(),
             ..fact
         }
     }
@@ -233,7 +258,7 @@ impl Finding {
     pub(crate) fn merge_key(&self) -> impl Eq + Hash + use<> {
         let noun = self.objects.first().map(|object| object.noun.clone());
         let texts = (self.templates(), self.remedy.clone(), self.acceptance.clone());
-        (self.severity, self.is_recorded(), self.is_vague, noun, texts)
+        (self.severity, self.is_recorded(), self.is_vague, self.is_unrated, noun, texts)
     }
 
     /// Merges findings that have the same [`Self::merge_key`].
@@ -269,7 +294,7 @@ impl Finding {
     pub(super) fn union(findings: Vec<Self>) -> Option<Self> {
         let resources = distinct(findings.iter().flat_map(|finding| finding.resources.iter().cloned()));
         let reasons = distinct(findings.iter().flat_map(|finding| finding.reasons.iter().cloned()));
-        let settings = distinct(findings.iter().flat_map(|finding| finding.settings.iter().copied()));
+        let settings = distinct(findings.iter().flat_map(|finding| finding.settings.iter().cloned()));
         let grades = findings.iter().flat_map(|finding| finding.grades.iter().copied()).collect();
         let subjects = distinct(findings.iter().flat_map(|finding| finding.subjects.iter().cloned()));
         let is_vague = findings.iter().all(|finding| finding.is_vague);

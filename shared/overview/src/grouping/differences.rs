@@ -26,13 +26,20 @@ pub(super) struct Differences {
     pub(super) outliers: Vec<usize>,
 }
 
-pub(super) fn find(items: &[SharedItem], runs: &[GroupInput<'_>], names: &WorkspaceNames<'_>) -> Differences {
-    let compared = Vec::from_iter(runs.iter().enumerate().filter_map(|(index, run)| run.plan.map(|_| index)));
+pub(super) fn find(
+    items: &[SharedItem],
+    runs: &[GroupInput<'_>],
+    compared: Vec<usize>,
+    names: &WorkspaceNames<'_>,
+) -> Differences {
     if compared.len() < 2 {
         return Differences::default();
     }
 
-    let severities = runs.iter().map(|run| severities_by_address(run.effects)).collect();
+    let severities = compared
+        .iter()
+        .filter_map(|at| Some((*at, severities_by_address(&runs.get(*at)?.judgement.effects))))
+        .collect();
     let mut search =
         Search { names, compared, severities, unusual: Vec::new(), varying: Vec::new(), has_common_item: false };
     let changes = items.iter().filter(|shared| shared.item.action().is_some());
@@ -43,8 +50,9 @@ pub(super) fn find(items: &[SharedItem], runs: &[GroupInput<'_>], names: &Worksp
 
     let outliers: BTreeSet<usize> = search.unusual.iter().flat_map(|(workspaces, _)| workspaces).copied().collect();
     let outliers = Vec::from_iter(outliers);
-    let mut headline = row("compared", search.headline(&outliers), Weight::Plain);
-    headline.detail = not_compared(runs);
+    let weight = if outliers.is_empty() { Weight::Plain } else { Weight::Notice };
+    let mut headline = row("compared", search.headline(&outliers), weight);
+    headline.detail = not_compared(runs, &search.compared);
     Differences { facts: std::iter::once(headline).chain(search.into_facts()).collect(), outliers }
 }
 
@@ -52,8 +60,8 @@ fn row(label: &'static str, text: String, weight: Weight) -> Fact {
     Fact::new(label, text, weight).with_kind(FactKind::Comparison)
 }
 
-fn not_compared(runs: &[GroupInput<'_>]) -> String {
-    let gaps = runs.iter().filter_map(|run| run.overview?.not_compared());
+fn not_compared(runs: &[GroupInput<'_>], compared: &[usize]) -> String {
+    let gaps = compared.iter().filter_map(|at| runs.get(*at)?.overview?.not_compared());
     let mut text = match Vec::from_iter(BTreeSet::from_iter(gaps)).as_slice() {
         [] => NOT_COMPARED.to_owned(),
         [gaps] => gaps.clone(),
@@ -71,7 +79,7 @@ struct Search<'s> {
     names: &'s WorkspaceNames<'s>,
     compared: Vec<usize>,
     /// For each run, how grave the change of each resource is.
-    severities: Vec<HashMap<String, Severity>>,
+    severities: HashMap<usize, HashMap<String, Severity>>,
     /// What only some workspaces do.
     unusual: Vec<(Vec<usize>, String)>,
     /// The values of common items that differ, without one being usual.
@@ -148,7 +156,7 @@ impl Search<'_> {
     /// The same new value can open one workspace's resource, and leave another's as it is.
     fn compare_severities(&mut self, form: &SharedItem) {
         let address = form.item.name();
-        let severity = |workspace: &usize| self.severities.get(*workspace)?.get(&address).copied();
+        let severity = |workspace: &usize| self.severities.get(workspace)?.get(&address).copied();
         let mut groups = split(form.workspaces.clone(), severity);
         // Of two equally common ones, the graver is the unusual one.
         groups.sort_by_key(|group| Reverse((group.len(), group.first().and_then(severity).ok_or(()))));

@@ -1,53 +1,55 @@
 //! What grouping needs of a run, or of a plan without one.
 
-use plangate_findings::{ChangeVerdicts, FindingRecord};
+use std::collections::HashMap;
+
+use plangate_findings::FindingRecord;
 use plangate_projection::ProjectionView;
 
 use crate::fact::Fact;
-use crate::findings::Finding;
+use crate::group::split;
+use crate::judgement::Judgement;
 use crate::model::Overview;
 use crate::plan_summary::PlanSummary;
 use crate::run_summary::RunSummary;
-use crate::unchecked::UncheckedChange;
 
 pub(super) struct GroupInput<'a> {
     pub(super) workspace: &'a str,
     pub(super) plan: Option<&'a ProjectionView<'a>>,
     pub(super) overview: Option<&'a Overview>,
     pub(super) records: &'a [FindingRecord],
-    pub(super) effects: &'a [Finding],
+    pub(super) judgement: &'a Judgement,
     pub(super) facts: &'a [Fact],
-    pub(super) verdicts: &'a ChangeVerdicts,
-    pub(super) unchecked: &'a [UncheckedChange],
 }
 
 impl<'a> GroupInput<'a> {
     pub(super) fn from_run(summary: &'a RunSummary<'a>) -> Self {
-        let RunSummary { run, workspace, overview, facts, verdicts, effects, unchecked, plan, .. } = summary;
-        Self {
-            workspace,
-            plan: *plan,
-            overview: overview.as_ref(),
-            records: run.findings(),
-            effects,
-            facts,
-            verdicts,
-            unchecked,
-        }
+        let RunSummary { run, workspace, overview, facts, judgement, plan, .. } = summary;
+        Self { workspace, plan: *plan, overview: overview.as_ref(), records: run.findings(), judgement, facts }
     }
 
     pub(super) fn from_plan(summary: &'a PlanSummary<'a>) -> Self {
-        let PlanSummary { name, overview, facts, verdicts, explanation, unchecked, records, plan, .. } = summary;
-        let effects = &explanation.effects;
-        Self {
-            workspace: name,
-            plan: Some(plan),
-            overview: Some(overview),
-            records,
-            effects,
-            facts,
-            verdicts,
-            unchecked,
+        let PlanSummary { name, overview, facts, judgement, records, plan, .. } = summary;
+        Self { workspace: name, plan: Some(plan), overview: Some(overview), records, judgement, facts }
+    }
+}
+
+/// Groups the positions of the plans that share an address, also through others. Only these are worth comparing.
+pub(super) fn related(runs: &[GroupInput<'_>]) -> Vec<Vec<usize>> {
+    let plans = Vec::from_iter(runs.iter().enumerate().filter_map(|(position, run)| Some((position, run.plan?))));
+    let mut first_with = HashMap::<&str, usize>::new();
+    // A union-find, in which each position leads to a smaller one of its group.
+    let mut parents = HashMap::<usize, usize>::new();
+    let root = |parents: &HashMap<_, _>, start| {
+        std::iter::successors(Some(start), |at| parents.get(at).copied()).min().unwrap_or(start)
+    };
+
+    for &(position, plan) in &plans {
+        // Any two root modules have an output `id`.
+        let outputs = plan.outputs.iter().filter(|_| plan.resources.is_empty()).map(|one| &one.name);
+        for address in plan.resources.iter().chain(&plan.plan.drift).map(|one| &one.address).chain(outputs) {
+            let [one, other] = [position, *first_with.entry(address).or_insert(position)].map(|at| root(&parents, at));
+            parents.extend((one != other).then_some((one.max(other), one.min(other))));
         }
     }
+    split(plans.iter().map(|(position, _)| *position).collect(), |position| root(&parents, *position))
 }

@@ -31,11 +31,12 @@ pub(super) struct VaryingLine<'s> {
     pub(super) cells: Vec<(usize, &'s Content)>,
 }
 
-pub(super) fn collect(runs: &[GroupInput<'_>]) -> Vec<SharedItem> {
+/// Compares the runs at these `positions`.
+pub(super) fn collect(runs: &[GroupInput<'_>], positions: &[usize]) -> Vec<SharedItem> {
     let mut shared: Vec<SharedItem> = Vec::new();
     let mut by_shape = HashMap::<Item, usize, RandomState>::default();
 
-    for (workspace, run) in runs.iter().enumerate() {
+    for (workspace, run) in positions.iter().filter_map(|at| Some((*at, runs.get(*at)?))) {
         let Some((plan, overview)) = run.plan.zip(run.overview) else { continue };
         for original in items::from_plan(plan, overview, run.records) {
             let mut shape = original.clone().without_identity();

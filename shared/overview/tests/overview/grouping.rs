@@ -44,11 +44,13 @@ fn one_difference_in_fifty_real_plans_comes_first() {
 
 #[test]
 fn a_further_resource_a_further_attribute_and_a_missing_change_are_named() {
+    // Only workspaces that share an address are compared.
+    let shared = || update("a.y", json!({"size": 1}), json!({"size": 2}));
     let group = workspaces(50, |number| match number {
-        7 => vec![usual(), resource("a.debug", &["create"], Value::Null, json!({"port": 22}))],
-        8 => vec![update("a.x", json!({"days": 30, "size": 1}), json!({"days": 90, "size": 9}))],
-        9 => Vec::new(),
-        _ => vec![usual()],
+        7 => vec![shared(), usual(), resource("a.debug", &["create"], Value::Null, json!({"port": 22}))],
+        8 => vec![shared(), update("a.x", json!({"days": 30, "size": 1}), json!({"days": 90, "size": 9}))],
+        9 => vec![shared()],
+        _ => vec![shared(), usual()],
     });
 
     assert_eq!(
@@ -95,7 +97,8 @@ fn redacted_values_are_not_compared_and_the_summary_says_so() {
     let equal = with(|_| "Vq7Zk2Lw9Xp4".to_owned());
 
     assert_eq!(format!("{equal:?}"), format!("{:?}", with(|number| format!("Vq7Zk2Lw9Xp{number}"))));
-    assert_eq!(equal.facts[0].detail, "Unknown or redacted values could not be compared: a.x (pin).");
+    let comparison = equal.facts.iter().find(|fact| fact.kind == plangate_overview::FactKind::Comparison).unwrap();
+    assert_eq!(comparison.detail, "Unknown or redacted values could not be compared: a.x (pin).");
 }
 
 #[test]

@@ -55,7 +55,7 @@ proptest! {
     ) {
         let none = MaxChanges::default();
         let Some(found) = finding(counts, MaxChanges { total, create, update, replace, ..none }, once) else { return Ok(()) };
-        let named = match found.settings[..] {
+        let named = match Vec::from_iter(found.settings.iter().map(String::as_str))[..] {
             ["max_changes.total"] => MaxChanges { total, ..none },
             ["max_changes.create"] => MaxChanges { create, ..none },
             ["max_changes.update"] => MaxChanges { update, ..none },

@@ -12,6 +12,7 @@
 mod corpus;
 mod findings;
 mod grouping;
+mod judgement;
 mod kinds_of_change;
 mod limits;
 mod masking;

@@ -58,6 +58,7 @@ fn what_a_replacement_also_exposes_is_a_finding_of_its_own() {
     let planned = PlannedRun::from_resources("w", &[change]);
     let view = planned.projection.view().unwrap();
 
-    let counts = plangate_overview::RunSummary::new(&planned.run, Some(&view), Default::default()).severities();
+    let counts =
+        plangate_overview::RunSummary::new(&planned.run, Some(&view), Default::default()).judgement.verdict.severities;
     assert_eq!((counts.critical, counts.high), (2, 1));
 }

@@ -2,7 +2,7 @@
 
 use plangate_findings::{FindingRecord, Grade, Reason};
 use plangate_overview::{
-    Finding, Judged, RunContext, RunSummary, Severity, TopFinding, explain, explain_run, severities,
+    Finding, Judged, Judgement, RunContext, RunSummary, Severity, TopFinding, explain, severities,
 };
 use plangate_policy::Policy;
 use serde_json::{Value, json};
@@ -12,7 +12,7 @@ use crate::planned_run::{PlannedRun, resource, update};
 const REPLACE: [&str; 2] = ["delete", "create"];
 
 fn explained(planned: &PlannedRun) -> Vec<Finding> {
-    explain_run(&planned.run, Some(&planned.projection.view().unwrap()), RunContext::default())
+    RunSummary::new(&planned.run, Some(&planned.projection.view().unwrap()), RunContext::default()).findings
 }
 
 fn findings(resources: &[Value]) -> Vec<Finding> {
@@ -200,7 +200,7 @@ fn stored_severities_rank_a_run_without_its_plan() {
     let [logs, table] = [shorter_retention("api"), lost_table()].map(|resource| {
         let mut planned = PlannedRun::from_resources("a", &[resource]);
         planned.run.severities = Some(severities(&explained(&planned)));
-        TopFinding::new(&planned.run, None, RunContext::default()).unwrap()
+        TopFinding::new(&Judgement::of_run(&planned.run, None, RunContext::default())).unwrap()
     });
 
     assert_eq!((table.to_fact().label, logs.to_fact().label), ("CRITICAL", "MEDIUM"));

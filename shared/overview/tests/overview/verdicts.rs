@@ -81,9 +81,10 @@ fn a_long_list_is_grouped_by_type_with_updates_first() {
     let shown = [&all[2..4], &all].map(|rows| {
         let planned = PlannedRun::from_resources("w", rows);
         let view = planned.projection.view().unwrap();
-        let facts = RunSummary::new(&planned.run, Some(&view), RunContext::default()).facts;
-        let facts = facts.iter().filter(|fact| matches!(fact.kind, FactKind::Unchecked | FactKind::Verdicts));
+        let RunSummary { facts, judgement, .. } = RunSummary::new(&planned.run, Some(&view), RunContext::default());
+        let facts = facts.iter().filter(|fact| fact.kind == FactKind::Unchecked);
         String::from_iter(facts.map(|fact| format!("{}: {}\n", fact.label, fact.text)))
+            + &format!("{}\n", judgement.verdict)
     });
     insta::assert_snapshot!(shown.join("\n"));
 }

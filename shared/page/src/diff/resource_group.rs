@@ -2,7 +2,7 @@
 
 use askama::Template;
 use askama::filters::HtmlSafe;
-use plangate_overview::{Content, Effect, Group, Line, Member};
+use plangate_overview::{Content, Effect, Group, Line, Member, Verdict};
 
 use super::lines::{LineValue, Lines};
 use crate::inline::Pill;
@@ -38,6 +38,21 @@ impl ResourceGroup<'_> {
 
     fn pill(&self) -> Option<Pill> {
         self.group.members.iter().filter_map(|member| self.target(member)).map(|target| target.pill).min()
+    }
+
+    /// The class and the words for the verdict on these members, if they share it.
+    fn mark(&self, members: &[Member]) -> Option<(&'static str, &'static str)> {
+        let mut verdicts = members.iter().map(|member| self.links.verdict(&member.address));
+        let first = verdicts.next()??;
+        verdicts.all(|other| other == Some(first)).then_some(match first {
+            Verdict::Finding => ("high", "Finding"),
+            Verdict::NotChecked => ("unchecked", "Not checked"),
+            Verdict::Routine => ("routine", "Routine"),
+        })
+    }
+
+    fn own_mark(&self, member: &Member) -> Option<(&'static str, &'static str)> {
+        self.mark(std::slice::from_ref(member))
     }
 
     fn is_folded(&self) -> bool {

@@ -17,7 +17,7 @@ use plangate_control::pull_requests::events::{wake, wake_for_check};
 use plangate_control::table::rows::RunRow;
 use plangate_control::{Error, documents};
 use plangate_forge::{Checks, Comment};
-use plangate_overview::{Judged, Waiting, explain, facts};
+use plangate_overview::{RunContext, RunSummary};
 use plangate_records::config::DocumentKind;
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::run::lifecycle::Status;
@@ -111,7 +111,7 @@ pub(super) enum Mishap {
 
 /// What an approver reads about a run.
 pub(super) fn told(run: &Run) -> String {
-    let facts = facts(run, None, &explain(run.findings(), &Judged::default()), Waiting::default());
+    let facts = RunSummary::new(run, None, RunContext::default()).facts;
     facts.iter().map(|fact| format!("{}: {} {}{}\n", fact.label, fact.text, fact.resources, fact.detail)).collect()
 }
 

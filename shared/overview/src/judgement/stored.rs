@@ -1,0 +1,121 @@
+//! A judgement as `guard` stores it, and as the API passes it on.
+
+use std::collections::BTreeSet;
+
+use plangate_base::digest::Digest;
+use plangate_base::display::{inert, truncate};
+use plangate_findings::FindingRecord;
+use serde::{Deserialize, Deserializer, Serialize};
+use serde_json::Value;
+
+use super::Judgement;
+use crate::findings::{Finding, severities};
+
+/// The most bytes of a stored judgement.
+pub const MAX_JUDGEMENT_BYTES: u64 = 1024 * 1024;
+
+const MAX_FINDINGS: usize = 200;
+const MAX_FINDINGS_BYTES: usize = 384 * 1024;
+/// For each of the records, the resources, and the changes that were not checked.
+const MAX_LIST_BYTES: usize = 128 * 1024;
+/// For each list in one finding, so that the most severe finding always fits.
+const MAX_INNER_LIST_BYTES: usize = 16 * 1024;
+const MAX_TEXT_CHARS: usize = 2_000;
+
+impl Judgement {
+    /// Binds it to its redacted plan and to its `records`, those of the run first, and cuts its lists. The least severe entries go first,
+    /// and the counts stay.
+    #[must_use]
+    pub fn into_stored(mut self, projection: Digest, records: impl Iterator<Item = FindingRecord>) -> Self {
+        let mut seen = BTreeSet::new();
+        self.projection = Some(projection);
+        self.records = records.filter(|record| seen.insert(record.clone())).collect();
+        cut(&mut self.records, MAX_LIST_BYTES);
+
+        // A deletion that the policy allows must not displace a finding.
+        self.effects.sort_by_key(|effect| (!effect.is_recorded(), effect.severity));
+        self.effects.iter_mut().take(MAX_FINDINGS).for_each(shorten);
+        self.keep_findings(fitting(&self.effects, MAX_FINDINGS_BYTES).min(MAX_FINDINGS));
+        self.effects.sort_by_key(|effect| effect.severity);
+
+        let mut resources = Vec::from_iter(std::mem::take(&mut self.resources));
+        resources.sort_by_key(|(_, verdict)| *verdict);
+        cut(&mut resources, MAX_LIST_BYTES);
+        self.resources = resources.into_iter().collect();
+
+        self.more_unchecked += cut(&mut self.unchecked, MAX_LIST_BYTES);
+        self.warnings.texts_mut().for_each(|text| *text = truncate(text, MAX_TEXT_CHARS));
+        self
+    }
+
+    /// Keeps what a list of runs shows: the counts, and the most severe finding.
+    #[must_use]
+    pub fn into_brief(mut self) -> Self {
+        self.effects.retain(Finding::is_recorded);
+        self.keep_findings(1);
+        self.effects.iter_mut().for_each(|finding| (finding.details, finding.subjects) = Default::default());
+        self.records.truncate(plangate_findings::MAX_RECORDED_FINDINGS);
+        let Self { projection, verdict, effects, omitted, records, .. } = self;
+        Self { projection, verdict, effects, omitted, records, ..Self::default() }
+    }
+
+    fn keep_findings(&mut self, count: usize) {
+        let rest = self.effects.split_off(count.min(self.effects.len()));
+        self.omitted = self.omitted.plus(severities(rest.iter().filter(|effect| effect.is_recorded())));
+    }
+
+    /// Reads a judgement from outside the process, and escapes its texts again. One that cannot be read counts as missing.
+    ///
+    /// # Errors
+    /// The input is not JSON.
+    pub fn read_untrusted<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Box<Self>>, D::Error> {
+        let mut json = Value::deserialize(deserializer)?;
+        // The records are compared with those of the run, and are escaped when they are shown.
+        let fields = json.as_object_mut().into_iter().flatten();
+        fields.filter(|(name, _)| *name != "records").for_each(|(_, field)| escape(field));
+        Ok(serde_json::from_value(json).ok())
+    }
+}
+
+fn escape(json: &mut Value) {
+    match json {
+        Value::String(text) => *text = inert(text),
+        Value::Array(items) => items.iter_mut().for_each(escape),
+        Value::Object(fields) => fields.values_mut().for_each(escape),
+        _ => {}
+    }
+}
+
+fn shorten(finding: &mut Finding) {
+    let texts = [&mut finding.headline].into_iter().chain(&mut finding.remedy);
+    texts
+        .chain(&mut finding.details)
+        .chain(&mut finding.resources)
+        .for_each(|text| *text = truncate(text, MAX_TEXT_CHARS));
+
+    if let more @ 1.. = cut(&mut finding.details, MAX_INNER_LIST_BYTES) {
+        finding.details.push(format!("The diff shows {more} more such changes"));
+    }
+    if let more @ 1.. = cut(&mut finding.resources, MAX_INNER_LIST_BYTES) {
+        finding.details.push(format!("It is also about {more} further resources"));
+    }
+    cut(&mut finding.subjects, MAX_INNER_LIST_BYTES);
+    // The sentences count the objects, so a part of them would no longer match.
+    if cut(&mut finding.objects, MAX_INNER_LIST_BYTES) > 0 {
+        finding.objects.clear();
+    }
+}
+
+/// Keeps the first items that fit, and returns the number of the others.
+fn cut<T: Serialize>(items: &mut Vec<T>, max_bytes: usize) -> u64 {
+    items.split_off(fitting(items, max_bytes)).len() as u64
+}
+
+fn fitting<T: Serialize>(items: &[T], max_bytes: usize) -> usize {
+    let mut bytes = 0;
+    let fits = |item: &&T| {
+        bytes += serde_json::to_vec(item).map_or(0, |json| json.len() + 1);
+        bytes <= max_bytes
+    };
+    items.iter().take_while(fits).count()
+}
