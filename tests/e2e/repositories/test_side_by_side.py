@@ -95,7 +95,10 @@ def play_the_week(world, team, ids):
     report = team.types("plangate --json repo report", by="alice").json
     assert (report["plans"], report["with_changes"], report["no_changes"], list(report["failures"])) == (7, 4, 2, ["output-withheld"])
     assert list(report["findings"]) == ["program-execution"]
-    assert "7 plans: 4 with changes, 2 without, 1 failed" in team.types("plangate repo report", by="alice").out
+    text = team.types("plangate repo report", by="alice").out
+    assert "7 plans: 4 with changes, 2 without, 1 failed" in text
+    judgement = team.types(f"plangate --json show {report['findings']['program-execution'][0]}", by="alice").json["run"]["judgement"]
+    assert judgement["effects"][0]["headline"] in text and "program-execution" not in text
 
 
 def assert_roles_only_read(world, team, workspace):
