@@ -71,7 +71,7 @@ ALSO_SAFETY = [
 SLOW_RUST_TESTS = {
     "engines": ["pinned_providers::", "recorded_schemas::"],
     "policies": ["deposed_objects_lower_no_severity_and_lift_no_forbid_entry_in_the_corpus"],
-    "pull-requests": ["the_simulation_notices_each_protection_that_is_taken_out",
+    "pull-requests": ["no_day_of_a_team_does_harm", "the_simulation_notices_each_protection_that_is_taken_out",
                       "no_single_interference_does_harm_while_production_lags", "no_single_interference_does_harm_while_production_keeps_up",
                       "no_pair_of_interferences_does_harm_while_production_lags", "no_pair_of_interferences_does_harm_while_production_keeps_up",
                       "a_pull_request_for_200_workspaces_that_are_far_behind_stays_within_its_requests",
