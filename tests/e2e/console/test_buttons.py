@@ -42,7 +42,7 @@ def test_every_button_works_with_the_permissions_of_console_actions_alone(tmp_pa
         retried.ended_well("applied")
 
         shop.run(alice.act(f"/workspaces/{shop.name}", "check-drift")).ended_well("no_changes")
-        wait_until(lambda: "not checked" not in alice.page(f"/workspaces/{shop.name}"), "the result of the check")
+        wait_until(lambda: "<dd>not checked" not in alice.page(f"/workspaces/{shop.name}"), "the result of the check")
 
         shop.edit("Summer sale", "Winter sale")
         shop.applied().settled()
