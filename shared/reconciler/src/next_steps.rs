@@ -73,6 +73,7 @@ impl Situation {
                 Some(_) => Unapplied::InProgress {},
                 // A merge into another branch is not meant for the workspace.
                 _ if self.other_target(workspace).is_some() => continue,
+                _ if self.survey.dropped.contains(workspace) => continue,
                 // The merge proposes it when an earlier one has ended.
                 _ if self.survey.ahead.contains_key(workspace) => Unapplied::InProgress {},
                 _ if self.has_failed_plan(workspace) => Unapplied::HeldBack {},

@@ -1,4 +1,4 @@
-//! Notices that the target branch has reverted a merge before it was applied.
+//! Notices that the target branch has reverted or dropped a merge before it was applied.
 
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::record_format::Feature;
@@ -9,9 +9,10 @@ use plangate_control::workspaces::apply_history::ApplyHistory;
 use plangate_control::workspaces::plan_comparison::{Revert, revert};
 use plangate_control::workspaces::stops::{WithdrawnChange, remember_withdrawn};
 use plangate_records::pull_request::requirements::Stage;
+use plangate_records::run::lifecycle::Status;
 
 use crate::situation::Situation;
-use crate::survey::{ReconcileError, Surveyor};
+use crate::survey::{ReconcileError, Surveyor, applied_commit};
 
 /// Compares what a merge has left to do with the newest plan of the branch. The record keeps a revert, because later plans start
 /// from another state.
@@ -39,11 +40,36 @@ pub(crate) async fn notice_reverts(
             (Some((Revert::Part, _, by)), Some(run)) => {
                 situation.add(note_partial_revert(context, &run.id, &by).await?)
             }
+            (None, None) if Box::pin(is_dropped(surveyor, situation, &workspace)).await? => {
+                situation.survey.dropped.insert(workspace);
+            }
             _ => {}
         }
     }
     situation.survey.reverted.clone_from(&record.reverted);
     Ok(())
+}
+
+/// Whether a force push has removed the merge. A forge can report an old head, so this also takes a later apply of the branch.
+async fn is_dropped(
+    surveyor: &mut Surveyor<'_>,
+    situation: &Situation,
+    workspace: &WorkspaceId,
+) -> Result<bool, ReconcileError> {
+    let commit = situation.commit();
+    // Downstream workspaces take a plan without changes for done, once the record no longer lists it.
+    if situation.newest_run(workspace).is_none_or(|run| run.status == Status::NoChanges)
+        || surveyor.later_landings(situation, workspace, commit).await?.is_complete
+    {
+        return Ok(false);
+    }
+
+    let latest = surveyor.run(situation.survey.histories.get(workspace).and_then(ApplyHistory::latest)).await?;
+    let applied = latest.as_ref().filter(|run| run.was_fully_applied()).and_then(applied_commit);
+    let (Some(applied), Some(head)) = (applied, surveyor.branch_head(situation).await?) else { return Ok(false) };
+    Ok(!surveyor.contains(commit, applied).await?
+        && surveyor.contains(&head, applied).await?
+        && !surveyor.contains(&head, commit).await?)
 }
 
 /// Returns how much of which plan is reverted, and the name of the merge or commit that shows it.

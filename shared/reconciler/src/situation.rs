@@ -71,6 +71,8 @@ pub(crate) struct Survey {
     pub(crate) quarantined: BTreeSet<WorkspaceId>,
     /// The later merges or commits that have taken the change back.
     pub(crate) reverted: BTreeMap<WorkspaceId, String>,
+    /// The workspaces that have gone on with a branch from which a force push has removed the merge.
+    pub(crate) dropped: BTreeSet<WorkspaceId>,
     /// An earlier merge or push in the apply that too few people are allowed to approve.
     pub(crate) lacks_approvers: BTreeMap<WorkspaceId, IncludedMerge>,
     /// The merges for whose checks or plan an apply waits.

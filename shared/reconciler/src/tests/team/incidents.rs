@@ -11,7 +11,7 @@ use plangate_wire::{
 };
 use serde_json::json;
 
-use super::auto_approval::auto_approval;
+use super::auto_approval::{auto_approval, releasing_team};
 use super::gate::{Mishap, STAGING, Team};
 use super::pauses::two_environments;
 use crate::tests::world::{ANA, BOB, DAN, workspace};
@@ -135,4 +135,19 @@ async fn a_cancel_after_a_failed_apply_takes_over_its_run_so_both_are_one_cause(
 
     team.dismisses_everywhere(DAN, &CauseName::Run(run)).await;
     assert_eq!(team.stops_and_pauses().await, []);
+}
+
+#[tokio::test]
+async fn a_merge_that_a_force_push_has_removed_is_listed_until_the_next_apply() {
+    let mut team = releasing_team(false).await;
+    let before = team.host.get().tip();
+    team.approved_release_waits().await;
+    team.host.get().move_main(BOB, &before);
+    team.forge_returns().await;
+    assert!(team.problems(DAN).await.iter().any(|one| one.state == "unapplied"));
+
+    team.lands(ANA, BOB).await;
+    team.approves(DAN).await;
+    assert_eq!(team.applies.len(), 2);
+    assert!(team.problems(DAN).await.iter().all(|one| one.state != "unapplied"));
 }
