@@ -58,12 +58,12 @@ impl Overview {
     /// Counts what the engine's three numbers leave out.
     pub(super) fn other_counts(&self, tense: Tense) -> String {
         let mut parts = Vec::new();
-        for (effect, words) in [
-            (Effect::Forget, tense.choose("to forget", "forgotten")),
-            (Effect::Unknown, "with unknown actions"),
-            (Effect::Relocate, tense.choose("only to move or import", "only moved or imported")),
+        for (count, words) in [
+            (self.imports, tense.choose("to import", "imported")),
+            (self.resources(Effect::Forget).count(), tense.choose("to forget", "forgotten")),
+            (self.resources(Effect::Unknown).count(), "with unknown actions"),
+            (self.moves, tense.choose("only to move", "only moved")),
         ] {
-            let count = self.resources(effect).count();
             if count > 0 {
                 parts.push(format!("{count} {words}"));
             }

@@ -43,6 +43,8 @@ pub(crate) fn from_plan(plan: &ProjectionView<'_>, overview: &Overview, findings
         unknown: _,
         refreshes: _,
         unlocks: _,
+        imports: _,
+        moves: _,
     } = overview;
 
     let mut items = Vec::from_iter(notes.iter().cloned().map(Item::Note));

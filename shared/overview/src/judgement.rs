@@ -34,6 +34,9 @@ use crate::verdict_line::VerdictLine;
 use crate::verdicts::{PlanVerdicts, Verdict};
 pub use stored::MAX_JUDGEMENT_BYTES;
 
+/// About as many as a stored one has room for.
+const MAX_UNCHECKED_CHANGES: usize = 1_000;
+
 /// The findings and verdicts of a plan. Its text is safe to print.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
@@ -81,7 +84,8 @@ impl Judgement {
         explanation: &Explanation,
         verdicts: &PlanVerdicts,
     ) -> Self {
-        let changes = verdicts.summary().into_record();
+        let mut changes = verdicts.summary();
+        changes.unchecked.truncate(MAX_UNCHECKED_CHANGES);
         let listed = HashSet::<&str>::from_iter(changes.unchecked.iter().map(|place| place.address.as_str()));
         let overview = Overview::of_some(plan, records, |one| {
             listed.contains(&*one.address) || one.actions.counted().is_none() || one.actions.forgets()

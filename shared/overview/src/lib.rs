@@ -122,6 +122,8 @@ impl Overview {
         Self {
             summary: summary(view),
             counts: counts::change_counts(view),
+            imports: view.resources.iter().filter(|one| one.details.import.is_some()).count(),
+            moves: view.resources.iter().filter(|one| one.actions.is_no_op() && one.details.import.is_none()).count(),
             notes: notes::before(plan),
             invocations: plan.invocations.iter().map(notes::invocation).collect(),
             groups,

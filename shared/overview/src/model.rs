@@ -240,6 +240,10 @@ pub struct Overview {
     pub summary: String,
     /// The numbers in that line.
     pub counts: ChangeCounts,
+    /// The number of imported resources, whether or not they change too.
+    pub imports: usize,
+    /// The number of resources that are only moved.
+    pub moves: usize,
     /// What a reader must know before the changes, one sentence or two each.
     pub notes: Vec<String>,
     /// Actions of providers.

@@ -108,6 +108,8 @@ fn hostile() -> Overview {
         counts: Default::default(),
         moved_blocks: Vec::new(),
         unlocks: false,
+        imports: 0,
+        moves: 0,
     }
 }
 

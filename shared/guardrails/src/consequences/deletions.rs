@@ -103,8 +103,8 @@ fn removal(resource: &Resource<'_>, changed_users: &[&str]) -> Description {
         Actions::Forget => "will be removed from the state, but not destroyed",
         _ => "will be replaced, and the old one stays behind unmanaged",
     };
-    let leftover = if details.deposed.is_some() { "The deposed (left-over) " } else { "" };
-    let mut description = Description::graded(format!("{leftover}{OBJECT} {what}"), []);
+    let leftover = if details.deposed.is_some() { "is deposed (left over), and " } else { "" };
+    let mut description = Description::graded(format!("{OBJECT} {leftover}{what}"), []);
 
     description.details.extend(match (details.replaced_by.as_slice(), details.reason.as_deref()) {
         ([], Some("replace_because_tainted")) => Some("It is tainted".to_owned()),

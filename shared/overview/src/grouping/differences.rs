@@ -211,7 +211,8 @@ impl Search<'_> {
         match outliers.len() {
             0 => same,
             differing if total - differing < 2 || !self.has_common_item => {
-                format!("The {total} workspaces have different changes")
+                let names = list_some(self.compared.iter().map(|index| self.names.get(*index)), MAX_LISTED);
+                format!("These {total} workspaces have different changes: {names}")
             }
             1 => format!("{same}; {names} differs"),
             differing => format!("{same}; these {differing} differ: {names}"),

@@ -178,3 +178,14 @@ fn the_finding_of_a_deposed_object_says_nothing_about_its_successor() {
     assert_eq!(json["resources"], json!({ "acme_disk.a": "not-checked" }));
     assert_eq!(json["unchecked"].as_array().unwrap().len(), 1);
 }
+
+#[test]
+fn imports_and_unchecked_changes_are_counted_beyond_the_record() {
+    let mut resources = Vec::from_iter((0..155).map(|number| resized(&format!("d{number}"))));
+    resources[0]["change"]["importing"] = json!({ "id": "disk-1" });
+    let planned = planned(&resources);
+
+    let json = stored(&planned, planned.run.findings());
+    assert_eq!((json["unchecked"].as_array().unwrap().len(), &json["more_unchecked"]), (310, &json!(0)));
+    insta::assert_snapshot!(json["other_counts"]);
+}
