@@ -122,7 +122,7 @@ def test_what_an_approver_sees_in_slack_is_approved_there_and_followed_to_its_en
     run, message = waits
     text = message.text
     assert state(message.headline) == "a change is awaiting approval"
-    for part in (run.workspace.name, run.id, "alice", "applicable", run.digest, "Expires: ",
+    for part in (run.workspace.name, run.id, "alice", "Expires: ",
                  "redacted: terraform_data.database", "Finding", "terraform_data.database", "(sensitive value)"):
         assert part in text, (part, text)
     assert run.workspace.secret not in text

@@ -53,7 +53,7 @@ def test_every_interface_has_the_same_verdict_and_worst_finding(world, team, pad
     pages = [visit.page(place) for place in (f"/runs/{run.id}", "/", "/runs", "/search?q=port+22")]
     assert all(run.id in page and "2 critical" in page and '<div class="verdict' in page for page in pages)
     assert other.id not in pages[-1]
-    assert [pages[0].count(f'class="severity {mark}"') for mark in ("unchecked", "routine")] == [resources["unchecked"], resources["routine"]]
+    assert [pages[0].count(f'<span class="{mark}"') for mark in ("unchecked", "routine")] == [resources["unchecked"], resources["routine"]]
     message = world.slack.about(f"{shop.name}-test").text
     assert all("Port 22 opens to the internet" in text and "2 critical" in text for text in (comment, message, pages[0]))
     assert f"/blob/{shop.runs('staging')[0].record['purpose']['commit']}/modules/queue/main.tf#L9" in comment

@@ -45,7 +45,7 @@ impl ResourceGroup<'_> {
         let mut verdicts = members.iter().map(|member| self.links.verdict(&member.address));
         let first = verdicts.next()??;
         verdicts.all(|other| other == Some(first)).then_some(match first {
-            Verdict::Finding => ("high", "Finding"),
+            Verdict::Finding => ("severity high", "Finding"),
             Verdict::NotChecked => ("unchecked", "Not checked"),
             Verdict::Routine => ("routine", "Routine"),
         })
