@@ -290,14 +290,17 @@ impl WorkspaceStatus {
     }
 
     fn unapplied(&self, merge: &UnappliedMerge, adviser: &Adviser<'_>) -> Problem {
-        const CANCELED: &str = ", because it was canceled; revert or correct it";
-
         let UnappliedMerge { pull_request, run, why, is_unplanned, was_rolled_back, was_rejected } = merge;
         // An expired run was proposed after the cancel, so someone wants the change again.
         let is_canceled = self.is_canceled(pull_request) && self.renewable.as_ref() != Some(run);
+        let canceled = match self.last_run.as_ref().is_some_and(|last| last.id == *run && last.status == Status::Failed)
+        {
+            true => ", because its run has failed; it was also canceled, so revert or correct it",
+            false => ", because it was canceled; revert or correct it",
+        };
         let (kind, remark, steps) = match why {
             Unapplied::HeldBack {} if is_canceled => {
-                (ProblemKind::MergeCanceled, CANCELED.to_owned(), vec![adviser.open_pull_request()])
+                (ProblemKind::MergeCanceled, canceled.to_owned(), vec![adviser.open_pull_request()])
             }
             _ if *is_unplanned => (
                 ProblemKind::MergeUnplanned,
@@ -322,7 +325,7 @@ impl WorkspaceStatus {
             ),
             Unapplied::Ready { is_later, last_approver } if is_canceled => {
                 let apply = adviser.spare(last_approver.as_ref(), adviser.unapplied(pull_request, !is_later));
-                (ProblemKind::MergeCanceled, CANCELED.to_owned(), [vec![adviser.open_pull_request()], apply].concat())
+                (ProblemKind::MergeCanceled, canceled.to_owned(), [vec![adviser.open_pull_request()], apply].concat())
             }
             // A later merge that waits for this one would send people in a circle.
             Unapplied::MissesRequirement {} => match self.unapplied.last().filter(|last| can_be_applied(&last.why)) {

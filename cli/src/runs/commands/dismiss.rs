@@ -81,7 +81,13 @@ fn dismiss_everywhere(
     dismissals.iter().for_each(|one| list(console, one));
 
     let exit = if dismissals.is_empty() {
-        console.note("no workspace that you can read has a stopped change or a pause with this cause");
+        // A mistyped run is an error, unlike one that is dismissed already.
+        if let CauseName::Run(run) = name {
+            api.run(run)?;
+        }
+        console.note(
+            "no stopped change or pause that you can read has this cause; `plangate status` names the run of each",
+        );
         Exit::Success
     } else if dismissals.iter().all(|one| one.obstacle.is_some()) {
         Exit::Refused
