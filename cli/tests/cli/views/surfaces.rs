@@ -332,6 +332,10 @@ fn lists_have_the_gravest_finding_of_each_run_and_the_gravest_waiting_run_first(
     let numbered = choice.lines().filter(|line| line.starts_with(" 1 ") || line.starts_with(" 2 "));
     assert_eq!(numbered.filter(|line| line.contains("awaiting_approval")).count(), 2, "{choice}");
 
+    assert!(listing(views.clone(), false).run(&["runs"]).out.contains("CRITICAL: Port 22 opens"));
+
+    let views = views.map(|view| RunView { judgement: None, ..view });
+    in_order(&listing(views.clone(), true).run(&["runs", "--waiting"]).out);
     let recorded = "UNKNOWN: Access may be widened, in aws_security_group_rule.ssh";
     assert!(listing(views.clone(), false).run(&["runs"]).out.contains(recorded));
     let ended = views.map(|mut view| {
