@@ -9,7 +9,6 @@
 //! The sentences come from the redacted plan alone. No release before 0.7 opens a judgement, and later ones skip unknown fields, so new
 //! data for display needs no record format.
 
-mod of_run;
 mod stored;
 
 use std::collections::{BTreeMap, HashMap, HashSet};
@@ -32,7 +31,9 @@ use crate::plan_facts::PlanWarnings;
 use crate::unchecked::UncheckedChange;
 use crate::verdict_line::VerdictLine;
 use crate::verdicts::{PlanVerdicts, Verdict};
-pub use stored::MAX_JUDGEMENT_BYTES;
+
+/// The most bytes of a stored judgement.
+pub const MAX_JUDGEMENT_BYTES: u64 = 1024 * 1024;
 
 /// About as many as a stored one has room for.
 const MAX_UNCHECKED_CHANGES: usize = 1_000;
@@ -56,11 +57,11 @@ pub struct Judgement {
     pub resources: BTreeMap<String, Verdict>,
     pub(crate) warnings: PlanWarnings,
     /// What the engine's three numbers leave out, in words: as planned, and as done.
-    other_counts: [String; 2],
+    pub(crate) other_counts: [String; 2],
     /// The records behind a stored one. Any other record of its run has come later.
-    records: Vec<FindingRecord>,
+    pub(crate) records: Vec<FindingRecord>,
     /// Whether the files of the findings begin at the root of the repository, and not at the planned directory.
-    is_rooted: bool,
+    pub(crate) is_rooted: bool,
 }
 
 impl Judgement {
@@ -78,7 +79,7 @@ impl Judgement {
         (Self::from_verdicts(plan, records, &explanation, &verdicts), verdicts.summary().into_record())
     }
 
-    fn from_verdicts(
+    pub(crate) fn from_verdicts(
         plan: &ProjectionView<'_>,
         records: &[FindingRecord],
         explanation: &Explanation,

@@ -45,6 +45,7 @@ mod replacement;
 mod resource;
 mod review_summary;
 mod run_context;
+mod run_judgement;
 mod run_summary;
 mod source_links;
 mod text;

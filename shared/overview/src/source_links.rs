@@ -1,9 +1,8 @@
 //! Links the lines of findings to GitHub and GitLab.
 
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
+use plangate_plan::source_lines::SourceLine;
 use plangate_records::run::Run;
-
-use crate::findings::SourceLine;
 
 const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'/').remove(b'.').remove(b'-').remove(b'_');
 

@@ -15,6 +15,7 @@ mod functions;
 mod paths;
 mod plan_outline;
 mod reach;
+mod reach_sources;
 #[cfg(test)]
 mod tests;
 
@@ -33,7 +34,7 @@ pub(crate) use copies::TaintSources;
 use expressions::{TaintContext, TaintScope};
 use paths::{Taint, TaintKind, TaintStep};
 pub use plan_outline::PlanOutline;
-pub(crate) use reach::{Reach, is_credential};
+pub(crate) use reach_sources::{Reach, is_credential};
 
 /// The places where a configuration has values that it computes from secrets. It contains no value.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -11,9 +11,6 @@ use serde_json::Value;
 use super::Judgement;
 use crate::findings::{Finding, severities};
 
-/// The most bytes of a stored judgement.
-pub const MAX_JUDGEMENT_BYTES: u64 = 1024 * 1024;
-
 const MAX_FINDINGS: usize = 200;
 const MAX_FINDINGS_BYTES: usize = 384 * 1024;
 /// For each of the records, the resources, and the changes that were not checked.

@@ -10,7 +10,7 @@ use plangate_hcl::{Attribute, Block, Body, Expression, ForExpression, FunctionCa
 use crate::taint::blocks::Exposure;
 use crate::taint::configuration::{Configuration, ModuleFiles};
 use crate::taint::paths::{Taint, TaintKind, TaintStep};
-use crate::taint::reach::{Reach, is_credential};
+use crate::taint::reach_sources::{Reach, is_credential};
 
 /// The state of one analysis.
 pub(super) struct TaintContext<'a> {

@@ -1,28 +1,17 @@
 //! The taint analysis without a plan. No value is known, so nothing can be searched for, and no schema says which results are sensitive.
 
 use plangate_hcl::{Expression, FunctionCall};
-use plangate_plan::value::Value;
 
-use crate::sources::credentials::find_credentials;
-use crate::sources::declared::collect_manifests;
 use crate::taint::TaintAnalysis;
 use crate::taint::configuration::{Configuration, DefinitionContent, ModuleFiles};
 use crate::taint::copies::TaintSources;
 use crate::taint::expressions::{TaintContext, TaintScope};
 use crate::taint::paths::{Taint, TaintKind};
+use crate::taint::reach_sources::Reach;
 
 /// The last words of those results of the AWS provider that identify an object.
 const IDENTIFYING_WORDS: [&str; 10] =
     ["arn", "arns", "block", "bucket", "id", "ids", "name", "names", "partition", "region"];
-
-/// What counts as a secret.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Reach {
-    /// What the files show to be one.
-    Declared,
-    /// Also what they do not show: the results of providers, and the contents of other files.
-    Possible,
-}
 
 impl TaintAnalysis {
     /// Finds every argument that a secret reaches in any way.
@@ -72,17 +61,4 @@ impl TaintScope<'_> {
         };
         if is_secret { Taint::whole(TaintKind::Computed) } else { arguments.into_iter().collect() }
     }
-}
-
-/// Whether a string or a template spells out a credential, or the place of one.
-pub(crate) fn is_credential(expression: &Expression) -> bool {
-    const INTERPOLATED: &str = "Interpolated4Value";
-    let text = match expression {
-        Expression::String(text) => text.clone(),
-        Expression::Template(parts) => parts.iter().map(|part| part.as_str().unwrap_or(INTERPOLATED)).collect(),
-        _ => return false,
-    };
-    let mut found = find_credentials(&text);
-    collect_manifests(&Value::String(text.into()), 0, &mut found);
-    !found.is_empty()
 }

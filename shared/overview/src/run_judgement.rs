@@ -6,8 +6,8 @@ use plangate_findings::{FindingRecord, Reason, Severity};
 use plangate_projection::ProjectionView;
 use plangate_records::run::Run;
 
-use super::Judgement;
 use crate::findings::{Explanation, Finding, Judged, explain, severities};
+use crate::judgement::Judgement;
 use crate::run_context::RunContext;
 use crate::source_links::files_url;
 use crate::unchecked::UncheckedChange;
