@@ -343,8 +343,9 @@ fn lists_have_the_gravest_finding_of_each_run_and_the_gravest_waiting_run_first(
         view
     });
     let gate = listing(ended, true);
-    assert!(gate.run(&["runs"]).out.contains(recorded));
-    assert!(gate.seen().iter().all(|request| !request.path().ends_with("/projection")));
+    // An unknown severity can be critical, so that plan is read, and not the one with a low finding.
+    assert!(gate.run(&["runs"]).out.contains("CRITICAL: Port 22 opens"));
+    assert_eq!(gate.seen().iter().filter(|request| request.path().ends_with("/projection")).count(), 1);
 }
 
 #[test]
