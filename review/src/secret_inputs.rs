@@ -12,8 +12,6 @@ use crate::configuration::{TERRAGRUNT_FILE, is_visible};
 
 /// No log says which variable files were passed, so all count that are at most this deep, as `env/prod/app.tfvars` is.
 const MAX_DEPTH: usize = 3;
-/// With these, a Terragrunt unit can pass a secret to any variable.
-const OUTSIDE_VALUES: [&str; 4] = ["dependency.", "get_env", "run_cmd", "file("];
 
 pub(crate) fn find(root: &Path, files: &WorkingDirectory, has_sensitive_outputs: bool) -> Vec<String> {
     let entries = WalkDir::new(root).max_depth(MAX_DEPTH).into_iter().filter_entry(is_visible).flatten();
@@ -42,22 +40,29 @@ fn assignments(file: &Path) -> Option<Vec<(String, Expression)>> {
 /// Returns the variables to which a Terragrunt unit may pass a secret: all but those that it sets to a harmless constant.
 fn outside_inputs(unit: &Path, files: &WorkingDirectory, has_sensitive_outputs: bool) -> Vec<String> {
     let Ok(bytes) = std::fs::read(unit.join(TERRAGRUNT_FILE)) else { return Vec::new() };
-    let text = String::from_utf8_lossy(&bytes);
-    let unit = plangate_hcl::parse(&bytes).unwrap_or_default();
-    let mut has_secret = has_sensitive_outputs;
-    unit.visit(&mut |expression, _| has_secret = has_secret || has_secret_part(expression));
-    if !has_secret && !OUTSIDE_VALUES.iter().any(|name| text.contains(name)) {
+    let parsed = plangate_hcl::parse(&bytes);
+    let mut is_doubtful = has_sensitive_outputs || parsed.is_err();
+    let unit = parsed.unwrap_or_default();
+
+    // Only this file is read, so whatever it includes or computes can be a secret.
+    is_doubtful |= unit.blocks_of("include").next().is_some();
+    unit.visit(&mut |expression, _| is_doubtful = is_doubtful || !is_harmless(expression));
+    if !is_doubtful {
         return Vec::new();
     }
 
-    let is_fixed = |name: &str| {
-        unit.value("inputs")
-            .and_then(|inputs| inputs.field(name))
-            .is_some_and(|value| is_constant(value) && !has_secret_part(value))
-    };
+    // A deep merge adds to the unit's own maps and lists.
+    let mut strategies = unit.blocks_of("include").filter_map(|include| include.body.value("merge_strategy"));
+    let is_final = strategies.all(|strategy| matches!(strategy.as_str(), Some("shallow" | "no_merge")));
+    let is_fixed =
+        |name: &str| is_final && unit.value("inputs").and_then(|inputs| inputs.field(name)).is_some_and(is_harmless);
     let root = files.files().filter(|(prefix, ..)| prefix.is_empty());
     let names = root.flat_map(|(.., body)| body.blocks_of("variable")).filter_map(|variable| variable.label());
     BTreeSet::from_iter(names).into_iter().filter(|name| !is_fixed(name)).map(str::to_owned).collect()
+}
+
+fn is_harmless(value: &Expression) -> bool {
+    is_constant(value) && !has_secret_part(value)
 }
 
 fn is_constant(expression: &Expression) -> bool {

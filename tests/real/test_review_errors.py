@@ -156,3 +156,21 @@ def test_other_files_provider_blocks_and_variable_files_prove_nothing(fail, tmp_
 
     for why, (errors, printed, log) in results.items():
         assert why in [error.get("withheld") for error in errors] and has_value(log) and not has_value(*printed)
+
+
+INCLUDE = 'path = find_in_parent_folders("root.hcl")'
+OWN_INPUT = f'inputs = {{ given = "{VALUE}" }}\n'
+
+
+@pytest.mark.parametrize(("unit", "is_shown"), [
+    (OWN_INPUT, True),
+    (block('include "root"', INCLUDE) + OWN_INPUT, True),
+    (block('include "root"', 'path = "../root.hcl"'), False),
+    (block('include "root"', INCLUDE, 'merge_strategy = "deep"') + OWN_INPUT, False),
+    ('inputs = read_terragrunt_config("../env.hcl").locals\n', False),
+    ("inputs = { given = values.given }\n", False),
+])
+def test_only_a_constant_of_the_terragrunt_unit_itself_is_quoted(fail, tmp_path, unit, is_shown):
+    (tmp_path / "terragrunt.hcl").write_text(unit)
+    _, printed, log = fail(PLAIN + FAILS)
+    assert has_value(log) and has_value(*printed) == is_shown
