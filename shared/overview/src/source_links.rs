@@ -10,7 +10,7 @@ const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'/').remove(b'.').remove(b'
 /// that has to be the workspace's own or a public one.
 pub(crate) fn files_url(run: &Run) -> Option<String> {
     let purpose = run.purpose.as_ref().filter(|purpose| !purpose.uncommitted)?;
-    let commit = run.pull_request().map(|source| &source.commit).or(purpose.commit.as_ref())?;
+    let commit = run.commit()?;
     let repository = run.pull_request_id().map(|id| id.repository).or(purpose.repository.clone())?;
     let connected = run.pinned.as_ref().and_then(|pinned| pinned.spec.pull_requests.as_ref());
 

@@ -131,8 +131,9 @@ async fn planned_directory(
     plan: &PlanDocument<'_>,
 ) -> Result<Option<String>, Error> {
     let of_bundle = plan.setup().and_then(|setup| setup.directory.clone());
-    let commit = run.pull_request().map(|source| &source.commit).or_else(|| run.purpose.as_ref()?.commit.as_ref());
-    let (None, Some(id), Some(commit)) = (&of_bundle, run.pull_request_id(), commit) else { return Ok(of_bundle) };
+    let (None, Some(id), Some(commit)) = (&of_bundle, run.pull_request_id(), run.commit()) else {
+        return Ok(of_bundle);
+    };
 
     let report = match (
         reports::find_stored_report(context.store, &id, commit).await?.map(|stored| stored.report),
