@@ -60,7 +60,11 @@ impl Waiting {
         let (judgement, _) = Judgement::new(&projection.view().unwrap(), &records, judged, Vec::new);
         let judgement = Some(Box::new(judgement.into_stored(digest, records.into_iter())));
         let view = RunView { judgement, queue, limits: Some(policy.limits()), ..record.into() };
+        Self::serving(view, projection)
+    }
 
+    fn serving(view: RunView, projection: Projection) -> Self {
+        let (digest, bytes) = (projection.digest(), projection.bytes().len() as u64);
         let exact = Some(serde_json::from_slice(projection.bytes()).unwrap());
         let answers =
             (RunAnswer { run: view.clone() }, ProjectionAnswer { digest, bytes, projection: exact, url: None });
@@ -514,4 +518,24 @@ fn the_same_plan_comes_with_what_could_not_be_compared() {
 
     let expected = "the same plan as before, but unknown or redacted values could not be compared: aws_s3_bucket_policy.logs (policy)";
     assert!(waiting.slack().contains(expected) && waiting.pull_request().contains(expected));
+}
+
+#[test]
+fn a_signer_reads_the_severity_of_the_plan_even_if_a_lower_one_is_stored() {
+    let rule = |range| json!({"ip_protocol": "tcp", "from_port": 22, "to_port": 22, "cidr_ipv4": range});
+    let change = json!({"actions": ["update"], "before": rule("10.0.0.0/8"), "after": rule("0.0.0.0/0")});
+    let kind = "aws_vpc_security_group_ingress_rule";
+
+    for is_signed in [false, true] {
+        let Waiting { mut view, projection, .. } =
+            Waiting::of(&[json!({"address": format!("{kind}.ssh"), "type": kind, "change": change})]);
+        let mut forged = json!(view.judgement);
+        forged["effects"][0]["severity"] = json!("low");
+        view.judgement = serde_json::from_value(forged).unwrap();
+        let list = json!({"version": 1, "digest": view.run.bundle.digest, "required": 1, "approvers": []});
+        view.run.plan.as_mut().unwrap().approvers = is_signed.then(|| serde_json::from_value(list).unwrap());
+
+        let screen = Waiting::serving(view, projection).terminal("approve", &[]);
+        assert_eq!(screen.contains("CRITICAL"), is_signed, "{screen}");
+    }
 }
