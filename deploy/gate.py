@@ -8,7 +8,7 @@ import contextlib
 import dataclasses
 import runpy
 
-from . import changes, record_format, release_bucket, template
+from . import changes, new_installation, record_format, release_bucket, template
 from .account import Account, say
 from .in_flight import InFlight
 from .onboard import NAME, stacks
@@ -24,6 +24,8 @@ class Deployment:
     settings: Settings
     release: Release
     keep_format: bool = False
+    # For a first deployment, whose parameters leave Slack out until there is a key for its secrets.
+    has_slack: bool = False
 
     @property
     def bucket(self):
@@ -55,19 +57,10 @@ class Deployment:
         if "RunnerEngines" in declared:
             given["RunnerEngines"] = ",".join(f"{engine['name']} {engine['version']}" for engine in self.settings.image.get("engines", []))
         given = {**record_format.parameters(stands, self.release, self.keep_format), **given}
-        if "SharedRolePaths" in declared:
-            # Workspaces of an earlier release have roles in the shared paths; a new control plane has no such workspace.
-            given.setdefault("SharedRolePaths", stands.get("SharedRolePaths", "ENABLED") if stands else "DISABLED")
-        if "Console" in declared:
-            # An upgrade opens no route that anybody can call.
-            given.setdefault("Console", stands.get("Console", "DISABLED") if stands else "ENABLED")
-        for name in ("ConsoleErrors", "ConsoleLogs"):
-            # An upgrade shows no text of a log in a new place.
+        has_slack = bool(self.has_slack or self.settings.slack or given.get("SlackBotTokenParameter"))
+        for name, value in new_installation.switches(has_slack, given).items():
             if name in declared:
-                given.setdefault(name, stands.get(name, "DISABLED") if stands else "ENABLED")
-        if "CondenseWidePullRequests" in declared:
-            # A branch protection may require the status of a workspace.
-            given.setdefault("CondenseWidePullRequests", stands.get("CondenseWidePullRequests", "DISABLED") if stands else "ENABLED")
+                given.setdefault(name, stands.get(name, new_installation.BEFORE_UPGRADE[name]) if stands else value)
         if stands.get("SlackBotTokenParameter"):
             # Until release 0.3, its default limited a route that anybody can call.
             given.setdefault("SlackConcurrency", stands["SlackConcurrency"])

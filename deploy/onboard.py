@@ -12,7 +12,7 @@ import runpy
 import subprocess
 from typing import Any
 
-from . import DeployError, approvers, changes, control_planes, errors, receipt_keys, record_format, stack_parameters, template, workspace_fields
+from . import DeployError, approvers, changes, control_planes, errors, new_installation, receipt_keys, record_format, stack_parameters, template, workspace_fields
 from .account import Account, say
 from .release import Release
 from .settings import Settings
@@ -157,12 +157,7 @@ def create_default_policy(administrator, workspace, gate):
     """Creates the policy `default` with the default rules if the workspace names it and the gate has none. Other policies are written by people."""
     if workspace["spec"]["policy"] != "default" or administrator.ask("policy", "get", "default", missing=True) is not None:
         return
-    spec = {"schema": "plangate.policy.v1"}
-    # Older formats of records cannot store these settings.
-    if record_format.of_stack(gate) >= 4:
-        spec["allow_revisions"] = True
-    if record_format.of_stack(gate) >= 5:
-        spec |= {"allow_release_replacements": True, "count_tag_updates_once": True}
+    spec = new_installation.default_policy(record_format.of_stack(gate))
     policy = {"id": "default", "namespace": workspace["namespace"], "owner": workspace["owner"], "spec": spec}
     administrator.ask("policy", "put", "-", "--etag", "none", stdin=json.dumps(policy))
     say("\ncreated the policy `default` with the default rules (docs/guides/policies.md)")

@@ -107,7 +107,8 @@ class Installation:
     def change_set(self, parameters: dict[str, str], keep_format: bool = True) -> changes.ChangeSet:
         """The change of the control plane, unless it takes something away."""
         settings = dataclasses.replace(self.settings, parameters=self.settings.parameters | sign_in.held_back(self.settings) | parameters)
-        deployment, found = gate.Deployment(self.account, settings, self.release, keep_format), changes.describe(self.cloudformation, settings.stack)
+        deployment = gate.Deployment(self.account, settings, self.release, keep_format, has_slack=bool(self.settings.parameters.get(slack.TOKEN)))
+        found = changes.describe(self.cloudformation, settings.stack)
         deployment.upload()
         # After a key was compromised, runs in flight must not keep their image.
         flying = None if self.retire_runners and not self.spares_runs else deployment.in_flight(found)

@@ -1,0 +1,43 @@
+"""What a new installation gets. The local sandbox takes its settings from here too, so that it shows what users get.
+
+`workspace_fields.for_new_workspace` has the same for a workspace.
+"""
+
+from typing import Any
+
+# Where people approve. The first is the default answer.
+SLACK, SINGLE_SIGN_ON, CLI = PLACES = ("slack", "sso", "cli")
+REVIEW_LINKS = "SlackReviewLinks"
+# What an installation has if it is older than the parameter. An upgrade opens no route, shows no log in a new place, takes no status from a branch
+# protection, and leaves the roles of workspaces in the shared paths.
+BEFORE_UPGRADE = {"Console": "DISABLED", "ConsoleErrors": "DISABLED", "ConsoleLogs": "DISABLED", REVIEW_LINKS: "DISABLED",
+                  "CondenseWidePullRequests": "DISABLED", "SharedRolePaths": "ENABLED"}
+
+
+def switches(has_slack: bool, given: dict[str, str]) -> dict[str, str]:
+    """The parameters of a new stack whose settings do not name them. `given` are those of the settings."""
+    has_links = has_slack and given.get("Console", "ENABLED") == "ENABLED"
+    return {"Console": "ENABLED", "ConsoleErrors": "ENABLED", "ConsoleLogs": "ENABLED", REVIEW_LINKS: "ENABLED" if has_links else "DISABLED",
+            "CondenseWidePullRequests": "ENABLED", "SharedRolePaths": "DISABLED"}
+
+
+def answered(trial: bool, place: str) -> dict[str, str]:
+    """The parameters that the installer writes into the settings for these two answers."""
+    kind = {"ArchiveDays": "1", "LogRetentionDays": "30"} if trial else {"ConfigurationReview": "ENABLED"}
+    console = {"ConsoleDecisions": "ENABLED", "ConsoleActions": "ENABLED"} if place == SINGLE_SIGN_ON else {}
+    return kind | console | {"AutomaticApprovalsPerDay": "20"}
+
+
+def default_parameters() -> dict[str, str]:
+    """The stack's parameters after the default answers, without names, URLs and secrets."""
+    return switches(has_slack=True, given={}) | answered(trial=True, place=SLACK)
+
+
+def default_policy(record_format: int) -> dict[str, Any]:
+    """The spec of the policy `default`. Older formats of records cannot store all settings."""
+    spec: dict[str, Any] = {"schema": "plangate.policy.v1"}
+    if record_format >= 4:
+        spec["allow_revisions"] = True
+    if record_format >= 5:
+        spec |= {"allow_release_replacements": True, "count_tag_updates_once": True}
+    return spec
