@@ -22,6 +22,8 @@ ID_PLACEHOLDER = "${workspace_id}"
 PULL_REQUEST_EXPIRY_SECONDS = 24 * 3600
 # Database restores and cluster upgrades take hours, and stopping one costs more than waiting.
 APPLY_MINUTES = 6 * 60
+# The fields of `pull_requests` that are on in a new workspace, each with the first record format that has it.
+MERGE_RULES = {"propose_on_merge": 3, "reviewer_may_merge": 6, "reviewer_may_merge_bots": 7}
 
 
 def with_defaults(defaults: dict[str, Any], own: dict[str, Any]) -> dict[str, Any]:
@@ -45,13 +47,17 @@ def for_new_workspace(spec: dict[str, Any], is_signed: bool, record_format: int,
     spec = {"apply_minutes": APPLY_MINUTES} | spec
     if not spec.get("pull_requests"):
         return spec
-    rules = {"reviewer_may_merge": True} if record_format >= 6 else {}
+    rules = {rule: True for rule, since in MERGE_RULES.items() if record_format >= since}
     expiry = {} if is_signed else {"plan_expiry_seconds": min(PULL_REQUEST_EXPIRY_SECONDS, longest_expiry)}
     return expiry | spec | {"pull_requests": rules | spec["pull_requests"]}
 
 
-def keeping_merge_rule(fields: dict[str, Any], stored: dict[str, Any]) -> dict[str, Any]:
-    """`reviewer_may_merge` stays while the settings omit it, because the installer may have written it."""
-    if fields.get("pull_requests") and (stored.get("pull_requests") or {}).get("reviewer_may_merge"):
-        return fields | {"pull_requests": {"reviewer_may_merge": True} | fields["pull_requests"]}
-    return fields
+def keeping_merge_rule(fields: dict[str, Any], stored: dict[str, Any], installed: dict[str, Any] | None = None) -> dict[str, Any]:
+    """The `MERGE_RULES` stay while the settings omit them, because the installer may have written them. `installed` are the last settings."""
+    if not fields.get("pull_requests"):
+        return fields
+    kept = {rule: True for rule in MERGE_RULES if (stored.get("pull_requests") or {}).get(rule)}
+    # Whoever has written this line turns it off by removing it.
+    if "propose_on_merge" in ((installed or {}).get("pull_requests") or {}):
+        kept.pop("propose_on_merge", None)
+    return fields | {"pull_requests": kept | fields["pull_requests"]}

@@ -156,7 +156,8 @@ def new_fields(settings: Settings, journal: Journal, workspace: Workspace) -> di
         fields["secrets"] = [{**each, "parameter": workspace.outputs["SecretPrefix"] + each["parameter"]} for each in fields["secrets"]]
     if _profile(workspace.document) and spec["sealed_bucket"] == workspace.outputs["StateBucket"] and ":alias/" not in spec["sealed_key"]:
         fields["sealed_key"] = workspace.outputs["SealedKeyArn"]
-    return {field: value for field, value in workspace_fields.keeping_merge_rule(fields, spec).items() if (spec.get(field) or None) != (value or None)}
+    return {field: value for field, value in workspace_fields.keeping_merge_rule(fields, spec, before).items()
+            if (spec.get(field) or None) != (value or None)}
 
 
 def _is_unknown(journal: Journal, workspace: Workspace) -> bool:

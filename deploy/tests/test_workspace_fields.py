@@ -12,6 +12,7 @@ from deploy.release import ROOT
 ID = "ws-0123456789abcdef"
 ENGINE = {"name": "opentofu", "version": "1.12.6"}
 OUTPUTS = dict.fromkeys(("StateBucket", "StateKey", "PlanRoleArn", "ApplyRoleArn", "SealedKeyArn", "SecretPrefix"), "of the stack")
+NEW_RULES = {"propose_on_merge": True, "reviewer_may_merge": True, "reviewer_may_merge_bots": True}
 SCHEMA = json.loads((ROOT / "docs/schemas/workspace.v1.json").read_text())
 
 
@@ -51,6 +52,12 @@ def test_a_workspace_inherits_the_defaults_and_the_file_keeps_them_apart(tmp_pat
     ({"pull_requests": {"repository": "a", "reviewer_may_merge": True}}, {"pull_requests": {"repository": "a"}}, {"pull_requests": {"repository": "b"}},
      {"pull_requests": {"repository": "b", "reviewer_may_merge": True}}),
     ({"pull_requests": {"reviewer_may_merge": True}}, {}, {"pull_requests": {"reviewer_may_merge": False}}, {"pull_requests": {"reviewer_may_merge": False}}),
+    ({"pull_requests": NEW_RULES}, {"pull_requests": {"repository": "a"}}, {"pull_requests": {"only": True}}, {"pull_requests": NEW_RULES | {"only": True}}),
+    ({"pull_requests": {"repository": "a"}}, {"pull_requests": {"repository": "a"}}, {"pull_requests": {"only": True}}, {"pull_requests": {"only": True}}),
+    ({"pull_requests": {"propose_on_merge": True}}, {"pull_requests": {"propose_on_merge": True}}, {"pull_requests": {"repository": "a"}},
+     {"pull_requests": {"repository": "a"}}),
+    ({"pull_requests": NEW_RULES, "beside": {"key": "a"}}, {"pull_requests": {"repository": "a"}, "beside": {"key": "a"}},
+     {"pull_requests": {"repository": "a"}, "beside": None}, {"beside": None}),
 ])
 def test_only_what_the_settings_have_changed_is_written(stored, installed, now, written):
     common = {"engine": ENGINE, "policy": "default", "secrets": []}
@@ -69,6 +76,17 @@ def test_only_what_the_settings_have_changed_is_written(stored, installed, now, 
 def test_a_new_workspace_with_pull_requests_lets_the_reviewer_merge_and_its_plans_last_a_day(own, is_signed, record_format, longest, may_merge, expiry):
     spec = workspace_fields.for_new_workspace(own, is_signed, record_format, longest)
     assert (spec.get("pull_requests", {}).get("reviewer_may_merge"), spec.get("plan_expiry_seconds")) == (may_merge, expiry)
+
+
+@pytest.mark.parametrize(("own", "record_format", "rules"), [
+    ({}, 7, NEW_RULES),
+    ({}, 6, {"propose_on_merge": True, "reviewer_may_merge": True}),
+    ({"propose_on_merge": False}, 7, NEW_RULES | {"propose_on_merge": False}),
+])
+def test_a_new_workspace_proposes_on_merge_also_in_side_by_side_mode(own, record_format, rules):
+    for mode in ({}, {"beside": {"key": "a"}}):
+        spec = workspace_fields.for_new_workspace(mode | {"pull_requests": {"repository": "a", **own}}, False, record_format, 3600)
+        assert spec["pull_requests"] == {"repository": "a", **rules}
 
 
 def test_a_new_workspace_may_apply_for_hours_unless_it_has_its_own_limit():
