@@ -251,6 +251,14 @@ Parameters:
     Description: >-
       Name of the SSM parameter with the Slack app's bot token. It must be a SecureString encrypted with the key in the output GateKeyArn, and its name must not
       start with /plangate/. If empty, the Slack integration is disabled.
+  SlackReviewLinks:
+    Type: String
+    Default: DISABLED
+    AllowedValues: [ENABLED, DISABLED]
+    Description: >-
+      Whether a run's message in Slack is a short card whose Review button gives an approver a one-time link, to read the whole plan and decide in the web
+      console. It needs Slack and Console, but not ConsoleDecisions. `plangate-install` enables this for a new installation with Slack. See
+      docs/guides/approving.md#in-slack.
   SlackApiUrl:
     Type: String
     Default: https://slack.com/api
@@ -445,6 +453,7 @@ Conditions:
   ChangesRunsInConsole: !Or [!Condition DecidesInConsole, !Condition ActsInConsole]
   HasConsoleSecret: !Not [!Equals [!Ref ConsoleClientSecretParameter, ""]]
   HasSlack: !And [!Not [!Equals [!Ref SlackSigningSecretParameter, ""]], !Not [!Equals [!Ref SlackBotTokenParameter, ""]]]
+  HasReviewLinks: !And [!Condition HasSlack, !Condition HasConsole, !Equals [!Ref SlackReviewLinks, ENABLED]]
   HasPreviousSecret: !Not [!Equals [!Ref SlackPreviousSecretParameter, ""]]
   HasReviewModels: !Not [!Equals [!Join ["", !Ref ReviewModelArns], ""]]
   HasGitHub: !And [!Not [!Equals [!Ref GitHubAppId, ""]], !Not [!Equals [!Ref GitHubWebhookSecretParameter, ""]]]
@@ -2233,6 +2242,13 @@ Resources:
               Resource: !Sub "${ExchangeBucket.Arn}/orders/*/apply.interrupt.json"
             - !Ref AWS::NoValue
           - !If
+            - HasReviewLinks
+            - Sid: PassOnDecisionsOfReviewLinks # slack decides only for somebody who shows the secret of a link
+              Effect: Allow
+              Action: lambda:InvokeFunction
+              Resource: !Sub arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${GateName}-slack
+            - !Ref AWS::NoValue
+          - !If
             - HasConsoleSecret
             - Sid: ReadTheClientSecret
               Effect: Allow
@@ -2299,6 +2315,7 @@ Resources:
           PLANGATE_CONSOLE_CLIENT: !Ref ConsoleClientId
           PLANGATE_CONSOLE_SECRET: !Ref ConsoleClientSecretParameter
           PLANGATE_CONSOLE_READERS: !Ref ConsoleReaderGroup
+          PLANGATE_SLACK_REVIEW_LINKS: !If [HasReviewLinks, ENABLED, DISABLED]
           PLANGATE_ADMINISTRATOR: !Ref AdministratorRoleArn
           PLANGATE_MACHINE_PLAN_ONLY: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-plan-only
           PLANGATE_MACHINE_APPLICABLE: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-applicable
@@ -2511,8 +2528,8 @@ Resources:
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_ADMINISTRATOR: !Ref AdministratorRoleArn
 
-  # slack: handles interactions in Slack. The role reads the signing secrets, and the bot's token for a form that must open within three
-  # seconds.
+  # slack: handles interactions in Slack, and the decisions of people who have opened a review link. The role reads the signing secrets, and
+  # the bot's token for the form of a rejection and for review links.
   SlackRole:
     Type: AWS::IAM::Role
     Condition: HasSlack
@@ -2544,6 +2561,17 @@ Resources:
               ForAnyValue:StringEquals: {dynamodb:EnclosingOperation: [TransactWriteItems]}
               ForAllValues:StringLike: {dynamodb:LeadingKeys: !If [ChecksWholeTransactions, ["RUN#*", "CHAIN#run/*", "CHAIN#ws/*", "WS#*", "DEC#*", "MAC#*", "ACT#*", "WORD#*", "CHAIN#strangers", "DOC#workspace#*"], ["WS#*"]]}
               "Null": {dynamodb:LeadingKeys: "false"}
+          - !If
+            - HasReviewLinks
+            - Sid: CreateReviewLinks # no other role may, and this one can create no other link or session
+              Effect: Allow
+              Action: dynamodb:PutItem
+              Resource: !GetAtt MainTable.Arn
+              Condition:
+                ForAnyValue:StringEquals: {dynamodb:EnclosingOperation: [TransactWriteItems]}
+                ForAllValues:StringLike: {dynamodb:LeadingKeys: ["REVIEW#*"]}
+                "Null": {dynamodb:LeadingKeys: "false"}
+            - !Ref AWS::NoValue
           - Sid: HoldTheWorkspacesDocumentAndLock
             Effect: Allow
             Action: dynamodb:ConditionCheckItem
@@ -2655,6 +2683,8 @@ Resources:
           PLANGATE_SLACK_PREVIOUS_SECRET: !Ref SlackPreviousSecretParameter
           PLANGATE_SLACK_BOT_TOKEN: !Ref SlackBotTokenParameter
           PLANGATE_SLACK_API: !Ref SlackApiUrl
+          PLANGATE_SLACK_REVIEW_LINKS: !If [HasReviewLinks, ENABLED, DISABLED]
+          PLANGATE_CONSOLE: !If [HasConsole, !GetAtt ConsoleApi.ApiEndpoint, ""]
           PLANGATE_CONFIGURATION_REVIEW: !Ref ConfigurationReview
 
   # webhook: verifies requests of GitHub and GitLab about pull requests, and writes an item that wakes pull-requests. It reads no other item.
@@ -3311,6 +3341,8 @@ Resources:
           PLANGATE_SLACK_BOT_TOKEN: !Ref SlackBotTokenParameter
           PLANGATE_SLACK_API: !Ref SlackApiUrl
           PLANGATE_SLACK_RETRY_SECONDS: !Ref SlackRetrySeconds
+          PLANGATE_SLACK_REVIEW_LINKS: !If [HasReviewLinks, ENABLED, DISABLED]
+          PLANGATE_CONSOLE_DECISIONS: !Ref ConsoleDecisions
           PLANGATE_CONFIGURATION_CHANNEL: !Ref ConfigurationChannel
           PLANGATE_LINK_KEY: !If [HasPages, !GetAtt PageKey.Arn, ""]
           PLANGATE_PAGES: !If [HasPages, !GetAtt Api.ApiEndpoint, ""]

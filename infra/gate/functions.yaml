@@ -104,6 +104,7 @@ functions:
     - PLANGATE_CONSOLE_CLIENT
     - PLANGATE_CONSOLE_SECRET
     - PLANGATE_CONSOLE_READERS
+    - PLANGATE_SLACK_REVIEW_LINKS
     - PLANGATE_ADMINISTRATOR
     - PLANGATE_MACHINE_PLAN_ONLY
     - PLANGATE_MACHINE_APPLICABLE
@@ -127,8 +128,8 @@ functions:
     variables: [PLANGATE_ADMINISTRATOR]
   slack:
     description: >-
-      handles interactions in Slack. The role reads the signing secrets, and the
-      bot's token for a form that must open within three seconds.
+      handles interactions in Slack, and the decisions of people who have opened a review link. The role reads the signing secrets, and the
+      bot's token for the form of a rejection and for review links.
     condition: HasSlack
     calls_out: true
     memory: 1024 # for processor time, which Lambda assigns by memory: a cold start must answer within Slack's three seconds
@@ -140,6 +141,8 @@ functions:
     - PLANGATE_SLACK_PREVIOUS_SECRET
     - PLANGATE_SLACK_BOT_TOKEN
     - PLANGATE_SLACK_API
+    - PLANGATE_SLACK_REVIEW_LINKS
+    - PLANGATE_CONSOLE
     - PLANGATE_CONFIGURATION_REVIEW
   webhook:
     description: >-
@@ -196,6 +199,8 @@ functions:
     - PLANGATE_SLACK_BOT_TOKEN
     - PLANGATE_SLACK_API
     - PLANGATE_SLACK_RETRY_SECONDS
+    - PLANGATE_SLACK_REVIEW_LINKS
+    - PLANGATE_CONSOLE_DECISIONS
     - PLANGATE_CONFIGURATION_CHANNEL
     - PLANGATE_LINK_KEY
     - PLANGATE_PAGES
@@ -282,6 +287,7 @@ variables:
   PLANGATE_SLACK_BOT_TOKEN: "!Ref SlackBotTokenParameter"
   PLANGATE_SLACK_PREVIOUS_SECRET: "!Ref SlackPreviousSecretParameter"
   PLANGATE_SLACK_RETRY_SECONDS: "!Ref SlackRetrySeconds"
+  PLANGATE_SLACK_REVIEW_LINKS: "!If [HasReviewLinks, ENABLED, DISABLED]"
   PLANGATE_SLACK_SIGNING_SECRET: "!Ref SlackSigningSecretParameter"
   PLANGATE_TASK_DEFINITION: "!Ref TaskDefinition"
   PLANGATE_WITNESSES: "!Ref WitnessCopyBucket"

@@ -230,6 +230,14 @@ SlackBotTokenParameter:
   Description: >-
     Name of the SSM parameter with the Slack app's bot token. It must be a SecureString encrypted with the key in the output GateKeyArn, and its name must not
     start with /plangate/. If empty, the Slack integration is disabled.
+SlackReviewLinks:
+  Type: String
+  Default: DISABLED
+  AllowedValues: [ENABLED, DISABLED]
+  Description: >-
+    Whether a run's message in Slack is a short card whose Review button gives an approver a one-time link, to read the whole plan and decide in the web
+    console. It needs Slack and Console, but not ConsoleDecisions. `plangate-install` enables this for a new installation with Slack. See
+    docs/guides/approving.md#in-slack.
 SlackApiUrl:
   Type: String
   Default: https://slack.com/api

@@ -14,6 +14,17 @@
     ForAnyValue:StringEquals: {dynamodb:EnclosingOperation: [TransactWriteItems]}
     ForAllValues:StringLike: {dynamodb:LeadingKeys: !If [ChecksWholeTransactions, ["RUN#*", "CHAIN#run/*", "CHAIN#ws/*", "WS#*", "DEC#*", "MAC#*", "ACT#*", "WORD#*", "CHAIN#strangers", "DOC#workspace#*"], ["WS#*"]]}
     "Null": {dynamodb:LeadingKeys: "false"}
+- !If
+  - HasReviewLinks
+  - Sid: CreateReviewLinks # no other role may, and this one can create no other link or session
+    Effect: Allow
+    Action: dynamodb:PutItem
+    Resource: !GetAtt MainTable.Arn
+    Condition:
+      ForAnyValue:StringEquals: {dynamodb:EnclosingOperation: [TransactWriteItems]}
+      ForAllValues:StringLike: {dynamodb:LeadingKeys: ["REVIEW#*"]}
+      "Null": {dynamodb:LeadingKeys: "false"}
+  - !Ref AWS::NoValue
 - Sid: HoldTheWorkspacesDocumentAndLock
   Effect: Allow
   Action: dynamodb:ConditionCheckItem
