@@ -19,7 +19,7 @@ import sys
 import threading
 import time
 
-from . import deploy, forge_jobs, git_repository, play, recorded, shop
+from . import defaults, deploy, forge_jobs, git_repository, recorded, shop
 from .github import GitHub
 from .search import Search
 from .slack import TEAM, Slack
@@ -27,6 +27,7 @@ from .stack import ACCOUNT, ROOT, Stack, StackError, second_after, wait_for
 
 WAITS, REFUSED, FAILED = 8, 3, 4  # exit codes of the command line tool
 SECONDS = 120
+AUTO_APPROVAL = {"automatic_approval": True, "reviewer": {"binding": "rules"}}
 
 
 class NotAsTold(Exception):
@@ -156,9 +157,10 @@ class Story:
 
     def tell(self, everything):
         """The story, and with `everything` the further chapters."""
-        self.set_up()
-        pull = self.change_the_banner()
-        run, version, state = self.lose_the_table(pull)
+        self.install()
+        self.open_the_shop()
+        self.change_the_banner()
+        run, version, state = self.lose_the_table()
         self.move_the_state()
         self.verify_the_audit()
         if everything:
@@ -171,11 +173,11 @@ class Story:
 
     # -- set-up ---------------------------------------------------------------------------------------------------
 
-    def set_up(self):
+    def install(self):
         tell = self.narrator.tell
         self.narrator.part("Setup")
         self.gate = deploy.deploy_gate(self.stack, self._profile, engine=recorded.replaying(self.stack, deploy.find_engine()), say=tell,
-                                       slack=self.slack, github=self.github)
+                                       slack=self.slack, github=self.github, settings=defaults.PARAMETERS)
         self.github.connect(self.gate.api)
         self.administrator = Person(self, "administrator", self.gate.admin())
         self.alice, self.bob = (Person(self, name, self.gate.person(name)) for name in shop.PEOPLE)
@@ -184,20 +186,25 @@ class Story:
         self._search = Search(self.stack)
         self.first_secret, self.second_secret = (f"sesame-{secrets.token_hex(12)}" for _ in range(2))
         tell("creating the workspace `shop` for alice and bob, and applying examples/shop")
-        self.outputs = self.gate.workspace(self.workspace, **play.ROLES)
+        self.outputs = self.gate.workspace(self.workspace, **defaults.ROLES)
         self.bucket = self.outputs["StateBucket"]
         self.gate.secret(self.outputs, "database_password", self.first_secret)
-        for kind, identity, spec in shop.documents(self.gate, self.workspace, self.outputs, self.github):
-            if kind == "workspace":
-                spec |= {"automatic_approval": True, "reviewer": {"binding": "rules"}}
+        for kind, identity, spec in shop.documents(self.gate, self.workspace, self.outputs, self.github, **AUTO_APPROVAL):
             document = {"kind": kind, "id": identity, "namespace": "demo", "owner": "administrator", "spec": spec}
             (self.folder / f"{kind}-{identity}.json").write_text(json.dumps(document, indent=2) + "\n")
             self.administrator.asks(kind, "put", f"{kind}-{identity}.json")
-        self.job = self.pipeline_role()
-        files = {"main.tf": (ROOT / "examples/shop/main.tf").read_text(), "plangate.yaml": "folders:\n  .: shop\n"}
-        self.repository = self.github.create(shop.REPOSITORY, files, by="alice")
+        self.jobs = {"pull request": self.pipeline_role("pipeline", "plan-pull-request"), "merge": self.pipeline_role("pipeline-main", "report-push")}
+        tell(*defaults.announcement("routine changes are auto-approved (`automatic_approval`, `reviewer`)"))
+
+    def open_the_shop(self):
+        """The first apply from a branch is never auto-approved."""
+        self.repository = self.github.create(shop.REPOSITORY, {"main.tf": "", "plangate.yaml": "folders:\n  .: shop\n"}, by="alice")
         subprocess.run(["git", "clone", "--quiet", self.repository.git.folder, "shop"], cwd=self.folder, env=git_repository.ENVIRONMENT, check=True)
-        self.first_run = self.propose_quietly()
+        pull = self.github.open(self.repository, "alice", "open", {"main.tf": (ROOT / "examples/shop/main.tf").read_text()}, "Open the shop")
+        self.plan(pull)
+        self.merge(pull)
+        self.comment(pull, "Awaiting approval")
+        self.first_run = self.last_run()
         self.bob.asks("approve", self.first_run["id"], "--projection", digest(self.first_run), "--watch")
 
     def git(self, *arguments):
@@ -227,21 +234,21 @@ class Story:
         self.plan(pull)
         self.shows(pull, "| Planned |")
 
-        self.apply(pull)
+        self.narrator.tell("", "(bob reviews the pull request, and alice merges it)")
+        self.merge(pull)
         self.comment(pull, "✅ Applied")
         run = self.last_run()
         self.check(run["status"] == "applied" and b"Autumn sale" in self.state()[0] and run["decision"]["by"] == {"kind": "automatic"},
                    "the plan has no findings, so it was auto-approved and applied")
-        return pull
 
-    def lose_the_table(self, pull):
+    def lose_the_table(self):
         self.narrator.chapter(
-            "A dangerous change is approved in Slack", "Alice pushes a second commit, which changes the key of a table and the source of a firewall rule.",
+            "A dangerous change is approved in Slack", "Alice's next pull request changes the key of a table and the source of a firewall rule.",
             f"Its plan is a recording of the real AWS provider ({recorded.EXAMPLE}), which would be a large download. The apply creates only a placeholder.")
-        self.github.push(self.repository, "alice", {"recorded.tf": recorded.PLACEHOLDER}, "autumn", "Key the ledger by entry, and let the vendor in")
+        pull = self.github.open(self.repository, "alice", "ledger", {"recorded.tf": recorded.PLACEHOLDER}, "Key the ledger by entry, and let the vendor in")
         self.plan(pull)
         self.comment(pull, "will be lost")
-        self.apply(pull)
+        self.merge(pull)
         self.comment(pull, "Awaiting approval")
 
         run, version = self.last_run(), self.state()[1]
@@ -262,11 +269,6 @@ class Story:
         record = self.run(run["id"])
         self.check(record["status"] == "applied" and record["decision"]["projection"] == digest(run) and record["plan"]["artifact"] == run["plan"]["artifact"],
                    "bob's approval names the plan that he saw, and the stored plan file is applied")
-
-        self.github.merge(pull, "alice")
-        wait_for(lambda: "reserved_for" not in self.bob.asks("workspace", "get", "shop")["document"].get("status", {}), SECONDS, "the merge")
-        self.git("pull", "--quiet")
-        self.narrator.tell("", "(alice merges the pull request)")
         return run, version, self.state()
 
     def verify_the_audit(self):
@@ -299,7 +301,7 @@ class Story:
         self.check("critical" in brief, "the critical findings are mentioned even without the plan")
         record, state = self.run(run["id"]), json.loads(state_after[0])
         self.check(record["status"] == "applied", "applied")
-        self.check(record["proposer"]["person"] == "alice", "proposed by alice, with her comment")
+        self.check(record["proposer"]["person"] == "alice", "proposed by alice, with her merge")
         decision = record["decision"]
         self.check(decision["by"] == {"kind": "slack", "person": "bob", "team": TEAM, "user": self.slack.user("bob")}, "approved by bob, as his user in Slack")
         self.check(decision["projection"] == digest(record) == digest(run), "the approval is for the digest of the plan that bob saw")
@@ -406,11 +408,10 @@ class Story:
         self.bob.does("approve", run["id"], "--projection", digest(run), "--watch")
         self.check(self.run(run["id"])["status"] == "applied" and self.second_secret.encode() in self.state()[0], "applied: the state has the new password")
 
-    def pipeline_role(self):
-        """The session of the pull request's job, with a role that may only plan it."""
-        name = "pipeline"
+    def pipeline_role(self, name, action):
+        """The session of a CI job, with the permissions that the installer gives it."""
         principal = {"person": name, "bot": True, "iam": [{"account": ACCOUNT, "role": name}]}
-        grant = {"person": name, "workspaces": [self.workspace], "actions": ["read", "plan-pull-request"]}
+        grant = {"person": name, "workspaces": [self.workspace], "actions": ["read", action]}
         session = self.gate.person(name)
         for kind, spec in (("principal", principal), ("grant", grant)):
             (self.folder / "document.json").write_text(json.dumps({"kind": kind, "id": name, "namespace": "demo", "owner": "administrator", "spec": spec}))
@@ -418,14 +419,16 @@ class Story:
         return session
 
     def plan(self, pull):
-        """The CI job plans the newest commit."""
-        Person(self, "pipeline", self.job, forge_jobs.on_github(pull, self.folder / f"job-{secrets.token_hex(4)}")).asks("repo", "plan", "--interval", "0.2")
+        """The CI job plans the newest commit, or uploads the merge."""
+        job = forge_jobs.on_github(pull, self.folder / f"job-{secrets.token_hex(4)}")
+        Person(self, "pipeline", self.jobs["merge" if pull.merge_commit else "pull request"], job).asks("repo", "plan", "--plan-once", "--interval", "0.2")
 
-    def apply(self, pull):
+    def merge(self, pull):
         second_after(self.last_run()["proposed_at"])  # or the comment could go on to show the plan as the newest run
         self.github.review(pull, "bob")
-        self.narrator.tell("", "(bob approves the pull request, and alice comments: /plangate apply)")
-        self.github.comment(pull, "alice", "/plangate apply")
+        self.comment(pull, self.github.merge(pull, "alice")[:7])  # on GitHub, the webhook comes long before the job
+        self.plan(pull)
+        self.git("pull", "--quiet")
 
     def comment(self, pull, part):
         """Waits until the comment of plangate on a pull request has this part."""

@@ -21,19 +21,22 @@ import types
 
 from deploy import workspace_access
 
-from . import deploy, github_beside, profiles, recorded, sample, shop, tools
+from . import defaults, deploy, github_beside, profiles, recorded, sample, shop, tools
 from .stack import ACCOUNT, ROOT, Stack, StackError
 
 # Tests start theirs under another name, beside that of a developer.
 NAME = os.environ.get("PLANGATE_STACK", "play")
 READ_ONLY, ADMINISTRATOR = "arn:aws:iam::aws:policy/ReadOnlyAccess", "arn:aws:iam::aws:policy/AdministratorAccess"
-# The policies that the installer suggests for a trial, and all secrets.
+# Those of the workspaces that people add: without all secrets, a configuration that manages one could be applied only once.
 ROLES = workspace_access.suggested("aws", ACCOUNT)
+ADDITIONS = defaults.announcement(
+    "in workspaces that you add, plans can read all of Secrets Manager (`PlanSecretArns`)",
+    "there, the administrator can migrate states, and move them back (`AdoptPrincipalArns`, `BreakGlassPermissionSet`)")
 
 # The emulator asks for this besides the trust of the role.
 ADOPT = {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": "sts:AssumeRole", "Resource": "arn:aws:iam::*:role/plangate/adopt/*"}]}
 
-PULL_REQUESTS = {"pull_requests": {"repository": f"{github_beside.HOST}/{github_beside.REPOSITORY}", "propose_on_merge": True}}
+PULL_REQUESTS = {"pull_requests": {"repository": f"{github_beside.HOST}/{github_beside.REPOSITORY}"}}
 
 
 def say(line):
@@ -72,15 +75,17 @@ def loaded() -> Stack | None:
 
 def next_commands(known: dict) -> str:
     """What to do with the running stack. `known` is the content of its gate.json."""
+    additions = "\n".join(ADDITIONS)
     return f"""
-plangate is running, with the workspace `shop` ({known["workspace"]}) and two people. Open a terminal for each of them.
+plangate is running, with the workspace `shop` ({known["workspace"]}) and two people.
+{additions}
 
 alice proposes a change:
 
     eval "$(make -s as-alice)"
     plangate propose examples/shop --workspace shop --watch
 
-bob approves it, here or on {known["slack"]}, a page that fakes Slack:
+bob approves it on {known["slack"]}, a page that fakes Slack, or in a second terminal:
 
     eval "$(make -s as-bob)"
     plangate approve --watch
@@ -112,10 +117,11 @@ def up(with_sample=False):
         slack, github = beside(stack, "local.slack"), beside(stack, "local.github_beside")
         engine = deploy.confined_engine(stack)
         gate = deploy.deploy_gate(
-            stack, engine=recorded.replaying(stack, engine) if with_sample else engine, provider_mirror=mirror and os.path.abspath(mirror), say=say, slack=slack, github=github)
+            stack, engine=recorded.replaying(stack, engine) if with_sample else engine, provider_mirror=mirror and os.path.abspath(mirror), say=say, slack=slack,
+            github=github, settings=defaults.PARAMETERS)
         workspace = plangate(gate, "workspace", "new-id")["id"]
         say(f"deploying infra/workspace.yaml for the workspace {workspace}")
-        outputs = gate.workspace(workspace, **ROLES)
+        outputs = gate.workspace(workspace, **defaults.ROLES)
         gate.secret(outputs, "database_password", f"sesame-{secrets.token_hex(12)}")
         for person in shop.PEOPLE:
             gate.person(person)
@@ -171,9 +177,9 @@ def add_workspace(name: str, pull_requests: bool = False) -> None:
     say(f"deploying infra/workspace.yaml for the workspace {workspace}")
     outputs = gate.workspace(workspace, **ROLES, AdoptPrincipalArns=gate.administrator)
     gate.stack.client("iam").put_role_policy(RoleName="administrator", PolicyName="adopt", PolicyDocument=json.dumps(ADOPT))
-    for kind, identity, spec in shop.documents(gate, workspace, outputs):
+    for kind, identity, spec in shop.documents(gate, workspace, outputs, name=name, secrets=[], **(PULL_REQUESTS if pull_requests else {})):
         if kind == "workspace":
-            put(gate, kind, identity, {**spec, **(PULL_REQUESTS if pull_requests else {}), "name": name, "secrets": []})
+            put(gate, kind, identity, spec)
         elif kind == "grant":
             put(gate, kind, f"{spec['person']}-in-{workspace}", spec)
     if pull_requests:
@@ -201,7 +207,8 @@ def require_review() -> None:
         for person in shop.PEOPLE:
             put(gate, "grant", f"{person}-administers", {"person": person, "workspaces": ["*"], "actions": ["administer"]})
         gate.update(ConfigurationReview="ENABLED")
-    print("""alice and bob are administrators. After the first apply, a change that relaxes a control requires a second administrator:
+    print("""alice and bob are administrators. After the first apply, a change that relaxes a control requires a second administrator
+(`ConfigurationReview`):
 
     sed 's/"total": 10/"total": 50/' examples/policy.json | plangate policy put -    # alice
     plangate config changes                                                          # bob

@@ -1,8 +1,9 @@
-"""The sample workspace `shop`: the documents of `examples/`, with the ids of a laptop stack, for the people who work on it."""
+"""The sample workspace `shop`, and the people who work on it."""
 
 import json
 
-from .slack import CHANNEL, TEAM, Slack
+from . import defaults
+from .slack import TEAM, Slack
 from .stack import ROOT
 
 PEOPLE = ("alice", "bob")
@@ -10,6 +11,7 @@ PEOPLE = ("alice", "bob")
 PERSON, WORKSPACE = "alice", "ws-0123456789abcdef"
 # Where the configuration is on GitHub.
 REPOSITORY = "acme/shop"
+SECRETS = [{"variable": "database_password", "parameter": "database_password"}]
 
 
 def example(name, **replaced):
@@ -21,25 +23,21 @@ def example(name, **replaced):
     return document["id"], document["spec"]
 
 
-def documents(gate, workspace, outputs, github=None):
+def documents(gate, workspace, outputs, github=None, name="shop", **settings):
     """Kind, id and spec of each document, in the order in which they have to be put; `outputs` are those of workspace.yaml.
 
-    With `github` (local/github.py), people have accounts there, and pull requests of REPOSITORY change the workspace.
+    With `github` (local/github.py), people have accounts there, and pull requests of REPOSITORY change the workspace. `settings` are those of an
+    entry in `deploy.json`.
     """
-    engine = gate.engine
-    yield "policy", *example("policy")
+    yield "policy", "default", defaults.POLICY
     for person in PEOPLE:
         identity, spec = example("principal", person=person)
         forge = {"forge": [{"host": github.host, "user": github.account(person).id}]} if github else {}
         yield "principal", identity, {**spec, "slack": [{"team": TEAM, "user": Slack.user(person)}], **forge}
-    identity, spec = example("workspace", workspace=workspace)
-    # The guides begin without a reviewer, and shadow mode would exclude `automatic_approval`.
-    del spec["shadow_review"], spec["reviewer"]
-    # The key's id is drawn by KMS. All other names follow from the workspace's id.
-    own = {"engine": {"name": engine.name, "version": engine.version}, "sealed_key": outputs["SealedKeyArn"], "slack": {"channel": CHANNEL}}
+    entry = {"engine": {"name": gate.engine.name, "version": gate.engine.version}, "secrets": SECRETS}
     if github:
-        own["pull_requests"] = {"repository": f"{github.host}/{REPOSITORY}", "apply": "before-merge", "require": ["approved-review"]}
-    yield "workspace", identity, {**spec, **own}
+        entry["pull_requests"] = {"repository": f"{github.host}/{REPOSITORY}"}
+    yield "workspace", workspace, defaults.workspace(workspace, name, outputs, entry | settings)
     # Both may approve: it is not the grant that will keep somebody from approving what they proposed.
     for person in PEOPLE:
         identity, spec = example("grant", person=person, workspace=workspace)

@@ -73,7 +73,7 @@ def test_the_demo_is_told_to_its_end_and_leaves_nothing(tmp_path):
 
 
 @pytest.mark.parametrize(("number", "words"), [
-    (signal.SIGINT, "alice comments"), (signal.SIGINT, "uploading the functions"), (signal.SIGTERM, "bob$ plangate approve")])
+    (signal.SIGINT, "alice merges"), (signal.SIGINT, "uploading the functions"), (signal.SIGTERM, "bob$ plangate approve")])
 @pytest.mark.deep
 @pytest.mark.stack
 def test_a_demo_that_is_broken_off_leaves_nothing(tmp_path, number, words):
