@@ -2092,6 +2092,11 @@ Resources:
           PLANGATE_OLDEST_CLIENT: !Ref OldestClient
           PLANGATE_CONFIGURATION_REVIEW: !Ref ConfigurationReview
           PLANGATE_CONSOLE: !If [HasConsole, !GetAtt ConsoleApi.ApiEndpoint, ""]
+          PLANGATE_CONSOLE_DECISIONS: !Ref ConsoleDecisions
+          PLANGATE_CONSOLE_ISSUER: !Ref ConsoleIssuer
+          PLANGATE_PULL_REQUEST_DECISIONS: !Ref PullRequestDecisions
+          PLANGATE_SLACK_BOT_TOKEN: !Ref SlackBotTokenParameter
+          PLANGATE_SLACK_REVIEW_LINKS: !If [HasReviewLinks, ENABLED, DISABLED]
 
   # console: shows runs and workspaces to people who have signed in. It changes a run only with ConsoleDecisions or ConsoleActions, and never
   # a document.
@@ -2315,6 +2320,8 @@ Resources:
           PLANGATE_CONSOLE_CLIENT: !Ref ConsoleClientId
           PLANGATE_CONSOLE_SECRET: !Ref ConsoleClientSecretParameter
           PLANGATE_CONSOLE_READERS: !Ref ConsoleReaderGroup
+          PLANGATE_PULL_REQUEST_DECISIONS: !Ref PullRequestDecisions
+          PLANGATE_SLACK_BOT_TOKEN: !Ref SlackBotTokenParameter
           PLANGATE_SLACK_REVIEW_LINKS: !If [HasReviewLinks, ENABLED, DISABLED]
           PLANGATE_ADMINISTRATOR: !Ref AdministratorRoleArn
           PLANGATE_MACHINE_PLAN_ONLY: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-plan-only

@@ -87,6 +87,11 @@ functions:
     - PLANGATE_OLDEST_CLIENT
     - PLANGATE_CONFIGURATION_REVIEW
     - PLANGATE_CONSOLE
+    - PLANGATE_CONSOLE_DECISIONS
+    - PLANGATE_CONSOLE_ISSUER
+    - PLANGATE_PULL_REQUEST_DECISIONS
+    - PLANGATE_SLACK_BOT_TOKEN
+    - PLANGATE_SLACK_REVIEW_LINKS
   console:
     description: shows runs and workspaces to people who have signed in. It changes a run only with ConsoleDecisions or ConsoleActions, and never a document.
     condition: HasConsole
@@ -104,6 +109,8 @@ functions:
     - PLANGATE_CONSOLE_CLIENT
     - PLANGATE_CONSOLE_SECRET
     - PLANGATE_CONSOLE_READERS
+    - PLANGATE_PULL_REQUEST_DECISIONS
+    - PLANGATE_SLACK_BOT_TOKEN
     - PLANGATE_SLACK_REVIEW_LINKS
     - PLANGATE_ADMINISTRATOR
     - PLANGATE_MACHINE_PLAN_ONLY
