@@ -2,7 +2,7 @@
 
 AWS: a condition can use Fn::Join, and a change set adds or removes a resource whose condition changes. The emulator takes a joined list as never
 empty, and its change sets list resources whatever their conditions. They also take every Fn::GetAtt as empty, and so miss a condition that switches
-from one attribute to another.
+from one attribute to another. And they say that any change of a bucket may replace it, whereas in AWS only a new name does.
 """
 
 from typing import Any
@@ -11,6 +11,7 @@ from ministack.services.cloudformation import changesets, engine, handlers, stac
 
 _evaluate = engine._evaluate_conditions
 _resolve_for_diff = changesets._resolve_props_for_diff
+_property_recreation = stacks._property_recreation
 
 
 def install() -> None:
@@ -18,6 +19,14 @@ def install() -> None:
     for module in (changesets, engine, handlers, stacks):
         module._evaluate_conditions = evaluate
     changesets._resolve_props_for_diff = resolve_for_diff
+    stacks._property_recreation = property_recreation
+
+
+def property_recreation(resource_type: str, name: str) -> Any:
+    """Whether a change of this property replaces the resource."""
+    if resource_type == "AWS::S3::Bucket":
+        return "Always" if name.startswith("BucketName") else "Never"
+    return _property_recreation(resource_type, name)
 
 
 def evaluate(template: dict[str, Any], parameters: dict[str, Any]) -> Any:
