@@ -76,10 +76,6 @@ def test_the_preflight_names_the_exemption_that_an_upload_needs():
         with pytest.raises(s3.exceptions.ClientError, match="AccessDenied"):
             s3.put_object(Bucket=bucket, Key="unnamed", Body=b"")
 
-        policy.write_text(organization_policy("NameTheEncryption", "NoPresignedUrls"))
-        with pytest.raises(DeployError, match="role/plangate/control/gate-api"):
-            uploads.require(own, "gate")
-
         policy.write_text(organization_policy("OnlyKms"))
         with pytest.raises(DeployError, match="SSE-KMS"):
             uploads.require(own, "gate")

@@ -44,6 +44,12 @@ REASONS = {
 }
 
 
+def refused_upload(message: str, api_role: str) -> Fault:
+    """S3 has refused the configuration, which the CLI uploads with a URL that the API's role has presigned."""
+    return Fault("upload", message, "If a policy of your organization denies presigned URLs, as Control Tower's CT.S3.PV.2 does, ask for an exemption of "
+                                    f"{api_role} from its condition on s3:authType (docs/guides/permissions.md#organization-policies)")
+
+
 def find(run: dict[str, Any], log: list[str]) -> Fault:
     """The part that made a run fail. `log` is the engine's log."""
     failure = run.get("failure") or {}
