@@ -6,6 +6,7 @@ Authors can edit the job of their pull request, so only the role of a branch may
 import contextlib
 import dataclasses
 import hashlib
+import json
 import re
 from typing import Any
 
@@ -84,10 +85,20 @@ def provide(account: Account, settings: Settings, administrator: Administrator, 
     if roles.find(account, name) and not roles.is_ours(account, settings, name):
         raise DeployError(f"the IAM role `{name}` was not created by this installation, so others may be able to assume it: delete it")
     roles.provide(account, settings, name, trust)
-    tools = f"arn:{account.partition}:s3:::{account.code_bucket(settings.stack)}/{TOOLS_KEY}"
-    account.client("iam").put_role_policy(RoleName=name, PolicyName="download-plangate", PolicyDocument=roles.allow(Action="s3:GetObject", Resource=tools))
+    download = download_policy(account, account.code_bucket(settings.stack))
+    account.client("iam").put_role_policy(RoleName=name, PolicyName="download-plangate", PolicyDocument=download)
     roles.permit(account, settings, name, api)
     return documents.put(administrator, "principal", job.bot, {"person": job.bot, "bot": True, "iam": [{"account": account.number, "role": name}]})
+
+
+def download_policy(account: Account, bucket: str) -> str:
+    """Allows reading the CLI, also if the bucket has a KMS key. With an S3 Bucket Key, the context names the bucket, but S3 still serves only this object."""
+    bucket_arn = f"arn:{account.partition}:s3:::{bucket}"
+    tools = f"{bucket_arn}/{TOOLS_KEY}"
+    through_s3 = {"kms:ViaService": f"s3.{account.region}.amazonaws.com", "kms:EncryptionContext:aws:s3:arn": [tools, bucket_arn]}
+    return json.dumps({"Version": "2012-10-17", "Statement": [
+        {"Effect": "Allow", "Action": "s3:GetObject", "Resource": tools},
+        {"Effect": "Allow", "Action": "kms:Decrypt", "Resource": "*", "Condition": {"StringEquals": through_s3}}]})
 
 
 def is_own_grant(job: Job, identity: str) -> bool:

@@ -34,7 +34,7 @@ class Installation:
         self.settings = parse({"region": "eu-central-1", "stack": "gate", "parameters": {},
                                "repositories": {NAME: {"subject": "repo:acme/shop", "branch": "main"}}})
         self.journal, self.release = Journal(entries={}), SimpleNamespace(prefix="new", folder=folder)
-        self.account = mock.MagicMock(partition="aws", number="111122223333")
+        self.account = mock.MagicMock(partition="aws", number="111122223333", region="eu-central-1")
         self.account.client().put_object = self.upload
 
     def upload(self, Body, **_):
@@ -116,6 +116,13 @@ def test_a_hand_made_role_that_can_propose_gets_a_warning(one, is_bot, grant, wa
     specs = {"principal": {"person": "own", "bot": is_bot, "iam": [{"role": "own"}]}, "group": {"members": ["own"]}, "grant": {"actions": ["propose"], **grant}}
     one.documents = {(kind, "bots"): {"id": "bots", "spec": spec} for kind, spec in specs.items()}
     assert len(one.warnings()) == warns
+
+
+def test_a_job_can_decrypt_only_its_download_and_only_through_s3():
+    reading, decrypting = json.loads(ci_roles.download_policy(SimpleNamespace(partition="aws", region="eu-west-1"), "code"))["Statement"]
+    assert (reading["Action"], reading["Resource"], decrypting["Action"]) == ("s3:GetObject", "arn:aws:s3:::code/ci/plangate.tar.gz", "kms:Decrypt")
+    assert decrypting["Condition"] == {"StringEquals": {"kms:ViaService": "s3.eu-west-1.amazonaws.com",
+                                                        "kms:EncryptionContext:aws:s3:arn": [reading["Resource"], "arn:aws:s3:::code"]}}
 
 
 def test_similar_branches_have_different_roles_whose_names_are_no_longer_than_a_repositorys():
