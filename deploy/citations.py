@@ -18,7 +18,9 @@ def forget() -> None:
 
 
 def hint() -> str | None:
-    """Where the page is that was cited last, if one was since the last call."""
-    files = [PAGES / path for path in _cited if (PAGES / path).is_file()]
+    """Where the pages are that were cited since the last call."""
+    files = {PAGES / path for path in _cited if (PAGES / path).is_file()}
     forget()
-    return f"the documentation page mentioned above is at {files[-1]}" if files else None
+    if len(files) > 1:
+        return f"the documentation pages mentioned above are in {PAGES}"
+    return f"the documentation page mentioned above is at {files.pop()}" if files else None

@@ -115,7 +115,7 @@ def carry_out(account: Account, change_set: changes.ChangeSet) -> dict[str, str]
     cloudformation = account.client("cloudformation")
     # ECS makes its role with the first cluster of an account, and refuses that cluster, since it cannot take the role yet.
     if change_set.creates and account.service_role("ecs.amazonaws.com"):
-        say("\ncreated the service-linked role for ECS, which this account did not have")
+        say("created the service-linked role for ECS, which this account did not have")
     outputs = changes.outputs(changes.execute(cloudformation, change_set, account.pause))
     # The settings of a removed route stay in the stage, and would fail its next update.
     for route in (ROUTES[each["LogicalResourceId"]] for each in change_set.changes if each["Action"] == "Remove" and each["LogicalResourceId"] in ROUTES):

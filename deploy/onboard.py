@@ -160,7 +160,7 @@ def create_default_policy(administrator, workspace, gate):
     spec = new_installation.default_policy(record_format.of_stack(gate))
     policy = {"id": "default", "namespace": workspace["namespace"], "owner": workspace["owner"], "spec": spec}
     administrator.ask("policy", "put", "-", "--etag", "none", stdin=json.dumps(policy))
-    say("\ncreated the policy `default` with the default rules (docs/guides/policies.md)")
+    say("created the policy `default` with the default rules (docs/guides/policies.md)")
 
 
 def gate_name(cloudformation, settings, release, stack, told):

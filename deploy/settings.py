@@ -29,6 +29,7 @@ class Settings:
     trial: bool = False
     workspace_defaults: dict = dataclasses.field(default_factory=dict)
     repositories: dict = dataclasses.field(default_factory=dict)
+    bots: dict = dataclasses.field(default_factory=dict)
     # `$schema`, for editors.
     schema: str = ""
 
@@ -115,6 +116,8 @@ def parse(told, where="the settings"):
     for name, person in told.get("people", {}).items():
         if "user" in person and not person.get("role", "").startswith(f"{told['stack']}-person-"):
             raise DeployError(f"{where}: person {name}: `user` requires a `role` that the installer creates, such as `{told['stack']}-person-{name}`")
+    if both := sorted(told.get("bots", {}).keys() & told.get("people", {}).keys()):
+        raise DeployError(f"{where}: `{both[0]}` is in both `people` and `bots`: rename one of them")
     for name, repository in told.get("repositories", {}).items():
         named = re.sub(r"^\w+:|@\d+", "", repository.get("subject", ""))
         if named and not name.lower().endswith(f"/{named.lower()}"):

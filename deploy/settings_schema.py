@@ -12,6 +12,7 @@ STACK = "[a-z][a-z0-9]{1,15}"
 NAME = "[a-z][a-z0-9-]{0,39}"
 REGION = "[a-z]{2,4}(-[a-z]+)+-[0-9]"
 LOGIN = r"[A-Za-z0-9_][A-Za-z0-9_.-]{0,254}"
+BOT_LOGIN = rf"{LOGIN}(\[bot\])?"
 TYPE_NAMES = {"string": "a string", "object": "a JSON object", "array": "a list", "integer": "a number", "boolean": "true or false"}
 
 

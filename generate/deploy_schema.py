@@ -7,7 +7,7 @@ Each rule other than a type, a list of fields or an `enum` has an `errorMessage`
 from typing import Any
 
 from deploy import workspace_fields
-from deploy.settings_schema import LOGIN, NAME, REGION, STACK
+from deploy.settings_schema import BOT_LOGIN, LOGIN, NAME, REGION, STACK
 
 Schema = dict[str, Any]
 TYPES = {str: "string", dict: "object", list: "array", int: "integer", bool: "boolean"}
@@ -90,10 +90,21 @@ def _workspace_fields(described: dict[str, Schema]) -> dict[str, Schema]:
     return {name: field | {"type": [field["type"], "null"]} for name, field in sorted(fields.items())}
 
 
+def _account(pattern: str) -> Schema:
+    login = text(pattern, "must be a login, without `@` or a URL")
+    return {**login, **record({"login": login, "id": {"type": "integer", "minimum": 1, "errorMessage": "must be the account's numeric ID"}}, "id"),
+            "type": ["string", "object"]}
+
+
+def _bot() -> Schema:
+    accounts = record({
+        "github": about("The bot's GitHub login, such as `dependabot[bot]`. The installer adds the account's numeric `id`.", _account(BOT_LOGIN)),
+        "gitlab": about("The bot's GitLab user name. The installer adds the account's numeric `id`.", _account(LOGIN))})
+    return {**accounts, "minProperties": 1, "errorMessage": "needs `github` or `gitlab`"}
+
+
 def _person() -> Schema:
-    login = text(LOGIN, "must be a login, without `@` or a URL")
-    account = {**login, **record({"login": login, "id": {"type": "integer", "minimum": 1, "errorMessage": "must be the account's numeric ID"}}, "id"),
-               "type": ["string", "object"]}
+    account = _account(LOGIN)
     return record({
         "actions": about("The person's permissions in all workspaces.", {**several(ref("action")), "minItems": 1, "errorMessage": "must be a list of actions"}),
         "role": about("The IAM role that identifies the person.", STRING),
@@ -123,6 +134,7 @@ def schema(schemas: dict[str, Schema]) -> Schema:
     underived = {"not": {"enum": list(workspace_fields.DERIVED)}, "errorMessage": "is set by the installer, so leave it out"}
     own_parameters = {**underived, "not": {"enum": OWN_PARAMETERS}}
     tags = text("(?!plangate).*", "is reserved, because plangate's IAM policies rely on tags that start with `plangate`")
+    principal_name = text(NAME, "must consist of lowercase letters, digits and hyphens")
 
     settings = record({
         "$schema": about("The location of this schema, for editors.", STRING),
@@ -136,7 +148,8 @@ def schema(schemas: dict[str, Schema]) -> Schema:
         "workspaces": about("The workspaces, by name. `engine` and `policy` are required, here or in `workspace_defaults`.",
                             by_name({**record({name: ref(name) for name in fields} | {"renamed_from": renamed}), "propertyNames": underived})),
         "repositories": about("The repositories that the installer connects.", _repositories()),
-        "people": about("The people who use plangate, by name.", by_name(_person(), text(NAME, "must consist of lowercase letters, digits and hyphens"))),
+        "people": about("The people who use plangate, by name.", by_name(_person(), principal_name)),
+        "bots": about("The bots that open pull requests, such as Dependabot, by name. They get no permissions.", by_name(_bot(), principal_name)),
         "profiles": about("The `parameters` of the stacks of each workspace profile's workspaces.", by_name(record({"parameters": STRINGS}, "parameters"))),
         "slack": about("The Slack channel for approval requests.", record({"channel": STRING, "team": STRING}, "channel")),
         "release": about("The release to install, or the checkout to build.", STRING),

@@ -91,6 +91,8 @@ class GitHubSetup(GitHubApi):
 
     def _profile(self, login: str) -> Answer:
         """Of an organization, or of somebody who has an account already."""
+        if (login := urllib.parse.unquote(login)) in ("dependabot[bot]", "renovate[bot]"):  # github.com has these from the start
+            self.account(login)
         known = {name.lower(): account.json for name, account in self.accounts.items()}
         known |= {name: {**Account(OWNER, name).json, "type": "Organization"} for name in self.organizations}
         if login.lower() not in known:

@@ -2,6 +2,7 @@
 
 import contextlib
 import json
+import math
 import pathlib
 from typing import Any
 
@@ -22,11 +23,15 @@ def push(account: Account, settings: Settings, image: oci.Image) -> str:
     with contextlib.suppress(ecr.exceptions.RepositoryAlreadyExistsException):
         ecr.create_repository(repositoryName=repository, imageTagMutability="IMMUTABLE", imageScanningConfiguration={"scanOnPush": True},
                               tags=[{"Key": key, "Value": value} for key, value in settings.gate_tags.items()])
-    for blob in (each["digest"] for each in (*manifest["layers"], manifest["config"])):
+    missing = []
+    for blob in dict.fromkeys(each["digest"] for each in (*manifest["layers"], manifest["config"])):
         found = ecr.batch_check_layer_availability(repositoryName=repository, layerDigests=[blob])["layers"]
         if not any(each.get("layerAvailability") == "AVAILABLE" for each in found):
-            say(f"pushing layer {blob[:19]} of the runner image, {image.blob(blob).stat().st_size / 1000000.0:.1f} MB")
-            _upload(ecr, repository, image.blob(blob), blob)
+            missing.append(blob)
+    if missing:
+        say(f"pushing the runner image, {math.ceil(sum(image.blob(blob).stat().st_size for blob in missing) / 1e6)} MB")
+    for blob in missing:
+        _upload(ecr, repository, image.blob(blob), blob)
     # With a tag, because lifecycle policies often delete images without one.
     with contextlib.suppress(ecr.exceptions.ImageAlreadyExistsException, ecr.exceptions.ImageTagAlreadyExistsException):
         ecr.put_image(repositoryName=repository, imageManifest=image.manifest.decode(), imageManifestMediaType=oci.MANIFEST, imageDigest=digest,

@@ -25,9 +25,10 @@ def provide(engines: list[dict[str, Any]], architecture: str, checked: Container
     for engine in engines:
         name, version = engine["name"], engine["version"]
         label, path = f"{name} {version}", pathlib.Path(engine.get("file") or download(name, version, architecture))
+        results = []
         if "file" not in engine and not (path.is_file() and digest(path) == engine.get("sha256")):
             downloads.write_program(path, downloads.engine(name, version, "linux", architecture))
-            say(f"{label}: downloaded, and verified with its signed checksums")
+            results.append("downloaded, and verified with its signed checksums")
         if not path.is_file():
             raise DeployError(f"{path} does not exist. To have the installer download {label}, remove `file` from its entry in `image.engines`")
         if (actual := digest(path)) != engine.setdefault("sha256", actual):
@@ -35,7 +36,8 @@ def provide(engines: list[dict[str, Any]], architecture: str, checked: Container
                               "remove that `sha256`")
         if label not in checked:
             checks = engine_check.check(path, name, version) if dist.runs_here(architecture) else 0
-            say(f"{label}: {checks} compatibility checks passed" if checks else f"{label}: compatibility checks skipped, because the binary does not run on "
-                "this machine")
+            results.append(f"{checks} compatibility checks passed" if checks else "compatibility checks skipped, because it does not run on this machine")
+        if results:
+            say(f"{label}: {'; '.join(results)}")
         found.append({**engine, "file": str(path)})
     return found

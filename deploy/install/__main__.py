@@ -1,9 +1,13 @@
 """The command line of `plangate-install`."""
 
 import argparse
+import contextlib
 import fcntl
+import json
 import os
 import sys
+from collections.abc import Iterator
+from typing import Any
 
 from .. import DeployError, dist, errors
 from ..account import Account, say
@@ -21,9 +25,31 @@ def main(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--raise-format", action="store_true", help="upgrade the format of stored records without asking; afterwards you cannot downgrade")
     parser.add_argument("--unchecked", action="store_true", help="skip the preflight checks, and install despite problems in the settings file")
     parser.add_argument("--retire-runners", action="store_true", help="disallow earlier runner images; runs in progress that use them fail")
+    parser.add_argument("--json", action="store_true", help="print who can approve and what is left to do as JSON, and everything else on standard error")
     parser.add_argument("--without-sample", action="store_true", help=argparse.SUPPRESS)  # for `prove`, which plays its own runs
     parser.add_argument("--pause", type=float, default=5, help=argparse.SUPPRESS)
     arguments = parser.parse_args()
+    with _output_on_stderr() if arguments.json else contextlib.nullcontext():
+        result = _install(arguments)
+    if arguments.json:
+        print(json.dumps(result, indent=2))
+
+
+@contextlib.contextmanager
+def _output_on_stderr() -> Iterator[None]:
+    """Also that of the programs which the installer starts."""
+    sys.stdout.flush()
+    original = os.dup(1)
+    os.dup2(2, 1)
+    try:
+        with contextlib.redirect_stdout(sys.stderr):
+            yield
+    finally:
+        os.dup2(original, 1)
+        os.close(original)
+
+
+def _install(arguments: argparse.Namespace) -> dict[str, Any]:
     WORK.mkdir(parents=True, exist_ok=True)
     try:  # until the process ends: the release and the command line there are those of one installation
         fcntl.flock(os.open(WORK, os.O_RDONLY), fcntl.LOCK_EX | fcntl.LOCK_NB)
@@ -36,7 +62,7 @@ def main(parser: argparse.ArgumentParser) -> None:
     settings = load(arguments.settings)
     options = Options(arguments.settings, arguments.release, arguments.yes, arguments.raise_format, arguments.unchecked, arguments.retire_runners,
                       sample=not arguments.without_sample)
-    install(Account.of(settings.region, arguments.pause), settings, options)
+    return install(Account.of(settings.region, arguments.pause), settings, options)
 
 
 def _write_settings(arguments: argparse.Namespace) -> None:
@@ -59,7 +85,7 @@ def _add_workspaces(arguments: argparse.Namespace) -> None:
     settings = load(arguments.settings)
     listed = workspaces.of_settings(settings)
     new = [name.lower() for name, entry in settings.repositories.items() if not entry and not repositories.workspaces_of(name, listed)]
-    here = checkout.find() if new else None
+    here = checkout.find(settings.repositories) if new else None
     if not here or here.repository.lower() not in new:
         return
     source = arguments.release or settings.release or None

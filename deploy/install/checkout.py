@@ -8,6 +8,8 @@ import re
 import shutil
 import subprocess
 import tempfile
+import urllib.parse
+from collections.abc import Iterable
 from typing import Any
 
 from ci.install import DEFAULT_ENGINE
@@ -17,6 +19,8 @@ from ..account import say
 
 # `https://user@host:port/path` or `user@host:path`. The user can contain a token, so it is not kept.
 REMOTE = re.compile(r"(?:(?P<scheme>\w+)://)?(?:[^/]*@)?(?P<host>[\w.-]+)(?(scheme)(?P<port>:\d+)?/|:/?)(?P<path>[\w.-]+(?:/[\w.-]+?)+)(?:\.git)?/?", re.ASCII)
+# The public servers, by the names under which they take SSH connections. Two of these are for port 443.
+PUBLIC_HOSTS = {"github.com": "github.com", "ssh.github.com": "github.com", "gitlab.com": "gitlab.com", "altssh.gitlab.com": "gitlab.com"}
 
 
 @dataclasses.dataclass(frozen=True)
@@ -26,6 +30,28 @@ class Checkout:
     top: pathlib.Path
     repository: str
     origin: str
+    # The host in a remote for SSH. It can be an alias, or differ from that of the server's pages.
+    ssh_host: str | None = dataclasses.field(default=None, compare=False)
+
+    @property
+    def host(self) -> str:
+        """The first part of `repository`."""
+        return self.repository.partition("/")[0]
+
+    def on_server(self, origin: str) -> "Checkout":
+        """The same, on the server whose pages begin with `origin`."""
+        return dataclasses.replace(self, repository=f"{urllib.parse.urlsplit(origin).hostname}/{self.repository.partition('/')[2]}", origin=origin)
+
+    def git(self, *arguments: str) -> str:
+        """What a command of git prints."""
+        return _output("git", "-C", str(self.top), *arguments)
+
+    def check(self) -> dict[str, Any]:
+        """The report of `plangate repo check`. Empty if the repository cannot be read."""
+        try:
+            return dict(json.loads(_output(str(dist.PROGRAM), "--json", "repo", "check", folder=self.top)))
+        except ValueError:
+            return {}
 
     def root_modules(self, settings: dict[str, Any]) -> list[dict[str, Any]]:
         """The workspaces that `add_workspaces` would add to these settings."""
@@ -38,6 +64,11 @@ class Checkout:
         for title, notes in (("note", report["notes"]), ("left out", report["left_out"])):
             for note in notes:
                 say(printable(f"  {title}: {note['place']}: {note['message']}"))
+        # `plangate repo init` names the repository as the remote does.
+        as_in_remote = rf"{re.escape(self.ssh_host or self.host)}(:\d+)?/{re.escape(self.repository.partition('/')[2])}"
+        for rules in (each.get("pull_requests") or {} for each in written.get("workspaces", {}).values()):
+            if self.ssh_host not in (None, self.host) and re.fullmatch(as_in_remote, rules.get("repository", ""), re.IGNORECASE):
+                rules["repository"] = self.repository
         return settings | {"workspaces": written.get("workspaces", {})}
 
     def _init(self, settings: dict[str, Any], *options: str) -> tuple[Any, Any]:
@@ -55,18 +86,34 @@ class Checkout:
             return report, json.loads(copy.read_text())
 
 
-def find() -> Checkout | None:
-    """The checkout around the working directory, if it has a remote and is not plangate's own."""
-    def git(*arguments: str) -> str:
-        return subprocess.run(["git", *arguments], stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False).stdout.strip()
-
-    top = git("rev-parse", "--show-toplevel") if shutil.which("git") else ""
-    remote = REMOTE.fullmatch(git("ls-remote", "--get-url")) if top and not dist.checkout(top) else None
+def find(connected: Iterable[str] = ()) -> Checkout | None:
+    """The checkout around the working directory, if it has a remote and is not plangate's own. `connected` are the repositories of the settings."""
+    top = _output("git", "rev-parse", "--show-toplevel")
+    remote = REMOTE.fullmatch(_output("git", "ls-remote", "--get-url")) if top and not dist.checkout(top) else None
     if not remote:
         return None
-    host = remote["host"].lower()
-    origin = f"{remote['scheme']}://{host}{remote['port'] or ''}" if remote["scheme"] in ("http", "https") else f"https://{host}"
-    return Checkout(pathlib.Path(top), f"{host}/{remote['path']}", origin)
+    host, path = remote["host"].lower(), remote["path"]
+    if remote["scheme"] in ("http", "https"):
+        return Checkout(pathlib.Path(top), f"{host}/{path}", f"{remote['scheme']}://{host}{remote['port'] or ''}")
+
+    # The answer to the question about an unknown host is kept only as the name of the repository.
+    confirmed = [name.partition("/")[0] for name in connected if name.partition("/")[2].lower() == path.lower()]
+    server = PUBLIC_HOSTS.get(host) or PUBLIC_HOSTS.get(_ssh_target(remote["host"])) or (confirmed[0] if len(confirmed) == 1 else host)
+    return Checkout(pathlib.Path(top), f"{server}/{path}", f"https://{server}", host)
+
+
+def _ssh_target(alias: str) -> str:
+    """The host to which SSH's configuration leads. It connects to nothing."""
+    found = re.search("^hostname (.+)$", _output("ssh", "-G", "--", alias), re.MULTILINE)
+    return found[1].lower() if found else ""
+
+
+def _output(*command: str, folder: pathlib.Path | None = None) -> str:
+    """Empty if the program is not installed."""
+    try:
+        return subprocess.run(command, cwd=folder, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False).stdout.strip()
+    except FileNotFoundError:
+        return ""
 
 
 def has_s3_states(root_modules: list[dict[str, Any]]) -> bool:

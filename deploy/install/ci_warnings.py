@@ -9,6 +9,7 @@ from ..journal import Journal
 from ..onboard import Administrator
 from ..settings import Settings
 from . import checkout, ci_roles, forges, github, gitlab, repositories
+from .approval_places import covers
 from .ci_roles import Job
 from .forges import ForgeError
 from .workspaces import Workspace
@@ -17,8 +18,9 @@ ROLES = "docs/guides/pull-requests.md#the-roles-of-the-job"
 STEPS = "docs/operate/upgrade.md#split-the-role-of-your-ci-jobs"
 
 
-def about_branches(account: Account, settings: Settings, journal: Journal) -> Iterator[str]:
-    """Whoever can push to a tracked branch can use its role."""
+def protection(account: Account, settings: Settings, journal: Journal) -> dict[tuple[str, str], bool | None]:
+    """Whether each tracked branch of each repository is protected. None if that cannot be read."""
+    found: dict[tuple[str, str], bool | None] = {}
     for name in settings.repositories:
         forge = forges.of_repository(settings, name)
         path = forge.path_of(name)
@@ -28,13 +30,22 @@ def about_branches(account: Account, settings: Settings, journal: Journal) -> It
             place, token = f"/repos/{path}", github.reading_token(forge, name)
 
         for branch in repositories.connection(journal, name).get("branches", []):
-            subject = f"the branch {checkout.printable(branch)} of {name}"
-            risk = f"Whoever can push to it can choose the files that its merges apply ({ROLES})"
             try:
-                if not forge.call(f"{place}/branches/{urllib.parse.quote(branch, safe='')}", token).get("protected"):
-                    yield f"{subject} is not protected. {risk}"
+                found[name, branch] = bool(forge.call(f"{place}/branches/{urllib.parse.quote(branch, safe='')}", token).get("protected"))
             except ForgeError:
-                yield f"could not check that {subject} exists and is protected. To check it, set {forge.token_variable}. {risk}"
+                found[name, branch] = None
+    return found
+
+
+def about_branches(settings: Settings, protected: dict[tuple[str, str], bool | None]) -> Iterator[str]:
+    """Whoever can push to a tracked branch can use its role."""
+    risk = f"Whoever can push to it can choose the files that its merges apply ({ROLES})"
+    for (name, branch), is_protected in protected.items():
+        subject = f"the branch {checkout.printable(branch)} of {name}"
+        if is_protected is None:
+            yield f"could not check that {subject} exists and is protected. To check it, set {forges.of_repository(settings, name).token_variable}. {risk}"
+        elif not is_protected:
+            yield f"{subject} is not protected. {risk}"
 
 
 def about_grants(administrator: Administrator, settings: Settings, journal: Journal, workspaces: list[Workspace]) -> Iterator[str]:
@@ -53,7 +64,7 @@ def about_grants(administrator: Administrator, settings: Settings, journal: Jour
         job = jobs.get(bot)
         branches = repositories.connection(journal, job.repository).get("branch_roles", {}) if job else {}
         for grant in grants_of(bot):
-            proposes = "propose" in grant["spec"]["actions"] and any(_covers(grant["spec"], each) for each in connected)
+            proposes = "propose" in grant["spec"]["actions"] and any(covers(grant["spec"], each.document | {"id": each.identity}) for each in connected)
             if job and ci_roles.is_own_grant(job, grant["id"]):
                 if proposes:
                     step = "complete the changes above" if branches else "run `plangate-install --raise-format`"
@@ -65,7 +76,3 @@ def about_grants(administrator: Administrator, settings: Settings, journal: Jour
                 for other in (Job(job.repository, branch) for branch in branches):
                     if all(ci_roles.is_own_grant(other, each["id"]) for each in grants_of(other.bot)):
                         yield f"the grant `{grant['id']}` applies only to the jobs of pull requests. If merges need it too, give it to `{other.bot}` as well"
-
-
-def _covers(grant: dict[str, Any], workspace: Workspace) -> bool:
-    return bool({"*", workspace.identity} & set(grant.get("workspaces", []))) or workspace.document.get("namespace") in grant.get("namespaces", [])

@@ -1,20 +1,30 @@
-"""What a new installation does without, because its settings do not ask for it."""
+"""What a new installation does or lacks, because its settings do not say otherwise."""
 
+from .. import new_installation, workspace_fields
 from ..settings import Settings
 
 
-def show(settings: Settings) -> list[str]:
+def show(settings: Settings, record_format: int) -> list[str]:
     """The lines for the preview, each with the setting that changes it."""
-    parameters, workspaces = settings.parameters, [settings.workspace(name) for name in settings.workspaces]
+    parameters = new_installation.switches(bool(settings.slack), settings.parameters) | settings.parameters
+    workspaces = [workspace_fields.for_new_workspace(settings.workspace(name), False, record_format, 0) for name in settings.workspaces]
     pull_requests = [each["pull_requests"] for each in workspaces if each.get("pull_requests")]
+    has_links = bool(settings.slack) and parameters[new_installation.REVIEW_LINKS] == "ENABLED"
+
+    def everywhere(rule: str) -> bool:
+        return bool(pull_requests) and all(each.get(rule) for each in pull_requests)
+
     defaults = {
         "every apply requires manual approval (`automatic_approval`)": not any(each.get("automatic_approval") for each in workspaces),
-        "a merge is applied only after the comment `/plangate apply` (`pull_requests.propose_on_merge`)":
-            pull_requests and not any(each.get("propose_on_merge") for each in pull_requests),
+        "a merge proposes its apply, except in side-by-side mode (`pull_requests.propose_on_merge`)": everywhere("propose_on_merge"),
+        "a reviewer can merge a pull request and approve its apply (`pull_requests.reviewer_may_merge`)": everywhere("reviewer_may_merge"),
+        "that also holds for the updates of registered bots (`pull_requests.reviewer_may_merge_bots`)":
+            settings.bots and everywhere("reviewer_may_merge") and everywhere("reviewer_may_merge_bots"),
         "plans cannot read secrets in Secrets Manager (`PlanSecretArns`)": not any(each.get("parameters", {}).get("PlanSecretArns") for each in workspaces),
         "runs have no shell, so `local-exec` and `external` fail (`image.tools`)": not settings.image_has_libraries,
+        "the Review button in Slack opens the whole plan in the console, where the approver decides (`SlackReviewLinks`)": has_links,
         "people sign in to the console with `plangate console` (`ConsoleIssuer`)": not parameters.get("ConsoleIssuer"),
-        "nobody can approve in the console (`ConsoleDecisions`)": parameters.get("ConsoleDecisions") != "ENABLED",
+        f"nobody {'else ' * has_links}can approve in the console (`ConsoleDecisions`)": parameters.get("ConsoleDecisions") != "ENABLED",
         "nobody can cancel or retry runs in the console (`ConsoleActions`)": parameters.get("ConsoleActions") != "ENABLED",
         "nothing is posted to Slack (`slack`)": not settings.slack,
         "alarms notify nobody (`AlarmEmail`)": not (parameters.get("AlarmEmail") or parameters.get("AlarmTopicArn")),

@@ -4,9 +4,10 @@ import re
 from typing import Any
 
 from ..account import Account, say
+from ..new_installation import CLI, SLACK
 from ..settings_schema import LOGIN, actions
-from . import forges, roles
-from .answers import Ask
+from . import forges, roles, slack
+from .answers import NONE, Ask
 
 # How the roles of IAM Identity Center begin.
 PERMISSION_SET = "AWSReservedSSO_"
@@ -15,26 +16,40 @@ IAM_NAME = r"[\w+=,.@-]+"
 ENTRY = rf"@?{LOGIN}(=[\w+=.@-]+(/[\w+=.@-]+)?)?"
 
 
-def ask_for(account: Account, ask: Ask, stack: str, kind: str | None, trial: bool, has_slack: bool) -> dict[str, Any]:
-    """The entries for `people`. With `kind`, the names are logins on GitHub or GitLab. A trial gets only one question."""
+def ask_for(account: Account, ask: Ask, stack: str, kind: str | None, trial: bool, place: str, own_address: str = "") -> dict[str, Any]:
+    """The entries for `people`. With `kind`, the names are logins on GitHub or GitLab. `place` is where they approve."""
     say("Administrators can also propose and approve runs, but nobody can approve their own. Enter at least two, and preferably three: adding an administrator "
         "later can require two existing ones.")
-    say("  To let a person use the CLI, add their IAM role or user, as in bob=Admins, or their permission set and user name, as in bob=Admins/bob@example.com")
     question = f"{forges.KINDS[kind]} logins" if kind else "Names"
     while True:
-        answer = ask(f"{question} of the administrators{', yours first' * trial}, like `alice bob=bob`", f"{ENTRY}([ ,]+{ENTRY})*",
-                     "enter names that are separated by spaces, each optionally followed by = and the name of an IAM role")
+        answer = ask(f"{question} of the administrators{', yours first' * trial}, like `alice bob`", f"{ENTRY}([ ,]+{ENTRY})*",
+                     "enter names that are separated by spaces")
         entries = [each.removeprefix("@").partition("=") for each in re.split("[ ,]+", answer) if each.lower() != "and"]
         named = {_name(login): (login, given) for login, _, given in entries}
         if len(named) < 2:
             say("  enter at least two names")
-        elif people := _people(account, ask, stack, kind, trial, named):
+        elif people := _people(account, ask, stack, kind, trial, place, named):
             break
 
-    for name, person in people.items():
-        if has_slack and (address := ask(f"Email address of {name} in Slack, or none", r"|\S+@\S+|[UW][A-Z0-9]+", "enter an email address or a member ID")):
-            person["slack"] = address
+    if place == SLACK:
+        # Only the person at the terminal gets a suggestion: an address from a commit or a profile is whatever its author has entered.
+        _ask_for_addresses(ask, people, own_address if trial and re.fullmatch(slack.ADDRESS, own_address) and "noreply" not in own_address else "")
     return {name: {**person, "actions": actions()} for name, person in people.items()}
+
+
+def _ask_for_addresses(ask: Ask, people: dict[str, Any], first_default: str) -> None:
+    """Enter is no answer here, because it would leave an approver without a place to approve."""
+    default = first_default
+    for name, person in people.items():
+        while "slack" not in person:
+            answer = ask(f"Email address of {name} in Slack, or none", f"none|no|n|{slack.USER_FORM}", "enter an email address, or none", default)
+            default = ""
+            if answer in NONE:
+                break
+            if any(answer.lower() == other.get("slack", "").lower() for other in people.values()):
+                say("  another person already has this address")
+            else:
+                person["slack"] = answer
 
 
 def _name(login: str) -> str:
@@ -43,23 +58,26 @@ def _name(login: str) -> str:
     return (name if name[0].isalpha() else f"u{name}")[:40]
 
 
-def _people(account: Account, ask: Ask, stack: str, kind: str | None, trial: bool, named: dict[str, tuple[str, str]]) -> dict[str, Any]:
+def _people(account: Account, ask: Ask, stack: str, kind: str | None, trial: bool, place: str, named: dict[str, tuple[str, str]]) -> dict[str, Any]:
     """Empty if the answer has to be corrected. `named` has the login and the IAM name of each person."""
     people: dict[str, Any] = {}
-    for name, (login, given) in named.items():
+    for position, (name, (login, given)) in enumerate(named.items()):
         if trial and not people and not given:
             given = _caller(account)
         if given:
             identity = _identity(account, stack, name, given, people)
-        elif trial:
+        elif trial and place != CLI:
             identity = {}
         else:
-            identity = _ask_for_identity(account, ask, stack, name, people, is_optional=bool(kind))
+            # Two people need the CLI if they approve with it, and in production to accept each other's changes of the configuration.
+            is_needed = sum("role" in each for each in people.values()) + len(named) - position <= 2
+            identity = _ask_for_identity(account, ask, stack, name, people, is_optional=not is_needed or (place != CLI and bool(kind)))
 
-        if not identity and (given or not kind):
+        if given and not identity:
             say(f"  enter the IAM role or user of {name}, as in {login}=ROLE")
             return {}
-        say(f"  {name}: " + (", ".join(f"IAM {field} {value}" for field, value in identity.items()) or "no IAM role, so no access to the CLI"))
+        if identity:
+            say(f"  {name}: " + ", ".join(f"IAM {field} {value}" for field, value in identity.items()))
         people[name] = identity | ({kind: login} if kind else {})
     return people
 

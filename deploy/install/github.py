@@ -70,7 +70,6 @@ def import_key(account: Account, settings: Settings, stack: dict[str, str]) -> N
     if app and str(app["id"]) == stack.get(APP):
         github_app.install(account.client("kms"), stack, private_key.parse(app["pem"].encode(), "GitHub's response"), stack.get("GitHubAppKey", "first"))
         account.client("ssm").delete_parameter(Name=own_names(settings)[1])
-        say("imported the private key of the GitHub App into KMS")
 
 
 def describe(forge: Forge, name: str, token: str) -> dict[str, str]:
@@ -121,7 +120,6 @@ def _create(account: Account, settings: Settings, forge: Forge, owner: str, stac
     if not result.done():
         return None
     result.result()
-    say("created the GitHub App")
     return _new_app(account, settings)
 
 

@@ -35,7 +35,8 @@ def connect(account: Account, settings: Settings, journal: Journal, stack: dict[
     token = secret.stored(account, names[TOKEN])
     if not token:
         say(f"Create an access token with the Developer role and the scope `api`. For a project:\n  {forge.web}/{forge.path_of(projects[0])}/-/settings/"
-            "access_tokens\nTo do this later, press Enter.")
+            "access_tokens\nOn GitLab.com, that needs Premium. Without it, add an account only for plangate to the project as a Developer, and create the "
+            f"token as that account:\n  {forge.web}/-/user_settings/personal_access_tokens\nTo do this later, press Enter.")
         if not (token := _ask("GitLab access token")):
             return False
         describe(forge, projects[0], token)  # before a wrong token is stored
@@ -94,5 +95,4 @@ def _add_webhook(forge: Forge, name: str, hook: dict[str, object], token: str) -
 
     same = next((each["id"] for each in present if each["url"] == hook["url"]), None)
     forge.call(f"{hooks}/{same}" if same else hooks, token, "PUT" if same else "POST", hook)
-    say(f"added the webhook to {name}")
     return True

@@ -6,14 +6,12 @@ Each step looks at what exists, so a command continues after an interruption.
 import collections
 import dataclasses
 import pathlib
-import time
 from collections.abc import Iterator
 from typing import Any
 
 from .. import (
     DeployError,
     changes,
-    citations,
     control_planes,
     costs,
     dist,
@@ -31,17 +29,13 @@ from ..journal import Journal
 from ..release import Release
 from ..settings import Settings, save
 from ..template import Template
-from . import administrator, defaults, github, gitlab, memory, people, renames, repositories, sign_in, slack, workspaces
+from . import administrator, bots, defaults, github, gitlab, memory, people, renames, repositories, sign_in, slack, workspaces
+from .progress import step
+from .to_do import ToDo
 from .workspaces import Workspace
 
 SAMPLE = "sample-run-is-due"
 COSTS = "docs/operate/monitoring.md#what-it-costs"
-
-
-def step(title: str) -> None:
-    """Shows the progress."""
-    citations.forget()
-    say(f"\n== {time.strftime('%H:%M')} {title}")
 
 
 def confirm(yes: bool) -> None:
@@ -65,6 +59,12 @@ class Installation:
     retire_runners: bool = False
     # What is left for the next time.
     waiting: list[str] = dataclasses.field(default_factory=list)
+    # Those of `waiting` that are files of the checkout.
+    files_to_edit: list[str] = dataclasses.field(default_factory=list)
+    # The ids of the changes that wait for a second administrator.
+    held_changes: list[str] = dataclasses.field(default_factory=list)
+    # What the steps have left for a person.
+    to_do: list[ToDo] = dataclasses.field(default_factory=list)
     # The runs in flight that the person was told about.
     named_runs: list[str] = dataclasses.field(default_factory=list)
     # The settings from before Slack was left out of them.
@@ -76,6 +76,8 @@ class Installation:
     only: str | None = None
     program: pathlib.Path | str | None = None
     api: str | None = None
+    # For the workspace of the installer's sample run.
+    is_quiet: bool = False
 
     @property
     def chosen(self) -> list[Workspace]:
@@ -95,7 +97,9 @@ class Installation:
     def administrator(self) -> onboard.Administrator:
         """A new session, because one lasts only an hour."""
         stack = self.stack()
-        return onboard.Administrator(self.account, stack["AdministratorRoleArn"], self.api or stack["ApiUrl"], self.program or dist.PROGRAM, self.settings)
+        caller = onboard.Administrator(self.account, stack["AdministratorRoleArn"], self.api or stack["ApiUrl"], self.program or dist.PROGRAM, self.settings)
+        caller.waiting = self.held_changes
+        return caller
 
     def runner_image(self, push: bool) -> dict[str, str]:
         """The parameter with the image for the present keys. Settings without engines name an image of their own."""
@@ -171,9 +175,10 @@ class Installation:
             workspaces.each_of([each for each in self.workspaces if each.has_stack], lambda each: self.prepare(each, stack | change_set.parameters))
         else:
             template = self.template("gate.yaml", settings.parameters)
+            days = str(template.values["ArchiveDays"])
             services = collections.Counter(each["Type"].split("::")[1] for each in template.resources.values())
             lines += [f"control plane {settings.stack}:", "  + resources: " + ", ".join(f"{count} {name}" for name, count in services.most_common()),
-                      f"  + an audit archive in which no event can be deleted for {template.values['ArchiveDays']} day(s)",
+                      f"  + an audit archive in which no event can be deleted for {'one day' if days == '1' else f'{days} days'}",
                       f"  + a bucket for releases, and the runner image in the ECR repository {settings.repository}"]
             self.workspaces = workspaces.of_settings(settings)
         lines += workspaces.show(settings, self.journal, self.workspaces)
@@ -183,8 +188,9 @@ class Installation:
         stored_format = record_format.of_stack(stack) if stack else record_format.newest(self.release)
         lines += repositories.show(account, settings, self.journal, self.workspaces, stored_format)
         lines += [people.show(settings, self.journal, name) for name in people.changed(settings, self.journal)]
+        lines += bots.show(settings, self.journal)
         lines += ["+ a sample run in the workspace try-out"] if not stack or SAMPLE in self.journal.entries else []
-        return lines + ([] if stack else defaults.show(settings)) + self.cost(is_new=not stack)
+        return lines + ([] if stack else defaults.show(settings, stored_format)) + self.cost(is_new=not stack)
 
     def template(self, name: str, parameters: dict[str, str]) -> Template:
         """A template of the release, as it would be deployed in this account."""
@@ -231,7 +237,7 @@ class Installation:
             outputs = self.create()
             administrator.permit(account, settings, outputs["ApiId"])
         if slack.is_pending(account, settings, key := self.stack()["GateKeyArn"]):
-            step("Slack")
+            step("connecting Slack")
             if not slack.connect(account, settings, self.administrator(), key):
                 self.postpone_slack()
             self.save()
@@ -254,7 +260,7 @@ class Installation:
                     ("single sign-on", sign_in.show(settings), lambda: sign_in.connect(account, settings, stack))]
         for name, changes_to_make, connect in services:
             if changes_to_make:
-                step(name)
+                step(f"connecting {name}")
                 self.waiting += [] if connect() else [name]
                 self.save()
         if settings.parameters != before:
@@ -288,7 +294,8 @@ class Installation:
         def deploy_and_count(workspace: Workspace) -> None:
             deploy(workspace)
             done.append(workspace)
-            print(f"  {len(done)} of {len(self.chosen)}: {workspace.name}\n", end="", flush=True)  # one write, because threads share the output
+            if len(self.chosen) > workspaces.AT_A_TIME:
+                print(f"  {len(done)} of {len(self.chosen)}: {workspace.name}\n", end="", flush=True)  # one write, because threads share the output
 
         done: list[Workspace] = []
         failure = None
@@ -301,7 +308,7 @@ class Installation:
         for workspace in done:
             try:
                 if self.only:
-                    workspaces.register_once(self.account, self.settings, caller, workspace)
+                    workspaces.register_once(self.account, self.settings, caller, workspace, self.is_quiet)
                 else:
                     workspaces.register(self.account, self.settings, caller, self.journal, workspace)
             except onboard.CommandFailed as refusal:
@@ -324,8 +331,8 @@ class Installation:
         for each in self.workspaces:
             if each.has_stack and not each.document and (each.identity in self.journal.entries or each.name not in self.settings.workspaces):
                 yield f"the workspace `{each.name}` no longer exists, but its IAM roles do. To remove them: plangate-install remove-workspace {each.name}"
-        if any(not {workspace_access.PRINCIPALS, workspace_access.PERMISSION_SET} & set(self.settings.workspace(name).get("parameters", {}))
-               for name in self.settings.workspaces):
+        applying = [each for each in map(self.settings.workspace, self.settings.workspaces) if not each.get("beside")]
+        if any(not {workspace_access.PRINCIPALS, workspace_access.PERMISSION_SET} & set(each.get("parameters", {})) for each in applying):
             yield ("some workspaces have no break-glass access, so nobody can apply them manually if plangate is unavailable "
                    "(docs/operate/recovery.md#apply-manually-in-an-emergency)")
         if not (self.settings.trial or stack.get("AlarmEmail") or stack.get("AlarmTopicArn")):

@@ -7,7 +7,7 @@ from .. import errors, workspace_access
 from ..account import Account
 from ..journal import Journal
 from ..settings import Settings
-from . import people, repositories, roles
+from . import forges, people, repositories, roles
 from .workspaces import Workspace, new_fields
 
 
@@ -44,6 +44,11 @@ def find(account: Account, settings: Settings, journal: Journal, workspaces: lis
             # Together with a repository that leaves, it is a typo that would delete a working role.
             yield (f"`repositories` has {name}, but no workspace has it as `pull_requests.repository`: check its spelling",
                    bool(repositories.removed(settings, journal)))
+    hosts = {forges.of_kind(settings, kind).host for kind in forges.KINDS}
+    for each in workspaces:
+        host, _, path = str((each.told.get("pull_requests") or {}).get("repository", "")).lower().partition("/")
+        if host not in hosts and (meant := [name for name in settings.repositories if name.lower().partition("/")[2] == path]):
+            yield f"{each.name}: `pull_requests.repository` has the unknown host {host}, which may be an SSH alias: write {meant[0]}", False
     attached = set()
     for each in workspaces:
         written, parameters = new_fields(settings, journal, each) if each.document else each.told, each.told.get("parameters", {})

@@ -46,8 +46,6 @@ def write(account: Account, settings: Settings, administrator: Administrator, jo
         except CommandFailed as error:
             failed.append(f"`{name}` in `people` of the settings file: {error}")
             continue
-        result = "done" if name in settings.people else "removed"
-        say(f"  {name}: {result if done else 'not complete yet'}")
         if done:
             _remove_unused_role(account, settings, journal.entries.get(f"person/{name}", {}))
             journal.write({f"person/{name}": _setting(settings, name)})
@@ -71,7 +69,9 @@ def _write(account: Account, settings: Settings, administrator: Administrator, n
     if not person:
         return documents.delete(administrator, "grant", grant) and documents.delete(administrator, "principal", name)
     iam = [{"account": account.number, **{field: person[field] for field in ("role", "session") if field in person}}] if "role" in person else []
-    slack = [{"team": person.get("slack_team", settings.slack["team"]), "user": person["slack"]}] if "slack" in person and settings.slack else []
+    # While Slack is postponed, the settings have an address and no team.
+    has_slack = "team" in settings.slack and "@" not in person.get("slack", "@")
+    slack = [{"team": person.get("slack_team", settings.slack["team"]), "user": person["slack"]}] if has_slack else []
     if "user" in person:
         _provide_role(account, settings, person["role"], person["user"], api)
     elif iam:
@@ -112,9 +112,5 @@ def profile(role: str) -> str:
 
 def _check_role(account: Account, role: str, api: str) -> None:
     """Says so if a role may not call the API. The role is not ours to change."""
-    iam, calls = account.client("iam"), f"arn:{account.partition}:execute-api:{account.region}:{account.number}:{api}"
-    with contextlib.suppress(*errors.AWS):
-        result, = iam.simulate_principal_policy(PolicySourceArn=iam.get_role(RoleName=role)["Role"]["Arn"], ActionNames=["execute-api:Invoke"],
-                                                ResourceArns=[f"{calls}/$default/GET/v1/workspaces"])["EvaluationResults"]
-        if result["EvalDecision"] == "implicitDeny":
-            say(f"  to use the CLI, the role {role} needs the permission execute-api:Invoke on {calls}/*")
+    if not roles.can_call(account, role, api):
+        say(f"  to use the CLI, the role {role} needs the permission execute-api:Invoke on {roles.api_arn(account, api)}/*")

@@ -7,12 +7,12 @@ from typing import Any
 
 from ci.install import DEFAULT_ENGINE, VERSION
 
-from .. import DeployError, changes, errors, workspace_access
+from .. import DeployError, changes, errors, new_installation, workspace_access
 from ..account import Account, say
 from ..preflight import network
 from ..settings import Settings, parse
 from ..settings_schema import NAME, REGION, STACK, rule_sets
-from . import checkout, first_people, forges
+from . import bots, checkout, first_people, forges, slack
 from .answers import Ask
 from .checkout import Checkout
 
@@ -30,15 +30,13 @@ def settings(ask: Ask, written: dict[str, Any], here: Checkout | None = None) ->
     trial = ask("trial or production", "trial|production", "enter trial or production", "trial") == "trial"
     # What remains of a trial is not in the way of production.
     stack = _free_name(account, ask, "plangatetrial" if trial else "plangate")
-    parameters = {"RunnerRepository": f"{stack}-runner", **({"ArchiveDays": "1", "LogRetentionDays": "30"} if trial else {"ConfigurationReview": "ENABLED"})}
-    parameters["AutomaticApprovalsPerDay"] = "20"
-    parameters |= _network(account, ask)
+    parameters = {"RunnerRepository": f"{stack}-runner", **_network(account, ask)}
 
     kind = None
-    if here and (connected := repository(ask, here, written)):
-        kind = _forge_kind(ask, here)
+    if here and (mode := _offer(ask, here, written)):
+        here, kind = _server(ask, here)
         parameters |= forges.parameters(kind, here.origin)
-        written = connected | {"repositories": {here.repository: {}}}
+        written = here.add_workspaces(written, mode == "beside") | {"repositories": {here.repository: {}}, "bots": bots.ask_for(ask, here, kind)}
 
     begun = {"region": account.region, "stack": stack, "trial": trial, "parameters": parameters} | written
     begun["workspaces"] = parse(begun).workspaces or _first_workspace(ask)
@@ -49,18 +47,25 @@ def settings(ask: Ask, written: dict[str, Any], here: Checkout | None = None) ->
     # With several workspaces, the file has each answer once.
     defaults = begun["workspace_defaults"] = dict(known.workspace_defaults)
     common = defaults if len(known.workspaces) > 1 else next(iter(known.workspaces.values()))
-    if missing := _roles(account, ask, trial, [known.workspace(name).get("parameters", {}) for name in known.workspaces]):
+    if missing := _roles(account, ask, trial, [known.workspace(name) for name in known.workspaces]):
         common["parameters"] = missing | common.get("parameters", {})
     if not trial:
         _production(ask, begun, common)
 
-    begun["people"] = first_people.ask_for(account, ask, stack, kind, trial, has_slack="slack" in begun)
-    parameters |= _issuer(ask)
+    place = _approval_place(ask, begun)
+    parameters |= new_installation.answered(trial, place)
+    begun["people"] = first_people.ask_for(account, ask, stack, kind, trial, place, here.git("config", "user.email") if here else "")
     return parse(begun)
 
 
 def repository(ask: Ask, here: Checkout, written: dict[str, Any]) -> dict[str, Any] | None:
-    """Offers to connect the repository. Returns the settings with its workspaces, or None."""
+    """Offers to connect a repository on a server that the settings know. Returns the settings with its workspaces, or None."""
+    mode = _offer(ask, here, written)
+    return here.add_workspaces(written, mode == "beside") if mode else None
+
+
+def _offer(ask: Ask, here: Checkout, written: dict[str, Any]) -> str | None:
+    """`beside` or a yes, if the repository is to be connected."""
     found = here.root_modules(written)
     if not found and not written.get("workspaces"):
         say(f"{here.repository} is not connected now, because none of its directories has a backend, a provider block or a state, and so is known to be a "
@@ -78,13 +83,39 @@ def repository(ask: Ask, here: Checkout, written: dict[str, Any]) -> dict[str, A
         say("  The workspaces start with empty states. If the infrastructure exists, migrate its states before you approve anything "
             "(docs/guides/migrating.md).")
         answer = ask("Connect this repository, yes or no", "yes|no|y|n", "enter yes or no", "yes")
-    return None if answer.startswith("n") else here.add_workspaces(written, answer == "beside")
+    return None if answer.startswith("n") else answer
 
 
-def _forge_kind(ask: Ask, here: Checkout) -> str:
-    host = here.repository.partition("/")[0]
-    named = [kind for kind in forges.KINDS if kind in host.split(".")] + ["github"] * host.endswith(".ghe.com")
-    return named[0] if len(set(named)) == 1 else ask(f"Software of {host}, github or gitlab", "github|gitlab", "enter github or gitlab")
+def _server(ask: Ask, here: Checkout) -> tuple[Checkout, str]:
+    """The checkout with the server's real name, and its software. Tokens are sent there, so only the public servers go without a question."""
+    def public_kind(host: str) -> str | None:
+        return "gitlab" if host == "gitlab.com" else "github" if host == "github.com" or host.endswith(".ghe.com") else None
+
+    if here.ssh_host and not public_kind(here.host):
+        say(f"The remote reaches {here.host} by SSH, which can be an alias.")
+        url = ask("URL of the server's web pages, like https://github.com", r"(https://)?[a-z0-9][a-z0-9.-]*(:\d+)?/?", "enter only the scheme and the host",
+                  here.origin)
+        here = here.on_server(f"https://{url.removeprefix('https://').rstrip('/')}")
+    named = [kind for kind in forges.KINDS if kind in here.host.split(".")]
+    return here, public_kind(here.host) or ask(f"Software of {here.host}, github or gitlab", "github|gitlab", "enter github or gitlab",
+                                               named[0] if len(named) == 1 else "")
+
+
+def _approval_place(ask: Ask, begun: dict[str, Any]) -> str:
+    """Adds what the answer needs to the settings."""
+    say("Approvers decide on a plan in one of these places. You can add the others later (docs/guides/approving.md):")
+    say("  slack  in a Slack channel. They need no AWS credentials, and you create a Slack app")
+    say("  sso    in the web console, with single sign-on. You register it at your OpenID Connect provider")
+    say("  cli    with the CLI. Each of them needs an IAM role")
+    answer = ask("Where do people approve: slack, sso or cli", "slack|sso|single sign[- ]on|cli", "enter slack, sso or cli", new_installation.PLACES[0])
+    place = answer if answer in new_installation.PLACES else new_installation.SINGLE_SIGN_ON
+
+    if place == new_installation.SLACK:
+        begun["slack"] = {"channel": _channel(ask)}
+        begun["parameters"] |= {"SlackApiUrl": url} if (url := os.environ.get("SLACK_API_URL")) else {}
+    elif place == new_installation.SINGLE_SIGN_ON:
+        begun["parameters"]["ConsoleIssuer"] = _issuer(ask)
+    return place
 
 
 def _production(ask: Ask, begun: dict[str, Any], common: dict[str, Any]) -> None:
@@ -95,24 +126,13 @@ def _production(ask: Ask, begun: dict[str, Any], common: dict[str, Any]) -> None
         common.setdefault("automatic_approval", True)
     begun["image"] |= _tools(ask)
     parameters |= _alarms(ask)
-    if channel := _channel(ask):
-        begun["slack"] = {"channel": channel}
-        parameters |= {"SlackApiUrl": url} if (url := os.environ.get("SLACK_API_URL")) else {}
-
-    say("The web console shows runs to people who sign in. If you allow approvals there, its Lambda function gets permission to record them "
-        "(docs/guides/approving.md#in-the-console).")
-    if ask("Approve and reject in the console, yes or no", "yes|no|y|n", "enter yes or no", "no").startswith("y"):
-        parameters["ConsoleDecisions"] = "ENABLED"
-    say("The console can also be allowed to start and stop runs. Each person still needs their own permission to do so.")
-    if ask("Cancel, retry and check for drift in the console, yes or no", "yes|no|y|n", "enter yes or no", "no").startswith("y"):
-        parameters["ConsoleActions"] = "ENABLED"
 
 
-def _issuer(ask: Ask) -> dict[str, str]:
-    say("With single sign-on, people open the web console without the CLI or AWS credentials (docs/guides/people.md#set-up-single-sign-on).")
-    answer = ask("OpenID Connect issuer, like https://accounts.google.com, or none", r"|https://[!-~]{1,247}|http://(localhost|127\.0\.0\.1):\d+(/[!-~]*)?",
+def _issuer(ask: Ask) -> str:
+    say("  docs/guides/people.md#set-up-single-sign-on lists the issuers of common providers")
+    answer = ask("OpenID Connect issuer, like https://accounts.google.com", r"https://[!-~]{1,247}|http://(localhost|127\.0\.0\.1):\d+(/[!-~]*)?",
                  "enter the issuer's HTTPS URL")
-    return {"ConsoleIssuer": answer.removesuffix("/.well-known/openid-configuration")} if answer else {}
+    return answer.removesuffix("/.well-known/openid-configuration")
 
 
 def _free_name(account: Account, ask: Ask, name: str) -> str:
@@ -127,9 +147,7 @@ def _free_name(account: Account, ask: Ask, name: str) -> str:
 
 
 def _channel(ask: Ask) -> str:
-    """An id stays as it is. Slack's names have no capitals."""
-    answer = ask("Slack channel for approvals, like #changes, or none", r"|#?[\w.-]+", "enter the channel's name or ID, without spaces")
-    return answer if re.fullmatch("|[CG](?=.*[0-9])[A-Z0-9]+", answer) else f"#{answer.lstrip('#').lower()}"
+    return slack.channel(ask("Slack channel for approvals", slack.CHANNEL_FORM, "enter the channel's name or ID, without spaces", "#changes"))
 
 
 def _network(account: Account, ask: Ask) -> dict[str, str]:
@@ -178,10 +196,11 @@ def _reviewed_plans(ask: Ask) -> dict[str, bool]:
     return {"reviewed_plans": True} if answer.startswith("y") else {}
 
 
-def _roles(account: Account, ask: Ask, trial: bool, given: list[dict[str, str]]) -> dict[str, str]:
-    """The parameters that one of the workspaces lacks. `given` has those of each. Only a trial gets wide permissions by pressing Enter."""
+def _roles(account: Account, ask: Ask, trial: bool, workspaces: list[dict[str, Any]]) -> dict[str, str]:
+    """The parameters that one of the workspaces lacks. Only a trial gets wide permissions by pressing Enter."""
     def is_missing(name: str) -> bool:
-        return any(name not in each for each in given)
+        # In side-by-side mode nothing is applied. `repo init --end-beside` takes the policy.
+        return any(name not in each.get("parameters", {}) for each in workspaces if not (name == "ApplyPolicyArns" and each.get("beside")))
 
     policy = _policy(account, ask, workspace_access.SUGGESTED_POLICY if trial else "") if is_missing("ApplyPolicyArns") else ""
     secrets = _secrets(ask) if is_missing("PlanSecretArns") and not trial else []

@@ -16,6 +16,7 @@ from ..settings import Settings
 from . import ci_roles, forges, github, gitlab
 from .ci_roles import AUDIENCE, TOOLS_KEY, Job
 from .forges import Forge, ForgeError
+from .progress import step
 from .workspaces import Workspace
 
 JOURNAL_PREFIX, TOOLS_ENTRY, ROLES_ENTRY = "repository/", "ci-release", "ci-branch-roles"
@@ -106,9 +107,9 @@ class Connector:
             settings.repositories[name] = _describe(account, settings, forge, name) | settings.repositories[name]
         wanted = _wanted(settings, journal, name, self.workspaces, self.record_format)
         if wanted == before:
-            say(f"  {name}: up to date")
             return True
 
+        step(f"IAM roles for the CI jobs of {name}, which trust {wanted['subject']}")
         # First, so that a removal from the settings finds whatever an interruption leaves.
         all_roles = before.get("branch_roles", {}) | wanted.get("branch_roles", {})
         journal.write({JOURNAL_PREFIX + name: {field: value for field, value in wanted.items() if field != "workspaces"} | {"branch_roles": all_roles}})
@@ -118,9 +119,6 @@ class Connector:
             return False
 
         journal.write({JOURNAL_PREFIX + name: wanted})
-        say(f"  {name}: the role {Job(name).role(settings)} trusts {wanted['subject']}")
-        for branch in wanted.get("branch_roles", {}):
-            say(f"  {name}: the role {Job(name, branch).role(settings)} trusts only the branch {branch}")
         return True
 
     def _write_roles(self, forge: Forge, name: str, wanted: dict[str, Any]) -> bool:
@@ -159,10 +157,10 @@ class Connector:
             journal.write({JOURNAL_PREFIX + name: None, JOURNAL_PREFIX + respelled[0]: connection(journal, respelled[0]) or connection(journal, name)})
             return True
         jobs = [Job(name), *(Job(name, branch) for branch in connection(journal, name).get("branch_roles", {}))]
+        step(f"removing the IAM roles for the CI jobs of {name}")
         done = [ci_roles.remove(self.account, self.settings, self.administrator, job) for job in jobs]
         if all(done):
             journal.write({JOURNAL_PREFIX + name: None})
-            say(f"  {name}: removed")
         return all(done)
 
     def upload_tools(self, branch_roles: dict[str, dict[str, str]]) -> None:

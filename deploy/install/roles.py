@@ -1,9 +1,11 @@
 """The roles that the installer creates outside of stacks. Each trusts one identity or one repository, and may call the API."""
 
+import contextlib
 import json
 import time
 from typing import Any
 
+from .. import errors
 from ..account import Account
 from ..onboard import GATE
 from ..settings import Settings
@@ -49,11 +51,27 @@ def provide(account: Account, settings: Settings, name: str, trust: str) -> None
                     **({"PermissionsBoundary": boundary} if boundary else {}))
 
 
+def api_arn(account: Account, api: str) -> str:
+    """How the ARNs of an API's routes begin."""
+    return f"arn:{account.partition}:execute-api:{account.region}:{account.number}:{api}"
+
+
+def can_call(account: Account, name: str, api: str) -> bool:
+    """False if a role of this account does not exist, or no policy lets it call the API. An explicit denial can depend on what the simulator lacks."""
+    with contextlib.suppress(*errors.AWS):  # whoever may not look gets the benefit of the doubt
+        if not (role := find(account, name)):
+            return False
+        result, = account.client("iam").simulate_principal_policy(PolicySourceArn=role["Arn"], ActionNames=["execute-api:Invoke"],
+                                                                  ResourceArns=[f"{api_arn(account, api)}/$default/GET/v1/workspaces"])["EvaluationResults"]
+        return bool(result["EvalDecision"] != "implicitDeny" or result.get("MissingContextValues"))
+    return True
+
+
 def permit(account: Account, settings: Settings, name: str, api: str) -> None:
     """Lets a role of ours call this API and nothing else."""
     if not is_ours(account, settings, name):
         return
-    iam, resource = account.client("iam"), f"arn:{account.partition}:execute-api:{account.region}:{account.number}:{api}/*/*/v1/*"
+    iam, resource = account.client("iam"), f"{api_arn(account, api)}/*/*/v1/*"
     is_new = POLICY not in iam.list_role_policies(RoleName=name)["PolicyNames"]
     iam.put_role_policy(RoleName=name, PolicyName=POLICY, PolicyDocument=allow(Action="execute-api:Invoke", Resource=resource))
     if is_new:

@@ -4,6 +4,7 @@ import dataclasses
 import functools
 import json
 import re
+import sys
 import urllib.parse
 import urllib.request
 from typing import Any
@@ -14,15 +15,33 @@ from .. import DeployError, secret
 from ..account import Account, say
 from ..onboard import Administrator
 from ..settings import Settings
+from .checkout import printable
 
 SIGNING, TOKEN = "SlackSigningSecretParameter", "SlackBotTokenParameter"
+ADDRESS, CHANNEL_FORM = r"[^@\s,<>]+@[^@\s,<>]+", r"#?[\w.-]+"
+USER_FORM = f"{ADDRESS}|[UW](?=.*[0-9])[A-Z0-9]{{2,}}"
+# With these, the installer finds people by their addresses, also those who are added later.
+LOOKUP_SCOPES = ["users:read", "users:read.email"]
 ADVICE = {
     "invalid_auth": "Paste the Bot User OAuth Token",
     "not_in_channel": "Invite the app with `/invite @plangate`",
     "channel_not_found": "Invite the app with `/invite @plangate`, or write the channel's ID into `slack.channel` in the settings file",
     "users_not_found": "Correct the email address under `people` in the settings file",
-    "missing_scope": "Replace the email addresses under `people` in the settings file with Slack member IDs",
+    "missing_scope": "Add the scopes users:read and users:read.email to the app under OAuth & Permissions, and reinstall it",
 }
+
+
+class Refused(DeployError):
+    """Slack has refused something that a person can correct. `cause` says what."""
+
+    def __init__(self, cause: str, advice: str, code: str | None = None) -> None:
+        super().__init__(f"{cause}. {advice}. Then run the command again to resume")
+        self.cause, self.code = cause, code
+
+
+def channel(typed: str) -> str:
+    """An id stays as it is. Slack's names have no capitals."""
+    return typed if re.fullmatch("[CG](?=.*[0-9])[A-Z0-9]+", typed) else f"#{typed.lstrip('#').lower()}"
 
 
 def own_names(settings: Settings) -> dict[str, str]:
@@ -60,7 +79,7 @@ def _call(settings: Settings, token: str, method: str, **arguments: str) -> Any:
         raise DeployError(f"{url} did not respond ({type(error).__name__}). Run the command again to resume") from None
     if not answer.get("ok"):
         about, advice = next(iter(arguments.values()), "the token"), ADVICE.get(answer.get("error"), "See docs/guides/approving.md#in-slack")
-        raise DeployError(f"Slack returned the error `{answer.get('error')}` for {about}. {advice}. Then run the command again to resume")
+        raise Refused(f"Slack returned the error `{answer.get('error')}` for {about}", advice, answer.get("error"))
     return answer
 
 
@@ -70,13 +89,57 @@ def _user(settings: Settings, token: str, address: str) -> Any:
     doubts = {"has not confirmed this address": user.get("is_email_confirmed") is False, "is deactivated": user.get("deleted"), "is a bot": user.get("is_bot")}
     for doubt, holds in doubts.items():
         if holds:
-            raise DeployError(f"The Slack user with the email address {address} {doubt}. Enter the person's Slack member ID under `people` in the settings "
-                              "file. Then run the command again to resume")
+            raise Refused(f"The Slack user with the email address {address} {doubt}", "Enter the person's Slack member ID under `people` in the settings file")
     return user
 
 
-def _addresses(settings: Settings) -> list[dict[str, Any]]:
-    return [person for person in settings.people.values() if "@" in person.get("slack", "")]
+def _link(settings: Settings, token: str, name: str) -> str | None:
+    """Replaces a person's address by their id, and returns who that is. At a terminal, a wrong address can be corrected or left out."""
+    person = settings.people[name]
+    while "@" in person.get("slack", ""):
+        try:
+            user = _user(settings, token, person["slack"])
+        except Refused as refused:
+            if refused.code not in (None, "users_not_found") or not sys.stdin.isatty():
+                raise
+            say(f"  {refused.cause}")
+            if answer := _corrected(f"Email address or member ID of {name} in Slack, or Enter to go on without it", USER_FORM):
+                person["slack"] = answer
+            else:
+                del person["slack"]
+            continue
+
+        person["slack"] = user["id"]
+        # In an Enterprise Grid, a person can belong to another team than the app.
+        if user["team_id"] != settings.slack["team"]:
+            person["slack_team"] = user["team_id"]
+        else:
+            person.pop("slack_team", None)
+        return f"{name} is {printable(user.get('real_name') or user.get('name') or user['id'])}"
+    return None
+
+
+def _greet(settings: Settings, token: str, name: str) -> str:
+    """Returns the id of a channel. Only posting finds it by its name without a scope to list all channels."""
+    while True:
+        try:
+            return str(_call(settings, token, "chat.postMessage", channel=name, text="plangate will ask for approvals here.")["channel"])
+        except Refused as refused:
+            if refused.code not in ("not_in_channel", "channel_not_found") or not sys.stdin.isatty():
+                raise
+            say(f"  {refused.cause}")
+            name = channel(_corrected(f"Send `/invite @plangate` in {name} and press Enter, or name another channel", CHANNEL_FORM) or name)
+
+
+def _corrected(question: str, pattern: str) -> str:
+    while not re.fullmatch(f"|{pattern}", answer := input(f"{question}: ").strip()):
+        say("  that is not valid")
+    return answer
+
+
+def _addresses(settings: Settings) -> list[str]:
+    """The people who have an address instead of an id."""
+    return [name for name, person in settings.people.items() if "@" in person.get("slack", "")]
 
 
 def _named_channels(settings: Settings) -> list[dict[str, str]]:
@@ -112,11 +175,10 @@ def connect(account: Account, settings: Settings, administrator: Administrator, 
     unprotected = _unprotected(account, settings, key)
     if not all(unprotected.values()):
         manifest = administrator.ask("slack", "manifest")
-        if _addresses(settings):
-            manifest["oauth_config"]["scopes"]["bot"] += ["users:read", "users:read.email"]
+        manifest["oauth_config"]["scopes"]["bot"] += LOOKUP_SCOPES
         say("Create the Slack app with this link, install it to your Slack workspace, and send `/invite @plangate` in the channel:\n"
             f"https://api.slack.com/apps?new_app=1&manifest_json={urllib.parse.quote(json.dumps(manifest, separators=(',', ':')), safe='')}\n"
-            "To do this later, press Enter.")
+            "Then paste its two secrets, or Enter to do this later")
     # Both are stored at the end, so that after a mistake both are asked for again.
     values = {}
     for name, exists in unprotected.items():
@@ -138,15 +200,9 @@ def connect(account: Account, settings: Settings, administrator: Administrator, 
     if _lacks_ids(settings):
         token = stored(settings.parameters[TOKEN])
         settings.slack["team"] = _call(settings, token, "auth.test")["team_id"]
-        for person in _addresses(settings):
-            user = _user(settings, token, person["slack"])
-            person["slack"] = user["id"]
-            # In an Enterprise Grid, a person can belong to another team than the app.
-            if user["team_id"] != settings.slack["team"]:
-                person["slack_team"] = user["team_id"]
-            else:
-                person.pop("slack_team", None)
-        greet = functools.cache(lambda name: _call(settings, token, "chat.postMessage", channel=name, text="plangate will ask for approvals here."))
+        if linked := [who for name in _addresses(settings) if (who := _link(settings, token, name))]:
+            say(f"  in Slack, {'; '.join(linked)}")
+        greet = functools.cache(lambda name: _greet(settings, token, name))
         for place in _named_channels(settings):
-            place["channel"] = greet(place["channel"])["channel"]
+            place["channel"] = greet(place["channel"])
     return True

@@ -1,7 +1,6 @@
 """`plangate-install`: all steps of an installation in their order."""
 
 import dataclasses
-import os
 import pathlib
 import sys
 import time
@@ -11,12 +10,12 @@ from .. import DeployError, changes, citations, control_planes, dist, gate, imag
 from ..account import Account, agreed, say
 from ..container import engines
 from ..journal import Journal
-from ..places import ENVIRONMENT
 from ..preflight import checks, uploads
 from ..settings import Settings, save
 from ..try_out.steps import NeedsSecondPerson, try_out
 from . import (
     administrator,
+    bots,
     ci_warnings,
     environment,
     github,
@@ -28,10 +27,13 @@ from . import (
     repositories,
     sign_in,
     slack,
+    summary,
     workflows,
     workspaces,
 )
-from .installation import SAMPLE, Installation, confirm, step
+from .installation import SAMPLE, Installation, confirm
+from .progress import some_of, step
+from .to_do import ToDo
 
 
 @dataclasses.dataclass(frozen=True)
@@ -64,9 +66,11 @@ def _name_mistakes(one: Installation, unchecked: bool) -> None:
 def _sample_run(one: Installation) -> None:
     """It stays due after a fault. One that needs a second person does not, or it would stop every later installation."""
     try:
-        try_out(one.account, one.settings, one.release, dist.PROGRAM, None, one.settings.slack.get("channel"), yes=True, needs_registry=False)
+        faults = try_out(one.account, one.settings, one.release, dist.PROGRAM, None, one.settings.slack.get("channel"), yes=True, in_installer=True)
     except NeedsSecondPerson as error:
         say(f"note: the sample run was skipped, because {error}")
+    else:
+        one.to_do += [ToDo("reach-registry", f"The sample run could not download a provider. {each.advice}") for each in faults]
     one.journal.write({SAMPLE: None})
 
 
@@ -74,7 +78,6 @@ def _connect_repositories(one: Installation) -> None:
     names = [*one.settings.repositories, *repositories.removed(one.settings, one.journal)]
     if not names:
         return
-    step("repositories")
     stack = one.stack()
     connector = repositories.Connector(one.account, one.settings, one.administrator(), one.journal, one.release, stack["ApiId"], record_format.of_stack(stack),
                                        one.workspaces)
@@ -164,8 +167,8 @@ def _begin(account: Account, settings: Settings, options: Options) -> Installati
     return Installation(account, pinned, release, programs, journal, options.path, retire_runners=options.retire_runners)
 
 
-def install(account: Account, settings: Settings, options: Options) -> None:
-    """The whole of `plangate-install`."""
+def install(account: Account, settings: Settings, options: Options) -> dict[str, Any]:
+    """The whole of `plangate-install`. Returns the result for `--json`."""
     one = _begin(account, settings, options)
     step(f"changes to be made by plangate {one.release.told}")
     try:
@@ -183,7 +186,7 @@ def install(account: Account, settings: Settings, options: Options) -> None:
         logins.remember(one.settings, one.journal)
         if lines:
             one.control_plane()
-        step("workspaces")
+        step(f"workspaces: {some_of([each.name for each in one.workspaces]) or 'none'}")
         one.all_workspaces()
     except DeployError:
         one.discard_change_sets()
@@ -191,35 +194,40 @@ def install(account: Account, settings: Settings, options: Options) -> None:
     renames.remember(one.settings, one.journal)
     stack = one.stack()
     environment.write(account.region, stack)
-    # Before the first apply, new people need no second administrator.
-    if people.changed(one.settings, one.journal):
-        step("people")
-        people.write(account, one.settings, one.administrator(), one.journal, stack["ApiId"])
-        one.waiting += people.changed(one.settings, one.journal)
+    _write_people(one, stack)
     _connect_repositories(one)
+    # It stays due until the first installation has got here, however often that was interrupted.
+    is_new = is_new or (options.sample and SAMPLE in one.journal.entries)
     if options.sample and SAMPLE in one.journal.entries:
-        step("sample run")
+        step("sample run, which takes about ten minutes")
         _sample_run(one)
     _record_format(one, options)
-    behind = workspaces.behind_profiles(one.administrator(), one.workspaces)
-    step(f"plangate {one.release.manifest['version']} is installed")
-    if behind:
-        say(f"note: these workspaces differ from their workspace profile, and get its current values the next time that they are saved: {', '.join(behind)}")
-    for note in one.notes(stack):
-        say(f"note: {note}")
-    warnings = [*ci_warnings.about_branches(account, one.settings, one.journal),
-                *ci_warnings.about_grants(one.administrator(), one.settings, one.journal, one.workspaces)]
-    for warning in dict.fromkeys(warnings):
-        say(f"warning: {warning}")
-    say("To use plangate, sign in with your own IAM role and run:\n"
-        f"  . ./{os.path.relpath(ENVIRONMENT)}\n  plangate propose DIRECTORY --workspace NAME --watch\n"
-        "  plangate audit verify")
-    if role := onboard.role_of_user(account, settings):
-        say(f"plangate identifies you by an IAM role. Set AWS_PROFILE=plangate when you use the CLI, and add this to ~/.aws/config:\n{people.profile(role)}")
-    if "ConsoleUrl" in stack:
-        way = f"People sign in with {stack['ConsoleIssuer']}" if stack.get("ConsoleIssuer") else "`plangate console` signs you in"
-        say(f"The console is at {stack['ConsoleUrl']}. {way}.")
-    one.waiting += workflows.write(account, one.settings, one.journal, one.release, stack, one.workspaces, options.path)
-    if one.waiting:
-        say(f"\nNot complete yet: {', '.join(one.waiting)}. The output above says what is missing. A change that a second administrator accepts takes effect "
-            "immediately.\nFor anything else, run the command again")
+    return _conclude(one, is_new)
+
+
+def _write_people(one: Installation, stack: dict[str, str]) -> None:
+    """Before the first apply, new people and bots need no second administrator."""
+    def changed() -> list[str]:
+        return [*people.changed(one.settings, one.journal), *bots.changed(one.settings, one.journal)]
+
+    if names := changed():
+        step(f"people and bots: {some_of(names)}" if bots.changed(one.settings, one.journal) else f"people: {some_of(names)}")
+        people.write(one.account, one.settings, one.administrator(), one.journal, stack["ApiId"])
+        bots.write(one.settings, one.administrator(), one.journal)
+        one.waiting += changed()
+
+
+def _conclude(one: Installation, is_new: bool) -> dict[str, Any]:
+    """Writes the CI job, and says where the installation stands."""
+    account, settings, stack, caller = one.account, one.settings, one.stack(), one.administrator()
+    protected = ci_warnings.protection(account, settings, one.journal)
+    one.files_to_edit, items = workflows.write(account, settings, one.journal, one.release, stack, one.workspaces, one.path, protected)
+    one.waiting += one.files_to_edit
+    one.to_do += items
+
+    notes = list(one.notes(stack))
+    if behind := workspaces.behind_profiles(caller, one.workspaces):
+        notes.insert(0, f"these workspaces differ from their workspace profile, and get its current values the next time that they are saved: "
+                        f"{', '.join(behind)}")
+    warnings = [*ci_warnings.about_branches(settings, protected), *ci_warnings.about_grants(caller, settings, one.journal, one.workspaces)]
+    return summary.report(summary.Summary.read(one, stack, is_new), notes, list(dict.fromkeys(warnings)))

@@ -1,13 +1,13 @@
 """Writes the CI job into the checkout. Its first line has the digest of the rest, so any machine can tell whether somebody has edited it."""
 
 import hashlib
+import itertools
 import json
 import os
 import pathlib
 import re
 import shlex
 import string
-import subprocess
 import textwrap
 
 import yaml
@@ -17,6 +17,8 @@ from ..journal import Journal
 from ..release import Release
 from ..settings import Settings
 from . import checkout, ci_roles, forges, repositories
+from .progress import step
+from .to_do import ToDo
 from .workspaces import Workspace
 
 GITHUB_FILE, GITLAB_FILE, GITLAB_MAIN_FILE = ".github/workflows/plangate.yml", ".gitlab/plangate.yml", ".gitlab-ci.yml"
@@ -114,9 +116,11 @@ class Text(string.Template):
 
 
 def write(account: Account, settings: Settings, journal: Journal, release: Release, stack: dict[str, str], workspaces: list[Workspace],
-          path: pathlib.Path) -> list[str]:
-    """Writes the job of the repository that is checked out here, and says what to commit. `path` is that of the settings. Returns what is left to do."""
-    here, waiting = checkout.find() if settings.repositories else None, []
+          path: pathlib.Path, protected: dict[tuple[str, str], bool | None]) -> tuple[list[str], list[ToDo]]:
+    """Writes the job of the repository that is checked out here. `path` is that of the settings. Returns the files to edit, and what is left to do."""
+    here = checkout.find(settings.repositories) if settings.repositories else None
+    edits: list[tuple[str, str]] = []
+    commits = []
     for name in settings.repositories:
         own, branches = repositories.workspaces_of(name, workspaces), repositories.connection(journal, name).get("branches")
         if not (own and branches):
@@ -132,23 +136,24 @@ def write(account: Account, settings: Settings, journal: Journal, release: Relea
         for file, text in files.items():
             needed = [GITLAB_FILE] if file == GITLAB_MAIN_FILE else [values["api"], role]
             if not update(here.top, file, text) and (missing := [each for each in needed if each not in _read(here.top / file)]):
-                say(f"note: {file} was not changed, because it has your own edits. It does not mention {' or '.join(missing)} "
-                    "(docs/guides/pull-requests.md#the-ci-job)")
-                if not RUNS_PLANGATE.search(_read(here.top / file)):
-                    advice = f"include {GITLAB_FILE} in it" if file == GITLAB_MAIN_FILE else "rename it, and run the command again"
-                    say(f"  {file} has no job of plangate: {advice}")
-                    waiting.append(file)
+                if RUNS_PLANGATE.search(_read(here.top / file)):
+                    say(f"note: {file} was not changed, because it has your own edits. It does not mention {' or '.join(missing)} "
+                        "(docs/guides/pull-requests.md#the-ci-job)")
+                elif file == GITLAB_MAIN_FILE:
+                    edits.append((file, f"Include {GITLAB_FILE} in {file}, which has no job of plangate (docs/guides/pull-requests.md#the-ci-job)"))
+                else:
+                    edits.append((file, f"Rename {file}, which has no job of plangate, and run the installer again"))
             present = _read(here.top / file)
             for branch in repositories.connection(journal, name).get("branch_roles", {}):
                 branch_role = ci_roles.Job(name, branch).arn(account, settings)
                 if role in present and ci_roles.TOOLS_KEY not in present and branch_role not in present:
-                    say(f"{file} does not download plangate's script, so it has to name the role for pushes to {checkout.printable(branch)}: {branch_role}")
-                    waiting.append(file)
+                    edits.append((file, f"In {file}, which does not download plangate's script, name the role {branch_role} for pushes to "
+                                        f"{checkout.printable(branch)}"))
         for former, renamed in outdated_names(here.top, own).items():
-            say(f"plangate.yaml still names the workspace `{former}`, so its pull requests fail: change that to `{renamed}`, and commit it")
-            waiting.append("plangate.yaml")
-        _advise(here.top, [*files, "plangate.yaml", "plangate.yml", os.path.relpath(path.absolute(), here.top)], branches[0])
-    return list(dict.fromkeys(waiting))
+            edits.append(("plangate.yaml", f"In plangate.yaml, change the workspace `{former}` to `{renamed}`. Until you commit that, its pull requests fail"))
+        own_files = [*files, "plangate.yaml", "plangate.yml", os.path.relpath(path.absolute(), here.top)]
+        commits += commit_advice(here, own_files, branches[0], protected.get((name, branches[0])))
+    return list(dict.fromkeys(file for file, _ in edits)), [*(ToDo("edit-file", text) for _, text in edits), *commits]
 
 
 def outdated_names(top: pathlib.Path, workspaces: list[Workspace]) -> dict[str, str]:
@@ -171,7 +176,7 @@ def update(top: pathlib.Path, file: str, text: str) -> bool:
     if present != _stamped(text):
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text(_stamped(text))
-        say(f"wrote {path}")
+        step(f"wrote {file}")
     return True
 
 
@@ -193,10 +198,26 @@ def _files(kind: str, values: dict[str, str], branches: list[str], download: str
     return {GITLAB_FILE: Text(GITLAB).substitute(quoted, rules=rules, download=textwrap.indent(download, " " * 4)), GITLAB_MAIN_FILE: GITLAB_MAIN}
 
 
-def _advise(top: pathlib.Path, files: list[str], branch: str) -> None:
-    present = [file for file in files if (top / file).is_file() and not file.startswith("..")]
-    changed = subprocess.run(["git", "ls-files", "-z", "--modified", "--others", "--exclude-standard", "--", *present], cwd=top, capture_output=True, text=True,
-                             check=False).stdout.split("\0")[:-1]
-    if changed:
-        say(f"\nOnce these files are on the branch {checkout.printable(branch)}, each pull request gets a comment with its plan:\n"
-            f"  git add {shlex.join(os.path.relpath(top / file) for file in changed)}\n  git commit -m 'Plan with plangate'\n  git push")
+def commit_advice(here: checkout.Checkout, files: list[str], branch: str, is_protected: bool | None) -> list[ToDo]:
+    """How the changed ones of `files` get onto the tracked branch. A pull request works whether that is protected or not."""
+    present = [file for file in files if (here.top / file).is_file() and not file.startswith("..")]
+    changed = here.git("ls-files", "-z", "--modified", "--others", "--exclude-standard", "--", *present).split("\0")[:-1] if present else []
+    if not changed:
+        return []
+    is_first = not here.git("ls-files", "--", GITHUB_FILE, GITLAB_FILE)
+    commands = [f"git add {shlex.join(os.path.relpath(here.top / file) for file in changed)}",
+                f"git commit -m '{'Plan with plangate' if is_first else 'Update the settings of plangate'}'"]
+    current, shown = here.git("branch", "--show-current"), checkout.printable(branch)
+    remote = here.git("config", f"branch.{current}.remote") or "origin"
+
+    if current == branch and is_protected is False:
+        way = f"Push these files to {shown}"
+        commands.append("git push" if here.git("config", f"branch.{current}.merge") else f"git push -u {shlex.quote(remote)} HEAD")
+    else:
+        way = f"Get these files onto {shown} with a pull request"
+        if current in (branch, ""):
+            taken = {ref.rpartition("/")[2] for ref in here.git("for-each-ref", "--format=%(refname)").split()}
+            names = (f"plangate-setup{f'-{number}' * (number > 1)}" for number in itertools.count(1))
+            commands.insert(0, f"git switch -c {next(name for name in names if name not in taken)}")
+        commands.append(f"git push -u {shlex.quote(remote)} HEAD")
+    return [ToDo("commit-files", way + ". From then on, each pull request gets a comment with its plan" * is_first, tuple(commands))]

@@ -21,20 +21,22 @@ from .workspaces import Workspace
 
 
 def take_in(account: Account, settings: Settings, release: Release, name: str, program: pathlib.Path | str, api: str | None = None,
-            yes: bool = False) -> tuple[str, dict[str, str], dict[str, Any]]:
+            yes: bool = False, is_quiet: bool = False) -> tuple[str, dict[str, str], dict[str, Any]]:
     """Makes the stack and the document of a workspace. Returns its id, the outputs of the stack, and the document that follows from the settings."""
     settings.workspace(name)
     complete(account, settings)
-    one = Installation(account, settings, release, [], Journal(account, settings.stack), pathlib.Path(), only=name, program=program, api=api)
+    one = Installation(account, settings, release, [], Journal(account, settings.stack), pathlib.Path(), only=name, program=program, api=api,
+                       is_quiet=is_quiet)
     one.find_workspaces(asks=not yes and sys.stdin.isatty())
     workspace = _the_one(name, one.chosen)
     workspace.identity = workspace.identity or one.administrator().ask("workspace", "new-id")["id"]
-    say(f"the workspace `{name}` is {workspace.identity}" + (", and already has a stack" if workspace.has_stack else ""))
 
     one.planes = control_planes.find(account, settings.stack)
     change_set = one.prepare(workspace, one.stack())
-    say(f"\n{'This creates' if change_set.creates else 'This changes'} the stack `{change_set.stack}`:")
-    say("\n".join(changes.show(change_set)))
+    if not is_quiet:
+        say(f"the workspace `{name}` is {workspace.identity}" + (", and already has a stack" if workspace.has_stack else ""))
+        say(f"\n{'This creates' if change_set.creates else 'This changes'} the stack `{change_set.stack}`:")
+        say("\n".join(changes.show(change_set)))
     try:
         confirm(yes or not change_set.pending)
         one.all_workspaces()

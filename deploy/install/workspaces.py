@@ -165,6 +165,12 @@ def _is_unknown(journal: Journal, workspace: Workspace) -> bool:
     return "engine" in workspace.told and not workspace.document and workspace.identity not in journal.entries
 
 
+def _changed_field(field: str, value: Any) -> str:
+    if field == "beside" and not value:
+        return "  ~ side-by-side mode ends: plangate can apply once you have copied the state"
+    return f"  ~ {field}: {'(default)' if value is None else json.dumps(value)}"
+
+
 def show(settings: Settings, journal: Journal, workspaces: list[Workspace]) -> list[str]:
     """What changes, with equal changes once."""
     concerned: dict[str, list[str]] = {}
@@ -177,7 +183,7 @@ def show(settings: Settings, journal: Journal, workspaces: list[Workspace]) -> l
         if _is_unknown(journal, each):
             lines.append("  + the workspace settings")
             lines += ["  side-by-side mode: plans read your existing state, and the workspace cannot apply"] if each.told.get("beside") else []
-        lines += [f"  ~ {field}: {'(default)' if value is None else json.dumps(value)}" for field, value in new_fields(settings, journal, each).items()]
+        lines += [_changed_field(field, value) for field, value in new_fields(settings, journal, each).items()]
         if each.is_being_renamed:
             lines.append(f"  renamed from `{each.told['renamed_from']}`: it keeps its ID and its state. Use the new name in plangate.yaml too")
         for line in lines:
@@ -207,11 +213,11 @@ def register(account: Account, settings: Settings, administrator: onboard.Admini
         administrator.set_fields(workspace.identity, fields)
 
 
-def register_once(account: Account, settings: Settings, administrator: onboard.Administrator, workspace: Workspace) -> None:
+def register_once(account: Account, settings: Settings, administrator: onboard.Administrator, workspace: Workspace, quiet: bool) -> None:
     """Writes the first document of a workspace, also of a deleted one. A document that exists follows only a rename."""
     if workspace.is_being_renamed:
         administrator.set_fields(workspace.identity, {"name": workspace.name})
-    onboard.register(account, settings, administrator, workspace.name, workspace.identity, workspace.told, workspace.outputs)
+    onboard.register(account, settings, administrator, workspace.name, workspace.identity, workspace.told, workspace.outputs, quiet)
 
 
 def behind_profiles(administrator: onboard.Administrator, workspaces: list[Workspace]) -> list[str]:

@@ -67,7 +67,7 @@ def require(account: Account, settings: Settings, template: pathlib.Path, defini
             architecture: str | None = None) -> None:
     """Prints what the checks found. Raises a DeployError if something stops the deployment."""
     _report(check(account, settings, template, definition, without, architecture))
-    say("\nchecked permissions, quotas, network, names and state machine: nothing stops the deployment")
+    say("checked permissions, quotas, network, names and state machine: nothing stops the deployment")
 
 
 def require_room(account: Account, templates: list[Template]) -> None:

@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 
 from .. import changes
+from ..new_installation import REVIEW_LINKS
 from . import secrets
 from .findings import Finding, Target
 
@@ -18,8 +19,12 @@ def sign_in(target: Target) -> Iterator[Finding]:
     if named and missing:
         yield Finding(f"`parameters` has {named[0]} but no {missing[0]}, so people could not sign in to the console through your identity provider.",
                       f"Add {missing[0]}. See docs/guides/people.md#set-up-single-sign-on")
-    stays_off = target.stack and "Console" not in given and changes.parameters(target.stack).get("Console") != "ENABLED"
-    if stays_off and (named or "ENABLED" in map(given.get, ("ConsoleDecisions", "ConsoleActions", "ConsoleErrors", "ConsoleLogs"))):
+    deployed = changes.parameters(target.stack or {})
+    stays_off = target.stack and "Console" not in given and deployed.get("Console") != "ENABLED"
+    if stays_off and (named or "ENABLED" in map(given.get, ("ConsoleDecisions", "ConsoleActions", "ConsoleErrors", "ConsoleLogs", REVIEW_LINKS))):
         yield Finding("`parameters` has console settings, but the console is disabled.", "Set Console to ENABLED")
+    elif given.get("Console") == "DISABLED" and given.get(REVIEW_LINKS, deployed.get(REVIEW_LINKS)) == "ENABLED":
+        yield Finding(f"{REVIEW_LINKS} is enabled, but the console, in which these links open, is disabled.",
+                      f"Set Console to ENABLED, or {REVIEW_LINKS} to DISABLED")
     if given.get(SECRET):
         yield from secrets.stored(target, [given[SECRET]])

@@ -100,7 +100,7 @@ def test_after_an_interruption_earlier_answers_are_defaults_and_can_be_taken_bac
 SSO_ROLE = "AWSReservedSSO_Admins_0123456789abcdef"
 
 
-def administrators(tmp_path, typed, caller="assumed-role/ops/alice", kind="github", trial=True):
+def administrators(tmp_path, typed, caller="assumed-role/ops/alice", kind="github", trial=True, place="sso", own_address=""):
     def user(UserName):
         return {"User": {"Arn": {"dana": "user/team/Dana", "ops": "user/ops"}[UserName.lower()]}}
 
@@ -108,7 +108,7 @@ def administrators(tmp_path, typed, caller="assumed-role/ops/alice", kind="githu
     iam = mock.Mock(**{"exceptions.NoSuchEntityException": KeyError, "get_user": user, "get_paginator.return_value.paginate.return_value": listed})
     account = mock.Mock(client=lambda _: iam, caller={"Arn": f"arn:aws:sts::111122223333:{caller}"})
     with mock.patch("builtins.input", side_effect=typed) as asked:
-        people = first_people.ask_for(account, Answers(tmp_path / "s").ask, "gate", kind, trial, has_slack=False)
+        people = first_people.ask_for(account, Answers(tmp_path / "s").ask, "gate", kind, trial, place, own_address)
     assert asked.call_count == len(typed)
     return {name: {field: value for field, value in person.items() if field != "actions"} for name, person in people.items()}
 
@@ -127,10 +127,20 @@ def test_administrators_are_two_people_whom_iam_tells_apart(tmp_path, wrong):
         "dana": {"role": "gate-person-dana", "user": "Dana", "github": "dana"}}
 
 
-def test_without_logins_each_administrator_needs_an_iam_identity_and_production_asks_for_it(tmp_path):
+def test_two_administrators_need_an_iam_identity_for_the_cli_and_in_production_without_logins(tmp_path):
     both = {"alice": {"role": "ops"}, "bob": {"role": "bob"}}
-    assert administrators(tmp_path, ["alice bob", "alice bob=bob"], kind=None) == both
+    assert administrators(tmp_path, ["alice bob", "", "bob"], kind=None, place="cli") == both
+    assert administrators(tmp_path, ["alice carol bob", "none", "bob"], kind=None, place="cli") == both | {"carol": {}}
     assert administrators(tmp_path, ["alice bob", "", "ops", "ops", "bob"], kind=None, trial=False) == both
+    assert administrators(tmp_path, ["alice bob"], kind=None) == both | {"bob": {}}
+
+
+@pytest.mark.parametrize(("own", "typed", "addresses"), [
+    ("a@example.com", ["", "", "bob", "A@example.com", "b@example.com"], ["a@example.com", "b@example.com"]),
+    ("1+alice@users.noreply.github.com", ["", "U024BE7LH", "None"], ["U024BE7LH", None])])
+def test_only_the_own_slack_address_is_suggested_and_enter_leaves_nobody_out(tmp_path, own, typed, addresses):
+    found = administrators(tmp_path, ["alice bob", *typed], place="slack", own_address=own)
+    assert [each.get("slack") for each in found.values()] == addresses
 
 
 def test_a_user_gets_no_role_that_has_another_purpose_or_that_somebody_else_has_created():
@@ -154,6 +164,13 @@ def test_production_with_the_settings_of_a_trial_is_told_which_to_change(trial, 
     assert [(text.split("`")[1], stops) for text, stops in found] == [(name, False) for name in named]
 
 
+@pytest.mark.parametrize(("host", "warns"), [("github.com-work", True), ("github.com", False)])
+def test_a_workspace_that_names_its_repository_by_an_ssh_alias_gets_a_warning(host, warns):
+    settings = parse({**SETTINGS, "repositories": {"github.com/acme/shop": {}}})
+    listed = [workspaces.Workspace(name, {"pull_requests": {"repository": f"{each}/acme/shop"}}) for name, each in (("a", "github.com"), ("b", host))]
+    assert [stops for _, stops in mistakes.find(None, settings, mock.Mock(entries={}), listed, [])] == [False] * warns
+
+
 def test_a_further_control_plane_gets_a_name_that_is_free(tmp_path, monkeypatch):
     monkeypatch.setattr(questions.changes, "describe", lambda _, name: name in ("plangate", "second"))
     with mock.patch("builtins.input", side_effect=["Second", "the third", "third"]):
@@ -162,7 +179,7 @@ def test_a_further_control_plane_gets_a_name_that_is_free(tmp_path, monkeypatch)
         questions._free_name(mock.Mock(), Answers(tmp_path / "b").ask, "plangate")
 
 
-@pytest.mark.parametrize(("typed", "channel"), [("Changes", "#changes"), ("#CHANGES", "#changes"), ("C0123ABCD", "C0123ABCD"), ("no", ""), ("N", "")])
+@pytest.mark.parametrize(("typed", "channel"), [("Changes", "#changes"), ("#CHANGES", "#changes"), ("C0123ABCD", "C0123ABCD"), ("", "#changes")])
 def test_a_channel_is_named_as_slack_names_it(tmp_path, typed, channel):
     with mock.patch("builtins.input", side_effect=[typed]):
         assert questions._channel(Answers(tmp_path / "s").ask) == channel

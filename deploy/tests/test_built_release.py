@@ -165,9 +165,8 @@ def test_four_commands_lead_from_an_empty_folder_to_a_change_approved_in_slack(r
         clone.variables.update(SLACK_API_URL=slack.api)
         clone.types(f"{program} --pause 0.2 --release {address}", [
             ("AWS region", ""), ("trial or production", ""), ("Engine", f"{clone.engine.name} {clone.engine.version}"), ("first workspace", ""),
-            ("IAM policy for", ""), ("Secrets that", ""), ("Rule sets", ""), ("Add bash", ""), ("for alarms", ""),
-            ("Slack channel", "#changes"), ("in the console", "no"), ("drift in the console", "no"),
-            ("the administrators", "alice bob"), ("set of alice", "alice"), ("address of alice", "alice@example.com"), ("set of bob", "bob"),
+            ("IAM policy for", ""), ("Where do people approve", ""), ("Slack channel", ""), ("the administrators", "alice bob"),
+            ("address of alice", "alice@example.com"),
             ("address of bob", "bob@example.com"), ("Apply these changes?", "yes"), ("Signing Secret", slack.secret), ("OAuth Token", slack.token)])
         gate = clone.stacks()["plangatetrial"]
         assert gate["CodePrefix"] == release.prefix

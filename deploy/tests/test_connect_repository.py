@@ -89,16 +89,20 @@ def test_five_commands_lead_to_a_plan_comment_on_github(clone, tmp_path):
 
     with GitHub(tmp_path / "github") as github:
         github.remove_app()
-        repository = github.create("acme/infrastructure", {f"{root}/main.tf": BACKEND % root + RESOURCE % "small" for root in ROOTS})
+        files = {f"{root}/main.tf": BACKEND % root + RESOURCE % "small" for root in ROOTS}
+        repository = github.create("acme/infrastructure", files | {"data/variables.tf": 'variable "password" {}\n'})
         other, ids = github.create("acme/other", {"README.md": ""}), [github.account(login).id for login in ("alice", "bob")]
         program, address = check_out(clone, repository)
         assert start == f"uv tool install URL/{next((clone.served / 'first').glob('*.whl')).name}"
         clone.variables["GITHUB_API_URL"] = github.api
 
         screen = clone.types(install.replace("plangate-install", program).replace("URL", address), [
-            ("AWS region", ""), ("trial or production", ""), ("[beside]", ""), ("IAM policy for", ""), ("logins of", "alice bob"), ("issuer", ""), AGREES,
-            ("press Enter.", click_through)])
-        assert "Not complete" not in screen and "Bob Example" in screen.partition("Apply these changes?")[0]
+            ("AWS region", ""), ("trial or production", ""), ("[beside]", ""), ("Dependency bots", "dependabot"), ("Where do people approve", ""),
+            ("Slack channel", ""), ("logins of", "alice bob"), ("address of alice", "alice@example.com"), ("address of bob", "bob@example.com"), AGREES,
+            ("Signing Secret", ""), ("press Enter.", click_through)])
+        assert "Not complete yet: Slack.\n" in screen and "Bob Example" in screen.partition("Apply these changes?")[0]
+        assert "bob: nowhere yet\nFewer than two" in screen and "plangate propose" not in screen and "plangate-install secret data password\n" in screen
+        assert clone.plangate("principal get dependabot")["document"]["spec"]["forge"][0]["user"] == github.account("dependabot[bot]").id
         assert clone.types("git rev-list --count HEAD").strip() == "1", "it commits nothing"
         for command in commit:
             clone.types(command)
@@ -133,7 +137,7 @@ def test_five_commands_lead_to_a_plan_comment_on_github(clone, tmp_path):
         path, workflow = clone.folder / "deploy.json", clone.folder / ".github/workflows/plangate.yml"
         settings, edited = json.loads(path.read_text()), workflow.read_text().replace("60", "30")
         settings["people"]["bob"]["github"], settings["repositories"] = "bob", dict.fromkeys(settings["repositories"], {})
-        del settings["parameters"]["GitHubAppId"]
+        del settings["parameters"]["GitHubAppId"], settings["slack"]
         github.change_login("bob")
         assert github.account("bob").id != ids[1]
         repository.id += 5
@@ -149,7 +153,7 @@ def test_five_commands_lead_to_a_plan_comment_on_github(clone, tmp_path):
         screen = clone.types(program, [("New name of `data`", "storage"), AGREES])
         assert "Not complete yet: .github/workflows/plangate.yml, plangate.yaml." in screen
         settings = json.loads(path.read_text())
-        del settings["repositories"]
+        del settings["repositories"], settings["bots"]
         path.write_text(json.dumps(settings))
         clone.types(program, [AGREES])
         assert clone.plangate("workspace get storage")["document"]["id"] == workspaces["data"]
@@ -166,9 +170,9 @@ def test_gitlab_and_single_sign_on_are_connected_across_an_interruption(clone, t
         program, address = check_out(clone, project)
 
         screen = clone.types(f"{program} --release {address} --without-sample", [
-            ("AWS region", ""), ("trial or production", ""), ("Connect this", ""), ("Software of", "gitlab"), ("IAM policy for", ""),
-            ("logins of", "alice bob=bob"), ("issuer", "https://id.example/realms/acme"), AGREES, ("GitLab access token:", gitlab.token),
-            ("Token of a maintainer:", "\x04")], expect=130)
+            ("AWS region", ""), ("trial or production", ""), ("Connect this", ""), ("Software of", "gitlab"), ("Dependency bots", ""), ("IAM policy for", ""),
+            ("Where do people approve", "sso"), ("issuer", "https://id.example/realms/acme"), ("logins of", "alice bob"), AGREES,
+            ("GitLab access token:", gitlab.token), ("Token of a maintainer:", "\x04")], expect=130)
         screen += clone.types(f"{program} --without-sample", [
             AGREES, ("Token of a maintainer:", gitlab.maintainer_token), ("Client ID:", "console"), ("Client secret", "sesame-for-the-console")])
         gate, stored = clone.stacks()["plangatetrial"], clone.stack.client("ssm").get_parameters_by_path(Path="/", Recursive=True, WithDecryption=True)
@@ -178,9 +182,10 @@ def test_gitlab_and_single_sign_on_are_connected_across_an_interruption(clone, t
         assert {each["Value"] for each in stored["Parameters"]} == secrets
         assert not any(each in screen + written_by_the_installer(clone) for each in (*secrets, gitlab.maintainer_token))
         assert clone.plangate("principal get bob")["document"]["spec"]["forge"] == [{"host": gitlab.host, "user": ids[1]}]
-        assert (clone.folder / ".gitlab-ci.yml").read_text() == own_pipeline and "does not mention .gitlab/plangate.yml" in screen
+        assert (clone.folder / ".gitlab-ci.yml").read_text() == own_pipeline and "Include .gitlab/plangate.yml in" in screen
+        assert "plangate people link CODE bob\n" in screen
 
-        clone.types(" && ".join(re.findall(r"^  (git .+)$", screen, re.M)))
+        clone.types(" && ".join(re.findall(r"^ +(git .+)$", screen, re.M)))
         request = gitlab.open(project, "bob", "larger", {"app/size.tf": RESOURCE % "large"})
 
         def run(path, folder, branch="larger"):

@@ -1,6 +1,7 @@
 """The images, with the runner that ships and real providers, under runc. `make test-release` runs these tests, as root."""
 
 import contextlib
+import json
 import os
 import pathlib
 import re
@@ -238,9 +239,11 @@ def test_behind_a_company_proxy_the_release_leads_from_an_empty_directory_to_a_f
 
         clone.types(f"{program} --pause 0.2 --release {files}/built", [
             ("AWS region", ""), ("trial or production", ""), ("Engine", f"{engine.name} {engine.version}"), ("first workspace", ""),
-            ("IAM policy for", ""), ("Secrets that", ""), ("Rule sets", ""), ("Add bash", "yes"), ("for alarms", ""), ("Slack channel", ""),
-            ("in the console", ""), ("drift in the console", ""), ("the administrators", "alice bob"), ("set of alice", "alice"), ("set of bob", "bob"),
-            ("Apply these changes?", "yes")])
+            ("IAM policy for", ""), ("Where do people approve", "cli"), ("the administrators", "alice bob=bob"), ("Apply these changes?", "no")], expect=1)
+        # A trial is not asked for the tools.
+        settings = json.loads((clone.folder / "deploy.json").read_text())
+        (clone.folder / "deploy.json").write_text(json.dumps(settings | {"image": settings["image"] | {"tools": True}}))
+        clone.types(f"{program} --pause 0.2", [("Apply these changes?", "yes")])
         assert {"deb.debian.org", f"files.{company.DOMAIN}", f"aws.{company.DOMAIN}"} == set(proxy.hosts)
 
         layout, = tmp_path.glob(".local/share/plangate-install/*/image/*/oci")

@@ -7,11 +7,12 @@ from unittest import mock
 import pytest
 
 from ci.install import DownloadError
-from deploy import DeployError, workspace_access
+from deploy import DeployError, new_installation, workspace_access
 from deploy.account import Account
 from deploy.install import __main__ as command
 from deploy.install import defaults, mistakes, processors, questions, steps, workspaces
 from deploy.install.answers import Answers
+from deploy.install.checkout import Checkout
 from deploy.release import ROOT, digest
 from deploy.settings import parse, parser_for_make
 from deploy.template import Template
@@ -32,11 +33,14 @@ def answered(tmp_path, monkeypatch):
 
     def run(answers, written=None, here=None):
         left = [*answers, ("AWS region", REGION), ("the administrators", "alice=alice bob=bob")]
+        if not any("Where do" in question for question, _ in answers):
+            left += [(f"address of {name}", f"{name}@example.com") for name in ("alice", "bob")]
 
         run.asked = []
 
         def typed(prompt):
             run.asked.append(prompt)
+            assert len(run.asked) < 30, "a question does not accept Enter"
             found = next((each for each in left if each[0] in prompt), None)
             return left.pop(left.index(found))[1] if found else ""
 
@@ -63,28 +67,103 @@ def test_a_trial_is_offered_the_policies_of_the_sandbox_and_production_gets_noth
     assert trial.image == {"engines": [ENGINE]} and not {"AlarmEmail", "AlarmTopicArn"} & set(trial.parameters)
 
 
-@pytest.mark.parametrize("state", [None, "s3://states/a.tfstate", "no checkout"])
-def test_a_trial_has_at_most_eight_questions_with_its_confirmation_and_assumes_nothing_wide(answered, state):
-    here = mock.Mock(repository="github.com/acme/shop", origin="https://github.com")
-    here.root_modules.return_value = [{"folder": name, "name": name, "state": state} for name in "ab"]
-    here.add_workspaces.return_value = {"workspaces": {name: dict(PLAIN) for name in "ab"}}
-    settings = answered([("IAM policy", "none")], here=None if state == "no checkout" else here)
-    assert len(answered.asked) + 1 <= 8
+def checkout_with(top, state, repository="github.com/acme/shop", ssh_host=None):
+    """A checkout in which `repo init` finds the root modules `a` and `b`."""
+    class Found(Checkout):
+        def _init(self, settings, *options):
+            beside = {"beside": {"bucket": "states", "key": "a.tfstate", "region": REGION}} if "--beside" in options else {}
+            report = {"workspaces": [{"folder": name, "name": name, "state": state} for name in "ab"], "notes": [], "left_out": []}
+            return report, {"workspaces": {name: {**PLAIN, **beside, "pull_requests": {"repository": repository}} for name in "ab"}}
 
-    assert not any(value == "ENABLED" for value in settings.parameters.values()) and not settings.image_has_libraries
+        def git(self, *_):
+            return ""
+
+    return Found(top, repository, f"https://{repository.partition('/')[0]}", ssh_host)
+
+
+@pytest.mark.parametrize(("state", "questions"), [(None, 10), ("s3://states/a.tfstate", 9), ("no checkout", 10)])
+def test_a_trial_has_few_questions_and_assumes_nothing_wide(answered, tmp_path, state, questions):
+    is_beside = (state or "").startswith("s3")
+    settings = answered([] if is_beside else [("IAM policy", "none")], here=None if state == "no checkout" else checkout_with(tmp_path, state))
+    assert len(answered.asked) == questions
+
+    assert not any(value == "ENABLED" for value in settings.parameters.values()) and not settings.image_has_libraries and not settings.bots
     for name in settings.workspaces:
-        assert settings.workspace(name) == {**PLAIN, "parameters": {"PlanPolicyArns": play.READ_ONLY, "ApplyPolicyArns": ""}}
-    assert len(defaults.show(settings)) == 10
+        # Without the key, `repo init --end-beside --apply-policy` can add it.
+        assert settings.workspace(name)["parameters"] == {"PlanPolicyArns": play.READ_ONLY, **({} if is_beside else {"ApplyPolicyArns": ""})}
+        assert ("beside" in settings.workspace(name)) == is_beside
     if state != "no checkout":
-        assert here.add_workspaces.call_args.args[1] == bool(state), "side by side if there are states"
         assert settings.repositories == {"github.com/acme/shop": {}} and settings.people["bob"]["github"] == "bob"
 
 
+@pytest.mark.parametrize("kind", [[], [PRODUCTION]])
+def test_people_approve_in_slack_by_default(answered, kind):
+    settings = answered(kind)
+    assert settings.slack == {"channel": "#changes"} and [each["slack"] for each in settings.people.values()] == ["alice@example.com", "bob@example.com"]
+    assert not any(name.startswith("Console") for name in settings.parameters)
+    assert sum("Where do" in each or "console" in each or "issuer" in each for each in answered.asked) == 1
+
+
+def test_the_default_parameters_are_those_of_the_default_answers(answered):
+    parameters = answered([]).parameters
+    del parameters["RunnerRepository"]
+    assert new_installation.switches(True, parameters) | parameters == new_installation.default_parameters()
+
+
+@pytest.mark.parametrize("typed", ["sso", "SSO", "single sign-on"])
+def test_single_sign_on_gets_an_issuer_and_the_buttons_of_the_console(answered, typed):
+    settings = answered([("Where do", typed), ("issuer", ""), ("issuer", "https://id.example/.well-known/openid-configuration")])
+    console = {name: value for name, value in settings.parameters.items() if name.startswith("Console")}
+    assert console == {"ConsoleIssuer": "https://id.example", "ConsoleDecisions": "ENABLED", "ConsoleActions": "ENABLED"} and not settings.slack
+
+
+def test_the_cli_needs_neither_slack_nor_the_console(answered):
+    settings = answered([("Where do", "cli")])
+    assert not settings.slack and not any(name.startswith("Console") for name in settings.parameters) and "slack" not in settings.people["bob"]
+
+
+def test_the_preview_names_the_defaults_that_the_installation_gets(answered, tmp_path):
+    def named(settings):
+        return {line.rpartition("`")[0].rpartition("`")[2] for line in defaults.show(settings, 7)[1:]}
+
+    settings = answered([], here=checkout_with(tmp_path, None))
+    assert {"pull_requests.propose_on_merge", "SlackReviewLinks"} <= named(settings) and "slack" not in named(settings)
+    settings.workspaces["a"]["pull_requests"]["propose_on_merge"] = False
+    settings.parameters["Console"] = "DISABLED"
+    assert not {"pull_requests.propose_on_merge", "SlackReviewLinks"} & named(settings)
+
+
+@pytest.mark.parametrize(("repository", "files", "typed", "bots"), [
+    ("github.com/acme/shop", [".github/dependabot.yml", "renovate.json5"], [],
+     {"dependabot": {"github": "dependabot[bot]"}, "renovate": {"github": "renovate[bot]"}}),
+    ("github.com/acme/shop", [".github/dependabot.yml"], [("Dependency bots", "none")], {}),
+    ("github.com/acme/shop", [], [("Dependency bots", "Renovate")], {"renovate": {"github": "renovate[bot]"}}),
+    ("gitlab.com/acme/shop", [".gitlab/renovate.json"], [("login of renovate", "@acme-updates")], {"renovate": {"gitlab": "acme-updates"}}),
+    ("gitlab.com/acme/shop", [".renovaterc"], [], {})])
+def test_the_bots_of_the_repository_are_offered(answered, tmp_path, repository, files, typed, bots):
+    for file in files:
+        (tmp_path / file).parent.mkdir(exist_ok=True)
+        (tmp_path / file).touch()
+    assert answered(typed, here=checkout_with(tmp_path, None, repository)).bots == bots
+
+
+@pytest.mark.parametrize(("host", "ssh_host", "typed", "server", "parameters"), [
+    ("github.com-work", "github.com-work", [("URL of the server", "github.com")], "github.com", {}),
+    ("github.acme.example", None, [("Software of", "")], "github.acme.example",
+     {"GitHubHost": "github.acme.example", "GitHubApiUrl": "https://github.acme.example/api/v3"}),
+    ("ssh.acme.example", "ssh.acme.example", [("URL of the server", "https://git.acme.example:8443/"), ("Software of", "gitlab")], "git.acme.example",
+     {"GitLabUrl": "https://git.acme.example:8443"})])
+def test_an_unknown_host_is_confirmed(answered, tmp_path, monkeypatch, host, ssh_host, typed, server, parameters):
+    monkeypatch.delenv("GITHUB_API_URL", raising=False)
+    settings = answered(typed, here=checkout_with(tmp_path, None, f"{host}/acme/shop", ssh_host))
+    assert list(settings.repositories) == [settings.workspace("a")["pull_requests"]["repository"]] == [f"{server}/acme/shop"]
+    assert {name: value for name, value in settings.parameters.items() if name.startswith("Git")} == parameters
+
+
 def test_a_repository_that_is_declined_stays_untouched(answered):
-    here = mock.Mock(**{"root_modules.return_value": [{"folder": "a", "name": "a", "state": None}]})
-    settings = answered([("Connect this", "no"), ("issuer", "https://id.example/.well-known/openid-configuration")], here=here)
+    here = mock.Mock(**{"root_modules.return_value": [{"folder": "a", "name": "a", "state": None}], "git.return_value": ""})
+    settings = answered([("Connect this", "no")], here=here)
     assert not (settings.repositories or here.add_workspaces.called or "github" in settings.people["bob"])
-    assert settings.parameters["ConsoleIssuer"] == "https://id.example"
 
 
 def test_enter_after_a_misspelt_policy_does_not_give_the_widest(answered):

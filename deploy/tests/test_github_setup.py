@@ -172,6 +172,7 @@ def test_a_grant_has_only_the_workspaces_that_the_settings_give_to_the_repositor
 
 @pytest.mark.parametrize(("remote", "repository", "origin"), [
     ("git@GitHub.com:acme/shop.git", "github.com/acme/shop", "https://github.com"),
+    ("ssh://git@ssh.github.com:443/acme/shop.git", "github.com/acme/shop", "https://github.com"),
     ("https://x:sesame@github.com/acme/shop.js/", "github.com/acme/shop.js", "https://github.com"),
     ("ssh://git@gitlab.example:2222/a/b/c.git", "gitlab.example/a/b/c", "https://gitlab.example"),
     ("https://gitlab.example:8443/a/b", "gitlab.example/a/b", "https://gitlab.example:8443"), ("/srv/git/shop.git", None, None), ("../a/shop", None, None)])
@@ -180,6 +181,37 @@ def test_the_remote_names_the_repository(tmp_path, monkeypatch, remote, reposito
     assert checkout.find() is None
     subprocess.run(["sh", "-c", 'git init -q && git remote add origin "$0"', remote], check=True)
     assert checkout.find() == (repository and checkout.Checkout(tmp_path, repository, origin))
+
+
+@pytest.mark.parametrize(("target", "connected", "host"), [
+    ("ssh.github.com", [], "github.com"), ("10.0.0.5", [], "work"), ("10.0.0.5", ["git.example/Acme/shop", "github.com/acme/other"], "git.example")])
+def test_an_ssh_alias_leads_to_a_public_server_or_to_the_confirmed_one(tmp_path, monkeypatch, target, connected, host):
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("PATH", f"{tmp_path}:/usr/bin:/bin")
+    (tmp_path / "ssh").write_text(f'#!/bin/sh\n[ "$*" = "-G -- work" ] && printf "user git\\nhostname {target}\\nport 22\\n"\n')
+    (tmp_path / "ssh").chmod(0o755)
+    subprocess.run("git init -q && git remote add origin work:acme/shop.git", shell=True, check=True)
+    assert checkout.find(connected).repository == f"{host}/acme/shop"
+
+
+@pytest.mark.parametrize(("is_protected", "current", "pushed"), [(False, "main", "main"), (True, "main", "plangate-setup-2"),
+                                                                 (None, "main", "plangate-setup-2"), (True, "mine", "mine")])
+def test_the_advised_git_commands_leave_a_protected_branch_alone(tmp_path, monkeypatch, is_protected, current, pushed):
+    def shell(line):
+        return subprocess.check_output(line, shell=True, text=True)
+
+    (top := tmp_path / "top").mkdir()
+    monkeypatch.chdir(top)
+    shell("git init -q --bare ../remote && git init -q -b main && git config user.name a && git config user.email a@example.com && "
+          f"git remote add origin ../remote && git commit -q --allow-empty -m first && git branch plangate-setup && git switch -qC {current}")
+    (top / "my settings.json").touch()
+    here = checkout.Checkout(top, NAME, "https://github.com")
+
+    advice, = workflows.commit_advice(here, ["my settings.json", "plangate.yml"], "main", is_protected)
+    shell(" && ".join(advice.commands))
+    assert shell("git -C ../remote branch --format '%(refname:short)'").split() == [pushed]
+    assert shell(f"git -C ../remote ls-tree --name-only {pushed}") == "my settings.json\n"
+    assert workflows.commit_advice(here, ["my settings.json"], "main", is_protected) == []
 
 
 def test_a_job_is_updated_until_somebody_edits_it(tmp_path):

@@ -65,7 +65,8 @@ def test_without_a_checkout_an_error_leads_to_the_page_that_it_cites(packed, tmp
 
 
 @pytest.mark.parametrize(("note", "hint"), [
-    ("see docs/guides/approving.md#in-slack.", f"the documentation page mentioned above is at {ROOT}/docs/guides/approving.md\n"), ("done", "")])
+    ("see docs/guides/approving.md#in-slack.", f"the documentation page mentioned above is at {ROOT}/docs/guides/approving.md\n"), ("done", ""),
+    ("see docs/guides/approving.md and docs/guides/people.md", f"the documentation pages mentioned above are in {ROOT}\n")])
 def test_a_command_that_succeeds_ends_with_the_page_of_its_note(note, hint, capsys):
     citations.forget()  # what other tests have said
     errors.reported(lambda: say(note))

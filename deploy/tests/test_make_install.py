@@ -46,17 +46,16 @@ def test_an_empty_folder_leads_to_a_change_approved_in_slack(clone):
         clone.types(first, begun, expect=130)
         clone.types(first, [
             ("AWS region", ""), ("trial or production", ""), (f"[{clone.engine.name} {clone.engine.version}]", ""), ("first workspace", ""),
-            ("IAM policy for", "PowerUserAccess"), ("the administrators", "alice bob=alice"), ("the administrators", "alice bob=bob dana=dana"),
-            ("issuer", ""), ("Apply these changes?", "no")], expect=1)
+            ("IAM policy for", "PowerUserAccess"), ("Where do people approve", ""), ("Slack channel", ""), ("the administrators", "alice bob=alice"),
+            ("the administrators", "alice bob=bob dana=dana"), ("address of alice", "alice@example.com"), ("address of bob", "bob@example.com"),
+            ("address of dana", "none"), ("Apply these changes?", "no")], expect=1)
 
         # A trial is not asked for these.
         settings = json.loads((clone.folder / "deploy.json").read_text())
         settings["parameters"] |= {"SlackApiUrl": slack.api, "AlarmEmail": "platform@example.com"}
         settings["workspaces"]["shop"] |= {"automatic_approval": True, "slack": {"channel": "#changes"},
                                            "reviewer": {"binding": "rules", "sets": ["everyday", "releases"], "reviewed_plans": True}}
-        for name in ("alice", "bob"):
-            settings["people"][name]["slack"] = f"{name}@example.com"
-        (clone.folder / "deploy.json").write_text(json.dumps(settings | {"slack": {"channel": "#changes"}}))
+        (clone.folder / "deploy.json").write_text(json.dumps(settings))
         screen = clone.types(first, [AGREES, ("Signing Secret", "1234567.7654321"), ("Signing Secret", slack.secret), ("OAuth Token", slack.token)])
         gate = clone.stacks()["plangatetrial"]
         trust, = stack.client("iam").get_role(RoleName="plangatetrial-person-dana")["Role"]["AssumeRolePolicyDocument"]["Statement"]
@@ -64,8 +63,7 @@ def test_an_empty_folder_leads_to_a_change_approved_in_slack(clone):
         role = re.search("role_arn = (.*)", screen)[1]
         clone.identities["dana"] = stack.environment(stack.session_for_role(role, "dana", user="dana"))
         assert "shop" in clone.types(f"{environment}; plangate workspace list", by="dana")
-        for part in ("image", "network", "roles", "keys", "logs", "destroy", "Slack"):
-            assert f"  ok      {part}: " in screen
+        assert "FAILED" not in screen and "--workspace shop --watch" in screen.partition("Left to do:")[2]
         assert "cost: about 13 US dollars a month" in screen.partition("Apply these changes?")[0] and gate["AlarmEmail"] == "platform@example.com"
         assert f"The console is at {gate['ConsoleUrl']}." in screen
         manifest = json.loads(urllib.parse.unquote(re.search(r"manifest_json=(\S+)", screen)[1]))
@@ -89,7 +87,10 @@ def test_an_empty_folder_leads_to_a_change_approved_in_slack(clone):
     assert "`shop` still manages" in screen and "--workspace shop --destroy" in screen and "try-out" not in screen
     assert "the installation `plangatetrial`" in clone.types(f"{environment}; plangate audit verify")
     assert sorted(path.name for path in clone.folder.iterdir()) == ["deploy.json", "plangate.env"]
-    assert re.search(r"changes to be made by .+\nnothing\n", clone.types(install))
+    assert re.search(r"changes to be made by .+\nnothing\n", clone.types(f"{install} --json > ../result.json"))
+    result = json.loads((clone.folder.parent / "result.json").read_text())
+    assert {each["person"]: each["places"] for each in result["approvers"]} == {"alice": ["slack", "cli"], "bob": ["slack", "cli"], "dana": ["cli"]}
+    assert result["two_can_approve"] and result["complete"] and result["to_do"] == []
 
     # The step `make onboard` gives the same workspace.
     settings = json.loads((clone.folder / "deploy.json").read_text())
@@ -153,14 +154,14 @@ def test_an_iam_user_who_installs_acts_as_a_person_by_the_created_role(clone):
     path.write_text(json.dumps({"region": REGION, "stack": "gate", "trial": True, "parameters": {"ConfigurationReview": "ENABLED"}, "people": people,
                                 "image": {"engines": [{"name": clone.engine.name, "version": clone.engine.version}]}}))
     screen = clone.types(f"make install YES=1 RELEASE={clone.publish('first')}", by="dana")
-    assert "role/gate-person-dana\n    source_profile" in screen.partition("is installed")[2]
+    assert "role/gate-person-dana\n     source_profile" in screen.partition("is installed")[2]
 
     settings = json.loads(path.read_text())
     settings["people"]["carol"] = {"role": "carol", "actions": ["approve"]}
     del settings["people"]["erik"]
     path.write_text(json.dumps(settings))
     screen = clone.types("make install YES=1", by="dana")
-    assert "the grant `carol-everywhere`: a second administrator must accept this change" in screen and "erik: removed" in screen
+    assert "the grant `carol-everywhere`: a second administrator must accept this change" in screen and "erik" not in screen.partition("Who can approve")[2]
     assert "gate-person-erik" not in [each["RoleName"] for each in stack.client("iam").list_roles()["Roles"]]
     assert "may still manage" not in clone.types("make uninstall", [("Delete everything?", "no")], by="dana", expect=2)
 
@@ -238,7 +239,7 @@ def test_one_command_upgrades_all_workspaces(clone, count, interrupted):
     clone.approves(clone.proposes("self-made"))
     assert clone.types("git status --porcelain") == ""
     # Bob accepts Carol, and she leaves before the installer has run again.
-    for change in re.findall(r"plangate config accept (\S+)", screen):
+    for change in re.findall(r"this change: plangate config accept (\S+)", screen):
         clone.types(f". {clone.environment}; plangate config accept {change} --yes", by="bob")
     assert "carol-everywhere" in [each["id"] for each in clone.plangate("grant list")["documents"]]
     settings = json.loads(path.read_text())

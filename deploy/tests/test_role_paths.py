@@ -56,6 +56,18 @@ def test_an_upgrade_switches_on_neither_errors_nor_actions(monkeypatch, before, 
     assert (parameters["ConsoleErrors"], parameters.get("ConsoleActions", "DISABLED")) == (expected, "DISABLED")
 
 
+SLACK = {"SlackBotTokenParameter": "/slack/token"}
+
+
+@pytest.mark.parametrize(("before", "settings", "expected"), [
+    (None, SLACK, "ENABLED"), (None, {}, "DISABLED"), (None, {**SLACK, "Console": "DISABLED"}, "DISABLED"),
+    (None, {**SLACK, "SlackReviewLinks": "DISABLED"}, "DISABLED"), (stack(Console="ENABLED"), SLACK, "DISABLED"),
+    (stack(Console="ENABLED"), {**SLACK, "SlackReviewLinks": "ENABLED"}, "ENABLED"), (stack(SlackReviewLinks="ENABLED"), {}, "ENABLED")])
+def test_only_a_new_installation_with_slack_gets_review_links_without_asking(monkeypatch, before, settings, expected):
+    monkeypatch.setattr(Release, "prefix", "releases/1")
+    assert deployment(settings).parameters(before, set())["SlackReviewLinks"] == expected
+
+
 @pytest.mark.parametrize(("workspace", "before", "refused"), [
     (stack(GateName=""), "ENABLED", True), (stack(), "ENABLED", True), (stack(GateName="gate"), "ENABLED", False), (stack(), "DISABLED", False)])
 def test_the_shared_paths_stay_until_the_last_workspace_has_moved(workspace: dict[str, Any], before: str, refused: bool) -> None:

@@ -9,12 +9,12 @@ from deploy.install import people, slack
 from local.slack import CHANNEL, TEAM, Slack
 
 
-def connected(**profile):
+def connected(address="bob@example.com", channel=CHANNEL, **profile):
     """The settings after bob's address was looked up."""
     with Slack() as chat:
         chat.profiles["bob"] = profile
-        found = settings.Settings("eu-central-1", "plangate", {"SlackApiUrl": chat.api}, {}, {}, {}, slack={"channel": CHANNEL},
-                                  people={"bob": {"slack": "bob@example.com", "actions": ["approve"]}})
+        found = settings.Settings("eu-central-1", "plangate", {"SlackApiUrl": chat.api}, {}, {}, {}, slack={"channel": channel},
+                                  people={"bob": {"slack": address, "actions": ["approve"]}})
         slack.name_secrets(found)
         account = mock.Mock()
         stored = [{"Name": found.parameters[name], "KeyId": "key"} for name in (slack.SIGNING, slack.TOKEN)]
@@ -29,6 +29,27 @@ def connected(**profile):
 def test_a_user_who_may_be_somebody_else_is_refused(profile, reason):
     with pytest.raises(DeployError, match=f"bob@example.com .*{reason}.*member ID"):
         connected(**profile)
+
+
+@pytest.mark.parametrize(("typed", "user"), [(["bob", "bob@wrong.example", "bob@example.com"], Slack.user("bob")), (["U024BE7LH"], "U024BE7LH"), ([""], None)])
+def test_at_a_terminal_an_unknown_address_and_a_wrong_channel_can_be_corrected(monkeypatch, typed, user):
+    monkeypatch.setattr("sys.stdin", mock.Mock(isatty=lambda: True))
+    with mock.patch("builtins.input", side_effect=[*typed, "", "Changes"]):
+        found = connected("bob@elsewhere.example", "#chagnes")
+    assert (found.people["bob"].get("slack"), found.slack["channel"]) == (user, CHANNEL)
+
+
+def test_the_administrator_sees_whom_an_address_belongs_to(capsys):
+    connected(real_name="Bob \x1b[2KBuilder")
+    assert "bob is Bob ?[2KBuilder" in capsys.readouterr().out
+
+
+@pytest.mark.parametrize("channel", [{}, {"channel": "#changes"}, {"channel": CHANNEL, "team": TEAM}])
+def test_an_address_that_was_not_looked_up_is_no_slack_account(channel):
+    found = settings.Settings("eu-central-1", "plangate", {}, {}, {}, {}, slack=channel, people={"bob": {"slack": "bob@example.com", "actions": ["approve"]}})
+    with mock.patch.object(people.documents, "put") as put:
+        people._write(mock.Mock(), found, mock.Mock(ask=lambda *_, **__: None), "bob", "api", {})
+    assert [each.args[1] for each in put.call_args_list] == ["grant"]
 
 
 @pytest.mark.parametrize("team", [TEAM, "T0OTHERTEAM"])

@@ -12,6 +12,7 @@ from unittest import mock
 
 import pytest
 
+from company import organization_policy
 from deploy import DeployError
 from deploy.account import Account
 from deploy.install import steps as install
@@ -57,6 +58,7 @@ def test_the_sample_run_says_what_works_and_what_does_not(
 
         # The mirror lacks the provider. The command reports that everything else works.
         said: list[str] = []
+        write_resource = sample.write_resource
         with pytest.raises(DeployError, match="does not work yet"):
             tries_out()
         for part in ("image", "network", "roles", "keys", "logs", "destroy"):
@@ -70,6 +72,15 @@ def test_the_sample_run_says_what_works_and_what_does_not(
             environment = {"PATH": os.defpath, "HOME": str(tmp_path), "CHECKPOINT_DISABLE": "1"}
             subprocess.run([gate.engine.path, "providers", "lock", f"-fs-mirror={mirror}"], cwd=folder, env=environment, check=True, capture_output=True)
             return folder
+
+        # The API's role has presigned the upload, so the policy needs an exemption for that role.
+        (policy := stack.directory / "organization-policy").write_text(organization_policy("NoPresignedUrls"))
+        monkeypatch.setattr(sample, "write_resource", lambda folder: with_provider(folder, ""))
+        with pytest.raises(DeployError, match="does not work yet"):
+            tries_out(in_installer=True)
+        assert said[-1].startswith("  FAILED  upload: ") and f"role/plangate/control/{gate.name}-api" in said[-1]
+        policy.unlink()
+        monkeypatch.setattr(sample, "write_resource", write_resource)
 
         # The same workspace again, with a provider that the mirror has, and with Slack.
         monkeypatch.setattr(sample, "write_provider", with_provider)

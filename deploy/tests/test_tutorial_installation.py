@@ -21,7 +21,7 @@ from tests.manual.pages import blocks
 
 PEOPLE = ("alice", "bob", "carol")
 BACKEND = 'terraform {\n  backend "s3" {\n    bucket = "acme-states"\n    key    = "%s.tfstate"\n    region = "eu-central-1"\n  }\n}\n'
-ANSWERS = ["eu-central-1", "trial", "beside", "PowerUserAccess", "alice bob=bob carol", "none"]
+ANSWERS = ["eu-central-1", "trial", "beside", "dependabot", "slack", "#changes", "alice bob", "alice@example.com", "bob@example.com"]
 
 
 def account(answers):
@@ -51,7 +51,8 @@ def test_the_manual_shows_the_installer(tmp_path, monkeypatch, capsys):
     for root in ("network", "shop"):
         (tmp_path / root).mkdir()
         (tmp_path / root / "main.tf").write_text(BACKEND % root)
-    subprocess.run("git init -q && git remote add origin git@github.com:acme/infrastructure.git", shell=True, cwd=tmp_path, check=True)
+    subprocess.run("git init -q && git remote add origin git@github.com:acme/infrastructure.git && git config user.email alice@example.com",
+                   shell=True, cwd=tmp_path, check=True)
     monkeypatch.chdir(tmp_path)
     here = checkout.find()
 
@@ -68,7 +69,7 @@ def test_the_manual_shows_the_installer(tmp_path, monkeypatch, capsys):
         examples.given("checks", "text", f"{capsys.readouterr().out.lstrip()}error: {errors.message(refused.value)}")
 
     settings = read(path)
-    assert settings["people"]["carol"]["github"] == "carol" and list(settings["repositories"]) == [here.repository]
+    assert settings["people"]["bob"]["github"] == "bob" and list(settings["repositories"]) == [here.repository]
     step, = blocks("operate/install.md", "json")
     assert parse(merged(settings, json.loads(step))).workspaces["shop"]["automatic_approval"]
 

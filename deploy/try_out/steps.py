@@ -52,10 +52,13 @@ class TryOut:
     last: str | None = None
     # Whether the caller proposes and approves, and not the administrator role.
     as_caller: bool = False
+    # Whether it prints only what does not work.
+    is_quiet: bool = False
 
     def works(self, part: str, what: str) -> None:
         """Reports a part that works."""
-        say(f"  ok      {part}: {what}")
+        if not self.is_quiet:
+            say(f"  ok      {part}: {what}")
 
     def fails(self, fault: Fault) -> None:
         """Reports a part that does not work."""
@@ -71,9 +74,16 @@ class TryOut:
 
     def run(self, folder: pathlib.Path, *arguments: str) -> dict[str, Any]:
         """Proposes a folder. Returns the run when it waits for approval or has ended."""
-        proposed = self.player.ask("propose", str(folder), "--workspace", self.identity, *arguments)["run"]
+        try:
+            proposed = self.player.ask("propose", str(folder), "--workspace", self.identity, *arguments)["run"]
+        except CommandFailed as failed:
+            if failed.reason != "upload-refused":
+                raise
+            role = f"arn:{self.account.partition}:iam::{self.account.number}:role/plangate/control/{self.outputs['GateName']}-api"
+            raise Stopped(diagnosis.refused_upload(failed.answer["error"]["message"], role)) from None
         self.last = proposed["id"]
-        say(f"          run {self.last}")
+        if not self.is_quiet:
+            say(f"          run {self.last}")
         return self.wait(proposed["id"], (WAITING, *ENDED))
 
     def wait(self, run: str, statuses: tuple[str, ...]) -> dict[str, Any]:
@@ -215,25 +225,25 @@ class TryOut:
         self.applied(self.run(folder, "--destroy"))
         self.works("destroy", "the sample resource was destroyed")
 
-    def registry(self, needed: bool) -> None:
-        """Downloads a small provider, in a run that only plans."""
+    def registry(self) -> Fault | None:
+        """Downloads a small provider, in a run that only plans. Returns why that fails."""
         registry = sample.REGISTRIES[self.engine["name"]]
         found = self.run(sample.write_provider(self.folder / "provider", self.engine["name"]), "--plan-only")
         if found["status"] in ("planned", "no_changes") or sample.DOWNLOADED in (found.get("failure") or {}).get("detail", ""):
             self.works("registry", f"the runner downloaded {sample.PROVIDER} {sample.VERSION} from {registry}")
-            return
+            return None
         fault = diagnosis.find(found, self.log(found["id"], "plan"))
         advice = (f"Let the runner's subnets reach {registry} and github.com by HTTPS, or configure a provider mirror "
                   "(docs/guides/workspaces.md#use-private-registries-and-mirrors)")
-        if not needed:
-            say(f"  -       registry: {fault.what}\n          => {advice}")
-            return
-        self.fails(Fault("registry", fault.what, fault.advice if fault.part == "registry" else advice))
+        return Fault("registry", fault.what, fault.advice if fault.part == "registry" else advice)
 
 
 def try_out(account: Account, settings: Settings, release: Release, program: pathlib.Path | str, api: str | None = None, channel: str | None = None,
-            yes: bool = False, needs_registry: bool = True) -> None:
-    """The whole of `plangate-install try-out`. Raises a DeployError if a part does not work."""
+            yes: bool = False, in_installer: bool = False) -> list[Fault]:
+    """The whole of `plangate-install try-out`. Raises a DeployError if a part does not work.
+
+    In the installer, it prints only failures, and returns that of the registry: an installation can have a mirror instead.
+    """
     if NAME in settings.workspaces:
         raise DeployError(f"the settings file has a workspace `{NAME}`, but that name is reserved for the sample run: rename your workspace")
     stack = complete(account, settings)
@@ -247,19 +257,24 @@ def try_out(account: Account, settings: Settings, release: Release, program: pat
     workspace = {"engine": engine, "policy": "default", "owner": "platform", "secrets": [{"variable": sample.VARIABLE, "parameter": sample.VARIABLE}]}
     workspace["parameters"] = {"PermissionsBoundaryArn": parameters.get("PermissionsBoundaryArn", "")}
     alone = dataclasses.replace(settings, workspaces={NAME: workspace}, workspace_defaults={})
-    identity, made, document = take_in(account, alone, release, NAME, program, api, yes)
+    identity, made, document = take_in(account, alone, release, NAME, program, api, yes, is_quiet=in_installer)
     administrator = Administrator(account, parameters["AdministratorRoleArn"], api or outputs["ApiUrl"], program, settings)
     secret = {"Name": document["spec"]["secrets"][0]["parameter"]}
-    say("\nthe sample run takes about ten minutes in AWS:")
+    if not in_installer:
+        say("\nthe sample run takes about ten minutes in AWS:")
+    tolerated = []
     with tempfile.TemporaryDirectory(prefix="plangate-try-out-") as folder:
-        one = TryOut(account, outputs, engine, administrator, identity, pathlib.Path(folder))
+        one = TryOut(account, parameters | outputs, engine, administrator, identity, pathlib.Path(folder), is_quiet=in_installer)
         one.permit()
         one.configure(channel)
         one.thaw()
         account.client("ssm").put_parameter(**secret, Value=secrets.token_hex(16), Type="SecureString", KeyId=made["SealedKeyArn"], Overwrite=True)
         try:
             one.sample(channel)
-            one.registry(needs_registry)
+            if (fault := one.registry()) and in_installer:
+                tolerated.append(fault)
+            elif fault:
+                one.fails(fault)
         except Stopped as stopped:
             one.fails(stopped.fault)
         finally:
@@ -270,4 +285,6 @@ def try_out(account: Account, settings: Settings, release: Release, program: pat
         say("  -       Slack: not tested. To send a message, add --channel C024BE91L with the ID of your channel")
     if one.faults:
         raise DeployError("the installation does not work yet. Fix the failures above, then run the command again")
-    say(f"\n{'everything' if needs_registry else 'the sample run'} works. The workspace `{NAME}` ({identity}) is frozen until the next sample run")
+    if not in_installer:
+        say(f"\neverything works. The workspace `{NAME}` ({identity}) is frozen until the next sample run")
+    return tolerated

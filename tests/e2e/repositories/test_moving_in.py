@@ -133,7 +133,7 @@ def test_make_install_completes_the_settings_that_init_has_begun(world, move, mo
     move.write({"main.tf": APP.replace("OLD", backend(move)).replace('backend "s3" {}', "")})
     move.types(f"plangate repo init --settings {move.settings} --adopter {world.admin.arn}")
     assert settings.are_begun(move.settings)
-    answers = iter([REGION, "trial", "PowerUserAccess", "alice=alice bob=bob", ""])
+    answers = iter([REGION, "trial", "PowerUserAccess", "cli", "alice=alice bob=bob"])
     monkeypatch.setattr("sys.stdin.isatty", lambda: True)
     monkeypatch.setattr("builtins.input", lambda question: next(answers))
     settings.save(questions.settings(Answers(move.settings).ask, settings.read(move.settings)), move.settings)

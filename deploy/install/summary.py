@@ -1,0 +1,202 @@
+"""The end of `plangate-install`: who can approve where, and what is left to do. Each advised command fits this installation and the person who reads it."""
+
+import dataclasses
+import os
+import shlex
+from collections.abc import Iterator
+from typing import Any
+
+from .. import onboard, workspace_access
+from ..account import say
+from ..new_installation import REVIEW_LINKS
+from ..places import ENVIRONMENT
+from ..try_out.steps import NAME as SAMPLE_WORKSPACE
+from . import administrator, checkout, missing_values, people, repositories, to_do, workspaces
+from .approval_places import Access, Survey
+from .checkout import Checkout
+from .installation import Installation
+from .progress import some_of
+from .to_do import ToDo
+from .workspaces import Workspace
+
+SERVICES = {"Slack": "nobody can approve there", "GitHub": "pull requests get no plan", "GitLab": "merge requests get no plan",
+            "single sign-on": "nobody can sign in that way"}
+MIGRATING = "docs/guides/migrating.md"
+
+
+@dataclasses.dataclass
+class Summary:
+    """What is known at the end."""
+
+    one: Installation
+    stack: dict[str, str]
+    access: Access
+    # The workspaces that exist, without that of the sample run.
+    workspaces: list[Workspace]
+    # The person who runs the installer, if plangate knows them.
+    reader: str | None
+    # The checkout of a connected repository, if the installer runs in one.
+    here: Checkout | None
+    # The stage of each workspace that is being migrated, by name.
+    migrations: dict[str, str | None]
+    is_new: bool
+
+    @classmethod
+    def read(cls, one: Installation, stack: dict[str, str], is_new: bool) -> "Summary":
+        """Asks the installation."""
+        caller, migrations = one.administrator(), {}
+        documents = [each for each in caller.ask("workspace", "list")["documents"] if each["spec"]["name"] != SAMPLE_WORKSPACE]
+        told = {each.identity: each.told for each in one.workspaces}
+        listed = [Workspace(each["spec"]["name"], told.get(each["id"], {}), each["id"], each) for each in documents]
+        try:
+            reader = caller.ask("whoami", as_deployer=True).get("person")
+        except onboard.CommandFailed:  # the identity that deploys need not be allowed to call the API
+            reader = None
+
+        def read_stage(workspace: Workspace) -> None:
+            migrations[workspace.name] = caller.ask("workspace", "get", workspace.identity)["document"].get("migration")
+
+        workspaces.each_of([each for each in listed if not each.spec.get("beside") and ("beside" in each.told or _has_adopter(each))], read_stage)
+        here = checkout.find(one.settings.repositories) if one.settings.repositories else None
+        is_connected = here and here.repository.lower() in map(str.lower, one.settings.repositories)
+        return cls(one, stack, Access.read(one.account, caller, stack, documents), listed, reader, here if is_connected else None, migrations, is_new)
+
+    def survey(self) -> Survey:
+        """Who can approve where."""
+        return Survey.of(self.access, [each.document for each in self.workspaces], self.one.settings.slack.get("channel"))
+
+    def to_do(self, survey: Survey) -> list[ToDo]:
+        """What is left, in the order in which to do it."""
+        # The files are committed after the values are stored, or the first plan would fail.
+        items = [*self._unfinished(), *self._approvers(survey), *self._values(), *self._migration(), *self.one.to_do, *self._first_use()]
+        return [*self._load_cli(items), *items]
+
+    def _command(self, command: str = "plangate-install", *arguments: str) -> str:
+        return to_do.with_settings(command, self.one.path, *arguments)
+
+    def _may(self, actions: set[str], several: list[Workspace]) -> bool:
+        """Whether the reader has these permissions in all of these workspaces."""
+        return bool(self.reader) and all(actions <= self.access.actions(each.document).get(self.reader or "", set()) for each in several)
+
+    def _load_cli(self, items: list[ToDo]) -> Iterator[ToDo]:
+        if not (self.is_new or any(command.startswith("plangate") for item in items for command in item.commands)):
+            return
+        if role := onboard.role_of_user(self.one.account, self.one.settings):
+            yield ToDo("add-profile", "plangate identifies you by an IAM role. Add this to ~/.aws/config, and set AWS_PROFILE=plangate for `plangate`, but "
+                       "not for the installer", tuple(line.strip() for line in people.profile(role).splitlines()))
+        if os.environ.get("PLANGATE_API") != self.stack["ApiUrl"]:
+            yield ToDo("load-cli", "Put the CLI on your PATH", (f". {shlex.quote('./' + os.path.relpath(ENVIRONMENT))}",))
+
+    def _unfinished(self) -> Iterator[ToDo]:
+        """What the installer could not complete."""
+        if held := list(dict.fromkeys(self.one.held_changes)):
+            yield ToDo("accept-changes", "Ask a second administrator to run this command, and then run the installer again",
+                       (f"plangate config accept {' '.join(held)}",))
+        for name, consequence in SERVICES.items():
+            if name in self.one.waiting:
+                yield ToDo(f"connect-{name.lower().replace(' ', '-')}", f"Connect {name}, in a terminal. Until then, {consequence}", (self._command(),))
+        if not held and (others := [name for name in self.one.waiting if name not in SERVICES and name not in self.one.files_to_edit]):
+            yield ToDo("resume", f"Fix what the output above says about {some_of(others)}, and continue", (self._command(),))
+
+    def _approvers(self, survey: Survey) -> Iterator[ToDo]:
+        """How more people get a place to approve."""
+        nowhere, path = survey.nowhere, os.path.relpath(self.one.path)
+        signs_in = self.stack.get("ConsoleIssuer") and self.access.is_enabled("Console", "ConsoleDecisions")
+        if signs_in and (unlinked := [name for name in nowhere if not self.access.accounts(name, "oidc")]):
+            yield ToDo("link-sign-in", f"Ask {some_of(unlinked)} to sign in at {self.stack['ConsoleUrl']}, and to tell you the code that the console shows. "
+                       "An administrator then links each code", tuple(f"plangate people link CODE {shlex.quote(name)}" for name in unlinked))
+            return
+        needs_two = [each for each in self.workspaces if each.name in survey.understaffed and each.spec.get("distinct_approver", True)]
+        if survey.two_can_approve or (self.workspaces and not needs_two) or {"Slack", "single sign-on"} & set(self.one.waiting) or self.one.held_changes:
+            return
+
+        if any(each.identity in self.access.signers for each in needs_two):
+            way = "Signed approvals need an IAM role, and a key in the workspace's approver list (docs/guides/administration.md#require-signed-approvals)"
+        elif not nowhere:
+            way = f"Add a person with the action `approve` under `people` in {path} (docs/guides/people.md)"
+        elif self.access.has_slack:
+            way = f"Under `people` in {path}, give {some_of(nowhere)} `slack` with their email address, or an IAM `role` (docs/guides/people.md)"
+        else:
+            way = f"In {path}, set up Slack (docs/guides/approving.md#set-up-slack), or give {some_of(nowhere)} an IAM `role` (docs/guides/people.md)"
+        yield ToDo("add-approver", f"Let two people approve. {way}. Then run the installer again")
+
+    def _values(self) -> Iterator[ToDo]:
+        """What the first plans would fail for."""
+        report = self.here.check() if self.here else {}
+        missing = missing_values.unstored(self.one.account, self.workspaces)
+        missing += missing_values.undeclared(report, self.here.top, self.workspaces) if self.here else []
+        if missing:
+            yield ToDo("store-secrets", "Store the variables without which plans fail. If one is not a secret, set it in the workspace's `variables` instead",
+                       tuple(self._command("plangate-install secret", *map(checkout.printable, each)) for each in missing))
+        if report.get("problems"):
+            yield ToDo("fix-configuration", "Fix the problems that keep root modules from being planned. This command lists them", ("plangate repo check",))
+
+    def _migration(self) -> Iterator[ToDo]:
+        """The next step of the workspaces that have left side-by-side mode."""
+        def at(*stages: str) -> list[Workspace]:
+            return [each for each in self.workspaces if self.migrations.get(each.name) in stages]
+
+        def names(several: list[Workspace]) -> str:
+            return some_of([each.name for each in several])
+
+        place = "" if self.here else ", in the checkout of their repository"
+        if waiting := at("awaiting-state", "adopted"):
+            commands = ["plangate repo adopt --verify"]
+            if not all(map(_has_adopter, waiting)):
+                commands[:0] = [self._command("plangate repo init", "--adopter", administrator.deployer(self.one.account)), self._command()]
+            who = "copy" if self._may({"administer", "read", "propose"}, waiting) else "ask an administrator who can also propose to copy"
+            yield ToDo("adopt-states", f"Stop your current tool from applying, and {who} the states of {names(waiting)} into plangate{place}", tuple(commands))
+        elif verified := at("verified"):
+            yield ToDo("retire-states", f"Retire the old states of {names(verified)}, so that your previous tool cannot apply{place}",
+                       ("plangate repo retire",))
+
+    def _first_use(self) -> Iterator[ToDo]:
+        """How a new installation gets to its first apply."""
+        if not self.is_new:
+            return
+        beside = [each for each in self.workspaces if each.spec.get("beside")]
+        connected = [each for name in self.one.settings.repositories for each in repositories.workspaces_of(name, self.workspaces)]
+        if beside and self.here:
+            arguments = ["--end-beside", "--adopter", administrator.deployer(self.one.account)]
+            if not all(each.told.get("parameters", {}).get("ApplyPolicyArns") for each in beside):
+                suggested = workspace_access.aws_policy(self.one.account.partition, workspace_access.SUGGESTED_POLICY)
+                arguments += ["--apply-policy", suggested if self.one.settings.trial else "POLICY-ARN"]
+            yield ToDo("end-side-by-side", f"Later, when plangate is to apply, end side-by-side mode ({MIGRATING}#migrate-your-states)",
+                       (self._command("plangate repo init", *arguments), self._command()))
+        if any(each not in beside and not self.migrations.get(each.name) for each in connected):
+            yield ToDo("migrate-states", f"If the infrastructure already exists, migrate its states before you approve a run ({MIGRATING}#migrate-your-states)")
+
+        usable = [each for each in self.workspaces if each not in (*beside, *connected) and not self.migrations.get(each.name)
+                  and not (each.spec.get("pull_requests") or {}).get("only") and self._may({"propose"}, [each])]
+        if usable:
+            yield ToDo("propose", "Propose a first change, with the directory of a root module",
+                       (f"plangate propose DIRECTORY --workspace {shlex.quote(usable[0].name)} --watch",))
+
+    def notes(self, survey: Survey) -> Iterator[str]:
+        """What could be better, and what is not in the list because nothing depends on it."""
+        if any("slack-card" in each.places for each in survey.approvers) and REVIEW_LINKS in self.stack and REVIEW_LINKS not in self.one.settings.parameters:
+            needed = REVIEW_LINKS if self.access.is_enabled("Console") else f"Console and {REVIEW_LINKS}"
+            yield f"to approve plans of any size from Slack, set {needed} to ENABLED under `parameters` (docs/guides/approving.md#in-slack)"
+
+
+def _has_adopter(workspace: Workspace) -> bool:
+    return bool(workspace.told.get("parameters", {}).get("AdoptPrincipalArns"))
+
+
+def report(summary: Summary, notes: list[str], warnings: list[str]) -> dict[str, Any]:
+    """Prints the summary. Returns it for `--json`."""
+    one, survey = summary.one, summary.survey()
+    items, notes = summary.to_do(survey), [*notes, *summary.notes(survey)]
+    version, waiting = one.release.manifest["version"], list(dict.fromkeys(one.waiting))
+
+    lines = ["", f"plangate {version} is installed." + (f" Not complete yet: {', '.join(waiting)}." if waiting else "")]
+    if url := summary.stack.get("ConsoleUrl"):
+        issuer = summary.stack.get("ConsoleIssuer")
+        way = f" People sign in with {issuer}." if issuer else " To sign in, run `plangate console`." if summary.reader else ""
+        lines.append(f"The console is at {url}.{way}")
+    lines += [*(f"note: {each}" for each in notes), *(f"warning: {each}" for each in warnings)]
+    say("\n".join([*lines, *survey.show(), *to_do.show(items)]))
+
+    return {"version": version, "complete": not waiting, "api_url": summary.stack["ApiUrl"], "console_url": url,
+            "approvers": [dataclasses.asdict(each) for each in survey.approvers], "two_can_approve": survey.two_can_approve,
+            "workspaces_without_two_approvers": survey.understaffed, "to_do": [dataclasses.asdict(each) for each in items], "warnings": warnings}

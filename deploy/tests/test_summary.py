@@ -1,0 +1,163 @@
+"""The end of the installer: who can approve where, and what is left to do. The installation is a few documents."""
+
+import json
+import pathlib
+import subprocess
+import sys
+from types import SimpleNamespace
+from unittest import mock
+
+import pytest
+
+from deploy.install import approval_places, missing_values, roles, summary
+from deploy.install.approval_places import Access, Survey
+from deploy.install.installation import Installation
+from deploy.install.workspaces import Workspace
+from deploy.places import ROOT
+from deploy.settings import parse
+from test_preflight import NUMBER, REGION, NoSuchEntity, error
+from test_tutorial_installation import account
+
+REPOSITORY, ISSUER = "github.com/acme/shop", "https://id.example"
+STACK = {"ApiUrl": "https://api.example", "ConsoleUrl": "https://console.example", "Console": "ENABLED", "SlackReviewLinks": "DISABLED"}
+SLACK = {"SlackBotTokenParameter": "/token", "SlackSigningSecretParameter": "/secret"}
+LINKS, SIGN_ON = {**SLACK, "SlackReviewLinks": "ENABLED"}, {"ConsoleIssuer": ISSUER, "ConsoleDecisions": "ENABLED"}
+IN_SLACK, WITH_ROLE = {"slack": [{"team": "T1", "user": "U1"}]}, {"iam": [{"account": NUMBER, "role": "works"}]}
+SIGNS_IN, ON_GITHUB = {"oidc": [{"issuer": ISSUER, "subject": "1"}]}, {"forge": [{"host": "github.com", "user": 1}]}
+EVERYTHING = {"workspaces": ["*"], "actions": ["read", "propose", "approve", "administer"]}
+BESIDE = {"beside": {"bucket": "b", "key": "k", "region": REGION}, "pull_requests": {"repository": REPOSITORY}}
+
+
+def workspace(name="shop", told=None, **spec):
+    document = {"id": f"ws-{name}", "namespace": name, "spec": {"name": name, "slack": {"channel": "C1"}, **spec}}
+    return Workspace(name, spec | (told or {}), document["id"], document)
+
+
+def access(stack, bob, grant=EVERYTHING, signers=None):
+    """Alice has the CLI and all permissions."""
+    principals = [{"spec": {"person": "alice", **WITH_ROLE}}, {"spec": {"person": "bob", **bob}}]
+    grants = [{"spec": {"person": "alice", **EVERYTHING}}, {"spec": ({} if "group" in grant else {"person": "bob"}) | grant}]
+    return Access(STACK | stack, principals, [{"id": "team", "spec": {"members": ["bob"]}}], grants, lambda iam: iam["role"] == "works", signers or {})
+
+
+@pytest.mark.parametrize(("stack", "bob", "spec", "places"), [
+    (LINKS, IN_SLACK, {}, ("slack",)), (SLACK, IN_SLACK, {}, ("slack-card",)), ({**LINKS, "Console": "DISABLED"}, IN_SLACK, {}, ("slack-card",)),
+    ({"SlackReviewLinks": "ENABLED"}, IN_SLACK, {}, ()), (LINKS, IN_SLACK, {"slack": None}, ()), (LINKS, ON_GITHUB, {}, ()),
+    (SIGN_ON, SIGNS_IN, {}, ("console",)), ({"ConsoleIssuer": ISSUER}, SIGNS_IN, {}, ()), ({**SIGN_ON, "ConsoleIssuer": "https://new"}, SIGNS_IN, {}, ()),
+    ({}, WITH_ROLE, {}, ("cli",)), (SIGN_ON, WITH_ROLE, {}, ("console", "cli")), ({}, {"iam": [{"account": NUMBER, "role": "deleted"}]}, {}, ()),
+    ({"PullRequestDecisions": "ENABLED"}, ON_GITHUB, {"pull_requests": {"repository": REPOSITORY, "decide": True}}, ("pull-request",)),
+    ({"PullRequestDecisions": "ENABLED"}, ON_GITHUB, {"pull_requests": {"repository": REPOSITORY}}, ()),
+    ({}, ON_GITHUB, {"pull_requests": {"repository": REPOSITORY, "decide": True}}, ())])
+def test_a_place_needs_the_switch_the_workspace_and_the_account(stack, bob, spec, places):
+    survey = Survey.of(access(stack, bob), [workspace(**spec).document], None)
+    assert survey.approvers[1].places == places and survey.two_can_approve == bool(places)
+
+
+@pytest.mark.parametrize(("bob", "grant", "understaffed"), [
+    ({}, {"group": "team", "namespaces": ["shop"]}, ["data"]), ({}, {"workspaces": ["ws-data"], "until": "2999-01-01"}, ["shop"]),
+    ({}, {"workspaces": ["*"], "until": "2020-01-31T17:00:00Z"}, ["shop", "data"]), ({"bot": True}, {"workspaces": ["*"]}, ["shop", "data"]),
+    ({}, {"workspaces": ["*"], "actions": ["read", "propose"]}, ["shop", "data"]), ({}, {"workspaces": ["*"], "actions": ["approve"]}, ["shop", "data"])])
+def test_only_a_current_grant_of_a_person_counts_and_only_in_its_workspaces(bob, grant, understaffed):
+    found = access({}, WITH_ROLE | bob, {"actions": ["read", "approve"], **grant})
+    assert Survey.of(found, [workspace(name).document for name in ("shop", "data")], None).understaffed == understaffed
+
+
+@pytest.mark.parametrize(("required", "places"), [(1, {"alice": (), "bob": ("cli",)}), (0, {"alice": ("cli",), "bob": ("slack", "cli")})])
+def test_signed_approvals_leave_only_the_cli_of_the_people_in_the_newest_list(required, places):
+    def version(number, required, person):
+        return {"Value": json.dumps({"approvers": json.dumps({"version": number, "required": required, "approvers": [{"person": person}]})})}
+
+    aws = account({"ssm.get_parameters": {"Parameters": [{"Name": "/plangate/ws-shop/approvers/1"}]},
+                   "ssm.get_parameters_by_path": {"Parameters": [version(10, required, "bob"), version(9, 1, "alice")]}})
+    assert access(LINKS, WITH_ROLE | IN_SLACK, signers=approval_places._signers(aws, ["ws-shop"])).approvers(workspace().document) == places
+
+
+@pytest.mark.parametrize(("answers", "can"), [
+    ({"iam.get_role": NoSuchEntity({"Error": {}}, "GetRole")}, False), ({"iam.simulate_principal_policy": error("AccessDenied")}, True),
+    ({"iam.simulate_principal_policy": {"EvaluationResults": [{"EvalDecision": "implicitDeny"}]}}, False),
+    ({"iam.simulate_principal_policy": {"EvaluationResults": [{"EvalDecision": "allowed"}]}}, True)])
+def test_a_role_that_is_gone_or_cannot_call_the_api_gives_no_cli(answers, can):
+    assert roles.can_call(account({"iam.get_role": {"Role": {"Arn": "arn"}}, **answers}), "bob", "api") == can
+
+
+@pytest.fixture
+def ending(monkeypatch):
+    """The result, with `to_do` as the commands by code."""
+    def end(listed, stack=LINKS, bob=IN_SLACK, *, reader="alice", migrations=None, is_new=True, path="deploy.json", trial=True, **left):
+        aws = account({"iam.get_role": {"Role": {"Arn": "arn:alice"}}, "ssm.describe_parameters": {"Parameters": [{"Name": "/stored"}]}})
+        settings = parse({"region": REGION, "stack": "gate", "parameters": {}, "trial": trial, "repositories": {REPOSITORY: {}}})
+        one = Installation(aws, settings, SimpleNamespace(manifest={"version": "1.0.0"}), [], None, pathlib.Path(path), **left)
+        here, found = mock.Mock(**{"check.return_value": {}}), access(stack, bob)
+        result = summary.report(summary.Summary(one, found.stack, found, listed, reader, here, migrations or {}, is_new), [], [])
+        return result | {"to_do": {each["code"]: list(each["commands"]) for each in result["to_do"]}}
+
+    monkeypatch.setenv("PLANGATE_API", STACK["ApiUrl"])
+    return end
+
+
+def test_a_finished_installation_has_nothing_left(ending, capsys):
+    result = ending([workspace()], is_new=False)
+    assert (result["complete"], result["two_can_approve"], result["to_do"]) == (True, True, {})
+    assert capsys.readouterr().out.endswith("Who can approve:\n  alice: with the CLI\n  bob: in Slack\n")
+
+
+def test_postponed_slack_leaves_one_approver_and_says_so(ending, capsys):
+    result = ending([workspace(slack=None)], {"SlackReviewLinks": "ENABLED"}, {}, is_new=False, waiting=["Slack"], path="my gate.json")
+    assert (result["complete"], result["two_can_approve"], result["workspaces_without_two_approvers"]) == (False, False, ["shop"])
+    assert result["to_do"] == {"connect-slack": ["plangate-install --settings 'my gate.json'"]}
+    assert "Fewer than two people can approve" in capsys.readouterr().out
+
+
+@pytest.mark.parametrize(("stack", "spec", "left", "to_do"), [
+    (SIGN_ON, {}, {}, {"link-sign-in": ["plangate people link CODE bob"]}), (LINKS, {}, {}, {"add-approver": []}),
+    (LINKS, {"distinct_approver": False}, {}, {}),
+    (LINKS, {}, {"waiting": ["bob"], "held_changes": ["chg-1", "chg-2", "chg-1"]}, {"accept-changes": ["plangate config accept chg-1 chg-2"]})])
+def test_the_way_to_a_second_approver_fits_the_installation(ending, stack, spec, left, to_do):
+    assert ending([workspace(**spec)], stack, {}, is_new=False, **left)["to_do"] == to_do
+
+
+@pytest.mark.parametrize(("spec", "reader", "codes"), [
+    ({}, "alice", ["propose"]), ({}, None, []), (BESIDE, "alice", ["end-side-by-side"]),
+    ({"pull_requests": {"repository": REPOSITORY}}, "alice", ["migrate-states"])])
+def test_propose_is_advised_only_where_it_works(ending, spec, reader, codes):
+    assert list(ending([workspace(**spec)], reader=reader)["to_do"]) == codes
+
+
+@pytest.mark.parametrize(("trial", "told", "policy"), [
+    (True, {}, " --apply-policy arn:aws:iam::aws:policy/AdministratorAccess"), (False, {}, " --apply-policy POLICY-ARN"),
+    (True, {"parameters": {"ApplyPolicyArns": "own"}}, "")])
+def test_only_a_trial_is_advised_a_wide_policy_for_the_end_of_side_by_side_mode(ending, trial, told, policy):
+    commands = ending([workspace(told=told, **BESIDE)], trial=trial)["to_do"]["end-side-by-side"]
+    assert commands == [f"plangate repo init --end-beside --adopter arn:alice{policy}", "plangate-install"]
+
+
+@pytest.mark.parametrize(("stage", "adopter", "commands"), [
+    ("awaiting-state", "arn", ["plangate repo adopt --verify"]), ("verified", "arn", ["plangate repo retire"]), ("retired", "arn", []),
+    ("awaiting-state", "", ["plangate repo init --adopter arn:alice", "plangate-install", "plangate repo adopt --verify"])])
+def test_after_side_by_side_mode_the_migration_is_next(ending, stage, adopter, commands):
+    result = ending([workspace(told={"parameters": {"AdoptPrincipalArns": adopter}})], migrations={"shop": stage}, is_new=False)
+    assert [command for each in result["to_do"].values() for command in each] == commands
+
+
+def test_the_cli_is_loaded_before_a_secret_is_stored(ending, monkeypatch):
+    monkeypatch.delenv("PLANGATE_API")
+    secrets = [{"variable": name, "parameter": f"/{name}"} for name in ("stored", "password")]
+    to_do = ending([workspace(secrets=secrets)], is_new=False)["to_do"]
+    assert list(to_do) == ["load-cli", "store-secrets"] and to_do["store-secrets"] == ["plangate-install secret shop password"]
+
+
+def test_a_variable_is_missing_only_in_the_workspaces_that_do_not_set_it(tmp_path):
+    (tmp_path / "app").mkdir()
+    (tmp_path / "app/own.tfvars").write_text('size = "password"\n# zone = "a"\n')
+    report = {"roots": [{"folder": "app", "obstacles": [{"code": "no-lock-file"}, {"variables": ["password", "size", "zone"]}]}],
+              "folders": [{"folder": "app", "workspaces": [{"workspace": "a"}, {"workspace": "ws-b", "variables": {"zone": "b"}}, {"workspace": "absent"}]}]}
+    listed = [workspace("a", var_files=["own.tfvars"]), workspace("b", variables={"size": 1}, secrets=[{"variable": "password"}])]
+    assert missing_values.undeclared(report, tmp_path, listed) == [("a", "password"), ("a", "zone")]
+
+
+def test_with_json_standard_output_has_only_the_result():
+    script = ("import os; from deploy.install import __main__ as command; from deploy.settings import parser_for_make\n"
+              "command._install = lambda _: (print('a step'), os.system('echo a program'), {'complete': True})[2]\n"
+              "command.main(parser_for_make('deploy.install'))")
+    done = subprocess.run([sys.executable, "-c", script, "deploy.json", "--json"], cwd=ROOT, capture_output=True, text=True, check=True)
+    assert json.loads(done.stdout) == {"complete": True} and done.stderr == "a step\na program\n"
