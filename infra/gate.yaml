@@ -3535,6 +3535,10 @@ Resources:
           PLANGATE_GITHUB_KEY: !If [HasGitHub, !If [FirstSignsForGitHub, !GetAtt GitHubKey.Arn, !GetAtt SecondGitHubKey.Arn], ""]
           PLANGATE_GITLAB_URL: !Ref GitLabUrl
           PLANGATE_GITLAB_TOKEN: !If [HasGitLab, !Ref GitLabTokenParameter, ""]
+          PLANGATE_CONSOLE_DECISIONS: !Ref ConsoleDecisions
+          PLANGATE_CONSOLE_ISSUER: !Ref ConsoleIssuer
+          PLANGATE_SLACK_BOT_TOKEN: !Ref SlackBotTokenParameter
+          PLANGATE_SLACK_REVIEW_LINKS: !If [HasReviewLinks, ENABLED, DISABLED]
           PLANGATE_PULL_REQUEST_DECISIONS: !Ref PullRequestDecisions
           PLANGATE_CONDENSE_PULL_REQUESTS: !Ref CondenseWidePullRequests
 
