@@ -81,6 +81,8 @@ class GitLab(GitLabApi):
             title = title or f"Change {branch}"
             place = f"refs/forks/{fork}/{branch}" if fork else f"refs/heads/{branch}"
             commit = project.git.commit(place, files, title, by, project.git.resolve(MAIN))
+            if not fork:
+                record_update(project.updates, branch, commit, by)
             merge_request = MergeRequest(project, iid, title, self.account(by), branch, project.id + 1000 if fork else project.id)
             project.merge_requests[iid] = merge_request
             self._follow(merge_request, commit)

@@ -23,7 +23,7 @@ use crate::Forge;
 use crate::checks::Check;
 use crate::error::{CallError, ClientError};
 use crate::facts::{Account, Comment, LastEdit, PullRequestFacts, Readiness};
-use crate::history::{BranchUpdate, CommitNode};
+use crate::history::{BranchUpdate, CommitNode, sole_pusher};
 use crate::http::{Answer, Api, Request, all_pages};
 use crate::rate_limits::RateLimits;
 use crate::status::{ShownStatus, Status};
@@ -194,6 +194,10 @@ impl Forge for GitLab {
 
     async fn branch_updates(&self, branch: &str) -> Result<Vec<BranchUpdate>, CallError> {
         self.read_branch_updates(branch).await
+    }
+
+    async fn sole_pusher(&self, branch: &str, head: &CommitId) -> Result<Option<Account>, CallError> {
+        Ok(sole_pusher(&self.updates_since_creation(branch).await?, head))
     }
 
     async fn merges_with(&self, commit: &CommitId) -> Result<Vec<u64>, CallError> {

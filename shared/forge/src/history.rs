@@ -31,3 +31,15 @@ pub struct BranchUpdate {
     /// When it happened, if the forge tells that.
     pub at: Option<Timestamp>,
 }
+
+/// The account that has made every update of a branch, from its creation up to `head`. `updates` begin with the newest.
+///
+/// Each update must start where the one before it ended: the list can be cut, and GitLab leaves out a push of many branches.
+pub(crate) fn sole_pusher(updates: &[BranchUpdate], head: &CommitId) -> Option<Account> {
+    let mut older = updates.iter().skip_while(|update| update.after != *head);
+    let mut update = older.next().filter(|update| update.by.id != Account::unknown().id)?;
+    while let Some(before) = &update.before {
+        update = older.next().filter(|earlier| earlier.after == *before && earlier.by.id == update.by.id)?;
+    }
+    Some(update.by.clone())
+}

@@ -70,6 +70,12 @@ pub trait Forge: Send + Sync {
         Ok(vec![Account::unknown()])
     }
 
+    /// The account that has created `branch` and made every push to it up to `head`. `None` unless the forge's own record of the
+    /// pushes proves that.
+    async fn sole_pusher(&self, branch: &str, head: &CommitId) -> Result<Option<Account>, CallError> {
+        Ok(history::sole_pusher(&self.branch_updates(branch).await?, head))
+    }
+
     /// Whether a [`BranchUpdate`] that is no push is known to be the forge's own merge, to which nobody can add content.
     fn tells_merges_from_pushes(&self) -> bool {
         false

@@ -15,6 +15,9 @@ use crate::moment::Moment;
 const COMMIT_AUTHOR: &str = "query($project: ID!, $ref: String!) { project(fullPath: $project) { repository { tree(ref: $ref) \
                              { lastCommit { author { id username } } } } } }";
 
+/// How many pages of a project's pushes are searched for the creation of a branch.
+const MAX_EVENT_PAGES: usize = 10;
+
 #[derive(Deserialize)]
 struct ListedCommit {
     id: CommitId,
@@ -26,6 +29,15 @@ struct PushEvent {
     author: Option<User>,
     push_data: Option<PushData>,
     created_at: Option<Moment>,
+}
+
+impl PushEvent {
+    fn into_update(self, branch: &str) -> Option<BranchUpdate> {
+        let push = self.push_data.filter(|push| push.ref_type == "branch" && push.r#ref.as_deref() == Some(branch))?;
+        let by = self.author.map_or_else(Account::unknown, Account::from);
+        let at = self.created_at.map(Moment::timestamp);
+        Some(BranchUpdate { before: push.commit_from, after: push.commit_to?, by, is_push: false, at })
+    }
 }
 
 /// A push of many refs at once names none of them.
@@ -85,14 +97,24 @@ impl GitLab {
     pub(super) async fn read_branch_updates(&self, branch: &str) -> Result<Vec<BranchUpdate>, CallError> {
         let events: Vec<PushEvent> =
             self.call(Request::get(format!("/events?action=pushed&per_page={PAGE}"))).await?.json()?;
-        let updates = events.into_iter().filter_map(|event| {
-            let push =
-                event.push_data.filter(|push| push.ref_type == "branch" && push.r#ref.as_deref() == Some(branch))?;
-            let by = event.author.map_or_else(Account::unknown, Account::from);
-            let at = event.created_at.map(Moment::timestamp);
-            Some(BranchUpdate { before: push.commit_from, after: push.commit_to?, by, is_push: false, at })
-        });
-        Ok(updates.collect())
+        Ok(events.into_iter().filter_map(|event| event.into_update(branch)).collect())
+    }
+
+    /// A bot that keeps many branches up to date soon fills the first page.
+    pub(super) async fn updates_since_creation(&self, branch: &str) -> Result<Vec<BranchUpdate>, CallError> {
+        let mut updates: Vec<BranchUpdate> = Vec::new();
+        for page in 1..=MAX_EVENT_PAGES {
+            let path = format!("/events?action=pushed&per_page={PAGE}&page={page}");
+            let events: Vec<PushEvent> = self.call(Request::get(path)).await?.json()?;
+            let is_last = events.len() < PAGE;
+            updates.extend(events.into_iter().filter_map(|event| event.into_update(branch)));
+            if is_last || updates.iter().any(|update| update.before.is_none()) {
+                break;
+            }
+        }
+        // A push in between moves the last event of a page to the next one.
+        updates.dedup();
+        Ok(updates)
     }
 
     pub(super) async fn read_merges_with(&self, commit: &CommitId) -> Result<Vec<u64>, CallError> {
