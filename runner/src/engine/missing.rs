@@ -13,14 +13,17 @@ pub(super) const OUT_OF_MEMORY: &str =
     "a process crashed or was killed, often for lack of memory: raise the workspace's `task_size`";
 const NO_REGION: &str =
     "an AWS provider has no region: set `region` in its block, or `default_region` on the workspace";
+const UNSET_VARIABLE: &str = "set that variable in a variable file. If it is a secret, an administrator stores it with \
+                              `plangate-install secret WORKSPACE VARIABLE`";
 
 /// Texts in errors, with their remedies.
-const REMEDIES: [(&str, &str); 6] = [
+const REMEDIES: [(&str, &str); 7] = [
     ("Plugin did not respond", OUT_OF_MEMORY),
     ("signal: killed", OUT_OF_MEMORY),
     ("invalid AWS Region: \"", NO_REGION),
     ("Invalid AWS Region: \"", NO_REGION),
     ("Missing Region", NO_REGION),
+    ("No value for required variable", UNSET_VARIABLE),
     ("unencrypted payload", "the configuration expects an encrypted state (docs/guides/migrating.md#encrypted-states)"),
 ];
 
