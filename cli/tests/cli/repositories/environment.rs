@@ -85,7 +85,8 @@ fn check_counts_the_environment_of_each_workspace() {
         "public_env: [TF_VAR_tag]\nfolders:\n  app: {workspace: app, env: {TF_VAR_size: \"3\"}}\n",
     );
     let said = repo(None, &repository, top, &["check", "--json"], &[]);
-    assert!(said.out.contains("no variable file sets `zone`:"), "{said:?}");
+    let report: serde_json::Value = serde_json::from_str(&said.out).unwrap();
+    assert_eq!(report["roots"][0]["obstacles"][0]["variables"], serde_json::json!(["zone"]), "{said:?}");
 }
 
 #[test]

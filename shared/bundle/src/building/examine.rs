@@ -187,9 +187,10 @@ fn secret_inputs(
         }
     }
     let note = |(cause, names): (String, BTreeSet<&str>)| {
-        let names = Vec::from_iter(names).join("`, `");
+        let variables = Vec::from_iter(names);
+        let names = variables.join("`, `");
         let message = format!("the workspace must set `{names}` under `secrets`, because the Terragrunt input {cause}");
-        Obstacle::note("values", place(source), message)
+        Obstacle::unset_variables(place(source), &variables, message)
     };
     by_cause.into_iter().map(note).collect()
 }
@@ -206,12 +207,13 @@ fn unset_variables(source: &Source, blocks: &[&Block], given: &BTreeSet<String>)
     if unset.is_empty() {
         return None;
     }
-    let names = Vec::from_iter(unset).join("`, `");
+    let unset = Vec::from_iter(unset);
+    let names = unset.join("`, `");
     let message = format!(
         "no variable file sets `{names}`: use the workspace's `var_files` or `secrets` \
          (docs/guides/workspaces.md#set-variables-and-secrets)"
     );
-    Some(Obstacle::note("values", place(source), message))
+    Some(Obstacle::unset_variables(place(source), &unset, message))
 }
 
 fn variables<'b>(blocks: &[&'b Block]) -> impl Iterator<Item = (&'b str, &'b Block)> {

@@ -24,6 +24,9 @@ pub struct Obstacle {
     pub place: String,
     /// The cause, and what to do.
     pub message: String,
+    /// The variables that need a value from the workspace. The installer lists those that it does not set.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub variables: Vec<String>,
     #[serde(skip)]
     remedy: Remedy,
 }
@@ -40,7 +43,14 @@ pub enum Remedy {
 impl Obstacle {
     /// Something to set up. The folder can be proposed without it.
     pub fn note(code: &'static str, place: &str, message: impl Into<String>) -> Self {
-        Self { code, blocks: false, place: place.to_owned(), message: message.into(), remedy: Remedy::Setting }
+        let (place, message) = (place.to_owned(), message.into());
+        Self { code, blocks: false, place, message, variables: Vec::new(), remedy: Remedy::Setting }
+    }
+
+    /// Variables to set in the workspace.
+    pub(crate) fn unset_variables(place: &str, names: &[&str], message: String) -> Self {
+        let variables = names.iter().map(|&name| name.to_owned()).collect();
+        Self { variables, ..Self::note("values", place, message) }
     }
 
     /// Something to change in the configuration. The folder can be proposed without it.
@@ -50,7 +60,7 @@ impl Obstacle {
 
     /// Something that keeps the folder from running.
     pub fn refusal(code: &'static str, remedy: Remedy, place: &str, message: impl Into<String>) -> Self {
-        Self { code, blocks: true, place: place.to_owned(), message: message.into(), remedy }
+        Self { blocks: true, remedy, ..Self::note(code, place, message) }
     }
 
     /// The refusal of a bundle.
@@ -249,7 +259,7 @@ impl Found {
         let Kind { code, blocks, remedy, message } = kind;
         let message = subject.map_or_else(|| message.to_owned(), |subject| format!("`{subject}`: {message}"));
         if self.0.iter().all(|known| known.message != message) {
-            self.0.push(Obstacle { code, blocks, place: format!("{file}:{line}"), message, remedy });
+            self.0.push(Obstacle { blocks, remedy, ..Obstacle::note(code, &format!("{file}:{line}"), message) });
         }
     }
 
