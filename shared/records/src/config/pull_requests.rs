@@ -51,6 +51,12 @@ pub struct PullRequestRules {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schemars(!skip_serializing_if)]
     pub reviewer_may_merge: bool,
+    /// Extends `reviewer_may_merge` to the pull requests of a registered bot, if GitHub or GitLab shows that only this
+    /// bot pushed. One person can then review, merge and approve its update. See
+    /// docs/guides/pull-requests.md#let-a-bot-merge-updates.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[schemars(!skip_serializing_if)]
+    pub reviewer_may_merge_bots: bool,
     /// Reserves the workspace for a pull request that was applied before its merge, so that other applies are refused
     /// until it is merged or unlocked. On if omitted, except in some upgraded workspaces
     /// (docs/operate/upgrade.md#teams-and-pull-requests).

@@ -87,6 +87,7 @@ const FIELDS: &[(&str, Choice)] = &[
     ("pull_requests.only", Fixed),
     ("pull_requests.propose_on_merge", Fixed),
     ("pull_requests.reviewer_may_merge", Fixed),
+    ("pull_requests.reviewer_may_merge_bots", Fixed),
     ("pull_requests.reserve", Fixed),
     ("pull_requests.always_status", Settable),
     ("variants", Settable),

@@ -310,6 +310,7 @@ fn weaker_pull_requests(before: Option<&PullRequestRules>, after: &PullRequestRu
         only,
         propose_on_merge,
         reviewer_may_merge,
+        reviewer_may_merge_bots,
         reserve,
         always_status: _,
     }) = before
@@ -352,6 +353,11 @@ fn weaker_pull_requests(before: Option<&PullRequestRules>, after: &PullRequestRu
             after.reviewer_may_merge && !reviewer_may_merge,
             "reviewer_may_merge",
             "be approved by the person who merged them",
+        ),
+        (
+            after.reviewer_may_merge_bots && !reviewer_may_merge_bots,
+            "reviewer_may_merge_bots",
+            "be reviewed, merged and approved by one person if a bot opened them",
         ),
     ];
     let (fields, parts): (Vec<&str>, Vec<&str>) =
