@@ -129,8 +129,14 @@ pub(crate) fn plan(api: &Api<'_>, console: &Console, args: &RepoPlan) -> Result<
     if let Some(push) = &checkout.change.push {
         other_branches::leave_out(api, push, &mut checkout.workspaces)?;
     }
+    // Without a report, the check of the pull request that adds the settings would never end.
+    let upcoming = match (&checkout.change.settings, &checkout.settings) {
+        (None, Some(first)) if !checkout.change.is_merged => workspaces::upcoming(api, &checkout.top, &first.settings)?,
+        _ => Vec::new(),
+    };
     let report = |checkout: &Checkout, results: &[ReportedResult]| {
-        let ((affected, unaffected), order) = (checkout.partition(), Order::of(&checkout.workspaces)?);
+        let ((affected, mut unaffected), order) = (checkout.partition(), Order::of(&checkout.workspaces)?);
+        unaffected.extend(&upcoming);
         order.of_change()?;
         report::send(api, console, &checkout.change, &order, (&affected, &unaffected), results)
     };
@@ -238,9 +244,12 @@ fn notices(
     let mut notices = Vec::from_iter(observing_notice(&Vec::from_iter(observed)));
     if !change.is_merged && checked_out.is_some_and(|file| file.settings.folders != assigning.folders) {
         let name = checked_out.map_or("plangate.yaml", |file| &file.name);
-        notices.push(format!(
-            "`folders` in `{name}` differs from the target branch. The new assignments take effect after the merge."
-        ));
+        notices.push(match change.settings {
+            None => format!("The target branch has no `{name}` yet, so plans begin after this merge."),
+            Some(_) => format!(
+                "`folders` in `{name}` differs from the target branch. The new assignments take effect after the merge."
+            ),
+        });
     }
     for workspace in workspaces {
         if let Some(former) = &workspace.former_folder {

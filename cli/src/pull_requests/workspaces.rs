@@ -105,23 +105,14 @@ pub(super) fn find(
         let assignments = rule.into_iter().flat_map(|rule| rule.assignments);
         assigned.extend(assignments.map(|assignment| (folder.clone(), assignment)));
     }
-    let documents = match configuration::all(api, DocumentKind::Workspace) {
-        // The caller may propose without the permission to read.
-        Err(CliError::Refused(_)) => Vec::new(),
-        documents => documents?,
-    };
+    let documents = documents(api)?;
     let mut found: Vec<RepositoryWorkspace> =
         assigned.into_iter().map(|(folder, assignment)| named(&documents, folder, assignment)).collect();
     if change.paths.iter().any(|path| path.ends_with(STACK_FILE)) {
         found.extend(without_units(&documents, settings, &found));
     }
     let next = SettingsFile::read(top)?.map(|file| file.settings).unwrap_or_default();
-    let mut after_merge = Vec::new();
-    for folder in &present {
-        let assignments = next.rule(folder).ok().flatten().into_iter().flat_map(|rule| rule.assignments);
-        after_merge.extend(assignments.map(|assignment| named(&documents, folder.clone(), assignment)));
-    }
-    after_merge.retain(|workspace| workspace.id.is_ok());
+    let after_merge = existing(&documents, &present, &next);
     if next.folders != settings.folders {
         // A pattern of the target branch can give a new folder a name that the change corrects.
         found.retain(|one| one.id.is_ok() || after_merge.iter().all(|other| other.folder != one.folder));
@@ -132,6 +123,43 @@ pub(super) fn find(
         (workspace.is_affected, workspace.is_deleted) = (workspace.id.is_ok(), true);
     }
     Ok(found)
+}
+
+/// The workspaces that the first `settings` of a repository name. They have no folder before the merge.
+///
+/// # Errors
+/// The API does not respond.
+pub(super) fn upcoming(
+    api: &Api<'_>,
+    top: &Path,
+    settings: &RepositorySettings,
+) -> Result<Vec<RepositoryWorkspace>, CliError> {
+    let folders = configuration_folders(top, &Limits::default())?.into_iter().collect();
+    let workspaces = existing(&documents(api)?, &folders, settings).into_iter();
+    Ok(workspaces.map(|workspace| RepositoryWorkspace { folder: String::new(), ..workspace }).collect())
+}
+
+fn documents(api: &Api<'_>) -> Result<Vec<Document>, CliError> {
+    match configuration::all(api, DocumentKind::Workspace) {
+        // The caller may propose without the permission to read.
+        Err(CliError::Refused(_)) => Ok(Vec::new()),
+        documents => documents,
+    }
+}
+
+/// The workspaces that `settings` assign to `folders`, as far as they exist.
+fn existing(
+    documents: &[Document],
+    folders: &BTreeSet<String>,
+    settings: &RepositorySettings,
+) -> Vec<RepositoryWorkspace> {
+    let mut found = Vec::new();
+    for folder in folders {
+        let assignments = settings.rule(folder).ok().flatten().into_iter().flat_map(|rule| rule.assignments);
+        found.extend(assignments.map(|assignment| named(documents, folder.clone(), assignment)));
+    }
+    found.retain(|workspace| workspace.id.is_ok());
+    found
 }
 
 /// The workspaces that fit a pattern for the units of a stack, and that have no folder. No diff shows that a stack has lost a unit.

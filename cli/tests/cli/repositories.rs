@@ -294,6 +294,24 @@ fn a_clone_without_the_history_is_refused_with_the_depth_to_set() {
 }
 
 #[test]
+fn the_pull_request_that_adds_the_settings_is_reported_and_plans_nothing() {
+    let repository = shop();
+    repository.git(&["rm", "-q", "plangate.yaml"]);
+    repository.commit("Before plangate");
+    repository.git(&["checkout", "-q", "-b", "plangate"]);
+    write(repository.folder.path(), "plangate.yaml", SETTINGS);
+    let head = repository.commit("Plan with plangate");
+    let gate = planning(Some(true));
+    let said = plan(&gate, &repository, &[], &Job::of_pull_request(&head, &head).variables());
+    assert_eq!((said.code, proposed(&gate).len()), (0, 0), "{said:?}");
+
+    let bare = |(name, _)| json!({ "workspace": id_of(name), "folder": "", "result": { "kind": "unaffected" } });
+    let sent =
+        Vec::from_iter(gate.seen_at("PUT", "/v1/pull-requests").iter().map(|one| one.json()["workspaces"].take()));
+    assert_eq!(sent, [json!(WORKSPACES.map(bare))]);
+}
+
+#[test]
 fn after_a_merge_the_new_assignment_counts_and_the_report_names_the_push() {
     let repository = shop();
     repository.git(&["checkout", "-q", "-b", "larger"]);
