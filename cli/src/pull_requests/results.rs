@@ -357,13 +357,14 @@ impl Results<'_> {
                 Err(_) => SectionContent::Failed(error.as_deref().unwrap_or_default()),
             };
             let (name, folder) = (planned.workspace.name(), planned.workspace.folder.as_str());
-            Section { name, folder, content, next: None, can_decide: false, missing: &[] }
+            Section { name, folder, content, next: None, can_decide: false, approvers: None, missing: &[] }
         });
         let mut sections: Vec<Section<'_>> = sections.collect();
         sections.sort_by_key(|section| section.name);
         let notice = self.notices.join(" ");
         Some(of_pull_request(&PullRequestComment {
             console: None,
+            some_lack_credentials: false,
             commit: &self.change.commit,
             workspaces: &sections,
             unaffected: self.unaffected.len(),

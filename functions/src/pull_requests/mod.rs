@@ -9,7 +9,7 @@ use plangate_control::runs::page_links::PageLinks;
 use plangate_reconciler::{RepositoryWorkspaces, Worker};
 
 use crate::events::dynamodb_stream::{StreamAnswer, StreamEvent};
-use crate::runtime::{Clients, FunctionError, optional_env, random, run_on_events};
+use crate::runtime::{Clients, FunctionError, decision_settings, optional_env, random, run_on_events};
 
 mod forges;
 
@@ -54,6 +54,7 @@ async fn handle(clients: &'static Clients, event: StreamEvent, now: Timestamp) -
     let process = hex::encode(random().ok_or(FunctionError::Clock)?);
     let (key, pages) = (clients.page_key(optional_env("PLANGATE_LINK_KEY")), optional_env("PLANGATE_PAGES"));
     let console = optional_env("PLANGATE_CONSOLE");
+    let issuer = optional_env("PLANGATE_CONSOLE_ISSUER");
     let worker = Worker {
         store,
         objects,
@@ -64,7 +65,7 @@ async fn handle(clients: &'static Clients, event: StreamEvent, now: Timestamp) -
         pages: (!pages.is_empty()).then_some(PageLinks { key: &key, api: &pages }),
         console: ConsoleUrls::new(&console),
         format: *format,
-        has_decisions: optional_env("PLANGATE_PULL_REQUEST_DECISIONS") == "ENABLED",
+        decisions: decision_settings(*format, &issuer),
         condenses: optional_env("PLANGATE_CONDENSE_PULL_REQUESTS") == "ENABLED",
         by: PROCESS.get_or_init(|| process),
         pauses: &PAUSES,

@@ -2,6 +2,9 @@
 
 use std::num::NonZeroU32;
 
+use plangate_base::record_format::{Feature, RecordFormat};
+use plangate_wire::DecisionSettings;
+
 /// A missing or invalid environment variable.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("the environment variable `{0}` is not set, or has an invalid value")]
@@ -19,6 +22,19 @@ pub(crate) fn required_env(name: &'static str) -> Result<String, InvalidEnv> {
 #[must_use]
 pub fn optional_env(name: &str) -> String {
     std::env::var(name).unwrap_or_default()
+}
+
+/// Where the installation lets people approve. `issuer` is the value of `PLANGATE_CONSOLE_ISSUER`.
+pub(crate) fn decision_settings(format: RecordFormat, issuer: &str) -> DecisionSettings<'_> {
+    let is_enabled = |name| optional_env(name) == "ENABLED";
+    let has_console = !optional_env("PLANGATE_CONSOLE").is_empty() && format.allows(Feature::Console);
+    DecisionSettings {
+        slack: !optional_env("PLANGATE_SLACK_BOT_TOKEN").is_empty(),
+        slack_review_links: has_console && is_enabled("PLANGATE_SLACK_REVIEW_LINKS"),
+        pull_requests: is_enabled("PLANGATE_PULL_REQUEST_DECISIONS"),
+        console: has_console && is_enabled("PLANGATE_CONSOLE_DECISIONS"),
+        issuer,
+    }
 }
 
 /// A number of seconds, at most and by default `most`.

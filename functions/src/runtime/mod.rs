@@ -25,6 +25,7 @@ use tracing::field::Empty;
 use tracing::{Instrument as _, Span};
 
 pub use clients::{Clients, WorkspaceClients, random, trust_authorities};
+pub(crate) use env::decision_settings;
 pub use env::{InvalidEnv, optional_env};
 pub use plangate_control::{Cached, Pause};
 

@@ -7,6 +7,7 @@ mod table;
 
 use plangate_base::display::{count, inert, moment_utc, truncate};
 use plangate_base::ids::RunId;
+use plangate_base::types::Kind;
 use plangate_overview::{FactKind, GroupSummary, RunSummary, VerdictLine};
 use plangate_records::pull_request::CommandAnswer;
 use plangate_records::run::lifecycle::Status;
@@ -55,7 +56,7 @@ pub fn with_whole_plans(comment: &PullRequestComment<'_>) -> (String, Vec<RunId>
     let verdict = if is_judged { format!("{}\n\n", group.verdict) } else { String::new() };
     let top = [head(comment, &group), verdict, table::write(&entries, LIMIT / 8), alerts, comparisons].concat();
 
-    let steps = NextSteps::new(comment.workspaces);
+    let steps = NextSteps::new(comment);
     let findings = Vec::from_iter(summaries.iter().flatten().flat_map(|summary| summary.findings.iter().cloned()));
     let context = take_fitting(context.into_iter().map(fact_row), LIMIT / 16).0
         + &settings_line(&findings)
@@ -65,10 +66,10 @@ pub fn with_whole_plans(comment: &PullRequestComment<'_>) -> (String, Vec<RunId>
 
     let room = LIMIT
         .saturating_sub(MARGIN + [&top, &context, &errors, &end].into_iter().map(|part| length(part)).sum::<usize>());
-    let reserved = length(&details::runs(&entries, &steps.others, |_| true, room / 2));
+    let reserved = length(&details::runs(comment, &entries, &steps.others, |_| true, room / 2));
     let diffs = diffs(&group.sections, room.saturating_sub(reserved + MARGIN));
     let is_shown = |position| has_all_alerts && !diffs.incomplete.contains(&position);
-    let runs = details::runs(&entries, &steps.others, is_shown, room.saturating_sub(length(&diffs.text)));
+    let runs = details::runs(comment, &entries, &steps.others, is_shown, room.saturating_sub(length(&diffs.text)));
 
     let runs = if entries.is_empty() { runs } else { fold("Runs and commands", false, &(runs + &context)) };
     let whole = entries.iter().filter_map(|entry| match entry.section.content {
@@ -89,6 +90,11 @@ fn summary<'a>(section: &Section<'a>) -> Option<RunSummary<'a>> {
 
     let mut summary = summarize(view, change, Some(section.folder));
     summary.workspace = inert(section.name);
+    // The proposer of a preview is the CI job, which a reader would take for the author.
+    let run = &view.run;
+    if run.kind == Kind::PlanOnly && !run.is_from_forge() && run.proposer.on_behalf_of.is_none() {
+        summary.facts.retain(|fact| fact.kind != FactKind::Proposer);
+    }
     Some(summary)
 }
 
@@ -110,12 +116,13 @@ fn head(comment: &PullRequestComment<'_>, group: &GroupSummary) -> String {
         let plural = if all == 1 { "" } else { "s" };
         text += &format!("Commit {} affects {count} of {all} workspace{plural}.", code(comment.commit.short()));
     }
-    text.extend(comment.console.and_then(|url| link("Open in console", url)).map(|link| format!(" {link}")));
     if let Some(notice) = comment.notice {
         // A sentence must not begin a line.
         let start = if all > 0 { " " } else { "**Note:** " };
         text += &format!("{start}{}", sentences(&truncate(notice, TEXT)));
     }
+    let console = comment.console.and_then(|url| link("Open in console", url));
+    text.extend(console.map(|link| format!(" {link}{}", comment.credentials_note())));
     text + "\n\n"
 }
 

@@ -20,6 +20,8 @@ use plangate_records::run::lifecycle::Status;
 use plangate_wire::ReportedResult;
 use serde_json::json;
 
+use crate::approval_places::ApprovalPlaces;
+use crate::merge_effect::MergeEffect;
 use crate::situation::{Situation, is_open};
 
 /// An older command has no effect, because its author may not expect it any more.
@@ -28,6 +30,8 @@ const MAX_COMMAND_AGE_SECONDS: u32 = 15 * 60;
 /// Why pull requests from forks are not planned.
 pub(crate) const FORK: &str = "Pull requests from forks are not planned, because a plan runs their code with access to the infrastructure. \
                                Someone with write access to this repository can push the branch here and open a pull request from it.";
+
+const MERGE_PROPOSES: &str = "This workspace can only be applied after the merge, which proposes the apply.";
 
 const HELP: &str = "`/plangate plan` makes a new plan, `/plangate apply` proposes to apply the latest commit, and `/plangate cancel` \
                     cancels that, and withdraws its merge. `/plangate apply --urgent REASON` moves to the front of the queue, and `/plangate renew` plans an expired \
@@ -53,6 +57,11 @@ impl CommandMessage {
     /// Whether the command may need to know reviews and checks.
     pub(crate) fn is_apply(&self) -> bool {
         Command::parse(&self.line).is_ok_and(|command| matches!(command.verb, Verb::Apply | Verb::Accept | Verb::Renew))
+    }
+
+    /// Whether its answer may need to know where people can approve.
+    pub(crate) fn is_decision(&self) -> bool {
+        Command::parse(&self.line).is_ok_and(|command| matches!(command.verb, Verb::Approve | Verb::Reject))
     }
 }
 
@@ -115,6 +124,7 @@ pub(crate) struct CommandInterpreter<'a> {
     pub(crate) format: RecordFormat,
     /// Whether this installation lets people approve in pull requests.
     pub(crate) has_decisions: bool,
+    pub(crate) places: &'a ApprovalPlaces,
 }
 
 impl CommandInterpreter<'_> {
@@ -174,15 +184,20 @@ impl CommandInterpreter<'_> {
             actions: BTreeMap::from([(workspace.id.clone(), action)]),
             refused: BTreeMap::new(),
         };
+        // The form of a command that no workspace takes is of no use to its author.
+        let explain = |usage: String| match known.iter().any(|one| self.takes_decisions(one.id)) {
+            true => usage,
+            false => self.decide_elsewhere(caller, self.situation.waiting_runs().next()),
+        };
         match command.verb {
             Verb::Approve => {
-                let (workspace, projection) = command.approval(&known)?;
-                let run = self.decidable(workspace.id)?.id.clone();
+                let (workspace, projection) = command.approval(&known).map_err(explain)?;
+                let run = self.decidable(caller, workspace.id)?.id.clone();
                 Ok(one(&workspace, Action::Approve { run, projection }))
             }
             Verb::Reject => {
-                let (workspace, reason) = command.rejection(&known)?;
-                let run = self.decidable(workspace.id)?;
+                let (workspace, reason) = command.rejection(&known).map_err(explain)?;
+                let run = self.decidable(caller, workspace.id)?;
                 let projection = run.projection.as_ref().map(|projection| projection.object.digest);
                 let projection =
                     projection.ok_or("The run has no plan to reject yet. Try again when the plan has finished.")?;
@@ -299,7 +314,9 @@ impl CommandInterpreter<'_> {
         if verb != Verb::Plan
             && let Some(text) = wrong_time(rules.apply, self.situation.stage())
         {
-            return Err(text.into());
+            let proposes = self.situation.awaits_merge(workspace)
+                && self.situation.merge_effect(workspace) == MergeEffect::Proposes;
+            return Err(if proposes && verb == Verb::Apply { MERGE_PROPOSES } else { text }.into());
         }
         if open_apply.is_some() {
             return Err("An apply is already proposed. To cancel it before it starts: `/plangate cancel`.".into());
@@ -390,17 +407,25 @@ impl CommandInterpreter<'_> {
     }
 
     /// The run of a workspace that waits for a decision, if people may decide in pull requests.
-    fn decidable(&self, workspace: &WorkspaceId) -> Result<&Run, String> {
+    fn decidable(&self, caller: &Caller, workspace: &WorkspaceId) -> Result<&Run, String> {
         let newest = self.situation.newest_run(workspace).filter(|run| run.status == Status::AwaitingApproval);
-        if !(self.has_decisions && self.situation.rules(workspace).is_some_and(|rules| rules.decide)) {
-            let id = newest.map_or_else(|| "RUN".to_owned(), |run| run.id.to_string());
-            let is_signed = newest.is_some_and(|run| run.approvers().is_some());
-            let slack = if is_signed { "" } else { ", or a button in Slack" };
-            return Err(format!(
-                "This workspace does not allow approving or rejecting in pull requests. Use `plangate approve {id}`{slack}."
-            ));
+        if !self.takes_decisions(workspace) {
+            return Err(self.decide_elsewhere(caller, newest));
         }
         newest.ok_or_else(|| "No run in this workspace is awaiting approval.".to_owned())
+    }
+
+    fn takes_decisions(&self, workspace: &WorkspaceId) -> bool {
+        self.has_decisions && self.situation.rules(workspace).is_some_and(|rules| rules.decide)
+    }
+
+    fn decide_elsewhere(&self, caller: &Caller, waiting: Option<&Run>) -> String {
+        let Some(run) = waiting else {
+            return "No run is awaiting approval, and plangate does not take decisions from comments here.".to_owned();
+        };
+        let name = listed(&[self.situation.name(&run.workspace)]);
+        let advice = self.places.advise(caller.person(), run);
+        format!("{name} does not allow approving or rejecting in pull requests. {advice}").trim_end().to_owned()
     }
 }
 
@@ -408,7 +433,8 @@ impl CommandInterpreter<'_> {
 fn unknown(host: &str, account: &Account) -> String {
     let (login, entry) = (listed(&[&account.login]), json!({ "host": host, "user": account.id }));
     format!(
-        "plangate does not know {login}. An administrator can add the account to the `forge` field of a principal: `{entry}`."
+        "plangate does not know {login}. An administrator can add the login under `people` in `deploy.json`, and run \
+         `plangate-install`. For a person who is managed elsewhere, the entry in `forge` is `{entry}`."
     )
 }
 

@@ -8,6 +8,7 @@ use plangate_base::types::Kind;
 use plangate_control::pull_requests::records::PullRequestRecord;
 use plangate_forge as forge;
 use plangate_records::advice::NextStep;
+use plangate_records::config::pull_requests::ApplyTime;
 use plangate_records::pull_request::CommandAnswer;
 use plangate_records::pull_request::command::listed;
 use plangate_records::pull_request::requirements::Stage;
@@ -17,6 +18,7 @@ use plangate_records::run::wording::State;
 use serde_json::{Value, json};
 
 use crate::commands::FORK;
+use crate::merge_effect::MergeEffect;
 use crate::situation::Situation;
 
 /// How long the pipeline has for its first report, in seconds. Then the pull request says what is missing.
@@ -34,6 +36,8 @@ const OVERALL: &str = "plangate";
 const MAX_NARROW_WORKSPACES: usize = 20;
 
 const UNREPORTED: &str = "The pipeline has not reported this commit. Check that it runs `plangate repo plan`";
+
+const FIRST_PULL_REQUEST: &str = "Plans begin after this merge, which adds `plangate.yaml`";
 
 /// A workspace in the pull request.
 #[derive(Debug)]
@@ -54,6 +58,8 @@ pub(crate) struct Row<'a> {
     insists_on_status: bool,
     /// Whether another tool applies the workspace.
     is_beside: bool,
+    /// Whether the merge will not propose the change.
+    is_left_out: bool,
 }
 
 impl Row<'_> {
@@ -131,21 +137,20 @@ impl<'a> PullRequestView<'a> {
                 let is_beside = spec.beside.is_some();
                 // As in a closed pull request, no apply is to come.
                 let mut summary = of_workspace(outcome, rules.apply, if is_beside { Stage::Closed } else { stage });
-                let is_ready = situation.is_unapplied(id) && situation.obstacles(id).is_empty();
-                if stage == Stage::Open && summary.state == State::Passed && situation.is_unapplied(id) && !is_ready {
-                    // A green status would let people merge what cannot be applied.
-                    let blocks = situation.misses_requirement(id) && situation.other_target(id).is_none();
-                    summary = Summary::new(
-                        if blocks { State::Waiting } else { State::Passed },
-                        format!("{}. Do not merge yet: see the comment", summary.text),
-                    );
+                let next = steps.remove(id);
+                let is_left = summary.state == State::Passed && situation.is_unapplied(id);
+                if is_left && stage == Stage::Open {
+                    summary = before_merge(situation, id, outcome);
                 }
-                if stage == Stage::Merged && summary.state == State::Passed && situation.is_unapplied(id) {
-                    summary = of_unapplied_merge(situation, id, summary);
+                if is_left && stage == Stage::Merged {
+                    summary = of_unapplied_merge(situation, id, summary, next.as_ref());
                 }
                 if situation.survey.overtaken.contains(id) && situation.is_unapplied(id) {
                     summary =
                         Summary::new(State::Waiting, "An earlier merge was applied after this plan. Not applied yet");
+                }
+                if situation.survey.adds_settings {
+                    summary = Summary::new(State::Passed, FIRST_PULL_REQUEST);
                 }
                 if let (Some(mismatch), Outcome::Expected) = (&situation.survey.mismatch, outcome) {
                     summary = Summary::new(State::Waiting, mismatch.summary());
@@ -156,7 +161,10 @@ impl<'a> PullRequestView<'a> {
                     summary,
                     outcome,
                     is_beside,
-                    next: steps.remove(id),
+                    next,
+                    is_left_out: is_left
+                        && situation.awaits_merge(id)
+                        && situation.merge_effect(id) != MergeEffect::Proposes,
                     can_decide: rules.decide && allowed.decisions,
                     missing: situation.advice(id),
                     insists_on_status: rules.always_status == Some(true),
@@ -193,15 +201,17 @@ impl<'a> PullRequestView<'a> {
         } else if let Some(mismatch) = mismatch {
             Summary::new(State::Waiting, mismatch.summary())
         } else if is_reported {
-            of_all(rows.iter().map(|row| (row.name, row.status().state)))
+            of_rows(&rows)
         } else if has_waited {
             Summary::new(State::Waiting, UNREPORTED)
         } else {
             Summary::new(State::Running, "Waiting for the pipeline")
         };
         let only_observes = !rows.is_empty() && rows.iter().all(|row| row.is_beside);
-        let overall = if only_observes {
-            Summary::new(State::Passed, "Side-by-side mode: never blocks a merge")
+        let overall = if situation.survey.adds_settings && unknown.is_empty() {
+            Summary::new(State::Passed, FIRST_PULL_REQUEST)
+        } else if only_observes {
+            Summary::new(State::Passed, "Side-by-side mode: plangate only plans, and never blocks a merge")
         } else {
             overall
         };
@@ -240,7 +250,7 @@ impl<'a> PullRequestView<'a> {
         let mut rows: Vec<&Row<'_>> =
             self.rows.iter().filter(|row| self.has_rows || self.corrects_rows || row.outcome_is_known()).collect();
         rows.sort_by_key(|row| !row.is_affected());
-        let of_rows = rows.into_iter().map(|row| WantedStatus {
+        let of_each = rows.into_iter().map(|row| WantedStatus {
             is_optional: !row.is_affected() && !row.always_status
                 || self.corrects_rows && row.run().is_none()
                 || self.is_condensed && !row.insists_on_status,
@@ -252,7 +262,7 @@ impl<'a> PullRequestView<'a> {
             self.has_rows && !self.rows.iter().all(|row| row.is_beside),
             None,
         ))
-        .chain(of_rows)
+        .chain(of_each)
         .collect()
     }
 
@@ -324,21 +334,68 @@ impl<'a> PullRequestView<'a> {
     }
 }
 
-/// A green status would say that a merge needs no attention, although its apply is held back.
-fn of_unapplied_merge(situation: &Situation, workspace: &WorkspaceId, summary: Summary) -> Summary {
+/// The status for all workspaces, which can be the only one.
+fn of_rows(rows: &[Row<'_>]) -> Summary {
+    if !rows.iter().any(Row::is_affected) {
+        return Summary::new(State::Passed, "No workspace is affected");
+    }
+    let summary = of_all(rows.iter().map(|row| (row.name, row.status().state)));
+    let left_out = Vec::from_iter(rows.iter().filter(|row| row.is_left_out).map(|row| row.name));
+    if summary.state != State::Passed || left_out.is_empty() {
+        return summary;
+    }
+    Summary::new(
+        State::Passed,
+        format!("Planned, but the merge starts no apply (see the comment): {}", left_out.join(", ")),
+    )
+}
+
+/// The status of a plan with changes. A green one would let people merge what cannot be applied.
+fn before_merge(situation: &Situation, workspace: &WorkspaceId, outcome: Outcome<'_>) -> Summary {
+    let changes = of_workspace(outcome, ApplyTime::AfterMerge, Stage::Closed).text;
+    let is_for_branch = situation.other_target(workspace).is_none();
+    let effect = situation.merge_effect(workspace);
+
+    let (state, end) = if effect == MergeEffect::OtherBranch {
+        (State::Passed, effect.status())
+    } else if is_for_branch && situation.has_too_few_approvers(workspace) {
+        let remedy = match situation.survey.author {
+            None => format!(" until {} is registered", situation.facts.author.login),
+            Some(_) => String::new(),
+        };
+        (State::Waiting, format!("Too few approvers{remedy}: see the comment"))
+    } else if !situation.obstacles(workspace).is_empty() {
+        let blocks = is_for_branch && situation.misses_requirement(workspace);
+        (if blocks { State::Waiting } else { State::Passed }, "Do not merge yet: see the comment".to_owned())
+    } else if situation.awaits_merge(workspace) {
+        (State::Passed, effect.status())
+    } else {
+        return Summary::new(State::Passed, changes);
+    };
+    Summary::new(state, format!("{changes}. {end}"))
+}
+
+/// A green status would say that a merge needs no attention, although it is not applied.
+fn of_unapplied_merge(
+    situation: &Situation,
+    workspace: &WorkspaceId,
+    summary: Summary,
+    next: Option<&NextStep>,
+) -> Summary {
+    if situation.merge_effect(workspace) == MergeEffect::OtherBranch {
+        return Summary::new(State::Passed, "Not applied: the workspace tracks another branch");
+    }
     if situation.other_target(workspace).is_some() {
         return summary;
     }
     if let Some(by) = situation.withdrawn_by(workspace) {
         return Summary::new(State::Failed, format!("Withdrawn by {by}. See the comment for the next step"));
     }
-    if !situation.lasting_obstacles(workspace).is_empty() {
+    if !situation.lasting_obstacles(workspace).is_empty() || situation.has_too_few_approvers(workspace) {
         return Summary::new(State::Failed, format!("{}: see the comment", summary.text));
     }
-    let is_due = situation.rules(workspace).is_some_and(|rules| rules.propose_on_merge);
-    if is_due || situation.has_running_checks(workspace) {
-        Summary { state: State::Waiting, ..summary }
-    } else {
-        summary
+    match next.and_then(|step| step.command.as_ref()) {
+        Some(command) => Summary::new(State::Waiting, format!("{}: comment `{command}`", summary.text)),
+        None => Summary { state: State::Waiting, ..summary },
     }
 }

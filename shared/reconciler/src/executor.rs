@@ -38,8 +38,8 @@ pub(crate) struct CommandExecutor<'a> {
     pub(crate) id: &'a PullRequestId,
     /// What each apply of the command brings.
     pub(crate) contents: &'a BTreeMap<WorkspaceId, Contents>,
-    /// Where the facts of the branch make a person decide about the merge of a bot.
-    pub(crate) merged_by_bot: BTreeSet<WorkspaceId>,
+    /// Where a bot may propose the merge of its pull request: the facts of the branch make a person decide, or a person has merged for it.
+    pub(crate) own_merges: BTreeSet<WorkspaceId>,
 }
 
 /// An apply that a command asks for.
@@ -64,14 +64,13 @@ impl CommandExecutor<'_> {
     ) -> Result<CommandAnswer, Error> {
         let mut done: BTreeMap<String, Vec<String>> = BTreeMap::new();
         let mut refused = command.refused.clone();
-        let caller = match identify_author(self.context.store, self.id, &command.source, command.user, self.context.now)
-            .await
-        {
-            Ok(caller) if command.source == (Source::Merge {}) => Ok(caller.for_own_merge(self.merged_by_bot.clone())),
-            Ok(caller) => Ok(caller),
-            Err(Error::Refused(refusal)) => Err(refusal),
-            Err(error) => return Err(error),
-        };
+        let caller =
+            match identify_author(self.context.store, self.id, &command.source, command.user, self.context.now).await {
+                Ok(caller) if command.source == (Source::Merge {}) => Ok(caller.for_own_merge(self.own_merges.clone())),
+                Ok(caller) => Ok(caller),
+                Err(Error::Refused(refusal)) => Err(refusal),
+                Err(error) => return Err(error),
+            };
         let applies =
             command.actions.values().any(|action| action.is_apply() || matches!(action, Action::Renew { .. }));
         let unordered = || command.actions.keys().map(|workspace| (workspace.clone(), Vec::new())).collect();

@@ -8,7 +8,8 @@
 //! 1. `wakes` maps changed items of the table to pull requests, and `reconciler` leases the record of each.
 //! 2. `survey` reads GitHub or GitLab, the pipeline's report and the runs into a `Situation`. For an apply, it also records
 //!    how each commit came to the branch: the rule for auto-approval in `plangate_control::conditions` makes no network call.
-//! 3. `requirements`, `obstacles`, `order` and `commands` decide from that alone what is allowed.
+//! 3. `requirements`, `obstacles`, `order` and `commands` decide from that alone what is allowed. `merge_effect` and
+//!    `expected_approval` tell what a merge will lead to.
 //! 4. `executor` proposes, cancels and decides runs, through `plangate-control`. `withdrawal` cancels a commit and its merge, and `pauses` resumes workspaces.
 //! 5. `display` computes the comment and the commit statuses, and `publish` writes those that changed.
 //!
@@ -30,16 +31,19 @@
 //! }
 //! ```
 
+mod approval_places;
 mod batch;
 mod changes;
 mod commands;
 mod commit_graph;
 mod display;
 mod executor;
+mod expected_approval;
 mod forges;
 mod held_back;
 mod inbox;
 mod known_commits;
+mod merge_effect;
 mod next_steps;
 mod obstacles;
 mod order;

@@ -100,8 +100,7 @@ impl Situation {
 
     /// Whether `/plangate apply` would be refused, or its run would fail at once.
     fn is_blocked(&self, workspace: &WorkspaceId) -> bool {
-        let has_no_approver =
-            self.needs_approver(workspace) && self.survey.approvers.get(workspace).is_some_and(BTreeSet::is_empty);
+        let has_no_approver = self.has_too_few_approvers(workspace);
         let is_forbidden = self.newest_run(workspace).is_some_and(|run| run.forbidden_by().is_some());
         self.is_unapplied(workspace) && (has_no_approver || is_forbidden || !self.obstacles(workspace).is_empty())
     }

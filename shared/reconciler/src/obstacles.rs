@@ -1,6 +1,6 @@
 //! What keeps a pull request from being applied in a workspace, and what people should know before. It only computes.
 
-use plangate_base::ids::WorkspaceId;
+use plangate_base::ids::{Person, WorkspaceId};
 use plangate_control::workspaces::branch_facts::Arrival;
 use plangate_findings::Reason;
 use plangate_records::advice::Adviser;
@@ -10,6 +10,7 @@ use plangate_records::pull_request::requirements::Stage;
 use plangate_records::pull_request::status::Outcome;
 use plangate_records::run::lifecycle::Status;
 
+use crate::merge_effect::MergeEffect;
 use crate::requirements::{Requirements, UnmetRequirements};
 use crate::situation::Situation;
 
@@ -36,7 +37,7 @@ impl Situation {
         found.extend(self.survey.lacks_approvers.get(workspace).map(|merge| {
             let why = match merge.unknown_person {
                 true => "needs two approvers, because a contributor's account has no principal. Add that account or another approver",
-                false => "none of the remaining approvers is allowed to approve. Add an approver",
+                false => "too few people are allowed to approve. Add an approver",
             };
             format!("The apply includes {0}, which {why}, or revert {0}.", merge.name)
         }));
@@ -124,18 +125,6 @@ impl Situation {
         found
     }
 
-    fn insists_on_target(&self, workspace: &WorkspaceId) -> bool {
-        self.is_new(workspace) || self.rules(workspace).is_some_and(|rules| rules.branch.is_some())
-    }
-
-    pub(crate) fn other_target(&self, workspace: &WorkspaceId) -> Option<String> {
-        let named = self.rules(workspace)?.branch.as_ref().map(|branch| branch.as_str());
-        let (wanted, target) = (named.or(self.survey.default_branch.as_deref())?, self.facts.target_branch.as_str());
-        (wanted != target).then(|| {
-            format!("This pull request targets {}, but the workspace tracks {}.", listed(&[target]), listed(&[wanted]))
-        })
-    }
-
     fn unmet(&self, requirements: &Requirements<'_>) -> UnmetRequirements {
         requirements.unmet(self.survey.reviews.as_ref())
     }
@@ -197,18 +186,11 @@ impl Situation {
             );
         }
         let obstacles = self.obstacles(workspace);
-        let is_later =
-            stage == Stage::Open && self.rules(workspace).is_some_and(|rules| rules.apply == ApplyTime::AfterMerge);
-        let canceled_by = self.canceled_by(workspace).filter(|_| is_later);
-        if let Some(by) = canceled_by {
-            advice.push(format!(
-                "`{}` canceled this commit, so its merge will not be applied. Push a new commit, or comment `/plangate apply` after the merge.",
-                by.name()
-            ));
-        } else if is_later {
-            let first = if obstacles.is_empty() { "" } else { " Before you merge:" };
-            advice.push(format!("Will be applied after the merge.{first}"));
-        }
+        let is_later = self.awaits_merge(workspace)
+            && matches!(self.merge_effect(workspace), MergeEffect::Proposes | MergeEffect::NeedsCommand);
+        let lacks_approvers = self.has_too_few_approvers(workspace);
+        let first = if is_later && (lacks_approvers || !obstacles.is_empty()) { " Before you merge:" } else { "" };
+        advice.extend(self.merge_sentence(workspace).map(|sentence| sentence + first));
         let is_stuck = stage == Stage::Merged && !self.against(workspace, &self.requirements(workspace)).is_empty();
         advice.extend(obstacles);
         advice.extend(is_stuck.then(|| "The apply of a later pull request also includes this one.".to_owned()));
@@ -223,27 +205,49 @@ impl Situation {
                 holder.number
             ));
         }
-        advice
-            .extend(self.survey.second_approval.get(workspace).filter(|_| is_later && canceled_by.is_none()).cloned());
-        advice.extend(self.lack_of_approvers(workspace, is_later));
+        advice.extend(self.survey.second_approval.get(workspace).filter(|_| is_later && !lacks_approvers).cloned());
+        advice.extend(self.lack_of_approvers(workspace));
         advice
     }
 
-    /// Warns that nobody is left to approve, or would be after a merge by the wrong person.
-    fn lack_of_approvers(&self, workspace: &WorkspaceId, is_later: bool) -> Option<String> {
-        let apply = if self.needs_approver(workspace) { "the apply" } else { "the apply if it is not auto-approved" };
-        match Vec::from_iter(self.survey.approvers.get(workspace)?).as_slice() {
-            [] => {
-                let revert = if self.stage() == Stage::Merged { "merge a revert and " } else { "" };
-                Some(format!(
-                    "Nobody can approve {apply}: every approver authored, pushed or merged this change. Ask an administrator to grant \
-                     someone else the `approve` permission, or {revert}open a new pull request that one approver only reviews."
-                ))
-            }
-            [one] if is_later && !self.survey.free_to_merge.contains(workspace) => {
-                Some(format!("Only `{one}` can approve {apply}, so someone else must merge."))
-            }
-            _ => None,
+    /// Warns that too few people can approve, or could after a merge by the wrong person.
+    fn lack_of_approvers(&self, workspace: &WorkspaceId) -> Option<String> {
+        let expected = self.survey.approvals.get(workspace)?;
+        let needs_people = self.needs_approver(workspace) || expected.needs_people();
+        let apply = if needs_people { "the apply" } else { "the apply if it is not auto-approved" };
+        let is_merged = self.stage() == Stage::Merged;
+        let names = |people: &[&Person]| listed(&Vec::from_iter(people.iter().map(|person| person.as_str())));
+
+        if expected.is_possible() {
+            let needed = expected.must_not_merge(|_| true);
+            let need = match needed.as_slice() {
+                [] => return None,
+                [one] if expected.approvers().len() == 1 => format!("Only `{one}` can approve {apply}"),
+                needed => format!("{} must approve {apply}", names(needed)),
+            };
+            return Some(format!("{need}, so someone else must merge."));
         }
+        if expected.has_unknown_person() && !expected.approvers().is_empty() {
+            let account = match self.survey.author {
+                None => listed(&[&self.facts.author.login]),
+                Some(_) => "someone who wrote, pushed or merged this change".to_owned(),
+            };
+            let then = if is_merged { "comment `/plangate apply`" } else { "run the CI job again" };
+            return Some(format!(
+                "Too few people can approve {apply}: plangate does not know {account}, so it needs two approvers besides the person who \
+                 merges. Ask an administrator to register the account in `deploy.json`, a bot under `bots` and a person under `people`, \
+                 and to run `plangate-install`. Then {then}."
+            ));
+        }
+
+        let shortage = match expected.required_in_words().filter(|_| !expected.approvers().is_empty()) {
+            Some(required) => format!("Too few people can approve {apply}: it needs {required}, besides those who"),
+            None => format!("Nobody can approve {apply}: every approver"),
+        };
+        let revert = if is_merged { "merge a revert and " } else { "" };
+        Some(format!(
+            "{shortage} authored, pushed or merged this change. Ask an administrator to grant someone else the `approve` permission, or \
+             {revert}open a new pull request that an approver only reviews."
+        ))
     }
 }

@@ -24,6 +24,7 @@ use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status as RunStatus;
 use plangate_wire::{QueueView, RunView};
 
+use crate::approval_places::ApprovalPlaces;
 use crate::display::PullRequestView;
 
 /// The largest change of which the comment has details, in bytes. A comment has room for much less.
@@ -47,6 +48,8 @@ pub(crate) struct Publisher<'a> {
     /// Makes links to pages, unless this installation has none.
     pub(crate) pages: Option<PageLinks<'a>>,
     pub(crate) console: Option<ConsoleUrls<'a>>,
+    /// Whether the console needs AWS credentials, which some people do not have.
+    pub(crate) some_lack_credentials: bool,
     pub(crate) id: &'a PullRequestId,
     pub(crate) now: Timestamp,
 }
@@ -72,9 +75,10 @@ impl Publisher<'_> {
     pub(crate) async fn comment(
         &self,
         display: &PullRequestView<'_>,
+        places: &ApprovalPlaces,
         existing: Option<u64>,
     ) -> Result<(Option<u64>, Vec<RunId>), CallError> {
-        let (text, whole) = self.text(display).await;
+        let (text, whole) = self.text(display, places).await;
         match self.forge.write_comment(self.id.number, existing, &text).await {
             Ok(id) => Ok((Some(id), whole)),
             Err(CallError::Never { code }) => {
@@ -85,7 +89,7 @@ impl Publisher<'_> {
         }
     }
 
-    async fn text(&self, display: &PullRequestView<'_>) -> (String, Vec<RunId>) {
+    async fn text(&self, display: &PullRequestView<'_>, places: &ApprovalPlaces) -> (String, Vec<RunId>) {
         let affected: Vec<_> = display.rows.iter().filter(|row| row.is_affected()).collect();
         let (mut told, mut room) = (Vec::with_capacity(affected.len()), MAX_TOTAL_PLAN_BYTES);
         for row in &affected {
@@ -112,6 +116,7 @@ impl Publisher<'_> {
                 },
                 next: row.next.as_ref(),
                 can_decide: row.can_decide,
+                approvers: row.run().and_then(|run| places.of(run)),
                 missing: &row.missing,
             })
             .collect();
@@ -124,6 +129,7 @@ impl Publisher<'_> {
             takes_commands: display.takes_commands,
             notice: display.notice.as_deref(),
             console: self.console_url(display).as_deref(),
+            some_lack_credentials: self.some_lack_credentials,
         })
     }
 
@@ -133,7 +139,7 @@ impl Publisher<'_> {
         view.limits = judged_limits(self.store, run).await;
         view.judgement = judgements::find(self.objects, run).await;
         view.page = self.page(run).await;
-        view.console = self.console.map(|urls| urls.run(&run.id));
+        view.console = self.open_console().map(|urls| urls.run(&run.id));
         if run.status == RunStatus::AwaitingApproval {
             view.apply_hours = apply_hours::view(self.store, &run.workspace, self.now).await.ok().flatten();
             view.queue = self.queue(run).await;
@@ -146,6 +152,11 @@ impl Publisher<'_> {
         let lock = LockRow::load(self.store, &run.workspace).await.ok()?;
         let (length, _) = queue::count(self.store, &lock.lock, None).await.ok()?;
         Some(QueueView { length, ..QueueView::default() })
+    }
+
+    /// The console, if everybody can sign in. Otherwise it gets one link, which says what it needs.
+    fn open_console(&self) -> Option<ConsoleUrls<'_>> {
+        self.console.filter(|_| !self.some_lack_credentials)
     }
 
     /// The console has no page for a pull request without a run.
@@ -195,10 +206,10 @@ impl Publisher<'_> {
             if present.map_or(wanted.is_optional, |present| present.shows(&wanted.status) || is_running(present)) {
                 continue;
             }
-            let page = match (wanted.run, self.console) {
+            let page = match (wanted.run, self.open_console()) {
                 (Some(run), Some(urls)) => Some(urls.run(&run.id)),
                 (Some(run), None) => self.page(run).await,
-                (None, _) => self.console_url(display),
+                (None, console) => console.and_then(|_| self.console_url(display)),
             };
             match self.forge.set_status(facts, &Status { page, ..wanted.status }, present).await {
                 Ok(()) => {}

@@ -30,7 +30,6 @@ use plangate_control::workspaces::stops::note_merge;
 use plangate_control::{Error, StepContext};
 use plangate_forge::{Account, CallError, Forge, PullRequestFacts, RateLimit, is_credential_refused};
 use plangate_records::audit::measure::{Measurement, Metric};
-use plangate_records::config::grant::Action as Permission;
 use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::pull_request::accepted::{AcceptedCommand, Action, Source};
 use plangate_records::pull_request::command::listed;
@@ -39,8 +38,9 @@ use plangate_records::pull_request::status::Outcome;
 use plangate_records::pull_request::{CommandAnswer, PullRequestId};
 use plangate_records::run::Run;
 use plangate_records::run::instance_keys::without_credential_keys;
-use plangate_wire::RateLimited;
+use plangate_wire::{DecisionSettings, RateLimited};
 
+use crate::approval_places::ApprovalPlaces;
 use crate::commands::{CommandInterpreter, CommandMessage, CommandResponse};
 use crate::display::{EnabledFeatures, PullRequestView, is_report_due};
 use crate::executor::CommandExecutor;
@@ -98,8 +98,8 @@ pub struct Worker<'a> {
     pub console: Option<ConsoleUrls<'a>>,
     /// The newest format of records that all functions can read.
     pub format: RecordFormat,
-    /// Whether people may approve in pull requests.
-    pub has_decisions: bool,
+    /// Where people may approve.
+    pub decisions: DecisionSettings<'a>,
     /// Whether a wide pull request gets only the overall status, and shows progress less often.
     pub condenses: bool,
     /// A name that is unique for each process.
@@ -516,7 +516,17 @@ impl<'a> Reconciler<'a> {
 
     /// Proposes the applies that the merge asks for, once each, as soon as nothing keeps them back.
     async fn propose_merged(&mut self) -> Result<(), ReconcileError> {
-        let (situation, record) = (&self.situation, &self.leased.record);
+        let situation = &self.situation;
+        // Another tool applies this merge and the later ones, so its apply could undo those when side-by-side mode has ended.
+        let is_left_to_other_tool = |id: &&WorkspaceId| {
+            situation.stage() == Stage::Merged
+                && situation.is_beside(id)
+                && situation.is_affected(id)
+                && situation.rules(id).is_some_and(|rules| rules.propose_on_merge)
+        };
+        self.leased.record.proposed.extend(situation.workspaces.keys().filter(is_left_to_other_tool).cloned());
+
+        let record = &self.leased.record;
         let plan = |workspace| situation.newest_run(workspace).filter(|run| run.kind == Kind::PlanOnly);
         // The runs begin together, so that they can be approved together.
         if !self.merge_proposes() || situation.newest.keys().filter_map(plan).any(is_open) {
@@ -541,24 +551,6 @@ impl<'a> Reconciler<'a> {
         self.propose_for_merger(actions).await
     }
 
-    /// The merger, or else the author. A merger who may approve the run comes second, because a proposer may not.
-    async fn proposer_of_merge(&mut self, actions: &BTreeMap<WorkspaceId, Action>) -> Result<Account, ReconcileError> {
-        let facts = &self.situation.facts;
-        let mut responsible = None;
-        for workspace in actions.keys() {
-            responsible = responsible.or(self.surveyor.merged_for(&self.situation, workspace, facts).await?);
-        }
-        let may =
-            |caller: Caller| !caller.is_bot() && actions.keys().all(|id| caller.may(Permission::Propose, Some(id)));
-        for account in responsible.iter().chain(&facts.merged_by) {
-            if self.identify(&Source::Merge {}, account).await?.is_some_and(may) {
-                // The answer in the comment is about the merge, so it has the merger's login.
-                return Ok(Account { id: account.id, ..facts.merged_by.as_ref().unwrap_or(account).clone() });
-            }
-        }
-        Ok(facts.author.clone())
-    }
-
     /// Proposes the applies of a merge.
     async fn propose_for_merger(&mut self, mut actions: BTreeMap<WorkspaceId, Action>) -> Result<(), ReconcileError> {
         let situation = &self.situation;
@@ -571,7 +563,8 @@ impl<'a> Reconciler<'a> {
         if actions.is_empty() {
             return Ok(());
         }
-        let Account { id: user, login: by } = Box::pin(self.proposer_of_merge(&actions)).await?;
+        let workspaces = Vec::from_iter(actions.keys());
+        let Account { id: user, login: by } = Box::pin(self.surveyor.proposer_of_merge(situation, &workspaces)).await?;
         self.leased.record.proposed.extend(actions.keys().cloned());
         let (command, at) = (MERGE_COMMAND.to_owned(), self.situation.now);
         self.accept(AcceptedCommand {
@@ -593,12 +586,19 @@ impl<'a> Reconciler<'a> {
             if caller.is_some() && message.is_apply() {
                 self.surveyor.requirements(&mut self.situation).await?;
             }
+            let places = match caller.is_some() && message.is_decision() {
+                true => {
+                    Box::pin(ApprovalPlaces::load(self.context.store, &self.worker.decisions, &self.situation)).await?
+                }
+                false => ApprovalPlaces::default(),
+            };
             let response = CommandInterpreter {
                 situation: &self.situation,
                 host: self.id.repository.host(),
                 caller: caller.as_ref(),
                 format: self.worker.format,
-                has_decisions: self.worker.has_decisions,
+                has_decisions: self.worker.decisions.pull_requests,
+                places: &places,
             }
             .respond(&message);
             // Before the comment counts as read, so that an error has it read again.
@@ -678,7 +678,7 @@ impl<'a> Reconciler<'a> {
 
     async fn execute(&mut self, command: &AcceptedCommand) -> Result<(), ReconcileError> {
         let mut contents = BTreeMap::new();
-        let mut merged_by_bot = BTreeSet::new();
+        let mut own_merges = BTreeSet::new();
         for (workspace, _) in command.actions.iter().filter(|(_, action)| action.is_apply()) {
             let found = Box::pin(self.surveyor.contents(&self.situation, workspace)).await?;
             // The webhook of an earlier merge may be late or lost.
@@ -688,12 +688,13 @@ impl<'a> Reconciler<'a> {
             contents.insert(workspace.clone(), found);
 
             let facts = Box::pin(self.surveyor.record_branch_facts(&self.situation, workspace)).await?;
-            if facts
+            let is_merged_by_bot = facts
                 .included
                 .iter()
-                .any(|one| one.pull_request == Some(self.id.number) && one.arrival == Arrival::ByBot)
-            {
-                merged_by_bot.insert(workspace.clone());
+                .any(|one| one.pull_request == Some(self.id.number) && one.arrival == Arrival::ByBot);
+            let owner = Box::pin(self.surveyor.merged_for(&self.situation, workspace, &self.situation.facts)).await?;
+            if is_merged_by_bot || owner.is_some_and(|owner| owner.id == command.user) {
+                own_merges.insert(workspace.clone());
             }
         }
         let executor = CommandExecutor {
@@ -701,7 +702,7 @@ impl<'a> Reconciler<'a> {
             bucket: self.worker.bucket,
             id: self.id,
             contents: &contents,
-            merged_by_bot,
+            own_merges,
         };
         let answer = Box::pin(executor.execute(command, &mut self.situation)).await?;
         // Only now are the runs of the upstream workspaces known. A run that comes after them cannot have begun yet.
@@ -751,16 +752,19 @@ impl<'a> Reconciler<'a> {
     }
 
     async fn write(&mut self) -> Result<(), ReconcileError> {
-        let Worker { store, objects, pages, console, .. } = *self.worker;
+        let Worker { store, objects, pages, console, decisions, .. } = *self.worker;
         let record = self.leased.record.clone();
         let allowed = EnabledFeatures {
             commands: self.worker.format.allows(Feature::PullRequestCommands),
-            decisions: self.worker.has_decisions,
+            decisions: self.worker.decisions.pull_requests,
             condensing: self.worker.condenses,
         };
         let display = PullRequestView::new(&self.situation, &record, allowed);
-        let publisher =
-            Publisher { forge: self.forge, store, objects, pages, console, id: self.id, now: self.situation.now };
+        let some_lack_credentials = decisions.issuer.is_empty()
+            && !self.situation.newest.is_empty()
+            && !self.surveyor.candidates(&self.situation).await?.all_have_roles();
+        let (forge, id, now) = (self.forge, self.id, self.situation.now);
+        let publisher = Publisher { forge, store, objects, pages, console, some_lack_credentials, id, now };
         let facts = &self.situation.facts;
         if display.may_merge() {
             for head in self.forge.queued_as(facts).await? {
@@ -768,7 +772,7 @@ impl<'a> Reconciler<'a> {
             }
         }
         let pipeline = facts.pipeline.as_ref().map(|pipeline| pipeline.id);
-        let (digest, now) = (display.digest(pipeline), self.situation.now);
+        let digest = display.digest(pipeline);
         if record.shown == Some(digest) {
             return Ok(());
         }
@@ -784,7 +788,8 @@ impl<'a> Reconciler<'a> {
             if shown_plans::notice_edit(&self.surveyor, &mut self.leased.record).await? {
                 keep(store, self.leased, self.context.now).await?;
             }
-            let (comment, whole) = publisher.comment(&display, record.comment).await?;
+            let places = Box::pin(ApprovalPlaces::load(store, &decisions, &self.situation)).await?;
+            let (comment, whole) = publisher.comment(&display, &places, record.comment).await?;
             if comment != record.comment {
                 self.leased.record.comment = comment;
                 keep(store, self.leased, self.context.now).await?;

@@ -6,6 +6,7 @@ use plangate_base::ids::{Person, RunId, WorkspaceId};
 use plangate_base::purpose::CommitId;
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
+use plangate_control::access::AccountOwner;
 use plangate_control::pull_requests::cancels::HeldCancels;
 use plangate_control::pull_requests::records::PullRequestRecord;
 use plangate_control::pull_requests::shown_plans::ShownPlans;
@@ -13,7 +14,7 @@ use plangate_control::workspaces::apply_history::ApplyHistory;
 use plangate_control::workspaces::branch_facts::BranchChange;
 use plangate_control::workspaces::pauses::WorkspacePause;
 use plangate_forge::{CallError, PullRequestFacts};
-use plangate_records::config::pull_requests::PullRequestRules;
+use plangate_records::config::pull_requests::{ApplyTime, PullRequestRules};
 use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::failure::FailureReason;
 use plangate_records::pull_request::PullRequestId;
@@ -24,6 +25,7 @@ use plangate_records::run::merges::IncludedMerge;
 use plangate_records::run::{Actor, Run};
 use plangate_wire::{PullRequestReport, ReportedResult, ReportedWorkspace};
 
+use crate::expected_approval::ExpectedApproval;
 use crate::requirements::ReviewState;
 use crate::targets::{ReportMismatch, has_new_target, is_for_other_target};
 
@@ -86,10 +88,14 @@ pub(crate) struct Survey {
     pub(crate) reviews: Option<Result<ReviewState, CallError>>,
     /// The workspaces in which every check of the merged commit counts.
     pub(crate) counting_all_checks: BTreeSet<WorkspaceId>,
-    /// Who could approve an apply, where that takes another person.
-    pub(crate) approvers: BTreeMap<WorkspaceId, BTreeSet<Person>>,
-    /// Where merging would not keep a reviewer from approving.
-    pub(crate) free_to_merge: BTreeSet<WorkspaceId>,
+    /// Who could approve the apply in each workspace that lacks the change.
+    pub(crate) approvals: BTreeMap<WorkspaceId, ExpectedApproval>,
+    /// The person or bot who has opened the pull request, unless the account has no principal.
+    pub(crate) author: Option<AccountOwner>,
+    /// Where the author can propose the merge for a merger who cannot.
+    pub(crate) author_proposes: BTreeSet<WorkspaceId>,
+    /// Whether the pull request adds `plangate.yaml`, without which nothing is planned.
+    pub(crate) adds_settings: bool,
     /// What the comment has shown to reviewers.
     pub(crate) shown_plans: Option<ShownPlans>,
     /// Whether the apply will need an approval besides the review, where a workspace accepts reviewed plans.
@@ -131,6 +137,11 @@ impl Situation {
 
     pub(crate) fn rules(&self, workspace: &WorkspaceId) -> Option<&PullRequestRules> {
         self.workspaces.get(workspace)?.pull_requests.as_ref()
+    }
+
+    /// Whether the pull request is open, and the workspace applies only after the merge.
+    pub(crate) fn awaits_merge(&self, workspace: &WorkspaceId) -> bool {
+        self.stage() == Stage::Open && self.rules(workspace).is_some_and(|rules| rules.apply == ApplyTime::AfterMerge)
     }
 
     /// The commit whose bundles are applied. After a push with several merges, it is the last of them.
@@ -187,6 +198,12 @@ impl Situation {
         let failure = self.newest_run(workspace).and_then(|run| run.failure.as_ref());
         failure.is_some_and(|failure| failure.reason == FailureReason::NoApprover)
             || self.workspaces.get(workspace).is_none_or(|spec| !spec.approves_automatically())
+    }
+
+    /// Whether the apply would fail, because too few people can approve the pull request.
+    pub(crate) fn has_too_few_approvers(&self, workspace: &WorkspaceId) -> bool {
+        let expected = self.survey.approvals.get(workspace);
+        expected.is_some_and(|one| !one.is_possible() && (self.needs_approver(workspace) || one.needs_people()))
     }
 
     /// Who has canceled the merge in a workspace before it had an apply there.

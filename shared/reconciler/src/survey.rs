@@ -3,6 +3,7 @@
 mod branch;
 mod cache;
 pub(crate) mod contents;
+mod first_pull_request;
 mod history;
 pub(crate) mod kept_history;
 mod mergers;
@@ -127,6 +128,7 @@ impl<'a> Surveyor<'a> {
         }
         situation.defer();
         self.read_pauses(situation).await?;
+        situation.survey.adds_settings = Box::pin(self.adds_settings(situation)).await?;
         let may_apply = ids.iter().any(|id| situation.is_unapplied(id) || situation.pending_apply(id).is_some());
         if situation.stage() != Stage::Closed && (may_apply || situation.is_from_fork()) {
             self.requirements(situation).await?;

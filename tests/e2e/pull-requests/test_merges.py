@@ -170,3 +170,26 @@ def test_the_review_of_a_plan_is_its_approval_unless_someone_edits_the_comment(w
     assert run.record["review"]["doubt"] == "comment-edited"
     run.approve(REVIEWER)
     run.ended_well("applied")
+
+
+@pytest.mark.parametrize("service", ["github", "gitlab"])
+def test_the_reviewer_of_a_bots_update_merges_and_approves_it_unless_a_person_has_pushed(world, team, service):
+    forge, bot = getattr(world, service), f"renovate-{service}"
+    world.document("principal", bot, {"person": bot, "bot": True, "forge": [{"host": forge.host, "user": forge.account(bot).id}]})
+    shop = team(forge=forge, environments=("test",), rules={**RULES, "reviewer_may_merge": True, "reviewer_may_merge_bots": True})
+
+    def reviewer_merges(name, pusher):
+        change = shop.opens(bot, name, resource(name, "v1"))
+        shop.pushes(pusher, change, resource(name, "v2"))
+        forge.review(change, REVIEWER)
+        shop.merges_and_plans_once(REVIEWER, change)
+        return apply_of(shop, change).wait("awaiting_approval")
+
+    run = reviewer_merges("queue", pusher=bot)
+    run.approve(REVIEWER)
+    run.ended_well("applied")
+
+    run = reviewer_merges("topic", pusher=AUTHOR)
+    assert run.approve(REVIEWER, expect=3).reason == "distinct-approver-required"
+    run.approve(APPROVER)
+    run.ended_well("applied")

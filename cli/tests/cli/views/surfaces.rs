@@ -162,11 +162,12 @@ fn comment(runs: &[(&str, &Waiting)]) -> String {
     let changes = Vec::from_iter(runs.iter().map(|(_, one)| one.projection.view().unwrap()));
     let workspaces = &Vec::from_iter(runs.iter().zip(&changes).map(|((name, one), change)| {
         let content = SectionContent::Run { view: &one.view, change: Some(change) };
-        Section { name, folder: "", content, next: None, can_decide: true, missing: &[] }
+        Section { name, folder: "", content, next: None, can_decide: true, approvers: None, missing: &[] }
     }));
     let commit = &"a".repeat(40).parse().unwrap();
     of_pull_request(&PullRequestComment {
         console: None,
+        some_lack_credentials: false,
         commit,
         workspaces,
         unaffected: 0,
@@ -276,7 +277,7 @@ fn each_surface_names_the_gravity_and_the_folded_paths_and_has_the_settings_belo
         let text = text.rsplit("</style>").next().unwrap().to_lowercase();
         let text = Vec::from_iter(text.split_whitespace()).join(" ");
         let mut rest = text.as_str();
-        for word in ["critical", "port 22 opens", "low", "(12) is over the auto-approval limit of 10"] {
+        for word in ["critical", "port 22 opens", "low", "(12) is over the policy's threshold of 10"] {
             rest = rest.split_once(word).unwrap_or_else(|| panic!("{surface}: no `{word}` in\n{text}")).1;
         }
         assert!(text.contains("empty: description; known after apply: id"), "{surface}: {text}");

@@ -2,9 +2,9 @@
 
 use plangate_base::display::{inert, inert_line};
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::RunView;
+use plangate_wire::{DecisionPlace, RunView};
 
-use super::model::{Entry, Section, SectionContent};
+use super::model::{Entry, PullRequestComment, Section, SectionContent};
 use crate::diffs::fold;
 use crate::markdown::{code, fenced, html_code, link, take_fitting};
 
@@ -26,11 +26,17 @@ fn quoted(text: &str) -> String {
 }
 
 /// Lists the workspaces. A decision needs the whole change, so only a run that `is_shown` has commands for one.
-pub(super) fn runs(entries: &[Entry<'_>], steps: &[String], is_shown: impl Fn(usize) -> bool, room: usize) -> String {
+pub(super) fn runs(
+    comment: &PullRequestComment<'_>,
+    entries: &[Entry<'_>],
+    steps: &[String],
+    is_shown: impl Fn(usize) -> bool,
+    room: usize,
+) -> String {
     let line = |(entry, step): (&Entry<'_>, &String)| {
         let Section { name, folder, content, .. } = entry.section;
         let mut line = format!("- {}", code(&inert(name)));
-        line.extend((!folder.is_empty()).then(|| format!(" in {}", code(&inert(folder)))));
+        line.extend((!folder.is_empty() && folder != name).then(|| format!(" in {}", code(&inert(folder)))));
         let mut below = String::new();
         if let SectionContent::Run { view, change } = content {
             let page = view.page.as_ref().and_then(|page| link("the whole change", page));
@@ -39,8 +45,12 @@ pub(super) fn runs(entries: &[Entry<'_>], steps: &[String], is_shown: impl Fn(us
             line += &format!(" ({})", Vec::from_iter(page.into_iter().chain([id])).join(", "));
             below = match entry.position {
                 Some(position) if change.is_some() && is_shown(position) => decisions(entry.section, view),
+                Some(_) if view.page.is_some() => {
+                    "  - The change is too long for a comment. Follow the link to read it\n".to_owned()
+                }
                 Some(_) => {
-                    format!("  - The change is too long for a comment. Read it with `plangate show {}`\n", view.run.id)
+                    let (id, note) = (&view.run.id, comment.credentials_note());
+                    format!("  - The change is too long for a comment. Read it with `plangate show {id}`{note}\n")
                 }
                 None => String::new(),
             };
@@ -69,13 +79,16 @@ fn decisions(section: &Section<'_>, view: &RunView) -> String {
     let id = &view.run.id;
     let name = inert(section.name);
 
-    let mut approve = format!("`plangate approve {id} --projection {digest}`");
-    let mut reject = format!("`plangate reject {id} --reason TEXT`");
-    if section.can_decide {
-        reject = code(&format!("/plangate reject {name} REASON"));
-        if view.run.approvers().is_none() {
-            approve = format!("{} or {approve}", code(&format!("/plangate approve {name} {digest}")));
-        }
-    }
-    format!("  - Approve: {approve}\n  - Reject: {reject}\n")
+    let has_cli = section.approvers.is_none_or(|approvers| approvers.offers(DecisionPlace::Cli));
+    let can_comment = section.can_decide && view.run.approvers().is_none();
+    let in_comment = can_comment.then(|| code(&format!("/plangate approve {name} {digest}")));
+    let in_cli = has_cli.then(|| format!("`plangate approve {id} --projection {digest}`"));
+    let approve = in_comment.into_iter().chain(in_cli).reduce(|first, second| format!("{first} or {second}"));
+    let reject = match section.can_decide {
+        true => Some(code(&format!("/plangate reject {name} REASON"))),
+        false => has_cli.then(|| format!("`plangate reject {id} --reason TEXT`")),
+    };
+
+    let rows = [("Approve", approve), ("Reject", reject)].into_iter();
+    rows.filter_map(|(label, commands)| Some(format!("  - {label}: {}\n", commands?))).collect()
 }

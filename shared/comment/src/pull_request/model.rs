@@ -6,7 +6,7 @@ use plangate_projection::ProjectionView;
 use plangate_records::advice::NextStep;
 use plangate_records::pull_request::CommandAnswer;
 use plangate_records::run::Run;
-use plangate_wire::RunView;
+use plangate_wire::{ApproversAnswer, RunView};
 
 /// The most characters of a text from elsewhere in a summary.
 pub(super) const TEXT: usize = 1_000;
@@ -28,6 +28,15 @@ pub struct PullRequestComment<'a> {
     pub notice: Option<&'a str>,
     /// The URL of the pull request in the console.
     pub console: Option<&'a str>,
+    /// Whether some people can use neither the CLI nor the console, because both need AWS credentials here.
+    pub some_lack_credentials: bool,
+}
+
+impl PullRequestComment<'_> {
+    /// What follows a link to the console or a command of the CLI.
+    pub(super) const fn credentials_note(&self) -> &'static str {
+        if self.some_lack_credentials { " (needs AWS credentials)" } else { "" }
+    }
 }
 
 /// A workspace in the comment.
@@ -43,6 +52,8 @@ pub struct Section<'a> {
     pub next: Option<&'a NextStep>,
     /// Whether people can approve and reject the run in a comment.
     pub can_decide: bool,
+    /// Who can approve the run and where, if that is known.
+    pub approvers: Option<&'a ApproversAnswer>,
     /// What has to happen before the change can be applied, in sentences. Names in them stand in backticks.
     pub missing: &'a [String],
 }

@@ -8,7 +8,7 @@ use plangate_records::failure::FailureReason;
 use plangate_records::run::engine_log::failed_phase;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::wording::State;
-use plangate_wire::RunView;
+use plangate_wire::{ApproversAnswer, RunView};
 
 use super::model::{PullRequestComment, Section, SectionContent, TEXT};
 use super::table::status;
@@ -25,13 +25,14 @@ pub(super) struct NextSteps {
 }
 
 impl NextSteps {
-    pub(super) fn new(sections: &[Section<'_>]) -> Self {
+    pub(super) fn new(comment: &PullRequestComment<'_>) -> Self {
+        let sections = comment.workspaces;
         // Without a name, the command applies every workspace that can be applied.
         let is_ready = |section: &&Section<'_>| status(section).0 != State::Failed;
         let applicable = Vec::from_iter(sections.iter().filter(|section| section.next.is_some()));
         let applies_all = applicable.len() > 1 && applicable.iter().all(is_ready);
 
-        let steps = Vec::from_iter(sections.iter().map(|section| step(section, applies_all)));
+        let steps = Vec::from_iter(sections.iter().map(|section| step(comment, section, applies_all)));
         let all = || sections.iter().zip(&steps).filter(|(_, step)| !step.is_empty());
         let Some((_, first)) =
             all().min_by_key(|(section, _)| (status(section).0, !is_forbidden(section), expiry(section).is_none()))
@@ -71,7 +72,7 @@ fn expiry(section: &Section<'_>) -> Option<Timestamp> {
     view.run.plan.as_ref().filter(|_| view.run.status == Status::AwaitingApproval).map(|plan| plan.expires_at)
 }
 
-fn step(section: &Section<'_>, applies_all: bool) -> String {
+fn step(comment: &PullRequestComment<'_>, section: &Section<'_>, applies_all: bool) -> String {
     let view = if let SectionContent::Run { view, .. } = section.content { Some(view) } else { None };
     if let Some(view) = view.filter(|_| is_forbidden(section)) {
         let command = if view.run.kind == Kind::Applicable { APPLY } else { "/plangate plan" };
@@ -82,7 +83,7 @@ fn step(section: &Section<'_>, applies_all: bool) -> String {
         );
     }
 
-    let mut texts = view.map(run_step).unwrap_or_default();
+    let mut texts = view.map(|view| run_step(comment, section, view)).unwrap_or_default();
     if matches!(section.content, SectionContent::Failed(_)) {
         texts.push("Fix the cause, and run the pipeline again.".to_owned());
     }
@@ -102,13 +103,18 @@ fn step(section: &Section<'_>, applies_all: bool) -> String {
     texts.join(" ")
 }
 
-fn run_step(view: &RunView) -> Vec<String> {
+fn run_step(comment: &PullRequestComment<'_>, section: &Section<'_>, view: &RunView) -> Vec<String> {
     let run = &view.run;
     let in_console = |text| view.console.as_ref().and_then(|url| link(text, url)).map(|link| format!("{link}."));
     match run.status {
-        Status::AwaitingApproval => vec!["Read the whole change, then approve or reject it.".to_owned()],
+        Status::AwaitingApproval => {
+            let places = section.approvers.into_iter().flat_map(ApproversAnswer::sentences);
+            let places = places.map(|text| sentences(&format!("{text}.")));
+            ["Read the whole change, then approve or reject it.".to_owned()].into_iter().chain(places).collect()
+        }
         Status::Rejected => {
-            let command = || format!("Read the reason with {}.", code(&format!("plangate show {}", run.id)));
+            let command = code(&format!("plangate show {}", run.id));
+            let command = || format!("Read the reason with {command}{}.", comment.credentials_note());
             let remedy = match run.pull_request().is_some_and(|source| source.merged) {
                 true => "Then revert or correct the change in a new pull request.",
                 false => "Then correct the change.",
@@ -116,17 +122,35 @@ fn run_step(view: &RunView) -> Vec<String> {
             vec![in_console("Read the reason").unwrap_or_else(command), remedy.to_owned()]
         }
         Status::Failed => {
-            let has_known_cause = run.failure.as_ref().is_some_and(|failure| failure.known_cause().is_some());
-            let next = match &view.next_step {
-                _ if run.has_changed_nothing() && !has_known_cause => Some("Nothing was changed.".to_owned()),
-                step => step.as_ref().map(|step| format!("{}.", capital(&sentences(step)))),
-            };
             // The log is for people who may read logs.
             let log = failed_phase(run).map(|phase| code(&format!("plangate log {} {phase}", run.id)));
-            let log = in_console("See why it failed").or(log.map(|command| format!("The log: {command}.")));
-            next.into_iter().chain(log).collect()
+            let log = log.map(|command| match comment.some_lack_credentials {
+                true => format!(
+                    "The rest of the error can contain secrets, so only someone with AWS credentials can read it: {command}."
+                ),
+                false => format!("The log: {command}."),
+            });
+            remedy(comment, view).into_iter().chain(in_console("See why it failed").or(log)).collect()
         }
         _ => Vec::new(),
+    }
+}
+
+/// What to do about a failed run. The general advice about a plan is for people who propose with the CLI.
+fn remedy(comment: &PullRequestComment<'_>, view: &RunView) -> Option<String> {
+    let run = &view.run;
+    let unexplained = run.failure.as_ref().filter(|failure| failure.known_cause().is_none());
+    match unexplained.map(|failure| failure.reason) {
+        Some(FailureReason::InitFailed | FailureReason::PlanErrored) => {
+            let again = match (run.kind, comment.takes_commands) {
+                (Kind::Applicable, _) => "",
+                (Kind::PlanOnly, true) => " Otherwise, comment `/plangate plan` once its cause is gone.",
+                (Kind::PlanOnly, false) => " Otherwise, run the CI job again once its cause is gone.",
+            };
+            Some(format!("If the error in the table comes from the configuration, commit a fix.{again}"))
+        }
+        Some(_) if run.has_changed_nothing() => Some("Nothing was changed.".to_owned()),
+        _ => view.next_step.as_ref().map(|step| format!("{}.", capital(&sentences(step)))),
     }
 }
 

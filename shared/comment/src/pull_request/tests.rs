@@ -107,13 +107,18 @@ fn apply_in(name: &str) -> NextStep {
 }
 
 fn section<'a>(name: &'a str, content: SectionContent<'a>) -> Section<'a> {
-    Section { name, folder: "", content, next: None, can_decide: false, missing: &[] }
+    Section { name, folder: "", content, next: None, can_decide: false, approvers: None, missing: &[] }
 }
 
 fn comment(workspaces: &[Section<'_>]) -> String {
+    comment_for(workspaces, false)
+}
+
+fn comment_for(workspaces: &[Section<'_>], some_lack_credentials: bool) -> String {
     let commit = COMMIT.parse().unwrap();
     let comment = PullRequestComment {
         console: None,
+        some_lack_credentials,
         commit: &commit,
         workspaces,
         unaffected: 2,
@@ -207,14 +212,15 @@ proptest! {
             SectionContent::Waiting,
         ];
         let workspaces = contents.map(|content| Section {
-            name: &name, folder: &folder, content, next: can_apply.then_some(&step), can_decide, missing: &missing
+            name: &name, folder: &folder, content, next: can_apply.then_some(&step), can_decide, approvers: None, missing: &missing
         });
         let at = "2026-11-30T05:00:00Z".parse().unwrap();
         let answer = CommandAnswer { by: answer.clone(), command: answer.clone(), at, done: can_apply, text: answer.clone() };
         let commit = COMMIT.parse().unwrap();
         for workspaces in [&workspaces[..], &workspaces[..1], &[]] {
             check(&of_pull_request(&PullRequestComment {
-console: None,
+                console: None,
+                some_lack_credentials: can_decide,
                 commit: &commit,
                 workspaces,
                 unaffected: 0,
@@ -304,6 +310,33 @@ fn a_decision_is_offered_only_with_the_whole_change() {
             assert_eq!(text.contains(command), is_offered, "{count}");
         }
         assert_eq!(text.contains("**This is a summary, because the change is too long.**"), !is_offered);
+    }
+}
+
+#[test]
+fn a_command_of_the_cli_is_offered_only_if_an_approver_has_it() {
+    let view = run(Kind::Applicable, Status::AwaitingApproval, "shop");
+    let change = change(3, "value");
+    let change = ProjectionView::parse(change.bytes()).unwrap();
+    let content = SectionContent::Run { view: &view, change: Some(&change) };
+    for place in ["slack", "cli"] {
+        let approvers = serde_json::json!({ "approvers": [{ "person": "bob", "places": [place] }] });
+        let approvers = serde_json::from_value(approvers).unwrap();
+        let text = comment(&[Section { approvers: Some(&approvers), ..section("shop", content) }]);
+        check(&text).unwrap();
+        let offered = ["in Slack", "plangate approve", "plangate reject"].map(|words| text.contains(words));
+        assert_eq!(offered, [place == "slack", place == "cli", place == "cli"], "{text}");
+    }
+}
+
+#[test]
+fn a_reader_without_credentials_gets_the_error_and_learns_who_can_read_the_log() {
+    let mut view = run(Kind::PlanOnly, Status::Failed, "error in main.tf line 6 (Unsupported argument)");
+    view.run.failure.as_mut().unwrap().reason = plangate_records::failure::FailureReason::PlanErrored;
+    for lacks in [true, false] {
+        let text = comment_for(&[section("shop", SectionContent::Run { view: &view, change: None })], lacks);
+        assert!(text.contains("`main.tf` line 6 (Unsupported argument)") && !text.contains("propose"), "{text}");
+        assert_eq!(text.contains("AWS credentials"), lacks, "{text}");
     }
 }
 

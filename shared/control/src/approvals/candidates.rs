@@ -28,6 +28,8 @@ use crate::table::rows;
 #[derive(Debug)]
 pub struct Candidates {
     people: BTreeSet<Person>,
+    /// Those of them with an IAM role.
+    with_role: BTreeSet<Person>,
     grants: Vec<GrantSpec>,
     groups: BTreeMap<DocumentId, GroupSpec>,
 }
@@ -53,11 +55,20 @@ impl Candidates {
         now: Timestamp,
     ) -> Result<Self, Error> {
         let principals: Vec<PrincipalSpec> = specs(store, DocumentKind::Principal).await?;
-        let mut people: BTreeSet<Person> =
-            principals.into_iter().filter(|one| !one.bot).map(|one| one.person).collect();
+        let humans = || principals.iter().filter(|one| !one.bot);
+        let mut people: BTreeSet<Person> = humans().map(|one| one.person.clone()).collect();
+        let mut with_role: BTreeSet<Person> =
+            humans().filter(|one| !one.iam.is_empty()).map(|one| one.person.clone()).collect();
         people.insert(first_administrator()?);
+        with_role.insert(first_administrator()?);
         grants.retain(|grant| !grant.has_ended(now));
-        Ok(Self { people, grants, groups })
+        Ok(Self { people, with_role, grants, groups })
+    }
+
+    /// Whether every person can use the CLI.
+    #[must_use]
+    pub fn all_have_roles(&self) -> bool {
+        self.people == self.with_role
     }
 
     /// The people with a grant for `action` in a workspace.
@@ -80,6 +91,15 @@ impl Candidates {
         let document = documents::get(store, DocumentKind::Workspace, workspace.as_str()).await?;
         Ok(self.granted(Action::Approve, workspace, namespace_of(document.as_ref())))
     }
+
+    /// The same for the workspace of a run, each with those of their groups that the run asks for.
+    ///
+    /// # Errors
+    /// The table does not answer.
+    pub async fn with_groups(&self, store: &dyn Store, run: &Run) -> Result<Vec<(Person, Vec<DocumentId>)>, Error> {
+        let people = self.of(store, &run.workspace).await?;
+        Ok(Groups::load(store, run).await?.of_each(people))
+    }
 }
 
 fn namespace_of(workspace: Option<&Document>) -> &str {
@@ -87,7 +107,7 @@ fn namespace_of(workspace: Option<&Document>) -> &str {
 }
 
 /// A corrupt document is left out, because it must not stop the runs of other people.
-async fn specs<T: DeserializeOwned>(store: &dyn Store, kind: DocumentKind) -> Result<Vec<T>, Error> {
+pub(super) async fn specs<T: DeserializeOwned>(store: &dyn Store, kind: DocumentKind) -> Result<Vec<T>, Error> {
     let items = store.list(&config_list(kind), None, false, usize::MAX).await?;
     Ok(items.iter().filter_map(|item| serde_json::from_value(view(item).ok()?.spec).ok()).collect())
 }
@@ -115,6 +135,10 @@ impl Groups {
     pub(super) fn of(&self, person: &Person) -> Vec<DocumentId> {
         self.0.iter().filter(|(_, group)| group.members.contains(person)).map(|(id, _)| id.clone()).collect()
     }
+
+    fn of_each(&self, people: BTreeSet<Person>) -> Vec<(Person, Vec<DocumentId>)> {
+        people.into_iter().map(|person| (person.clone(), self.of(&person))).collect()
+    }
 }
 
 /// The rights to approve a run, and the people with a grant for it, each with those of their groups that the run asks for.
@@ -125,12 +149,8 @@ async fn of_run<'a>(
 ) -> Result<(ApprovalRights<'a>, Vec<(Person, Vec<DocumentId>)>), Error> {
     let candidates = Candidates::load(store, now).await?;
     let document = documents::get(store, DocumentKind::Workspace, run.workspace.as_str()).await?;
-    let groups = Groups::load(store, run).await?;
-    let mut people = Vec::new();
-    for person in candidates.granted(Action::Approve, &run.workspace, namespace_of(document.as_ref())) {
-        let own_groups = groups.of(&person);
-        people.push((person, own_groups));
-    }
+    let granted = candidates.granted(Action::Approve, &run.workspace, namespace_of(document.as_ref()));
+    let people = Groups::load(store, run).await?.of_each(granted);
     let workspace: Option<WorkspaceSpec> = document.and_then(|document| serde_json::from_value(document.spec).ok());
     Ok((ApprovalRights::of(run, workspace.as_ref()), people))
 }

@@ -15,7 +15,7 @@ use crate::http::{Request, all_pages};
 use crate::status::{ShownStatus, State, Status, newest};
 
 /// The text behind a check run. GitHub reads it as Markdown, so nothing else is written there.
-const TEXT: &str = "See plangate's comment in the pull request for the change.";
+const TEXT: &str = "If the pull request affects a workspace, plangate's comment shows the change.";
 
 /// A check run as it is sent.
 #[derive(Serialize)]

@@ -92,7 +92,7 @@ impl Surveyor<'_> {
 
         // Where a review is the approval itself, a newer one by somebody who cannot approve does not renew it.
         if let Some((_, Ok(reviewed))) = &facts.reviewed {
-            let approvers = self.candidates(situation, workspace).await?;
+            let approvers = self.granted(situation, workspace).await?;
             let excluded = self.people_behind(situation, workspace, &situation.facts).await?;
             let counted = self.counted_reviews(&situation.facts).await?;
             let approving = reviewed

@@ -7,7 +7,7 @@ use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::CommitId;
 use plangate_base::time::Timestamp;
 use plangate_control::access::AccountOwner;
-use plangate_forge::{BranchUpdate, CallError, CommitNode};
+use plangate_forge::{Account, BranchUpdate, CallError, CommitNode};
 use plangate_wire::ReportedResult;
 
 /// A push report without the workspaces that the pull request does not affect.
@@ -37,6 +37,8 @@ pub(super) struct HistoryCache {
 pub(super) struct AccountCache {
     pub(super) authors: BTreeMap<u64, BTreeSet<u64>>,
     pub(super) commit_authors: BTreeMap<CommitId, Option<u64>>,
+    pub(super) pushers: BTreeMap<u64, Vec<Account>>,
+    pub(super) sole_pushers: BTreeMap<u64, Option<Account>>,
     pub(super) owners: BTreeMap<u64, Option<AccountOwner>>,
 }
 

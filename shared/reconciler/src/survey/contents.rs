@@ -22,7 +22,7 @@ use plangate_wire::ReportedResult;
 
 use super::history::{Landing, Landings};
 use super::{ReconcileError, Surveyor, applied_commit, has_no_changes, is_overtaken};
-use crate::situation::{Situation, is_open, reported_runs};
+use crate::situation::{Situation, is_open};
 
 /// What an apply of the pull request brings into a workspace.
 #[derive(Debug, Default)]
@@ -108,11 +108,7 @@ impl Surveyor<'_> {
             }
         }
 
-        // Only its maker knows that a bundle has the files of the commit.
-        if let Some((_, plan)) = reported_runs(situation.report.as_ref()).find(|(id, _)| *id == workspace)
-            && let Some(plan) = situation.runs.get(plan)
-            && let Some(maker) = self.candidates(situation, workspace).await?.take(&plan.proposer.person)
-        {
+        if let Some(maker) = self.maker_of_bundle(situation, workspace).await? {
             for merge in &mut contents.earlier {
                 merge.people.insert(maker.clone());
             }

@@ -9,53 +9,107 @@ use plangate_control::access::{AccountOwner, account_owner};
 use plangate_control::approvals::candidates::Candidates;
 use plangate_forge::{Account, CallError, PullRequestFacts};
 use plangate_records::pull_request::requirements::Stage;
+use plangate_records::run::merges::IncludedMerge;
 
 use super::history::Landing;
 use super::{ReconcileError, Surveyor, unless_refused};
-use crate::situation::Situation;
+use crate::expected_approval::ExpectedApproval;
+use crate::situation::{Situation, reported_runs};
 
 impl Surveyor<'_> {
-    /// Finds who could approve the apply in each workspace that needs a second person.
+    /// Finds who could approve the apply in each workspace that lacks the change.
     pub(super) async fn approvers(&mut self, situation: &mut Situation) -> Result<(), ReconcileError> {
-        let asking =
-            situation.workspaces.iter().filter(|(id, spec)| spec.distinct_approver && situation.is_unapplied(id));
-        for workspace in Vec::from_iter(asking.map(|(id, _)| id.clone())) {
-            let excluded = self.people_behind(situation, &workspace, &situation.facts).await?;
-            if situation.stage() == Stage::Open && self.is_free_to_merge(situation, &workspace).await? {
-                situation.survey.free_to_merge.insert(workspace.clone());
-            }
-            let candidates = self.candidates(situation, &workspace).await?;
-            let approvers: BTreeSet<Person> =
-                candidates.iter().filter(|person| !excluded.contains(&Some((*person).clone()))).cloned().collect();
-            if let Some(last) = approvers.first().filter(|_| approvers.len() == 1) {
-                situation.survey.last_approver.insert(workspace.clone(), last.clone());
+        let unapplied = Vec::from_iter(situation.workspaces.keys().filter(|id| situation.is_unapplied(id)).cloned());
+        let merging = Vec::from_iter(unapplied.iter().filter(|id| situation.awaits_merge(id)));
+        let free = Box::pin(self.free_to_merge(situation, &merging)).await?;
+        if !merging.is_empty() {
+            situation.survey.author_proposes =
+                self.may_propose_in(situation, &situation.facts.author, &merging).await?;
+        }
+        situation.survey.author = self.owner(situation.facts.author.id).await?;
+
+        for workspace in &unapplied {
+            let mut people = self.people_behind(situation, workspace, &situation.facts).await?;
+            people.extend(self.maker_of_bundle(situation, workspace).await?.map(Some));
+            let Some(mut expected) = self.expected_approval(situation, workspace, &people).await? else { continue };
+            let is_distinct = situation.workspaces.get(workspace).is_some_and(|spec| spec.distinct_approver);
+            expected.excludes_merger = is_distinct && merging.contains(&workspace) && !free.contains(workspace);
+            if let ([last], true) = (expected.approvers().as_slice(), is_distinct) {
+                situation.survey.last_approver.insert(workspace.clone(), (*last).clone());
             }
 
-            if situation.stage() == Stage::Merged && situation.needs_approver(&workspace) && !approvers.is_empty() {
-                // Older record formats need one person who is behind none of the merges.
-                let pool = if self.format.allows(Feature::CleanMerges) { &candidates } else { &approvers };
-                let mut earlier = Box::pin(self.contents(situation, &workspace)).await?.earlier.into_iter();
-                if let Some(merge) =
-                    earlier.find(|merge| pool.difference(&merge.people).count() <= usize::from(merge.unknown_person))
-                {
-                    situation.survey.lacks_approvers.insert(workspace.clone(), merge);
-                }
+            let is_due = situation.stage() == Stage::Merged && situation.needs_approver(workspace);
+            if is_due && is_distinct && expected.is_possible() {
+                let merge = Box::pin(self.merge_without_approvers(situation, workspace, &people)).await?;
+                situation.survey.lacks_approvers.extend(merge.map(|merge| (workspace.clone(), merge)));
             }
-            situation.survey.approvers.insert(workspace, approvers);
+            situation.survey.approvals.insert(workspace.clone(), expected);
         }
         Ok(())
     }
 
-    pub(super) async fn candidates(
+    async fn expected_approval(
+        &mut self,
+        situation: &Situation,
+        workspace: &WorkspaceId,
+        people: &BTreeSet<Option<Person>>,
+    ) -> Result<Option<ExpectedApproval>, Error> {
+        let Some((run, spec)) = situation.newest_run(workspace).zip(situation.workspaces.get(workspace)) else {
+            return Ok(None);
+        };
+        let store = self.store;
+        let candidates = self.candidates(situation).await?.with_groups(store, run).await?;
+        Ok(Some(ExpectedApproval::new(run, spec, people, candidates)))
+    }
+
+    /// An earlier merge or push in the apply that too few people can approve. `own` are the people behind the pull request itself.
+    async fn merge_without_approvers(
+        &mut self,
+        situation: &Situation,
+        workspace: &WorkspaceId,
+        own: &BTreeSet<Option<Person>>,
+    ) -> Result<Option<IncludedMerge>, ReconcileError> {
+        for merge in Box::pin(self.contents(situation, workspace)).await?.earlier {
+            let mut people = BTreeSet::from_iter(merge.people.iter().cloned().map(Some));
+            people.extend(merge.unknown_person.then_some(None));
+            // Older record formats need people who are behind none of the merges.
+            if !self.format.allows(Feature::CleanMerges) {
+                people.extend(own.iter().cloned());
+            }
+            if self.expected_approval(situation, workspace, &people).await?.is_some_and(|one| !one.is_possible()) {
+                return Ok(Some(merge));
+            }
+        }
+        Ok(None)
+    }
+
+    /// The approver who has planned the commit instead of the pipeline. Only its maker knows that a bundle has the files of the commit.
+    pub(super) async fn maker_of_bundle(
+        &mut self,
+        situation: &Situation,
+        workspace: &WorkspaceId,
+    ) -> Result<Option<Person>, Error> {
+        let reported = reported_runs(situation.report.as_ref()).find(|(id, _)| *id == workspace);
+        let Some(plan) = reported.and_then(|(_, plan)| situation.runs.get(plan)) else { return Ok(None) };
+        Ok(self.granted(situation, workspace).await?.take(&plan.proposer.person))
+    }
+
+    /// The people with the `approve` permission in a workspace.
+    pub(super) async fn granted(
         &mut self,
         situation: &Situation,
         workspace: &WorkspaceId,
     ) -> Result<BTreeSet<Person>, Error> {
+        let store = self.store;
+        self.candidates(situation).await?.of(store, workspace).await
+    }
+
+    pub(crate) async fn candidates(&mut self, situation: &Situation) -> Result<&Candidates, Error> {
         let known = match self.candidates.take() {
             Some(known) => known,
             None => Candidates::load(self.store, situation.now).await?,
         };
-        self.candidates.insert(known).of(self.store, workspace).await
+        Ok(self.candidates.insert(known))
     }
 
     /// Those who may not approve a pull request in a workspace: its authors, and its merger unless that has only merged.

@@ -1,6 +1,8 @@
 //! What the reviewers of a pull request were shown, and whether their reviews can stand for an approval (`reviewer.reviewed_plans`).
 
-use plangate_base::ids::{RunId, WorkspaceId};
+use std::collections::BTreeSet;
+
+use plangate_base::ids::{Person, RunId, WorkspaceId};
 use plangate_base::types::Kind;
 use plangate_control::access::is_pipeline;
 use plangate_control::approvals::reviewed_plans::{Evidence, difference};
@@ -12,11 +14,13 @@ use plangate_control::workspaces::pauses::WorkspacePause;
 use plangate_control::workspaces::stops::Stops;
 use plangate_forge::LastEdit;
 use plangate_projection::ProjectionView;
+use plangate_records::pull_request::command::listed;
 use plangate_records::pull_request::requirements::Stage;
 use plangate_records::review::reviewed_plan::{Doubt, PullRequestReview, ReviewedPlan};
 use plangate_records::run::Run;
 
 use super::{ReconcileError, Surveyor, unless_refused};
+use crate::expected_approval::ExpectedApproval;
 use crate::requirements::is_approved;
 use crate::situation::Situation;
 
@@ -122,20 +126,37 @@ impl Surveyor<'_> {
             situation.workspaces.iter().filter(|(id, spec)| spec.accepts_reviewed_plans() && is_concerned(id));
         for workspace in Vec::from_iter(workspaces.map(|(id, _)| id.clone())) {
             let Some(plan) = situation.newest_run(&workspace) else { continue };
+            let Some(expected) = situation.survey.approvals.get(&workspace) else { continue };
+            let is_bot = situation.survey.author.as_ref().is_some_and(|author| author.is_bot);
+            let of_bot = if is_bot { " A merge by a bot always needs one." } else { "" };
+            let of_merger = if expected.excludes_merger { " someone else merges it," } else { "" };
+            let after_review = format!(
+                "No second approval is expected if an approver reviews this plan,{of_merger} and no other change reaches the workspace first.{of_bot}"
+            );
             let text = match self.needs_person(situation, plan).await? {
                 Some(why) => format!("Expect a second approval after the merge, because {why}."),
                 None if plan.verdicts.as_ref().is_some_and(|verdicts| verdicts.unchecked_total == 0) => {
-                    "No second approval is expected, because the plan is routine.".to_owned()
+                    format!("No second approval is expected, because the plan is routine.{of_bot}")
                 }
-                None => match self.expected_doubt(situation, plan).await? {
-                    None => "No second approval is expected, because an approver has reviewed this plan. That holds while no other change reaches the workspace.".to_owned(),
-                    Some(Doubt::NotShown) if shown_plan(situation, &workspace).is_ok_and(|(_, one)| !one.is_cut) => ONE_APPROVAL.to_owned(),
-                    Some(Doubt::NotReviewed) => ONE_APPROVAL.to_owned(),
-                    Some(doubt @ (Doubt::ReviewedEarlier | Doubt::NotAnApprover)) => {
-                        format!("Expect a second approval after the merge, unless an approver reviews now.{}", doubt.meaning())
+                None => match self.expected_reviewers(situation, plan, expected).await? {
+                    Ok(reviewers) => with_reviews(expected, &reviewers) + of_bot,
+                    Err(Doubt::NotShown) if shown_plan(situation, &workspace).is_ok_and(|(_, one)| !one.is_cut) => {
+                        after_review
                     }
-                    Some(doubt @ (Doubt::Redacted | Doubt::NotShown)) => format!("Expect a second approval after the merge.{}", doubt.meaning()),
-                    Some(doubt) => format!("Expect a second approval after the merge, unless a new commit is pushed.{}", doubt.meaning()),
+                    Err(Doubt::NotReviewed) => after_review,
+                    Err(doubt @ (Doubt::ReviewedEarlier | Doubt::NotAnApprover)) => {
+                        format!(
+                            "Expect a second approval after the merge, unless an approver reviews now.{}",
+                            doubt.meaning()
+                        )
+                    }
+                    Err(doubt @ (Doubt::Redacted | Doubt::NotShown)) => {
+                        format!("Expect a second approval after the merge.{}", doubt.meaning())
+                    }
+                    Err(doubt) => format!(
+                        "Expect a second approval after the merge, unless a new commit is pushed.{}",
+                        doubt.meaning()
+                    ),
                 },
             };
             situation.survey.second_approval.insert(workspace, text);
@@ -172,34 +193,45 @@ impl Surveyor<'_> {
         })
     }
 
-    async fn expected_doubt(&mut self, situation: &Situation, plan: &Run) -> Result<Option<Doubt>, ReconcileError> {
+    /// The reviewers whose reviews would approve the run.
+    async fn expected_reviewers(
+        &mut self,
+        situation: &Situation,
+        plan: &Run,
+        expected: &ExpectedApproval,
+    ) -> Result<Result<BTreeSet<Person>, Doubt>, ReconcileError> {
         if let Err(doubt) = shown_plan(situation, &plan.workspace) {
-            return Ok(Some(doubt));
+            return Ok(Err(doubt));
         }
         if let Some(stored) = plan.projection.as_ref().map(|one| &one.object).filter(|one| one.bytes <= MAX_PLAN_BYTES)
             && let Ok(Some(object)) = self.objects.get(&stored.key, stored.version_id.as_deref(), MAX_PLAN_BYTES).await
             && ProjectionView::parse(&object.bytes).is_ok_and(|view| view.hides_changes())
         {
-            return Ok(Some(Doubt::Redacted));
+            return Ok(Err(Doubt::Redacted));
         }
         let last = situation.survey.histories.get(&plan.workspace).and_then(ApplyHistory::latest);
         if self.run(last).await?.is_some_and(|last| last.ended_at > Some(plan.proposed_at)) {
-            return Ok(Some(Doubt::OtherState));
+            return Ok(Err(Doubt::OtherState));
         }
-        let reviews = match self.reviewed_plan(situation, &plan.workspace).await? {
-            Ok(reviewed) => reviewed.reviews,
-            Err(doubt) => return Ok(Some(doubt)),
-        };
-        let approvers = match situation.survey.approvers.get(&plan.workspace) {
-            Some(approvers) => approvers.clone(),
-            None => self.candidates(situation, &plan.workspace).await?,
-        };
-        Ok(reviews.iter().all(|review| !approvers.contains(&review.person)).then_some(Doubt::NotAnApprover))
+
+        Ok(self.reviewed_plan(situation, &plan.workspace).await?.and_then(|reviewed| {
+            let reviewers = BTreeSet::from_iter(reviewed.reviews.into_iter().map(|review| review.person));
+            expected.suffice(|person| reviewers.contains(person)).then_some(reviewers).ok_or(Doubt::NotAnApprover)
+        }))
     }
 }
 
-const ONE_APPROVAL: &str =
-    "No second approval is expected if an approver reviews this plan, and no other change reaches the workspace first.";
+/// The forecast for a plan whose `reviewers` suffice, unless merging voids a review.
+fn with_reviews(expected: &ExpectedApproval, reviewers: &BTreeSet<Person>) -> String {
+    let needed = expected.must_not_merge(|person| reviewers.contains(person));
+    let start = match Vec::from_iter(needed.into_iter().map(Person::as_str)).as_slice() {
+        [] => "No second approval is expected".to_owned(),
+        names => format!("Expect a second approval if {} merges. Otherwise none is expected", listed(names)),
+    };
+    format!(
+        "{start}, because an approver has reviewed this plan. That holds while no other change reaches the workspace."
+    )
+}
 
 /// The first plan of the pull request's last commit, if reviews of it can count.
 fn shown_plan<'a>(situation: &'a Situation, workspace: &WorkspaceId) -> Result<(&'a RunId, &'a ShownPlan), Doubt> {

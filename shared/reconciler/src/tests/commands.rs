@@ -131,11 +131,11 @@ async fn people_decide_in_comments_only_where_the_workspace_and_the_installation
     world.reconcile().await.unwrap();
     world.all_become(Kind::Applicable, Status::AwaitingApproval).await;
     let digest = world.applies()[0].projection.as_ref().unwrap().object.digest;
-    world.has_decisions = false;
+    world.decisions.pull_requests = false;
     world.forge.says(BOB, &format!("/plangate approve production {digest}"), world.now());
     world.reconcile().await.unwrap();
     assert!(world.answer().await.1.contains("does not allow approving or rejecting in pull requests"));
-    world.has_decisions = true;
+    world.decisions.pull_requests = true;
     let other = plangate_base::digest::Digest::of(b"another");
     world.forge.says(BOB, &format!("/plangate approve production {other}"), world.now());
     world.reconcile().await.unwrap();

@@ -19,6 +19,7 @@ use serde_json::{Value, json};
 use super::fake_forge::{FakeForge, commit};
 use super::fuse::Fuse;
 use super::world::{ANA, World, id, spec, workspace};
+use crate::approval_places::ApprovalPlaces;
 use crate::commands::{CommandInterpreter, CommandMessage, CommandResponse};
 use crate::requirements::ReviewState;
 use crate::situation::{Situation, is_open};
@@ -73,8 +74,15 @@ fn respond(
     situation.survey.reviews = readiness
         .cloned()
         .map(|read| read.map(|readiness| ReviewState { readiness, merge_checks: None, commits: [].into() }));
-    CommandInterpreter { situation: &situation, host, caller, format: RecordFormat::NEWEST, has_decisions: false }
-        .respond(&message)
+    CommandInterpreter {
+        situation: &situation,
+        host,
+        caller,
+        format: RecordFormat::NEWEST,
+        has_decisions: false,
+        places: &ApprovalPlaces::default(),
+    }
+    .respond(&message)
 }
 
 async fn ana() -> Caller {

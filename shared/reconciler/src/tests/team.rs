@@ -1,6 +1,8 @@
 //! A team with several pull requests in one workspace, over the real steps of runs. Each change adds a resource that is named after its author.
 
+mod approval_places;
 mod auto_approval;
+mod bot_updates;
 mod cases;
 mod checks;
 mod dead_ends;
@@ -15,6 +17,7 @@ mod kept_history;
 mod late_findings;
 mod limits;
 mod machines;
+mod merge_effects;
 mod mergers;
 mod next_steps;
 mod one_plan;

@@ -16,7 +16,7 @@ use plangate_records::config::DocumentKind;
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{ProposeRequest, PullRequestReport, ReportedResult, ReportedWorkspace};
+use plangate_wire::{DecisionSettings, ProposeRequest, PullRequestReport, ReportedResult, ReportedWorkspace};
 use serde_json::{Value, json};
 
 use super::fake_forge::FakeForge;
@@ -38,7 +38,7 @@ pub(super) const STRANGER: u64 = 9;
 pub(super) struct World {
     pub(super) fixture: Fixture<FusedStore>,
     pub(super) forge: FakeForge,
-    pub(super) has_decisions: bool,
+    pub(super) decisions: DecisionSettings<'static>,
     pub(super) condenses: bool,
     processes: Cell<u32>,
     proposals: Cell<u32>,
@@ -85,7 +85,7 @@ impl World {
         let world = Self {
             forge: FakeForge::new(fixture.store.fuse.clone()),
             fixture,
-            has_decisions: true,
+            decisions: DecisionSettings { pull_requests: true, ..DecisionSettings::default() },
             condenses: false,
             processes: Cell::new(0),
             proposals: Cell::new(0),
@@ -229,7 +229,7 @@ impl World {
             pages: None,
             console: ConsoleUrls::new("https://console.example"),
             format: self.format,
-            has_decisions: self.has_decisions,
+            decisions: self.decisions,
             condenses: self.condenses,
             by: &by,
             pauses: &[],

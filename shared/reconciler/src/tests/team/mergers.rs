@@ -28,7 +28,7 @@ impl Team {
     }
 
     /// Bob reviews and merges. Returns whether he is then free to approve.
-    async fn bob_merges(&mut self, number: u64) -> bool {
+    pub(super) async fn bob_merges(&mut self, number: u64) -> bool {
         self.reviews(number, BOB).await;
         self.merges(&[number], BOB, Method::Squash).await;
         self.is_bob_free().await

@@ -76,6 +76,8 @@ pub(super) struct Pull {
     pub(super) target_changes: Vec<TargetChange>,
     /// The commits that were pushed to its branch, oldest first.
     pub(super) pushed: Vec<CommitId>,
+    /// Who has pushed them, unless the author has.
+    pub(super) pushers: BTreeMap<CommitId, u64>,
 }
 
 #[derive(Default)]
@@ -120,6 +122,8 @@ pub(super) struct Repository {
     pub(super) without_access: BTreeSet<u64>,
     /// Whether merges look like pushes, as on GitLab.
     pub(super) hides_merges: bool,
+    /// The branches and commits that have `plangate.yaml`.
+    pub(super) with_settings: BTreeSet<String>,
     /// The time of the reconciliation in progress.
     pub(super) now: Option<Timestamp>,
 }
@@ -212,6 +216,7 @@ impl Repository {
                 inherited: Resources::new(),
                 target_changes: Vec::new(),
                 pushed: Vec::new(),
+                pushers: BTreeMap::new(),
             },
         );
         number
@@ -222,6 +227,7 @@ impl Repository {
         let (new, parents) = ((by, self.commits.len()), [self.pulls[&number].facts.head.clone(), self.tip()]);
         let commit = self.commit(&parents, [new].into());
         self.pull(number).pushed.push(commit.clone());
+        self.pull(number).pushers.insert(commit.clone(), by);
         self.pull(number).facts.head = commit;
         self.pull(number).own.insert(new);
     }
@@ -287,8 +293,11 @@ impl Repository {
 
     /// Whether the status for all workspaces has passed.
     pub(super) fn passes(&self, number: u64) -> bool {
-        let key = (self.pulls[&number].facts.head.clone(), "plangate".to_owned());
-        self.statuses[&key].state == plangate_records::run::wording::State::Passed
+        self.overall(number).state == plangate_records::run::wording::State::Passed
+    }
+
+    pub(super) fn overall(&self, number: u64) -> &ShownStatus {
+        &self.statuses[&(self.pulls[&number].facts.head.clone(), "plangate".to_owned())]
     }
 
     /// The line of the workspace's status.
@@ -403,7 +412,7 @@ impl Forge for Host {
         let updates = pull.pushed.iter().enumerate().rev().map(|(index, after)| BranchUpdate {
             before: pull.pushed[..index].last().cloned(),
             after: after.clone(),
-            by: pull.facts.author.clone(),
+            by: pull.pushers.get(after).map_or_else(|| pull.facts.author.clone(), |by| account(*by)),
             is_push: true,
             at: Some(Timestamp::EPOCH),
         });
@@ -451,8 +460,8 @@ impl Forge for Host {
         Ok(Vec::new())
     }
 
-    async fn file(&self, _: &str, _: &str) -> Result<Option<Vec<u8>>, CallError> {
-        Ok(None)
+    async fn file(&self, path: &str, at: &str) -> Result<Option<Vec<u8>>, CallError> {
+        Ok((path == "plangate.yaml" && self.request().with_settings.contains(at)).then(Vec::new))
     }
 
     async fn comments(&self, number: u64, since: Timestamp) -> Result<Vec<Comment>, CallError> {

@@ -65,7 +65,7 @@ async fn a_reviewed_plan_is_auto_approved_and_the_audit_log_names_it_with_its_re
         let plan = team.world.runs().pop().unwrap();
         team.reviews(number, BOB).await;
         team.reruns_job(number).await;
-        shows(&team, number, "No second approval is expected, because");
+        shows(&team, number, "Expect a second approval if `bob` merges. Otherwise none is expected");
         team.merges(&[number], ANA, method).await;
 
         let run = team.last_production_run();
@@ -153,7 +153,7 @@ async fn a_redacted_change_needs_a_person() {
         let mut team = team().await;
         team.service_change = Some(update("old-password-1", "new-password-2", is_secret));
         let number = team.reviewed_pull_request(ANA).await;
-        shows(&team, number, if is_secret { "Expect a second" } else { "No second" });
+        shows(&team, number, if is_secret { "Expect a second approval after" } else { "none is expected" });
         assert_eq!(team.doubt_after_merge(number).await, expected);
     }
 }

@@ -1,0 +1,85 @@
+//! Who can approve the apply of a pull request, before it is proposed. It only computes.
+//!
+//! It has no rule of its own: it builds the run that would be proposed, and asks [`ApprovalRights`], which later decides.
+
+use std::collections::BTreeSet;
+
+use plangate_base::ids::{DocumentId, Person};
+use plangate_base::types::Kind;
+use plangate_records::config::workspace::WorkspaceSpec;
+use plangate_records::run::approval_rights::{ApprovalRights, Approver};
+use plangate_records::run::approvers::{add_people, in_words};
+use plangate_records::run::{Proposer, Run};
+
+/// The approval that an apply is going to need.
+#[derive(Debug, Clone)]
+pub(crate) struct ExpectedApproval {
+    run: Run,
+    spec: WorkspaceSpec,
+    /// The people with a grant, each with their groups.
+    candidates: Vec<(Person, Vec<DocumentId>)>,
+    /// Whether the merge is yet to come, and keeps its merger from approving.
+    pub(crate) excludes_merger: bool,
+}
+
+impl ExpectedApproval {
+    /// For an apply that plans like `newest`. `None` among the `people` behind it is an account without a principal.
+    pub(crate) fn new(
+        newest: &Run,
+        spec: &WorkspaceSpec,
+        people: &BTreeSet<Option<Person>>,
+        candidates: Vec<(Person, Vec<DocumentId>)>,
+    ) -> Self {
+        let changed_by = people.iter().flatten().cloned().collect();
+        let proposer = Proposer { changed_by, unknown_person: people.contains(&None), ..Proposer::drift() };
+        let mut run = Run { proposer, pinned: None, provenance: None, ..newest.clone() };
+
+        // What an earlier apply needed can have had a cause that is gone.
+        let mut required = if newest.kind == Kind::PlanOnly { newest.required_approvals.clone() } else { Vec::new() };
+        add_people(&mut required, &run);
+        run.required_approvals = required;
+        Self { run, spec: spec.clone(), candidates, excludes_merger: false }
+    }
+
+    fn rights(&self) -> ApprovalRights<'_> {
+        ApprovalRights::of(&self.run, Some(&self.spec))
+    }
+
+    /// The people who are allowed to approve.
+    pub(crate) fn approvers(&self) -> Vec<&Person> {
+        let people = self.candidates.iter().map(|(person, _)| person);
+        people.filter(|person| self.rights().allow(Approver::human(person))).collect()
+    }
+
+    /// Whether the run would be approved if all people agreed for whom `agrees` holds.
+    pub(crate) fn suffice(&self, agrees: impl Fn(&Person) -> bool) -> bool {
+        self.rights().are_enough(&Vec::from_iter(self.candidates.iter().filter(|(person, _)| agrees(person)).cloned()))
+    }
+
+    /// Those of them who would no longer suffice after a merge by themselves.
+    pub(crate) fn must_not_merge(&self, agrees: impl Fn(&Person) -> bool) -> Vec<&Person> {
+        let is_needed =
+            |merger: &&Person| agrees(merger) && !self.suffice(|person| person != *merger && agrees(person));
+        self.approvers().into_iter().filter(|_| self.excludes_merger).filter(is_needed).collect()
+    }
+
+    /// Whether enough people can approve, after a merge by a known author or by one of the approvers.
+    pub(crate) fn is_possible(&self) -> bool {
+        let has_known_author = !self.run.proposer.changed_by.is_empty();
+        self.suffice(|_| true) && (has_known_author || self.must_not_merge(|_| true).len() < self.approvers().len())
+    }
+
+    pub(crate) const fn has_unknown_person(&self) -> bool {
+        self.run.proposer.has_unknown_author()
+    }
+
+    /// Whether no auto-approval can stand in for the people.
+    pub(crate) fn needs_people(&self) -> bool {
+        !self.run.required_approvals.is_empty() || self.run.kind == Kind::PlanOnly && self.run.findings_total() > 0
+    }
+
+    /// Who has to approve, in words, if that is more than any one person.
+    pub(crate) fn required_in_words(&self) -> Option<String> {
+        Some(in_words(&self.rights().missing(std::iter::empty()))).filter(|words| !words.is_empty())
+    }
+}
