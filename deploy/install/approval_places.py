@@ -38,7 +38,9 @@ class Access:
     def read(cls, account: Account, administrator: Administrator, stack: dict[str, str], workspaces: list[Document]) -> "Access":
         """Reads them from the installation."""
         own_role_can_call = functools.cache(lambda role: roles.can_call(account, role, stack["ApiId"]))
-        principals, groups, grants = (administrator.ask(kind, "list")["documents"] for kind in ("principal", "group", "grant"))
+        principals, grants = (administrator.ask(kind, "list")["documents"] for kind in ("principal", "grant"))
+        # The first releases have no groups.
+        groups = administrator.ask("group", "list")["documents"] if any(each["spec"].get("group") for each in grants) else []
         return cls(stack, principals, groups, grants, lambda iam: iam["account"] != account.number or own_role_can_call(iam["role"]),
                    _signers(account, [each["id"] for each in workspaces]))
 

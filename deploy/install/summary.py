@@ -151,9 +151,7 @@ class Summary:
                        ("plangate repo retire",))
 
     def _first_use(self) -> Iterator[ToDo]:
-        """How a new installation gets to its first apply."""
-        if not self.is_new:
-            return
+        """How the installation gets to its first apply."""
         beside = [each for each in self.workspaces if each.spec.get("beside")]
         connected = [each for name in self.one.settings.repositories for each in repositories.workspaces_of(name, self.workspaces)]
         if beside and self.here:
@@ -163,6 +161,9 @@ class Summary:
                 arguments += ["--apply-policy", suggested if self.one.settings.trial else "POLICY-ARN"]
             yield ToDo("end-side-by-side", f"Later, when plangate is to apply, end side-by-side mode ({MIGRATING}#migrate-your-states)",
                        (self._command("plangate repo init", *arguments), self._command()))
+        if not self.is_new:
+            return
+
         if any(each not in beside and not self.migrations.get(each.name) for each in connected):
             yield ToDo("migrate-states", f"If the infrastructure already exists, migrate its states before you approve a run ({MIGRATING}#migrate-your-states)")
 
@@ -187,7 +188,7 @@ def report(summary: Summary, notes: list[str], warnings: list[str]) -> dict[str,
     """Prints the summary. Returns it for `--json`."""
     one, survey = summary.one, summary.survey()
     items, notes = summary.to_do(survey), [*notes, *summary.notes(survey)]
-    version, waiting = one.release.manifest["version"], list(dict.fromkeys(one.waiting))
+    version, waiting = one.release.manifest["version"], list(dict.fromkeys(one.waiting or one.held_changes))
 
     lines = ["", f"plangate {version} is installed." + (f" Not complete yet: {', '.join(waiting)}." if waiting else "")]
     if url := summary.stack.get("ConsoleUrl"):

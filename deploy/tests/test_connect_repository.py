@@ -65,6 +65,10 @@ def comment_with(forge, pull, text):
     return forge.server.wait(lambda: next((each.body for each in forge.own_comments(pull) if text in each.body), None), "the plan's comment")
 
 
+def last_proposer(clone, workspace):
+    return json.dumps(clone.plangate(f"runs --workspace {workspace}")["runs"][0]["proposer"])
+
+
 def grants_of_jobs(clone):
     return sorted((each["spec"]["actions"], each["spec"]["workspaces"]) for each in clone.plangate("grant list")["documents"] if each["id"].startswith("ci-"))
 
@@ -123,7 +127,7 @@ def test_five_commands_lead_to_a_plan_comment_on_github(clone, tmp_path):
         assert run_on_github(clone, pull, f"{repository.subject}:pull_request", tmp_path / "pretender").returncode
         done = run_on_github(clone, pull, f"{repository.subject}:ref:refs/heads/main", tmp_path / "merge")
         assert done.returncode == 0, done.stdout + done.stderr
-        comment_with(github, pull, "ci-infrastructure-main-")
+        assert "ci-infrastructure-main-" in last_proposer(clone, "app")
 
         everything = screen + written_by_the_installer(clone)
         assert github.secret not in everything and github.private_key.splitlines()[3] not in everything
@@ -186,6 +190,8 @@ def test_gitlab_and_single_sign_on_are_connected_across_an_interruption(clone, t
         assert "plangate people link CODE bob\n" in screen
 
         clone.types(" && ".join(re.findall(r"^ +(git .+)$", screen, re.M)))
+        assert clone.types("git branch --show-current").strip() != "main", "it is protected"
+        clone.types("git push -q origin HEAD:main")  # stands for the merge
         request = gitlab.open(project, "bob", "larger", {"app/size.tf": RESOURCE % "large"})
 
         def run(path, folder, branch="larger"):
@@ -205,4 +211,4 @@ def test_gitlab_and_single_sign_on_are_connected_across_an_interruption(clone, t
         assert run("acme/infrastructure", "pretender", "main-2").returncode
         done = run("acme/infrastructure", "merge", "main")
         assert done.returncode == 0, done.stdout + done.stderr
-        comment_with(gitlab, request, "ci-infrastructure-main-")
+        assert "ci-infrastructure-main-" in last_proposer(clone, "app")

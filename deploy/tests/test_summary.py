@@ -101,6 +101,10 @@ def test_a_finished_installation_has_nothing_left(ending, capsys):
     assert capsys.readouterr().out.endswith("Who can approve:\n  alice: with the CLI\n  bob: in Slack\n")
 
 
+def test_a_change_that_waits_for_a_second_administrator_is_not_complete(ending):
+    assert not ending([workspace()], is_new=False, held_changes=["chg-1"])["complete"]
+
+
 def test_postponed_slack_leaves_one_approver_and_says_so(ending, capsys):
     result = ending([workspace(slack=None)], {"SlackReviewLinks": "ENABLED"}, {}, is_new=False, waiting=["Slack"], path="my gate.json")
     assert (result["complete"], result["two_can_approve"], result["workspaces_without_two_approvers"]) == (False, False, ["shop"])

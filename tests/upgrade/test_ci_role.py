@@ -13,7 +13,7 @@ from deploy.release import Release
 from forms import click_through
 from local.github import GitHub
 from local.stack import Stack
-from test_connect_repository import AGREES, RESOURCE, check_out, comment_with, grants_of_jobs, run_on_github
+from test_connect_repository import AGREES, RESOURCE, check_out, comment_with, grants_of_jobs, last_proposer, run_on_github
 from tests.upgrade import history
 from tests.upgrade.installation import Installation, source
 
@@ -58,4 +58,4 @@ def test_the_role_is_split_with_the_record_format_and_without_a_commit(tmp_path)
         github.merge(pull, "bob")
         done = run_on_github(clone, pull, f"{repository.subject}:ref:refs/heads/main", tmp_path / "merge")
         assert done.returncode == 0, done.stdout + done.stderr
-        comment_with(github, pull, "ci-shop-main-")
+        assert "ci-shop-main-" in last_proposer(clone, "shop")
