@@ -17,10 +17,12 @@ use plangate_records::audit::{Chain, SealedEvent};
 use plangate_records::run::Run;
 
 use crate::ports::objects::{Object, ObjectError, Objects, PutOutcome};
-use crate::ports::store::{Item, Key, OpenPage, Store, StoreError, StoredEvent, Write};
+use crate::ports::store::{Item, Key, MOST_KEYS, OpenPage, Store, StoreError, StoredEvent, Write};
 use crate::ports::tasks::{AwaitedTask, TaskState, Tasks};
 use crate::ports::workflow::{Execution, Workflow, WorkflowError};
 use crate::table::keys::OPEN_RUNS;
+
+const MAX_ITEM_BYTES: usize = 400 * 1024;
 
 fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
@@ -80,18 +82,42 @@ impl Items {
     }
 }
 
+/// DynamoDB counts the names and the values of all attributes. A number takes at most 21 bytes.
+fn item_bytes(item: &Item) -> usize {
+    let place = |prefix: &str, (pk, sk): &(String, String)| 2 * (prefix.len() + "pk".len()) + pk.len() + sk.len();
+    let attributes: usize = item.attributes.iter().map(|(name, value)| name.len() + value.len()).sum();
+    let key = place("", &(item.key.pk.clone(), item.key.sk.clone()));
+    let lists = item.lists.as_ref().map_or(0, |lists| place("lists_", lists));
+    let open = item.open.as_ref().map_or(0, |open| place("open_", open));
+    let numbers = "version".len() + 21 + item.ttl.map_or(0, |_| "ttl".len() + 21);
+    key + "body".len() + item.body.len() + attributes + lists + open + numbers
+}
+
+/// Checks that DynamoDB accepts the keys of a `BatchGetItem`.
+fn check_batch(keys: &[Key]) -> Result<(), StoreError> {
+    let distinct = BTreeSet::from_iter(keys).len();
+    if distinct == keys.len() && (1..=MOST_KEYS).contains(&distinct) {
+        return Ok(());
+    }
+    // Callers answer `Corrupt` by reading each item alone, which would hide the mistake.
+    Err(StoreError::Unavailable(format!("batch refused by DynamoDB: it has {} keys, {distinct} distinct", keys.len())))
+}
+
 /// Checks that DynamoDB accepts a transaction, whatever is in the table.
 fn check_transaction(writes: &[Write]) -> Result<(), StoreError> {
     let refuse = |problem: String| Err(StoreError::Corrupt(format!("transaction refused by DynamoDB: {problem}")));
     let (mut keys, mut bytes) = (BTreeSet::new(), 0);
     for write in writes {
         let (key, size) = match write {
-            Write::Put(item) => (item.key.clone(), item.body.len()),
+            Write::Put(item) => (item.key.clone(), item_bytes(item)),
             Write::Delete(key, _) | Write::Check(key, _) => (key.clone(), 0),
             Write::Event(event) => {
                 (Key::new(format!("event of {}", event.chain), event.seq.to_string()), event.bytes.len())
             }
         };
+        if size > MAX_ITEM_BYTES {
+            return refuse(format!("{key:?} has {size} bytes"));
+        }
         bytes += size;
         if let Some(twice) = keys.replace(key) {
             return refuse(format!("it has {twice:?} twice"));
@@ -147,6 +173,7 @@ impl Store for MemoryStore {
     }
 
     async fn get_all(&self, keys: &[Key]) -> Result<Vec<Option<Item>>, StoreError> {
+        check_batch(keys)?;
         let mut found = Vec::with_capacity(keys.len());
         for key in keys {
             found.push(self.get(key).await?);
@@ -343,5 +370,32 @@ impl Tasks for MemoryTasks {
 
     async fn awaited(&self, run: &RunId, phase: Phase) -> Result<Option<AwaitedTask>, WorkflowError> {
         Ok(locked(&self.awaited).get(&(run.clone(), phase.as_str())).cloned())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn an_item_is_refused_once_its_body_and_attributes_exceed_400_kb() {
+        let store = MemoryStore::default();
+        let fitting = Item::new(Key::new("a", "b"), "x".repeat(MAX_ITEM_BYTES - 100));
+        let attributes = BTreeMap::from([("note".to_owned(), "x".repeat(100))]);
+
+        assert!(store.transact(vec![Write::Put(Item { attributes, ..fitting.clone() })]).await.is_err());
+        assert_eq!(store.items(), []);
+        assert_eq!(store.transact(vec![Write::Put(fitting)]).await, Ok(()));
+    }
+
+    #[tokio::test]
+    async fn a_batch_needs_1_to_100_distinct_keys() {
+        let store = MemoryStore::default();
+        let keys = Vec::from_iter((0..=MOST_KEYS).map(|number| Key::new("a", number.to_string())));
+
+        for refused in [&[][..], &[keys[0].clone(), keys[0].clone()], &keys] {
+            assert!(store.get_all(refused).await.is_err(), "{refused:?}");
+        }
+        assert_eq!(store.get_all(&keys[1..]).await, Ok(vec![None; MOST_KEYS]));
     }
 }

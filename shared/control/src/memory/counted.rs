@@ -128,7 +128,7 @@ impl<S: Store> Store for Counted<'_, S> {
         }
         let (keys, next) = self.inner.open(page).await?;
         // The pages in memory are small. They count as one request until they have a megabyte.
-        let items = self.inner.get_all(&keys).await?;
+        let items = if keys.is_empty() { Vec::new() } else { self.inner.get_all(&keys).await? };
         let bytes = items.iter().flatten().map(size).sum::<u64>();
         let before = self.meter.page.fetch_add(bytes, Ordering::Relaxed);
         self.meter.add((before + bytes) / PAGE - before / PAGE, bytes);
