@@ -11,8 +11,12 @@ use serde_json::json;
 use serde_json::value::RawValue;
 
 use crate::judge::JudgedPlan;
+use crate::names;
 
 const ID_DIGITS: usize = 12;
+
+/// Leads from the ids of release 0.6, which depend on how the path of the plan was typed, to the present ones.
+pub(crate) type FormerIds = BTreeMap<String, String>;
 
 /// A value of `--accept`.
 #[derive(Debug, Clone)]
@@ -50,11 +54,13 @@ struct RedactedResource {
 
 /// An id changes with anything that the review shows of the finding's resources, and with nothing else: it has no wording, and no secret.
 /// A finding without a resource depends on the whole plan. `review_name` tells apart the reviews of a pipeline whose plans have equal names.
-pub(crate) fn identify(summary: &mut PlanSummary<'_>, plan: &JudgedPlan, review_name: &str) {
+pub(crate) fn identify(summary: &mut PlanSummary<'_>, plan: &JudgedPlan, review_name: &str) -> FormerIds {
     let JudgedPlan { projection, checks, .. } = plan;
+    let mut former = FormerIds::new();
     if summary.findings().next().is_none() {
-        return;
+        return former;
     }
+    let path = names::in_repository(&plan.path, plan.number);
 
     let RedactedPlan { resources, drift } = serde_json::from_slice(projection).unwrap_or_default();
     let mut changes = BTreeMap::<String, Vec<Digest>>::new();
@@ -76,16 +82,22 @@ pub(crate) fn identify(summary: &mut PlanSummary<'_>, plan: &JudgedPlan, review_
         let rule = finding.custom_rule.iter().filter(|rule| subjects.is_empty() && *rule != UNNAMED_RULE);
         let reasons = BTreeSet::from_iter(finding.reasons.iter().chain(rule));
         let messages = Vec::from_iter(subjects.iter().filter_map(|(address, _)| Some(&checks.get(*address)?.messages)));
-        let name = plan.trim_start_matches("./");
-        let identity = json!([review_name, name, finding.severity, reasons, subjects, digests, messages]).to_string();
-        let id = Digest::of(identity.as_bytes()).hex().chars().take(ID_DIGITS).collect();
+        let id_for = |name: &str| -> String {
+            let identity = json!([review_name, name, finding.severity, reasons, subjects, digests, messages]);
+            Digest::of(identity.to_string().as_bytes()).hex().chars().take(ID_DIGITS).collect()
+        };
+        let by_name = id_for(plan.trim_start_matches("./"));
+        let id = path.as_deref().map_or_else(|| by_name.clone(), id_for);
+        former.insert(by_name, id.clone());
         finding.ids = vec![FindingId { id, plan: plan.clone() }];
     }
+    former
 }
 
 /// Marks the accepted findings. Returns a note for each id without an effect.
-pub(crate) fn accept(summaries: &mut [PlanSummary<'_>], accepted: &[AcceptedId]) -> Vec<String> {
-    let mut reasons = BTreeMap::from_iter(accepted.iter().map(|one| (&one.id, &one.reason)));
+pub(crate) fn accept(summaries: &mut [PlanSummary<'_>], accepted: &[AcceptedId], former: &FormerIds) -> Vec<String> {
+    let mut reasons =
+        BTreeMap::from_iter(accepted.iter().map(|one| (former.get(&one.id).unwrap_or(&one.id), &one.reason)));
     let mut notes = Vec::new();
 
     for summary in summaries {

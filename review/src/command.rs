@@ -76,14 +76,19 @@ fn review(arguments: &ReviewArguments, wants_json: bool) -> Result<ReviewExit, F
         .map(|plan| ProjectionView::parse(&plan.projection).map_err(|error| FileError::invalid(&plan.path, error)));
     let views = views.collect::<Result<Vec<_>, _>>()?;
     let mut summaries = Vec::new();
+    let mut former_ids = acceptance::FormerIds::new();
+    let review_name = std::env::var("PLANGATE_REVIEW_NAME").unwrap_or_default();
     for ((plan, view), name) in plans.iter().zip(&views).zip(&names) {
-        let summary = summarize(&judge, plan, view, name);
+        let mut summary = summarize(&judge, plan, view, name);
+        former_ids.extend(acceptance::identify(&mut summary, plan, &review_name));
         errors.extend(why_incomplete(plan, &summary).map(|why| FileError::invalid(&plan.path, why)));
         summaries.push(summary);
     }
     let forbidden = Vec::from_iter(plans.iter().flat_map(|plan| &plan.forbid).filter(|entry| entry.is_blocking()));
     if errors.is_empty() && forbidden.is_empty() {
-        acceptance::accept(&mut summaries, &arguments.accepted).iter().for_each(|text| note(&format!("note: {text}")));
+        acceptance::accept(&mut summaries, &arguments.accepted, &former_ids)
+            .iter()
+            .for_each(|text| note(&format!("note: {text}")));
     } else if !arguments.accepted.is_empty() {
         note("note: no finding is accepted, because the review is incomplete or the policy forbids a change");
     }
@@ -189,7 +194,6 @@ fn summarize<'a>(judge: &Judge, plan: &'a JudgedPlan, view: &'a ProjectionView<'
         finding.details.extend(checks.flat_map(|check| check.sentences.iter().cloned()));
         rule_messages::add_to(finding, &plan.custom_rules, &plan.records);
     }
-    acceptance::identify(&mut summary, plan, &std::env::var("PLANGATE_REVIEW_NAME").unwrap_or_default());
 
     summary.facts.extend(plan.forbid.iter().map(Into::into));
     summary.facts.extend(plan.facts.iter().cloned());

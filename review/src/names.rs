@@ -20,6 +20,25 @@ pub(crate) fn short_names(plans: &[(&Path, Option<usize>)]) -> Vec<String> {
     plans.iter().map(name).collect()
 }
 
+/// Names a plan by its path in its git repository, which is the same from every directory. `None` outside a repository.
+pub(crate) fn in_repository(path: &Path, number: Option<usize>) -> Option<String> {
+    // Links stay, because a build system's link can lead to another directory each time.
+    let file = std::path::absolute(path).ok().filter(|_| path != Path::new("-"))?;
+    let file = file.components().fold(PathBuf::new(), |mut file, step| {
+        if step == Component::ParentDir {
+            file.pop();
+        } else {
+            file.push(step);
+        }
+        file
+    });
+    let file = unit_of(&file).zip(file.file_name()).map_or_else(|| file.clone(), |(unit, name)| unit.join(name));
+
+    let top = file.ancestors().skip(1).find(|directory| directory.join(".git").exists())?;
+    let number = number.map(|number| format!(" #{number}")).unwrap_or_default();
+    Some(whole(file.strip_prefix(top).ok()?) + &number)
+}
+
 fn names_of_files(files: &[&Path]) -> Vec<String> {
     // The directories in Terragrunt's cache have random names.
     let in_units = files.iter().map(|file| Some(unit_of(file)?.join(file.file_name()?)));

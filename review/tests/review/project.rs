@@ -37,9 +37,17 @@ impl Project {
 
     /// Standard input is `plan.json`, and `PATH` has only `bin`.
     pub(crate) fn review(&self, arguments: &str) -> Printed {
+        self.review_in("", arguments)
+    }
+
+    pub(crate) fn review_in(&self, directory: &str, arguments: &str) -> Printed {
         let stdin = std::fs::File::open(self.0.path().join("plan.json")).map_or_else(|_| Stdio::null(), Stdio::from);
         let mut command = Command::new(env!("CARGO_BIN_EXE_plangate-review"));
-        command.args(arguments.split_whitespace()).current_dir(self.0.path()).env_clear().env("PATH", "bin");
+        command
+            .args(arguments.split_whitespace())
+            .current_dir(self.0.path().join(directory))
+            .env_clear()
+            .env("PATH", "bin");
 
         let output = command.stdin(stdin).output().unwrap();
         let [out, err] = [output.stdout, output.stderr].map(|bytes| String::from_utf8(bytes).unwrap());
