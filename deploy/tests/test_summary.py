@@ -143,6 +143,13 @@ def test_after_side_by_side_mode_the_migration_is_next(ending, stage, adopter, c
     assert [command for each in result["to_do"].values() for command in each] == commands
 
 
+@pytest.mark.parametrize(("parameters", "codes"), [
+    ({}, ["set-break-glass", "adopt-states"]), ({"BreakGlassPermissionSet": "Admins"}, ["adopt-states"]), ({"BreakGlassPrincipalArns": ""}, ["adopt-states"])])
+def test_the_way_back_comes_before_the_migration(ending, parameters, codes):
+    told = {"parameters": {"AdoptPrincipalArns": "arn", **parameters}}
+    assert list(ending([workspace(told=told)], migrations={"shop": "awaiting-state"}, is_new=False)["to_do"]) == codes
+
+
 def test_the_cli_is_loaded_before_a_secret_is_stored(ending, monkeypatch):
     monkeypatch.delenv("PLANGATE_API")
     secrets = [{"variable": name, "parameter": f"/{name}"} for name in ("stored", "password")]
