@@ -2,12 +2,15 @@
 
 AWS: a condition can use Fn::Join, and a change set adds or removes a resource whose condition changes. The emulator takes a joined list as never
 empty, and its change sets list resources whatever their conditions. They also take every Fn::GetAtt as empty, and so miss a condition that switches
-from one attribute to another. And they say that any change of a bucket may replace it, whereas in AWS only a new name does.
+from one attribute to another. And they say that any change of a bucket, a key or a policy may replace it.
 """
 
 from typing import Any
 
 from ministack.services.cloudformation import changesets, engine, handlers, stacks
+
+REPLACING_PROPERTIES = {"AWS::S3::Bucket": ["BucketName"], "AWS::S3::BucketPolicy": ["Bucket"], "AWS::KMS::Key": [], "AWS::KMS::Alias": ["AliasName"],
+                        "AWS::IAM::Policy": []}
 
 _evaluate = engine._evaluate_conditions
 _resolve_for_diff = changesets._resolve_props_for_diff
@@ -24,8 +27,8 @@ def install() -> None:
 
 def property_recreation(resource_type: str, name: str) -> Any:
     """Whether a change of this property replaces the resource."""
-    if resource_type == "AWS::S3::Bucket":
-        return "Always" if name.startswith("BucketName") else "Never"
+    if resource_type in REPLACING_PROPERTIES:
+        return "Always" if name in REPLACING_PROPERTIES[resource_type] else "Never"
     return _property_recreation(resource_type, name)
 
 
