@@ -39,13 +39,14 @@ def protection(account: Account, settings: Settings, journal: Journal) -> dict[t
 
 def about_branches(settings: Settings, protected: dict[tuple[str, str], bool | None]) -> Iterator[str]:
     """Whoever can push to a tracked branch can use its role."""
-    risk = f"Whoever can push to it can choose the files that its merges apply ({ROLES})"
+    risk = f"can push to it can choose the files that its merges apply ({ROLES})"
     for (name, branch), is_protected in protected.items():
         subject = f"the branch {checkout.printable(branch)} of {name}"
         if is_protected is None:
-            yield f"could not check that {subject} exists and is protected. To check it, set {forges.of_repository(settings, name).token_variable}. {risk}"
+            yield (f"could not check that {subject} exists and is protected. To check it, set {forges.of_repository(settings, name).token_variable}. "
+                   f"If it is not, whoever {risk}")
         elif not is_protected:
-            yield f"{subject} is not protected. {risk}"
+            yield f"{subject} is not protected. Whoever {risk}"
 
 
 def about_grants(administrator: Administrator, settings: Settings, journal: Journal, workspaces: list[Workspace]) -> Iterator[str]:

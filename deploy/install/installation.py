@@ -182,8 +182,7 @@ class Installation:
                       f"  + a bucket for releases, and the runner image in the ECR repository {settings.repository}"]
             self.workspaces = workspaces.of_settings(settings)
         lines += workspaces.show(settings, self.journal, self.workspaces)
-        if slack.is_pending(account, settings, stack.get("GateKeyArn", "")):
-            lines.append("+ the Slack integration, with its secrets encrypted with this installation's KMS key")
+        lines += slack.show(account, settings, stack.get("GateKeyArn", ""))
         lines += [*github.show(account, settings), *gitlab.show(settings, self.journal), *sign_in.show(settings)]
         stored_format = record_format.of_stack(stack) if stack else record_format.newest(self.release)
         lines += repositories.show(account, settings, self.journal, self.workspaces, stored_format)
@@ -236,7 +235,7 @@ class Installation:
             self.journal.write({SAMPLE: True})
             outputs = self.create()
             administrator.permit(account, settings, outputs["ApiId"])
-        if slack.is_pending(account, settings, key := self.stack()["GateKeyArn"]):
+        if slack.show(account, settings, key := self.stack()["GateKeyArn"]):
             step("connecting Slack")
             if not slack.connect(account, settings, self.administrator(), key):
                 self.postpone_slack()

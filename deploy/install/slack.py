@@ -162,9 +162,11 @@ def _unprotected(account: Account, settings: Settings, key: str) -> dict[str, bo
     return {name: name in keys for name in names if keys.get(name) not in (key, key.rpartition("/")[2])}
 
 
-def is_pending(account: Account, settings: Settings, key: str) -> bool:
-    """Whether `connect` has something to do."""
-    return _lacks_ids(settings) or bool(_unprotected(account, settings, key))
+def show(account: Account, settings: Settings, key: str) -> list[str]:
+    """What `connect` will do."""
+    if _unprotected(account, settings, key):
+        return ["+ the Slack integration, with its secrets encrypted with this installation's KMS key"]
+    return ["~ the Slack IDs in the settings file, which are looked up by email address or channel name"] if _lacks_ids(settings) else []
 
 
 def connect(account: Account, settings: Settings, administrator: Administrator, key: str) -> bool:
