@@ -86,7 +86,7 @@ fn check_counts_the_environment_of_each_workspace() {
     );
     let said = repo(None, &repository, top, &["check", "--json"], &[]);
     let report: serde_json::Value = serde_json::from_str(&said.out).unwrap();
-    assert_eq!(report["roots"][0]["obstacles"][0]["variables"], serde_json::json!(["zone"]), "{said:?}");
+    assert_eq!(report["roots"][0]["obstacles"][0]["variables"], json!(["zone"]), "{said:?}");
 }
 
 #[test]
