@@ -17,3 +17,4 @@ pub(crate) mod run_table;
 pub(crate) mod run_view;
 pub(crate) mod state_lock;
 pub(crate) mod waiting;
+pub(crate) mod who_approves;

@@ -121,7 +121,7 @@ fn describe(workspace: &Workspace, adoption: &Adoption) -> (Status, String) {
         Adoption::Copied(state) => {
             let resources =
                 state.resources.map_or("an encrypted state".to_owned(), |number| count(number as u64, "resource"));
-            (Status::Adopted, format!("adopted {resources} from `{from}`, serial {}", state.serial))
+            (Status::Adopted, format!("adopted {resources} from `{from}` (state serial {})", state.serial))
         }
         Adoption::RecordedByHand => (Status::Adopted, format!("recorded that the workspace accounts for `{from}`")),
         Adoption::Unverified { unchecked } => {
@@ -196,9 +196,9 @@ impl NextSteps {
              `no_changes`.\n";
         }
         for (number, commands) in (1..).zip(&self.layers) {
-            text += &format!("\nLayer {number}:\n");
+            text += &format!("\nStep {number}:\n");
             text.extend(commands.iter().map(|command| format!("  {}\n", inert(command))));
-            text += "  plangate approve RUN --watch    # another person, for each run that waits\n";
+            text += "  # then another person approves each run that waits\n";
         }
         text
     }

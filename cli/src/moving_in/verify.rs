@@ -11,7 +11,7 @@ use plangate_base::types::{Kind, PlanOptions};
 use plangate_bundle::{Limits, Source};
 use plangate_records::run::lifecycle::Status as RunStatus;
 use plangate_records::run::{Origin, Run};
-use plangate_wire::{LockStatus, ProposeRequest, Reason, RunView};
+use plangate_wire::{ApproversAnswer, DecisionPlace, LockStatus, ProposeRequest, Reason, RunView};
 
 use super::handover::Obstacle;
 use super::layers::Layers;
@@ -33,8 +33,8 @@ use crate::proposals::proposal;
 use crate::proposals::proposal::Proposal;
 use crate::proposals::purpose::Background;
 use crate::repository::{assigned_values, included};
-use crate::runs::run_list;
 use crate::runs::run_list::RunFilter;
+use crate::runs::{run_list, who_approves};
 
 /// The message of a verifying run.
 const MESSAGE: &str = "Verify the migrated state";
@@ -78,7 +78,7 @@ impl<'a> Verifier<'a> {
             }
             if !ready.is_empty() {
                 self.console.note(&format!(
-                    "\nLayer {number} of {}: verifying {}",
+                    "\nStep {number} of {}, in dependency order: verifying {}",
                     layers.len(),
                     count(ready.len() as u64, "workspace")
                 ));
@@ -106,6 +106,7 @@ impl<'a> Verifier<'a> {
         let mut latest = in_parallel(layer, |workspace| (*workspace, self.start(workspace)));
         let mut outcomes = Vec::new();
         let mut has_asked = false;
+        let mut announced = BTreeSet::new();
         loop {
             let mut open = Vec::new();
             for (workspace, view) in latest {
@@ -120,6 +121,12 @@ impl<'a> Verifier<'a> {
             }
             if open.is_empty() {
                 return outcomes;
+            }
+
+            for (workspace, view) in &open {
+                if announced.insert(view.run.id.clone()) {
+                    self.announce(workspace, view);
+                }
             }
 
             let waiting = open.iter().filter(|(_, view)| view.run.status == RunStatus::AwaitingApproval).count();
@@ -137,6 +144,17 @@ impl<'a> Verifier<'a> {
             std::thread::sleep(Duration::from_secs_f64(self.args.interval));
             latest = in_parallel(&open, |(workspace, view)| (*workspace, self.advance(workspace, view)));
         }
+    }
+
+    /// Names a run when it is first seen. A plan takes minutes, and only a terminal has the status line.
+    fn announce(&self, workspace: &Workspace, view: &RunView) {
+        let what = match view.run.status {
+            RunStatus::AwaitingApproval => "continuing with its waiting run",
+            _ if view.run.makes_current() => "no changes; planning again, for an approver to confirm that",
+            _ => "planning",
+        };
+        let place = view.console.as_deref().map_or_else(|| format!("plangate watch {}", view.run.id), inert);
+        self.console.note(&format!("{}: {what} ({place})", inert(workspace.name())));
     }
 
     /// Prints how a verification has ended.
@@ -172,12 +190,19 @@ impl<'a> Verifier<'a> {
             Outcome { run: Some(run.id.clone()), ..workspace.report(self.console, Ok((Status::Waiting, message))) }
         }));
 
-        let unchanged = Vec::from_iter(
-            open.iter().filter(|(_, view)| view.run.makes_current()).map(|(_, view)| view.run.id.as_str()),
-        );
+        let approvers = in_parallel(open, |(_, view)| who_approves::find(self.api, &view.run.id));
+        for sentence in BTreeSet::from_iter(approvers.iter().flatten().flat_map(ApproversAnswer::sentences)) {
+            self.console.note(&format!("{sentence}."));
+        }
+
+        let takes_command =
+            |found: &Option<ApproversAnswer>| found.as_ref().is_none_or(|one| one.offers(DecisionPlace::Cli));
+        let runs =
+            open.iter().zip(&approvers).filter(|((_, view), found)| view.run.makes_current() && takes_command(found));
+        let unchanged = Vec::from_iter(runs.map(|((_, view), _)| view.run.id.as_str()));
         if !unchanged.is_empty() {
             self.console.note(&format!(
-                "Another person can approve the runs without changes together:\n  plangate approve {}",
+                "With the CLI, an approver can approve the runs without changes together:\n  plangate approve {}",
                 unchanged.join(" ")
             ));
         }

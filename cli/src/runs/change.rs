@@ -20,7 +20,7 @@ use crate::error::CliError;
 use crate::format::inert;
 use crate::output::console::Console;
 use crate::runs::projection::VerifiedProjection;
-use crate::runs::{facts, projection, state_lock};
+use crate::runs::{facts, projection, state_lock, who_approves};
 
 /// Prints a change on standard output, after `head`. On a terminal, a long one opens the pager.
 ///
@@ -46,6 +46,7 @@ pub(crate) fn print_plan_json(console: &Console, change: &ProjectionView<'_>) ->
 /// # Errors
 /// The projection cannot be read, or the output cannot be written.
 pub(crate) fn print_planned(
+    api: &Api<'_>,
     console: &Console,
     view: &RunView,
     projection: &VerifiedProjection,
@@ -57,16 +58,20 @@ pub(crate) fn print_planned(
         print(console, overview, &ChangeArguments::everything(), "\n")?;
     }
     let question = facts::question(&summary, now, (console.paint, console.width()));
-    console.out(&format!("\n{question}\n{}{}", next_steps(run, projection.digest(), now), facts::verdict(&summary)))
+    console.out(&format!(
+        "\n{question}\n{}{}",
+        next_steps(api, run, projection.digest(), now),
+        facts::verdict(&summary)
+    ))
 }
 
 /// How to decide on a run, and what is in the way of its apply. Empty unless the run waits for approval.
-pub(crate) fn next_steps(run: &Run, projection: Digest, now: Timestamp) -> String {
+pub(crate) fn next_steps(api: &Api<'_>, run: &Run, projection: Digest, now: Timestamp) -> String {
     if run.status != Status::AwaitingApproval {
         return String::new();
     }
     let warning = state_lock::warning(run, now).map_or(String::new(), |warning| format!("\n{warning}"));
-    format!("{warning}\n{}", projection::how_to_decide(&run.id, projection))
+    format!("{warning}\n{}", who_approves::how_to_decide(api, &run.id, projection))
 }
 
 /// What an apply has done, as its plan lists it: the numbers of resources, and the outputs. `None` if there is no readable

@@ -9,7 +9,6 @@ use plangate_records::advice::either;
 use plangate_records::config::DocumentKind;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_records::state::StateIdentity;
 use plangate_terminal::style::{Paint, Tone};
 use plangate_wire::{RunAnswer, RunView};
 
@@ -197,7 +196,7 @@ pub(crate) fn print_outcome(api: &Api<'_>, console: &Console, view: &RunView) ->
     match run.status {
         Status::AwaitingApproval | Status::Planned => {
             if let Some(projection) = projection::fetch_if_present(api, view)? {
-                change::print_planned(console, view, &projection)?;
+                change::print_planned(api, console, view, &projection)?;
             }
         }
         _ => {
@@ -209,7 +208,7 @@ pub(crate) fn print_outcome(api: &Api<'_>, console: &Console, view: &RunView) ->
             }
             if run.status == Status::NoChanges && run.is_proposed_as_rollback() {
                 console.note("nothing was rolled back; to return to another configuration, pass its run to `plangate rollback --to`");
-            } else if run.status == Status::NoChanges && run.options.is_default() && is_not_current(api, run) {
+            } else if can_become_current(run) && is_not_current(api, run) {
                 console.note(&format!(
                     "this run had no changes, so drift checks and break-glass do not use its configuration yet; to change that, run `plangate \
                      propose --again {} --make-current`",
@@ -248,6 +247,13 @@ pub(crate) fn print_outcome(api: &Api<'_>, console: &Console, view: &RunView) ->
     Ok(exit)
 }
 
+/// `--make-current` is refused in side-by-side mode, and where only pull requests are applied.
+fn can_become_current(run: &Run) -> bool {
+    let rules = run.pinned.as_ref().and_then(|pinned| pinned.spec.pull_requests.as_ref());
+    let takes_proposals = !run.is_beside() && rules.is_none_or(|rules| !rules.only);
+    run.status == Status::NoChanges && run.options.is_default() && takes_proposals
+}
+
 /// Whether the workspace is known to have another current configuration, or none.
 fn is_not_current(api: &Api<'_>, run: &Run) -> bool {
     let known =
@@ -264,14 +270,7 @@ fn ended(run: &Run, paint: Paint) -> Option<String> {
     let status = paint.tone(Tone::of(run.status), &run.qualified(run.status.as_str()));
     Some(match run.status {
         Status::Applied if run.unlocks() => format!("{status}: the state is unlocked"),
-        Status::Applied => {
-            let apply = run.apply.as_ref()?;
-            let serial = |state: &Option<StateIdentity>| match state {
-                Some(StateIdentity::Present { serial, .. }) => format!("serial {serial}"),
-                _ => "none".to_owned(),
-            };
-            format!("{status}: state {} -> {}", serial(&apply.state_before), serial(&apply.state_after))
-        }
+        Status::Applied => status,
         Status::NoChanges if run.options.is_partial() => {
             format!(
                 "{status}: this was a partial plan. Resource addresses that do not exist are ignored, so check the spelling"

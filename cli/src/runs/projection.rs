@@ -1,7 +1,6 @@
 //! Downloads the projection of a run and verifies its digest before it is shown.
 
 use plangate_base::digest::Digest;
-use plangate_base::ids::RunId;
 use plangate_projection::ProjectionView;
 use plangate_wire::{ProjectionAnswer, Reason, RunView};
 
@@ -117,15 +116,6 @@ fn answer(bytes: &[u8]) -> Result<ProjectionAnswer, CliError> {
 /// The bytes are not a projection.
 pub(crate) fn view(bytes: &[u8]) -> Result<ProjectionView<'_>, CliError> {
     ProjectionView::parse(bytes).map_err(|error| CliError::Projection(error.to_string()))
-}
-
-/// The commands that approve or reject a run, with the digest that was shown.
-pub(crate) fn how_to_decide(run: &RunId, digest: Digest) -> String {
-    format!(
-        "To decide (usually not the proposer):\n  \
-         plangate approve {run} --projection {digest}\n  \
-         plangate reject {run} --reason TEXT\n"
-    )
 }
 
 #[cfg(test)]

@@ -98,13 +98,66 @@ No findings. Of 1 resource, 1 was not checked.
 }
 
 #[test]
+fn the_command_that_approves_is_named_only_if_an_approver_has_the_cli() {
+    let approver = |person: &str, places: &[&str]| serde_json::json!({ "person": person, "places": places });
+    let cases = [
+        (vec![approver("bob", &["slack"])], false),
+        (vec![approver("bob", &["slack", "console", "cli"]), approver("cleo", &["slack-message"])], true),
+        (vec![approver("bob", &[]), approver("cleo", &["console"]), approver("dan", &["console"])], false),
+        (Vec::new(), false),
+    ];
+
+    let mut advice = Vec::new();
+    for (approvers, has_command) in cases {
+        let gate = Gate::answering(move |request, _| match request.path().rsplit('/').next() {
+            Some("projection") => ok(&projection()),
+            Some("approvers") => ok(&serde_json::json!({ "approvers": approvers })),
+            _ => ok(&answer(Status::AwaitingApproval)),
+        });
+        let watched = watch(&gate, &[]).out;
+        for text in [&watched, &gate.run(&["show", run_id().as_str()]).out] {
+            assert_eq!(text.contains("plangate approve"), has_command, "{text}");
+        }
+        advice.push(watched.rsplit("\n\n").nth(1).unwrap().to_owned());
+    }
+    insta::with_settings!({ snapshot_path => "../snapshots", prepend_module_to_snapshot => false, omit_expression => true }, {
+        insta::assert_snapshot!("approvers", advice.join("\n\n"));
+    });
+}
+
+#[test]
+fn a_run_without_changes_is_not_to_be_made_current_where_that_is_refused() {
+    use serde_json::json;
+    let examples: Vec<serde_json::Value> =
+        serde_json::from_str(include_str!("../../../docs/schemas/examples/run.v1.json")).unwrap();
+    let pinned = examples.iter().find_map(|run| run.get("pinned")).unwrap();
+
+    for (field, value, is_advised) in [
+        ("pull_requests", json!({ "repository": "github.com/acme/shop" }), true),
+        ("pull_requests", json!({ "repository": "github.com/acme/shop", "only": true }), false),
+        ("beside", json!({ "bucket": "old", "key": "shop", "region": "eu-central-1" }), false),
+    ] {
+        let mut run = json!(answer(Status::NoChanges));
+        run["run"]["pinned"] = pinned.clone();
+        run["run"]["pinned"]["spec"][field] = value;
+        let document = json!({ "kind": "workspace", "id": workspace_id(), "namespace": "n", "owner": "o", "etag": "1", "spec": {}, "known": {} });
+        let gate = Gate::answering(move |request, _| match request.path().starts_with("/v1/runs") {
+            true => ok(&run),
+            false => ok(&json!({ "document": document, "committed": false })),
+        });
+        let said = watch(&gate, &[]);
+        assert_eq!((said.code, said.err.contains("--make-current")), (0, is_advised), "{field}: {said:?}");
+    }
+}
+
+#[test]
 fn a_watch_can_go_on_through_the_approval_to_the_end() {
     use Status::{Applied, Applying, Approved, AwaitingApproval};
     let gate = stepping(&[AwaitingApproval, AwaitingApproval, Approved, Applying, Applied]);
     let said = watch(&gate, &["--to-end"]);
     assert_eq!(said.code, 0, "{said:?}");
     assert_eq!(said.err.lines().count(), 4, "{said:?}");
-    assert_eq!(said.out, "applied: state serial 4 -> serial 5\n1 added\n");
+    assert_eq!(said.out, "applied\n1 added\n");
 }
 
 #[test]

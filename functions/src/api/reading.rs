@@ -8,6 +8,7 @@ use plangate_control::Refusal;
 use plangate_control::access::{Caller, hide_missing_run};
 use plangate_control::actions::purge::purged_bundle;
 use plangate_control::approvals::agreements::drop_lapsed;
+use plangate_control::approvals::places;
 use plangate_control::documents::judged_limits;
 use plangate_control::ports::logs::LogPage;
 use plangate_control::ports::objects::log_part_key;
@@ -70,6 +71,13 @@ pub(crate) fn within<T: serde::Serialize>(items: &[T], limit: usize) -> usize {
 /// `GET /v1/runs/{id}`.
 pub(crate) async fn run(context: &RequestContext<'_>, caller: &Caller, run: &str) -> Result<HttpAnswer, Error> {
     Ok(HttpAnswer::of(200, &RunAnswer { run: run_view(context, caller, run).await? })?)
+}
+
+/// `GET /v1/runs/{id}/approvers`. It lists all people, so it is no part of the run, which clients poll.
+pub(crate) async fn approvers(context: &RequestContext<'_>, caller: &Caller, run: &str) -> Result<HttpAnswer, Error> {
+    let mut run = readable(context, caller, run, Action::Read).await?;
+    drop_lapsed(context.store, &mut run, context.now).await?;
+    Ok(HttpAnswer::of(200, &places::find(context.store, &context.decisions, &run, context.now).await?)?)
 }
 
 /// A run, with all that the caller may know of it.

@@ -71,6 +71,7 @@ async fn route(context: &RequestContext<'_>, event: &HttpRequest, caller: &Calle
         Route::GetProjection => reading::projection(context, event, caller, id).await,
         Route::ReadLog => reading::log(context, event, caller, id, part).await,
         Route::ReadAudit => reading::audit(context, event, caller, id).await,
+        Route::ListApprovers => reading::approvers(context, caller, id).await,
         Route::Decide => runs::decide(context, event, caller, id).await,
         Route::CancelRun => runs::cancel(context, event, caller, id).await,
         Route::InterruptRun => runs::interrupt(context, event, caller, id).await,

@@ -68,6 +68,7 @@ pub(crate) struct World {
     refused_callers: RefusedCallers,
     /// The parameter `RecordFormat`. 0 and 1 are the first format.
     pub(crate) record_format: u32,
+    pub(crate) decisions: plangate_wire::DecisionSettings<'static>,
 }
 
 /// The function `guard`, without custom rules.
@@ -176,6 +177,7 @@ impl World {
             longest_plan_expiry: 7200,
             rules: ConfigurationRules { second_person: false },
             console: "https://console.example",
+            decisions: self.decisions,
             surface: Surface::Api,
             oldest_client: plangate_wire::Release::CURRENT,
             format: RecordFormat::of_parameter(&self.record_format.to_string()),

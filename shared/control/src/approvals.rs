@@ -3,5 +3,6 @@
 pub mod agreements;
 pub mod approval_budget;
 pub mod candidates;
+pub mod places;
 pub mod reviewed_plans;
 pub(crate) mod signed_approvals;

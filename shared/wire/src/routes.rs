@@ -10,8 +10,8 @@ use plangate_records::run::lifecycle::Status;
 use self::operation::{HTML, JSON, Operation, TEXT, iam, id_of, list_of, of, with_kind, without_iam};
 use crate::reason::Reason::*;
 use crate::{
-    audit, bundles, configuration, decisions, documents, freezes, locks, logs, pull_requests, resources, reviewer_test,
-    runs, sign_in, state, stops, trial, whoami,
+    audit, bundles, configuration, decision_places, decisions, documents, freezes, locks, logs, pull_requests,
+    resources, reviewer_test, runs, sign_in, state, stops, trial, whoami,
 };
 
 /// The most bytes of a request's body, unless its route names another limit.
@@ -67,6 +67,10 @@ plangate_base::coded_enum! {
         ReadAudit = "GET /v1/runs/{run}/audit" => |_| iam("runs", "the `read` permission")
             .query("cursor", |_, _| json_schema!({ "type": "integer", "minimum": 1, "maximum": i64::MAX }), CURSOR)
             .answers(200, of::<audit::AuditAnswer>)
+            .refuses(&[NoSuchRoute]),
+        /// Returns who can approve the run now, and where each person can do that.
+        ListApprovers = "GET /v1/runs/{run}/approvers" => |_| iam("runs", "the `read` permission")
+            .answers(200, of::<decision_places::ApproversAnswer>)
             .refuses(&[NoSuchRoute]),
         /// Approves or rejects a run. The request must include the digest of the redacted plan that the approver read,
         /// and a rejection needs a reason. For `signed`, see docs/guides/api.md#signed-approvals.

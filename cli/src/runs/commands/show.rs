@@ -92,12 +92,12 @@ pub(crate) fn show(api: &Api<'_>, console: &Console, args: &Show) -> Result<Exit
         console.out(&head)?;
         return Ok(Exit::Success);
     };
-    let heading = console.paint.tone(Tone::Strong, "Projection");
+    let heading = console.paint.tone(Tone::Strong, "Changes");
     // The command that approves follows only the whole change.
     let how = ChangeArguments { full: args.change.full || waits, ..args.change.clone() };
     change::print(console, overview, &how, &format!("{head}\n{heading}\n"))?;
     if how.only.is_empty() {
-        console.out(&change::next_steps(&run.run, projection.digest(), now))?;
+        console.out(&change::next_steps(api, &run.run, projection.digest(), now))?;
     } else if waits {
         console.out("\nThis is only a part of the change. Read it without --only before you decide.\n")?;
     }
