@@ -11,7 +11,7 @@ use plangate_records::config::grant::Action;
 use plangate_records::run::lifecycle::Status;
 use plangate_terminal::sheet::Sheet;
 use plangate_terminal::style::Tone;
-use plangate_wire::{ChangesAnswer, Reason, RunsAnswer, WhoamiAnswer, group_incidents};
+use plangate_wire::{ChangesAnswer, Incident, Reason, RunsAnswer, WhoamiAnswer, group_incidents};
 use serde::Serialize;
 
 use self::entries::{Entry, Reader};
@@ -35,6 +35,7 @@ const NAME_WIDTH: usize = 24;
 
 const WAITING: &str = "Waiting for you";
 const PROBLEMS: &str = "Needs attention";
+const NOTES: &str = "Worth knowing";
 const OPEN: &str = "In progress";
 
 /// The output with `--json`.
@@ -46,6 +47,9 @@ struct Overview {
     /// The same problems, as people read them.
     #[serde(skip)]
     incidents: Vec<Entry>,
+    /// Those that hold nothing back.
+    #[serde(skip)]
+    notes: Vec<Entry>,
     open: Vec<Entry>,
     /// Whether `open` has all runs in progress.
     complete: bool,
@@ -88,11 +92,14 @@ pub(crate) fn status(api: &Api<'_>, console: &Console, html: Option<&Path>) -> R
         }
     }
     let problems = reader.problems(&workspaces, &listed);
+    let (incidents, notes): (Vec<_>, Vec<_>) =
+        group_incidents(&problems).into_iter().partition(Incident::needs_attention);
     let overview = Overview {
         workspaces: workspaces.len(),
         waiting,
         problems: problems.iter().map(|one| reader.problem(one)).collect(),
-        incidents: group_incidents(&problems).iter().map(|one| reader.incident(one)).collect(),
+        incidents: incidents.iter().map(|one| reader.incident(one)).collect(),
+        notes: notes.iter().map(|one| reader.incident(one)).collect(),
         old_record_format: me.old_record_format,
         open,
         complete: moving.cursor.is_none(),
@@ -106,6 +113,7 @@ pub(crate) fn status(api: &Api<'_>, console: &Console, html: Option<&Path>) -> R
                 section("waiting", WAITING, &overview.waiting),
                 section("problems", PROBLEMS, &overview.incidents),
                 section("open", OPEN, &overview.open),
+                section("notes", NOTES, &overview.notes),
                 section("recent", "Recent runs", &recent),
                 section("order", "All workspaces", &order),
             ];
@@ -141,8 +149,8 @@ impl Overview {
     fn notice(&self) -> Option<String> {
         self.old_record_format.map(|format| {
             format!(
-                "This installation still uses record format {format}, so some newer features are off. Once you no \
-                 longer need to downgrade, run `plangate-install --raise-format`."
+                "This installation still uses record format {format}, so some newer features are off. Once a downgrade \
+                 is no longer needed, whoever installs plangate can run `plangate-install --raise-format`."
             )
         })
     }
@@ -163,6 +171,7 @@ impl Overview {
             (WAITING, &self.waiting, Tone::Wait),
             (PROBLEMS, &self.incidents, Tone::Bad),
             (OPEN, &self.open, Tone::Strong),
+            (NOTES, &self.notes, Tone::Strong),
         ];
         let names = sections.iter().flat_map(|(_, entries, _)| *entries).map(|one| one.name.chars().count());
         let mut sheet = Sheet::new(console.paint, names.max().unwrap_or(0).min(NAME_WIDTH) + 1).within(console.width());

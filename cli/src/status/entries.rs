@@ -221,7 +221,8 @@ impl<'a> Reader<'a> {
         // `show` and `dismiss` need the run. The description of a stopped change has it already.
         let run = first.run.as_ref().filter(|_| incident.first.problem.kind != ProblemKind::Stop);
         let run = run.map(|run| format!(" ({run})")).unwrap_or_default();
-        let text = format!("{}: {}{run}", incident.hold().in_words(), first.text);
+        let hold = if incident.needs_attention() { format!("{}: ", incident.hold().in_words()) } else { String::new() };
+        let text = format!("{hold}{}{run}", first.text);
         Entry { text, details: incident.details(), next, ..first }
     }
 }

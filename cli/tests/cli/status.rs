@@ -199,6 +199,19 @@ fn people_read_one_entry_and_one_step_for_each_incident_and_json_keeps_all() {
 }
 
 #[test]
+fn a_stopped_change_is_a_problem_only_where_it_prevents_auto_approval() {
+    for has_auto_approval in [false, true] {
+        let mut shop = workspace(0, "shop", &[], json!({ "stops": [stopped(1, json!({}))] }));
+        shop["spec"]["automatic_approval"] = json!(has_auto_approval);
+        let gate = gate(vec![shop], Vec::new());
+
+        let text = gate.run(&["status"]).out;
+        assert_eq!((text.contains(", 1 problem,"), text.contains("plangate dismiss")), (has_auto_approval, true));
+        assert_eq!(gate.run(&["--json", "status"]).json()["problems"][0]["state"], "stop");
+    }
+}
+
+#[test]
 fn a_cause_is_dismissed_after_its_list_and_only_where_it_is_permitted_and_alone() {
     let gate = after_a_failed_apply();
     let run = numbered(1);

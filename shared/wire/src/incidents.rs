@@ -8,7 +8,7 @@ use plangate_base::ids::RunId;
 use plangate_records::advice::{NextStep, StepKind};
 
 use crate::causes::{Cause, pull_request_key};
-use crate::{CauseName, Hold, PlacedProblem, Problem, find_dismissals};
+use crate::{AdvisedWorkspace, CauseName, Hold, PlacedProblem, Problem, find_dismissals};
 
 const MAX_NAMED_WORKSPACES: usize = 5;
 
@@ -71,6 +71,15 @@ impl Incident<'_> {
     #[must_use]
     pub const fn hold(&self) -> Hold {
         self.first.problem.kind.hold()
+    }
+
+    /// Whether it holds anything back. If not, it is only worth knowing, and is not counted as a problem.
+    #[must_use]
+    pub fn needs_attention(&self) -> bool {
+        self.problems.iter().any(|one| {
+            let workspace = one.workspace.and_then(AdvisedWorkspace::of);
+            workspace.is_none_or(|workspace| workspace.is_held_back_by(one.problem.kind))
+        })
     }
 
     /// The problems besides the first, each once with its workspaces. The texts are not escaped.

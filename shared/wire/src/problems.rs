@@ -25,6 +25,7 @@ pub struct AdvisedWorkspace {
     id: WorkspaceId,
     name: String,
     rules: Option<PullRequestRules>,
+    has_auto_approval: bool,
 }
 
 impl AdvisedWorkspace {
@@ -33,7 +34,13 @@ impl AdvisedWorkspace {
     pub fn of(document: &Document) -> Option<Self> {
         let name = document.name().to_owned();
         let rules = document.spec.get("pull_requests").and_then(|rules| PullRequestRules::deserialize(rules).ok());
-        Some(Self { id: document.id.parse().ok()?, name, rules })
+        let has_auto_approval = document.spec.get("automatic_approval").is_some_and(|value| value == true);
+        Some(Self { id: document.id.parse().ok()?, name, rules, has_auto_approval })
+    }
+
+    /// Whether a problem of this kind holds anything back. A stopped change only prevents auto-approval.
+    pub(crate) fn is_held_back_by(&self, kind: ProblemKind) -> bool {
+        kind != ProblemKind::Stop || self.has_auto_approval
     }
 
     /// Its adviser.
@@ -253,7 +260,7 @@ impl WorkspaceStatus {
             });
         }
         for stop in &self.stops {
-            let text = format!("manual approval is required for each run that may bring back {}", stop.text);
+            let text = format!("each later run gets a finding if it may bring back {}", stop.text);
             let dismiss = Vec::from_iter(stop.can_dismiss.then(|| adviser.dismiss(&stop.run)));
             let problem = Problem::of_run(ProblemKind::Stop, &stop.run, &text, adviser, dismiss);
             found.push(Problem {
@@ -376,15 +383,15 @@ fn migration_problem(status: MigrationStatus) -> Option<Problem> {
         ),
         MigrationStatus::Adopted => (
             ProblemKind::Adopted,
-            "its state is adopted but not verified; continue with `plangate repo adopt --verify`",
+            "its state is adopted but not verified; an administrator can continue with `plangate repo adopt --verify`",
         ),
         MigrationStatus::Verified => (
             ProblemKind::Verified,
-            "the old tool can still use the old state; finish with `plangate repo retire`, or record that with `plangate state retire`",
+            "the old tool can still use the old state; an administrator can finish with `plangate repo retire`, or record that with `plangate state retire`",
         ),
         MigrationStatus::Left => (
             ProblemKind::Left,
-            "has left plangate; once `plangate repo leave` has succeeded, you can delete it, or come back with `plangate repo adopt --replace --verify`",
+            "has left plangate; once `plangate repo leave` has succeeded, an administrator can delete it, or come back with `plangate repo adopt --replace --verify`",
         ),
     };
     Some(Problem::new(kind, None, text, Vec::new()))

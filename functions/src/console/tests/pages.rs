@@ -159,6 +159,8 @@ async fn markup_in_names_and_messages_stays_text() {
     let edit = |spec: &mut Value| {
         (spec["name"], spec["variables"], spec["reads"]) =
             (json!(MARKUP), json!({ "a": MARKUP }), json!([{ "workspace": source }]));
+        // So that the inbox lists the rejection.
+        spec["automatic_approval"] = json!(true);
     };
     world.change(DocumentKind::Workspace, id.as_str(), edit).await;
     let purpose = json!({ "message": format!("={MARKUP}"), "pull_request": "https://github.com/acme/shop/pull/1" });

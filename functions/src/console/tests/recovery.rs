@@ -64,6 +64,7 @@ async fn undoing_drift_needs_propose_and_an_applied_configuration() {
 #[tokio::test]
 async fn the_reason_of_a_rejection_comes_before_the_change_and_is_one_entry_of_the_inbox() {
     let world = World::new().await;
+    world.change(DocumentKind::Workspace, workspace().as_str(), |spec| spec["automatic_approval"] = json!(true)).await;
     let run = world.waiting(1, &workspace(), |_| ()).await;
     world.decide_as("bob", &run, "reject", "Wrong <b>port</b>").await;
 
@@ -109,6 +110,10 @@ async fn the_list_and_the_page_of_a_workspace_have_the_same_status() {
     expect("awaiting approval").await;
 
     world.decide_as("bob", &run, "reject", "no").await;
+    expect("never applied").await;
+    assert!(!world.page(&session, "/").await.contains(run.as_str()), "every run needs manual approval anyway");
+
+    world.change(DocumentKind::Workspace, workspace().as_str(), |spec| spec["automatic_approval"] = json!(true)).await;
     expect("stopped change").await;
     assert_eq!(world.page(&session, "/").await.matches(">needs approval<").count(), 1);
 }
