@@ -64,6 +64,8 @@ impl ConsoleAction {
 pub(super) struct ActionForm {
     action: ConsoleAction,
     token: String,
+    /// Whether the configuration is the likely cause of the failure. A retry is then not the main button.
+    pub(super) may_need_fix: bool,
 }
 
 impl HtmlSafe for ActionForm {}
@@ -76,6 +78,6 @@ impl ActionForm {
         }
         let (name, target) = action.name_and_target();
         let content = format!("{name}.{target}.{}", Secret::random()?.reveal());
-        Ok(Some(Self { action, token: format!("{content}.{}", visit.session.sign(&content)) }))
+        Ok(Some(Self { action, token: format!("{content}.{}", visit.session.sign(&content)), may_need_fix: false }))
     }
 }

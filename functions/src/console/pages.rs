@@ -18,6 +18,7 @@ mod problems;
 mod progress;
 pub(super) mod pull_request;
 mod pull_request_runs;
+pub(super) mod reader;
 pub(super) mod resource;
 pub(super) mod retry;
 pub(super) mod run;

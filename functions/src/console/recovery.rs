@@ -37,7 +37,9 @@ pub(super) async fn roll_back(visit: &Visit<'_>, shown: &RunId) -> Result<RunId,
         return Err(impossible("another run has been applied since this page was opened. Open the page again"));
     }
     if applies.last.is_proposed_as_rollback() {
-        return Err(impossible("the last apply was a rollback itself. To choose a run, use `plangate rollback --to`"));
+        return Err(impossible(
+            "the last apply was a rollback itself. Only the CLI can choose a run: `plangate rollback --to`",
+        ));
     }
 
     let store = visit.api.store;
@@ -49,7 +51,9 @@ pub(super) async fn roll_back(visit: &Visit<'_>, shown: &RunId) -> Result<RunId,
             return propose(visit, Recovery::Rollback, candidate).await;
         }
     }
-    Err(impossible("there is no recent configuration to roll back to. To choose a run, use `plangate rollback --to`"))
+    Err(impossible(
+        "there is no recent configuration to roll back to. Only the CLI can choose a run: `plangate rollback --to`",
+    ))
 }
 
 async fn without_changes(visit: &Visit<'_>, applies: &Applies<'_>) -> Result<Vec<Run>, Error> {

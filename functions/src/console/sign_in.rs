@@ -35,6 +35,7 @@ struct SignIn {
     problem: Option<String>,
     /// The host of the provider, and the path that leads there.
     provider: Option<(String, String)>,
+    has_review_links: bool,
 }
 
 /// The page for a user without a principal.
@@ -53,7 +54,7 @@ impl SignIn {
             let host = provider.issuer().split('/').nth(2).unwrap_or_default();
             (host.to_owned(), format!("/sign-in/provider?to={}", encoded(place)))
         });
-        Self { problem: problem.map(inert), provider }
+        Self { problem: problem.map(inert), provider, has_review_links: console.api.decisions.slack_review_links }
     }
 
     fn answer(&self, status: u16) -> Result<Answer, Error> {
@@ -64,7 +65,7 @@ impl SignIn {
 }
 
 /// `Lax` lets a link in a message, and the return from the provider, arrive with the cookie.
-fn cookie(name: &str, value: &str, seconds: u32) -> String {
+pub(super) fn cookie(name: &str, value: &str, seconds: u32) -> String {
     format!("{name}={value}; Max-Age={seconds}; Path=/; Secure; HttpOnly; SameSite=Lax")
 }
 

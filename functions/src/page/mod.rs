@@ -83,7 +83,7 @@ pub(crate) async fn answer(sources: &Sources<'_>, request: &HttpRequest) -> Resu
         None => (404, notice("This link is not valid", "Check that you copied the whole link.", None)),
         Some(RunRow { run, .. }) if !has_page(&run, sources.now) => {
             let next =
-                format!("This link no longer shows the plan. You can still read it with `plangate show {}`.", run.id);
+                format!("This link no longer shows the plan. The CLI still shows it: `plangate show {}`.", run.id);
             (410, notice("This link has expired", &next, console))
         }
         Some(RunRow { run, .. }) => match page(sources, &run, console).await? {
@@ -101,7 +101,7 @@ pub(crate) async fn answer(sources: &Sources<'_>, request: &HttpRequest) -> Resu
 }
 
 fn too_large(run: &str, console: Option<&str>) -> (u16, String) {
-    let next = format!("To write the change to a file, run `plangate show {run} --html FILE`.");
+    let next = format!("The CLI can write the change to a file: `plangate show {run} --html FILE`.");
     (413, notice("This change is too large for a link", &next, console))
 }
 

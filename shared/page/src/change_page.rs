@@ -60,6 +60,12 @@ impl Page<'_> {
 }
 
 impl RunPart<'_> {
+    /// Whether the run has buttons in Slack. Only the CLI signs an approval.
+    fn is_in_slack(&self) -> bool {
+        let run = self.summary.run;
+        run.approvers().is_none() && run.pinned.as_ref().is_some_and(|pinned| pinned.spec.slack.is_some())
+    }
+
     /// The CLI gets the URL from the API, so it could have any scheme.
     fn console_url(&self) -> Option<&str> {
         self.console.filter(|url| url.starts_with("https://") || url.starts_with("http://"))

@@ -50,7 +50,7 @@ impl Failure {
             further,
             effect,
             advice: has_more_to_say.then(|| Prose::new(&format!("{}.", capital(failure.next_step())))),
-            obstacle: log.and_then(|log| log.access.obstacle(run, log.phase)).map(|why| Prose::new(&why)),
+            obstacle: log.and_then(|log| log.obstacle(run)).map(|why| Prose::new(&why)),
         })
     }
 }

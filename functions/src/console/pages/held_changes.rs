@@ -13,6 +13,7 @@ use plangate_records::config::grant::Action;
 use plangate_wire::{ChangeStatus, ChangeView, ChangedDocumentView, Document, FolderDocument};
 use serde_json::Value;
 
+use super::reader::has_cli;
 use crate::console::visit::Visit;
 
 /// Further changes have only their effects.
@@ -27,6 +28,7 @@ pub(super) struct HeldChange {
     by: String,
     effects: Vec<Prose>,
     fields: Vec<ChangedField>,
+    has_cli: bool,
 }
 
 impl HtmlSafe for HeldChange {}
@@ -51,7 +53,9 @@ pub(super) async fn waiting(visit: &Visit<'_>, workspaces: &[Document]) -> Resul
 
     let step = visit.api.step();
     let mut found = Vec::new();
-    for mut change in held_changes::list(&step, caller).await?.into_iter().filter(is_for_me) {
+    let changes = Vec::from_iter(held_changes::list(&step, caller).await?.into_iter().filter(is_for_me));
+    let has_cli = !changes.is_empty() && has_cli(visit).await;
+    for mut change in changes {
         if found.len() < MAX_DETAILED_CHANGES {
             change = held_changes::read(&step, caller, &change.id).await?;
         }
@@ -65,6 +69,7 @@ pub(super) async fn waiting(visit: &Visit<'_>, workspaces: &[Document]) -> Resul
                 .collect(),
             fields: change.documents.iter().flat_map(|document| changed_fields(document, workspaces)).collect(),
             id: change.id,
+            has_cli,
         });
     }
     Ok(found)

@@ -44,7 +44,7 @@ pub(in crate::console) async fn page(visit: &Visit<'_>, id: &str, phase: &str) -
         workspace: Link::workspace(run.workspace.as_str(), run.workspace_name()),
         title: title(&run),
         phase,
-        obstacle: log.access.obstacle(&run, phase).map(|why| Prose::new(&why)),
+        obstacle: log.obstacle(&run).map(|why| Prose::new(&why)),
         text: log.page_text(),
         page,
         pages,

@@ -54,7 +54,7 @@ impl LogAccess {
     }
 
     /// Why the log is not shown. `None` if it is.
-    pub(super) fn obstacle(self, run: &Run, phase: Phase) -> Option<String> {
+    pub(super) fn obstacle(self, run: &Run, phase: Phase, has_cli: bool) -> Option<String> {
         let why = match self {
             Self::Whole => return None,
             Self::NotPermitted => {
@@ -67,6 +67,10 @@ impl LogAccess {
                 "This log appears when the apply has ended, because the values that the policy's `withhold` hides are only masked then"
             }
         };
-        Some(format!("{why}. To read it in a terminal, run `plangate log {} {phase}`.", run.id))
+        Some(if has_cli {
+            format!("{why}. To read it in a terminal, run `plangate log {} {phase}`.", run.id)
+        } else {
+            format!("{why}. Someone who uses the CLI can read it for you.")
+        })
     }
 }

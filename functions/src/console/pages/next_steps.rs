@@ -1,4 +1,5 @@
-//! What a person can do next: a button or a link where the console has one, and otherwise the command.
+//! What a person can do next: a button or a link where the console has one, and otherwise the command. A reader without the CLI is told
+//! to pass that on.
 
 use askama::Template;
 use askama::filters::HtmlSafe;
@@ -10,11 +11,13 @@ use plangate_control::actions::cancel::{may_cancel, may_interrupt};
 use plangate_control::workspaces::dismissal::Dismissed;
 use plangate_records::advice::{NextStep, StepKind};
 use plangate_records::failure::FailureReason;
+use plangate_records::protocol::receipt::PhaseFailure;
 use plangate_records::pull_request::command::Verb;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_wire::RunView;
 
+use super::reader::has_cli;
 use crate::console::action_form::{ActionForm, ConsoleAction};
 use crate::console::visit::Visit;
 
@@ -24,8 +27,16 @@ pub(super) struct NextSteps {
     forms: Vec<ActionForm>,
     /// Other runs to look at.
     runs: Vec<RunId>,
-    /// A sentence, and the command that can be pasted.
-    commands: Vec<(String, Option<String>)>,
+    commands: Vec<Advice>,
+    /// Whether the reader has no terminal in which to run them.
+    lacks_cli: bool,
+}
+
+struct Advice {
+    text: String,
+    /// What can be pasted.
+    command: Option<String>,
+    needs_cli: bool,
 }
 
 impl HtmlSafe for NextSteps {}
@@ -45,21 +56,34 @@ impl NextSteps {
     }
 
     pub(super) fn for_command(sentence: &str, command: String) -> Self {
-        Self { commands: vec![(sentence.to_owned(), Some(command))], ..Self::default() }
+        let advice = Advice { text: sentence.to_owned(), command: Some(command), needs_cli: true };
+        Self { commands: vec![advice], ..Self::default() }
     }
 
-    pub(super) fn for_run(visit: &Visit<'_>, view: &RunView) -> Result<Self, Refusal> {
+    pub(super) async fn for_run(visit: &Visit<'_>, view: &RunView) -> Result<Self, Refusal> {
         let run = &view.run;
         let mut next = Self::default();
         for step in &view.next_steps {
             let retry = is_retry(visit, step, run).then(|| ConsoleAction::Retry(run.id.clone()));
             next.add(visit, step, retry.or_else(|| recovery(step, Some(&run.id))))?;
         }
+        for form in &mut next.forms {
+            form.may_need_fix = run.failure.as_ref().is_some_and(may_need_fix);
+        }
         if let Some(action) = way_to_stop(visit, run) {
             next.forms.extend(ActionForm::new(visit, action)?);
         }
         next.runs.retain(|other| *other != run.id);
+        next.lacks_cli = next.needs_cli() && !has_cli(visit).await;
         Ok(next)
+    }
+
+    pub(super) fn needs_cli(&self) -> bool {
+        self.commands.iter().any(|advice| advice.needs_cli)
+    }
+
+    pub(super) const fn set_has_cli(&mut self, has_cli: bool) {
+        self.lacks_cli = !has_cli;
     }
 
     pub(super) const fn is_empty(&self) -> bool {
@@ -78,13 +102,23 @@ impl NextSteps {
             (Some(_), Some(by)) => {
                 let what = if step.action == StepKind::UndoDrift { "The undo of the drift" } else { "A retry" };
                 let text = format!("{what} has to come from {}, or nobody could approve the new run.", inert(by));
-                self.commands.push((text.replace('`', ""), None));
+                self.commands.push(Advice { text: text.replace('`', ""), command: None, needs_cli: false });
             }
             (None, _) if is_on_run_page => self.runs.extend(step.run.clone()),
-            (None, _) => self.commands.push((describe(step), step.command.as_deref().map(inert))),
+            (None, _) => self.commands.push(Advice {
+                text: describe(step),
+                command: step.command.as_deref().map(inert),
+                needs_cli: step.command.is_some() && step.commented().is_none(),
+            }),
         }
         Ok(())
     }
+}
+
+/// Whether the error is OpenTofu's or Terraform's own. Most of those are in the configuration, and a retry only repeats them.
+fn may_need_fix(failure: &PhaseFailure) -> bool {
+    matches!(failure.reason, FailureReason::InitFailed | FailureReason::PlanErrored | FailureReason::ApplyErrored)
+        && failure.known_cause().is_none()
 }
 
 /// The button of a step that undoes drift, or the `failed` apply.
@@ -133,7 +167,12 @@ fn describe(step: &NextStep) -> String {
         (_, StepKind::UndoDrift) => "to undo the drift",
         (_, StepKind::AcceptDrift) => "to accept the drift",
         (_, StepKind::Repeat) => "to plan it again",
-        _ => "in a terminal",
+        (_, StepKind::Inspect) => "to see the lock and the state",
+        (_, StepKind::Unfreeze) => "to lift the freeze",
+        (_, StepKind::Dismiss) => "to dismiss it",
+        (_, StepKind::Renew) => "to renew the plan",
+        (_, StepKind::Cancel) => "to cancel the run that holds the lock",
+        _ => "with the CLI",
     };
     let then = if step.follows { "then " } else { "" };
     let by = step.by.as_ref().map(|by| format!(" (by {})", inert(by).replace('`', ""))).unwrap_or_default();

@@ -13,6 +13,7 @@ use plangate_records::run::engine_log::{ApplyProgress, EngineErrors};
 use plangate_secrets::log::redact_generated_ids;
 
 use super::log_access::LogAccess;
+use super::reader::has_cli;
 use crate::console::visit::Visit;
 
 /// Each page of CloudWatch has up to a megabyte.
@@ -31,6 +32,8 @@ pub(super) struct PhaseLog {
     pub(super) progress: ApplyProgress,
     /// Whether it was read to its end.
     pub(super) is_whole: bool,
+    /// Whether the reader has the CLI. It is only looked up if the log is not shown.
+    has_cli: bool,
     errors: EngineErrors,
     pages: Pages,
 }
@@ -38,9 +41,11 @@ pub(super) struct PhaseLog {
 impl PhaseLog {
     /// Keeps the lines of `page`, which counts from 1, or else of the last one.
     pub(super) async fn read(visit: &Visit<'_>, run: &Run, phase: Phase, page: Option<usize>) -> Result<Self, Error> {
+        let access = LogAccess::of(visit, run, phase).await?;
         let mut log = Self {
             phase,
-            access: LogAccess::of(visit, run, phase).await?,
+            access,
+            has_cli: !matches!(access, LogAccess::Whole | LogAccess::NotPermitted) && has_cli(visit).await,
             progress: ApplyProgress::default(),
             is_whole: false,
             errors: EngineErrors::default(),
@@ -55,6 +60,11 @@ impl PhaseLog {
             log.read_live(visit, run).await?;
         }
         Ok(log)
+    }
+
+    /// Why the log is not shown. `None` if it is.
+    pub(super) fn obstacle(&self, run: &Run) -> Option<String> {
+        self.access.obstacle(run, self.phase, self.has_cli)
     }
 
     /// Returns whether the log is archived.

@@ -8,6 +8,7 @@ use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::Action;
 use plangate_wire::Document;
 
+use super::reader::has_cli;
 use super::setting_rows::SettingRows;
 use super::words::Link;
 use crate::api::{configuration, document_list};
@@ -27,6 +28,7 @@ struct PolicyPage {
     id: String,
     workspaces: Vec<Link>,
     settings: SettingRows,
+    has_cli: bool,
 }
 
 pub(in crate::console) async fn list(visit: &Visit<'_>) -> Result<Answer, Error> {
@@ -46,6 +48,7 @@ pub(in crate::console) async fn page(visit: &Visit<'_>, id: &str) -> Result<Answ
         id: inert(id),
         workspaces: workspaces.iter().filter(uses_it).map(|one| Link::workspace(&one.id, one.name())).collect(),
         settings: SettingRows::new(written, answer.effective.as_ref().unwrap_or(written), &workspaces),
+        has_cli: has_cli(visit).await,
     };
     Ok(Page::of(&format!("Policy {id}"), Area::Administration, &content)?.into())
 }

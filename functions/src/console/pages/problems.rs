@@ -10,6 +10,7 @@ use plangate_records::advice::{NextStep, StepKind};
 use plangate_wire::{Document, Incident, IncidentStep, RunView, find_problems, group_incidents};
 
 use super::next_steps::NextSteps;
+use super::reader::has_cli;
 use super::words::Link;
 use crate::console::visit::Visit;
 
@@ -27,7 +28,8 @@ impl HtmlSafe for Problems {}
 
 struct Line {
     workspace: Link,
-    hold: Badge,
+    /// `None` if it holds nothing back.
+    hold: Option<Badge>,
     text: String,
     details: Vec<String>,
     run: Option<RunId>,
@@ -36,29 +38,30 @@ struct Line {
 
 impl Problems {
     /// The incidents of workspaces with their status, each with its next step. `open` are runs in progress.
-    pub(super) fn for_inbox(visit: &Visit<'_>, workspaces: &[Document], open: &[RunView]) -> Result<Self, Refusal> {
-        Self::new(visit, workspaces, open, |incident| incident.next_step())
+    pub(super) async fn for_inbox(
+        visit: &Visit<'_>,
+        workspaces: &[Document],
+        open: &[RunView],
+    ) -> Result<Self, Refusal> {
+        let mut incidents = find_incidents(visit, workspaces, open);
+        incidents.retain(Incident::needs_attention);
+        Self::new(visit, &incidents, |incident| incident.next_step()).await
     }
 
     /// The incidents of one workspace, with the alternatives after each next step.
-    pub(super) fn for_workspace(
+    pub(super) async fn for_workspace(
         visit: &Visit<'_>,
         workspace: &[Document; 1],
         open: &[RunView],
     ) -> Result<Self, Refusal> {
-        Self::new(visit, workspace, open, all_steps)
+        Self::new(visit, &find_incidents(visit, workspace, open), all_steps).await
     }
 
-    fn new(
+    async fn new(
         visit: &Visit<'_>,
-        workspaces: &[Document],
-        open: &[RunView],
+        incidents: &[Incident<'_>],
         choose: fn(&Incident<'_>) -> IncidentStep,
     ) -> Result<Self, Refusal> {
-        let open = Vec::from_iter(open.iter().map(|view| &view.run));
-        let may = |action, one: &Document| one.id.parse().is_ok_and(|id| visit.caller.may(action, Some(&id)));
-        let incidents = group_incidents(&find_problems(workspaces, &open, Some(visit.caller.person()), may));
-
         let sentence = |text: &String| capital(&inert(text)).replace('`', "");
         let mut lines = Vec::new();
         for incident in incidents.iter().take(LISTED) {
@@ -68,7 +71,9 @@ impl Problems {
                     Some(workspace) => Link::workspace(&workspace.id, workspace.name()),
                     None => Link { path: "/workspaces".to_owned(), text: first.place().to_owned() },
                 },
-                hold: Badge::new(incident.hold().state(), incident.hold().in_words()),
+                hold: incident
+                    .needs_attention()
+                    .then(|| Badge::new(incident.hold().state(), incident.hold().in_words())),
                 text: sentence(&first.problem.text),
                 details: incident.details().iter().map(sentence).collect(),
                 run: first.problem.run.clone(),
@@ -77,13 +82,28 @@ impl Problems {
                         NextSteps::for_problem(visit, &steps, first.problem.run.as_ref())?
                     }
                     IncidentStep::DismissEverywhere(command) => {
-                        NextSteps::for_command("If the cause is harmless, dismiss it in these workspaces:", command)
+                        NextSteps::for_command("To dismiss it in these workspaces, if the cause is harmless:", command)
                     }
                 },
             });
         }
+
+        if lines.iter().any(|line| line.steps.needs_cli()) {
+            let has_cli = has_cli(visit).await;
+            lines.iter_mut().for_each(|line| line.steps.set_has_cli(has_cli));
+        }
         Ok(Self { lines, total: incidents.len() })
     }
+
+    pub(super) fn needs_attention(&self) -> bool {
+        self.lines.iter().any(|line| line.hold.is_some())
+    }
+}
+
+fn find_incidents<'a>(visit: &Visit<'_>, workspaces: &'a [Document], open: &[RunView]) -> Vec<Incident<'a>> {
+    let open = Vec::from_iter(open.iter().map(|view| &view.run));
+    let may = |action, one: &Document| one.id.parse().is_ok_and(|id| visit.caller.may(action, Some(&id)));
+    group_incidents(&find_problems(workspaces, &open, Some(visit.caller.person()), may))
 }
 
 fn all_steps(incident: &Incident<'_>) -> IncidentStep {

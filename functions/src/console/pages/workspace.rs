@@ -21,6 +21,7 @@ use serde_json::Value;
 
 use super::condition::ConditionBadge;
 use super::problems::Problems;
+use super::reader::has_cli;
 use super::run_lines::{RunLines, described};
 use super::setting_rows::SettingRows;
 use super::words::Link;
@@ -97,8 +98,8 @@ struct Published {
 #[template(path = "settings.html")]
 struct Settings {
     head: Head,
-    /// The workspace as a word of a command.
-    argument: String,
+    /// The workspace as a word of a command, for a reader who can edit it with the CLI.
+    argument: Option<String>,
     approvers: Vec<String>,
     needs_second_person: bool,
     /// For a person who may read it.
@@ -162,7 +163,7 @@ async fn history(visit: &Visit<'_>, id: &str) -> Result<Answer, Error> {
     let before: Option<RunId> = visit.query.get("before").parse().ok();
     let page = run_list::page(api, caller, &filter, before.as_ref(), RUNS).await?;
     let open = Vec::from_iter(page.runs.iter().filter(|view| !view.run.status.is_terminal()).cloned());
-    let problems = Problems::for_workspace(visit, &documents, &open)?;
+    let problems = Problems::for_workspace(visit, &documents, &open).await?;
     let [document] = documents;
     let condition = ConditionBadge::new(&document);
     let Document { lock, known, drift, status, spec, .. } = document;
@@ -249,8 +250,11 @@ async fn settings(visit: &Visit<'_>, id: &str) -> Result<Answer, Error> {
     let effective = answer.effective.unwrap_or_default();
     let workspaces = document_list::workspaces(visit.api, visit.caller).await?;
     let policy = effective.get("policy").and_then(Value::as_str).filter(|_| visit.caller.may(Action::Administer, None));
+    let may_edit =
+        [Action::Administer, Action::Configure].iter().any(|action| visit.caller.may(*action, Some(&workspace)));
+    let argument = shell_word(if head.link.text.starts_with('-') { id } else { &head.link.text });
     let content = Settings {
-        argument: shell_word(if head.link.text.starts_with('-') { id } else { &head.link.text }),
+        argument: (may_edit && has_cli(visit).await).then_some(argument),
         head,
         approvers: approvers(visit, &workspace).await?,
         needs_second_person: effective.get("distinct_approver") != Some(&Value::Bool(false)),
