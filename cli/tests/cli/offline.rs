@@ -116,7 +116,7 @@ fn guardrails_answer_with_an_exit_code_and_reasons() {
 
     let (fine, strict, typo) = (judge("policy.json"), judge("strict.json"), judge("typo.json"));
     assert_eq!((fine.code, fine.out.as_str()), (0, "Can be auto-approved: no findings\n"), "{fine:?}");
-    let expected = "Requires manual approval: 1 finding\n  LOW       The number of updates (1) is over the auto-approval limit of 0\n            change-count-exceeded (policy: max_changes.update)\n";
+    let expected = "Requires manual approval: 1 finding\n  LOW       The number of updates (1) is over the policy's threshold of 0\n            change-count-exceeded (policy: max_changes.update)\n";
     assert_eq!((strict.code, strict.out.as_str()), (3, expected), "{strict:?}");
     assert_eq!(typo.code, 1, "{typo:?}");
     assert!(typo.err.contains("unknown field `max_changs`"), "{typo:?}");

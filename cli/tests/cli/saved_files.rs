@@ -62,7 +62,7 @@ fn a_policy_in_any_encoding_is_the_same_policy() {
         (expected.code, expected.out.as_str()),
         (
             3,
-            "Requires manual approval: 1 finding\n  LOW       The number of new resources (1) is over the auto-approval limit of 0\n            change-count-exceeded (policy: max_changes.create)\n"
+            "Requires manual approval: 1 finding\n  LOW       The number of new resources (1) is over the policy's threshold of 0\n            change-count-exceeded (policy: max_changes.create)\n"
         )
     );
     for name in ["marked.json", "utf16.json"] {

@@ -26,7 +26,7 @@ use crate::group::split;
 use crate::judgement::Judgement;
 use crate::model::Overview;
 use crate::notes::HOLDER_UNKNOWN;
-use crate::{apply_warnings, plan_facts, readers, unchecked};
+use crate::{apply_warnings, default_region, plan_facts, readers, unchecked};
 
 /// How many of the people who can sign are named, and how many accounts.
 const NAMED: usize = 10;
@@ -59,7 +59,8 @@ pub fn facts(run: &Run, overview: Option<&Overview>, judgement: &Judgement, wait
     facts.extend(interruption(run));
     facts.extend(provenance(run, overview));
     facts.extend(overview.into_iter().flat_map(|overview| plan_facts::changes(overview, Tense::of(run))));
-    facts.extend(accounts(run));
+    facts.extend(accounts(run).into_iter().map(|fact| fact.with_kind(FactKind::Account)));
+    facts.extend(default_region::to_fact(run));
     facts.extend(layers(run));
     facts.extend(new_versions(run));
     facts.extend(
@@ -112,7 +113,7 @@ fn dangers(run: &Run, judgement: &Judgement) -> Vec<Fact> {
     }
     if let Some(readers) = &run.readers {
         let weight = if readers.effect == ReaderEffect::Removed { Weight::Danger } else { Weight::Notice };
-        facts.push(Fact::new("readers", readers::in_words(readers), weight).with_kind(FactKind::Background));
+        facts.push(Fact::new("read by", readers::in_words(readers), weight).with_kind(FactKind::Background));
     }
     facts.extend(judgement.warnings.instance_refresh());
     facts
@@ -181,7 +182,7 @@ fn provenance(run: &Run, overview: Option<&Overview>) -> Vec<Fact> {
         facts.extend(run.review.as_ref().and_then(pull_request_review));
     } else if has_pull_requests && run.kind == Kind::Applicable && !run.is_from_forge() {
         facts.push(Fact::new(
-            "reviewed",
+            "unreviewed",
             "this run bypasses pull requests, with their reviews and checks",
             Weight::Notice,
         ));
@@ -263,7 +264,10 @@ fn people(run: &Run) -> Vec<Fact> {
         facts.push(Fact::new("can sign", signers(approvers), Weight::Plain));
     }
     let agreed: Vec<String> = run.agreed().map(inert).collect();
-    facts.extend((!agreed.is_empty()).then(|| Fact::new("approved by", agreed.join(", "), Weight::Plain)));
+    facts.extend(
+        (!agreed.is_empty())
+            .then(|| Fact::new("approved by", agreed.join(", "), Weight::Plain).with_kind(FactKind::Agreed)),
+    );
     facts
 }
 
@@ -404,8 +408,7 @@ fn why_without_findings(run: &Run) -> Option<String> {
     }
     if run.proposer.has_unknown_author() {
         return Some(
-            "none. An author of this change is not a known plangate user (principal), so it requires manual approval."
-                .to_owned(),
+            "none. An author of this change is not a known plangate user, so it requires manual approval.".to_owned(),
         );
     }
     if run.approvers().is_some() {

@@ -43,6 +43,10 @@ pub enum FactKind {
     Unreviewable,
     /// What limits a review, and how to lift that.
     Limitation,
+    /// Where an apply acts.
+    Account,
+    /// Who has approved a run that needs more approvals.
+    Agreed,
     /// Who proposed the run.
     Proposer,
     /// The proposer's message.

@@ -20,6 +20,7 @@ mod compare;
 mod counts;
 mod coverage;
 mod decision;
+mod default_region;
 mod fact;
 mod findings;
 mod fold;
@@ -101,7 +102,9 @@ impl Overview {
     /// Builds the overview of a run's projection, with its findings and the reasons for its redactions.
     #[must_use]
     pub fn from_run(view: &ProjectionView<'_>, run: &Run) -> Self {
-        Self::with_findings(view, run.findings()).with_redaction_notes(&run.redactions)
+        let mut overview = Self::with_findings(view, run.findings()).with_redaction_notes(&run.redactions);
+        overview.variables.retain(|variable| !default_region::is_repeated_by(run, variable));
+        overview
     }
 
     /// The overview of a projection. What a finding is about has a line of its own.

@@ -91,7 +91,7 @@ async fn judged(world: &World, outputs: Value) -> (Route, Run) {
 /// What every place of a decision says about readers.
 pub(super) fn told(run: &Run) -> Option<(String, Weight)> {
     let facts = facts(run, None, &Default::default(), Waiting::default());
-    facts.into_iter().find(|fact| fact.label == "readers").map(|fact| (fact.text, fact.weight))
+    facts.into_iter().find(|fact| fact.label == "read by").map(|fact| (fact.text, fact.weight))
 }
 
 fn findings(run: &Run) -> Vec<String> {

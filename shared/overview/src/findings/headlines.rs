@@ -64,7 +64,7 @@ pub(super) fn join_verification(findings: &mut Vec<Finding>, records: &[FindingR
 fn exceeded_limit(reason: Reason, judged: &Judged<'_>) -> Option<(&'static str, String)> {
     let limits = judged.limits?;
     let over =
-        |what: &str, count: String, max: u64| format!("{what} ({count}) is over the auto-approval limit of {max}");
+        |what: &str, count: String, max: u64| format!("{what} ({count}) is over the policy's threshold of {max}");
 
     match reason {
         Reason::ProjectionOverBudget => {

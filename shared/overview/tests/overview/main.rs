@@ -10,6 +10,7 @@
 )]
 
 mod corpus;
+mod default_region;
 mod findings;
 mod grouping;
 mod judgement;

@@ -75,7 +75,7 @@ fn a_danger_comes_first_a_possibility_is_no_finding_and_a_limit_is_calm() {
     let labels: Vec<&str> = screen.iter().map(|line| line.split_once(':').unwrap().0).collect();
     assert_eq!(labels, ["CRITICAL", "LOW"], "{screen:#?}");
     assert!(
-        screen[0].contains("Port 22") && screen[1].ends_with("(12) is over the auto-approval limit of 10"),
+        screen[0].contains("Port 22") && screen[1].ends_with("(12) is over the policy's threshold of 10"),
         "{screen:#?}"
     );
     assert!(screen.iter().all(|line| !line.contains("policy: ")), "{screen:#?}");
