@@ -48,7 +48,28 @@ const COMMANDS: &[(&[&str], &str)] = &[
         &["state pull", "state push", "state replace-provider"],
         "only runs can read or change a workspace's state; see docs/guides/drift.md#change-the-state",
     ),
+    (
+        &["people list", "people ls", "people show", "people get"],
+        "`plangate principal list` lists the people and their identities, and `plangate grant list` their permissions",
+    ),
+    (
+        &["people add", "people create", "people new", "people invite"],
+        "add the person under `people` in `deploy.json`, and run `plangate-install`; see docs/guides/people.md",
+    ),
+    (
+        &["workspace create", "workspace new", "workspace add"],
+        "`plangate repo init` adds workspaces to `deploy.json`, and `plangate-install` creates them; see docs/guides/workspaces.md",
+    ),
+    (&["workspace select"], "each command names its workspace, with `--workspace` or in `plangate.yaml`"),
     (&["version"], "`plangate --version` shows the version"),
+];
+
+/// Verbs that mean the same. A group of commands has one of them.
+const SYNONYMS: [&[&str]; 4] = [
+    &["get", "show", "describe", "view", "inspect"],
+    &["list", "ls"],
+    &["put", "create", "add", "new", "set", "update"],
+    &["delete", "remove", "rm"],
 ];
 
 /// Options of the engines that `propose` has under the same name, with two dashes.
@@ -113,7 +134,8 @@ pub(crate) fn explained(error: Error, arguments: &[OsString], command: &mut Comm
     let reason = match (error.kind(), error.get(ContextKind::InvalidSubcommand)) {
         (ErrorKind::InvalidSubcommand, Some(ContextValue::String(unknown))) => {
             let name = command_up_to(arguments, unknown).unwrap_or_default();
-            meaning(COMMANDS, &name).map(|instead| format!("plangate has no command `{name}`: {instead}"))
+            let instead = meaning(COMMANDS, &name).map(str::to_owned).or_else(|| in_group(command, &name));
+            instead.map(|instead| format!("plangate has no command `{name}`: {instead}"))
         }
         (ErrorKind::UnknownArgument, _) => arguments.iter().skip(1).find_map(|argument| {
             let name = argument.to_str()?.strip_prefix('-')?.trim_start_matches('-').split('=').next()?;
@@ -132,6 +154,20 @@ pub(crate) fn explained(error: Error, arguments: &[OsString], command: &mut Comm
         }
         None => with_nearest_command(error),
     }
+}
+
+/// What a group of commands has in place of the last word of `name`: a synonym, or else all its commands.
+fn in_group(command: &Command, name: &str) -> Option<String> {
+    let (group, unknown) = name.rsplit_once(' ')?;
+    let commands = group.split(' ').try_fold(command, Command::find_subcommand)?.get_subcommands();
+    let known = commands.filter(|one| !one.is_hide_set()).map(Command::get_name).filter(|name| *name != "help");
+    let known = Vec::from_iter(known);
+
+    let mut synonyms = SYNONYMS.iter().filter(|verbs| verbs.contains(&unknown)).flat_map(|verbs| *verbs);
+    Some(match synonyms.find(|verb| known.contains(verb)) {
+        Some(verb) => format!("use `plangate {group} {verb}`"),
+        None => format!("`plangate {group}` has the commands {}", known.join(", ")),
+    })
 }
 
 /// The error with only the nearest of the commands that clap suggests, which is the last one.
@@ -179,6 +215,33 @@ mod tests {
             let error = command.try_get_matches_from_mut(&arguments).unwrap_err();
             let text = explained(error, &arguments, &mut command).to_string();
             assert!(text.contains(&format!("a similar subcommand exists: '{nearest}'")), "{text}");
+        }
+    }
+
+    #[test]
+    fn an_unknown_command_of_any_group_leads_to_one_that_exists() {
+        let explain = |text: &str| {
+            let (arguments, mut command) = (words(&format!("plangate {text}")), Cli::command());
+            let error = command.try_get_matches_from_mut(&arguments).unwrap_err();
+            explained(error, &arguments, &mut command).to_string()
+        };
+        for (written, instead) in [
+            ("workspace show shop", "`plangate workspace get`"),
+            ("state get shop a.b", "`plangate state show`"),
+            ("grant create", "`plangate grant put`"),
+            ("people list", "`plangate principal list`"),
+            ("workspace create shop", "`plangate repo init`"),
+        ] {
+            assert!(explain(written).contains(instead), "{}", explain(written));
+        }
+
+        let command = Cli::command();
+        // `audit` also takes a run.
+        for group in command.get_subcommands().filter(|one| one.get_positionals().next().is_none()) {
+            for known in group.get_subcommands().filter(|one| !one.is_hide_set()) {
+                let text = explain(&format!("{} nonsense", group.get_name()));
+                assert!(text.contains(known.get_name()), "{text}");
+            }
         }
     }
 

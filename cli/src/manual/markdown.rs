@@ -54,7 +54,15 @@ pub(crate) fn forwarding<'a>(text: &'a str, anchor: &str) -> Option<&'a str> {
 
 /// The target of the first link.
 pub(crate) fn first_link(text: &str) -> Option<&str> {
-    Some(text.split_once("](")?.1.split_once(')')?.0)
+    links(text).next().map(|(_, target)| target)
+}
+
+/// The text and the target of each link.
+pub(crate) fn links(text: &str) -> impl Iterator<Item = (&str, &str)> {
+    text.split('[').skip(1).filter_map(|rest| {
+        let (title, rest) = rest.split_once("](")?;
+        Some((title, rest.split_once(')')?.0))
+    })
 }
 
 /// The text without the lines that are comments for those who edit it.

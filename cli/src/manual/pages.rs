@@ -9,6 +9,9 @@ static CARRIED: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/pages.rs")
 /// Where a name without a folder is looked for, in this order.
 const FOLDERS: [&str; 4] = ["guides", "operate", "reference", "develop"];
 
+/// The list of all pages.
+pub(crate) const INDEX: &str = "docs/README.md";
+
 /// A page.
 #[derive(Debug)]
 pub(crate) struct Page {
@@ -28,6 +31,24 @@ pub(crate) fn named(name: &str) -> Option<Page> {
         let text = in_checkout(&path).or_else(|| carried(&path).map(str::to_owned))?;
         Some(Page { text: markdown::with_full_links(&markdown::without_comments(&text), &path), path })
     })
+}
+
+/// The page that the index lists under this title. Some words of a title are enough, if no other page has them.
+pub(crate) fn titled(name: &str) -> Option<Page> {
+    let words = |text: &str| {
+        let words = text.split(|letter: char| !letter.is_alphanumeric()).filter(|word| !word.is_empty());
+        Vec::from_iter(words.map(str::to_lowercase))
+    };
+    let wanted = words(name);
+    let index = named(INDEX)?.text;
+    let links = Vec::from_iter(markdown::links(&index).map(|(title, path)| (words(title), path)));
+
+    let has_words = |(title, _): &&(Vec<String>, &str)| wanted.iter().all(|word| title.contains(word));
+    let (_, path) = match Vec::from_iter(links.iter().filter(has_words)).as_slice() {
+        [only] => *only,
+        _ => links.iter().find(|(title, _)| *title == wanted)?,
+    };
+    named(path)
 }
 
 fn carried(path: &str) -> Option<&'static str> {

@@ -4,10 +4,8 @@ use crate::error::CliError;
 use crate::exit::Exit;
 use crate::format::inert;
 use crate::manual::markdown;
-use crate::manual::pages::{self, Page};
+use crate::manual::pages::{self, INDEX, Page};
 use crate::output::console::Console;
-
-const INDEX: &str = "docs/README.md";
 
 /// Prints the page or the section that `place` names, or else the index.
 ///
@@ -44,7 +42,7 @@ pub(crate) fn docs(console: &Console, place: Option<&str>) -> Result<Exit, CliEr
 /// The page and the anchor of `PATH#ANCHOR`.
 fn find(place: &str) -> Result<(Page, String), CliError> {
     let (name, anchor) = place.split_once('#').unwrap_or((place, ""));
-    let page = pages::named(name).ok_or_else(|| {
+    let page = pages::named(name).or_else(|| pages::titled(name)).ok_or_else(|| {
         CliError::Usage(format!("the manual has no page `{}`; `plangate docs` lists the pages", inert(name)))
     })?;
     Ok((page, anchor.to_owned()))

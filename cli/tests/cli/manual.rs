@@ -18,6 +18,20 @@ fn a_page_is_found_by_its_path_or_its_name_and_the_index_by_none() {
 }
 
 #[test]
+fn a_page_is_found_by_its_title_in_the_index() {
+    let page = |name: &str| run(None, &["docs", name, "--json"], &[]).json()["page"].take();
+    for (name, path) in [
+        ("secrets", "docs/guides/masking.md"),
+        ("Auto-approval", "docs/guides/reviewer.md"),
+        ("aws access", "docs/guides/permissions.md"),
+        ("stricter", "docs/guides/administration.md"),
+    ] {
+        assert_eq!(page(name), path);
+    }
+    assert_eq!(page("and"), serde_json::Value::Null, "several titles have this word");
+}
+
+#[test]
 fn an_unknown_section_gives_the_whole_page_and_an_unknown_page_an_error() {
     let said = run(None, &["docs", "approving#nothing"], &[]);
     assert!(
