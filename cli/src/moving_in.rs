@@ -19,6 +19,7 @@ mod left_behind;
 mod local_workspace;
 mod location;
 mod manual_steps;
+pub(crate) mod mapped_reads;
 mod marker;
 mod migration;
 mod old_state;

@@ -13,6 +13,7 @@ use super::order;
 use crate::error::CliError;
 use crate::exit::Exit;
 use crate::format::{count, inert, some_of, table};
+use crate::moving_in::mapped_reads::MappedReads;
 use crate::moving_in::shared_outputs;
 use crate::output::console::Console;
 use crate::repository::roots::{Role, Roles};
@@ -81,10 +82,11 @@ pub(crate) fn check(console: &Console) -> Result<Exit, CliError> {
     let top = top()?;
     let [name, _] = SETTINGS_FILE_NAMES;
     let file = SettingsFile::read(&top)?.map_or_else(|| SettingsFile::parse(name, b""), Ok)?;
-    let explanation = explain(&top, &file)?;
+    let mut explanation = explain(&top, &file)?;
     if console.json {
         console.out_json(&explanation)?;
     } else {
+        explanation.drop_settled_notes(&top, &file);
         console.out(&text(&explanation, console))?;
     }
     let is_blocked = explanation.folders.is_empty() && explanation.roots.iter().any(Root::is_blocked);
@@ -181,6 +183,17 @@ impl AssignedFolder {
 impl Explanation {
     fn problem(&mut self, place: impl Into<String>, message: impl ToString) {
         self.problems.push(Problem { place: place.into(), message: message.to_string() });
+    }
+
+    /// Leaves out the advice to map a `terraform_remote_state`, where `repo init` or a person has done that.
+    fn drop_settled_notes(&mut self, top: &Path, file: &SettingsFile) {
+        let is_about_reads = |obstacle: &Obstacle| obstacle.code == "remote-state" && !obstacle.blocks;
+        let mapped = MappedReads::read(top);
+        for root in self.roots.iter_mut().filter(|root| root.obstacles.iter().any(is_about_reads)) {
+            if mapped.covers(top, &file.settings, plain(&root.folder)) {
+                root.obstacles.retain(|obstacle| !is_about_reads(obstacle));
+            }
+        }
     }
 
     /// Finds folders and patterns in the settings that assign nothing.

@@ -27,6 +27,23 @@ fn reader(own: &str, source: &str, output: &str) -> String {
 }
 
 #[test]
+fn the_advice_to_map_a_remote_state_ends_when_all_states_of_the_root_are_mapped() {
+    let repository = repository(&[
+        ("database/main.tf", &(state("database") + "output \"host\" { value = \"db\" }\n")),
+        ("app/main.tf", &reader("app", "database", "host")),
+    ]);
+    let top = repository.folder.path();
+    let is_advised = || repo(None, &repository, top, &["check"], &[]).out.contains("`reads`");
+    assert!(is_advised());
+
+    assert_eq!(init(&repository, &[]).code, 0);
+    assert!(!is_advised());
+
+    crate::gate::write(top, "app/other.tf", &reads("other", "config = { bucket = \"old\", key = \"other\" }"));
+    assert!(is_advised());
+}
+
+#[test]
 fn readers_that_would_stop_working_are_named() {
     let outputs = "output \"host\" { value = \"db\" }\noutput \"password\" {\n  value = \"x\"\n  sensitive = true\n}\n";
     let repository = repository(&[
