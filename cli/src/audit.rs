@@ -21,6 +21,7 @@ mod signed_receipts;
 pub(crate) mod verify;
 
 use plangate_base::time::Timestamp;
+use plangate_base::types::Kind;
 use plangate_records::audit::{AuditEvent, ChainHead, EventKind};
 use plangate_records::run::approvers::in_words;
 use plangate_records::run::change_counts::ChangeCounts;
@@ -99,7 +100,7 @@ fn actor(actor: &Actor) -> String {
         | Actor::Slack { person, .. }
         | Actor::Forge { person, .. }
         | Actor::Oidc { person, .. } => person.to_string(),
-        Actor::Gate { function } => format!("gate/{}", inert(function)),
+        Actor::Gate { function } => format!("plangate/{}", inert(function)),
         Actor::Automatic => "automatic".to_owned(),
     }
 }
@@ -109,22 +110,25 @@ fn description(event: &EventKind, moment: fn(Timestamp) -> String) -> String {
     match event {
         EventKind::RunProposed { kind, bundle, derived_from, .. } => {
             let source = derived_from.as_ref().map_or(String::new(), |run| format!(", derived from {run}"));
-            format!("proposed, {kind}, bundle {bundle}{source}")
+            let kind = if *kind == Kind::PlanOnly { " as plan-only" } else { "" };
+            format!("proposed{kind}, configuration {bundle}{source}")
         }
         EventKind::RunQueued { place } => format!("queued with number {place}"),
-        EventKind::RunAdmitted { fence: 0 } => "admitted, without the workspace lock".to_owned(),
-        EventKind::RunAdmitted { fence } => format!("admitted, holds the workspace lock (fencing token {fence})"),
-        EventKind::PlanOrdered { order, .. } => format!("plan requested, work order {order}"),
+        EventKind::RunAdmitted { fence: 0 } => "started, without the workspace lock".to_owned(),
+        EventKind::RunAdmitted { .. } => "started, holds the workspace lock".to_owned(),
+        EventKind::PlanOrdered { order, .. } => format!("plan requested, request {order}"),
         EventKind::PlanReceived { plan } => format!("plan received, plan file {}", plan.artifact.digest),
         EventKind::PlanProjected { projection, counts, .. } => {
-            format!("plan redacted, {}, projection {projection}", ChangeCounts::new(*counts, 0))
+            format!("plan redacted, {}, digest {projection}", ChangeCounts::new(*counts, 0))
         }
         EventKind::ProvidersRecorded { providers } => {
             providers.iter().map(crate::format::provider).collect::<Vec<_>>().join("; ")
         }
         EventKind::GuardrailsEvaluated { outcome, .. } if outcome.eligible => "policy checks: passed".to_owned(),
         EventKind::GuardrailsEvaluated { outcome, .. } => {
-            format!("policy checks: not passed, {}", count(outcome.findings_total, "finding"))
+            let is_forbidden = outcome.forbid.iter().any(|entry| entry.is_blocking());
+            let effect = if is_forbidden { "; the policy forbids the change" } else { " for a person to review" };
+            format!("policy checks: {}{effect}", count(outcome.findings_total, "finding"))
         }
         EventKind::Agreed { decision, missing } => {
             format!("approved{}, still needs approval by {}", key(decision), in_words(missing))
@@ -138,7 +142,7 @@ fn description(event: &EventKind, moment: fn(Timestamp) -> String) -> String {
         }
         EventKind::ApprovalRequested { expires_at, .. } => format!("approval requested until {}", moment(*expires_at)),
         EventKind::Decided { decision } => {
-            format!("{}{}, projection {}", past_tense(decision.choice), key(decision), decision.projection)
+            format!("{}{}, redacted plan {}", past_tense(decision.choice), key(decision), decision.projection)
         }
         EventKind::DecisionWithoutEffect { decision, reason } => {
             format!("{} without effect: {}", past_tense(decision.choice), inert(reason))
@@ -190,7 +194,7 @@ fn description(event: &EventKind, moment: fn(Timestamp) -> String) -> String {
             let (before, after) = (inert(&before.state.to_string()), inert(&after.state.to_string()));
             format!("state changed outside plangate, detected by {run}: was {before}; is {after}")
         }
-        EventKind::DriftFound { run, projection, .. } => format!("drift found by {run}, projection {projection}"),
+        EventKind::DriftFound { run, projection, .. } => format!("drift found by {run}, redacted plan {projection}"),
         EventKind::DriftNotSeen { run, reason } => format!("drift check by {run} failed: {}", reason.code()),
         EventKind::DriftGone { run, .. } => format!("drift gone, detected by {run}"),
         EventKind::Frozen { reason } => format!("frozen: {}", inert(reason)),

@@ -216,7 +216,7 @@ fn show(api: &Api<'_>, console: &Console, view: &RunView, args: &Approve) -> Res
         show_diff(console, &change::text(overview, &ChangeArguments::everything(), screen, console.can_ask()));
     }
 
-    console.note(&console.err_paint.tone(Tone::Dim, &format!("projection {}", projection.digest())));
+    console.note(&console.err_paint.tone(Tone::Dim, &format!("redacted plan {}", projection.digest())));
     let now = clock::now()?;
     console.note(&facts::question(&summary, now, screen));
     if let Some(warning) = state_lock::warning(&view.run, now) {
@@ -235,7 +235,7 @@ fn show_grouped(console: &Console, runs: &[(RunId, VerifiedProjection, RunView)]
 
     let mut text = String::new();
     for ((run, projection, _), summary) in runs.iter().zip(&summaries) {
-        let ids = paint.tone(Tone::Dim, &format!("({run}, projection {})", projection.digest()));
+        let ids = paint.tone(Tone::Dim, &format!("({run}, redacted plan {})", projection.digest()));
         text += &format!("{}: {} {ids}\n", summary.workspace, summary.run.qualified(&summary.tally()));
     }
     let marks = if paint.0 { Marks::Colour } else { Marks::Plain };

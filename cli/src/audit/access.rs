@@ -65,6 +65,7 @@ pub(crate) fn access(console: &Console, args: &AuditAccess) -> Result<Exit, CliE
         let (from, to) = (moment_utc(access.from), moment_utc(access.to));
         let when = if from == to { format!("at {from}") } else { format!("from {from} to {to}") };
         console.note(&format!("{} {when}; {ADMINISTRATOR}", count(rights.len() as u64, "permission")));
+        console.note("`from` and `to` are cut to the time that you asked about, so `to` does not mean that a permission has ended");
     }
     if !unanswered.is_empty() {
         let versions = count(unanswered.len() as u64, "version");

@@ -110,7 +110,7 @@ impl RunEvidence<'_> {
             ("apply began", run.apply_began_at.map(moment_utc)),
             ("apply ended", run.apply_ended_at.map(moment_utc)),
             ("workspace", Some(self.workspace.to_string())),
-            ("projection", self.projection().map(|stored| stored.digest.to_string())),
+            ("redacted plan", self.projection().map(|stored| stored.digest.to_string())),
         ]));
         let (mut notices, mut sections) = (Vec::new(), Vec::new());
         for event in &self.events {

@@ -43,7 +43,7 @@ pub(crate) fn export(console: &Console, args: &AuditExport) -> Result<Exit, CliE
         console.out_json(&summary)?;
     } else {
         let place = inert(&args.folder.to_string_lossy());
-        let (events, witnesses) = (count(summary.table, "event"), count(summary.witnesses, "witness record"));
+        let (events, witnesses) = (count(summary.table, "event"), count(summary.witnesses, "checkpoint"));
         console.out(&format!("exported to {place}: {events} from the table, {witnesses}\n"))?;
     }
     Ok(Exit::Success)

@@ -145,8 +145,8 @@ fn text(report: &Report, signed: &Signed, paint: Paint) -> String {
         .collect();
     let chains = format!("{} in {}", count(report.events, "event"), count(report.chains, "chain"));
     let witnessed = report.witnessed_at.map_or_else(
-        || "no witness records".to_owned(),
-        |at| format!("{}, the last one from {}", count(report.witnesses, "witness record"), moment(at)),
+        || "no checkpoint yet (plangate writes one every hour by default)".to_owned(),
+        |at| format!("{}, the last one from {}", count(report.witnesses, "checkpoint"), moment(at)),
     );
     let copies = report.witness_copies.map(|number| format!(", {number} in another account")).unwrap_or_default();
     let pending = match report.pending {

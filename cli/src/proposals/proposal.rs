@@ -59,7 +59,7 @@ impl Proposal {
         }
         let dim = |text: &str| console.err_paint.tone(Tone::Dim, text);
         console.step(&format!(
-            "bundle of {}, {}  {}",
+            "packed {}, {}  {}",
             engine::file_count(&bundle),
             bytes(bundle.bytes().len() as u64),
             dim(&bundle.digest().to_string())

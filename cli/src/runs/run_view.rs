@@ -348,8 +348,11 @@ fn drift(status: &DriftStatus) -> String {
 fn add_guardrails(sheet: &mut Sheet, run: &Run) {
     let Some(outcome) = &run.guardrails else { return };
     sheet.heading("Policy checks");
-    let (text, tone) =
-        if outcome.eligible { ("passed", Tone::Good) } else { ("not passed; cannot be auto-approved", Tone::Wait) };
+    let (text, tone) = if outcome.eligible {
+        ("passed", Tone::Good)
+    } else {
+        ("has findings, which a person has to review", Tone::Wait)
+    };
     let text = sheet.tone(tone, text);
     sheet.row("outcome", &text);
     sheet.row("rules", &format!("{} {}", inert(&outcome.rule_set.id), inert(&outcome.rule_set.version)));

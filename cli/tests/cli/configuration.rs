@@ -378,6 +378,7 @@ fn whoami_shows_the_rights_or_what_a_principal_lacks() {
     let said = gate.run(&["whoami"]);
     assert_eq!(said.code, 0);
     assert!(said.out.starts_with("nobody: ") && said.out.contains("- account: \"111122223333\"\n"), "{}", said.out);
+    assert!(said.out.contains("deploy.json") && said.out.contains(" \"role\": \"ana\"\n"), "{}", said.out);
 }
 
 #[test]

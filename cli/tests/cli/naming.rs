@@ -85,7 +85,7 @@ fn a_wrong_id_and_an_unknown_caller_are_told_apart() {
     let gate = Gate::answering(|_, _| refuse(Reason::NotPermitted, "you may not do this"));
     let said = gate.run(&["show", IDS[0]]);
     let expected = format!(
-        "error: run `{}` does not exist, or you are not allowed to read it; ask an administrator of the workspace for a grant (not-permitted)\n",
+        "error: run `{}` does not exist, or you are not allowed to read it; ask an administrator of the workspace for the permission (not-permitted)\n",
         IDS[0]
     );
     assert_eq!((said.code, said.err), (3, expected));

@@ -201,7 +201,7 @@ fn a_refusal_is_told_with_what_to_do_next_and_for_programs_as_json() {
     let said = gate.run(&["propose", folder.path().to_str().unwrap(), "-w", workspace_id().as_str(), "--json"]);
     assert_eq!(said.code, 3, "{said:?}");
     assert_eq!(said.json()["error"]["reason"], "not-permitted");
-    assert!(said.err.contains("error: ana may not propose here\\u{1b}[2J; ask an administrator of the workspace for a grant (not-permitted)"), "{said:?}");
+    assert!(said.err.contains("error: ana may not propose here\\u{1b}[2J; ask an administrator of the workspace for the permission (not-permitted)"), "{said:?}");
     assert!(!said.err.contains('\u{1b}'));
     assert_eq!(gate.seen_at("POST", "/v1/bundles").len(), 1, "a refusal is not asked for again");
 }

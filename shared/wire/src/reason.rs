@@ -15,7 +15,7 @@ plangate_base::coded_enum! {
         InvalidDocument = "invalid-document" => (400, "fix the invalid field and retry"),
         /// The caller is unknown or does not have the permission, or the resource does not exist. The API reveals only
         /// whether the caller is unknown.
-        NotPermitted = "not-permitted" => (403, "ask an administrator of the workspace for a grant"),
+        NotPermitted = "not-permitted" => (403, "ask an administrator of the workspace for the permission"),
         /// Someone else must approve, for example because the caller proposed the run.
         DistinctApproverRequired = "distinct-approver-required" => (403, "ask someone else who is allowed to approve"),
         /// A plan-only run cannot be approved or rejected.

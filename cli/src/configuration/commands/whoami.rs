@@ -2,6 +2,7 @@
 
 use plangate_files::yaml;
 use plangate_records::config::grant::{Action, GrantSpec, Scope};
+use plangate_records::config::principal::IamMatch;
 use plangate_terminal::sheet::Sheet;
 use plangate_terminal::style::Tone;
 use plangate_wire::WhoamiAnswer;
@@ -46,18 +47,28 @@ pub(crate) fn whoami(api: &Api<'_>, console: &Console) -> Result<Exit, CliError>
             sheet.heading("nobody: your AWS identity is not mapped to a person in plangate");
             sheet.row("identity", &inert(&answer.identity));
             match &answer.iam {
-                Some(entry) => {
-                    sheet.row("next", "ask an administrator to add this to the field `iam` of your principal (your identity in plangate):");
-                    for line in yaml::to_text(&json!([entry])).lines() {
-                        sheet.row("", line);
-                    }
-                }
+                Some(entry) => add_missing_entry(&mut sheet, entry),
                 None => sheet.row("next", "sign in with an IAM role; plangate does not accept IAM users"),
             }
         }
     }
     console.out(&sheet.into_text())?;
     Ok(Exit::Success)
+}
+
+fn add_missing_entry(sheet: &mut Sheet, entry: &IamMatch) {
+    let IamMatch { account, role, session, .. } = entry;
+    let fields = [("role", Some(role)), ("session", session.as_ref())];
+    let fields = fields.into_iter().filter_map(|(name, value)| Some(format!("\"{name}\": {}", json!(value?))));
+    sheet.row("next", "ask an administrator to add this to your entry under `people` in `deploy.json`, and to run `plangate-install`:");
+    sheet.row("", &format!("  {}", inert(&Vec::from_iter(fields).join(", "))));
+
+    let otherwise =
+        "is not the installation's account, or people are kept in a configuration directory, the entry for `iam` is:";
+    sheet.row("", &format!("If {} {otherwise}", inert(account)));
+    for line in yaml::to_text(&json!([entry])).lines() {
+        sheet.row("", &format!("  {line}"));
+    }
 }
 
 fn add_rights(sheet: &mut Sheet, answer: &WhoamiAnswer, names: &WorkspaceNames) {

@@ -65,6 +65,7 @@ fn a_move_to_another_namespace_exchanges_the_approvers() {
     ];
     assert_eq!(Vec::from_iter(said.out.lines()), expected);
     assert!(said.err.starts_with("3 permissions at 2026-11-05 00:00:00 UTC; not listed: the role in"), "{said:?}");
+    assert!(said.err.contains("`to` does not mean that a permission has ended"), "{said:?}");
 }
 
 #[test]

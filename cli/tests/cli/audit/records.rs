@@ -24,7 +24,7 @@ fn findings_have_the_size_that_was_judged_and_the_number_of_those_that_were_not_
         ok(&answer)
     });
     let said = gate.run(&["show", run_id().as_str(), "--no-projection"]);
-    let expected = "The plan's size in bytes (70000) is over the auto-approval limit of 60000";
+    let expected = "The plan's size in bytes (70000) is over the policy's threshold of 60000";
     assert!(said.out.contains(expected) && said.out.contains("2 more findings are not shown"), "{said:?}");
 }
 
@@ -63,7 +63,7 @@ Plan
   expires        2026-11-30 06:00:00 UTC
 
 Policy checks
-  outcome        not passed; cannot be auto-approved
+  outcome        has findings, which a person has to review
   rules          plangate.guardrails 1
                  {}
   policy         {}
@@ -89,7 +89,7 @@ Apply
                  version v-5
                  {}
 
-Projection
+Changes
   + terraform_data.greeting will be created
       + input = (sensitive value)
         # known after apply: id
@@ -313,10 +313,10 @@ fn a_whole_chain_is_listed_and_verified() {
         said.out,
         format!(
             "\
-#  AT                       WHO            WHAT
-1  2026-11-30 05:00:00 UTC  ana            proposed, applicable, bundle {}
-2  2026-11-30 05:00:00 UTC  gate/admit     admitted, holds the workspace lock (fencing token 1)
-3  2026-11-30 05:00:00 UTC  gate/conclude  ended failed: state-identity-mismatch
+#  AT                       WHO                WHAT
+1  2026-11-30 05:00:00 UTC  ana                proposed, configuration {}
+2  2026-11-30 05:00:00 UTC  plangate/admit     started, holds the workspace lock
+3  2026-11-30 05:00:00 UTC  plangate/conclude  ended failed: state-identity-mismatch
 chain of 3 events verified on this machine, ends in {head}
 ",
             Digest::of(b"bundle")
