@@ -26,7 +26,7 @@ import threading
 import time
 import urllib.parse
 
-from . import slack_blocks, traffic
+from . import slack_blocks, slack_review, traffic
 from .stack import PATIENCE, Stack, StackError
 
 TEAM, CHANNEL = "T0LOCALTEAM", "C0CHANGES"
@@ -59,7 +59,8 @@ class Message:
 
     @property
     def headline(self):
-        return self.blocks[0]["text"]["text"]
+        """Its header. A card has none, and is known by its notification."""
+        return self.blocks[0]["text"]["text"] if self.blocks[0]["type"] == "header" else self.versions[-1]["text"]
 
     @property
     def buttons(self):
@@ -90,6 +91,7 @@ class Slack:
         self.channels = {CHANNEL}
         self.answered = lambda answer: None  # for who wants to see each of the gate's answers
         self.messages, self.told, self.views, self.calls, self.refusals = [], [], {}, [], []
+        self.ephemeral = []  # what `told` has, as a Message whose channel is the user
         self.private, self.takes_private = [], True  # direct messages, and the tab of the app that they need
         self.profiles = {}  # what differs from an ordinary member of the team, by name
         self._lock, self._count, self._trouble = threading.Condition(), 0, None
@@ -168,7 +170,8 @@ class Slack:
         name, _, domain = request["email"].partition("@")
         if domain != "example.com":
             raise Refused("users_not_found")
-        return {"user": {"id": self.user(name), "team_id": TEAM, "is_email_confirmed": True, "deleted": False, "is_bot": False, **self.profiles.get(name, {})}}
+        user = {"id": self.user(name), "team_id": TEAM, "name": name, "real_name": f"{name.title()} Example", "is_email_confirmed": True}
+        return {"user": {**user, "deleted": False, "is_bot": False, **self.profiles.get(name, {})}}
 
     def _channel(self, request):
         if request.get("channel") not in self.channels:
@@ -206,6 +209,7 @@ class Slack:
         if not re.fullmatch("[UW][A-Z0-9]{2,}", request.get("user", "")):
             raise Refused("user_not_in_channel")
         self.told.append((request["user"], "\n".join(text for _, text in texts(request["blocks"]))))
+        self.ephemeral.append(Message(request["user"], "", [request]))
         return {"message_ts": f"{int(time.time())}.000000", "channel": channel}
 
     def _open(self, request):
@@ -230,8 +234,11 @@ class Slack:
             return look()
 
     def about(self, run, seconds=PATIENCE):
-        """Waits for the message about a run."""
-        return self.wait(lambda: next((each for each in self.messages if run in each.text), None), f"a message about {run}", seconds)
+        """Waits for the message with these words, or about this run. A card names its run only while that awaits approval."""
+        first = lambda message: json.dumps(message.versions[0]) if run.startswith("run-") else ""
+        return self.wait(lambda: next((each for each in self.messages if run in each.text + first(each)), None), f"a message about {run}", seconds)
+
+    review_link = slack_review.press_review
 
     def press(self, api, message, action, user, **changes):
         """Presses a button of a message as a user."""
@@ -471,16 +478,19 @@ class Page:
     def shown(self):
         """The page."""
         parts = [f"<!doctype html><meta charset=utf-8><title>Slack, of a kind</title><style>{slack_blocks.STYLE}</style><h1>#changes</h1>"]
+        names = {self._slack.user(person): person for person in self._people}
+        for message in reversed(self._slack.ephemeral):
+            reader = html.escape(names.get(message.channel, message.channel))
+            parts.append(f"<div class=message><p class=context>Only visible to {reader}</p>{slack_blocks.message(message.blocks)}</div>")
         for message in reversed(self._slack.messages):
             parts.append(f"<div class=message>{slack_blocks.message(message.blocks)}")
             for person in self._people:
                 for action, button in message.buttons.items():
                     parts.append(_form(f"{button['text']['text']} as {person}", ts=message.ts, action=action, person=person))
-            parts.append("</div>")
+            parts.append(f"{slack_blocks.earlier_versions(message.versions)}</div>")
         for view in self._slack.views:
             for person in self._people:
                 parts.append(_form(f"Reject as {person}", '<input name=reason placeholder="Why?">', view=view, person=person))
-        parts += [f"<p>To {html.escape(user)} alone: {html.escape(text)}" for user, text in self._slack.told]
         return "".join(parts)
 
     def newest(self):
@@ -494,7 +504,11 @@ class Page:
             self._slack.submit(self._api(), form["view"], user, form.get("reason", ""))
             self._slack.views.pop(form["view"], None)
         for message in [each for each in self._slack.messages if each.ts == form.get("ts")]:
-            self._slack.press(self._api(), message, form["action"], user)
+            # The page that follows has to show the link.
+            if form["action"] == slack_review.REVIEW:
+                self._slack.review_link(self._api(), message, user)
+            else:
+                self._slack.press(self._api(), message, form["action"], user)
 
 
 def _form(label, inner="", **hidden):

@@ -39,7 +39,7 @@ def _element(element: dict[str, Any]) -> str:
 
 
 def drawn(block: dict[str, Any]) -> str:
-    """A block as HTML. Buttons are drawn without effect."""
+    """A block as HTML, unless it has buttons."""
     def text(value: dict[str, Any]) -> str:
         return html.escape(value["text"])
 
@@ -61,6 +61,18 @@ def drawn(block: dict[str, Any]) -> str:
 def message(blocks: list[dict[str, Any]]) -> str:
     """A message as HTML."""
     return "".join(drawn(block) for block in blocks)
+
+
+def buttons(blocks: list[dict[str, Any]]) -> str:
+    """The buttons of a message as HTML, without effect."""
+    row = (button for block in blocks if block["type"] == "actions" for button in block["elements"])
+    return " ".join(f"<button class='{button.get('style', '')}'>{html.escape(button['text']['text'])}</button>" for button in row)
+
+
+def earlier_versions(versions: list[dict[str, Any]]) -> str:
+    """What a message has shown before, folded. Slack does not offer that, but its readers have seen it."""
+    shown = "".join(f"<div class=message>{message(version['blocks'])}</div>" for version in reversed(versions[:-1]))
+    return shown and f"<details><summary class=context>Earlier versions</summary>{shown}</details>"
 
 
 def plain(blocks: list[dict[str, Any]]) -> str:

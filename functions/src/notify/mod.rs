@@ -4,6 +4,7 @@
 //! It takes the lease of a message before it reads the run, so an older status never overwrites a newer one.
 
 use plangate_base::ids::{ChangeId, RunId};
+use plangate_base::record_format::Feature;
 use plangate_base::time::Timestamp;
 use plangate_control::background::notices::Lease;
 use plangate_control::console_urls::ConsoleUrls;
@@ -16,6 +17,7 @@ use plangate_control::{Error, advice};
 use plangate_records::advice::{Adviser, NextStep};
 use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::Run;
+use plangate_slack::ApprovalRoute;
 use tracing::Instrument as _;
 use tracing::field::Empty;
 
@@ -56,6 +58,7 @@ pub(crate) struct Notifier<'a, C> {
     /// Makes links to pages, unless this installation has none.
     pub(crate) pages: Option<PageLinks<'a>>,
     pub(crate) console: Option<ConsoleUrls<'a>>,
+    pub(crate) route: ApprovalRoute,
     /// A name that is unique for each change.
     pub(crate) by: &'a str,
     pub(crate) now: Timestamp,
@@ -119,10 +122,16 @@ async fn handle(clients: &'static Clients, event: StreamEvent, now: Timestamp) -
     let channel = optional_env("PLANGATE_CONFIGURATION_CHANNEL");
     let console = optional_env("PLANGATE_CONSOLE");
     let console = ConsoleUrls::new(&console);
+    let is_enabled = |name| optional_env(name) == "ENABLED";
+    let route = match console.filter(|_| clients.format.allows(Feature::Console)) {
+        Some(_) if is_enabled("PLANGATE_SLACK_REVIEW_LINKS") => ApprovalRoute::ReviewLink,
+        Some(_) if is_enabled("PLANGATE_CONSOLE_DECISIONS") => ApprovalRoute::Console,
+        _ => ApprovalRoute::Cli,
+    };
     for change in event.written().filter_map(|key| Change::of(&key)) {
         let by = &hex::encode(random().ok_or(FunctionError::Clock)?);
         let connect = async || SlackMessenger::connect(&parameters, &token, &api).await;
-        let notifier = Notifier { store, objects, connect, backoff, pages, console, by, now };
+        let notifier = Notifier { store, objects, connect, backoff, pages, console, route, by, now };
         match change {
             Change::Run(run) => {
                 let span = tracing::info_span!("run", run = %run, workspace = Empty);

@@ -120,21 +120,20 @@ impl<C> Notifier<'_, C> {
             return Ok(None);
         }
 
-        // The short form has no other buttons.
+        // The short form has no other batches.
         for batch in &built.batches {
             run_batches::store(self.store, batch, self.now).await?;
         }
         let reaching = |stage| {
             let is_new = |id| announcements.get(id) == Some(&stage) && notice.runs.get(id) != Some(&stage);
             Vec::from_iter(
-                runs.iter().filter(|listed| is_new(&listed.run.id)).map(|listed| listed.workspace.name.as_str()),
+                runs.iter()
+                    .filter(|listed| is_new(&listed.run.id))
+                    .map(|listed| (&listed.run, listed.workspace.name.as_str())),
             )
         };
-        let news = Message::pull_request_news(
-            id.number,
-            &reaching(Announcement::Announced),
-            &reaching(Announcement::Reminded),
-        );
+        let news =
+            PullRequestRuns::news(id.number, &reaching(Announcement::Announced), &reaching(Announcement::Reminded));
         Ok(Some(Update { message: built.message, short, news, announcements }))
     }
 
@@ -177,7 +176,8 @@ impl<C> Notifier<'_, C> {
 
         let read = async |ChannelRun { run, workspace }: &ChannelRun| {
             if !is_shown(run) {
-                return Ok(RunDetails::default());
+                let surroundings = Surroundings { route: self.route, ..Surroundings::default() };
+                return Ok(RunDetails { surroundings, ..RunDetails::default() });
             }
             Ok::<_, Error>(RunDetails {
                 projection: if by_size.iter().any(|small| small.id == run.id) {

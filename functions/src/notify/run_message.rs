@@ -17,7 +17,7 @@ use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
 use plangate_slack::message::PROJECTION_LIMIT;
-use plangate_slack::{CallError, Message, Subject, Surroundings, is_token_refused};
+use plangate_slack::{ApprovalRoute, CallError, Message, Subject, Surroundings, is_token_refused};
 
 use crate::notify::Notifier;
 use crate::notify::messenger::Messenger;
@@ -51,7 +51,7 @@ impl<C> Notifier<'_, C> {
         let leased = notices::acquire(self.store, Topic::Run(&run.id), &channel, self.lease()).await?;
         // The run is read after the lease, so no other process shows an older status later.
         let Some(RunRow { run, .. }) = RunRow::find(self.store, &run.id).await? else { return Ok(()) };
-        let projection = self.projection(&run).await?;
+        let projection = if run.status == Status::AwaitingApproval { self.projection(&run).await? } else { None };
         let limits = judged_limits(self.store, &run).await;
         let next = &self.next_steps(&run, &workspace).await?;
         let subject =
@@ -68,7 +68,7 @@ impl<C> Notifier<'_, C> {
 
     /// Reads what a message in `channel` says besides the run itself.
     pub(crate) async fn surroundings(&self, run: &Run, channel: &str) -> Result<Surroundings, Error> {
-        let page = match &self.pages {
+        let page = match self.pages.as_ref().filter(|_| self.route != ApprovalRoute::ReviewLink) {
             Some(links) => links.of(run, self.now).await.unwrap_or_else(|error| {
                 // The message is useful without the link.
                 tracing::warn!(run = %run.id, %error, "the message has no link to the page");
@@ -85,7 +85,8 @@ impl<C> Notifier<'_, C> {
             upstream.extend(slack.filter(|slack| slack.channel == channel).map(|_| comparison));
         }
         let judgement = judgements::find(self.objects, run).await;
-        Ok(Surroundings { judgement, waiting, upstream, page, console: self.console.map(|urls| urls.run(&run.id)) })
+        let console = self.console.map(|urls| urls.run(&run.id));
+        Ok(Surroundings { judgement, waiting, upstream, page, console, route: self.route })
     }
 
     /// If `run` has joined or left the queue, updates the message about the run that it waits for.

@@ -27,7 +27,7 @@ use plangate_records::run::drift::DriftStatus;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::state_tracker::{ExternalChange, ObservedState, StateComparison};
 use plangate_records::state::StateIdentity;
-use plangate_slack::{CallError, Message};
+use plangate_slack::{ApprovalRoute, CallError, Message};
 use serde_json::json;
 
 use crate::events::dynamodb_stream::StreamEvent;
@@ -72,8 +72,9 @@ impl Wall {
     }
 }
 
+/// The header of a message. A card has none, and is known by its notification.
 fn headline(message: &Message) -> &str {
-    message.blocks[0]["text"]["text"].as_str().unwrap()
+    message.blocks[0]["text"]["text"].as_str().unwrap_or(&message.text)
 }
 
 #[async_trait]
@@ -204,6 +205,7 @@ impl World {
             backoff,
             pages: None,
             console: ConsoleUrls::new("https://console.example"),
+            route: ApprovalRoute::Cli,
             by,
             now: at(now),
         }
@@ -343,7 +345,7 @@ async fn a_message_that_is_refused_for_its_size_is_replaced_by_its_short_form() 
     world.wall.fails(1, &CallError::never("msg_blocks_too_long"));
     world.changed(1).await.unwrap();
     assert_eq!(world.wall.calls(), ["post C0CHANGES: payments: a change is awaiting approval"; 2]);
-    assert!(!*world.wall.buttons.lock().unwrap(), "nothing is decided without the change");
+    assert!(!world.wall.text().contains("plangate.approve"), "nothing is approved without the change");
     world.changed(2).await.unwrap();
     assert!(world.wall.calls().is_empty() && world.recorded().await.is_empty(), "that is the message");
     // A refusal of both is like any other.

@@ -113,8 +113,16 @@ impl Client {
     /// Slack did not, or nobody knows whether it did.
     pub async fn tell(&self, channel: &str, user: &str, text: &str) -> Result<(), CallError> {
         let shown: String = if length(text) > TEXT_LIMIT { text.chars().take(1000).collect() } else { text.to_owned() };
+        self.post_privately(channel, user, &Message { text: escaped(&shown), blocks: vec![section(&shown)] }).await
+    }
+
+    /// Shows a message in a channel to one user alone.
+    ///
+    /// # Errors
+    /// Slack did not, or nobody knows whether it did.
+    pub async fn post_privately(&self, channel: &str, user: &str, message: &Message) -> Result<(), CallError> {
         let body = json!({
-            "channel": channel, "user": user, "text": escaped(&shown), "blocks": [section(&shown)], "parse": "none",
+            "channel": channel, "user": user, "text": message.text, "blocks": message.blocks, "parse": "none",
             "link_names": false
         });
         self.call("chat.postEphemeral", &body).await.map(drop)

@@ -6,8 +6,9 @@ use plangate_records::config::changed_fields::changed_fields;
 use plangate_wire::{ChangeStatus, ChangeView, ChangedDocumentView, DocumentAction, FolderDocument};
 use serde_json::{Value, json};
 
+use crate::buttons::{self, Confirmation};
 use crate::interaction::{About, Target};
-use crate::message::{Message, decision_buttons, fits, shortened};
+use crate::message::{Message, fits, shortened};
 use crate::text::{field, header, pieces, plain, preformatted, section, timed};
 
 /// The most effects in the message about a change that does not fit.
@@ -158,7 +159,8 @@ fn buttons(change: &ChangeView) -> Value {
     let about = About { target: Target::Change(change.id.clone()), shown: change.digest };
     // Ids and numbers alone, as for a run.
     let text = format!("Exactly the changes in this message take effect ({}).", change.id);
-    decision_buttons(&about, "Accept", &text, "Accept", &[])
+    let confirmation = Confirmation { title: "Accept this change?", text: &text, confirm: "Accept" };
+    buttons::row(&[buttons::approve(&about, "Accept", confirmation, &[]), buttons::reject(&about, "Reject…")])
 }
 
 #[cfg(test)]

@@ -1,7 +1,7 @@
 //! The facts of a decision as lines below each other, which a phone can show. Slack reads no markup in rich text.
 
 use plangate_base::display::{capital, truncate};
-use plangate_overview::{Fact, Weight, describe_omitted};
+use plangate_overview::Fact;
 use serde_json::{Value, json};
 
 use crate::text::{TEXT_LIMIT, date, length};
@@ -11,30 +11,16 @@ const LENGTHS: [usize; 3] = [800, 200, 60];
 /// The characters of a message that the facts may take.
 const ROOM: usize = 7_000;
 
-/// The blocks with `facts`. If they are too many, the last of those that need attention are counted instead.
-pub(crate) fn blocks(facts: &[Fact]) -> Vec<Value> {
-    if let Some(blocks) = complete_blocks(facts) {
-        return blocks;
-    }
-
-    let (alerts, context): (Vec<_>, Vec<_>) = facts.iter().cloned().partition(Fact::needs_attention);
-    let attempts = [24, 16, 8, 4, 2, 1].into_iter().filter_map(|max| {
-        let mut kept = Vec::from_iter(alerts.iter().take(max).chain(context.iter().take(max)).cloned());
-        let omitted = Vec::from_iter(alerts.iter().skip(max).chain(context.iter().skip(max)));
-        kept.push(Fact::new("not shown", describe_omitted(&omitted), Weight::Danger));
-        complete_blocks(&kept)
-    });
-    attempts.take(1).flatten().collect()
+/// The blocks with `facts`, each part of which is cut after `max_chars`. Those that need attention come first.
+pub(crate) fn blocks(facts: &[Fact], max_chars: usize) -> Vec<Value> {
+    let (alerts, context) = facts.iter().cloned().partition::<Vec<_>, _>(Fact::needs_attention);
+    let paragraphs = [alerts, context].into_iter().filter(|facts| !facts.is_empty());
+    paragraphs.map(|facts| rich_text(&paragraph(&facts, max_chars))).collect()
 }
 
 /// The blocks with all of `facts`, if they fit.
 pub(crate) fn complete_blocks(facts: &[Fact]) -> Option<Vec<Value>> {
-    let (alerts, context) = facts.iter().cloned().partition::<Vec<_>, _>(Fact::needs_attention);
-    let paragraphs = || [&alerts, &context].into_iter().filter(|facts| !facts.is_empty());
-
-    let mut attempts =
-        LENGTHS.into_iter().map(|max| Vec::from_iter(paragraphs().map(|facts| rich_text(&paragraph(facts, max)))));
-    attempts.find(|blocks| length(&json!(blocks).to_string()) <= ROOM)
+    LENGTHS.into_iter().map(|max| blocks(facts, max)).find(|blocks| length(&json!(blocks).to_string()) <= ROOM)
 }
 
 /// A line of links. As buttons, each click on them would be sent to plangate.
@@ -112,7 +98,7 @@ pub(crate) fn text(text: &str) -> Value {
     json!({ "type": "text", "text": text })
 }
 
-fn bold(text: &str) -> Value {
+pub(crate) fn bold(text: &str) -> Value {
     json!({ "type": "text", "text": text, "style": { "bold": true } })
 }
 

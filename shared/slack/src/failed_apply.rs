@@ -4,7 +4,7 @@ use plangate_records::failure::FailureReason;
 use serde_json::json;
 
 use crate::failure_reason;
-use crate::message::{Message, Subject, is_harmless, next_steps};
+use crate::message::{Message, Subject, details, footer, is_harmless, next_steps};
 use crate::text::{field, header, section};
 
 impl Message {
@@ -26,7 +26,7 @@ impl Message {
         let fields = [
             field("Proposed by", &run.proposer.to_string()),
             field("Reason", &failure_reason::describe(run, failure)),
-            field("Details", &format!("plangate show {}", run.id)),
+            details(run),
         ];
         let mut blocks = vec![
             header(&format!("{}: {headline}", subject.workspace)),
@@ -34,6 +34,7 @@ impl Message {
             json!({ "type": "section", "fields": fields }),
         ];
         blocks.extend(next_steps(subject));
+        blocks.push(footer(run, &[]));
 
         let workspace = if is_harmless(subject.workspace) { subject.workspace } else { run.workspace.as_str() };
         Some(Self { text: format!("{workspace}: {headline}"), blocks })

@@ -14,6 +14,8 @@ use crate::signature::Verified;
 pub const APPROVE: &str = "plangate.approve";
 /// The action of the button that asks for a reason, to reject.
 pub const REJECT: &str = "plangate.reject";
+/// The action of the button that asks for a link to the whole plan.
+pub const REVIEW: &str = "plangate.review";
 /// The action of the button that renews an expired run.
 pub const RENEW: &str = "plangate.renew";
 /// The modal that asks for the reason.
@@ -92,6 +94,8 @@ pub enum Button {
     Approve,
     /// Ask for a reason, to reject.
     Reject,
+    /// Ask for a link to the whole plan.
+    Review,
     /// Plan an expired run again.
     Renew,
 }
@@ -269,6 +273,7 @@ fn pressed(payload: BlockActions) -> Result<Pressed, InteractionError> {
     let button = match action.action_id.as_str() {
         APPROVE => Button::Approve,
         REJECT => Button::Reject,
+        REVIEW => Button::Review,
         RENEW => Button::Renew,
         _ => return Err(InteractionError::NotOurs("action")),
     };

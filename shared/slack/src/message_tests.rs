@@ -6,8 +6,10 @@ use plangate_plan::document::PlanDocument;
 use plangate_projection::Projection;
 use plangate_secrets::RedactionPolicy;
 
+use plangate_records::run::lifecycle::Status;
+
 use super::*;
-use crate::interaction::APPROVE;
+use crate::interaction::{APPROVE, REJECT};
 
 fn now() -> Timestamp {
     "2026-11-30T05:00:00Z".parse().unwrap()
@@ -98,6 +100,13 @@ pub(crate) fn kinds(message: &Message) -> Vec<&str> {
     message.blocks.iter().filter_map(|block| block["type"].as_str()).collect()
 }
 
+/// The actions of its buttons, without their common prefix.
+pub(crate) fn actions(message: &Message) -> Vec<&str> {
+    let rows = message.blocks.iter().filter(|block| block["type"] == "actions");
+    let buttons = rows.flat_map(|row| row["elements"].as_array().unwrap());
+    buttons.map(|button| button["action_id"].as_str().unwrap().strip_prefix("plangate.").unwrap()).collect()
+}
+
 /// What Slack documents of the blocks that are used here.
 pub(crate) fn within_limits(message: &Message) {
     assert!(message.blocks.len() <= 50 && json!(message.blocks).to_string().len() <= 13_000);
@@ -158,7 +167,7 @@ fn a_waiting_run_is_shown_whole_with_what_is_needed_to_decide() {
         json!(message.blocks).to_string().contains(&format!("\"timestamp\":{expiry}")),
         "in the reader's time zone"
     );
-    assert_eq!(message.text, "payments: a change is awaiting approval. 2 to add");
+    assert_eq!(message.text, "payments: a change is awaiting approval");
     let buttons = message.blocks.last().unwrap()["elements"].as_array().unwrap();
     assert_eq!(buttons.iter().map(|b| b["action_id"].as_str().unwrap()).collect::<Vec<_>>(), [APPROVE, REJECT]);
     assert!(buttons.iter().all(|b| b["value"] == format!("v1 {} {digest}", run.id)));
@@ -176,27 +185,6 @@ fn a_lock_of_another_process_on_the_state_is_shown_while_a_decision_is_possible(
         let message = message(&run, &projection);
         within_limits(&message);
         assert_eq!(all(&message).contains("OperationTypeApply by ana@laptop since 2026-11-30T04:00:00Z"), shows);
-    }
-}
-
-#[test]
-fn once_nobody_can_decide_any_more_there_is_nothing_to_press() {
-    let projection = projection(&[("terraform_data.x", "one")]);
-    for (status, part) in [
-        (Status::Approved, "Approved by ben"),
-        (Status::Applying, "payments: applying"),
-        (Status::Applied, "Approved by ben"),
-        (Status::Rejected, "Rejected by ben"),
-        (Status::Rejected, "shows the reason"),
-        (Status::Expired, "payments: expired"),
-        (Status::Canceled, "payments: canceled"),
-        (Status::Failed, "apply-errored. Next:"),
-    ] {
-        let message = message(&run(status, &projection), &projection);
-        within_limits(&message);
-        assert!(!kinds(&message).contains(&"actions"), "{status}");
-        assert!(all(&message).contains(part), "{status}: `{part}` is missing in\n{}", all(&message));
-        assert!(all(&message).contains("+ terraform_data.x"), "{status}");
     }
 }
 
@@ -230,7 +218,7 @@ fn a_verdict_is_shown_by_its_decision_severities_and_addresses_and_not_in_the_mo
 }
 
 #[test]
-fn what_does_not_fit_is_summed_up_and_has_no_button() {
+fn what_does_not_fit_is_summed_up_and_can_only_be_rejected() {
     let many: Vec<(String, String)> =
         (0..200).map(|n| (format!("terraform_data.r{n}"), format!("{n} {}", "x".repeat(40)))).collect();
     let many: Vec<(&str, &str)> = many.iter().map(|(a, b)| (a.as_str(), b.as_str())).collect();
@@ -239,9 +227,9 @@ fn what_does_not_fit_is_summed_up_and_has_no_button() {
         let run = run(Status::AwaitingApproval, &projection);
         let message = message(&run, &projection);
         within_limits(&message);
-        assert!(!kinds(&message).contains(&"actions"));
+        assert_eq!(actions(&message), ["reject"]);
         let text = all(&message);
-        assert!(text.contains("Summary:\n") && text.contains(" will be created"), "{text}");
+        assert!(text.contains(" will be created"), "{text}");
         assert!(!text.contains("xxx"), "a value of the change: {text}");
         assert!(
             text.contains("This is only a summary") && text.contains(&format!("plangate approve {}", run.id)),
@@ -258,8 +246,8 @@ fn it_is_whole_up_to_the_last_character_that_fits_and_counts_alone_beyond() {
         let projection = projection(&[("terraform_data.a", value.as_str()); 5]);
         let message = message(&run(Status::AwaitingApproval, &projection), &projection);
         within_limits(&message);
-        let whole = kinds(&message).contains(&"actions");
-        assert_ne!(whole, all(&message).contains("Summary:"), "a part has no buttons");
+        let whole = actions(&message).contains(&"approve");
+        assert_ne!(whole, all(&message).contains("only a summary"));
         if whole {
             assert!(json!(message.blocks).to_string().contains(value.as_str()));
         }
@@ -270,14 +258,14 @@ fn it_is_whole_up_to_the_last_character_that_fits_and_counts_alone_beyond() {
 }
 
 #[test]
-fn without_the_change_a_message_is_short_and_has_no_button() {
+fn without_the_change_a_message_is_short_and_has_no_approve() {
     let projection = projection(&[("terraform_data.x", "one")]);
     let run = run(Status::AwaitingApproval, &projection);
     let subject = Subject { run: &run, workspace: "payments", projection: Some(&projection), limits: None, next: &[] };
     let message = Message::of(&subject.without_change(), &Default::default());
     within_limits(&message);
     let text = all(&message);
-    assert!(!kinds(&message).contains(&"actions") && !text.contains("terraform_data.x will be created"), "{text}");
+    assert!(actions(&message) == ["reject"] && !text.contains("terraform_data.x will be created"), "{text}");
     for part in ["payments", "1 to add", "Access may be widened", &format!("plangate approve {}", run.id)] {
         assert!(text.contains(part), "`{part}` is missing in\n{text}");
     }
@@ -293,7 +281,7 @@ fn findings_that_are_not_all_there_are_counted() {
     let message = message(&run, &projection);
     within_limits(&message);
     assert!(all(&message).contains("100 more findings are not shown"), "{}", all(&message));
-    assert!(kinds(&message).contains(&"actions"), "the change is whole");
+    assert!(actions(&message).contains(&"approve"), "the change is whole");
 }
 
 #[test]
@@ -313,13 +301,14 @@ fn the_one_destroyed_resource_of_many_comes_first() {
     let message = message(&run(Status::AwaitingApproval, &projection), &projection);
     within_limits(&message);
     let text = all(&message);
-    assert_eq!(message.text, "payments: a change is awaiting approval. 299 to change, 1 to destroy");
+    assert_eq!(message.text, "🟡 Medium: payments: a change is awaiting approval");
+    assert!(text.contains("299 to change, 1 to destroy"), "{text}");
     assert!(text.contains("Resource terraform_data.room[147] will be destroyed"), "{text}");
     assert!(
         text.contains("terraform_data.room[0 to 146, 148 to 299]") && text.contains("~ input = 80 -> 85"),
         "{text}"
     );
-    assert!(kinds(&message).contains(&"actions"), "all of it fits");
+    assert!(actions(&message).contains(&"approve"), "all of it fits");
 }
 
 #[test]
@@ -331,7 +320,7 @@ fn another_projection_than_the_records_is_not_shown() {
             &Subject { run: &run, workspace: "payments", projection: bytes, limits: None, next: &[] },
             &Default::default(),
         );
-        assert!(!kinds(&message).contains(&"actions"), "{bytes:?}");
+        assert_eq!(actions(&message), ["reject"], "{bytes:?}");
         assert!(all(&message).contains("1 to add"));
     }
 }
@@ -362,8 +351,8 @@ fn what_a_plan_says_stays_text() {
         "{text:?}"
     );
     assert!(!text.contains("\n# A header") && !text.contains("\n> quote"), "a value cannot begin a line of its own");
-    // What Slack does read markup in has nothing of the plan or of names that people choose.
-    assert!(!message.text.contains("evil") && !message.text.contains("here"), "{}", message.text);
+    // What Slack does read markup in has nothing of the plan, and no name as markup.
+    assert!(!message.text.contains("evil") && !message.text.contains(['<', '>', '\u{202e}']), "{}", message.text);
 }
 
 #[test]
@@ -531,7 +520,7 @@ fn the_hours_and_the_link_are_told_and_the_confirmation_does_not_say_at_once() {
         (Status::AwaitingApproval, Open { until: Some(late) }, None),
         (Status::AwaitingApproval, Closed { until: soon }, Some("is applied after its approval, but not before")),
         (Status::AwaitingApproval, Closed { until: late }, Some("cannot be approved any more")),
-        (Status::Approved, Closed { until: soon }, Some("is not applied before")),
+        (Status::Approved, Closed { until: soon }, Some("It is not applied before")),
     ] {
         let run = run(status, &projection);
         let subject =
@@ -541,9 +530,9 @@ fn the_hours_and_the_link_are_told_and_the_confirmation_does_not_say_at_once() {
             &subject,
             &Surroundings { waiting, page: Some("https://gate.example/page".to_owned()), ..Surroundings::default() },
         ));
-        assert_eq!(text.contains(&format!("Apply hours: {}", told.unwrap_or_default())), told.is_some(), "{text}");
+        assert_eq!(text.contains(told.unwrap_or("Apply hours")), told.is_some(), "{text}");
         assert_eq!(text.contains("immediately"), matches!(hours, Open { .. }), "{text}");
-        assert!(text.contains("Read the whole change"), "{text}");
+        assert_eq!(text.contains("Read the whole change"), status == Status::AwaitingApproval, "{text}");
     }
 }
 
@@ -558,7 +547,7 @@ fn every_finding_at_once_and_a_long_name_keep_the_limits() {
         Subject { run: &run, workspace: &"n".repeat(300), projection: Some(&projection), limits: None, next: &[] };
     let message = Message::of(&subject, &Default::default());
     within_limits(&message);
-    assert!(!kinds(&message).contains(&"actions") && all(&message).contains("Not shown: "), "some findings do not fit");
+    assert!(actions(&message) == ["reject"] && all(&message).contains("Not shown: "), "some findings do not fit");
 }
 
 #[test]
@@ -579,6 +568,7 @@ fn the_confirmation_names_critical_findings_in_the_danger_style() {
         let message = message(&serde_json::from_value(run).unwrap(), &projection);
 
         within_limits(&message);
+        assert_eq!(message.text.starts_with("🔴 Critical: "), tables > 0, "{}", message.text);
         let dialog = &message.blocks.last().unwrap()["elements"][0]["confirm"];
         let text = dialog["text"]["text"].as_str().unwrap();
         assert_eq!((dialog["style"] == "danger", text.contains("will be lost")), (tables > 0, tables > 0), "{dialog}");

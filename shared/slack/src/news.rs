@@ -10,6 +10,7 @@ use serde_json::{Value, json};
 
 use crate::message::{Message, Subject, change, counts, fits_with, footer, next_steps, view};
 use crate::text::{cut, field, header, preformatted, section};
+use crate::{card, facts};
 
 impl Message {
     /// Tells that the state was changed outside of the gate, if the run has noticed that.
@@ -89,9 +90,11 @@ impl Message {
         fields.push(field("Expires", &moment_utc(expires_at)));
         fields.extend(run.missing_approvals().map(|missing| field("Must approve", &run.missing_in_words(&missing))));
         let headline = "A plan expires soon";
-        let text = format!("Decide in the earlier message, or with `plangate approve {}`.", run.id);
+        let text = format!("Decide in the earlier message about {}.", run.id);
         let blocks = vec![header(headline), json!({ "type": "section", "fields": fields }), section(&text)];
-        Some(Self { text: format!("{headline}: {}, {}", run.workspace, run.id), blocks })
+        let status = format!("{}: the plan expires soon", cut(subject.workspace, 150));
+        let worst = run.severities.and_then(|counts| Some(counts.highest()?.0));
+        Some(Self { text: card::notification(worst, Some(run), &status), blocks })
     }
 
     /// Tells what is new of drift, if the run has found something new.
@@ -129,7 +132,7 @@ impl Message {
         let mut blocks = vec![header(headline), json!({ "type": "section", "fields": fields })];
         if !gone {
             if let Some(warning) = view.as_ref().and_then(UnreviewableWarning::from_plan) {
-                blocks.extend(crate::facts::blocks(&warning.to_facts()));
+                blocks.extend(facts::complete_blocks(&warning.to_facts()).unwrap_or_default());
             }
             let listed = view.as_ref().and_then(|view| change(&Overview::of(view))).and_then(|shown| {
                 let blocks = [blocks.clone(), shown, vec![footer(run, &[])]].concat();
@@ -140,7 +143,7 @@ impl Message {
             blocks = listed.unwrap_or_else(|| [blocks.clone(), vec![footer(run, &[])]].concat());
             let see = if whole { "" } else { "The plan is too large for a message. " };
             let what = if changed.is_empty() { "drift. plangate posts again when the drift changes." } else { "plan." };
-            blocks.push(section(&format!("{see}`plangate show {}` shows the whole {what}", run.id)));
+            blocks.push(section(&format!("{see}With the CLI, `plangate show {}` shows the whole {what}", run.id)));
             blocks.extend(next_steps(subject));
         }
         Some(Self { text: format!("{headline}: {}, {}. {counts}", run.workspace, run.id), blocks })

@@ -5,7 +5,7 @@ use plangate_records::run::lifecycle::Status;
 use serde_json::json;
 
 use crate::failure_reason;
-use crate::message::{Message, Subject, footer, is_harmless, next_steps};
+use crate::message::{Message, Subject, details, footer, is_harmless, next_steps};
 use crate::text::{field, header, section};
 
 /// The most characters of a reason. Slack may count each of them twice.
@@ -39,7 +39,7 @@ impl Message {
         let mut fields = vec![field("Workspace", subject.workspace)];
         let purpose = run.purpose.as_ref().and_then(|purpose| purpose.message.as_ref());
         fields.extend(purpose.map(|message| field("Why", message.subject())));
-        fields.push(field("Details", &format!("plangate show {}", run.id)));
+        fields.push(details(run));
         let place = if is_harmless(subject.workspace) { subject.workspace } else { run.workspace.as_str() };
         let title = header(&format!("{}: {headline}", subject.workspace));
         let blocks = vec![title, json!({ "type": "section", "fields": fields }), section(&text)];

@@ -1,25 +1,25 @@
-//! The one message about all runs of a pull request in a channel, or about all that verify migrated states. Its Approve button
+//! The one card about all runs of a pull request in a channel, or about all that verify migrated states. Its Approve button
 //! covers only runs whose whole change it shows.
 
 use std::collections::BTreeMap;
 
 use plangate_base::display::{capital, count, inert, list_some, truncate};
-use plangate_overview::{GroupSummary, RunSummary, TextStyle, VerdictLine};
+use plangate_overview::{Fact, GroupSummary, RunSummary, TextStyle, VerdictLine};
 use plangate_records::run::Run;
 use plangate_records::run::batch::{MAX_BATCH_RUNS, RunBatch};
 use plangate_records::run::lifecycle::Status;
-use serde_json::{Value, json};
+use serde_json::Value;
 
-use crate::approve_button::{Confirmation, approve_button};
+use crate::buttons::{self, Confirmation};
 use crate::facts::{self, link, rich_text, text};
-use crate::interaction::{About, REJECT, RENEW, Target};
-use crate::message::{Message, Subject, Surroundings, actions, code_blocks, fits, summarize, view};
-use crate::text::{header, length, pieces, plain, section};
+use crate::interaction::{About, Target};
+use crate::message::{ApprovalRoute, Message, Subject, Surroundings, code_blocks, fits, summarize, view};
+use crate::text::{pieces, section};
+use crate::{card, outcome};
 
-/// So many of the runs that Approve does not cover get a line and a link of their own.
-const MAX_LINKED_RUNS: usize = 5;
-/// The room for the names of all runs that Approve does not cover.
-const MAX_STATUS_CHARS: usize = 2_500;
+/// For the runs that Approve does not cover.
+const MAX_NAMED_RUNS: usize = 5;
+const MAX_NAME_CHARS: usize = 60;
 const NAMES_PER_LINE: usize = 10;
 
 /// A run of the pull request.
@@ -81,31 +81,70 @@ impl PullRequestRuns<'_> {
         }
 
         let waiting = Vec::from_iter(self.runs.iter().filter(|run| run.waits()).map(|run| (run, view(&run.subject))));
+        let Some((first, _)) = waiting.first() else { return self.result() };
         let summaries =
             Vec::from_iter(waiting.iter().map(|(run, plan)| summarize(&run.subject, plan.as_ref(), run.surroundings)));
         let waiting = Vec::from_iter(&summaries);
-        let group = GroupSummary::new(&waiting);
-        let layout = Layout {
-            all: self,
-            waiting: &waiting,
-            verdict: group.verdict,
-            all_facts: facts::complete_blocks(&group.facts),
+        let GroupSummary { mut facts, verdict, .. } = GroupSummary::new(&waiting);
+        let (first, route) = (first.subject.run, first.surroundings.route);
+        card::drop_repeated(&mut facts, first);
+        let layout = Layout { all: self, first, route, waiting: &waiting, verdict, facts: &facts };
+
+        let unsigned = waiting.iter().copied().filter(|summary| summary.run.approvers().is_none());
+        let whole = match route {
+            _ if !has_changes => None,
+            // A part would only make people decide twice.
+            ApprovalRoute::ReviewLink => layout.with_changes(&Vec::from_iter(unsigned)),
+            ApprovalRoute::Console | ApprovalRoute::Cli => layout.with_most_changes(unsigned.collect()),
         };
+        let summary = || Some(layout.assemble(card::summary(&facts), &[])).filter(|built| fits(&built.message.blocks));
+        whole.or_else(summary).unwrap_or_else(|| layout.assemble(Vec::new(), &[]))
+    }
 
-        // Short changes come first, so that a long one does not keep the others out.
-        let mut candidates = waiting.clone();
-        candidates.retain(|summary| has_changes && summary.overview.is_some() && summary.run.approvers().is_none());
-        candidates
-            .sort_by_cached_key(|summary| summary.overview.as_ref().map(|overview| overview.diff(&narrow()).len()));
-        candidates.truncate(MAX_BATCH_RUNS);
+    /// What the runs are about, if they have no title.
+    fn about(&self) -> String {
+        self.number.map_or("Verifying migrated states".to_owned(), |number| format!("Pull request {number}"))
+    }
 
-        let with_first = |count: usize| layout.with_changes(candidates.get(..count)?);
-        let fitting = || Vec::from_iter(1..candidates.len()).partition_point(|count| with_first(*count).is_some());
-        let summary = |facts| Some(layout.assemble(facts, Vec::new(), &[])).filter(|built| fits(&built.message.blocks));
-        with_first(candidates.len())
-            .or_else(|| with_first(fitting()))
-            .or_else(|| summary(facts::blocks(&group.facts)))
-            .unwrap_or_else(|| layout.assemble(Vec::new(), Vec::new(), &[]))
+    fn not_waiting(&self) -> Vec<outcome::NamedRun<'_>> {
+        self.runs.iter().filter(|run| !run.waits()).map(|run| (run.subject.run, run.subject.workspace)).collect()
+    }
+
+    /// The card while no run awaits approval.
+    fn result(&self) -> PullRequestMessage {
+        let (renew, batches): (Vec<_>, Vec<_>) = self.renewal().into_iter().unzip();
+        let console =
+            self.console.filter(|_| self.runs.iter().all(|run| run.surroundings.route != ApprovalRoute::ReviewLink));
+        let end = console.into_iter().flat_map(|url| [text(" "), link(url, "Open in console")]);
+
+        let mut blocks = vec![outcome::block(&self.not_waiting(), &self.about(), end.collect())];
+        blocks.extend((!renew.is_empty()).then(|| buttons::row(&renew)));
+        let status = format!("{}: {}", self.about(), count(self.runs.len() as u64, "run"));
+        let text = card::notification(None, self.runs.first().map(|run| run.subject.run), &status);
+        PullRequestMessage { message: Message { text, blocks }, batches }
+    }
+
+    fn renewal(&self) -> Option<(Value, RunBatch)> {
+        let all = self.runs.iter().map(|run| run.subject.run);
+        let expired = all.filter(|run| run.status == Status::Expired && run.renewed_as.is_none());
+        let batch = RunBatch::new(self.channel, expired);
+        (!batch.runs.is_empty()).then(|| (buttons::renew(&about(&batch)), batch))
+    }
+
+    /// Tells the channel that `new` runs await approval, or that plans are `expiring`. An edit notifies nobody.
+    #[must_use]
+    pub fn news(number: u64, new: &[(&Run, &str)], expiring: &[(&Run, &str)]) -> Option<Message> {
+        let rows = [(new, "awaiting a new decision"), (expiring, "about to expire")];
+        let rows = Vec::from_iter(rows.into_iter().filter(|(runs, _)| !runs.is_empty()).map(|(runs, what)| {
+            let status = format!("Pull request {number}: {} {what}", count(runs.len() as u64, "run"));
+            let names = list_some(runs.iter().map(|(_, name)| truncate(&inert(name), 100)), NAMES_PER_LINE);
+            (section(&format!("{status}, in {names}. Decide in the first message of this thread.")), status)
+        }));
+
+        let runs = || new.iter().chain(expiring).map(|(run, _)| *run);
+        let worst = runs().filter_map(|run| Some(run.severities?.highest()?.0)).min();
+        let text = card::notification(worst, runs().next(), &rows.first()?.1);
+        Some(Message { text, blocks: rows.into_iter().map(|(block, _)| block).collect() })
     }
 }
 
@@ -113,127 +152,153 @@ fn narrow() -> TextStyle<'static> {
     TextStyle { narrow: true, ..TextStyle::default() }
 }
 
+fn about(batch: &RunBatch) -> About {
+    About { target: Target::Batch, shown: batch.digest() }
+}
+
+/// Lays out the card while runs await approval.
 struct Layout<'a> {
     all: &'a PullRequestRuns<'a>,
+    /// The run that gives the card its heading.
+    first: &'a Run,
+    route: ApprovalRoute,
     waiting: &'a [&'a RunSummary<'a>],
     verdict: VerdictLine,
-    /// The first screen of all waiting runs, if it fits.
-    all_facts: Option<Vec<Value>>,
+    /// The first screen of all waiting runs.
+    facts: &'a [Fact],
 }
 
 impl Layout<'_> {
+    /// Covers as many of `candidates` as Slack accepts.
+    fn with_most_changes(&self, mut candidates: Vec<&RunSummary<'_>>) -> Option<PullRequestMessage> {
+        // Short changes come first, so that a long one does not keep the others out.
+        candidates.retain(|summary| summary.overview.is_some());
+        candidates
+            .sort_by_cached_key(|summary| summary.overview.as_ref().map(|overview| overview.diff(&narrow()).len()));
+        candidates.truncate(MAX_BATCH_RUNS);
+
+        let with_first = |count: usize| self.with_changes(candidates.get(..count)?);
+        let fitting = || Vec::from_iter(1..candidates.len()).partition_point(|count| with_first(*count).is_some());
+        with_first(candidates.len()).or_else(|| with_first(fitting()))
+    }
+
     /// Returns `None` unless all findings and changes of `covered` fit.
     fn with_changes(&self, covered: &[&RunSummary<'_>]) -> Option<PullRequestMessage> {
         let covered = Vec::from_iter(self.waiting.iter().copied().filter(|summary| contains(covered, summary.run)));
-        if covered.is_empty() {
+        if !(1..=MAX_BATCH_RUNS).contains(&covered.len()) || covered.iter().any(|summary| summary.overview.is_none()) {
             return None;
         }
 
-        let group = GroupSummary::new(&covered);
+        let mut group = GroupSummary::new(&covered);
+        card::drop_repeated(&mut group.facts, self.first);
         let diffs =
             Vec::from_iter(group.sections.iter().map(|diff| format!("# {}\n{}", diff.title, diff.text(&narrow()))));
-        let rows =
-            grouped(covered.iter().map(|summary| (summary.run.qualified(&summary.tally()), summary.workspace.clone())));
-        let names = rows.iter().map(|(tally, names)| {
+        let names = by_tally(&covered).into_iter().map(|(tally, names)| {
             let lines = Vec::from_iter(names.chunks(NAMES_PER_LINE).map(|names| names.join(", ")));
-            format!("{} in {}", capital(tally), lines.join(",\n"))
+            format!("{tally} in {}", lines.join(",\n"))
         });
 
         let mut changes = Vec::from_iter(pieces(&Vec::from_iter(names).join("\n"))?.iter().map(|piece| section(piece)));
         changes.extend(code_blocks(&diffs.join("\n\n"))?);
-        let facts = self.all_facts.clone().or_else(|| facts::complete_blocks(&group.facts))?;
-        Some(self.assemble(facts, changes, &covered)).filter(|built| fits(&built.message.blocks))
+        let body = card::whole(self.facts, changes.clone(), self.route)
+            .or_else(|| card::whole(&group.facts, changes, self.route))?;
+        Some(self.assemble(body, &covered)).filter(|built| fits(&built.message.blocks))
     }
 
-    fn assemble(&self, facts: Vec<Value>, changes: Vec<Value>, covered: &[&RunSummary<'_>]) -> PullRequestMessage {
-        let PullRequestRuns { number, console, runs, .. } = self.all;
-        let about = number.map_or("Verifying migrated states".to_owned(), |number| format!("Pull request {number}"));
-        let title = match self.waiting.len() {
-            0 => format!("{about}: {}", count(runs.len() as u64, "run")),
-            waiting => format!("{about}: {} awaiting approval", count(waiting as u64, "run")),
-        };
+    fn assemble(&self, body: Vec<Value>, covered: &[&RunSummary<'_>]) -> PullRequestMessage {
+        let waiting = format!("{} awaiting approval", count(self.waiting.len() as u64, "run"));
+        let mut head = card::heading(self.first, &self.all.about());
+        head.extend([card::proposer(self.first), text(&format!("\n{waiting}. {}", self.verdict))]);
 
-        let verdict = Vec::from_iter((!self.waiting.is_empty()).then(|| section(&self.verdict.to_string())));
-        let mut blocks = [vec![header(&title)], verdict, facts, changes].concat();
-        blocks.extend(self.uncovered(covered));
-        blocks.extend(self.statuses(covered));
-        let source = runs.iter().find_map(|run| run.subject.run.purpose.as_ref()?.pull_request.as_ref());
-        let source = source.filter(|_| self.waiting.is_empty()).map(|url| url.as_str());
-        blocks.extend(facts::links(&[(source, "Pull request"), (*console, "Open in console")]));
-
-        let (buttons, batches): (Vec<_>, Vec<_>) = self.buttons(covered).into_iter().unzip();
-        blocks.extend((!buttons.is_empty()).then(|| actions(&buttons)));
-        PullRequestMessage { message: Message { text: title, blocks }, batches }
-    }
-
-    /// Says how to decide the waiting runs that Approve does not cover, and links the most severe.
-    fn uncovered(&self, covered: &[&RunSummary<'_>]) -> Option<Value> {
-        let mut others = Vec::from_iter(self.waiting.iter().filter(|summary| !contains(covered, summary.run)));
+        let mut others = Vec::from_iter(self.waiting.iter().copied().filter(|summary| !contains(covered, summary.run)));
         others.sort_by_key(|summary| summary.judgement.verdict.rank());
+        let list = Vec::from_iter(self.list(&others));
+        // Beside a diff, the list has to be next to the line that says why those runs are missing from it.
+        let middle = if covered.is_empty() { [list, body] } else { [body, list] };
 
-        let runs = count(others.len() as u64, "run");
-        let selection = self.all.number.map(|number| format!(" --pull-request {number}")).unwrap_or_default();
-        let mut parts = vec![text(&format!("{runs} cannot be approved here. Use plangate approve{selection}"))];
-        for summary in others.iter().take(MAX_LINKED_RUNS) {
+        let mut blocks = [vec![rich_text(&head)], middle.concat()].concat();
+        let lines = [self.advice(&others), outcome::lines(&self.all.not_waiting())].concat();
+        blocks.extend((!lines.is_empty()).then(|| rich_text(&Vec::from_iter(on_lines(lines)))));
+        let console = self.all.console.filter(|_| self.route != ApprovalRoute::ReviewLink);
+        blocks.extend(facts::links(&[(console, "Open in console")]));
+        let (row, batches) = self.buttons(covered);
+        blocks.push(buttons::row(&row));
+
+        let status = format!("{}: {waiting}", self.all.about());
+        let text = card::notification(self.verdict.worst(), Some(self.first), &status);
+        PullRequestMessage { message: Message { text, blocks }, batches }
+    }
+
+    /// Names the first of the waiting runs that Approve does not cover.
+    fn list(&self, others: &[&RunSummary<'_>]) -> Option<Value> {
+        let mut parts = Vec::new();
+        for summary in others.iter().take(MAX_NAMED_RUNS) {
             let Surroundings { page, console, .. } =
                 self.all.runs.iter().find(|run| run.subject.run.id == summary.run.id)?.surroundings;
-            let name = truncate(&summary.workspace, 100);
-            let name = page.as_ref().or(console.as_ref()).map_or_else(|| text(&name), |url| link(url, &name));
-            parts.extend([text("\n• "), name, text(&format!(": {} ({})", summary.tally(), summary.run.id))]);
+            let url = page.as_ref().or(console.as_ref()).filter(|_| self.route != ApprovalRoute::ReviewLink);
+            let name = truncate(&summary.workspace, MAX_NAME_CHARS);
+            parts.push(text(if parts.is_empty() { "• " } else { "\n• " }));
+            parts.push(url.map_or_else(|| text(&name), |url| link(url, &name)));
+            parts.push(text(&format!(": {}", summary.run.qualified(&summary.tally()))));
         }
+        let more = others.len().saturating_sub(MAX_NAMED_RUNS);
+        parts.extend((more > 0).then(|| text(&format!("\n• {}", count(more as u64, "more run")))));
         (!others.is_empty()).then(|| rich_text(&parts))
     }
 
-    /// Names every run that Approve does not cover, by its status.
-    fn statuses(&self, covered: &[&RunSummary<'_>]) -> Option<Value> {
-        let others = self.all.runs.iter().filter(|run| !contains(covered, run.subject.run));
-        let rows = grouped(others.map(|run| ((!run.waits(), status(run)), inert(run.subject.workspace))));
+    /// Where to approve `runs`, unless a button of the card leads there.
+    fn advice(&self, runs: &[&RunSummary<'_>]) -> Vec<String> {
+        let (signed, unsigned): (Vec<&RunSummary<'_>>, Vec<_>) =
+            runs.iter().partition(|summary| summary.run.approvers().is_some());
+        let selection = self.all.number.map(|number| format!(" --pull-request {number}")).unwrap_or_default();
+        let command = format!("`plangate approve{selection}`");
 
-        let with_names = |max: usize| {
-            Vec::from_iter(
-                rows.iter()
-                    .take(max)
-                    .map(|((_, status), names)| format!("{}: {}", capital(status), list_some(names, max))),
-            )
-            .join("\n")
+        let place = match self.route {
+            ApprovalRoute::ReviewLink => None,
+            ApprovalRoute::Console => Some("Use the console.".to_owned()),
+            ApprovalRoute::Cli => Some(format!(
+                "An approver with the CLI can use {command}. For a Review button here, an administrator enables SlackReviewLinks."
+            )),
         };
-        let text =
-            [usize::MAX, 50, 20, 10, 3, 1].into_iter().map(with_names).find(|text| length(text) <= MAX_STATUS_CHARS)?;
-        (!text.is_empty()).then(|| section(&text))
+        let too_long = place
+            .filter(|_| !unsigned.is_empty())
+            .map(|place| format!("{} cannot be approved here. {place}", count(unsigned.len() as u64, "run")));
+        let names =
+            list_some(signed.iter().map(|summary| truncate(&summary.workspace, MAX_NAME_CHARS)), MAX_NAMED_RUNS);
+        let signing = (!signed.is_empty()).then(|| format!("Needs a signed approval: {names}. Use {command}."));
+        too_long.into_iter().chain(signing).collect()
     }
 
-    fn buttons(&self, covered: &[&RunSummary<'_>]) -> Vec<(Value, RunBatch)> {
-        let channel = self.all.channel;
-        let value = |batch: &RunBatch| About { target: Target::Batch, shown: batch.digest() }.to_string();
+    fn buttons(&self, covered: &[&RunSummary<'_>]) -> (Vec<Value>, Vec<RunBatch>) {
+        let batch = |runs: &[&RunSummary<'_>]| RunBatch::new(self.all.channel, runs.iter().map(|summary| summary.run));
         let runs = |batch: &RunBatch| count(batch.runs.len() as u64, "run");
+        let mut row = Vec::new();
+        let mut batches = Vec::new();
 
-        let approved = RunBatch::new(channel, covered.iter().map(|summary| summary.run));
-        let label = format!("Approve {}", runs(&approved));
-        // Slack allows 300 characters, and may count those of a name twice.
-        let names = list_some(covered.iter().map(|summary| truncate(&summary.workspace, 30)), 3);
-        let (title, text) =
-            (&format!("{label}?"), &format!("You approve exactly the plans in this message, for {names}."));
-        let approve = approve_button(
-            &About { target: Target::Batch, shown: approved.digest() },
-            &label,
-            Confirmation { title, text, confirm: &label },
-            covered.iter().flat_map(|summary| &summary.findings),
+        if !covered.is_empty() {
+            let approved = batch(covered);
+            let label = &format!("Approve {}", runs(&approved));
+            // Slack allows 300 characters, and may count those of a name twice.
+            let names = list_some(covered.iter().map(|summary| truncate(&summary.workspace, 30)), 3);
+            let text = &format!("You approve exactly the plans in this message, for {names}.");
+            let confirmation = Confirmation { title: &format!("{label}?"), text, confirm: label };
+            let findings = covered.iter().flat_map(|summary| &summary.findings);
+            row.push(buttons::approve(&about(&approved), label, confirmation, findings));
+            batches.push(approved);
+        }
+
+        let waiting = batch(self.waiting);
+        row.extend(
+            (self.route == ApprovalRoute::ReviewLink).then(|| buttons::review(&about(&waiting), !covered.is_empty())),
         );
+        row.push(buttons::reject(&about(&waiting), &format!("Reject {}…", runs(&waiting))));
+        batches.push(waiting);
 
-        let rejected = RunBatch::new(channel, self.waiting.iter().map(|summary| summary.run));
-        let label = plain(&format!("Reject {}…", runs(&rejected)));
-        let reject = json!({ "type": "button", "style": "danger", "action_id": REJECT, "value": value(&rejected), "text": label });
-
-        let all = self.all.runs.iter().map(|run| run.subject.run);
-        let expired =
-            RunBatch::new(channel, all.filter(|run| run.status == Status::Expired && run.renewed_as.is_none()));
-        let renew =
-            json!({ "type": "button", "action_id": RENEW, "value": value(&expired), "text": plain("Plan again") });
-
-        [(approve, approved), (reject, rejected), (renew, expired)]
-            .into_iter()
-            .filter(|(_, batch)| !batch.runs.is_empty())
-            .collect()
+        if let Some((button, expired)) = self.all.renewal() {
+            row.push(button);
+            batches.push(expired);
+        }
+        (row, batches)
     }
 }
 
@@ -241,45 +306,17 @@ fn contains(summaries: &[&RunSummary<'_>], run: &Run) -> bool {
     summaries.iter().any(|summary| summary.run.id == run.id)
 }
 
-fn grouped<K: Ord>(rows: impl Iterator<Item = (K, String)>) -> BTreeMap<K, Vec<String>> {
+/// Groups the names of the workspaces by how much changes in them.
+fn by_tally(runs: &[&RunSummary<'_>]) -> BTreeMap<String, Vec<String>> {
     let mut groups = BTreeMap::<_, Vec<_>>::new();
-    rows.for_each(|(key, name)| groups.entry(key).or_default().push(name));
+    for summary in runs {
+        groups.entry(capital(&summary.run.qualified(&summary.tally()))).or_default().push(summary.workspace.clone());
+    }
     groups
 }
 
-fn status(listed: &ListedRun<'_>) -> String {
-    let run = listed.subject.run;
-    let person = run.decision.as_ref().map(|decision| decision.by.person());
-    let words = run.status.in_words();
-
-    let text = match (run.status, person) {
-        _ if listed.waits() && run.approvers().is_some() => "needs a signed approval".to_owned(),
-        _ if listed.waits() => "does not fit into this message".to_owned(),
-        (Status::Proposed, _) if !run.after.is_empty() => "waiting for an upstream workspace".to_owned(),
-        (Status::Queued, _) => words.to_owned(),
-        (status, _) if status <= Status::AwaitingApproval => return Status::Planning.in_words().to_owned(),
-        (Status::Approved | Status::Rejected, Some(Some(person))) => format!("{words} by {person}"),
-        (_, Some(Some(person))) => format!("{words}, approved by {person}"),
-        (_, Some(None)) => format!("{words}, auto-approved"),
-        (_, None) => words.to_owned(),
-    };
-    let severities =
-        run.severities.filter(|counts| counts.total() > 0).map(|severities| format!(" (findings: {severities})"));
-    run.qualified(&text) + &severities.unwrap_or_default()
-}
-
-impl Message {
-    /// Tells the channel that `new` runs of a pull request await approval, or that plans are `expiring`. An edit notifies nobody.
-    #[must_use]
-    pub fn pull_request_news(number: u64, new: &[&str], expiring: &[&str]) -> Option<Self> {
-        let rows = [(new, "awaiting a new decision"), (expiring, "about to expire")];
-        let rows = Vec::from_iter(rows.into_iter().filter(|(names, _)| !names.is_empty()).map(|(names, what)| {
-            let title = format!("Pull request {number}: {} {what}", count(names.len() as u64, "run"));
-            let names = list_some(names.iter().map(|name| truncate(&inert(name), 100)), NAMES_PER_LINE);
-            (section(&format!("{title}, in {names}. Decide in the first message of this thread.")), title)
-        }));
-        Some(Self { text: rows.first()?.1.clone(), blocks: rows.into_iter().map(|(block, _)| block).collect() })
-    }
+fn on_lines(lines: Vec<String>) -> impl Iterator<Item = Value> {
+    lines.into_iter().enumerate().map(|(index, line)| text(&format!("{}{line}", if index == 0 { "" } else { "\n" })))
 }
 
 #[cfg(test)]

@@ -3,6 +3,8 @@
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 
+use serde_json::json;
+
 use super::*;
 use crate::interaction::APPROVE;
 use crate::message::tests::{all, projection, run, within_limits};
@@ -28,7 +30,12 @@ fn built(count: u8, value: impl Fn(u8) -> String, edit: impl Fn(u8, &mut Run)) -
     assert!(!json!(request.to_short_message().message).to_string().contains(APPROVE));
     let PullRequestMessage { message, batches } = request.to_message();
     within_limits(&message);
-    assert!(runs.iter().all(|(name, ..)| all(&message).contains(name)), "{}", all(&message));
+    assert!(
+        batches[0]
+            .runs
+            .iter()
+            .all(|one| runs.iter().any(|(name, run, _)| run.id == one.id && all(&message).contains(name)))
+    );
 
     let numbers = |batch: &RunBatch| {
         Vec::from_iter((0..count).filter(|n| batch.runs.iter().any(|one| one.id == runs[usize::from(*n)].1.id)))

@@ -15,7 +15,7 @@ impl Message {
         let headline = format!("Auto-approval is paused in {}", count(workspaces.len() as u64, "workspace"));
         let way_back = "Runs there require manual approval. A workspace resumes when a full run of its newest commit is \
              approved and applied, or when the CI job's plan of that commit has no changes, for example after a revert. \
-             `plangate status` shows how to dismiss the cause instead.";
+             With the CLI, `plangate status` shows how to dismiss the cause instead.";
         let blocks = vec![
             header(&headline),
             section(&format!("Cause: {}.", truncate(&inert(cause), MAX_REASON_CHARS))),

@@ -132,15 +132,15 @@ def test_what_an_approver_sees_in_slack_is_approved_there_and_followed_to_its_en
     answer = press(run, message, "bob")
     assert (answer.status, answer.body) == (200, b"")
     shows(slack, message, "applied")
-    assert message.buttons == {} and "Approved by bob" in message.text
-    headlines = [state(version["blocks"][0]["text"]["text"]) for version in message.versions]
+    assert message.buttons == {} and "bob" in message.text and len(message.text.splitlines()) == 2
+    headlines = [state(version["text"]) for version in message.versions]
     order = ["a change is awaiting approval", "approved", "applying", "applied"]
     assert headlines == sorted(headlines, key=order.index) and len(set(headlines)) == len(headlines), "each state once, in order"
     run.ended_well("applied")
     decision = run.record["decision"]
     assert decision["by"] == {"kind": "slack", "person": "bob", "team": TEAM, "user": slack.user("bob")}
     assert (decision["surface"], decision["projection"]) == ("slack", run.digest)
-    assert slack.told == [] and len([each for each in slack.messages if run.id in each.text]) == 1
+    assert slack.told == [] and len([each for each in slack.messages if run.id in str(each.versions)]) == 1
 
 
 def test_a_rejection_asks_for_the_reason_and_keeps_it(world, slack, waits):
@@ -301,7 +301,7 @@ def test_the_proposer_does_not_approve_in_slack_either_and_is_told_who_may(world
     run, message = waits
     with no_trace(run):
         assert press_as(world, message, slack.user("nobody-known")).status == 200
-        assert "no principal has the Slack user" in told(slack, slack.user("nobody-known"))
+        assert slack.user("nobody-known") in told(slack, slack.user("nobody-known"))
     with no_trace(run, "distinct-approver-required"):
         press(run, message, "alice")
         text = told(slack, slack.user("alice"))
@@ -325,7 +325,7 @@ def test_while_slack_is_down_a_run_is_decided_elsewhere_and_that_nobody_was_told
         assert run.status == "awaiting_approval"
         run.approve()
         run.ended_well("applied")
-    assert not [each for each in slack.messages if run.id in each.text]
+    assert not [each for each in slack.messages if run.id in str(each.versions)]
 
 
 def test_a_form_that_slack_does_not_open_leaves_the_run_as_it_is(slack, waits):
@@ -333,7 +333,7 @@ def test_a_form_that_slack_does_not_open_leaves_the_run_as_it_is(slack, waits):
     calls = len(slack.calls)
     with no_trace(run), slack.trouble("slow", seconds=4, only=("views.open",)):
         assert press(run, message, "bob", REJECT).status == 200
-        assert f"plangate reject {run.id}" in told(slack, slack.user("bob"))
+        assert "Press Reject again" in told(slack, slack.user("bob"))
         slack.wait(lambda: 0 < slack.calls[calls:].count("views.open") == len(slack.refusals), "slack to open it too late")
     assert set(slack.refusals) == {("views.open", "expired_trigger_id")}
     slack.refusals.clear()

@@ -144,7 +144,7 @@ def a_plan_is_approved_after_a_reminder(team: Team, shop: Any) -> None:
     team.world.sweep()
     slack.press(team.world.gate.api, message, APPROVE, slack.user("mia"))
     assert (run.end(), run.record["decision"]["by"]["person"]) == ("applied", "mia")
-    slack.wait(lambda: "Approved by mia" in message.text, "the end in Slack")
+    slack.wait(lambda: "Applied in" in message.text and "mia" in message.text, "the end in Slack")
     assert [f"plangate approve {run.id}" in each.text for each in reminders()] == [True]
 
 

@@ -43,18 +43,7 @@ impl Link {
 
 /// What a run is for, in one line.
 pub(super) fn title(run: &Run) -> String {
-    if let Some(message) = run.urgent().or_else(|| run.purpose.as_ref()?.message.as_ref()) {
-        return inert(message.subject());
-    }
-    let words = match run {
-        _ if run.looks_for_drift() => "Check for drift",
-        _ if run.unlocks() => "Unlock the state",
-        _ if run.options.destroy => "Destroy everything",
-        _ if run.is_known_rollback() => "Roll back",
-        _ if run.undoes_drift() => "Undo drift",
-        _ => "Run without a message",
-    };
-    words.to_owned()
+    inert(run.title().unwrap_or("Run without a message"))
 }
 
 /// Where a decision was made.

@@ -63,6 +63,22 @@ impl Run {
         if self.options.is_partial() { format!("partial: {words}") } else { words.to_owned() }
     }
 
+    /// What the run is for, in one line, if its proposer or its kind tells. The text is not escaped.
+    #[must_use]
+    pub fn title(&self) -> Option<&str> {
+        if let Some(message) = self.urgent().or_else(|| self.purpose.as_ref()?.message.as_ref()) {
+            return Some(message.subject());
+        }
+        match self {
+            _ if self.looks_for_drift() => Some("Check for drift"),
+            _ if self.unlocks() => Some("Unlock the state"),
+            _ if self.options.destroy => Some("Destroy everything"),
+            _ if self.is_known_rollback() => Some("Roll back"),
+            _ if self.undoes_drift() => Some("Undo drift"),
+            _ => None,
+        }
+    }
+
     /// As [`Status::in_words`], except for a run that waits for capacity or for earlier runs. The text is not escaped.
     #[must_use]
     pub fn status_in_words(&self) -> String {

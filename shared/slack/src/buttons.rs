@@ -1,4 +1,4 @@
-//! The button that approves, with its confirmation.
+//! The buttons of a message, and the confirmation of an approval.
 
 use std::collections::BTreeSet;
 
@@ -6,7 +6,7 @@ use plangate_base::display::{count, inert};
 use plangate_overview::{Finding, Severity};
 use serde_json::{Map, Value, json};
 
-use crate::interaction::{APPROVE, About};
+use crate::interaction::{APPROVE, About, REJECT, RENEW, REVIEW};
 use crate::text::{fitted, plain};
 
 /// Slack's limit for the text of a confirmation.
@@ -23,7 +23,7 @@ pub(crate) struct Confirmation<'a> {
 }
 
 /// The critical ones among `findings` come first in the confirmation, in the danger style.
-pub(crate) fn approve_button<'a>(
+pub(crate) fn approve<'a>(
     about: &About,
     label: &str,
     Confirmation { title, text, confirm }: Confirmation<'_>,
@@ -42,8 +42,32 @@ pub(crate) fn approve_button<'a>(
         dialog.insert("text".to_owned(), plain(&fitted(&text, MAX_CONFIRMATION_CHARS)));
         dialog.insert("style".to_owned(), json!("danger"));
     }
-    json!({
-        "type": "button", "style": "primary", "action_id": APPROVE, "value": about.to_string(), "text": plain(label),
-        "confirm": dialog
-    })
+    button(APPROVE, about, label, [("style", json!("primary")), ("confirm", dialog.into())])
+}
+
+/// Slack advises one primary button in a row, so this is it only without Approve.
+pub(crate) fn review(about: &About, has_approve: bool) -> Value {
+    button(REVIEW, about, "Review", (!has_approve).then(|| ("style", json!("primary"))))
+}
+
+pub(crate) fn reject(about: &About, label: &str) -> Value {
+    button(REJECT, about, label, [("style", json!("danger"))])
+}
+
+pub(crate) fn renew(about: &About) -> Value {
+    button(RENEW, about, "Plan again", None)
+}
+
+pub(crate) fn row(buttons: &[Value]) -> Value {
+    json!({ "type": "actions", "block_id": "decide", "elements": buttons })
+}
+
+fn button(action: &str, about: &About, label: &str, more: impl IntoIterator<Item = (&'static str, Value)>) -> Value {
+    let fields = [
+        ("type", json!("button")),
+        ("action_id", json!(action)),
+        ("value", json!(about.to_string())),
+        ("text", plain(label)),
+    ];
+    Value::from_iter(fields.into_iter().chain(more))
 }

@@ -1,0 +1,143 @@
+//! What the cards of one run and of several have in common: their first line, their notification, and how much they show.
+
+use plangate_base::display::{capital, inert, truncate};
+use plangate_base::purpose::PullRequestId;
+use plangate_overview::{Fact, FactKind, Severity, Weight, describe_omitted, severity_sign};
+use plangate_records::run::Run;
+use serde_json::Value;
+
+use crate::facts::{self, bold, link, text};
+use crate::message::ApprovalRoute;
+use crate::text::escaped;
+
+/// What a phone shows of findings and diff, beside a card's heading and buttons.
+const MAX_PHONE_LINES: usize = 30;
+const PHONE_COLUMNS: usize = 50;
+
+const MAX_TITLE_CHARS: usize = 150;
+/// For each part of a row of a summary.
+const MAX_SUMMARY_CHARS: usize = 200;
+
+/// Returns the parts of the first line: the title, which is `fallback` for a run without one, and the pull request.
+pub(crate) fn heading(run: &Run, fallback: &str) -> Vec<Value> {
+    let title = title(run).unwrap_or_else(|| truncate(&inert(fallback), MAX_TITLE_CHARS));
+    let source = pull_request(run).into_iter().flat_map(|source| [text(" · "), source]);
+    std::iter::once(bold(&run.qualified(&title))).chain(source).collect()
+}
+
+/// Returns the end of the first line of a card that waits.
+pub(crate) fn proposer(run: &Run) -> Value {
+    text(&format!(" · {}", run.proposer.listed()))
+}
+
+fn title(run: &Run) -> Option<String> {
+    Some(truncate(&inert(run.title()?), MAX_TITLE_CHARS)).filter(|title| !title.trim().is_empty())
+}
+
+fn pull_request(run: &Run) -> Option<Value> {
+    let url = run.purpose.as_ref().and_then(|purpose| purpose.pull_request.as_ref());
+    let name = |id: &PullRequestId| format!("{}#{}", inert(id.repository.as_str()), id.number);
+    let label = match run.pull_request() {
+        Some(source) => name(&source.id).split_once('/')?.1.to_owned(),
+        // The proposer names this URL, so the text shows where it leads.
+        None => inert(url?.as_str().split_once("://")?.1),
+    };
+
+    let label = truncate(&label, MAX_SUMMARY_CHARS);
+    Some(url.map_or_else(|| text(&label), |url| link(url.as_str(), &label)))
+}
+
+/// Returns the text of a notification. Slack reads markup in it, so its control characters are written out.
+pub(crate) fn notification(worst: Option<Severity>, run: Option<&Run>, status: &str) -> String {
+    let severity = worst.map(|worst| format!("{}{}: ", severity_sign(worst), capital(worst.code())));
+    let title = run.and_then(title).map(|title| format!("{title} · "));
+    escaped(&format!("{}{}{}", severity.unwrap_or_default(), title.unwrap_or_default(), inert(status)))
+}
+
+/// Removes the rows that only repeat the heading.
+pub(crate) fn drop_repeated(facts: &mut Vec<Fact>, run: &Run) {
+    facts.retain(|fact| match fact.kind {
+        FactKind::Purpose => Some(&fact.text) != title(run).as_ref(),
+        FactKind::Proposer => fact.text != run.proposer.listed(),
+        _ => !fact.is_link || !fact.workspaces.is_empty(),
+    });
+}
+
+/// Returns the blocks with every row that an approval has to follow, and then `change`. `None` if a card has no room for them.
+///
+/// Without review links a card is all that some approvers get. It then has the whole context too, and can be as long as Slack allows.
+pub(crate) fn whole(facts: &[Fact], change: Vec<Value>, route: ApprovalRoute) -> Option<Vec<Value>> {
+    if route != ApprovalRoute::ReviewLink {
+        return Some([facts::complete_blocks(facts)?, change].concat());
+    }
+
+    let is_needed = |fact: &&Fact| fact.needs_attention() || fact.weight != Weight::Plain || is_always_shown(fact);
+    let blocks = [facts::complete_blocks(&Vec::from_iter(facts.iter().filter(is_needed).cloned()))?, change].concat();
+    (blocks.iter().map(lines_on_phone).sum::<usize>() <= MAX_PHONE_LINES).then_some(blocks)
+}
+
+const fn is_always_shown(fact: &Fact) -> bool {
+    matches!(fact.kind, FactKind::Agreed | FactKind::Expiry)
+}
+
+fn lines_on_phone(block: &Value) -> usize {
+    fn words(value: &Value) -> String {
+        match value.get("text").or_else(|| value.get("elements")).unwrap_or(value) {
+            Value::String(words) => words.clone(),
+            Value::Array(parts) => parts.iter().map(words).collect(),
+            inner if inner != value => words(inner),
+            _ => String::new(),
+        }
+    }
+    words(block).lines().map(|line| line.chars().count().div_ceil(PHONE_COLUMNS).max(1)).sum()
+}
+
+/// The kinds of rows in a summary. Each has its own room, so that many rows of one kind do not hide another.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum RowKind {
+    Warning,
+    Finding,
+    Unchecked,
+    Notice,
+    Context,
+}
+
+impl RowKind {
+    fn of(fact: &Fact) -> Option<Self> {
+        match fact.kind {
+            FactKind::Finding(_) => Some(Self::Finding),
+            FactKind::Unchecked => Some(Self::Unchecked),
+            FactKind::Forbidden | FactKind::Unreviewable => Some(Self::Warning),
+            _ if fact.weight == Weight::Danger => Some(Self::Warning),
+            _ if is_always_shown(fact) => Some(Self::Context),
+            _ => fact.needs_attention().then_some(Self::Notice),
+        }
+    }
+
+    const fn max_rows(self) -> usize {
+        match self {
+            Self::Warning | Self::Finding => 3,
+            Self::Unchecked | Self::Notice | Self::Context => 2,
+        }
+    }
+}
+
+/// Returns the blocks with the first rows of each kind, for a card that does not have the whole change. The others are counted.
+pub(crate) fn summary(facts: &[Fact]) -> Vec<Value> {
+    let mut shown = Vec::new();
+    let mut omitted = Vec::new();
+    for (fact, kind) in facts.iter().filter_map(|fact| Some((fact, RowKind::of(fact)?))) {
+        if shown.iter().filter(|earlier| RowKind::of(earlier) == Some(kind)).count() < kind.max_rows() {
+            shown.push(Fact { detail: String::new(), links: Vec::new(), ..fact.clone() });
+        } else {
+            omitted.push(fact);
+        }
+    }
+
+    shown.extend((!omitted.is_empty()).then(|| Fact::new("not shown", describe_omitted(&omitted), Weight::Notice)));
+    facts::blocks(&shown, MAX_SUMMARY_CHARS)
+}
+
+#[cfg(test)]
+#[path = "card_tests.rs"]
+mod tests;

@@ -1,0 +1,180 @@
+//! Which buttons a card has with and without review links, how long it is, and what it says.
+
+use plangate_base::digest::Digest;
+use plangate_base::ids::RunId;
+use plangate_records::run::lifecycle::Status;
+use serde_json::json;
+
+use super::*;
+use crate::message::tests::{actions, all, projection, run, within_limits};
+use crate::message::{Message, Subject, Surroundings};
+use crate::{ListedRun, PullRequestRuns};
+
+const ROUTES: [ApprovalRoute; 3] = [ApprovalRoute::ReviewLink, ApprovalRoute::Console, ApprovalRoute::Cli];
+
+/// Each resource has a value of its own.
+fn plan(resources: usize) -> Vec<u8> {
+    let pairs =
+        Vec::from_iter((0..resources).map(|number| (format!("terraform_data.r{number}"), format!("value-{number}."))));
+    projection(&Vec::from_iter(pairs.iter().map(|(address, value)| (address.as_str(), value.as_str()))))
+}
+
+/// The card of a merged pull request with a run for each plan.
+fn card(plans: &[Vec<u8>], status: Status, route: ApprovalRoute, edit: impl Fn(&mut Run)) -> Message {
+    let runs = Vec::from_iter(plans.iter().zip(0..).map(|(plan, number)| {
+        let mut run = json!(run(status, plan));
+        run["purpose"] = json!({"message": "Key the ledger by entry", "pull_request": "https://github.com/acme/infrastructure/pull/203"});
+        let id = json!({"repository": "github.com/acme/infrastructure", "number": 203});
+        let source = json!({"id": id, "commit": "a".repeat(40), "branch": "main", "merged": true, "includes": [], "difference": {"named": [], "total": 0}});
+        run["provenance"] = json!({"pull_request": source});
+        run["severities"] = json!({"critical": 0, "high": 0, "medium": 1, "low": 0});
+        let mut run: Run = serde_json::from_value(run).unwrap();
+        run.id = RunId::new(run.proposed_at, [number; 10]);
+        edit(&mut run);
+        (format!("payments-{number}"), run, plan)
+    }));
+
+    let console = Some("https://console.example/x");
+    let surroundings = &Surroundings { route, console: console.map(str::to_owned), ..Surroundings::default() };
+    let listed = Vec::from_iter(runs.iter().map(|(workspace, run, plan)| ListedRun {
+        subject: Subject { run, workspace, projection: Some(plan), limits: None, next: &[] },
+        surroundings,
+        is_held: false,
+    }));
+    let message = PullRequestRuns { number: Some(203), channel: "C1", console, runs: &listed }.to_message().message;
+    within_limits(&message);
+    message
+}
+
+fn waiting(plans: &[Vec<u8>], route: ApprovalRoute) -> Message {
+    card(plans, Status::AwaitingApproval, route, |_| {})
+}
+
+/// The lines above the buttons.
+fn lines(message: &Message) -> usize {
+    message.blocks.iter().filter(|block| block["type"] != "actions").map(lines_on_phone).sum()
+}
+
+#[test]
+fn every_plan_has_review_and_reject_on_one_screen_and_approve_only_with_all_its_values() {
+    for workspaces in [1, 3, 120] {
+        let mut outcomes = Vec::new();
+        for resources in [1, 2, 5, 24, 200] {
+            let message = waiting(&vec![plan(resources); workspaces], ApprovalRoute::ReviewLink);
+            let (text, buttons) = (all(&message), actions(&message));
+            let has_approve = buttons.first() == Some(&"approve");
+
+            assert_eq!(buttons[usize::from(has_approve)..], ["review", "reject"]);
+            assert!(
+                (0..resources).all(|number| text.contains(&format!("\"value-{number}.\""))) == has_approve,
+                "{text}"
+            );
+            assert!(lines(&message) <= MAX_PHONE_LINES + 8 && !text.contains("plangate "), "{text}");
+            outcomes.push(has_approve);
+        }
+        assert_eq!((outcomes[0], outcomes[3]), (workspaces < 100, false), "{workspaces}");
+    }
+}
+
+#[test]
+fn without_review_links_a_card_keeps_approve_for_all_that_slack_accepts_and_always_has_reject() {
+    for route in [ApprovalRoute::Console, ApprovalRoute::Cli] {
+        for workspaces in [1, 3] {
+            assert_eq!(actions(&waiting(&vec![plan(24); workspaces], route)), ["approve", "reject"]);
+
+            let long = projection(&[("terraform_data.x", &"x".repeat(3000))]);
+            let message = waiting(&vec![long; workspaces], route);
+            assert_eq!(actions(&message), ["reject"]);
+            assert_eq!(all(&message).contains("plangate approve"), route == ApprovalRoute::Cli);
+        }
+    }
+}
+
+#[test]
+fn with_review_links_approve_covers_no_part_of_a_pull_request() {
+    let plans = [plan(1), projection(&[("terraform_data.x", &"x".repeat(3000))])];
+    assert_eq!(actions(&waiting(&plans, ApprovalRoute::ReviewLink)), ["review", "reject"]);
+    assert_eq!(actions(&waiting(&plans, ApprovalRoute::Cli)), ["approve", "reject"]);
+}
+
+#[test]
+fn a_signed_run_has_no_approve_and_names_the_command() {
+    let sign = |run: &mut Run| {
+        let list = json!({"version": 1, "digest": Digest::of(b"list"), "required": 1, "approvers": []});
+        run.plan.as_mut().unwrap().approvers = Some(serde_json::from_value(list).unwrap());
+    };
+    for workspaces in [1, 2] {
+        let message = card(&vec![plan(1); workspaces], Status::AwaitingApproval, ApprovalRoute::ReviewLink, sign);
+        assert_eq!(actions(&message), ["review", "reject"]);
+        assert!(all(&message).contains("plangate approve"));
+    }
+}
+
+#[test]
+fn a_card_on_which_nobody_can_decide_has_two_lines_and_nothing_of_the_plan() {
+    let statuses = Status::ALL.iter().filter(|status| **status > Status::AwaitingApproval);
+    for (&status, route) in statuses.flat_map(|status| ROUTES.map(|route| (status, route))) {
+        for workspaces in [1, 20] {
+            let message = card(&vec![plan(1); workspaces], status, route, |_| {});
+            let text = all(&Message { blocks: message.blocks[..1].to_vec(), ..message.clone() });
+
+            assert!(text.lines().count() == 2 && message.blocks.len() == 1 + actions(&message).len(), "{text}");
+            assert!(actions(&message).iter().all(|action| *action == "renew"));
+            assert!(
+                ["terraform_data", "own prose", "a line of the engine's"].iter().all(|part| !text.contains(part)),
+                "{text}"
+            );
+        }
+    }
+}
+
+#[test]
+fn a_notification_has_the_worst_severity_and_the_title_as_text() {
+    let hostile = |run: &mut Run| run.purpose = serde_json::from_value(json!({"message": "<!channel> R&D"})).unwrap();
+    for workspaces in [1, 2] {
+        let message = card(&vec![plan(1); workspaces], Status::AwaitingApproval, ApprovalRoute::ReviewLink, hostile);
+        assert!(message.text.starts_with("🟡 Medium: &lt;!channel&gt; R&amp;D · "), "{}", message.text);
+    }
+}
+
+#[test]
+fn a_summary_has_room_for_each_kind_of_row_and_counts_the_rest() {
+    let row = |kind, weight, number| Fact {
+        finding_count: u64::from(matches!(kind, FactKind::Finding(_))),
+        ..Fact::new("row", format!("{kind:?} {number}."), weight).with_kind(kind)
+    };
+    let kinds = [
+        (FactKind::Finding(Severity::Critical), Weight::Danger),
+        (FactKind::Unchecked, Weight::Notice),
+        (FactKind::Unreviewable, Weight::Notice),
+        (FactKind::Lock, Weight::Notice),
+    ];
+    let facts =
+        Vec::from_iter(kinds.iter().flat_map(|&(kind, weight)| (0..9).map(move |number| row(kind, weight, number))));
+    let text = json!(summary(&facts)).to_string();
+
+    assert!(
+        kinds.iter().all(|(kind, _)| text.contains(&format!("{kind:?} 0.")) && !text.contains(&format!("{kind:?} 3.")))
+    );
+    assert!(text.contains("6 findings (6 critical) and 20 other lines"), "{text}");
+}
+
+#[test]
+fn the_words_of_cards() {
+    let link = ApprovalRoute::ReviewLink;
+    let cards = [
+        waiting(&[plan(1)], link),
+        waiting(&[plan(24)], link),
+        waiting(&[plan(24), plan(30)], link),
+        waiting(&[plan(200)], ApprovalRoute::Cli),
+        card(&[plan(1)], Status::Applied, link, |_| {}),
+        card(&[plan(1), plan(2)], Status::Applied, link, |_| {}),
+        card(&[plan(1)], Status::Rejected, link, |_| {}),
+        card(&[plan(1)], Status::Failed, link, |_| {}),
+    ];
+    let shown = cards.iter().map(|card| {
+        let blocks = card.blocks.iter().filter(|block| block["type"] != "actions").cloned().collect();
+        format!("[{}]\n{}{:?}\n", card.text, all(&Message { blocks, ..card.clone() }), actions(card))
+    });
+    insta::assert_snapshot!(Vec::from_iter(shown).join("\n"));
+}

@@ -1,0 +1,97 @@
+//! The card about runs on which nobody can decide now: a title, and what has become of them.
+
+use std::collections::BTreeMap;
+
+use plangate_base::display::{capital, count, inert, list_some, truncate};
+use plangate_overview::SeverityCounts;
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::wording::State;
+use serde_json::Value;
+
+use crate::facts::{rich_text, text};
+use crate::{card, failure_reason};
+
+const MAX_LINES: usize = 6;
+const MAX_NAMED_WORKSPACES: usize = 5;
+const MAX_NAME_CHARS: usize = 60;
+const MAX_REASON_CHARS: usize = 300;
+
+/// A run, and what people call its workspace.
+pub(crate) type NamedRun<'a> = (&'a Run, &'a str);
+
+/// Returns the block with the title of the first run, or else `fallback`, and the results of all. `end` follows on their last line.
+pub(crate) fn block(runs: &[NamedRun<'_>], fallback: &str, end: Vec<Value>) -> Value {
+    let has = |state| runs.iter().any(|(run, _)| run.status.state() == state);
+    let sign = match (has(State::Running) || has(State::Waiting), has(State::Failed)) {
+        (_, true) => "❌ ",
+        (true, false) => "⏳ ",
+        (false, false) => "✅ ",
+    };
+
+    let heading = runs.first().map(|(run, _)| card::heading(run, fallback)).unwrap_or_default();
+    let lines = lines(runs).into_iter().map(|line| text(&format!("\n{line}")));
+    rich_text(&[vec![text(sign)], heading, lines.collect(), end].concat())
+}
+
+/// Returns one line for all runs with the same result: `Applied in a, b. bob accepted 2 critical findings.`
+pub(crate) fn lines(runs: &[NamedRun<'_>]) -> Vec<String> {
+    let mut groups = BTreeMap::<_, Vec<NamedRun<'_>>>::new();
+    for &(run, name) in runs {
+        // What went wrong comes first, so it is not cut.
+        let key = (run.status.state() != State::Failed, status(run), cause(run), approvers(run));
+        groups.entry(key).or_default().push((run, name));
+    }
+
+    let more: usize = groups.values().skip(MAX_LINES).map(Vec::len).sum();
+    let lines = groups.into_iter().take(MAX_LINES).map(|((_, status, cause, approvers), runs)| {
+        let names = runs.iter().map(|(_, name)| truncate(&inert(name), MAX_NAME_CHARS));
+        let approval = approvers.map(|approvers| approval(&approvers, &runs)).unwrap_or_default();
+        format!("{} in {}{cause}.{approval}", capital(&status), list_some(names, MAX_NAMED_WORKSPACES))
+    });
+    lines.chain((more > 0).then(|| format!("And {}.", count(more as u64, "more run")))).collect()
+}
+
+fn status(run: &Run) -> String {
+    run.qualified(match run.status {
+        Status::Proposed if !run.after.is_empty() => "waiting for an upstream workspace",
+        Status::Expired if run.renewed_as.is_some() => "expired and planned again",
+        Status::Queued => Status::Queued.in_words(),
+        // A run that awaits approval is here only while the other plans of its pull request are made.
+        status if status <= Status::AwaitingApproval => Status::Planning.in_words(),
+        status => status.in_words(),
+    })
+}
+
+/// Who or what has ended the run. The words of a person are only for those who may read the run.
+fn cause(run: &Run) -> String {
+    let because = |reason: String| format!(": {}", truncate(reason.trim_end_matches('.'), MAX_REASON_CHARS));
+    match (run.status, &run.decision, &run.cancel, &run.failure) {
+        (Status::Rejected, Some(decision), ..) => format!(" by {}", decision.by.name()),
+        (Status::Canceled, _, Some(cancel), _) => match (cancel.by.person(), &cancel.reason) {
+            (Some(person), _) => format!(" by {person}"),
+            (None, reason) => reason.as_deref().map(inert).map(because).unwrap_or_default(),
+        },
+        (.., Some(failure)) => because(failure_reason::describe(run, failure)),
+        _ => String::new(),
+    }
+}
+
+/// The people who have approved the run, who are none if it was auto-approved.
+fn approvers(run: &Run) -> Option<Vec<&str>> {
+    let decision = run.decision.as_ref().filter(|_| run.status != Status::Rejected)?;
+    Some(run.agreed().chain(decision.by.person().map(|person| person.as_str())).collect())
+}
+
+fn approval(approvers: &[&str], runs: &[NamedRun<'_>]) -> String {
+    let people = approvers.join(" and ");
+    let findings =
+        runs.iter().filter_map(|(run, _)| run.severities).fold(SeverityCounts::default(), SeverityCounts::plus);
+    match findings.highest() {
+        _ if approvers.is_empty() => " Auto-approved.".to_owned(),
+        Some((worst, number)) => {
+            format!(" {people} accepted {}.", count(number, &format!("{} finding", worst.code())))
+        }
+        None => format!(" Approved by {people}."),
+    }
+}

@@ -1,0 +1,143 @@
+//! The card about one run: made from its record, its judgement and the projection's bytes alone (`R54`). It has Approve only if it shows
+//! the whole change (`R27`).
+
+use plangate_base::display::truncate;
+use plangate_overview::{FactKind, RunSummary, Waiting, Weight};
+use plangate_policy::apply_hours::HoursStatus;
+use plangate_records::run::lifecycle::Status;
+use serde_json::Value;
+
+use crate::buttons::{self, Confirmation};
+use crate::facts::{self, link, rich_text, text};
+use crate::interaction::{About, Target};
+use crate::message::{
+    ApprovalRoute, Message, Subject, Surroundings, change, fits, footer, next_steps, summarize, view,
+};
+use crate::text::{date, section};
+use crate::{card, outcome};
+
+const MAX_NAME_CHARS: usize = 150;
+
+impl Message {
+    /// The card about a run as it stands.
+    #[must_use]
+    pub fn of(subject: &Subject<'_>, surroundings: &Surroundings) -> Self {
+        let run = subject.run;
+        let name = truncate(subject.workspace, MAX_NAME_CHARS);
+        if run.status != Status::AwaitingApproval {
+            let status = format!("{name}: {}", run.qualified(run.status.in_words()));
+            return Self { text: card::notification(None, Some(run), &status), blocks: result(subject, surroundings) };
+        }
+
+        let view = view(subject);
+        let summary = summarize(subject, view.as_ref(), surroundings);
+        let status = format!("{name}: {}", run.qualified("a change is awaiting approval"));
+        let text = card::notification(summary.judgement.verdict.worst(), Some(run), &status);
+        Self { text, blocks: request(subject, summary, surroundings) }
+    }
+}
+
+fn untitled(subject: &Subject<'_>) -> String {
+    format!("A change to {}", subject.workspace)
+}
+
+/// The blocks for a run that awaits approval.
+fn request(subject: &Subject<'_>, mut summary: RunSummary<'_>, surroundings: &Surroundings) -> Vec<Value> {
+    let (run, route) = (subject.run, surroundings.route);
+    card::drop_repeated(&mut summary.facts, run);
+    let head = head(subject, &mut summary);
+
+    let assemble = |body: Vec<Value>, is_whole: bool| {
+        let mut blocks = [vec![head.clone()], body].concat();
+        blocks.extend(advice(subject, route, is_whole).as_deref().map(section));
+        // An approver who followed one of these instead of Review could not decide there.
+        if route != ApprovalRoute::ReviewLink {
+            blocks.extend(facts::links(&[
+                (surroundings.page.as_deref(), "Read the whole change"),
+                (surroundings.console.as_deref(), "Open in console"),
+            ]));
+        }
+        blocks.push(footer(run, &summary.findings));
+        blocks.extend(decision(subject, &summary, surroundings, is_whole));
+        blocks
+    };
+    let whole = summary.overview.as_ref().and_then(|overview| card::whole(&summary.facts, change(overview)?, route));
+    let whole = whole.map(|body| assemble(body, true)).filter(|blocks| fits(blocks));
+    whole.unwrap_or_else(|| assemble(card::summary(&summary.facts), false))
+}
+
+/// The title, what changes where, and the verdict. An ordinary account moves from the rows to the workspace's name.
+fn head(subject: &Subject<'_>, summary: &mut RunSummary<'_>) -> Value {
+    let accounts = Vec::from_iter(summary.facts.iter().filter(|fact| fact.kind == FactKind::Account));
+    let account = match accounts.as_slice() {
+        [only] if only.weight == Weight::Plain => format!(" ({})", truncate(&only.text, MAX_NAME_CHARS)),
+        _ => String::new(),
+    };
+    summary.facts.retain(|fact| account.is_empty() || fact.kind != FactKind::Account);
+
+    let mut parts = card::heading(subject.run, &untitled(subject));
+    parts.push(card::proposer(subject.run));
+    parts.push(text(&format!("\n{}{account}: {}", truncate(&summary.workspace, MAX_NAME_CHARS), summary.tally())));
+    parts.extend(summary.verdict().map(|verdict| text(&format!("\n{verdict}"))));
+    rich_text(&parts)
+}
+
+/// Where to approve, unless a button of the card leads there.
+fn advice(subject: &Subject<'_>, route: ApprovalRoute, is_whole: bool) -> Option<String> {
+    let command = format!("`plangate approve {}`", subject.run.id);
+    let summary = if is_whole { "" } else { "This is only a summary. " };
+    match route {
+        _ if subject.run.approvers().is_some() => {
+            Some(format!("{summary}To approve, sign with your SSH key: {command}"))
+        }
+        _ if is_whole => None,
+        ApprovalRoute::ReviewLink => None,
+        ApprovalRoute::Console => Some(format!("{summary}Read the whole change and approve it in the console.")),
+        ApprovalRoute::Cli => Some(format!(
+            "{summary}An approver with the CLI can read the whole change and approve it: {command}. For a Review button \
+             here, an administrator enables SlackReviewLinks."
+        )),
+    }
+}
+
+fn decision(
+    subject: &Subject<'_>,
+    summary: &RunSummary<'_>,
+    surroundings: &Surroundings,
+    is_whole: bool,
+) -> Option<Value> {
+    let run = subject.run;
+    let shown = run.digest_to_approve(run.projection.as_ref()?.object.digest);
+    let about = About { target: Target::Run(run.id.clone()), shown };
+    let has_approve = is_whole && run.approvers().is_none();
+
+    let mut row = Vec::from_iter(has_approve.then(|| approve(&about, summary, surroundings.waiting)));
+    row.extend((surroundings.route == ApprovalRoute::ReviewLink).then(|| buttons::review(&about, has_approve)));
+    row.push(buttons::reject(&about, "Reject…"));
+    Some(buttons::row(&row))
+}
+
+fn approve(about: &About, summary: &RunSummary<'_>, waiting: Waiting) -> Value {
+    let confirm = if summary.run.missing_approvals().is_none() { "Approve and apply" } else { "Approve" };
+    // Slack allows 300 characters, and may count those of the name twice.
+    let (name, when) = (truncate(&summary.workspace, 64), waiting.time_of_apply(summary.run));
+    let text = &format!("Exactly this plan is applied to {name}, {when}: {}.", truncate(&summary.tally(), 100));
+    buttons::approve(about, "Approve", Confirmation { title: "Approve this change?", text, confirm }, &summary.findings)
+}
+
+/// The blocks for a run on which nobody can decide.
+fn result(subject: &Subject<'_>, surroundings: &Surroundings) -> Vec<Value> {
+    let run = subject.run;
+    let mut end = match (run.status, surroundings.waiting.hours, &run.failure) {
+        (Status::Approved, Some(HoursStatus::Closed { until }), _) => {
+            vec![text(" It is not applied before "), date(until)]
+        }
+        (.., Some(failure)) => vec![text(&format!(" Next: {}.", failure.next_step()))],
+        _ => Vec::new(),
+    };
+    // With review links, the console may have no other way in.
+    let console = surroundings.console.as_deref().filter(|_| surroundings.route != ApprovalRoute::ReviewLink);
+    end.extend(console.into_iter().flat_map(|url| [text(" "), link(url, "Open in console")]));
+
+    [vec![outcome::block(&[(run, subject.workspace)], &untitled(subject), end)], next_steps(subject)].concat()
+}
