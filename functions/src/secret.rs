@@ -1,4 +1,4 @@
-//! The random secrets of the console: of a link, of a session, and of a sign-in in progress.
+//! The random secrets of the console: of a link, of a session or a browser, and of a sign-in in progress.
 
 use hmac::{Hmac, KeyInit as _, Mac as _};
 use plangate_base::digest::Digest;
@@ -35,6 +35,11 @@ impl Secret {
     /// A text that depends on `message`, and that can only be computed with this secret.
     pub(crate) fn sign(&self, message: &str) -> String {
         hex::encode(self.mac(message).finalize().into_bytes())
+    }
+
+    /// A secret that only those can compute who have both this one and `other`.
+    pub(crate) fn combined_with(&self, other: &Self) -> Self {
+        Self(self.mac(&other.reveal()).finalize().into_bytes().into())
     }
 
     /// Whether `signature` is the result of [`Self::sign`]. The time of the comparison reveals nothing.

@@ -28,6 +28,26 @@ def test_actions_and_decisions_each_need_their_own_parameter():
             assert right in acting and right not in deciding, right
 
 
+def test_review_links_let_slack_create_only_such_links_and_the_console_only_call_slack():
+    def statements(choice, **parameters):
+        slack = {"SlackSigningSecretParameter": "/s", "SlackBotTokenParameter": "/t"}
+        resources = resolved(template("gate.yaml"), {"Console": "ENABLED", "SlackReviewLinks": choice, **slack, **parameters})["Resources"]
+        policies = ((name, policy) for name, each in resources.items() for policy in each.get("Properties", {}).get("Policies", []))
+        return [(name, statement) for name, policy in policies for statement in policy["PolicyDocument"]["Statement"]]
+
+    def added(**parameters):
+        without = statements("DISABLED", **parameters)
+        return {name: statement for name, statement in statements("ENABLED", **parameters) if (name, statement) not in without}
+
+    for transactions in ("ITEM", "TABLE"):
+        gained = added(TransactionKeys=transactions)
+        assert {name: statement["Action"] for name, statement in gained.items()} == {"SlackRole": "dynamodb:PutItem", "ConsoleRole": "lambda:InvokeFunction"}
+        assert gained["SlackRole"]["Condition"]["ForAllValues:StringLike"] == {"dynamodb:LeadingKeys": ["REVIEW#*"]}
+        assert "function:${GateName}-slack" in json.dumps(gained["ConsoleRole"]["Resource"])
+    assert added(Console="DISABLED") == added(SlackBotTokenParameter="") == {}
+    assert template("gate.yaml")["Parameters"]["SlackReviewLinks"]["Default"] == "DISABLED"
+
+
 def test_its_role_has_neither_the_key_of_page_links_nor_the_archive_nor_plan_documents():
     role = console_role(ConsoleDecisions="ENABLED", ConsoleActions="ENABLED", ConsoleClientSecretParameter="/c")
     assert "ExchangeBucket" in role and not any(name in role for name in ("PageKey", "ArchiveBucket", "/documents/", "/bundles/", "SIGNIN#"))

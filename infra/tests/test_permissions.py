@@ -44,7 +44,7 @@ CHATS = ["MAC#x", "ACT#x", "WORD#x", "NOTICE#x"]
 SESSIONS = ["SIGNIN#x", "SESSION#x", "USED#x"]
 PULL_REQUESTS = ["EVENT#x", "PULL#x", "REPORT#x"]
 ITEMS = {"api": RUNS + LINE + CONFIGURATION + ["REPORT#x", "SIGNIN#x", "DRIFT#x"], "prepare": [*RUNS, "POLICY#x", "CAPACITY"], "review": [*RUNS, "AUTO#x"], "request-approval": RUNS,
-         "slack": [*RUNS, *LINE, "DEC#x", "CHAIN#strangers", *CHATS[:3]], "notify": ["CHAIN#run/x", "NOTICE#x"], "drift": [*RUNS, "CHAIN#ws/x", "DRIFT#x", "OBJECT#x"],
+         "slack": [*RUNS, *LINE, "DEC#x", "CHAIN#strangers", "REVIEW#x", *CHATS[:3]], "notify": ["CHAIN#run/x", "NOTICE#x"], "drift": [*RUNS, "CHAIN#ws/x", "DRIFT#x", "OBJECT#x"],
          "purge": ["PURGED#x", "CHAIN#run/x", "CHAIN#strangers"], "test-reviewer": ["CHAIN#strangers"],
          "configure": RUNS + LINE + DOCUMENTS, "webhook": ["EVENT#x"], "pull-requests": [*RUNS, *LINE, "REQ#x", "PULL#x", "DEC#x"],
          "console": [*RUNS, *LINE, "DEC#x", "REQ#x", "DRIFT#x", "EVENT#x", "CHAIN#strangers", *SESSIONS[1:]]}
@@ -237,7 +237,7 @@ def test_a_function_writes_its_own_kinds_of_items_inside_a_transaction_alone(gat
     dynamodb, table, mine = gate.client(f"plangate-{name}", "dynamodb"), gate.outputs["Table"], ITEMS.get(name, RUNS + LINE)
     item = lambda pk: {"pk": {"S": pk}, "sk": {"S": f"written by {name}"}}  # noqa: E731
     together = lambda *writes: refused(dynamodb.transact_write_items, TransactItems=[*writes])  # noqa: E731
-    kinds = RUNS + LINE + CONFIGURATION + CHATS + PULL_REQUESTS + SESSIONS + ["AUTO#x", "DRIFT#x", "OBJECT#x", "POLICY#x", "CAPACITY", "PURGED#x", "OTHER#x", "RUN", "DOCS#x"]
+    kinds = RUNS + LINE + CONFIGURATION + CHATS + PULL_REQUESTS + SESSIONS + ["REVIEW#x", "AUTO#x", "DRIFT#x", "OBJECT#x", "POLICY#x", "CAPACITY", "PURGED#x", "OTHER#x", "RUN", "DOCS#x"]
     assert [pk for pk in kinds if not together({"Put": {"TableName": table, "Item": item(pk)}})] == [pk for pk in kinds if pk in mine]
     assert not together(*({"Put": {"TableName": table, "Item": item(pk)}} for pk in mine))
     assert together(*({"Put": {"TableName": table, "Item": item(pk)}} for pk in [*mine, "OTHER#x"]))

@@ -16,10 +16,10 @@ use plangate_control::refused_callers::RefusedCallers;
 use plangate_control::runs::page_links::PageLinks;
 use plangate_control::{Refusal, StepContext};
 use plangate_records::run::{Run, Surface};
-use plangate_wire::{Reason, Release, RunView};
+use plangate_wire::{DecisionSettings, Reason, Release, RunView};
 
-use crate::aws::{GuardFunction, KmsPageKey};
-use crate::runtime::{Clients, optional_env};
+use crate::aws::{KmsPageKey, OwnFunction};
+use crate::runtime::{Clients, decision_settings, optional_env};
 
 static REFUSED_CALLERS: LazyLock<RefusedCallers> = LazyLock::new(RefusedCallers::new);
 
@@ -57,6 +57,8 @@ pub(crate) struct RequestContext<'a> {
     pub(crate) pages: Option<PageLinks<'a>>,
     /// The address of the console, or an empty text if this installation has none.
     pub(crate) console: &'a str,
+    /// Where people can approve, for advice.
+    pub(crate) decisions: DecisionSettings<'a>,
     /// Where the request has arrived.
     pub(crate) surface: Surface,
     pub(crate) now: Timestamp,
@@ -89,13 +91,14 @@ impl<'a> RequestContext<'a> {
 /// The clients and settings of the running function. It lacks the settings of what its role may not do.
 pub(crate) struct Installation {
     clients: &'static Clients,
-    trials: GuardFunction,
+    trials: OwnFunction,
     link_key: KmsPageKey,
     pages: String,
     console: String,
     engines: String,
     platform: String,
     forges: String,
+    issuer: String,
 }
 
 impl Installation {
@@ -109,11 +112,12 @@ impl Installation {
             engines: optional_env("PLANGATE_ENGINES"),
             platform: optional_env("PLANGATE_PLATFORM"),
             forges: optional_env("PLANGATE_FORGES"),
+            issuer: optional_env("PLANGATE_CONSOLE_ISSUER"),
         }
     }
 
     pub(crate) fn context(&self, surface: Surface, now: Timestamp) -> RequestContext<'_> {
-        let Self { clients, trials, link_key, pages, console, engines, platform, forges } = self;
+        let Self { clients, trials, link_key, pages, console, engines, platform, forges, issuer } = self;
         let Clients { store, objects, workflow, logs, administrator, longest_plan_expiry, format, .. } = clients;
         RequestContext {
             store,
@@ -134,6 +138,7 @@ impl Installation {
             oldest_client: Release::parse(&optional_env("PLANGATE_OLDEST_CLIENT")).unwrap_or(Release::V0_1),
             pages: (!pages.is_empty()).then_some(PageLinks { key: link_key, api: pages }),
             console,
+            decisions: decision_settings(*format, issuer),
             surface,
             now,
         }

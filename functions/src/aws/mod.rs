@@ -1,7 +1,6 @@
 //! The control plane's ports on AWS.
 
 mod app_key;
-mod async_function;
 mod bedrock;
 #[cfg(test)]
 mod bedrock_tests;
@@ -9,9 +8,9 @@ mod dynamo;
 mod ecs;
 mod error;
 mod eventbridge;
-mod guard_function;
 mod kms;
 mod logs;
+mod own_function;
 mod page_key;
 mod review_function;
 mod reviewers;
@@ -28,14 +27,13 @@ use aws_smithy_http_client::tls;
 use aws_smithy_runtime_api::client::http::{HttpClient as _, http_client_fn};
 
 pub use app_key::KmsAppKey;
-pub use async_function::AsyncFunction;
 pub use bedrock::Bedrock;
 pub use dynamo::DynamoStore;
 pub use ecs::{EcsTasks, Task};
 pub use eventbridge::EventBridge;
-pub use guard_function::GuardFunction;
 pub use kms::KmsSigner;
 pub use logs::CloudWatchLogs;
+pub use own_function::OwnFunction;
 pub use page_key::KmsPageKey;
 pub use reviewers::AwsReviewers;
 pub use s3::{Encryption, S3Objects};

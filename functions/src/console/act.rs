@@ -1,6 +1,7 @@
 //! `POST /act`: does what a button's token names, through the same code as the API.
 
 use plangate_base::record_format::Feature;
+use plangate_control::access::not_permitted;
 use plangate_control::actions::cancel::cancel;
 use plangate_control::actions::check_drift::check_drift;
 use plangate_control::actions::dismiss::dismiss_in;
@@ -14,7 +15,7 @@ use plangate_wire::{CancelRequest, Reason};
 use super::action_form::ConsoleAction;
 use super::answers::{Answer, Page};
 use super::recovery;
-use super::visit::Visit;
+use super::visit::{Entry, Visit};
 use crate::events::api_gateway::HttpRequest;
 
 pub(super) async fn act(visit: &Visit<'_>, request: &HttpRequest) -> Result<Answer, Error> {
@@ -54,7 +55,8 @@ pub(super) async fn act(visit: &Visit<'_>, request: &HttpRequest) -> Result<Answ
             urls.workspace(&workspace)
         }
         ConsoleAction::Retry(run) => {
-            let request = RetryRequest { id: token.hex(), run, session: visit.signed_in.clone(), at: api.now };
+            let Entry::SignedIn(session) = visit.entry else { return Err(not_permitted().into()) };
+            let request = RetryRequest { id: token.hex(), run, session: session.clone(), at: api.now };
             match Box::pin(retry(step, caller, &request, &api.new_run_id()?)).await? {
                 Retried::Proposed(new) => urls.run(&new),
                 Retried::Requested => format!("{}/retries/{}", urls.run(&request.run), request.id),

@@ -83,6 +83,7 @@ struct Frame<'a> {
 struct Notice<'a> {
     heading: &'a str,
     text: String,
+    links_inbox: bool,
 }
 
 fn rendered(template: &impl Template) -> Result<String, Error> {
@@ -107,7 +108,11 @@ impl Page {
 
     /// A heading and one sentence.
     pub(super) fn notice(status: u16, heading: &str, text: &str) -> Self {
-        let content = rendered(&Notice { heading, text: sentence(text) }).unwrap_or_default();
+        Self::notice_with_link(status, heading, text, true)
+    }
+
+    pub(super) fn notice_with_link(status: u16, heading: &str, text: &str, links_inbox: bool) -> Self {
+        let content = rendered(&Notice { heading, text: sentence(text), links_inbox }).unwrap_or_default();
         Self { status, title: heading.to_owned(), area: Area::None, content, is_live: false, cookies: Vec::new() }
     }
 }

@@ -2,22 +2,26 @@
 
 use askama::Template;
 use futures_util::future::join_all;
+use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::record_format::Feature;
+use plangate_control::access::not_permitted;
 use plangate_control::actions::decide;
 use plangate_control::{Error, Refusal, renewals};
 use plangate_records::config::grant::Action;
+use plangate_records::run::Choice;
 use plangate_records::run::approval_digest::approval_digest;
 use plangate_records::run::batch::MAX_BATCH_RUNS;
-use plangate_records::run::{Choice, Run};
 use plangate_wire::{DecisionRequest, Reason};
 
 use super::answers::{Answer, Area, Page, sentence};
 use super::token::Token;
-use super::visit::{Console, Visit};
+use super::visit::{Console, Entry, Visit};
 use crate::api::reading::readable;
 use crate::api::refusals::refusal;
 use crate::events::api_gateway::HttpRequest;
+use crate::review_decisions::{ReviewDecision, ShownRun};
+use crate::secret::Secret;
 
 /// The most runs of one form.
 pub(super) const MOST_RUNS: usize = MAX_BATCH_RUNS;
@@ -32,8 +36,8 @@ enum Button {
 
 /// What has become of one run.
 struct Outcome {
-    /// The run, or its renewal.
-    run: RunId,
+    /// The page of the run, or of its renewal.
+    path: String,
     /// The name of its workspace, if the person may know it.
     name: String,
     /// `Ok` has what was done, and `Err` why nothing was.
@@ -46,6 +50,8 @@ struct Outcome {
 struct Outcomes {
     heading: &'static str,
     outcomes: Vec<Outcome>,
+    /// The path of the page to return to, and its name.
+    back: (String, &'static str),
 }
 
 fn invalid(message: impl Into<String>) -> Refusal {
@@ -84,6 +90,16 @@ pub(super) async fn decide(console: &Console<'_>, visit: &Visit<'_>, request: &H
         return Err(invalid("nothing was approved. Go back, and confirm that you accept the critical findings").into());
     }
 
+    if let Entry::ReviewLink { link, runs } = visit.entry {
+        if button == Button::Renew || tokens.iter().any(|token| !runs.contains(&token.run)) {
+            return Err(not_permitted().into());
+        }
+        let rejection = reason.filter(|_| button == Button::Decide(Choice::Reject));
+        let results = decide_in_slack(console, visit, link, &tokens, rejection).await?;
+        let outcomes = tokens.iter().zip(results).map(|(token, done)| outcome(visit, token.run.clone(), button, done));
+        return answer(visit, join_all(outcomes).await);
+    }
+
     let handle = async |token: &Token| {
         let done =
             Box::pin(act(visit, token, button, reason)).await.map_err(|error| refusal(error, request.request_id()));
@@ -101,28 +117,52 @@ pub(super) async fn decide(console: &Console<'_>, visit: &Visit<'_>, request: &H
     answer(visit, outcomes)
 }
 
-/// Uses a token, and does what the API would do.
-async fn act(visit: &Visit<'_>, token: &Token, button: Button, reason: Option<&str>) -> Result<Run, Error> {
-    let (api, caller) = (visit.api, visit.caller);
-    visit.use_once(&token.id).await?;
-    let Button::Decide(choice) = button else {
-        return Ok(renewals::renew(&api.step(), caller, &token.run).await?.run);
+/// Passes the decision on to the function that has authenticated the person.
+async fn decide_in_slack(
+    console: &Console<'_>,
+    visit: &Visit<'_>,
+    link: &Secret,
+    tokens: &[Token],
+    rejection: Option<&str>,
+) -> Result<Vec<Result<RunId, Refusal>>, Error> {
+    let shown_run = |token: &Token| Ok(ShownRun { id: token.run.clone(), shown: shown(token)?, form: token.id });
+    let decision = ReviewDecision {
+        link: link.reveal(),
+        session: visit.session.reveal(),
+        runs: tokens.iter().map(shown_run).collect::<Result<_, Refusal>>()?,
+        rejection: rejection.map(str::to_owned),
     };
+    let refusals = console.slack.decide(&decision).await?;
+    Ok(tokens.iter().zip(refusals).map(|(token, refusal)| refusal.map_or_else(|| Ok(token.run.clone()), Err)).collect())
+}
+
+/// The digest to approve for what the token's page has shown.
+fn shown(token: &Token) -> Result<Digest, Refusal> {
     let projection = token
         .projection
         .ok_or_else(|| invalid("the page did not show the run's changes, so you cannot decide from it"))?;
+    Ok(approval_digest(projection, token.findings))
+}
+
+/// Uses a token, and does what the API would do. Returns the run, or its renewal.
+async fn act(visit: &Visit<'_>, token: &Token, button: Button, reason: Option<&str>) -> Result<RunId, Error> {
+    let (api, caller) = (visit.api, visit.caller);
+    visit.use_once(&token.id).await?;
+    let Button::Decide(choice) = button else {
+        return Ok(renewals::renew(&api.step(), caller, &token.run).await?.run.id);
+    };
+    let projection = shown(token)?;
     let run = readable(api, caller, token.run.as_str(), Action::Approve).await?;
     // Such a workspace does not trust the control plane with its decisions, and the console is a part of that.
     if run.approvers().is_some() {
         let message = format!("this workspace requires signed approvals: `plangate approve {}`", run.id);
         return Err(Refusal::new(Reason::SignatureRequired, message).into());
     }
-    let projection = approval_digest(projection, token.findings);
     let request = DecisionRequest { decision: choice, projection, reason: reason.map(str::to_owned), signed: None };
-    Ok(decide::decide(&api.step(), caller, &run.id, &request, api.surface).await?.0)
+    Ok(decide::decide(&api.step(), caller, &run.id, &request, api.surface).await?.0.id)
 }
 
-async fn outcome(visit: &Visit<'_>, asked: RunId, button: Button, done: Result<Run, Refusal>) -> Outcome {
+async fn outcome(visit: &Visit<'_>, asked: RunId, button: Button, done: Result<RunId, Refusal>) -> Outcome {
     let known = readable(visit.api, visit.caller, asked.as_str(), Action::Read).await;
     let name = known.map_or_else(|_| asked.to_string(), |run| run.workspace_name().to_owned());
     let words = match button {
@@ -131,21 +171,24 @@ async fn outcome(visit: &Visit<'_>, asked: RunId, button: Button, done: Result<R
         Button::Renew => "Renewed. The run is being planned again.",
     };
     match done {
-        Ok(run) => Outcome { run: run.id, name, result: Ok(words.to_owned()), status: 200 },
+        Ok(run) => Outcome { path: visit.run_path(&run), name, result: Ok(words.to_owned()), status: 200 },
         // The approval is recorded.
         Err(Refusal { reason: Reason::ApprovalsMissing, message, .. }) => {
-            Outcome { run: asked, name, result: Ok(sentence(&message)), status: 200 }
+            Outcome { path: visit.run_path(&asked), name, result: Ok(sentence(&message)), status: 200 }
         }
-        Err(refusal) => {
-            Outcome { run: asked, name, result: Err(sentence(&refusal.message)), status: refusal.reason.status() }
-        }
+        Err(refusal) => Outcome {
+            path: visit.run_path(&asked),
+            name,
+            result: Err(sentence(&refusal.message)),
+            status: refusal.reason.status(),
+        },
     }
 }
 
 /// A single run shows its success itself. Everything else gets a list.
 fn answer(visit: &Visit<'_>, outcomes: Vec<Outcome>) -> Result<Answer, Error> {
-    if let [Outcome { run, result: Ok(_), .. }] = outcomes.as_slice() {
-        return Ok(visit.redirect(&format!("/runs/{run}")));
+    if let [Outcome { path, result: Ok(_), .. }] = outcomes.as_slice() {
+        return Ok(visit.redirect(path));
     }
     let refused = outcomes.iter().filter(|outcome| outcome.result.is_err()).count();
     let heading = match refused {
@@ -154,7 +197,8 @@ fn answer(visit: &Visit<'_>, outcomes: Vec<Outcome>) -> Result<Answer, Error> {
         _ => "Partly done",
     };
     let status = outcomes.iter().map(|outcome| outcome.status).min().unwrap_or(200);
-    let mut page = Page::of(heading, Area::Waiting, &Outcomes { heading, outcomes })?;
+    let back = (visit.home_path(), if visit.is_review() { "review" } else { "inbox" });
+    let mut page = Page::of(heading, Area::Waiting, &Outcomes { heading, outcomes, back })?;
     page.status = status;
     Ok(page.into())
 }

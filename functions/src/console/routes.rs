@@ -1,4 +1,6 @@
-//! The routes of the console. All but those for signing in need a session.
+//! The routes of the console. All but those for signing in and for review links need a session.
+
+use std::sync::OnceLock;
 
 use plangate_control::access::{Caller, not_permitted};
 use plangate_control::sessions::SignedInAs;
@@ -11,8 +13,8 @@ use super::answers::{Answer, Page};
 use super::pages::{
     decisions, home, log, people, policies, pull_request, resource, retry, run, runs, search, workspace, workspaces,
 };
-use super::visit::{Console, Visit};
-use super::{act, decide, sign_in};
+use super::visit::{Console, Entry, Visit};
+use super::{act, decide, review, sign_in};
 use crate::api::refusals::refusal;
 use crate::browser::BrowserAnswer;
 use crate::events::api_gateway::HttpRequest;
@@ -48,6 +50,7 @@ async fn route(console: &Console<'_>, request: &HttpRequest, identified: &mut Op
         ("GET", ["sign-in"]) => return sign_in::with_link(console, request).await,
         ("GET", ["sign-in", "provider"]) => return sign_in::go_to_provider(console, request).await,
         ("GET", ["sign-in", "callback"]) => return sign_in::return_from_provider(console, request).await,
+        (_, ["review", rest @ ..]) => return Box::pin(review::route(console, request, rest)).await,
         ("POST", ["sign-out"]) => return sign_in::sign_out(console, request).await,
         _ => {}
     }
@@ -57,10 +60,11 @@ async fn route(console: &Console<'_>, request: &HttpRequest, identified: &mut Op
     let visit = Visit {
         api: &console.api,
         enabled: console.enabled,
-        signed_in: &signed_in,
+        entry: Entry::SignedIn(&signed_in),
         caller: identified.insert(caller),
         session: &session,
         query: request.query_fields(),
+        has_cli: OnceLock::new(),
     };
     // Some checks look up grants by the person's name, and a guest must not get to them.
     if let SignedInAs::Guest { user, .. } = &signed_in.identity
@@ -119,5 +123,6 @@ async fn refuse(console: &Console<'_>, request: &HttpRequest, caller: Option<&Ca
         Reason::Unavailable => ("Try again", message),
         _ => ("This is not possible", message),
     };
-    Page::notice(reason.status(), heading, &text)
+    // Whoever has only a review link has no inbox to go back to.
+    Page::notice_with_link(reason.status(), heading, &text, request.path().first() != Some(&"review"))
 }

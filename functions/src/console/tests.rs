@@ -1,6 +1,7 @@
 //! The console over stores in memory. `tests/e2e/console/test_console.py` has the browser and a real provider.
 
 mod actions;
+mod advice;
 mod decisions;
 mod failures;
 mod findings;
@@ -12,6 +13,7 @@ mod logs;
 mod pages;
 mod recovery;
 mod resources;
+mod review_links;
 mod signing_in;
 mod urls;
 
@@ -36,6 +38,7 @@ use super::sign_in::SESSION_COOKIE;
 use super::visit::{Console, Enabled};
 use crate::api::context::RequestContext;
 use crate::browser::BrowserAnswer;
+use crate::slack::tests::review::SlackFunction;
 use crate::testing::{edit_run, plan_to_sign, workspace};
 
 const ORIGIN: &str = "https://console.example";
@@ -104,7 +107,8 @@ impl World {
             "requestContext": { "requestId": "r", "http": { "method": if request.form.is_some() { "POST" } else { "GET" } } },
         });
         let api = RequestContext { surface: Surface::Console, pages: None, ..self.request_context(step) };
-        let console = Console { api, enabled: self.enabled, provider: self.provider.as_deref() };
+        let slack = &SlackFunction { context: *step, has_review_links: self.decisions.slack_review_links };
+        let console = Console { api, slack, enabled: self.enabled, provider: self.provider.as_deref() };
         routes::answer(&console, &serde_json::from_value(event).unwrap()).await
     }
 

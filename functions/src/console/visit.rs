@@ -1,8 +1,12 @@
 //! What a request to the console works with.
 
+use std::sync::OnceLock;
+
 use plangate_base::digest::Digest;
+use plangate_base::ids::RunId;
 use plangate_base::record_format::Feature;
 use plangate_control::access::Caller;
+use plangate_control::console_urls::ConsoleUrls;
 use plangate_control::refused_callers::RefusedRequest;
 use plangate_control::sessions::{self, Session};
 use plangate_control::{Error, Refusal};
@@ -13,6 +17,7 @@ use super::provider::Provider;
 use super::request::Fields;
 use crate::api::context::RequestContext;
 use crate::events::api_gateway::HttpRequest;
+use crate::review_decisions::ReviewDecider;
 use crate::secret::Secret;
 
 /// The parameters `ConsoleDecisions`, `ConsoleActions`, `ConsoleErrors` and `ConsoleLogs`.
@@ -29,6 +34,8 @@ pub(super) struct Console<'a> {
     /// What the code of the API needs.
     pub(super) api: RequestContext<'a>,
     pub(super) enabled: Enabled,
+    /// Makes the decisions behind review links.
+    pub(super) slack: &'a dyn ReviewDecider,
     /// The team's OpenID Connect provider, if there is one.
     pub(super) provider: Option<&'a dyn Provider>,
 }
@@ -43,7 +50,18 @@ impl Console<'_> {
     }
 }
 
-/// A request of a person who has signed in.
+/// How a person has got in.
+#[derive(Clone, Copy)]
+pub(super) enum Entry<'a> {
+    SignedIn(&'a Session),
+    /// With a link from Slack's Review button, which shows only `runs`.
+    ReviewLink {
+        link: &'a Secret,
+        runs: &'a [RunId],
+    },
+}
+
+/// A request of a person who has signed in, or opened a review link.
 pub(super) struct Visit<'a> {
     pub(super) api: &'a RequestContext<'a>,
     pub(super) enabled: Enabled,
@@ -51,9 +69,10 @@ pub(super) struct Visit<'a> {
     pub(super) caller: &'a Caller,
     /// The secret of the session.
     pub(super) session: &'a Secret,
-    /// How the person has signed in.
-    pub(super) signed_in: &'a Session,
+    pub(super) entry: Entry<'a>,
     pub(super) query: Fields,
+    /// Whether the person has an IAM role, once a page has asked.
+    pub(super) has_cli: OnceLock<bool>,
 }
 
 impl Visit<'_> {
@@ -63,6 +82,33 @@ impl Visit<'_> {
 
     pub(super) fn takes_actions(&self) -> bool {
         self.enabled.actions && self.api.format.allows(Feature::Console)
+    }
+
+    pub(super) const fn is_review(&self) -> bool {
+        matches!(self.entry, Entry::ReviewLink { .. })
+    }
+
+    /// The path of the page with all that awaits the person.
+    pub(super) fn home_path(&self) -> String {
+        match self.entry {
+            Entry::SignedIn(_) => "/".to_owned(),
+            Entry::ReviewLink { link, .. } => ConsoleUrls::RELATIVE.review(&link.reveal()),
+        }
+    }
+
+    pub(super) fn run_path(&self, run: &RunId) -> String {
+        match self.entry {
+            Entry::SignedIn(_) => ConsoleUrls::RELATIVE.run(run),
+            Entry::ReviewLink { .. } => format!("{}&run={run}", self.home_path()),
+        }
+    }
+
+    /// The path to which the form of a decision is sent.
+    pub(super) fn decision_path(&self) -> String {
+        match self.entry {
+            Entry::SignedIn(_) => "/decide".to_owned(),
+            Entry::ReviewLink { link, .. } => format!("/review/decide?link={}", link.reveal()),
+        }
     }
 
     /// Sends the browser to a page of the console.

@@ -16,8 +16,8 @@ use plangate_reviewer::Network;
 
 use crate::aws;
 use crate::aws::{
-    AsyncFunction, AwsReviewers, CloudWatchLogs, DynamoStore, EcsTasks, Encryption, EventBridge, GuardFunction,
-    KmsAppKey, KmsPageKey, KmsSigner, S3Objects, SsmParameters, StepFunctions,
+    AwsReviewers, CloudWatchLogs, DynamoStore, EcsTasks, Encryption, EventBridge, KmsAppKey, KmsPageKey, KmsSigner,
+    OwnFunction, S3Objects, SsmParameters, StepFunctions,
 };
 use crate::runtime::env::{InvalidEnv, limit_env, optional_env, required_env, seconds_env};
 use crate::runtime::log::installation_and_function;
@@ -139,20 +139,20 @@ impl Clients {
 
     /// The function `guard` of this installation.
     #[must_use]
-    pub fn guard_function(&self) -> GuardFunction {
-        GuardFunction::new(&self.config, format!("{}-guard", installation_and_function().0))
+    pub fn guard_function(&self) -> OwnFunction {
+        OwnFunction::new(&self.config, format!("{}-guard", installation_and_function().0))
     }
 
     /// The function `configure` of this installation.
     #[must_use]
-    pub fn configure_function(&self) -> AsyncFunction {
-        AsyncFunction::new(&self.config, format!("{}-configure", installation_and_function().0))
+    pub fn configure_function(&self) -> OwnFunction {
+        OwnFunction::new(&self.config, format!("{}-configure", installation_and_function().0))
     }
 
-    /// The function `slack`, which invokes itself for work that takes longer than Slack waits.
+    /// The function `slack`, which also invokes itself for work that takes longer than Slack waits.
     #[must_use]
-    pub fn slack_function(&self) -> AsyncFunction {
-        AsyncFunction::new(&self.config, format!("{}-slack", installation_and_function().0))
+    pub fn slack_function(&self) -> OwnFunction {
+        OwnFunction::new(&self.config, format!("{}-slack", installation_and_function().0))
     }
 
     /// The automatic reviewers. `rules` evaluates those without a model.

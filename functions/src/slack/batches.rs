@@ -20,18 +20,18 @@ use plangate_records::run::batch::BatchedRun;
 use plangate_slack::{About, Signed, Target};
 use serde_json::json;
 
-use crate::aws::AsyncFunction;
+use crate::aws::OwnFunction;
 use crate::slack::interactions::{BatchAction, Deferral, Interactions};
 use crate::slack::replies;
 
-const MAX_CONCURRENT_DECISIONS: usize = 10;
+pub(super) const MAX_CONCURRENT_DECISIONS: usize = 10;
 /// Slack allows 3,000 characters in a reply.
 const MAX_REPLY_BYTES: usize = 2_800;
 const NAMES_PER_LINE: usize = 10;
 
 /// A request of Slack, and the function that will get it again.
 pub(crate) struct SecondInvocation<'a> {
-    pub(crate) function: AsyncFunction,
+    pub(crate) function: OwnFunction,
     pub(crate) request: Signed<'a>,
     pub(crate) request_id: &'a str,
 }

@@ -5,11 +5,12 @@ use plangate_base::digest::Digest;
 use plangate_control::access::{Caller, identify_slack, not_permitted};
 use plangate_control::actions::callbacks::{ActionResult, PrivateReply, decide_once, is_first_delivery, store_reply};
 use plangate_control::configuration::held_changes;
+use plangate_control::console_urls::ConsoleUrls;
 use plangate_control::ports::workflow::WorkflowError;
 use plangate_control::refused_callers::{RefusedCallers, RefusedRequest};
 use plangate_control::table::metered::emit;
 use plangate_control::table::rows::RunRow;
-use plangate_control::{Error, StepContext, renewals};
+use plangate_control::{Error, Refusal, StepContext, renewals};
 use plangate_records::audit::measure::{Doubt, Measurement};
 use plangate_records::config::grant::Action;
 use plangate_records::run::Choice;
@@ -19,8 +20,8 @@ use plangate_wire::{DecisionRequest, Reason};
 
 use crate::events::api_gateway::HttpAnswer;
 use crate::slack::changes::Changes;
-use crate::slack::modals::Modals;
 use crate::slack::replies;
+use crate::slack::web_api::WebApi;
 
 /// Has the present request handled again, without Slack's time limit.
 #[async_trait]
@@ -39,7 +40,9 @@ pub(super) enum BatchAction<'a> {
 /// What an interaction is answered with.
 pub(crate) struct Interactions<'a> {
     pub(crate) context: StepContext<'a>,
-    pub(crate) modals: &'a dyn Modals,
+    pub(crate) web_api: &'a dyn WebApi,
+    /// The console, if the installation has review links.
+    pub(crate) review_console: Option<ConsoleUrls<'a>>,
     pub(crate) changes: Changes<'a>,
     pub(crate) refused_callers: &'a RefusedCallers,
     /// `None` if the request was deferred already.
@@ -88,6 +91,7 @@ impl Interactions<'_> {
             (Some(caller), Button::Approve) if !pressed.others.is_empty() => self.approve_all(&caller, pressed).await?,
             (Some(caller), Button::Approve) => self.decide(&caller, &pressed.action, about, None).await?,
             (Some(caller), Button::Reject) => self.ask_for_reason(&caller, pressed).await?,
+            (Some(caller), Button::Review) => Box::pin(self.send_review_link(&caller, pressed)).await?,
             (Some(caller), Button::Renew) => self.renew(&caller, &about.target).await?,
         };
         if let Some(text) = reply {
@@ -150,7 +154,7 @@ impl Interactions<'_> {
     }
 
     /// Records an unauthorized request as the API does. Other refused decisions are in the chain of their run.
-    async fn audit_refusal(&self, identity: &str, asked: &str, reason: Reason) {
+    pub(super) async fn audit_refusal(&self, identity: &str, asked: &str, reason: Reason) {
         if reason == Reason::NotPermitted {
             let request = RefusedRequest { function: "slack", identity: Some(identity), asked, reason: reason.code() };
             self.refused_callers.record(self.context.store, &request, self.context.now).await;
@@ -180,6 +184,17 @@ impl Interactions<'_> {
         about: &About,
         rejection: Option<&str>,
     ) -> Result<Option<String>, Error> {
+        Ok(self.try_decision(caller, action, about, rejection).await?.map(|refusal| refusal.message))
+    }
+
+    /// As [`Self::decide`], with the reason of a refusal.
+    pub(super) async fn try_decision(
+        &self,
+        caller: &Caller,
+        action: &Digest,
+        about: &About,
+        rejection: Option<&str>,
+    ) -> Result<Option<Refusal>, Error> {
         let (person, target) = (caller.person(), &about.target);
         let refusal = match target {
             Target::Run(run) => {
@@ -203,7 +218,7 @@ impl Interactions<'_> {
         tracing::info!(on = %target, reason = %refusal.reason, %person, "refused");
         emit(&Measurement::refusal(refusal.reason.code()));
         self.audit_refusal(caller.identity(), &format!("decide:{target}"), refusal.reason).await;
-        Ok(Some(replies::refused(self.context.store, caller, target, &refusal).await?))
+        Ok(Some(Refusal::new(refusal.reason, replies::refused(self.context.store, caller, target, &refusal).await?)))
     }
 
     /// Opens the modal for the reason of a rejection. Returns the reply to the person if it was not opened.
@@ -226,11 +241,11 @@ impl Interactions<'_> {
             self.audit_refusal(caller.identity(), &format!("decide:{target}"), Reason::NotPermitted).await;
             return Ok(Some(replies::refused(store, caller, target, &not_permitted()).await?));
         }
-        match self.modals.open(&pressed.trigger, modal::reason(&pressed.about)).await {
+        match self.web_api.open(&pressed.trigger, modal::reason(&pressed.about)).await {
             Ok(()) => Ok(None),
             Err(error) => {
                 tracing::warn!(on = %target, %error, "the modal was not opened");
-                Ok(Some(replies::no_modal(target)))
+                Ok(Some(replies::NO_MODAL.to_owned()))
             }
         }
     }

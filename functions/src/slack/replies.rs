@@ -18,30 +18,55 @@ const NAMED: usize = 10;
 pub(crate) const UNAVAILABLE: &str = "plangate did not respond in time. If the message still has buttons, try again.";
 
 /// The reply if the runs behind a button are no longer stored.
-pub(crate) const UNKNOWN_BATCH: &str =
-    "This button is out of date. `plangate runs --waiting` lists the runs that await approval.";
+pub(crate) const UNKNOWN_BATCH: &str = "This button is out of date. Use the newest message about these runs.";
+
+pub(crate) const NO_MODAL: &str = "Slack did not open the form. Press Reject again.";
+
+pub(crate) const LINK_NOT_SENT: &str = "Slack did not confirm that it has sent you the link. Press Review again.";
+
+/// The reply if a message still has a Review button after review links were turned off.
+pub(crate) const NO_REVIEW_LINKS: &str =
+    "Review links are turned off. A plangate administrator can enable the parameter SlackReviewLinks.";
 
 /// The reply to a user without a principal. It reveals nothing about the run.
 pub(crate) fn unknown(sender: &Sender) -> String {
     format!(
-        "plangate does not know you: no principal has the Slack user {} of team {}. Ask a plangate administrator to add you.",
+        "plangate does not know you. Ask a plangate administrator to add your Slack account: user {} of team {}.",
         sender.user, sender.team
     )
 }
 
-/// The reply if Slack did not open the modal.
-pub(crate) fn no_modal(target: &Target) -> String {
-    let command = match target {
-        Target::Run(run) => format!("plangate reject {run}"),
-        Target::Change(change) => format!("plangate config reject {change}"),
-        Target::Batch => "plangate reject RUN".to_owned(),
-    };
-    format!("Slack did not open the form. Try again, or reject it with `{command} --reason TEXT`.")
-}
-
 /// The reply to a refused renewal.
 pub(crate) fn not_renewed(refusal: &Refusal) -> String {
-    format!("The run was not planned again: {}. {}.", refusal.message, capital(refusal.reason.next_step()))
+    format!("The run was not planned again: {}.{}", refusal.message, next_step(refusal.reason))
+}
+
+/// The reply to a press of Review that gets no link.
+pub(crate) fn no_review_link(refusal: &Refusal) -> String {
+    match refusal.reason {
+        Reason::NotPermitted => {
+            "You are not allowed to review this change. Ask a plangate administrator for the permissions `read` \
+             and `approve` in its workspace."
+                .to_owned()
+        }
+        _ => format!("{}.", capital(&refusal.message)),
+    }
+}
+
+/// The sentence after a refusal, with a space before it. A person in Slack need not have the CLI, which the API's advice often names.
+fn next_step(reason: Reason) -> String {
+    let step = match reason {
+        Reason::AlreadyDecided | Reason::NotAwaitingApproval | Reason::NotRenewable | Reason::RunEnded => {
+            "the message shows what has become of it"
+        }
+        Reason::Frozen => "try again when an administrator has lifted the freeze",
+        Reason::PlanExpired | Reason::OutsideHours => {
+            "when the message shows that the plan has expired, press Plan again"
+        }
+        Reason::ChangeMoved => "read the message again",
+        reason => reason.next_step(),
+    };
+    format!(" {}.", capital(step))
 }
 
 /// The reply to a refused decision, with a next step. It names other approvers only if the caller may read the workspace.
@@ -57,6 +82,7 @@ pub(crate) async fn refused(
     };
     let mut text = match refusal.reason {
         Reason::NotPermitted => format!("You are not allowed to decide on this {what}, or it does not exist"),
+        Reason::ProjectionMismatch => "The plan or its findings have changed since you read them".to_owned(),
         _ => capital(&refusal.message),
     };
     let who = match (refusal.reason, target) {
@@ -66,8 +92,8 @@ pub(crate) async fn refused(
         (Reason::ApprovalsMissing, _) => missing_approvers(refusal),
         _ => None,
     };
-    text.push_str(". ");
-    text.push_str(&who.unwrap_or_else(|| format!("{}.", capital(refusal.reason.next_step()))));
+    text.push('.');
+    text.push_str(&who.map_or_else(|| next_step(refusal.reason), |who| format!(" {who}")));
     Ok(text)
 }
 

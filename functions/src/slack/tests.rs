@@ -2,6 +2,7 @@
 
 mod batches;
 mod changes;
+pub(crate) mod review;
 
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -12,6 +13,7 @@ use hmac::{Hmac, KeyInit as _, Mac as _};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::types::Kind;
+use plangate_control::console_urls::ConsoleUrls;
 use plangate_control::ports::change_worker::ChangeWorker;
 use plangate_control::ports::store::{Store, Write};
 use plangate_control::ports::workflow::WorkflowError;
@@ -20,35 +22,45 @@ use plangate_records::audit::Chain;
 use plangate_records::config::DocumentKind;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, Run};
-use plangate_slack::{CallError, SignatureError};
+use plangate_slack::{CallError, Message, SignatureError};
 use serde_json::{Value, json};
 use tokio::time::Instant;
 
 use crate::events::api_gateway::{HttpAnswer, HttpRequest};
 use crate::slack::changes::Changes;
 use crate::slack::interactions::{Deferral, Interactions};
-use crate::slack::modals::Modals;
 use crate::slack::signing::{SigningSecrets, VerificationError};
+use crate::slack::web_api::WebApi;
 use crate::testing::{
     Fixture, MemoryParameters, SECOND_PERSON, SLACK_TEAM as TEAM, edit_run, now, plan_to_sign, workspace,
     workspace_spec,
 };
 
-/// Slack, as far as forms go.
+/// Slack, as far as this function calls it.
 #[derive(Default)]
 struct Opened {
     views: Mutex<Vec<Value>>,
+    /// Messages for one user, each with the channel and the user.
+    private: Mutex<Vec<(String, String, Message)>>,
     broken: bool,
 }
 
 #[async_trait]
-impl Modals for Opened {
+impl WebApi for Opened {
     async fn open(&self, trigger: &str, view: Value) -> Result<(), CallError> {
         assert_eq!(trigger, "1.2.3");
         if self.broken {
             return Err(CallError::later("timeout"));
         }
         self.views.lock().unwrap().push(view);
+        Ok(())
+    }
+
+    async fn post_privately(&self, channel: &str, user: &str, message: &Message) -> Result<(), CallError> {
+        if self.broken {
+            return Err(CallError::later("timeout"));
+        }
+        self.private.lock().unwrap().push((channel.to_owned(), user.to_owned(), message.clone()));
         Ok(())
     }
 }
@@ -81,6 +93,7 @@ struct World {
     requests: AtomicUsize,
     calls: Calls,
     deferrals: Calls,
+    lacks_review_links: bool,
 }
 
 fn digest() -> Digest {
@@ -170,7 +183,8 @@ impl World {
         let changes = Changes { rules: SECOND_PERSON, worker: &self.calls, call_until };
         let interactions = Interactions {
             context: self.context(),
-            modals: &self.forms,
+            web_api: &self.forms,
+            review_console: ConsoleUrls::new("https://console.example").filter(|_| !self.lacks_review_links),
             changes,
             deferral: (!event.deferred).then_some(&self.deferrals as &dyn Deferral),
             refused_callers: &Default::default(),
@@ -281,7 +295,7 @@ async fn a_refusal_is_told_to_whoever_acted_in_words() {
     for (person, press, part) in [
         ("ana", "1.1", "Approvers: bob, cleo."),
         ("eve", "1.2", "You are not allowed to decide on this run, or it does not exist. Ask an administrator"),
-        ("dora", "1.3", "plangate does not know you: no principal has the Slack user U0DORA of team T0AAAAAAA."),
+        ("dora", "1.3", "user U0DORA of team T0AAAAAAA"),
     ] {
         assert_eq!(world.press("approve", person, press).await, HttpAnswer::status(200));
         let found = world.told();
@@ -292,13 +306,14 @@ async fn a_refusal_is_told_to_whoever_acted_in_words() {
     world.press("approve", "bob", "2.1").await;
     world.press("approve", "cleo", "2.2").await;
     assert!(world.told().iter().any(|(user, text)| user == "U0CLEO" && text.contains("`bob` approved this run at")));
+    assert!(world.told().iter().all(|(_, text)| !text.contains("`plangate ")), "its reader may have only Slack");
 }
 
 #[tokio::test]
 async fn a_press_for_another_projection_an_unknown_run_or_an_ended_one_decides_nothing() {
     let (other, nowhere) = (Digest::of(b"another"), RunId::new(now(), [2; 10]));
     for (status, id, projection, part) in [
-        (Status::AwaitingApproval, run(), other, "does not match the run's redacted plan"),
+        (Status::AwaitingApproval, run(), other, "have changed since you read them"),
         (Status::AwaitingApproval, nowhere, digest(), "or it does not exist"),
         (Status::Canceled, run(), digest(), "finished with the status `canceled`"),
     ] {
@@ -396,7 +411,7 @@ async fn a_form_that_does_not_open_is_told_of() {
     let mut world = World::new().await;
     world.forms.broken = true;
     world.press("reject", "bob", "1.1").await;
-    assert!(world.told()[0].1.contains("plangate reject run-"), "{:?}", world.told());
+    assert_eq!(world.told(), [("U0BOB".to_owned(), crate::slack::replies::NO_MODAL.to_owned())]);
 }
 
 #[tokio::test]

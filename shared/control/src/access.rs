@@ -134,10 +134,19 @@ impl Caller {
         Self { on_behalf_of: person.filter(|_| self.bot).cloned(), ..self.clone() }
     }
 
-    /// The same bot, allowed to propose its own merge in `workspaces` without a grant. A person has to approve such a run.
+    /// The same bot, allowed to propose the merge of its own pull request in `workspaces` without a grant. Either a person has to
+    /// approve such a run, or its merger could have proposed it.
     #[must_use]
     pub fn for_own_merge(self, workspaces: BTreeSet<WorkspaceId>) -> Self {
         Self { merged_in: if self.bot { workspaces } else { BTreeSet::new() }, ..self }
+    }
+
+    /// The same person, with no other permissions than to read and to approve.
+    pub(crate) fn for_review(mut self) -> Self {
+        for grant in &mut self.grants {
+            grant.spec.actions.retain(|action| matches!(action, Action::Read | Action::Approve));
+        }
+        self
     }
 
     pub(crate) fn proposes_own_merge(&self, workspace: &WorkspaceId) -> bool {
@@ -216,7 +225,7 @@ pub fn not_permitted() -> Refusal {
 /// The refusal of an identity without a principal. It names the identity, which the caller knows anyway.
 fn unknown_identity(caller: &CallerIdentity) -> Refusal {
     let message = format!(
-        "your identity (the role `{}` in the account {} with the session `{}`) is not registered with plangate: no principal has it",
+        "your identity (the role `{}` in the account {} with the session `{}`) belongs to no person in plangate",
         caller.role, caller.account, caller.session
     );
     Refusal::new(Reason::NotPermitted, message).with(serde_json::json!({ "identity": caller.arn }))

@@ -25,6 +25,12 @@ impl<'a> ConsoleUrls<'a> {
         format!("{}/runs/{id}", self.0)
     }
 
+    /// Unlike the others, this URL soon stops working. `secret` is that of a [review link](crate::review_links).
+    #[must_use]
+    pub fn review(self, secret: &str) -> String {
+        format!("{}/review?link={secret}", self.0)
+    }
+
     /// Has the id, because a name can change.
     #[must_use]
     pub fn workspace(self, id: &WorkspaceId) -> String {

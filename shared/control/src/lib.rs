@@ -28,6 +28,7 @@ pub mod pull_requests;
 pub mod rate_limits;
 pub mod refused_callers;
 pub mod retry_run;
+pub mod review_links;
 pub mod runs;
 pub mod sessions;
 pub mod sign_in_codes;

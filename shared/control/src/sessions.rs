@@ -145,7 +145,7 @@ pub async fn open_link(store: &dyn Store, link: &Digest, new: &Digest, now: Time
             return Ok(Attempt::Done(Opened::Invalid));
         };
         let session = Session { until: now.plus_seconds(SESSION_SECONDS), ..found };
-        Ok(Attempt::Write(vec![mark_used(link, new, now)?, session.put(session_key(new))?], Opened::Began))
+        Ok(Attempt::Write(vec![Write::Put(mark_used(link, new, now)?), session.put(session_key(new))?], Opened::Began))
     })
     .await
 }
@@ -200,7 +200,7 @@ pub async fn end(store: &dyn Store, session: &Digest) -> Result<(), Error> {
 pub async fn use_once(store: &dyn Store, token: &Digest, attempt: &Digest, now: Timestamp) -> Result<bool, Error> {
     commit(store, &attempt.hex(), async || match user_of(store, token).await? {
         Some(user) => Ok(Attempt::Done(user == *attempt)),
-        None => Ok(Attempt::Write(vec![mark_used(token, attempt, now)?], true)),
+        None => Ok(Attempt::Write(vec![Write::Put(mark_used(token, attempt, now)?)], true)),
     })
     .await
 }
@@ -210,7 +210,7 @@ async fn user_of(store: &dyn Store, secret: &Digest) -> Result<Option<Digest>, E
 }
 
 /// The mark outlasts the session in which its secret is valid.
-fn mark_used(secret: &Digest, by: &Digest, now: Timestamp) -> Result<Write, Error> {
+pub(crate) fn mark_used(secret: &Digest, by: &Digest, now: Timestamp) -> Result<Item, Error> {
     let item = Item::new(used_key(secret), rows::write("a use", by)?);
-    Ok(Write::Put(Item { ttl: Some(now.plus_seconds(2 * SESSION_SECONDS).unix_seconds()), ..item }))
+    Ok(Item { ttl: Some(now.plus_seconds(2 * SESSION_SECONDS).unix_seconds()), ..item })
 }

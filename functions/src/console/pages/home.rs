@@ -7,7 +7,7 @@ use plangate_base::ids::DocumentId;
 use plangate_control::Error;
 use plangate_control::access::Caller;
 use plangate_control::documents::groups_of;
-use plangate_control::sessions::SignedInAs;
+use plangate_control::sessions::{Session, SignedInAs};
 use plangate_records::config::grant::Action;
 use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::Run;
@@ -22,7 +22,7 @@ use super::run_lines::{RunLines, by_gravity, described, newest};
 use super::words::Link;
 use crate::api::document_list;
 use crate::console::answers::{Answer, Area, Page};
-use crate::console::visit::Visit;
+use crate::console::visit::{Entry, Visit};
 
 /// The most pages of waiting runs. A workspace has at most one such run.
 const WAITING_PAGES: usize = 20;
@@ -51,7 +51,7 @@ pub(in crate::console) async fn page(visit: &Visit<'_>) -> Result<Answer, Error>
     let (undecided, has_more_waiting) = newest(visit, vec![Status::AwaitingApproval], WAITING_PAGES).await?;
     let is_moving = |status: &Status| *status != Status::AwaitingApproval && !status.is_terminal();
     let (moving, has_more_moving) = newest(visit, Status::ALL.iter().copied().filter(is_moving).collect(), 1).await?;
-    let problems = Problems::for_inbox(visit, &workspaces, &[undecided.as_slice(), &moving].concat())?;
+    let problems = Problems::for_inbox(visit, &workspaces, &[undecided.as_slice(), &moving].concat()).await?;
 
     let groups = groups_of(api.store, caller.person()).await?;
     let by_id: BTreeMap<&str, &Document> = workspaces.iter().map(|one| (one.id.as_str(), one)).collect();
@@ -63,7 +63,7 @@ pub(in crate::console) async fn page(visit: &Visit<'_>) -> Result<Answer, Error>
     let (mine, mut open): (Vec<_>, Vec<_>) = undecided.into_iter().partition(is_mine);
     open.extend(moving);
     let home = Home {
-        is_guest: matches!(visit.signed_in.identity, SignedInAs::Guest { .. }),
+        is_guest: matches!(visit.entry, Entry::SignedIn(Session { identity: SignedInAs::Guest { .. }, .. })),
         workspaces: workspaces.len(),
         pull_requests: pull_requests(&mine),
         waiting: RunLines::new(by_gravity(visit, mine).await, &workspaces, api.now),

@@ -10,6 +10,7 @@ use plangate_records::run::approval_rights::{ApprovalRights, Approver};
 use plangate_records::run::lifecycle::Status;
 use plangate_wire::RunView;
 
+use super::reader::has_cli;
 use crate::console::answers::sentence;
 use crate::console::token::Token;
 use crate::console::visit::Visit;
@@ -28,7 +29,7 @@ pub(super) enum Offer {
     },
     /// The console cannot do it, for this reason. The commands can.
     Elsewhere {
-        why: &'static str,
+        why: String,
         commands: Vec<String>,
     },
 }
@@ -44,7 +45,8 @@ impl Offer {
         let (run, caller) = (&view.run, visit.caller);
         let id = &run.id;
         let takes_decisions = visit.takes_decisions();
-        if takes_decisions && view.next_steps.iter().any(|step| step.action == StepKind::Renew) {
+        // A renewal is another run, which a review link does not cover.
+        if takes_decisions && !visit.is_review() && view.next_steps.iter().any(|step| step.action == StepKind::Renew) {
             return Ok(Self::Renew { token: Token::issue(visit.session, run, None, 0)? });
         }
         if run.status != Status::AwaitingApproval {
@@ -52,16 +54,16 @@ impl Offer {
         }
         if !caller.may(Action::Approve, Some(&run.workspace)) {
             return Ok(Self::Elsewhere {
-                why: "You do not have permission to approve runs in this workspace.",
+                why: "You do not have permission to approve runs in this workspace.".to_owned(),
                 commands: Vec::new(),
             });
         }
+        // Behind a review link, as with Slack's buttons, a rejection needs no signature.
+        let needs_signature = run.approvers().is_some() && !visit.is_review();
         let why = match shown {
-            _ if run.approvers().is_some() => {
-                "This workspace requires signed approvals, so approve or reject with the CLI:"
-            }
-            _ if !takes_decisions => "Approving and rejecting are disabled in this console. Use the CLI:",
-            None => "This page does not show the change, so approve or reject with the CLI:",
+            _ if needs_signature => "This workspace requires signed approvals.",
+            _ if !takes_decisions => "Approving and rejecting are disabled in this console.",
+            None => "This page does not show the change.",
             Some(_) => {
                 let critical =
                     summary.judgement.verdict.critical().max(run.severities.map_or(0, |stored| stored.critical));
@@ -69,11 +71,22 @@ impl Offer {
                 return Ok(Self::Decide { token, obstacle: obstacle(visit, view).await?, critical });
             }
         };
+
+        let posts_to_slack = run.pinned.as_ref().is_some_and(|pinned| pinned.spec.slack.is_some());
+        let has_review_button = visit.api.decisions.slack_review_links && posts_to_slack && shown.is_some();
+        let in_slack =
+            if has_review_button && !needs_signature { " Press Review on the run's message in Slack." } else { "" };
+        if !has_cli(visit).await {
+            let place = if in_slack.is_empty() { " An approver with the CLI can decide." } else { in_slack };
+            return Ok(Self::Elsewhere { why: format!("{why}{place}"), commands: Vec::new() });
+        }
+
         let projection =
             shown.map(|digest| format!(" --projection {}", run.digest_to_approve(digest))).unwrap_or_default();
         let commands =
             vec![format!("plangate approve {id}{projection}"), format!("plangate reject {id} --reason TEXT")];
-        Ok(Self::Elsewhere { why, commands })
+        let cli = if in_slack.is_empty() { "Use the CLI:" } else { "Or use the CLI:" };
+        Ok(Self::Elsewhere { why: format!("{why}{in_slack} {cli}"), commands })
     }
 }
 
@@ -82,6 +95,12 @@ async fn obstacle(visit: &Visit<'_>, view: &RunView) -> Result<Option<String>, E
     let (run, person) = (&view.run, visit.caller.person());
     if run.agreed().any(|name| name == person.as_str()) {
         return Ok(Some("You have approved this run. It still needs approval from other people.".to_owned()));
+    }
+    if run.approvers().is_some() {
+        return Ok(Some(format!(
+            "An approval in this workspace must be signed with the CLI: plangate approve {}",
+            run.id
+        )));
     }
     if !view.frozen.is_empty() {
         return Ok(Some(

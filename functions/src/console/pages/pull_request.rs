@@ -1,4 +1,4 @@
-//! The runs of one pull request, with equal changes shown once and one form for all of them.
+//! The runs of one pull request or review link, with equal changes shown once and one form for all of them.
 
 use askama::Template;
 use futures_util::future::try_join_all;
@@ -20,8 +20,8 @@ use super::offer::Offer;
 use super::pull_request_runs;
 use super::run_lines::{Ranked, RunLines, by_gravity};
 use super::words::title;
-use crate::api::document_list;
 use crate::api::reading::run_view;
+use crate::api::{document_list, run_list};
 use crate::console::answers::{Answer, Area, Page};
 use crate::console::decide::{MAX_CONCURRENT_RUNS, MOST_RUNS};
 use crate::console::visit::Visit;
@@ -33,8 +33,10 @@ const MAX_NAMED_WORKSPACES: usize = 3;
 #[derive(Template)]
 #[template(path = "pull_request.html")]
 struct PullRequestPage<'a> {
-    id: PullRequestId,
-    title: String,
+    visit: &'a Visit<'a>,
+    /// The runs that verify migrated states have none.
+    id: Option<PullRequestId>,
+    heading: String,
     /// How many runs are queued, planning or applying.
     in_progress: usize,
     group: &'a GroupSummary,
@@ -79,6 +81,17 @@ pub(in crate::console) async fn page(visit: &Visit<'_>) -> Result<Answer, Error>
     let (Ok(repository), Ok(number)) = (repository, number) else { return Err(not_permitted().into()) };
     let id = PullRequestId { repository, number };
     let runs = pull_request_runs::find(visit, &id, visit.query.get("run").parse().ok()).await?;
+    of_runs(visit, Some(id), runs).await
+}
+
+/// The page of a review link that covers several `runs`.
+pub(in crate::console) async fn review(visit: &Visit<'_>, runs: &[RunId]) -> Result<Answer, Error> {
+    let mut runs = run_list::with_ids(visit.api, visit.caller, runs.iter().cloned().collect()).await?;
+    runs.sort_by(|one, other| one.run.workspace_name().cmp(other.run.workspace_name()));
+    of_runs(visit, runs.first().and_then(|view| view.run.pull_request_id()), runs).await
+}
+
+async fn of_runs(visit: &Visit<'_>, id: Option<PullRequestId>, runs: Vec<RunView>) -> Result<Answer, Error> {
     let title = title(&runs.first().ok_or_else(not_permitted)?.run);
     let in_progress = runs
         .iter()
@@ -116,19 +129,20 @@ pub(in crate::console) async fn page(visit: &Visit<'_>) -> Result<Answer, Error>
     let diffs =
         group.sections.iter().zip(&links_of_sections).map(|(section, links)| GroupedDiff::new(section).linked(links));
     let content = PullRequestPage {
+        visit,
+        heading: id.as_ref().map_or_else(|| title.clone(), |id| format!("#{}: {title}", id.number)),
         id,
-        title,
         in_progress,
         group: &group,
         findings: Findings::new(&group.facts).linked(&links),
         diffs: diffs.collect(),
         context: ContextFacts::new(&group.facts),
         shown,
-        failed: RunLines::new(failed, &workspaces, visit.api.now),
-        others: RunLines::new(others, &workspaces, visit.api.now),
+        failed: RunLines::new(failed, &workspaces, visit.api.now).within(visit),
+        others: RunLines::new(others, &workspaces, visit.api.now).within(visit),
     };
 
-    let mut page = Page::of(&format!("#{number}: {}", content.title), Area::Runs, &content)?;
+    let mut page = Page::of(&content.heading, Area::Runs, &content)?;
     // A page never changes while a person decides on it, and one with plans is too costly to read every few seconds.
     page.is_live = in_progress > 0 && content.shown.is_empty();
     Ok(page.into())

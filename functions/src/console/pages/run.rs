@@ -9,6 +9,7 @@ use plangate_control::Error;
 use plangate_control::console_urls::ConsoleUrls;
 use plangate_overview::{FactKind, RunSummary};
 use plangate_page::{Badge, ContextFacts, Diff, Findings, PolicySettings, Prose, ResourceLinks, Time, VerdictBar};
+use plangate_projection::ProjectionView;
 use plangate_records::config::grant::Action;
 use plangate_records::run::Run;
 use plangate_records::run::engine_log::failed_phase;
@@ -32,12 +33,26 @@ use crate::console::visit::Visit;
 #[derive(Template)]
 #[template(path = "run.html")]
 struct RunPage<'a> {
+    visit: &'a Visit<'a>,
     run: &'a Run,
     summary: &'a RunSummary<'a>,
     title: String,
     proposed: Time,
     expires: Option<Time>,
     workspace: Link,
+    findings: Findings<'a>,
+    diff: Option<Diff<'a>>,
+    /// The redacted plan that the diff comes from.
+    digest: Option<Digest>,
+    offer: Offer,
+    comparisons: Vec<Prose>,
+    context: ContextFacts<'a>,
+    record: Record,
+}
+
+/// All but the plan and its decision. A review link gets none of it.
+#[derive(Default)]
+struct Record {
     pull_request: Option<Link>,
     related: Vec<Link>,
     failure: Option<Failure>,
@@ -46,15 +61,32 @@ struct RunPage<'a> {
     /// The end of the log that grows, or why it is not shown.
     tail: Option<(Phase, Result<String, Prose>)>,
     logs: Vec<Phase>,
-    findings: Findings<'a>,
-    diff: Option<Diff<'a>>,
-    /// The redacted plan that the diff comes from.
-    digest: Option<Digest>,
-    offer: Offer,
     steps: NextSteps,
-    comparisons: Vec<Prose>,
-    context: ContextFacts<'a>,
     timeline: Vec<Moment>,
+}
+
+impl Record {
+    async fn read(visit: &Visit<'_>, view: &RunView, plan: Option<&ProjectionView<'_>>) -> Result<Self, Error> {
+        let run = &view.run;
+        let log = match shown_phase(visit, run) {
+            Some(phase) => Some(PhaseLog::read(visit, run, phase, None).await?),
+            None => None,
+        };
+        Ok(Self {
+            pull_request: Link::pull_request_of(run),
+            related: related(view),
+            failure: Failure::new(run, log.as_ref()),
+            rejection: rejection(run),
+            tail: log
+                .as_ref()
+                .filter(|log| visit.enabled.logs && is_growing(run, log.phase))
+                .and_then(|log| tail(run, log)),
+            logs: linked_logs(visit, run),
+            progress: plan.and_then(|plan| Progress::of(visit, run, plan, log.as_ref())),
+            steps: NextSteps::for_run(visit, view).await?,
+            timeline: timeline::of(visit, run).await?,
+        })
+    }
 }
 
 struct Rejection {
@@ -69,10 +101,6 @@ pub(in crate::console) async fn page(visit: &Visit<'_>, id: &str) -> Result<Answ
     let projection = Projection::read(visit, &view).await?;
     let digest = projection.as_ref().map(|projection| projection.digest);
     let plan = projection.as_ref().map(Projection::view).transpose()?;
-    let log = match shown_phase(visit, run) {
-        Some(phase) => Some(PhaseLog::read(visit, run, phase, None).await?),
-        None => None,
-    };
 
     let mut summary = change::summarize(&view, plan.as_ref());
     let title = title(run);
@@ -89,32 +117,25 @@ pub(in crate::console) async fn page(visit: &Visit<'_>, id: &str) -> Result<Answ
         .unwrap_or_default();
 
     let name = view.workspace_name.as_deref().unwrap_or(run.workspace_name());
-    let content = RunPage {
+    let mut content = RunPage {
+        visit,
         run,
         summary: &summary,
         title,
         proposed: Time::from_now(run.proposed_at, visit.api.now),
         expires: run.plan.as_ref().map(|plan| Time::from_now(plan.expires_at, visit.api.now)),
         workspace: Link::workspace(run.workspace.as_str(), name),
-        pull_request: Link::pull_request_of(run),
-        related: related(&view),
-        failure: Failure::new(run, log.as_ref()),
-        rejection: rejection(run),
-        tail: log
-            .as_ref()
-            .filter(|log| visit.enabled.logs && is_growing(run, log.phase))
-            .and_then(|log| tail(run, log)),
-        logs: linked_logs(visit, run),
-        progress: plan.as_ref().and_then(|plan| Progress::of(visit, run, plan, log.as_ref())),
         findings: Findings::new(&summary.facts).linked(&links),
         diff: summary.overview.as_ref().map(|overview| Diff::new(overview).linked(&links)),
         digest,
         offer: Offer::of(visit, &view, &summary, digest).await?,
-        steps: NextSteps::for_run(visit, &view)?,
         comparisons,
         context: ContextFacts::new(&summary.facts),
-        timeline: timeline::of(visit, run).await?,
+        record: Record::default(),
     };
+    if !visit.is_review() {
+        content.record = Box::pin(Record::read(visit, &view, plan.as_ref())).await?;
+    }
 
     let mut page = Page::of(&format!("{name}: {}", content.title), Area::Runs, &content)?;
     // A page never changes while a person decides on it.
@@ -129,7 +150,7 @@ fn shown_phase(visit: &Visit<'_>, run: &Run) -> Option<Phase> {
 }
 
 fn tail(run: &Run, log: &PhaseLog) -> Option<(Phase, Result<String, Prose>)> {
-    let text = log.access.obstacle(run, log.phase).map_or_else(|| Ok(log.tail_text()), |why| Err(Prose::new(&why)));
+    let text = log.obstacle(run).map_or_else(|| Ok(log.tail_text()), |why| Err(Prose::new(&why)));
     (log.access != LogAccess::NotPermitted).then_some((log.phase, text))
 }
 

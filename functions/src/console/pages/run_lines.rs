@@ -8,6 +8,7 @@ use futures_util::future::join_all;
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
 use plangate_control::Error;
+use plangate_control::console_urls::ConsoleUrls;
 use plangate_control::runs::judgements;
 use plangate_overview::{TopFinding, VerdictLine};
 use plangate_page::{Badge, FindingLine, Time, VerdictBar};
@@ -97,6 +98,7 @@ impl HtmlSafe for RunLines {}
 
 struct RunLine {
     id: RunId,
+    path: String,
     title: String,
     is_urgent: bool,
     is_frozen: bool,
@@ -121,6 +123,7 @@ impl RunLines {
             let waits = run.status == Status::AwaitingApproval;
             RunLine {
                 id: run.id.clone(),
+                path: ConsoleUrls::RELATIVE.run(&run.id),
                 title: title(run),
                 is_urgent: run.urgent().is_some(),
                 is_frozen: !view.frozen.is_empty(),
@@ -138,6 +141,16 @@ impl RunLines {
             }
         };
         Self { lines: runs.into_iter().map(line).collect() }
+    }
+
+    /// Makes all links lead to pages that the visit reaches.
+    pub(super) fn within(mut self, visit: &Visit<'_>) -> Self {
+        for line in self.lines.iter_mut().filter(|_| visit.is_review()) {
+            line.path = visit.run_path(&line.id);
+            line.workspace = line.workspace.take().map(|link| Link { path: line.path.clone(), ..link });
+            line.pull_request = None;
+        }
+        self
     }
 
     pub(super) const fn len(&self) -> usize {

@@ -96,8 +96,8 @@ async fn another_plan_a_new_finding_and_a_missing_grant_are_refused_and_reported
     assert_eq!(world.statuses(&batch).await[1..], [Status::AwaitingApproval; 3]);
     let (_, reply) = world.told().remove(0);
     assert!(reply.starts_with("Approved 1 of 4 runs."), "{reply}");
-    for (run, why) in batch.runs[1..].iter().zip(["The digest `", "The digest `", "You are not allowed"]) {
-        assert!(reply.contains(&format!("{}: {why}", run.workspace)), "{reply}");
+    for (run, why) in batch.runs[1..].iter().zip(["have changed", "have changed", "You are not allowed"]) {
+        assert!(reply.lines().any(|line| line.contains(&run.workspace) && line.contains(why)), "{reply}");
     }
 }
 

@@ -440,6 +440,11 @@ pub(crate) fn sign_in_link_key(secret: &Digest) -> Key {
     Key::new(format!("SIGNIN#{}", secret.hex()), "LINK")
 }
 
+/// The key of a link from Slack's Review button, by the digest of its secret. IAM allows only `slack` to write it.
+pub(crate) fn review_link_key(secret: &Digest) -> Key {
+    Key::new(format!("REVIEW#{}", secret.hex()), "LINK")
+}
+
 /// The key of a session of the console, by the digest of its secret. IAM allows only `console` to write it.
 pub(crate) fn session_key(secret: &Digest) -> Key {
     Key::new(format!("SESSION#{}", secret.hex()), "SESSION")
