@@ -86,7 +86,7 @@ class Access:
 
         rules = workspace["spec"].get("pull_requests") or {}
         in_slack = self.has_slack and workspace["spec"].get("slack") and self.accounts(person, "slack")
-        has_links = self.is_enabled("Console", REVIEW_LINKS)
+        has_links = self.is_enabled("Console", REVIEW_LINKS) and "read" in actions
         signs_in = "read" in actions and any(each["issuer"] == self.stack.get("ConsoleIssuer") for each in self.accounts(person, "oidc"))
         comments = any(rules.get("repository", "").lower().startswith(f"{each['host'].lower()}/") for each in self.accounts(person, "forge"))
         possible = {"slack": in_slack and has_links, "slack-card": in_slack and not has_links,
