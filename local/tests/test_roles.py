@@ -154,3 +154,9 @@ def test_only_the_stacks_own_root_key_is_root(lab):
         with pytest.raises(botocore.exceptions.ClientError):
             lab.stack.session(key, "anything").client("s3").list_buckets()
     assert "Buckets" in lab.stack.client("s3").list_buckets()
+
+
+def test_a_role_with_a_path_is_simulated_with_its_policies(lab):
+    role = lab.role("deployer", "lambda.amazonaws.com", ("s3:CreateBucket", "*"), path="/aws-reserved/sso.amazonaws.com/")
+    results = lab.iam.simulate_principal_policy(PolicySourceArn=role, ActionNames=["s3:CreateBucket", "s3:DeleteBucket"])["EvaluationResults"]
+    assert [each["EvalDecision"] for each in results] == ["allowed", "implicitDeny"]
