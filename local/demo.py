@@ -7,6 +7,7 @@ ends with exit code 0 only if all was as told.
 
 import argparse
 import contextlib
+import html
 import json
 import os
 import re
@@ -19,7 +20,8 @@ import sys
 import threading
 import time
 
-from . import defaults, deploy, forge_jobs, git_repository, recorded, shop
+from . import defaults, deploy, forge_jobs, git_repository, recorded, shop, slack_blocks
+from .console_visit import Visit
 from .github import GitHub
 from .search import Search
 from .slack import TEAM, Slack
@@ -27,6 +29,7 @@ from .stack import ACCOUNT, ROOT, Stack, StackError, second_after, wait_for
 
 WAITS, REFUSED, FAILED = 8, 3, 4  # exit codes of the command line tool
 SECONDS = 120
+APPROVE = "Approve and apply"
 AUTO_APPROVAL = {"automatic_approval": True, "reviewer": {"binding": "rules"}}
 
 
@@ -252,20 +255,19 @@ class Story:
         self.comment(pull, "Awaiting approval")
 
         run, version = self.last_run(), self.state()[1]
-        message = self.slack.wait(lambda: [each for each in self.slack.messages if each.buttons], "the message in Slack", SECONDS)[0]
-        self.narrator.tell("", "(this appears in Slack)")
-        for line in message.text.partition("-/+ ")[0].strip().splitlines():
-            self.narrator.output(line)
-        self.narrator.output("(the diff)  " + "  ".join(f"[{button['text']['text']}]" for button in message.buttons.values()))
+        message = self.slack.about(run["id"], SECONDS)
+        self.narrator.tell("", "(after the review and the merge, this appears in Slack)")
+        self.show_card(message)
         self.check(run["severities"]["critical"] == 2 and self.first_secret not in message.text, "the lost table and the open port are critical findings")
 
-        alice, bob = (self.slack.user(name) for name in shop.PEOPLE)
-        self.press(message, alice, "alice")
-        word = self.slack.wait(lambda: [text for user, text in self.slack.told if user == alice], "a word to alice")[0]
-        self.narrator.output(f"(visible only to alice) {' '.join(word.split())}")
-        self.check(self.run(run["id"])["status"] == "awaiting_approval", "alice cannot approve her own change")
-        self.press(message, bob, "bob")
+        self.narrator.tell("", "(Review replies privately with a link that works once. It opens the whole plan in the console, without AWS credentials)")
+        buttons = self.review(message, "alice").buttons
+        self.check("Reject" in buttons and APPROVE not in buttons, "alice cannot approve her own change there")
+        self.narrator.tell("", "(bob presses Review, accepts the critical findings, and approves. The message becomes)")
+        self.review(message, "bob").press(APPROVE)
         self.comment(pull, "✅ Applied")
+        self.slack.wait(lambda: "Applied" in message.text, "the result in Slack", SECONDS)
+        self.show_card(message)
         record = self.run(run["id"])
         self.check(record["status"] == "applied" and record["decision"]["projection"] == digest(run) and record["plan"]["artifact"] == run["plan"]["artifact"],
                    "bob's approval names the plan that he saw, and the stored plan file is applied")
@@ -317,19 +319,19 @@ class Story:
         self.narrator.tell("", "The run's audit events form a hash chain, which this command verifies.")
         self.bob.does("audit", run["id"])
 
-    def press(self, message, user, name):
-        """Somebody presses Approve, and confirms it."""
-        self.narrator.tell("", f"({name} presses Approve, and confirms)")
-        button, = (button for name, button in message.buttons.items() if "approve" in name)
+    def show_card(self, message):
+        for line in slack_blocks.plain(message.blocks).strip().splitlines():
+            self.narrator.output(line)
 
-        def answered():
-            go_on()
-            answer = self.slack.send(self.gate.api, self.slack.pressed(message, button, user))
-            return answer if answer.status != 503 else None
-        # With 503, the gate gives up a request that takes longer than the three seconds of Slack, as a first one can on a busy laptop. People press again.
-        answer = wait_for(answered, SECONDS, "an answer to Slack")
-        if answer.status != 200:
-            raise NotAsTold(f"plangate responded to Slack with status {answer.status}")
+    def review(self, message, name):
+        """Somebody presses Review, and opens the link in a browser."""
+        go_on()
+        if not (link := self.slack.review_link(self.gate.api, message, self.slack.user(name))):
+            raise NotAsTold(f"{name} got no link: {self.slack.told[-1][1]}")
+        visit = Visit(link)
+        visit.press("Open the plan")
+        self.heard(f"{name} in the console", visit.page)
+        return visit
 
     def propose_again(self):
         self.narrator.chapter("Proposed again: no changes", "Alice proposes the same directory again. Nothing would change, so the run needs no approval.")
@@ -444,7 +446,8 @@ class Story:
         """Prints the summary of that comment."""
         text = self.comment(pull, part)
         self.narrator.tell("", f"(plangate's comment on #{pull.number})")
-        for line in re.sub(r"\[([^\]]+)\]\([^)]+\)", r"\1", text.partition("<details")[0] + text.rpartition("</details>")[2]).splitlines():
+        changes = "".join(f"{html.unescape(title)}\n" for title in re.findall("<summary><code>(.+)</code></summary>", text))
+        for line in re.sub(r"\[([^\]]+)\]\([^)]+\)", r"\1", text.partition("<details")[0] + changes + text.rpartition("</details>")[2]).splitlines():
             if line and not line.startswith(("<!--", "<sub>", "pull request", "|---", "Commands:")):
                 self.narrator.output(line)
 
