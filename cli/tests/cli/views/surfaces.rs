@@ -282,7 +282,7 @@ fn each_surface_names_the_gravity_and_the_folded_paths_and_has_the_settings_belo
         }
         assert!(text.contains("empty: description; known after apply: id"), "{surface}: {text}");
         assert!(!text.contains("12 created"), "{surface}: {text}");
-        let (first, details) = text.split_once("limit of 10").unwrap();
+        let (first, details) = text.split_once("threshold of 10").unwrap();
         assert!(!first.contains("access_widening"), "{surface}: {text}");
         assert!(["approve", "show"].contains(&surface) || details.contains("access_widening"), "{surface}: {text}");
     }
@@ -295,7 +295,7 @@ fn lists_have_the_gravest_finding_of_each_run_and_the_gravest_waiting_run_first(
     let older = RunId::new(now().minus_seconds(60), [1; 10]);
     grave.view.run.id = older.clone();
     let in_order = |text: &str| {
-        let (danger, limit) = (text.find("Port 22 opens"), text.find("auto-approv"));
+        let (danger, limit) = (text.find("Port 22 opens"), text.find("threshold"));
         assert!(danger.is_some() && danger < limit, "{text}");
     };
 
@@ -393,7 +393,7 @@ fn each_first_screen_has_what_a_decision_needs() {
             for answer in ["will be destroyed", &memory, "2 runs queued behind this one"] {
                 assert!(first.contains(answer), "no `{answer}` in\n{first}");
             }
-            assert_eq!(first.find("limit of 10") > first.find("will be destroyed"), count > 10, "{first}");
+            assert_eq!(first.find("threshold of 10") > first.find("will be destroyed"), count > 10, "{first}");
             // A pull request shows its author and title itself.
             let context = ["123456789012", "ana", "Move the orders", "06:00:00"];
             assert!(first.contains("| Workspace |") || context.iter().all(|text| first.contains(text)), "{first}");
