@@ -1,19 +1,21 @@
 """`make up`, `make workspace` and `make down`, as a newcomer uses them."""
 
 import collections.abc
+import html
 import json
 import os
 import pathlib
 import re
 import subprocess
 import sys
-import urllib.request
 
 import pytest
 
 from local import play
+from local.console_visit import Visit
 from local.deploy import find_engine
-from local.stack import ROOT, STATE, wait_for
+from local.stack import ROOT, STATE
+from tests.manual.browser import fetch, showing
 
 NAME = f"play-{os.getpid()}"
 
@@ -92,7 +94,7 @@ def test_a_newcomer_adopts_a_state_and_has_a_weaker_policy_reviewed(stack: None,
     assert "total: 50" in shell("bob", "plangate policy get default").stdout
 
 
-def test_a_workspace_of_the_settings_gets_a_secret_posts_to_slack_and_keeps_its_state_when_renamed(stack: None, tmp_path: pathlib.Path) -> None:
+def test_a_workspace_of_the_settings_gets_a_secret_is_approved_from_slack_and_keeps_its_state_when_renamed(stack: None, tmp_path: pathlib.Path) -> None:
     def install(name, arguments="", **more):
         entry = next(iter(json.loads(path.read_text())["workspaces"].values()))
         path.write_text(json.dumps({"slack": {"channel": "#changes"}, "workspaces": {name: entry | more}}))
@@ -114,8 +116,13 @@ def test_a_workspace_of_the_settings_gets_a_secret_posts_to_slack_and_keeps_its_
     waiting = propose("payments")
     assert waiting.returncode == 8, waiting
     slack = json.loads((STATE / NAME / "gate.json").read_text())["slack"]
-    wait_for(lambda: "payments" in urllib.request.urlopen(slack).read().decode(), 60, "the message in Slack", 0.2)
-    assert shell("bob", f"plangate approve {waiting.stdout.split()[0]} --yes --watch --interval 0.2").returncode == 0
+    page = showing(slack, "Review as bob")
+    assert "payments" in page
+    page = fetch(slack, ts=re.search(r'name=ts value="(.+?)"', page)[1], action="plangate.review", person="bob")
+    visit = Visit(html.unescape(re.search(r'href="([^"]+/review\?[^"]+)"', page)[1]))
+    visit.press("Open the plan")
+    visit.press("Approve and apply")
+    assert shell("bob", f"plangate watch {waiting.stdout.split()[0]} --interval 0.2").returncode == 0
 
     # Through the API first, and then in the file alone.
     renaming = "plangate --json workspace get payments | jq '.document | .spec.name = \"billing\"' | plangate workspace put -"
