@@ -5,7 +5,7 @@ use plangate_base::outputs::ReaderEffect;
 use plangate_base::purpose::{Message, Purpose};
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
-use plangate_findings::Reason;
+use plangate_findings::{Detail, Reason};
 use plangate_guardrails::providers;
 use plangate_plan::provider_target::Setting;
 use plangate_plan::setup::RepositoryFiles;
@@ -143,6 +143,8 @@ fn provenance(run: &Run, overview: Option<&Overview>) -> Vec<Fact> {
         let (end, weight) = match (&first.rejected_by, first.status) {
             (Some(by), Status::Rejected) => (format!("rejected by {by}"), Weight::Danger),
             (Some(by), status) => (format!("{status}, and rejected by {by} before"), Weight::Danger),
+            // It has to repeat a plan without changes.
+            (None, status) if run.makes_current() => (status.to_string(), Weight::Plain),
             (None, status) => (status.to_string(), Weight::Notice),
         };
         let aim = if run.undoes_drift() { "; this run undoes drift" } else { "" };
@@ -180,7 +182,7 @@ fn provenance(run: &Run, overview: Option<&Overview>) -> Vec<Fact> {
         };
         facts.push(Fact::new("reviewed", text, weight));
         facts.extend(run.review.as_ref().and_then(pull_request_review));
-    } else if has_pull_requests && run.kind == Kind::Applicable && !run.is_from_forge() {
+    } else if has_pull_requests && run.kind == Kind::Applicable && !run.is_from_forge() && !confirms_migration(run) {
         facts.push(Fact::new(
             "unreviewed",
             "this run bypasses pull requests, with their reviews and checks",
@@ -188,6 +190,11 @@ fn provenance(run: &Run, overview: Option<&Overview>) -> Vec<Fact> {
         ));
     }
     facts
+}
+
+/// Whether this is the run without changes of `repo adopt --verify`, for which no pull request can stand in.
+fn confirms_migration(run: &Run) -> bool {
+    run.makes_current() && run.findings().iter().any(|record| record.detail() == Some(Detail::UnknownStateOrigin))
 }
 
 /// Whether the review of the pull request has stood for an approval, where a workspace accepts that.

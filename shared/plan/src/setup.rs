@@ -161,6 +161,6 @@ impl EngineWarnings {
 impl std::fmt::Display for EngineWarnings {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let before = if self.places.is_empty() { "" } else { ", in " };
-        write!(f, "{} from OpenTofu/Terraform{before}{} (see `plangate log`)", self.count, self.places.join(", "))
+        write!(f, "{} from OpenTofu/Terraform{before}{} (see the plan log)", self.count, self.places.join(", "))
     }
 }

@@ -105,7 +105,7 @@ async fn a_new_version_is_shown_and_needs_a_person_unless_a_commit_chose_it() {
         let facts = facts(&run, None, &Default::default(), Waiting::default());
         let fact = |label: &str| facts.iter().find(|fact| fact.label == label).map(|fact| fact.text.as_str());
         assert_eq!(fact("providers"), shown);
-        assert_eq!(fact("warnings"), Some("2 from OpenTofu/Terraform, in a.tf line 3 (see `plangate log`)"));
+        assert_eq!(fact("warnings"), Some("2 from OpenTofu/Terraform, in a.tf line 3 (see the plan log)"));
         assert_eq!(run.findings().iter().any(|one| one.reason == "provider-version-unlocked"), asks, "{number}");
     }
 }

@@ -21,6 +21,7 @@ mod oracle;
 mod outages;
 mod planned_run;
 mod properties;
+mod provenance;
 mod ranking;
 mod replacements;
 mod severities;
