@@ -39,8 +39,13 @@ fn pull_request(run: &Run) -> Option<Value> {
     let name = |id: &PullRequestId| format!("{}#{}", inert(id.repository.as_str()), id.number);
     let label = match run.pull_request() {
         Some(source) => name(&source.id).split_once('/')?.1.to_owned(),
+        // Its commit only happens to be that of a merge.
+        None if run.makes_current() => return None,
         // The proposer names this URL, so the text shows where it leads.
-        None => inert(url?.as_str().split_once("://")?.1),
+        None => match run.pull_request_id() {
+            Some(id) => name(&id),
+            None => inert(url?.as_str().split_once("://")?.1),
+        },
     };
 
     let label = truncate(&label, MAX_SUMMARY_CHARS);

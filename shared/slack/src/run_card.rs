@@ -45,7 +45,7 @@ fn untitled(subject: &Subject<'_>) -> String {
 fn request(subject: &Subject<'_>, mut summary: RunSummary<'_>, surroundings: &Surroundings) -> Vec<Value> {
     let (run, route) = (subject.run, surroundings.route);
     card::drop_repeated(&mut summary.facts, run);
-    let head = head(subject, &mut summary);
+    let head = head(subject, &summary);
 
     let assemble = |body: Vec<Value>, is_whole: bool| {
         let mut blocks = [vec![head.clone()], body].concat();
@@ -66,14 +66,13 @@ fn request(subject: &Subject<'_>, mut summary: RunSummary<'_>, surroundings: &Su
     whole.unwrap_or_else(|| assemble(card::summary(&summary.facts), false))
 }
 
-/// The title, what changes where, and the verdict. An ordinary account moves from the rows to the workspace's name.
-fn head(subject: &Subject<'_>, summary: &mut RunSummary<'_>) -> Value {
-    let accounts = Vec::from_iter(summary.facts.iter().filter(|fact| fact.kind == FactKind::Account));
-    let account = match accounts.as_slice() {
-        [only] if only.weight == Weight::Plain => format!(" ({})", truncate(&only.text, MAX_NAME_CHARS)),
-        _ => String::new(),
-    };
-    summary.facts.retain(|fact| account.is_empty() || fact.kind != FactKind::Account);
+/// The title, what changes where, and the verdict.
+fn head(subject: &Subject<'_>, summary: &RunSummary<'_>) -> Value {
+    // Otherwise a provider may act in another account, which has a row.
+    let mut accounts = summary.facts.iter().filter(|fact| fact.kind == FactKind::Account);
+    let is_certain = !subject.run.providers.is_empty() && accounts.all(|fact| fact.weight == Weight::Plain);
+    let account = subject.run.account().filter(|id| is_certain && *id == subject.run.own_account());
+    let account = account.map(|id| format!(" ({id})")).unwrap_or_default();
 
     let mut parts = card::heading(subject.run, &untitled(subject));
     parts.push(card::proposer(subject.run));

@@ -88,7 +88,7 @@ pub(in crate::console) async fn page(visit: &Visit<'_>) -> Result<Answer, Error>
 pub(in crate::console) async fn review(visit: &Visit<'_>, runs: &[RunId]) -> Result<Answer, Error> {
     let mut runs = run_list::with_ids(visit.api, visit.caller, runs.iter().cloned().collect()).await?;
     runs.sort_by(|one, other| one.run.workspace_name().cmp(other.run.workspace_name()));
-    of_runs(visit, runs.first().and_then(|view| view.run.pull_request_id()), runs).await
+    of_runs(visit, runs.first().and_then(|view| Some(view.run.pull_request()?.id.clone())), runs).await
 }
 
 async fn of_runs(visit: &Visit<'_>, id: Option<PullRequestId>, runs: Vec<RunView>) -> Result<Answer, Error> {
