@@ -281,6 +281,7 @@ examples: setup build real-tools ## record the output that the manual shows agai
 pictures: setup build real-tools ## regenerate all screenshots of the manual, with Chromium
 	@$(PYTHON) -m tests.page.pictures
 	@PYTHONPATH=. $(REAL) $(PYTHON) tests/e2e/console_pictures.py
+	@PYTHONPATH=. $(REAL) $(PYTHON) tests/e2e/slack_picture.py
 
 .PHONY: tools-lock
 tools-lock: setup ## pin the current Debian packages of the tools image; needs apt and debian-archive-keyring
