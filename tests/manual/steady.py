@@ -59,6 +59,7 @@ def times(text: str) -> str:
     # `--watch` prints the statuses that it happens to see. Only the last one is certain.
     text = re.sub(rf"^(?:{STATUS})*({STATUS})", lambda found: f"{NOW:%H:%M:%S}{found[1][8:]}", text, flags=re.M)
     text = re.sub(r"\b(in|for) 5\d min(?: \d+ s)?", r"\1 1 h", text)
+    text = re.sub(r"\b(in|for) (?:23 h|1 d)\b", r"\1 24 h", text)
     return re.sub(r"\b(?:\d+ min )?\d+ (?:s|min) ago", "5 s ago", text)
 
 

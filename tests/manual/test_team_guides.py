@@ -158,6 +158,6 @@ def documents_are_changed(examples, alice):
     alice.output("make up REVIEW=1")
     alice.output("plangate config export gate && git init --quiet && git remote add origin https://github.com/acme/platform")
     alice.output("plangate config apply gate --take-over --yes")
-    alice.output("sed -i 's/total: 10/total: 50/' gate/*/policies/default.yaml")
+    alice.output("echo '  max_changes: {total: 50}' >> gate/play/policies/default.yaml")
     examples.console("config-plan", alice.run("plangate config plan gate"))
     examples.console("second-person", re.sub(r"chg-\w+", "chg-6acb0d59d172ec2c", alice.run("plangate config apply gate --yes", expect=8)))
