@@ -174,6 +174,7 @@ fn comment(runs: &[(&str, &Waiting)]) -> String {
         answers: &[],
         takes_commands: true,
         notice: None,
+        warnings: &[],
     })
 }
 
@@ -277,7 +278,7 @@ fn each_surface_names_the_gravity_and_the_folded_paths_and_has_the_settings_belo
         let text = text.rsplit("</style>").next().unwrap().to_lowercase();
         let text = Vec::from_iter(text.split_whitespace()).join(" ");
         let mut rest = text.as_str();
-        for word in ["critical", "port 22 opens", "low", "(12) is over the policy's threshold of 10"] {
+        for word in ["critical", "port 22 opens", "low", "(12) is over", "threshold of 10"] {
             rest = rest.split_once(word).unwrap_or_else(|| panic!("{surface}: no `{word}` in\n{text}")).1;
         }
         assert!(text.contains("empty: description; known after apply: id"), "{surface}: {text}");
