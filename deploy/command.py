@@ -11,7 +11,7 @@ from .prove import __main__ as prove
 from .try_out import __main__ as try_out
 
 STEPS = {
-    "secret": (secret.main, "store a secret variable for a workspace"),
+    "secret": (secret.main, "store a secret variable for one or more workspaces"),
     "github-app": (github_app.main, "register the GitHub App, or import its private key"),
     "try-out": (try_out.main, "test the installation with a sample run"),
     "prove": (prove.main, "test plangate's assumptions about AWS in a temporary installation"),

@@ -1,4 +1,4 @@
-"""Stores the value of a workspace's variable under the workspace's key: `plangate-install secret`."""
+"""Stores the value of a variable in one or more workspaces, each under its own key: `plangate-install secret`."""
 
 import argparse
 import codecs
@@ -92,7 +92,7 @@ def environment_entry(spec: dict[str, Any], stack: dict[str, str], name: str, ph
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:
     """Those that `store_variable` reads."""
-    parser.add_argument("workspace")
+    parser.add_argument("workspace", nargs="+", help="each of several workspaces gets the same value")
     parser.add_argument("variable")
     parser.add_argument("--phase", choices=("plan", "apply", "both"), help="store the secret as an environment variable that providers get in this phase")
 
@@ -105,52 +105,69 @@ def main(parser: argparse.ArgumentParser) -> None:
     store_variable(settings, arguments, lambda: save(settings, arguments.settings))
 
 
+def variable_entry(spec: dict[str, Any], stack: dict[str, str], variable: str) -> dict[str, str]:
+    """The entry of `secrets` for `variable`, or a new one."""
+    if any(each["name"] == variable for each in spec.get("environment", [])):
+        raise DeployError(f"{variable} is an environment variable of the workspace: add --phase with plan, apply or both")
+    new = {"variable": variable, "parameter": stack["SecretPrefix"] + variable}
+    entry: dict[str, str] = next((each for each in spec.get("secrets", []) if each["variable"] == variable), new)
+    if not entry["parameter"].startswith(stack["SecretPrefix"]):
+        raise DeployError(f"the workspace reads `{variable}` from {entry['parameter']}, which is not under {stack['SecretPrefix']}: correct `secrets` in the "
+                          "workspace settings")
+    return entry
+
+
 def store_variable(settings: Settings, arguments: argparse.Namespace, save_settings: Callable[[], None]) -> None:
-    """Stores the value, and adds the variable to the workspace and to the settings."""
+    """Stores the value, and adds the variable to each workspace and to the settings."""
     variable = arguments.variable
-    if not arguments.workspace or not re.fullmatch("[A-Za-z_][A-Za-z0-9_-]*", variable):
+    if not all(arguments.workspace) or not re.fullmatch("[A-Za-z_][A-Za-z0-9_-]*", variable):
         raise DeployError("specify the workspace, and the variable as your configuration declares it, for example: plangate-install secret shop "
                           "database_password")
     account = Account.of(settings.region)
     gate = onboard.complete(account, settings)
     api = os.environ.get("PLANGATE_API") or changes.outputs(gate)["ApiUrl"]
     administrator = onboard.Administrator(account, changes.parameters(gate)["AdministratorRoleArn"], api, dist.any_program(), settings)
-    workspace = administrator.ask("workspace", "get", arguments.workspace)["document"]
-    # The key comes from the stack, because a team can write another into the document.
-    stack = changes.outputs(changes.describe(account.client("cloudformation"), f"{settings.stack}-{workspace['id']}") or {})
-    if not stack:
-        raise DeployError(f"the workspace `{arguments.workspace}` has no complete stack: run `plangate-install`")
 
-    def read_and_store(parameter: str) -> None:
-        store(account, parameter, typed(f"Value of {variable}") if sys.stdin.isatty() else text(sys.stdin.buffer.read()), stack["SealedKeyArn"])
-        say(f"stored {parameter}")
+    # All are checked first, so that a mistake leaves no workspace with another value than the rest.
+    targets = {}
+    for name in arguments.workspace:
+        workspace = administrator.ask("workspace", "get", name)["document"]
+        # The key comes from the stack, because a team can write another into the document.
+        stack = changes.outputs(changes.describe(account.client("cloudformation"), f"{settings.stack}-{workspace['id']}") or {})
+        if not stack:
+            raise DeployError(f"the workspace `{name}` has no complete stack: run `plangate-install`")
+        spec = workspace["spec"]
+        try:
+            entry = environment_entry(spec, stack, variable, arguments.phase) if arguments.phase else variable_entry(spec, stack, variable)
+        except DeployError as error:
+            raise DeployError(f"`{name}`: {error}") from None
+        targets[workspace["id"]] = (spec, stack["SealedKeyArn"], entry)
 
-    environment = workspace["spec"].get("environment", [])
-    if arguments.phase:
-        entry = environment_entry(workspace["spec"], stack, variable, arguments.phase)
-        read_and_store(entry["parameter"])
-        if entry not in environment and administrator.set_fields(workspace["id"], {"environment": [*environment, entry]}):
-            # The next installation writes the file's list, and would drop an entry that only plangate has.
-            if (name := workspace["spec"]["name"]) in settings.workspaces:
-                written = settings.workspace(name).get("environment") or environment
-                settings.workspaces[name]["environment"] = written if entry in written else [*written, entry]
-                save_settings()
-            say(f"providers of `{workspace['spec']['name']}` now get {variable}")
-        return
-    if any(each["name"] == variable for each in environment):
-        raise DeployError(f"{variable} is an environment variable of the workspace: add --phase with plan, apply or both")
-    secrets = workspace["spec"].get("secrets", [])
-    entry = next((each for each in secrets if each["variable"] == variable), {"variable": variable, "parameter": stack["SecretPrefix"] + variable})
-    if not entry["parameter"].startswith(stack["SecretPrefix"]):
-        raise DeployError(f"the workspace reads `{variable}` from {entry['parameter']}, which is not under {stack['SecretPrefix']}: correct `secrets` in the "
-                          "workspace settings")
-    read_and_store(entry["parameter"])
-    if entry not in secrets and administrator.set_fields(workspace["id"], {"secrets": [*secrets, entry]}):
-        listed = settings.workspaces.get(workspace["spec"]["name"], {}).setdefault("secrets", list(settings.workspace_defaults.get("secrets") or []))
-        if all(each["variable"] != variable for each in listed):
-            listed.append({"variable": variable, "parameter": variable})
+    value = typed(f"Value of {variable}") if sys.stdin.isatty() else text(sys.stdin.buffer.read())
+    field = "environment" if arguments.phase else "secrets"
+    for workspace_id, (spec, key, entry) in targets.items():
+        store(account, entry["parameter"], value, key)
+        say(f"stored {entry['parameter']}")
+        if entry not in spec.get(field, []) and administrator.set_fields(workspace_id, {field: [*spec.get(field, []), entry]}):
+            (_list_in_environment if arguments.phase else _list_in_secrets)(settings, spec, entry, save_settings)
+
+
+def _list_in_environment(settings: Settings, spec: dict[str, Any], entry: dict[str, str], save_settings: Callable[[], None]) -> None:
+    """The next installation writes the file's list, and would drop an entry that only plangate has."""
+    if (name := spec["name"]) in settings.workspaces:
+        written = settings.workspace(name).get("environment") or spec.get("environment", [])
+        settings.workspaces[name]["environment"] = written if entry in written else [*written, entry]
         save_settings()
-        say(f"runs of `{workspace['spec']['name']}` now get the variable `{variable}`")
+    say(f"providers of `{name}` now get {entry['name']}")
+
+
+def _list_in_secrets(settings: Settings, spec: dict[str, Any], entry: dict[str, str], save_settings: Callable[[], None]) -> None:
+    variable = entry["variable"]
+    listed = settings.workspaces.get(spec["name"], {}).setdefault("secrets", list(settings.workspace_defaults.get("secrets") or []))
+    if all(each["variable"] != variable for each in listed):
+        listed.append({"variable": variable, "parameter": variable})
+    save_settings()
+    say(f"runs of `{spec['name']}` now get the variable `{variable}`")
 
 
 if __name__ == "__main__":

@@ -1,8 +1,14 @@
 """What `make onboard` and `make secret` take from `aws_roles` and `environment`."""
 
+import argparse
+import io
+from typing import Any
+from unittest import mock
+
 import pytest
 
 from deploy import DeployError, secret, stack_parameters
+from deploy.settings import Settings
 
 STACK = {"SecretPrefix": "/plangate/ws-1/", "ApplySecretPrefix": "/plangate/ws-1-apply/"}
 
@@ -38,3 +44,44 @@ def test_a_secret_for_applies_is_stored_apart_and_never_replaces_that_of_plans()
             secret.environment_entry({"environment": [other]}, STACK, "TOKEN", phase)
     with pytest.raises(DeployError, match="plangate-install"):
         secret.environment_entry({}, {"SecretPrefix": "/plangate/ws-1/"}, "TOKEN", "apply")
+
+
+def stored_by(words: str, written: list[tuple[str, str, str]], monkeypatch: pytest.MonkeyPatch) -> Settings:
+    """Runs `secret` with a value on standard input, for the workspaces `a`, `b`, and `c`, which has TOKEN as a literal value."""
+    def ask(_kind: str, _verb: str, name: str) -> dict[str, Any]:
+        return {"document": {"id": f"ws-{name}", "spec": {"name": name, "environment": [{"name": "TOKEN", "value": ""}] if name == "c" else []}}}
+
+    def outputs(stack: Any) -> dict[str, str]:
+        name = str(stack)[-4:]
+        return {"ApiUrl": "", "SecretPrefix": f"/plangate/{name}/", "SealedKeyArn": f"key of {name}"}
+
+    monkeypatch.setattr(secret, "onboard", mock.Mock(**{"Administrator.return_value.ask": ask}))
+    monkeypatch.setattr(secret, "changes", mock.MagicMock(outputs=outputs, describe=lambda _client, name: name))
+    monkeypatch.setattr(secret, "Account", mock.Mock())
+    monkeypatch.setattr(secret, "dist", mock.Mock())
+    monkeypatch.setattr(secret, "store", lambda _account, *rest: written.append(rest))
+    monkeypatch.setattr("sys.stdin", io.TextIOWrapper(io.BytesIO(b"open-sesame\n")))
+
+    parser, settings = argparse.ArgumentParser(), Settings("eu-central-1", "plangate", {}, {}, {}, {})
+    settings.workspaces.update(a={}, b={})
+    secret.add_arguments(parser)
+    secret.store_variable(settings, parser.parse_args(words.split()), lambda: None)
+    return settings
+
+
+@pytest.mark.parametrize(("words", "names", "parameter", "field"), [
+    ("a token", "a", "token", "secrets"), ("a b a token", "ab", "token", "secrets"),
+    ("a --phase plan TOKEN", "a", "environment/TOKEN", "environment"), ("a b TOKEN --phase plan", "ab", "environment/TOKEN", "environment")])
+def test_one_value_reaches_each_workspace_under_its_own_key(words: str, names: str, parameter: str, field: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    written: list[tuple[str, str, str]] = []
+    settings = stored_by(words, written, monkeypatch)
+    assert written == [(f"/plangate/ws-{name}/{parameter}", "open-sesame", f"key of ws-{name}") for name in names]
+    assert [name for name, workspace in settings.workspaces.items() if len(workspace.get(field, [])) == 1] == list(names)
+
+
+@pytest.mark.parametrize("words", ["a c TOKEN", "a c TOKEN --phase both"])
+def test_nothing_is_stored_if_one_workspace_cannot_take_the_secret(words: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    written: list[tuple[str, str, str]] = []
+    with pytest.raises(DeployError, match="`c`"):
+        stored_by(words, written, monkeypatch)
+    assert not written
