@@ -100,7 +100,9 @@ impl<C> Notifier<'_, C> {
         let ids = recorded.chain(notice.runs.keys().chain([changed]).cloned()).collect();
         let mut runs = pull_request_runs::load(self.store, &notice.channel, ids).await?;
         // The record also names runs of later merges that contain this one.
-        runs.retain(|listed| listed.run.pull_request().is_some_and(|source| source.id.is_same(id)));
+        runs.retain(|ChannelRun { run, .. }| {
+            run.pull_request().map_or(run.kind == Kind::PlanOnly, |source| source.id.is_same(id))
+        });
 
         // A run counts as announced only when Slack has accepted that.
         let announcements = pull_request_runs::announcements(&runs, &notice.runs, self.now);

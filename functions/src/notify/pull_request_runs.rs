@@ -23,7 +23,8 @@ pub(super) struct ChannelRun {
     pub(super) workspace: WorkspaceSpec,
 }
 
-/// Loads the applicable runs among `ids` that post to `channel`: in each workspace the newest, and those that have not ended.
+/// Loads the applicable runs among `ids` that post to `channel`: in each workspace the newest, and those that have not ended. A failed
+/// plan-only run counts too, or a card would look complete without its workspace.
 pub(super) async fn load(store: &dyn Store, channel: &str, ids: BTreeSet<RunId>) -> Result<Vec<ChannelRun>, Error> {
     let mut seen = BTreeSet::new();
     let mut found = Vec::new();
@@ -37,7 +38,7 @@ pub(super) async fn load(store: &dyn Store, channel: &str, ids: BTreeSet<RunId>)
                 RunRow::find(&rows, id)
                     .await?
                     .map(|row| row.run)
-                    .filter(|run| run.kind == Kind::Applicable && !has_own_message),
+                    .filter(|run| (run.kind == Kind::Applicable || run.status == Status::Failed) && !has_own_message),
             );
         }
         runs.retain(|run| seen.insert(run.workspace.clone()) || !run.status.is_terminal());

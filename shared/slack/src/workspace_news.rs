@@ -28,7 +28,10 @@ impl Message {
     /// Tells that a merged pull request is not applied in `workspaces`. `reason` also says what to do.
     #[must_use]
     pub fn held_back(workspaces: &[&str], pull_request: u64, reason: &str) -> Self {
-        let headline = format!("#{pull_request} is merged, but will not be applied");
+        let headline = format!(
+            "#{pull_request} is merged, but will not be applied in {}",
+            count(workspaces.len() as u64, "workspace")
+        );
         let blocks = vec![
             header(&headline),
             section(&capital(&truncate(&inert(reason), MAX_REASON_CHARS))),

@@ -85,6 +85,20 @@ async fn twenty_workspaces_get_one_message_and_one_reminder() {
 }
 
 #[tokio::test]
+async fn a_card_names_a_workspace_whose_preview_has_failed_and_no_other_preview() {
+    let (world, runs) = World::with_pull_request(&["C0CHANGES"; 3]).await;
+    for (id, status) in runs[1..].iter().zip([Status::Failed, Status::Planned]) {
+        edit_run(&world.store, id, |run| (run.kind, run.status, run.provenance) = (Kind::PlanOnly, status, None)).await;
+    }
+
+    for status in [Status::AwaitingApproval, Status::Applied] {
+        world.reaches(&runs[0], status, 1).await.unwrap();
+        let text = world.wall.text();
+        assert!(text.contains("Failed in team-11") && !text.contains("team-12") && !text.contains('✅'), "{text}");
+    }
+}
+
+#[tokio::test]
 async fn twenty_verifying_runs_get_one_message_and_a_later_migration_another() {
     let (world, runs) = World::with_pull_request(&["C0CHANGES"; 21]).await;
     for id in &runs {
