@@ -185,10 +185,10 @@ async fn outcome(visit: &Visit<'_>, asked: RunId, button: Button, done: Result<R
     }
 }
 
-/// A single run shows its success itself. Everything else gets a list.
+/// A single run shows its success itself, beside the other runs of its review. Everything else gets a list.
 fn answer(visit: &Visit<'_>, outcomes: Vec<Outcome>) -> Result<Answer, Error> {
     if let [Outcome { path, result: Ok(_), .. }] = outcomes.as_slice() {
-        return Ok(visit.redirect(path));
+        return Ok(visit.redirect(&if visit.reviews_several() { visit.home_path() } else { path.clone() }));
     }
     let refused = outcomes.iter().filter(|outcome| outcome.result.is_err()).count();
     let heading = match refused {

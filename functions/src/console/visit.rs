@@ -88,6 +88,11 @@ impl Visit<'_> {
         matches!(self.entry, Entry::ReviewLink { .. })
     }
 
+    /// Whether it is a review of several runs, which have a page together.
+    pub(super) const fn reviews_several(&self) -> bool {
+        matches!(self.entry, Entry::ReviewLink { runs: [_, _, ..], .. })
+    }
+
     /// The path of the page with all that awaits the person.
     pub(super) fn home_path(&self) -> String {
         match self.entry {

@@ -57,11 +57,11 @@ pub(crate) fn no_review_link(refusal: &Refusal) -> String {
 fn next_step(reason: Reason) -> String {
     let step = match reason {
         Reason::AlreadyDecided | Reason::NotAwaitingApproval | Reason::NotRenewable | Reason::RunEnded => {
-            "the message shows what has become of it"
+            "its message in Slack shows what has become of it"
         }
         Reason::Frozen => "try again when an administrator has lifted the freeze",
         Reason::PlanExpired | Reason::OutsideHours => {
-            "when the message shows that the plan has expired, press Plan again"
+            "when its message in Slack shows that the plan has expired, press Plan again"
         }
         Reason::ChangeMoved => "read the message again",
         reason => reason.next_step(),

@@ -6,6 +6,7 @@ use plangate_control::access::{Caller, not_permitted};
 use plangate_control::background::run_batches;
 use plangate_control::review_links::{self, LinkState, OPEN_MINUTES, ReviewSession};
 use plangate_control::table::metered::emit;
+use plangate_control::table::rows::RunRow;
 use plangate_control::{Error, Refusal, StepContext};
 use plangate_records::audit::measure::Measurement;
 use plangate_records::run::batch::MAX_BATCH_RUNS;
@@ -30,13 +31,16 @@ impl Interactions<'_> {
             return Ok(deferred.err().map(|_| replies::UNAVAILABLE.to_owned()));
         }
 
-        let runs = match &pressed.about.target {
-            Target::Run(run) => vec![run.clone()],
+        let (runs, workspaces): (Vec<_>, Vec<_>) = match &pressed.about.target {
+            Target::Run(run) => {
+                let row = RunRow::find(store, run).await?;
+                row.into_iter().map(|row| (run.clone(), row.run.workspace_name().to_owned())).unzip()
+            }
             Target::Batch => match run_batches::find(store, &pressed.about.shown).await? {
-                Some(batch) => batch.runs.into_iter().map(|run| run.id).collect(),
+                Some(batch) => batch.runs.into_iter().map(|run| (run.id, run.workspace)).unzip(),
                 None => return Ok(Some(replies::UNKNOWN_BATCH.to_owned())),
             },
-            Target::Change(_) => Vec::new(),
+            Target::Change(_) => Default::default(),
         };
         let link = Secret::random()?;
         match review_links::create(store, caller, &runs, &link.digest(), now).await {
@@ -51,7 +55,7 @@ impl Interactions<'_> {
         }
 
         // Every function can read the table, so this reply does not pass through it.
-        let message = Message::review_link(&console.review(&link.reveal()), OPEN_MINUTES);
+        let message = Message::review_link(&console.review(&link.reveal()), &workspaces, OPEN_MINUTES);
         let sent = self.web_api.post_privately(&pressed.channel, &pressed.sender.user, &message).await;
         tracing::info!(on = %pressed.about.target, person = %caller.person(), sent = sent.is_ok(), "review link");
         Ok(sent.err().map(|_| replies::LINK_NOT_SENT.to_owned()))

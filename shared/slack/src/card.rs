@@ -14,6 +14,8 @@ use crate::text::escaped;
 const MAX_PHONE_LINES: usize = 30;
 const PHONE_COLUMNS: usize = 50;
 
+pub(crate) const PRESS_REVIEW: &str = "This is only a summary. Press Review to read the whole plan and decide.";
+
 const MAX_TITLE_CHARS: usize = 150;
 /// For each part of a row of a summary.
 const MAX_SUMMARY_CHARS: usize = 200;

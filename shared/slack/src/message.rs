@@ -1,7 +1,7 @@
 //! A message, what it is made from, and the parts that several kinds of messages have.
 
 use plangate_base::digest::Digest;
-use plangate_base::display::inert;
+use plangate_base::display::{inert, list_some};
 use plangate_overview::{
     Fact, Finding, Judgement, Overview, RunContext, RunSummary, TextStyle, Waiting, Weight, settings, summary,
 };
@@ -96,11 +96,12 @@ impl Message {
         self
     }
 
-    /// Gives one person a review link that can be opened for `minutes`. Only the blocks have it, because notifications are kept.
+    /// Gives one person a review link to plans in `workspaces`, which can be opened for `minutes`. Only the blocks have it, because notifications are kept.
     #[must_use]
-    pub fn review_link(url: &str, minutes: u32) -> Self {
+    pub fn review_link(url: &str, workspaces: &[String], minutes: u32) -> Self {
+        let names = list_some(workspaces.iter().map(|name| cut(&inert(name), 60)), 3);
         let note = format!(" This link is for you alone. It works once, within {minutes} minutes.");
-        let parts = [facts::link(url, "Read the whole plan and decide"), facts::text(&format!(".{note}"))];
+        let parts = [facts::link(url, &format!("Review the plan for {names}")), facts::text(&format!(".{note}"))];
         Self { text: "Your link to the plan".to_owned(), blocks: vec![facts::rich_text(&parts)] }
     }
 

@@ -20,7 +20,13 @@ const MAX_REASON_CHARS: usize = 300;
 /// A run, and what people call its workspace.
 pub(crate) type NamedRun<'a> = (&'a Run, &'a str);
 
-/// Returns the block with the title of the first run, or else `fallback`, and the results of all. `end` follows on their last line.
+/// The run that gives a card its title. A failed preview has that of its commit.
+pub(crate) fn leading<'a>(runs: &[NamedRun<'a>]) -> Option<&'a Run> {
+    let runs = || runs.iter().map(|(run, _)| *run);
+    runs().find(|run| run.pull_request().is_some()).or_else(|| runs().next())
+}
+
+/// Returns the block with the title of the runs, or else `fallback`, and the results of all. `end` follows on their last line.
 pub(crate) fn block(runs: &[NamedRun<'_>], fallback: &str, end: Vec<Value>) -> Value {
     let has = |state| runs.iter().any(|(run, _)| run.status.state() == state);
     let sign = match (has(State::Running) || has(State::Waiting), has(State::Failed)) {
@@ -29,7 +35,7 @@ pub(crate) fn block(runs: &[NamedRun<'_>], fallback: &str, end: Vec<Value>) -> V
         (false, false) => "✅ ",
     };
 
-    let heading = runs.first().map(|(run, _)| card::heading(run, fallback)).unwrap_or_default();
+    let heading = leading(runs).map(|run| card::heading(run, fallback)).unwrap_or_default();
     let lines = lines(runs).into_iter().map(|line| text(&format!("\n{line}")));
     rich_text(&[vec![text(sign)], heading, lines.collect(), end].concat())
 }
@@ -57,6 +63,7 @@ fn status(run: &Run) -> String {
         Status::Proposed if !run.after.is_empty() => "waiting for an upstream workspace",
         Status::Expired if run.renewed_as.is_some() => "expired and planned again",
         Status::Queued => Status::Queued.in_words(),
+        Status::Approved => "waiting for the apply",
         // A run that awaits approval is here only while the other plans of its pull request are made.
         status if status <= Status::AwaitingApproval => Status::Planning.in_words(),
         status => status.in_words(),
@@ -89,6 +96,8 @@ fn approval(approvers: &[&str], runs: &[NamedRun<'_>]) -> String {
         runs.iter().filter_map(|(run, _)| run.severities).fold(SeverityCounts::default(), SeverityCounts::plus);
     match findings.highest() {
         _ if approvers.is_empty() => " Auto-approved.".to_owned(),
+        // Several runs can share a finding, which their card has counted once.
+        Some((worst, _)) if runs.len() > 1 => format!(" {people} accepted {} findings.", worst.code()),
         Some((worst, number)) => {
             format!(" {people} accepted {}.", count(number, &format!("{} finding", worst.code())))
         }

@@ -120,7 +120,7 @@ impl PullRequestRuns<'_> {
         let mut blocks = vec![outcome::block(&self.not_waiting(), &self.about(), end.collect())];
         blocks.extend((!renew.is_empty()).then(|| buttons::row(&renew)));
         let status = format!("{}: {}", self.about(), count(self.runs.len() as u64, "run"));
-        let text = card::notification(None, self.runs.first().map(|run| run.subject.run), &status);
+        let text = card::notification(None, outcome::leading(&self.not_waiting()), &status);
         PullRequestMessage { message: Message { text, blocks }, batches }
     }
 
@@ -246,23 +246,23 @@ impl Layout<'_> {
         (!others.is_empty()).then(|| rich_text(&parts))
     }
 
-    /// Where to approve `runs`, unless a button of the card leads there.
+    /// Where to approve `runs`, which Approve does not cover.
     fn advice(&self, runs: &[&RunSummary<'_>]) -> Vec<String> {
         let (signed, unsigned): (Vec<&RunSummary<'_>>, Vec<_>) =
             runs.iter().partition(|summary| summary.run.approvers().is_some());
         let selection = self.all.number.map(|number| format!(" --pull-request {number}")).unwrap_or_default();
         let command = format!("`plangate approve{selection}`");
 
+        let missing = count(unsigned.len() as u64, "run");
         let place = match self.route {
-            ApprovalRoute::ReviewLink => None,
-            ApprovalRoute::Console => Some("Use the console.".to_owned()),
-            ApprovalRoute::Cli => Some(format!(
-                "An approver with the CLI can use {command}. For a Review button here, an administrator enables SlackReviewLinks."
-            )),
+            ApprovalRoute::ReviewLink => card::PRESS_REVIEW.to_owned(),
+            ApprovalRoute::Console => format!("{missing} cannot be approved here. Use the console."),
+            ApprovalRoute::Cli => format!(
+                "{missing} cannot be approved here. An approver with the CLI can use {command}. For a Review button, an \
+                 administrator enables SlackReviewLinks."
+            ),
         };
-        let too_long = place
-            .filter(|_| !unsigned.is_empty())
-            .map(|place| format!("{} cannot be approved here. {place}", count(unsigned.len() as u64, "run")));
+        let too_long = (!unsigned.is_empty()).then_some(place);
         let names =
             list_some(signed.iter().map(|summary| truncate(&summary.workspace, MAX_NAME_CHARS)), MAX_NAMED_RUNS);
         let signing = (!signed.is_empty()).then(|| format!("Needs a signed approval: {names}. Use {command}."));

@@ -81,7 +81,7 @@ fn head(subject: &Subject<'_>, summary: &RunSummary<'_>) -> Value {
     rich_text(&parts)
 }
 
-/// Where to approve, unless a button of the card leads there.
+/// Where to approve, if the card has no Approve.
 fn advice(subject: &Subject<'_>, route: ApprovalRoute, is_whole: bool) -> Option<String> {
     let command = format!("`plangate approve {}`", subject.run.id);
     let summary = if is_whole { "" } else { "This is only a summary. " };
@@ -90,7 +90,7 @@ fn advice(subject: &Subject<'_>, route: ApprovalRoute, is_whole: bool) -> Option
             Some(format!("{summary}To approve, sign with your SSH key: {command}"))
         }
         _ if is_whole => None,
-        ApprovalRoute::ReviewLink => None,
+        ApprovalRoute::ReviewLink => Some(card::PRESS_REVIEW.to_owned()),
         ApprovalRoute::Console => Some(format!("{summary}Read the whole change and approve it in the console.")),
         ApprovalRoute::Cli => Some(format!(
             "{summary}An approver with the CLI can read the whole change and approve it: {command}. For a Review button \

@@ -1,11 +1,14 @@
 //! Small parts that several pages show: links, titles and names.
 
-use plangate_base::display::inert;
+use plangate_base::display::{inert, truncate};
 use plangate_base::ids::RunId;
 use plangate_base::purpose::PullRequestId;
 use plangate_control::console_urls::ConsoleUrls;
 use plangate_http::address::encoded;
 use plangate_records::run::{Actor, Run, Surface};
+
+/// A longer title is among the facts of its run's page too.
+const MAX_TITLE_CHARS: usize = 200;
 
 /// A link to a page of the console.
 pub(super) struct Link {
@@ -43,7 +46,7 @@ impl Link {
 
 /// What a run is for, in one line.
 pub(super) fn title(run: &Run) -> String {
-    inert(run.title().unwrap_or("Run without a message"))
+    truncate(&inert(run.title().unwrap_or("Run without a message")), MAX_TITLE_CHARS)
 }
 
 /// Where a decision was made.

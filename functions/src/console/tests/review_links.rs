@@ -234,7 +234,8 @@ async fn its_page_has_no_log_error_reason_or_action_although_the_person_has_thos
 
 #[tokio::test]
 async fn a_person_who_is_removed_or_loses_a_permission_gets_nothing_from_an_open_link() {
-    let changes: [(DocumentKind, fn(&mut Value)); 4] = [
+    type Edit = fn(&mut Value);
+    let changes: [(DocumentKind, Edit); 4] = [
         (DocumentKind::Grant, |grant| grant["actions"] = json!(["read"])),
         (DocumentKind::Grant, |grant| grant["actions"] = json!(["approve"])),
         (DocumentKind::Principal, |principal| principal["slack"][0]["user"] = json!("U0OTHER")),
@@ -345,6 +346,9 @@ async fn the_link_of_a_pull_request_covers_those_of_its_runs_that_the_person_may
     assert!(places(&page).iter().all(|place| place.starts_with("/review")), "{:?}", places(&page));
 
     let tokens = tokens(&page);
+    let answer = world.send(browser.decision(&[("action", "approve"), ("token", &tokens[0])])).await;
+    assert_eq!(answer.headers["location"], format!("{ORIGIN}{}", browser.link), "the other run still waits");
+
     let fields = [("action", "approve")].into_iter().chain(tokens.iter().map(|token| ("token", token.as_str())));
     let answer = world.send(browser.decision(&Vec::from_iter(fields))).await;
     let after = world.page(&browser.cookie, &browser.link).await;
