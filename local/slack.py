@@ -477,9 +477,12 @@ class Page:
 
     def shown(self):
         """The page."""
-        parts = [f"<!doctype html><meta charset=utf-8><title>Slack, of a kind</title><style>{slack_blocks.STYLE}</style><h1>#changes</h1>"]
+        parts = [f"<!doctype html><meta charset=utf-8><meta name=viewport content='width=device-width'><title>Slack, of a kind</title><style>{slack_blocks.STYLE}</style><h1>#changes</h1>"]
         names = {self._slack.user(person): person for person in self._people}
-        for message in reversed(self._slack.ephemeral):
+        for view in self._slack.views:
+            parts.append("<div class=message>Why do you reject it? ")
+            parts += [_form(f"Reject as {person}", "<input name=reason required>", view=view, person=person) for person in self._people] + ["</div>"]
+        for message in reversed(self._slack.private + self._slack.ephemeral):
             reader = html.escape(names.get(message.channel, message.channel))
             parts.append(f"<div class=message><p class=context>Only visible to {reader}</p>{slack_blocks.message(message.blocks)}</div>")
         for message in reversed(self._slack.messages):
@@ -488,9 +491,6 @@ class Page:
                 for action, button in message.buttons.items():
                     parts.append(_form(f"{button['text']['text']} as {person}", ts=message.ts, action=action, person=person))
             parts.append(f"{slack_blocks.earlier_versions(message.versions)}</div>")
-        for view in self._slack.views:
-            for person in self._people:
-                parts.append(_form(f"Reject as {person}", '<input name=reason placeholder="Why?">', view=view, person=person))
         return "".join(parts)
 
     def newest(self):
@@ -503,7 +503,7 @@ class Page:
         if "view" in form:
             self._slack.submit(self._api(), form["view"], user, form.get("reason", ""))
             self._slack.views.pop(form["view"], None)
-        for message in [each for each in self._slack.messages if each.ts == form.get("ts")]:
+        for message in [each for each in self._slack.messages if each.ts == form.get("ts") and form["action"] in each.buttons]:
             # The page that follows has to show the link.
             if form["action"] == slack_review.REVIEW:
                 self._slack.review_link(self._api(), message, user)
