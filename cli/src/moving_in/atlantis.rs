@@ -174,6 +174,7 @@ fn project(top: &Path, folder: &str, written: &Value, workflows: &Value) -> Resu
         folder: folder.to_owned(),
         engine_workspace: workspace.to_owned(),
         pin: Pin {
+            series: None,
             file: None,
             name: distribution.transpose().map_err(|_| "`terraform_distribution` must be `terraform` or `opentofu`")?,
             version: text_of(written, "terraform_version").map(full_version),

@@ -8,7 +8,7 @@ use plangate_bundle::{RootModule, engine_fits};
 use plangate_records::config::workspace::{Engine, EngineName};
 
 use super::local_workspace::{LocalWorkspace, listed};
-use super::version_files::{PinnedEngine, pinned_engines};
+use super::version_files::{PinnedEngine, is_in, pinned_engines};
 use crate::error::CliError;
 use crate::files::state_file::StateFile;
 use crate::proposals::engine::local_engine;
@@ -18,6 +18,8 @@ use crate::proposals::engine::local_engine;
 pub(super) struct Pin {
     pub(super) name: Option<EngineName>,
     pub(super) version: Option<String>,
+    /// The beginning of the version, if only that is pinned.
+    pub(super) series: Option<String>,
     /// The version file that it comes from. Otherwise it is from `atlantis.yaml`.
     pub(super) file: Option<String>,
 }
@@ -30,9 +32,15 @@ impl Pin {
         pinned.retain(|engine| self.version.is_none() && wanted.is_none_or(|name| name == engine.name));
 
         match pinned.into_iter().min_by_key(|engine| Some(engine.name) != usual) {
-            Some(PinnedEngine { name, version, file }) => Self { name: Some(name), version, file: Some(file) },
+            Some(PinnedEngine { name, version, series, file }) => {
+                Self { name: Some(name), version, series, file: Some(file) }
+            }
             None => self.clone(),
         }
+    }
+
+    fn has_other_series_than(&self, engine: &Engine) -> bool {
+        self.series.as_ref().is_some_and(|series| !is_in(&engine.version, series))
     }
 
     fn source(&self) -> &str {
@@ -104,10 +112,14 @@ impl Engines {
             return Some(Engine { name, version: version.clone() });
         }
         let fits = |engine: &Engine| wanted.is_none_or(|name| engine.name == name) && allows(root, &engine.version);
-        if !self.known.iter().any(fits) {
+        if !self.known.iter().any(|engine| fits(engine) && !pin.has_other_series_than(engine)) {
             self.ask_machine();
         }
-        self.known.iter().filter(|engine| fits(engine)).min_by_key(|engine| Some(engine.name) != self.usual).cloned()
+        self.known
+            .iter()
+            .filter(|engine| fits(engine))
+            .min_by_key(|engine| (pin.has_other_series_than(engine), Some(engine.name) != self.usual))
+            .cloned()
     }
 
     /// Why `choose` has returned `engine`.
@@ -121,6 +133,10 @@ impl Engines {
             (Some(version), ..) if *version == engine.version => format!("pinned in `{}`", pin.source()),
             (Some(version), ..) => {
                 format!("{origin}, because {version} in `{}` is too old or not allowed", pin.source())
+            }
+            (None, ..) if pin.has_other_series_than(engine) => {
+                let series = pin.series.as_deref().unwrap_or_default();
+                format!("{origin}, because {series} in `{}` matches no suitable version", pin.source())
             }
             (None, Some(_), _) => format!("named in `{}`, with {origin}", pin.source()),
             (None, None, Some(_)) => format!("required by its lock file or `.tofu` files, with {origin}"),
