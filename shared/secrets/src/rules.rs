@@ -20,7 +20,7 @@ pub enum RulesVersion {
     /// `host` of marked JSON readable.
     V6 = 6,
     /// Release 0.7 omits the free text of drift that stays. It redacts what a block with a telling label generates, the data of a
-    /// Kubernetes `Secret`, and the value of an API Gateway key.
+    /// Kubernetes `Secret`, and the value of an API Gateway key. It leaves the code of a domain's verification record readable.
     V7 = 7,
 }
 

@@ -153,7 +153,12 @@ fn setting_name<'v>(object: &'v Value<'_>, key: &'v str) -> &'v str {
 }
 
 fn scan_text(name: &str, text: &str, rules: RulesVersion, found: OnCredential<'_>) {
-    scan_layer(name, text, found);
+    let proof = names::domain_proof(text).filter(|_| rules >= RulesVersion::V7);
+    scan_layer(name, text, &mut |credential, sign| {
+        if !(sign.is_name() && Some(credential) == proof) {
+            found(credential, sign);
+        }
+    });
     scan_yaml(text, rules, 0, found);
     let read = layers::decode_all(text, rules, &mut |layer| {
         if let Layer::Text(decoded) = layer {

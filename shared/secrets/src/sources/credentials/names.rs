@@ -50,6 +50,16 @@ pub(crate) fn is_telling(name: &str) -> bool {
     may_name_credential(name) && forms.any(|name| classify_words(name, "").is_some())
 }
 
+/// The code in `text`, if that is a whole DNS record such as `1password-site-verification=CODE`. It is published, and its name is that
+/// of a company.
+pub(super) fn domain_proof(text: &str) -> Option<&str> {
+    let record = text.trim_matches('"');
+    let company_length = record.bytes().take_while(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit()).count();
+    let rest = record.get(company_length..)?;
+    let code = rest.strip_prefix("-site-verification=").or_else(|| rest.strip_prefix("-domain-verification="))?;
+    code.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte)).then_some(code)
+}
+
 fn classify_words(name: &str, value: &str) -> Option<Sign> {
     let spaced = separate_words(name);
     let words = Vec::from_iter(spaced.split_ascii_whitespace());

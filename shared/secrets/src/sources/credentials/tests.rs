@@ -32,6 +32,29 @@ fn tokens_keys_passwords_of_urls_and_webhooks_are_found_by_their_form() {
 }
 
 #[test]
+fn only_a_whole_verification_record_is_public_and_only_since_rules_7() {
+    let record = format!("1password-site-verification={TAIL}");
+    for text in [&record, &format!("\"{record}\""), &format!("topsecret-domain-verification={TAIL}")] {
+        assert_eq!(under("records", text), [], "{text}");
+
+        let mut older = 0;
+        scan_text("records", text, RulesVersion::V6, &mut |_, _| older += 1);
+        assert_eq!(older, 1, "{text}");
+    }
+
+    for (name, text) in [
+        ("password", record.clone()),
+        ("records", format!("1password-site-verification=ghp_{TAIL}")),
+        ("records", format!("{record} DB_PASSWORD={TAIL}")),
+        ("records", format!("password-verification={TAIL}")),
+        ("records", format!("admin-password-site-verification={TAIL}")),
+        ("records", format!("site-verification-token={TAIL}")),
+    ] {
+        assert!(under(name, &text).iter().any(|(credential, _)| credential.contains(TAIL)), "{text}");
+    }
+}
+
+#[test]
 fn values_are_found_by_their_names_in_every_usual_syntax() {
     let names = "GITHUB_TOKEN PARTNER_SECRET_KEY SECRET_KEY_BASE PGPASSWORD DB_PASSWORD_2 dbPassword DB_PASS MYSQL_PWD DD_API_KEY \
         X-Api-Key apikey client_secret VAULT_SECRET_ID";
