@@ -82,6 +82,7 @@ const OPTIONS: &[(&[&str], &str)] = &[
     (&["chdir"], "pass the directory as an argument: `plangate propose DIRECTORY`"),
     (&["lock", "lock-timeout"], "plangate handles locking itself, by queuing the runs of each workspace"),
     (&["state", "state-out", "backend-config", "backend"], "plangate manages the backend and state of each workspace"),
+    (&["refresh"], "plangate always refreshes the state, because findings depend on what really exists"),
     (&["no-color"], "set NO_COLOR=1"),
     (&["parallelism"], "set `parallelism` in the workspace's settings"),
     (&["input", "compact-warnings"], "plangate sets this option itself when it runs OpenTofu or Terraform"),
@@ -145,6 +146,11 @@ pub(crate) fn explained(error: Error, arguments: &[OsString], command: &mut Comm
             };
             Some(format!("plangate has no option `-{name}`: {instead}"))
         }),
+        (ErrorKind::ArgumentConflict, _) if lacks_again(arguments) => Some(
+            "`--make-current` needs an earlier run without changes: run `plangate propose DIRECTORY --plan-only --watch`, and then \
+             `plangate propose --again RUN --make-current`"
+                .to_owned(),
+        ),
         _ => None,
     };
     match reason {
@@ -154,6 +160,12 @@ pub(crate) fn explained(error: Error, arguments: &[OsString], command: &mut Comm
         }
         None => with_nearest_command(error),
     }
+}
+
+fn lacks_again(arguments: &[OsString]) -> bool {
+    let has =
+        |option: &str| arguments.iter().any(|argument| argument.to_string_lossy().split('=').next() == Some(option));
+    has("--make-current") && !has("--again")
 }
 
 /// What a group of commands has in place of the last word of `name`: a synonym, or else all its commands.
@@ -243,6 +255,34 @@ mod tests {
                 assert!(text.contains(known.get_name()), "{text}");
             }
         }
+    }
+
+    /// The error of `plangate propose` with these options.
+    fn refusal(options: &str) -> Option<String> {
+        let arguments = with_two_dashes(words(&format!("plangate propose {options}")).into_iter());
+        let mut command = Cli::command();
+        let error = command.try_get_matches_from_mut(&arguments).err()?;
+        Some(explained(error, &arguments, &mut command).to_string())
+    }
+
+    #[test]
+    fn a_plan_without_a_refresh_is_not_mistaken_for_its_opposite() {
+        for options in ["-refresh=false", "--refresh=false", "app --refresh false"] {
+            let text = refusal(options).unwrap();
+            assert!(text.contains("always refreshes") && !text.contains("refresh-only"), "{text}");
+        }
+        assert_eq!(refusal("-refresh-only"), None);
+    }
+
+    #[test]
+    fn an_option_is_never_accepted_without_the_one_that_it_needs() {
+        for other in ["", "app", "-w shop", "--var a=1", "--plan-only", "--destroy"] {
+            assert!(refusal(&format!("{other} --make-current")).unwrap().contains("--again"), "{other}");
+        }
+        assert!(refusal("--plan-only --cancel-waiting").is_some());
+
+        assert_eq!(refusal("--again latest --make-current --watch"), None);
+        assert_eq!(refusal("app --urgent outage --cancel-waiting"), None);
     }
 
     #[test]

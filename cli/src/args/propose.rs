@@ -12,6 +12,22 @@ use super::plan::PlanArguments;
 use super::run::RunName;
 use super::values::ValueArguments;
 
+/// What `--again` takes from the earlier run. clap waives a `requires` if the required option conflicts with a given one, so an option
+/// repeats the conflicts of the one that it requires.
+const OF_NEW_PROPOSAL: [&str; 11] = [
+    "folder",
+    "workspace",
+    "var",
+    "var_file",
+    "destroy",
+    "replace",
+    "refresh_only",
+    "target",
+    "exclude",
+    "plan_only",
+    "derived_from",
+];
+
 /// `propose`
 #[derive(Debug, Args)]
 pub(crate) struct Propose {
@@ -25,14 +41,11 @@ pub(crate) struct Propose {
     #[arg(long, short, value_name = "TEXT")]
     pub(crate) message: Option<String>,
     /// Repeat a finished run with the same uploaded configuration, variable values, kind and plan options. Local files are not read
-    #[arg(long, value_name = "RUN", conflicts_with_all = [
-        "folder", "workspace", "var", "var_file", "destroy", "replace", "refresh_only", "target", "exclude", "plan_only",
-        "derived_from",
-    ])]
+    #[arg(long, value_name = "RUN", conflicts_with_all = OF_NEW_PROPOSAL)]
     pub(crate) again: Option<RunName>,
     /// With `--again` on a run that had no changes: request approval to record its configuration as the workspace's current configuration, which
     /// drift checks and break-glass use
-    #[arg(long, requires = "again")]
+    #[arg(long, requires = "again", conflicts_with_all = OF_NEW_PROPOSAL)]
     pub(crate) make_current: bool,
     #[command(flatten)]
     pub(crate) values: ValueArguments,
@@ -46,7 +59,7 @@ pub(crate) struct Propose {
     #[arg(long, value_name = "REASON", conflicts_with = "plan_only")]
     pub(crate) urgent: Option<Message>,
     /// With `--urgent`: cancel the run that holds the workspace lock, if that run is only waiting for approval or a maintenance window
-    #[arg(long, requires = "urgent")]
+    #[arg(long, requires = "urgent", conflicts_with = "plan_only")]
     pub(crate) cancel_waiting: bool,
     /// Record who or what started the run
     #[arg(long, value_enum, default_value_t = From::Person)]

@@ -72,6 +72,7 @@ fn a_value_that_the_plan_would_lack_is_refused_with_what_to_write() {
         ),
         ("TF_CLI_ARGS_plan", &format!("--var-file={VALUE}"), "specifies a variable file that cannot be read"),
         ("TF_CLI_ARGS_plan", &format!("-target={VALUE}"), "passes `-target` to OpenTofu/Terraform"),
+        ("TF_CLI_ARGS_plan", "-refresh=false", "always refreshes the state"),
         ("TF_CLI_ARGS_plan", &format!("-{VALUE}"), "passes an argument to OpenTofu/Terraform"),
         ("TF_CLI_ARGS_plan", &format!("-var 'a={VALUE}"), "correct its quotes"),
         ("TF_WORKSPACE", VALUE, "`TF_WORKSPACE` selects another one"),

@@ -17,7 +17,7 @@ pub use crate::building::ignore::{IGNORE_FILE_NAME, IgnoreFile};
 pub use crate::building::module_env::withhold_module_env;
 pub use crate::building::obstacles::Remedy;
 pub use crate::building::outline::bodies;
-pub use crate::building::plan_options::{is_harmless, shown};
+pub use crate::building::plan_options::{is_harmless, removal_advice, shown};
 pub use crate::building::questions::forbid as forbid_prompts;
 pub use crate::building::root_module::engine as detect_engine;
 pub use crate::building::source::{Account, Rendered};

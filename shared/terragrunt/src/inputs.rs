@@ -7,7 +7,7 @@ use std::path::PathBuf;
 
 use plangate_bundle::unit_support::{
     EnvValue, INPUTS_FILE, Piece, UnitNotes, Variable, constants_in_file, file_names, input_value, is_found,
-    is_harmless, names_in_file, read_variables, shown,
+    is_harmless, names_in_file, read_variables, removal_advice, shown,
 };
 use plangate_bundle::{BundleError, Dialect, Limits};
 use plangate_hcl::eval::{AbstractValue, OriginSet, ValueOrigin};
@@ -128,11 +128,8 @@ impl<'u> UnitInputs<'u> {
                 "out" | "parallelism" | "lock-timeout" => drop(value()),
                 _ if is_harmless(argument) => {}
                 name => {
-                    let shown = shown(name);
-                    return Err(BundleError::unit(format!(
-                        "`extra_arguments` passes {shown} to `plan`, but the runner would not get that argument: remove it \
-                         (docs/guides/workspaces.md#destroy-replace-or-refresh-resources)"
-                    )));
+                    let (shown, advice) = (shown(name), removal_advice(name));
+                    return Err(BundleError::unit(format!("`extra_arguments` passes {shown} to `plan`, {advice}")));
                 }
             }
         }

@@ -9,7 +9,7 @@ use plangate_secrets::find_credentials;
 use crate::analysis::definitions::file_names;
 use crate::building::environment::EnvValue;
 use crate::building::ignore::IgnoreFile;
-use crate::building::plan_options::{is_harmless, shown};
+use crate::building::plan_options::{is_harmless, removal_advice, shown};
 use crate::configuration::check::Module;
 use crate::configuration::config::{Variable, is_configuration_file};
 use crate::configuration::values::{constant_in, expressions, names_in_file};
@@ -171,11 +171,11 @@ impl Reader<'_> {
                 // The file of a saved plan.
                 _ if !is_for_plan && !word.starts_with('-') => {}
                 option => {
-                    let shown = shown(option);
-                    return self.found.refusals.push(format!(
-                        "`{name}` passes {shown} to OpenTofu/Terraform, but the runner would not get that argument: remove it \
-                         (docs/guides/workspaces.md#destroy-replace-or-refresh-resources)"
-                    ));
+                    let (shown, advice) = (shown(option), removal_advice(option));
+                    return self
+                        .found
+                        .refusals
+                        .push(format!("`{name}` passes {shown} to OpenTofu/Terraform, {advice}"));
                 }
             }
         }

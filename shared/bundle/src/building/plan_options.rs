@@ -24,3 +24,13 @@ pub fn shown(option: &str) -> String {
     let known = ["target", "exclude", "refresh", "refresh-only", "replace", "destroy", "state"];
     if known.contains(&option) { format!("`-{option}`") } else { "an argument".to_owned() }
 }
+
+/// The end of a message about an option, without its dashes, that the runner would not get.
+pub fn removal_advice(option: &str) -> &'static str {
+    if option == "refresh" {
+        "but plangate always refreshes the state, because findings depend on what really exists: remove it \
+         (docs/guides/workspaces.md#unsupported-features)"
+    } else {
+        "but the runner would not get that argument: remove it (docs/guides/workspaces.md#destroy-replace-or-refresh-resources)"
+    }
+}

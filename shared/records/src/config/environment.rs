@@ -19,9 +19,10 @@ const LONGEST_AUDIENCE: usize = 500;
 const AUDIENCE: &str = r"^[!-+\--~]{1,500}$";
 
 /// Names that steer something else than a provider, by what they steer. A `*` matches any beginning or end.
-const RESERVED: [(&str, &str); 6] = [
+const RESERVED: [(&str, &str); 7] = [
     ("AWS providers: use `aws_roles`, or provider arguments", "AWS_* AMAZON_* BOTO_* ECS_*"),
     ("input variables: use `variables` or `secrets`", "TF_VAR_*"),
+    ("debug logs: they contain credentials and secrets that plangate cannot redact", "TF_LOG*"),
     (
         "OpenTofu/Terraform itself",
         "TF_* TOFU_* OTF_* OPENTOFU_* TERRAFORM_CONFIG* CHECKPOINT_* PLUGIN_* PLANGATE_* OTEL_* GRPC_* XDG_* GIT_* HOME TMPDIR \
@@ -246,6 +247,8 @@ mod tests {
     #[test]
     fn names_that_steer_more_than_a_provider_are_refused() {
         let named = |name: &str| checked(json!([{"name": name, "identity_token": "a"}]));
+        assert_eq!(steered_by("TF_LOG"), steered_by("TF_LOG_PROVIDER"));
+        assert_ne!(steered_by("TF_LOG"), steered_by("TF_CLI_ARGS"), "debug logs have their own reason");
         for name in "AWS_PROFILE AWS_ENDPOINT_URL_STS TF_CLI_ARGS TF_VAR_A TF_REATTACH_PROVIDERS TERRAFORM_CONFIG LD_PRELOAD PATH \
             HOME HTTPS_PROXY https_proxy NO_PROXY SSL_CERT_FILE GODEBUG BASH_ENV PYTHONPATH _JAVA_OPTIONS A=B"
             .split(' ')
