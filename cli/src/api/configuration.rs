@@ -8,7 +8,7 @@ use plangate_base::suggestion::nearest;
 use plangate_plan::provider_target::account_of;
 use plangate_policy::ReassemblyRules;
 use plangate_records::config::DocumentKind;
-use plangate_records::config::workspace::{EngineName, SecretReference, Variants};
+use plangate_records::config::workspace::{EngineName, SecretReference, StateLocation, Variants};
 use plangate_wire::{ApiErrorBody, Document, DocumentAnswer, DocumentsAnswer, Reason};
 
 use crate::api::Api;
@@ -152,8 +152,12 @@ pub(crate) struct ProposedWorkspace {
     pub(crate) network_mirror: Option<String>,
     /// Its `engine_workspace`, if it is known to set one.
     pub(crate) engine_workspace: Option<String>,
+    /// Its name and the state that it reads, if it is known to be in side-by-side mode.
+    pub(crate) beside: Option<(String, StateLocation)>,
     /// The AWS account in which its providers act, if the caller may read.
     pub(crate) account: Option<String>,
+    /// Whether it is in side-by-side mode, or the caller is not allowed to read that.
+    pub(crate) may_be_side_by_side: bool,
     /// The variable files that the bundle needs.
     pub(crate) var_files: Vec<String>,
     /// The variables that the workspace sets itself.
@@ -185,9 +189,13 @@ pub(crate) fn proposed_workspace(api: &Api<'_>, id_or_name: &str) -> Result<Prop
         engine: field("/engine/name").and_then(|name| serde_json::from_value(name).ok()),
         network_mirror: field("/providers/network_mirror").and_then(|url| serde_json::from_value(url).ok()),
         engine_workspace: field("/engine_workspace").and_then(|name| serde_json::from_value(name).ok()),
+        beside: field("/name")
+            .and_then(|name| serde_json::from_value(name).ok())
+            .zip(field("/beside").and_then(|state| serde_json::from_value(state).ok())),
         account: field("/estate/apply_role")
             .or_else(|| field("/apply_role"))
             .and_then(|role| account_of(role.as_str()?).map(str::to_owned)),
+        may_be_side_by_side: answer.is_none() || field("/beside").is_some_and(|state| !state.is_null()),
         var_files: field("/var_files").and_then(|files| serde_json::from_value(files).ok()).unwrap_or_default(),
         variables: field("/variables").and_then(|values| serde_json::from_value(values).ok()).unwrap_or_default(),
         secrets: answer.as_ref().map(|_| {

@@ -30,6 +30,7 @@ pub(crate) fn rendered(source: Source, purpose: Option<Purpose<'_>>, console: &C
     let workspace = purpose.map(|(_, workspace, _)| workspace);
     let source = source.with_account(workspace.and_then(|workspace| workspace.account.clone()));
     let Some(unit) = TerragruntUnit::read(&source, &limits)? else { return Ok(source) };
+    let unit = unit.side_by_side(workspace.is_some_and(|workspace| workspace.may_be_side_by_side));
     environment::note_unset(&unit.unset_public_env(), console);
     let program = local_terragrunt();
     let stand_in = std::env::current_exe()

@@ -62,6 +62,8 @@ pub(crate) struct Prepared {
     /// Where their blocks are written. Only a plan has it.
     pub(crate) source_lines: SourceLines,
     pub(crate) directory: Option<String>,
+    /// The AWS account of a Terragrunt unit's `iam_role`.
+    pub(crate) role_account: Option<String>,
     /// The providers that the workspace's bucket had.
     pub(crate) kept: KeptPackages,
     /// The platform of the engine, such as `linux_arm64`.
@@ -163,6 +165,7 @@ impl Prepared {
             platform,
             warnings: EngineWarnings::default(),
             parallelism: source.parallelism(order)?,
+            role_account: source.role_account()?,
         };
         prepared.platform = prepared.check_version(context, &binary)?;
         let lock = prepared.pinned.lock();

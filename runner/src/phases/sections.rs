@@ -68,10 +68,11 @@ pub(crate) fn add(
             order.engine_workspace.as_deref().unwrap_or("default"),
             &order.aws_roles,
         );
-        sections.extend(section(
-            PROVIDERS_SECTION,
-            &serde_json::json!({ "region": context.default_region(), "blocks": blocks }),
-        )?);
+        let mut providers = serde_json::json!({ "region": context.default_region(), "blocks": blocks });
+        if let (Some(fields), Some(account)) = (providers.as_object_mut(), &prepared.role_account) {
+            fields.insert("iam_role_account".to_owned(), account.as_str().into());
+        }
+        sections.extend(section(PROVIDERS_SECTION, &providers)?);
     }
     let document = match prepared.dialect {
         Dialect::Terraform => ephemeral::added_to(document, configuration.ephemeral_blocks())?,

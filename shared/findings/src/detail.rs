@@ -84,6 +84,8 @@ details! {
     MovedFrom(String) = "moved from " for MovedOrImported,
     /// New resources go to this region, because their provider sets none.
     DefaultRegion(String) = "default region " for ProviderChanged,
+    /// Terragrunt's `iam_role` is in this account, and the workspace's role is not.
+    TerragruntAccount(String) = "iam_role in " for ProviderChanged,
     /// The provider acted in this account, role and region in the last applied run.
     FormerTarget(String) = "was " for ProviderChanged,
     /// The provider configuration that acted there is gone.

@@ -94,6 +94,15 @@ fn from_detail(finding: &Finding, general: Headline) -> Option<Headline> {
             );
             Headline { names_address: true, ..general.saying(text) }
         }
+        (_, Detail::TerragruntAccount(account)) => {
+            let text = format!(
+                "Provider {} acts in the workspace's account, but Terragrunt's `iam_role` is in account {}",
+                code(provider()?),
+                inert(account)
+            );
+            let remedy = "Set the workspace's `estate` to that account, or remove `iam_role`";
+            Headline { names_address: true, ..general.saying(text).with_remedy(remedy) }
+        }
         (_, Detail::UnpinnedVersion(change)) => {
             let text = format!("Provider {} {} is not pinned", inert(provider()?), inert(&change.version));
             Headline { names_address: true, ..general.saying(text) }

@@ -30,8 +30,9 @@ coded_enum! {
         /// The workspace's plan role gains permissions, which every plan can use before anyone has reviewed it. See
         /// docs/guides/findings.md#rights-for-the-plan-role.
         PlanRoleGranted = "plan-role-granted" => None,
-        /// An AWS provider uses a different account, role or region than in the last applied run, or new resources
-        /// would go to the default region although the provider's other resources are elsewhere.
+        /// An AWS provider uses a different account, role or region than in the last applied run, or a different account
+        /// than Terragrunt's `iam_role`. Or new resources would go to the default region although the provider's other
+        /// resources are elsewhere.
         ProviderChanged = "provider-changed" => None,
         /// An AWS provider assumes a role that plangate cannot determine, or that is new since the last applied run.
         ProviderRoleUnconfirmed = "provider-role-unconfirmed" => None,

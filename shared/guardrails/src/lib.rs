@@ -35,6 +35,7 @@ mod selection;
 pub mod shared_objects;
 mod sides;
 mod subject;
+mod terragrunt_role;
 pub mod timeouts;
 pub mod unknown_values;
 pub mod unset_values;
@@ -204,6 +205,7 @@ impl Guardrails {
                 access::contents::check(document, policy, context.account.as_deref(), &mut findings);
                 let disabled = harm::check(document, &policies, policy, &mut findings);
                 default_region::check(document, &mut findings);
+                terragrunt_role::check(document, context.workspace_account.as_deref(), &mut findings);
                 permissions::check(document, &mut findings);
                 let redactions = policy.withhold().unwrap_or_default();
                 if let Some(projection) = projection {

@@ -45,7 +45,13 @@ impl ProviderTarget {
 /// The account in an ARN.
 #[must_use]
 pub fn account_of(arn: &str) -> Option<&str> {
-    arn.split(':').nth(4).filter(|id| id.len() == 12 && id.bytes().all(|byte| byte.is_ascii_digit()))
+    arn.split(':').nth(4).filter(|id| is_account(id))
+}
+
+/// Whether a text has the form of an AWS account's ID.
+#[must_use]
+pub fn is_account(text: &str) -> bool {
+    text.len() == 12 && text.bytes().all(|byte| byte.is_ascii_digit())
 }
 
 /// Whether a text has the form of an AWS region.

@@ -39,6 +39,7 @@ mod environment;
 mod evaluation;
 mod examine;
 mod fake_engine;
+mod hooks;
 mod inputs;
 mod mirror;
 mod obstacles;

@@ -13,6 +13,7 @@ use plangate_bundle::{BundleError, LOCK_FILE_NAME};
 use serde_json::json;
 
 use crate::evaluation::ConfigFile;
+use crate::hooks::LATE_HOOKS;
 use crate::references::DEPENDENCY;
 use crate::unit::{ModuleSource, TerragruntUnit};
 
@@ -121,6 +122,17 @@ impl<'u> CheckoutMirror<'u> {
             }
         }
 
+        // The fake engine makes no plan, so what follows a plan must not run.
+        let late_hooks = file.body.blocks_of("terraform").flat_map(|block| &block.body.blocks);
+        let late_hooks =
+            late_hooks.filter(|hook| self.unit.is_side_by_side && LATE_HOOKS.contains(&hook.kind.as_str()));
+        for commands in late_hooks.flat_map(|hook| &hook.body.attributes).filter(|argument| argument.key == "commands")
+        {
+            let Range { start, end } = commands.span;
+            edits.push((start..start, "[for command in (".to_owned()));
+            edits.push((end..end, ") : command if command != \"plan\"]".to_owned()));
+        }
+
         // Substitute the workspace's account, because Terragrunt would look up the proposer's.
         if let Account::Known(account) = self.unit.source.account() {
             for (span_start, span_end) in self.unit.trace.account_calls.get(&file.path).into_iter().flatten() {
@@ -131,7 +143,7 @@ impl<'u> CheckoutMirror<'u> {
             }
         }
 
-        edits.sort_by_key(|(span, _)| span.start);
+        edits.sort_by_key(|(span, _)| (span.start, span.end));
         let mut content = file.content.clone();
         for (span, text) in edits.into_iter().rev() {
             let line_ends = Vec::from_iter(

@@ -9,14 +9,12 @@ use plangate_hcl::eval::{AbstractValue, ValueOrigin, ValueShape};
 use plangate_hcl::{Body, parse};
 
 use crate::evaluation::DependencyBlock;
+use crate::hooks::applies_to;
 use crate::origin::secret_reason;
 use crate::unit::{ModuleSource, TerragruntUnit};
 
 /// The diagnostic code of all Terragrunt-specific obstacles.
 const DIAGNOSTIC_CODE: &str = "terragrunt";
-
-/// The steps that Terragrunt takes on the proposer's machine before it would plan. Rendering runs their hooks.
-const RENDERING_COMMANDS: [&str; 4] = ["terragrunt-read-config", "init-from-module", "init", "plan"];
 
 /// Whether a generated file only configures the backend, which the workspace overrides.
 pub(crate) fn is_backend(name: &str, content: &[u8]) -> bool {
@@ -27,11 +25,6 @@ pub(crate) fn is_backend(name: &str, content: &[u8]) -> bool {
     let has_only_backend =
         |body: Body| has_only(&body, "terraform") && body.blocks.iter().all(|block| has_only(&block.body, "backend"));
     is_configuration_file(name) && parse(content).is_ok_and(has_only_backend)
-}
-
-/// Whether a hook or an `extra_arguments` block can apply to `command`.
-pub(crate) fn applies_to(block: &AbstractValue, command: &str) -> bool {
-    block.get("commands").to_exact_strings().is_none_or(|commands| commands.iter().any(|listed| listed == command))
 }
 
 impl TerragruntUnit {
@@ -71,6 +64,7 @@ impl TerragruntUnit {
     fn notes(&self) -> Vec<String> {
         let mut notes = Vec::from_iter(self.unset_env_note());
         notes.extend(self.account_note());
+        notes.extend(self.skipped_hook_notes());
         if self.configuration.get("iam_role").can_be_present() {
             notes.push(
                 "the providers use the workspace's role, not Terragrunt's `iam_role` (docs/guides/permissions.md#other-aws-accounts)"
@@ -133,48 +127,6 @@ impl TerragruntUnit {
     pub(crate) fn prevents_destroy(&self) -> Option<bool> {
         let setting = self.configuration.get("prevent_destroy");
         if setting.can_be_present() { setting.to_bool() } else { Some(false) }
-    }
-
-    /// Returns the enabled hooks, each with its kind and name.
-    fn hooks(&self) -> impl Iterator<Item = (&'static str, String, AbstractValue)> {
-        let hooks_by_kind = |kind| {
-            let hooks = self.configuration.get("terraform").get(kind).fields();
-            hooks.into_iter().map(move |(name, hook)| (kind, name, hook))
-        };
-        let hooks = ["before_hook", "after_hook", "error_hook"].into_iter().flat_map(hooks_by_kind);
-        hooks.filter(|(.., hook)| hook.get("if").to_bool() != Some(false))
-    }
-
-    /// Whether rendering runs a hook.
-    pub(crate) fn runs_hooks(&self) -> bool {
-        self.hooks().any(|(.., hook)| RENDERING_COMMANDS.iter().any(|command| applies_to(&hook, command)))
-    }
-
-    fn hook_errors(&self) -> Vec<(Remedy, String)> {
-        let public = &self.source.settings().terragrunt.public_hooks;
-        let check = |(kind, name, hook): (&str, String, AbstractValue)| {
-            let mut missed =
-                ["apply", "destroy", "plan"].into_iter().filter(|command| (kind, *command) != ("before_hook", "plan"));
-            if let Some(command) = missed.find(|command| applies_to(&hook, command)) {
-                let message = format!(
-                    "the hook `{name}` would not run for `{command}`, because the runner does not start Terragrunt: remove \
-                     `{command}` from the hook's `commands`, and do the hook's work in the pipeline"
-                );
-                return Some((Remedy::Edit, message));
-            }
-
-            let runs = kind != "error_hook" && RENDERING_COMMANDS.iter().any(|command| applies_to(&hook, command));
-            if !runs || public.iter().any(|public| public.trim() == name) {
-                return None;
-            }
-            let message = format!(
-                "the hook `{name}` runs on the machine that proposes the Terragrunt unit, and the files that it writes are \
-                 uploaded. If they contain no secrets, add `{name}` to `terragrunt.public_hooks` in `plangate.yaml`"
-            );
-            Some((Remedy::Setting, message))
-        };
-
-        self.hooks().filter_map(check).collect()
     }
 
     /// Returns the block name, the path if it is known, and the content of each file that Terragrunt generates.

@@ -5,7 +5,7 @@ use std::num::NonZeroU16;
 
 use plangate_bundle::BundleError;
 
-use crate::obstacles::applies_to;
+use crate::hooks::applies_to;
 use crate::unit::TerragruntUnit;
 
 const OPTION: &str = "parallelism";

@@ -7,6 +7,7 @@ use std::path::PathBuf;
 
 use plangate_bundle::unit_support::{Rendered, UnitNotes};
 use plangate_bundle::{BundleError, Limits, Source};
+use plangate_hcl::eval::ValueOrigin;
 use tempfile::TempDir;
 
 use crate::binary::TerragruntCli;
@@ -42,6 +43,7 @@ impl TerragruntUnit {
 
         let (scratch, scratch_path) = self.create_scratch()?;
         let mut notes = UnitNotes { prevent_destroy: self.prevents_destroy() != Some(false), ..UnitNotes::default() };
+        notes.skipped_hooks.extend(self.skipped_hooks());
         let stubs =
             self.replace_dependencies(&scratch_path.join("dependencies"), fetch_outputs, allows_mocks, &mut notes)?;
         let mirror = CheckoutMirror::create(self, &scratch_path.join("mirror"), &stubs)?;
@@ -72,7 +74,12 @@ impl TerragruntUnit {
 
         read.extend(self.trace.read.iter().filter(|file| file.is_file()).cloned());
         let remarks = remarks.into_iter().map(|obstacle| obstacle.message).collect();
-        let rendered = Rendered { _scratch: scratch, notes, originals: staging.originals, read, remarks };
+        // With `get_aws_account_id()`, the role is in the workspace's account, and the bundle must not depend on who knows that.
+        let is_shown = |origin: &ValueOrigin| *origin != ValueOrigin::Account && is_public(origin, public);
+        let role_origins = self.configuration.get("iam_role").all_origins();
+        let role_account = self.role_account().filter(|_| role_origins.iter().all(is_shown));
+
+        let rendered = Rendered { _scratch: scratch, notes, role_account, originals: staging.originals, read, remarks };
         Ok(self.source.clone().with_rendering(staging.root, staging.directory, rendered))
     }
 

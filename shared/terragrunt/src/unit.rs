@@ -20,6 +20,7 @@ pub struct TerragruntUnit {
     /// The unit's arguments and blocks, merged with its includes.
     pub(crate) configuration: AbstractValue,
     pub(crate) trace: EvalTrace,
+    pub(crate) is_side_by_side: bool,
 }
 
 /// Omits the content, which may contain secrets.
@@ -60,7 +61,22 @@ impl TerragruntUnit {
         let root = root.unwrap_or(source.top()).to_owned();
 
         let (configuration, trace) = evaluate(&source, &root, limits)?;
-        Ok(Some(Self { source, root, configuration, trace }))
+        Ok(Some(Self { source, root, configuration, trace, is_side_by_side: false }))
+    }
+
+    /// The same unit for a workspace in side-by-side mode. Terragrunt still applies it, so it keeps the hooks that plangate cannot run.
+    #[must_use]
+    pub fn side_by_side(self, is_side_by_side: bool) -> Self {
+        Self { is_side_by_side, ..self }
+    }
+
+    /// Returns the AWS account of the unit's `iam_role`, if its files show it.
+    #[must_use]
+    pub fn role_account(&self) -> Option<String> {
+        let role = self.configuration.get("iam_role").to_partial_string();
+        let (beginning, _) = role.known_prefix().trim().split_once(":role/")?;
+        let (_, account) = beginning.rsplit_once(':')?;
+        (account.len() == 12 && account.bytes().all(|byte| byte.is_ascii_digit())).then(|| account.to_owned())
     }
 
     /// Returns the unit's directory, relative to the repository root.

@@ -2,6 +2,7 @@
 
 import json
 import os
+import pathlib
 import subprocess
 
 import pytest
@@ -12,7 +13,7 @@ from local import deploy
 from local.deploy import find_engine
 from local.github import GitHub
 from local.stack import ACCOUNT
-from mischief import exit_code, order_key, propose, receipt_key
+from mischief import configure_aws, exit_code, order_key, propose, receipt_key
 from patience import moment
 from people import Person
 from pull_requests import PIPELINE
@@ -273,6 +274,29 @@ def test_another_clone_gives_the_same_bundle_without_credentials_or_the_old_back
     assert checkout.bundle(clone / "live/app")[0] == digest
     assert '{"allow": []}' in content and "old-states" not in content
     assert "old-states" not in str(checkout.world.stack.client("s3").list_buckets())
+
+
+def test_only_side_by_side_runs_go_without_the_hooks_after_a_plan(checkout: Checkout) -> None:
+    hooks = ['after_hook "export" {\ncommands = ["plan", "apply"]\nexecute = ["false"]\n}',
+             'after_hook "note" {\ncommands = concat(["init"], ["plan"])\nexecute = ["sh", "-c", "echo \'text = \\"hook\\"\' >> hook.auto.tfvars"]\n}']
+    checkout.write({"live/app/terragrunt.hcl": unit("{}", terraform="\n".join([SOURCE, *hooks]))})
+    checkout.declare({"public_hooks": ["note"]})
+    assert "`export`" in checkout.refusal("--plan-only")
+
+    checkout.app.change(beside={"bucket": "old-states", "key": "app", "region": "eu-central-1"})
+    run = checkout.app.propose("--plan-only")
+    # The hook that also follows `init` has run, and only once.
+    assert bundle_of(run).count('text = "hook"') == 1 and '"skipped_hooks":["export","note"]' in bundle_of(run)
+
+
+def test_an_iam_role_in_another_account_is_a_finding(checkout: Checkout, mirror: pathlib.Path) -> None:
+    checkout.write({"live/app/extra.tf": 'resource "aws_cloudwatch_log_group" "app" { name = "/app" }'})
+    configure_aws(checkout.app, mirror, "eu-central-1")
+    with checkout.world.runner(provider_mirror=mirror):
+        for account, expected in [(ACCOUNT, []), ("444455556666", ["iam_role in 444455556666"])]:
+            checkout.write({"live/app/terragrunt.hcl": unit("{}", more=f'iam_role = "arn:aws:iam::{account}:role/old"')})
+            findings = checkout.planned()[1].record["guardrails"]["findings"]
+            assert [each["path"] for each in findings if each["reason"] == "provider-changed"] == expected
 
 
 def test_a_mock_gets_only_into_a_plan_only_run(checkout):

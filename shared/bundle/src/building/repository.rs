@@ -23,6 +23,7 @@ use crate::configuration::extra_files::ExtraFiles;
 use crate::configuration::lock::{LOCK_FILE_NAME, LockFile};
 use crate::configuration::manifest::{CAPTURED_MANIFEST, Captured, CapturedManifest, package};
 use crate::configuration::notes::{NOTES, Notes};
+use crate::configuration::unit::ROLE_ACCOUNT_FILE;
 use crate::configuration::values;
 use crate::content::names::{MODULES, PLANNED, TERRAGRUNT_FILES, UNIT_NOTES, check_path};
 use crate::content::placeholder::require_content_of;
@@ -164,6 +165,9 @@ fn collect(
     let Collector { mut tree, mut remarks, .. } = collector;
     if let Some(rendered) = source.rendered() {
         tree.add(UNIT_NOTES, &serde_json::to_vec(&rendered.notes).map_err(BundleError::damaged)?, limits)?;
+        if let Some(account) = &rendered.role_account {
+            tree.add(ROLE_ACCOUNT_FILE, account.as_bytes(), limits)?;
+        }
         remarks.extend(rendered.remarks.iter().cloned());
     }
     for file in proposed {

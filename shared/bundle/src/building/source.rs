@@ -70,6 +70,8 @@ pub struct Rendered {
     /// The files stand there until this is dropped.
     pub _scratch: TempDir,
     pub notes: UnitNotes,
+    /// The AWS account of the unit's `iam_role`.
+    pub role_account: Option<String>,
     /// The file in the checkout for each file that has one, by its path.
     pub originals: BTreeMap<String, PathBuf>,
     /// The files that Terragrunt has read.

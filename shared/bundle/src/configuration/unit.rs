@@ -17,6 +17,9 @@ use crate::{BundleError, Limits};
 /// The variable file with the inputs that rendering has given values. Engines read it before those of a proposal.
 pub const INPUTS_FILE: &str = "~inputs.auto.tfvars.json";
 
+/// The file with the account of the unit's `iam_role`. Older runners ignore it, but would refuse another field of the notes.
+pub(crate) const ROLE_ACCOUNT_FILE: &str = ".terraform/modules/~iam-role-account";
+
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct UnitNotes {
@@ -37,6 +40,9 @@ pub struct UnitNotes {
     /// The same for `apply`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub apply_parallelism: Option<NonZeroU16>,
+    /// The hooks that no run executes. Only side-by-side mode accepts them, where Terragrunt still applies the unit.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty", default)]
+    pub skipped_hooks: BTreeSet<String>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -7,12 +7,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use plangate_base::ids::WorkspaceId;
 use plangate_base::outputs::{Offered, Outputs};
 use plangate_base::types::{Kind, Phase, VariableSource};
+use plangate_plan::provider_target::is_account;
 use plangate_records::config::workspace::MOST_PARALLELISM;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::order::{Source, WorkOrder};
 use serde_json::Value;
 
-use crate::configuration::unit::{Piece, RenderedWith, UnitNotes, input_value, withheld};
+use crate::configuration::unit::{Piece, ROLE_ACCOUNT_FILE, RenderedWith, UnitNotes, input_value, withheld};
 use crate::verifying::ready::write_new;
 use crate::{BundleError, CheckedConfiguration, VerifiedBundle};
 
@@ -45,6 +46,15 @@ impl VerifiedBundle {
         Ok(of_unit.into_iter().chain(order.parallelism).min())
     }
 
+    /// The AWS account of the unit's `iam_role`, in which Terragrunt itself would act.
+    ///
+    /// # Errors
+    /// The bundle cannot be read.
+    pub fn role_account(&self) -> Result<Option<String>, BundleError> {
+        let account = self.tree.read(ROLE_ACCOUNT_FILE, &self.limits)?.and_then(|bytes| String::from_utf8(bytes).ok());
+        Ok(account.filter(|account| is_account(account)))
+    }
+
     /// Writes the inputs that have outputs into a variable file which the engine finds by itself.
     ///
     /// # Errors
@@ -55,6 +65,14 @@ impl VerifiedBundle {
             return Err(BundleError::unit(
                 "the Terragrunt unit has `prevent_destroy`: remove that setting before you destroy the unit",
             ));
+        }
+        // A bundle from side-by-side mode can be proposed again after it.
+        if let Some(hook) = notes.skipped_hooks.first().filter(|_| order.beside.is_none()) {
+            return Err(BundleError::unit(format!(
+                "the Terragrunt hook `{}` would not run, which only side-by-side mode accepts: do the hook's work in the \
+                 pipeline, remove it, and propose the directory again",
+                hook.escape_debug()
+            )));
         }
         let mut replaced = BTreeSet::from_iter(order.variables.keys().cloned());
         replaced.extend(order.secrets.iter().map(|secret| secret.variable.clone()));

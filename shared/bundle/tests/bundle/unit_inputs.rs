@@ -11,7 +11,7 @@ fn bound(notes: &Value, order: &Value) -> String {
     let mut all = json!({
         "inputs": {"vpc": [{"dependency": "network", "path": ["vpc", "id"], "is_nested": false, "is_in_template": false}]},
         "dependencies": {"network": {"workspace": "network", "mocks": {"vpc": {"id": "mock"}}, "merge": "nothing"}},
-        "rendered_with": [], "mocked": [], "secrets": {}, "prevent_destroy": false,
+        "rendered_with": [], "mocked": [], "secrets": {}, "prevent_destroy": false, "skipped_hooks": [],
     });
     notes.as_object().unwrap().iter().for_each(|(place, value)| *all.pointer_mut(place).unwrap() = value.clone());
     let mut tar = tar::Builder::new(Vec::new());
@@ -86,4 +86,14 @@ fn a_secret_of_the_workspace_replaces_an_input_and_no_default_does() {
     for notes in [left_out, json!({})] {
         assert_eq!(bound(&notes, &json!({"kind": "applicable", "secrets": secrets})), "replaced");
     }
+}
+
+#[test]
+fn a_bundle_whose_hooks_are_skipped_runs_only_side_by_side() {
+    let notes = json!({"/skipped_hooks": ["export"]});
+    let mut order = json!({"kind": "plan-only", "sources": sources(&published("vpc", &json!({"id": "real"})))});
+    assert_eq!(bound(&notes, &order), "terragrunt");
+
+    order["beside"] = json!({"bucket": "old", "key": "k", "region": "eu-central-1"});
+    assert_eq!(bound(&notes, &order), "real");
 }

@@ -23,6 +23,7 @@ fn stored_paths() -> Vec<(Reason, &'static str, Detail)> {
         (Reason::ProviderChanged, "was 1 in eu-west-1", FormerTarget("1 in eu-west-1".into())),
         (Reason::ProviderChanged, "removed, was 1", RemovedTarget("1".into())),
         (Reason::ProviderChanged, "default region eu-west-1", DefaultRegion("eu-west-1".into())),
+        (Reason::ProviderChanged, "iam_role in 444455556666", TerragruntAccount("444455556666".into())),
         (Reason::ProviderVersionUnlocked, "6.46.0, new", version(None)),
         (Reason::ProviderVersionUnlocked, "6.46.0, was 6.1.0", version(Some("6.1.0"))),
         (Reason::SameObject, "also in another workspace", InOtherWorkspace),

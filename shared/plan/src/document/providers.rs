@@ -3,11 +3,12 @@
 use std::collections::BTreeMap;
 
 use crate::json::{ReadResult, Reader};
-use crate::provider_target::{Setting, is_region, is_role};
+use crate::provider_target::{Setting, is_account, is_region, is_role};
 use crate::value::Value;
 
 /// The section in which the runner completes `configuration.provider_config`, where the engine writes only constants and leaves out
 /// `dynamic` blocks. It has the default `region`, and `blocks` with the keys and the form of the engine's `expressions`.
+/// A Terragrunt unit can add `iam_role_account`.
 pub const PROVIDERS_SECTION: &str = "plangate_providers";
 
 /// The blocks that name a role. The provider assumes them in this order.
@@ -31,6 +32,8 @@ pub fn is_aws_provider(address: &str) -> bool {
 pub struct AwsProviders {
     pub configured: BTreeMap<String, (Setting, Setting)>,
     pub default_region: Option<Setting>,
+    /// The account in which Terragrunt's `iam_role` would let the providers act.
+    pub iam_role_account: Option<String>,
     /// The key of the configuration that each block of a resource of `aws` uses, by the address of the block.
     pub of_blocks: BTreeMap<String, String>,
 }
@@ -46,6 +49,7 @@ impl AwsProviders {
     pub(super) fn read_section(&mut self, reader: &mut Reader<'_>) -> ReadResult<()> {
         let section = Value::read(reader)?;
         self.default_region = section.field("region").map(|region| of_value(region, is_region));
+        self.iam_role_account = section.get("iam_role_account").text().filter(|id| is_account(id)).map(str::to_owned);
         let blocks = section.field("blocks").map(Value::fields).unwrap_or_default();
         self.configured.extend(blocks.iter().map(|(key, expressions)| (key.to_string(), settings(expressions))));
         Ok(())
