@@ -30,7 +30,7 @@ def on_github(pull: PullRequest, folder: pathlib.Path) -> Job:
         message, by = repository.git.message(commit), pull.merged_by.login if pull.merged_by else ""
         event = {"before": repository.git.parents(commit)[0], "head_commit": {"id": commit, "message": message, "author": {"name": by}}}
     checkout = _check_out(repository.git, commit, f"{repository.url}.git", folder)
-    (folder / "event.json").write_text(json.dumps(event))
+    (folder / "event.json").write_text(json.dumps({**event, "repository": {"default_branch": MAIN}}))
     return Job(checkout, {
         "GITHUB_ACTIONS": "true", "GITHUB_EVENT_PATH": str(folder / "event.json"), "GITHUB_REF": reference, "GITHUB_SHA": commit,
         "GITHUB_REPOSITORY": repository.full_name, "GITHUB_SERVER_URL": f"https://{repository.host}", "GITHUB_WORKSPACE": str(checkout)})
@@ -40,7 +40,7 @@ def on_gitlab(merge_request: MergeRequest, folder: pathlib.Path) -> Job:
     """The job that GitLab CI starts for the newest commit of a merge request, or after its merge for the target branch."""
     project, commit = merge_request.project, merge_request.merge_commit or merge_request.head
     checkout = _check_out(project.git, commit, f"{project.url}.git", folder)
-    variables = {"GITLAB_CI": "true", "CI_PROJECT_URL": project.url, "CI_PROJECT_DIR": str(checkout), "CI_COMMIT_SHA": commit,
+    variables = {"GITLAB_CI": "true", "CI_PROJECT_URL": project.url, "CI_PROJECT_DIR": str(checkout), "CI_COMMIT_SHA": commit, "CI_DEFAULT_BRANCH": MAIN,
                  "CI_COMMIT_MESSAGE": project.git.message(commit), "CI_COMMIT_AUTHOR": f"{merge_request.author.username} <mail@example.com>"}
     if merge_request.merge_commit:
         return Job(checkout, {**variables, "CI_COMMIT_BRANCH": MAIN, "CI_COMMIT_BEFORE_SHA": project.git.parents(commit)[0]})

@@ -1,9 +1,13 @@
 //! `plangate repo`: the workspaces of a whole repository.
 
+mod built_inputs;
 mod change;
 pub(crate) mod check;
+mod merge;
+mod new_roots;
 mod order;
 mod other_branches;
+mod own_settings;
 pub(crate) mod plan;
 mod polling;
 pub(crate) mod public_env;

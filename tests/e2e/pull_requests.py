@@ -162,11 +162,14 @@ class Pipeline:
 
     def __init__(self, world, folder):
         self.world, self.folder, self.jobs = world, folder, 0
+        self.build = None  # the job's step before plangate, which gets the checkout
 
     def plans(self, pull, *options, expect=0, role=PIPELINE):
         """Plans the newest commit of a pull request, or its merge."""
         self.jobs += 1
         job = (on_github if isinstance(pull, PullRequest) else on_gitlab)(pull, self.folder / f"job-{self.jobs}")
+        if self.build:
+            self.build(job.checkout)
         command = [str(deploy.binary("plangate", "dev")), "--json", "repo", "plan", *options]
         done = subprocess.run(
             command, cwd=job.checkout, env={**self.world.stranger(role).environment, **job.variables}, stdin=subprocess.DEVNULL,

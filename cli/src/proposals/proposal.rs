@@ -1,6 +1,7 @@
 //! Creates a run: bundles a folder, uploads the bundle and proposes it.
 
 use http::Method;
+use plangate_base::digest::Digest;
 use plangate_base::ids::{Person, RunId, WorkspaceId};
 use plangate_base::purpose::Message;
 use plangate_base::types::{Kind, PlanOptions};
@@ -45,6 +46,19 @@ impl Proposal {
         console: &Console,
         background: &Background,
     ) -> Result<ProposeRequest, CliError> {
+        self.upload_with_digest(api, console, background).map(|(request, _)| request)
+    }
+
+    /// The same, with the digest by which configurations are compared.
+    ///
+    /// # Errors
+    /// As [`Self::upload`].
+    pub(crate) fn upload_with_digest(
+        self,
+        api: &Api<'_>,
+        console: &Console,
+        background: &Background,
+    ) -> Result<(ProposeRequest, Digest), CliError> {
         let Self { source, workspace, .. } = self;
         let rendered = terragrunt::rendered(source.clone(), Some((api, &workspace, self.kind)), console)?;
         let bundle = engine::build_bundle(rendered, Some(&workspace), console, |draft| {
@@ -67,7 +81,7 @@ impl Proposal {
         upload(api, console, &workspace.id, &bundle)?;
         let rollback =
             self.kind == Kind::Applicable && workspace.commit.is_some_and(|current| background.precedes(&current));
-        Ok(ProposeRequest {
+        let request = ProposeRequest {
             // All attempts have the same id, so that they create one run.
             request_id: random_ids::request_id()?,
             workspace: workspace.id,
@@ -84,7 +98,8 @@ impl Proposal {
             cancel_waiting: false,
             after: Vec::new(),
             purpose: background.purpose(&source.planned(), bundle.sources(), self.message),
-        })
+        };
+        Ok((request, bundle.configuration_digest()))
     }
 }
 

@@ -12,12 +12,24 @@ use crate::repository::git::Checkout;
 pub(crate) struct Background {
     checkout: Option<Checkout>,
     job: Option<Job>,
+    /// A directory with a copy of the checkout, and the one that it stands for.
+    copy: Option<(PathBuf, PathBuf)>,
 }
 
 impl Background {
     /// Asks them about `folder`.
     pub(crate) fn of(folder: &Path) -> Self {
-        Self { checkout: Checkout::of(folder), job: Job::of_process() }
+        Self { checkout: Checkout::of(folder), job: Job::of_process(), copy: None }
+    }
+
+    /// The same for bundles that are built in a `copy` of `folder`.
+    pub(crate) fn of_copy(folder: &Path, copy: &Path) -> Self {
+        Self { copy: Some((copy.to_owned(), folder.to_owned())), ..Self::of(folder) }
+    }
+
+    fn original(&self, file: &Path) -> PathBuf {
+        let original = self.copy.as_ref().and_then(|(copy, folder)| Some(folder.join(file.strip_prefix(copy).ok()?)));
+        original.unwrap_or_else(|| file.to_owned())
     }
 
     /// Whether the checkout is known to be older than `commit`.
@@ -27,8 +39,9 @@ impl Background {
 
     /// Why `folder` is proposed, as far as this machine knows. `files` are those of the bundle, and `message` is the proposer's.
     pub(crate) fn purpose(&self, folder: &Path, files: &[PathBuf], message: Option<Message>) -> Option<Purpose> {
-        let git = self.checkout.as_ref().map(|checkout| checkout.purpose(files));
-        let mut purpose = compose(folder, git, self.job.as_ref());
+        let files = Vec::from_iter(files.iter().map(|file| self.original(file)));
+        let git = self.checkout.as_ref().map(|checkout| checkout.purpose(&files));
+        let mut purpose = compose(&self.original(folder), git, self.job.as_ref());
         purpose.message = message.or(purpose.message);
         (!purpose.is_empty()).then_some(purpose)
     }

@@ -34,6 +34,12 @@ pub(super) struct Changeset {
     pub(super) former: Option<SettingsFile>,
     /// Whether the change is a part of the target branch already.
     pub(super) is_merged: bool,
+    /// The newest commit of the target branch.
+    pub(super) tip: String,
+    /// The commit without the change.
+    pub(super) base: String,
+    /// The default branch of the repository, if it is known.
+    pub(super) default_branch: Option<String>,
 }
 
 /// The commits around a change.
@@ -62,39 +68,94 @@ impl Changeset {
         let job = Job::of_process().filter(|job| job.is_about(&head));
         let range = range(&git, &head, job.as_ref(), args)?;
         let target = target_branch(&git, &head, job.as_ref(), args)?;
-        let options =
-            ["diff-tree", "-r", "-z", "--name-only", "--no-renames", "--relative", "--ignore-submodules=none"];
-        let changed = git.ask(&[&options[..], &[&range.base, head.as_str(), "--"]].concat());
-        let changed = changed.ok_or_else(|| CliError::Usage("git cannot list the changed files".to_owned()))?;
-        let names = changed.split(|byte| *byte == 0).filter(|name| !name.is_empty());
         let address = args.pull_request.clone().or_else(|| pull_request(&git, job.as_ref()));
         Ok(Self {
             pull_request: address.as_ref().and_then(PullRequestId::of),
             push: push(&git, job.as_ref(), &range)
                 .filter(|_| range.target == head.as_str() && args.pull_request.is_none()),
             target,
-            paths: names.map(|name| String::from_utf8_lossy(name).into_owned()).collect(),
+            paths: changed_paths(&git, &range.base)?,
             settings: settings_of(&git, &range.target)?,
             // The change can correct them.
             former: settings_of(&git, &range.base).ok().flatten(),
             is_merged: range.target == head.as_str(),
+            default_branch: job
+                .as_ref()
+                .and_then(|job| job.default_branch.clone())
+                .or_else(|| default_branch(&git).ok()),
             commit: job.and_then(|job| job.purpose.commit).unwrap_or(head),
+            tip: range.target,
+            base: range.base,
         })
+    }
+
+    /// Whether the target branch has commits that the checkout lacks.
+    pub(super) fn is_behind(&self) -> bool {
+        !self.is_merged && self.base != self.tip
+    }
+
+    /// The branch that has the change, or will have it.
+    pub(super) fn branch(&self) -> Option<&str> {
+        self.push.as_ref().map(|push| push.branch.as_str()).or(self.target.as_deref())
+    }
+
+    /// Makes this the change that the merge checked out at `top` brings to the target branch.
+    ///
+    /// # Errors
+    /// git does not respond.
+    pub(super) fn follow_merge(&mut self, top: &Path) -> Result<(), CliError> {
+        // These differ from the branch's own paths if the target has moved a file.
+        let paths = changed_paths(&Git::new(top), &self.tip)?;
+        // After a squash, a late job would otherwise report that the pull request has affected nothing.
+        if !paths.is_empty() {
+            self.paths = paths;
+        }
+        self.base.clone_from(&self.tip);
+        self.former.clone_from(&self.settings);
+        Ok(())
     }
 }
 
+/// The files in which the checked-out commit differs from `base`.
+fn changed_paths(git: &Git<'_>, base: &str) -> Result<Vec<String>, CliError> {
+    let options = ["diff-tree", "-r", "-z", "--name-only", "--no-renames", "--relative", "--ignore-submodules=none"];
+    let changed = git.ask(&[&options[..], &[base, "HEAD", "--"]].concat());
+    let changed = changed.ok_or_else(|| CliError::Usage("git cannot list the changed files".to_owned()))?;
+    Ok(String::from_utf8_lossy(&changed).split_terminator('\0').map(str::to_owned).collect())
+}
+
+/// The settings of a pull request's target branch.
+pub(super) struct TargetSettings {
+    pub(super) newest: Option<SettingsFile>,
+    /// Those that the checkout is based on.
+    pub(super) former: Option<SettingsFile>,
+}
+
 /// The settings of the target branch, if the checkout at `top` is that of a job for a pull request. The error is why they cannot be read.
-pub(super) fn target_settings(top: &Path) -> Option<Result<Option<SettingsFile>, CliError>> {
+pub(super) fn target_settings(top: &Path) -> Option<Result<TargetSettings, CliError>> {
     let git = Git::new(top);
     let head: CommitId = commit(&git, "HEAD")?.parse().ok()?;
     let job = Job::of_process().filter(|job| job.is_about(&head))?;
     let Comparison::Target(branch) = &job.comparison else { return None };
     let target = match merged_into(&git, &head, Some(&job)) {
-        Some(parent) => commit(&git, &parent).ok_or_else(|| missing(branch, Some(job.system), 2)),
+        Some(parent) => commit(&git, &parent)
+            .map(|parent| newest_after(&git, branch, &parent, &job))
+            .ok_or_else(|| missing(branch, Some(job.system), 2)),
         None => commit(&git, &format!("refs/remotes/origin/{branch}"))
             .ok_or_else(|| missing(branch, Some(job.system), FULL)),
     };
-    Some(target.and_then(|target| settings_of(&git, &target)))
+    Some(target.and_then(|target| {
+        let base = git.text(&["merge-base", &target, head.as_str()]).unwrap_or_else(|| target.clone());
+        Ok(TargetSettings { newest: settings_of(&git, &target)?, former: settings_of(&git, &base).ok().flatten() })
+    }))
+}
+
+/// The newest commit of `branch`, if it has moved on from the `parent` of the job's merge. A repeated job gets the old merge again.
+fn newest_after(git: &Git<'_>, branch: &str, parent: &str, job: &Job) -> String {
+    let contains = |tip: &str, commit: &str| git.ask(&["merge-base", "--is-ancestor", commit, tip]).is_some();
+    let has_change = |tip: &str| job.purpose.commit.as_ref().is_some_and(|own| contains(tip, own.as_str()));
+    let tip = commit(git, &format!("refs/remotes/origin/{branch}"));
+    tip.filter(|tip| !job.is_stacked && contains(tip, parent) && !has_change(tip)).unwrap_or_else(|| parent.to_owned())
 }
 
 /// The target branch for which the checkout is planned.
@@ -189,9 +250,9 @@ fn range(git: &Git<'_>, head: &CommitId, job: Option<&Job>, args: &RepoPlan) -> 
     let exists = |hash: &String| commit(git, hash).is_some();
     match comparison {
         Comparison::Target(branch) => {
-            if let Some(target) = merged_into(git, head, job) {
-                let base = target.clone();
-                return if exists(&target) { Ok(Range { target, base }) } else { Err(missing(&branch, system, 2)) };
+            if let Some((base, job)) = merged_into(git, head, job).zip(job) {
+                let target = newest_after(git, &branch, &base, job);
+                return if exists(&base) { Ok(Range { target, base }) } else { Err(missing(&branch, system, 2)) };
             }
             let remote = format!("refs/remotes/origin/{branch}");
             let target = commit(git, &remote).or_else(|| commit(git, &branch));

@@ -1,14 +1,41 @@
-//! The job of a branch has permissions only for the workspaces of that branch, while `plangate.yaml` can list those of others too.
+//! `plangate.yaml` can list the workspaces of several branches, and a change concerns only those of its own.
+
+use std::collections::BTreeSet;
 
 use plangate_base::ids::WorkspaceId;
 use plangate_records::config::grant::Action;
 use plangate_wire::{Document, Push, WhoamiAnswer};
 
+use super::change::Changeset;
 use super::workspaces::RepositoryWorkspace;
 use crate::api::Api;
 use crate::error::CliError;
 
-/// Leaves the workspaces of other branches out of a push, unless the caller may propose there.
+/// Does not plan a workspace that tracks another branch, if another workspace of its directory tracks that of the change. No workspace
+/// tracks the target of a stacked pull request, so that keeps all its previews.
+pub(super) fn prefer_own(change: &Changeset, workspaces: &mut [RepositoryWorkspace]) {
+    let Some(branch) = change.branch() else { return };
+    // `None` if it is not known.
+    let tracks = |workspace: &RepositoryWorkspace| {
+        let document = workspace
+            .document
+            .as_ref()
+            .filter(|document| document.spec.pointer("/pull_requests/repository").is_some())?;
+        match tracked_branch(document).or(change.default_branch.as_deref()) {
+            Some(tracked) => Some(tracked == branch),
+            // A wrong guess only leaves out a workspace that names another branch.
+            None => matches!(branch, "main" | "master").then_some(true),
+        }
+    };
+    let served =
+        BTreeSet::from_iter(workspaces.iter().filter(|one| tracks(one) == Some(true)).map(|one| one.folder.clone()));
+    for workspace in workspaces.iter_mut().filter(|one| served.contains(&one.folder) && tracks(one) == Some(false)) {
+        workspace.is_affected = false;
+    }
+}
+
+/// Leaves the workspaces of other branches out of a push, unless the caller may propose there. The job of a branch has permissions only
+/// for the workspaces of that branch.
 ///
 /// # Errors
 /// The API does not respond.

@@ -1,25 +1,30 @@
 //! `plangate repo plan` and `plangate repo propose`
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
+use plangate_base::digest::Digest;
 use plangate_base::types::{Kind, PlanOptions};
 use plangate_bundle::{Limits, SETTINGS_FILE_NAMES, STACK_FOLDER, Source, configuration_folders};
 use plangate_records::config::repository::{RepositorySettings, fits, plain};
 use plangate_records::pull_request::status::observing_notice;
 use plangate_records::run::Origin;
-use plangate_wire::{ProposeRequest, ReportedResult, RunView};
+use plangate_wire::{Caveat, CaveatCause, ProposeRequest, ReportedResult, RunView};
 
+use super::built_inputs;
 use super::change::Changeset;
+use super::merge::{MergeFailure, MergedCheckout};
+use super::new_roots;
 use super::order::Order;
 use super::other_branches;
+use super::own_settings::Ignored;
 use super::public_env;
 use super::report;
 use super::results::{self, PlannedWorkspace, Results};
 use super::uploads::{self, Progress};
 use super::workspaces::{self, RepositoryWorkspace};
 use crate::api::Api;
-use crate::api::configuration::proposed_workspace;
+use crate::api::configuration::{proposed_workspace, workspaces_with_status};
 use crate::api::parallel::in_parallel;
 use crate::args::repo::RepoPlan;
 use crate::error::CliError;
@@ -30,41 +35,107 @@ use crate::proposals::proposal::{self, Proposal};
 use crate::proposals::purpose::Background;
 use crate::proposals::terragrunt::generate_stacks;
 use crate::repository::settings::SettingsFile;
-use crate::repository::{assigned_values, included, top};
+use crate::repository::{assigned_values, included, shown, top};
 
 /// A checkout with its change.
 struct Checkout {
+    /// The top of the files that are planned: that of `merge`, if there is one.
     top: PathBuf,
+    merge: Option<MergedCheckout>,
+    background: Background,
+    /// The kind of its runs.
+    kind: Kind,
     change: Changeset,
     /// Its own settings.
     settings: Option<SettingsFile>,
-    /// The settings that count. What a pull request itself assigns has no effect before people have merged it.
-    assigning: RepositorySettings,
     workspaces: Vec<RepositoryWorkspace>,
+    caveats: Vec<Caveat>,
 }
 
 impl Checkout {
-    fn read(api: &Api<'_>, console: &Console, args: &RepoPlan) -> Result<Self, CliError> {
-        let top = top()?;
-        let change = Changeset::find(&top, args)?;
+    fn read(api: &Api<'_>, console: &Console, args: &RepoPlan, kind: Kind) -> Result<Self, CliError> {
+        let original = top()?;
+        let mut change = Changeset::find(&original, args)?;
+        // An apply is of the files that its proposer has checked out.
+        let merge = (kind == Kind::PlanOnly && change.is_behind()).then(|| merge_target(&original, &change, console));
+        let (merge, mut caveats) = match merge.transpose() {
+            Ok(merge) => (merge, Vec::new()),
+            Err(caveat) => (None, vec![caveat]),
+        };
+        let top = merge.as_ref().map_or(&original, |merge| &merge.top).clone();
+        if merge.is_some() {
+            change.follow_merge(&top)?;
+        }
+
         let mut settings = SettingsFile::read(&top)?;
         if change.settings.is_none() && settings.is_none() {
             let [name, _] = SETTINGS_FILE_NAMES;
             let next = "this file assigns directories to workspaces; see docs/guides/workspaces.md#assign-directories-to-workspaces";
             return Err(CliError::Usage(format!("the repository has no `{name}`: {next}")));
         }
+        // The workspaces that a pull request itself assigns have no effect before people have merged it.
         let assigning = change.settings.as_ref().map(|file| file.settings.clone()).unwrap_or_default();
+        let mut ignored = Ignored::default();
         if let Some(own) = settings.as_mut().filter(|_| !change.is_merged) {
+            ignored.withhold_public(&mut own.settings, &assigning);
             public_env::restrict(console, &mut own.settings, &assigning, |name| std::env::var_os(name).is_some());
         }
         generate_stacks(&stack_units(&top, &assigning)?, console)?;
-        let workspaces = workspaces::find(api, &top, &assigning, &change)?;
-        Ok(Self { top, change, settings, assigning, workspaces })
+        let workspaces = workspaces::find(api, &top, &assigning, &change, &mut ignored)?;
+
+        // The pull request that adds the settings has no previews at all, and says so.
+        if change.settings.is_some() {
+            let all = Vec::from_iter(settings.iter().map(|file| &file.settings).chain([&assigning]));
+            caveats.extend(Caveat::about(CaveatCause::WithheldSettings, &ignored.entries));
+            caveats.extend(Caveat::about(CaveatCause::Reassigned, ignored.folders.iter().map(|folder| shown(folder))));
+            caveats.extend(new_roots::find(&top, &change, &all)?);
+        }
+        let background = Background::of_copy(&original, &top);
+        Ok(Self { top, merge, background, kind, change, settings, workspaces, caveats })
     }
 
-    /// Prints and returns what people should know.
+    /// Leaves out the workspaces whose built inputs prove to be unchanged, and completes the caveats for those that remain.
+    fn settle_doubts(&mut self, api: &Api<'_>, console: &Console, args: &RepoPlan) {
+        let is_in_doubt = |one: &RepositoryWorkspace| one.is_affected && one.is_in_doubt;
+        // Without an answer nothing is proven, and a bundle that fails here fails again with its result.
+        let documents = match self.workspaces.iter().any(is_in_doubt) {
+            true => workspaces_with_status(api).unwrap_or_default(),
+            false => Vec::new(),
+        };
+        let compared = in_parallel(&self.workspaces, |workspace| {
+            let id = workspace.id.as_ref().ok().filter(|_| is_in_doubt(workspace))?;
+            documents.iter().find(|document| document.id == id.as_str() && built_inputs::is_settled(document))?;
+            let (request, digest) = self.bundle(api, console, workspace, args).ok()?;
+            let is_unchanged = built_inputs::is_unchanged(api, &request, digest, self.change.branch());
+            Some((request, is_unchanged.unwrap_or(false)))
+        });
+        for (workspace, compared) in self.workspaces.iter_mut().zip(compared) {
+            if let Some((request, is_unchanged)) = compared {
+                (workspace.uploaded, workspace.is_affected) = (Some(request), !is_unchanged);
+            }
+            if let Some(file) = workspace.built_inputs.first().filter(|_| is_in_doubt(workspace)) {
+                let (name, file) = (inert(workspace.name()), inert(file));
+                console.note(&format!("{name}: reads `{file}`, which git does not track and which may have changed"));
+            }
+        }
+
+        let affected = Vec::from_iter(self.workspaces.iter().filter(|one| one.is_affected));
+        if affected.is_empty() {
+            self.caveats.retain(|caveat| !matches!(caveat.cause, CaveatCause::Conflict | CaveatCause::NotMerged));
+        }
+        if self.merge.is_some() {
+            let built = BTreeSet::from_iter(affected.iter().flat_map(|one| &one.built_inputs));
+            self.caveats.extend(Caveat::about(CaveatCause::BuiltBeforeMerge, built));
+        }
+    }
+
+    /// Prints what people should know, and returns the notices among it.
     fn introduce(&self, console: &Console) -> Vec<String> {
-        let notices = notices(&self.top, &self.change, self.settings.as_ref(), &self.assigning, &self.workspaces);
+        // The text output begins with them.
+        for caveat in self.caveats.iter().filter(|_| console.json) {
+            console.note(&format!("warning: {}", caveat.explain()));
+        }
+        let notices = notices(&self.top, &self.change, self.settings.as_ref(), &self.workspaces);
         notices.iter().for_each(|notice| console.note(notice));
         let affected = self.workspaces.iter().filter(|workspace| workspace.is_affected).count();
         console.note(&format!("the change touches {affected} of {}", count(self.workspaces.len() as u64, "workspace")));
@@ -81,14 +152,26 @@ impl Checkout {
         api: &Api<'_>,
         console: &Console,
         workspace: &RepositoryWorkspace,
-        (kind, background): (Kind, &Background),
         args: &RepoPlan,
     ) -> Result<ProposeRequest, CliError> {
+        workspace.uploaded.clone().map_or_else(|| Ok(self.bundle(api, console, workspace, args)?.0), Ok)
+    }
+
+    /// The same, always anew, and with the digest of the configuration.
+    fn bundle(
+        &self,
+        api: &Api<'_>,
+        console: &Console,
+        workspace: &RepositoryWorkspace,
+        args: &RepoPlan,
+    ) -> Result<(ProposeRequest, Digest), CliError> {
+        let kind = self.kind;
         let id = workspace.id.as_ref().map_err(|reason| CliError::Usage(reason.clone()))?;
         if workspace.is_deleted {
             return Err(CliError::Usage(
-                "the workspace's directory was deleted, but its resources still exist. Destroy them and delete the workspace, or, if the \
-                 directory was renamed, assign the new directory to the workspace in `plangate.yaml`".to_owned(),
+                "the workspace's directory was deleted, but its resources still exist. If the directory was renamed, assign the new one to \
+                 the workspace in `plangate.yaml`. Otherwise delete the workspace, after `plangate repo leave` to keep its resources, or \
+                 after destroying them".to_owned(),
             ));
         }
         let include = self.settings.iter().flat_map(|file| included(&file.settings));
@@ -105,8 +188,21 @@ impl Checkout {
             on_behalf_of: args.on_behalf_of.clone(),
             derived_from: None,
         };
-        proposal.upload(api, &console.about(&inert(workspace.name())), background)
+        proposal.upload_with_digest(api, &console.about(&inert(workspace.name())), &self.background)
     }
+}
+
+/// Merges the target branch into a copy of the checkout at `top`. The error is what people have to know without that.
+fn merge_target(top: &Path, change: &Changeset, console: &Console) -> Result<MergedCheckout, Caveat> {
+    console.step("merging the target branch into a copy of the checkout");
+    let not_merged = Caveat { cause: CaveatCause::NotMerged, names: Vec::new() };
+    MergedCheckout::new(top, &change.tip).map_err(|failure| match failure {
+        MergeFailure::Conflict(files) => Caveat::about(CaveatCause::Conflict, files).unwrap_or(not_merged),
+        MergeFailure::Other(cause) => {
+            console.note(&format!("the target branch cannot be merged: {}", inert(&cause)));
+            not_merged
+        }
+    })
 }
 
 /// The folders of `settings` that can be units of a stack. A fresh checkout does not have them.
@@ -125,10 +221,12 @@ fn stack_units(top: &Path, settings: &RepositorySettings) -> Result<Vec<PathBuf>
 /// # Errors
 /// The change cannot be found, its order has a cycle, or the API does not respond. A workspace that cannot be planned is a part of the result.
 pub(crate) fn plan(api: &Api<'_>, console: &Console, args: &RepoPlan) -> Result<Exit, CliError> {
-    let mut checkout = Checkout::read(api, console, args)?;
+    let mut checkout = Checkout::read(api, console, args, Kind::PlanOnly)?;
+    other_branches::prefer_own(&checkout.change, &mut checkout.workspaces);
     if let Some(push) = &checkout.change.push {
         other_branches::leave_out(api, push, &mut checkout.workspaces)?;
     }
+    checkout.settle_doubts(api, console, args);
     // Without a report, the check of the pull request that adds the settings would never end.
     let upcoming = match (&checkout.change.settings, &checkout.settings) {
         (None, Some(first)) if !checkout.change.is_merged => workspaces::upcoming(api, &checkout.top, &first.settings)?,
@@ -138,7 +236,7 @@ pub(crate) fn plan(api: &Api<'_>, console: &Console, args: &RepoPlan) -> Result<
         let ((affected, mut unaffected), order) = (checkout.partition(), Order::of(&checkout.workspaces)?);
         unaffected.extend(&upcoming);
         order.of_change()?;
-        report::send(api, console, &checkout.change, &order, (&affected, &unaffected), results)
+        report::send(api, console, (&checkout.change, &checkout.caveats), &order, (&affected, &unaffected), results)
     };
     // The pull request shows at once what will be planned.
     let mut answer = report(&checkout, &[])?;
@@ -147,13 +245,11 @@ pub(crate) fn plan(api: &Api<'_>, console: &Console, args: &RepoPlan) -> Result<
             answer.iter().flat_map(|answer| &answer.applied).any(|id| workspace.id.as_ref() == Ok(id));
     }
     let notices = checkout.introduce(console);
-    let ((affected, unaffected), background) = (checkout.partition(), Background::of(&checkout.top));
+    let (affected, unaffected) = checkout.partition();
     let undecided = answer.as_ref().filter(|_| uploads::is_wanted(args)).map_or(&[][..], |answer| &answer.undecided);
-    let progress = in_parallel(&affected, |workspace| {
-        match checkout.upload(api, console, workspace, (Kind::PlanOnly, &background), args) {
-            Ok(request) if undecided.contains(&request.workspace) => Progress::Uploaded(Box::new(request)),
-            request => Progress::Planned(Box::new(send(api, console, workspace, request))),
-        }
+    let progress = in_parallel(&affected, |workspace| match checkout.upload(api, console, workspace, args) {
+        Ok(request) if undecided.contains(&request.workspace) => Progress::Uploaded(Box::new(request)),
+        request => Progress::Planned(Box::new(send(api, console, workspace, request))),
     });
     let mut results: Vec<ReportedResult> = progress.iter().map(Progress::result).collect();
     let applies = match progress.iter().any(|one| matches!(one, Progress::Uploaded(_))) {
@@ -192,8 +288,16 @@ pub(crate) fn plan(api: &Api<'_>, console: &Console, args: &RepoPlan) -> Result<
     let planned = affected.into_iter().zip(runs).map(|(one, run)| PlannedWorkspace::of_plan(one, earlier(one), run));
     let planned = results::awaited(api, console, planned.collect(), args)?;
     let is_published = answer.is_some_and(|answer| answer.published);
-    Results { change: &checkout.change, is_published, planned, unaffected, notices, is_awaited: !args.no_wait }
-        .print(console)
+    Results {
+        change: &checkout.change,
+        is_published,
+        planned,
+        unaffected,
+        notices,
+        caveats: &checkout.caveats,
+        is_awaited: !args.no_wait,
+    }
+    .print(console)
 }
 
 /// Proposes to apply the workspaces that a change touches. Each run comes after those of the workspaces before it.
@@ -201,11 +305,11 @@ pub(crate) fn plan(api: &Api<'_>, console: &Console, args: &RepoPlan) -> Result<
 /// # Errors
 /// As [`plan`].
 pub(crate) fn propose(api: &Api<'_>, console: &Console, args: &RepoPlan) -> Result<Exit, CliError> {
-    let checkout = Checkout::read(api, console, args)?;
+    let mut checkout = Checkout::read(api, console, args, Kind::Applicable)?;
+    checkout.settle_doubts(api, console, args);
     let order = Order::of(&checkout.workspaces)?.of_change()?;
-    let (notices, background) = (checkout.introduce(console), Background::of(&checkout.top));
-    let requests =
-        in_parallel(&order, |(one, _)| checkout.upload(api, console, one, (Kind::Applicable, &background), args));
+    let notices = checkout.introduce(console);
+    let requests = in_parallel(&order, |(one, _)| checkout.upload(api, console, one, args));
     let mut planned: Vec<PlannedWorkspace<'_>> = Vec::new();
     for ((workspace, places), request) in order.iter().zip(requests) {
         let earlier = places.iter().filter_map(|place| planned.get(*place));
@@ -216,8 +320,16 @@ pub(crate) fn propose(api: &Api<'_>, console: &Console, args: &RepoPlan) -> Resu
     }
     let (planned, (_, unaffected)) = (results::awaited(api, console, planned, args)?, checkout.partition());
     // The comment of a pull request is about its plans.
-    Results { change: &checkout.change, is_published: true, planned, unaffected, notices, is_awaited: !args.no_wait }
-        .print(console)
+    Results {
+        change: &checkout.change,
+        is_published: true,
+        planned,
+        unaffected,
+        notices,
+        caveats: &checkout.caveats,
+        is_awaited: !args.no_wait,
+    }
+    .print(console)
 }
 
 /// Creates the run of a workspace, or prints why there is none.
@@ -237,19 +349,12 @@ fn notices(
     top: &Path,
     change: &Changeset,
     checked_out: Option<&SettingsFile>,
-    assigning: &RepositorySettings,
     workspaces: &[RepositoryWorkspace],
 ) -> Vec<String> {
     let observed = workspaces.iter().filter(|one| one.is_affected && one.is_beside()).map(RepositoryWorkspace::name);
     let mut notices = Vec::from_iter(observing_notice(&Vec::from_iter(observed)));
-    if !change.is_merged && checked_out.is_some_and(|file| file.settings.folders != assigning.folders) {
-        let name = checked_out.map_or("plangate.yaml", |file| &file.name);
-        notices.push(match change.settings {
-            None => format!("The target branch has no `{name}` yet, so plans begin after this merge."),
-            Some(_) => format!(
-                "`folders` in `{name}` differs from the target branch. The new assignments take effect after the merge."
-            ),
-        });
+    if let Some(file) = checked_out.filter(|_| !change.is_merged && change.settings.is_none()) {
+        notices.push(format!("The target branch has no `{}` yet, so plans begin after this merge.", file.name));
     }
     for workspace in workspaces {
         if let Some(former) = &workspace.former_folder {
@@ -264,9 +369,9 @@ fn notices(
         let (folder, name) = (inert(&workspace.folder), inert(workspace.name()));
         let doubt = if workspace.id.is_ok() { "" } else { ", if it still exists" };
         format!(
-            "The directory `{folder}` does not exist, and its workspace `{name}` keeps its resources{doubt}. To destroy them, check out a \
-             commit with the directory and use `plangate propose --destroy`. If the directory was renamed, add `NEW-DIRECTORY: {name}` \
-             under `folders` in `plangate.yaml`."
+            "The directory `{folder}` does not exist, and its workspace `{name}` keeps its resources{doubt}. If the directory was \
+             renamed, add `NEW-DIRECTORY: {name}` under `folders` in `plangate.yaml`. Otherwise check out a commit with the directory: \
+             `plangate repo leave` gives a migrated state back, and `plangate propose --destroy` destroys the resources."
         )
     }));
     notices

@@ -6,7 +6,7 @@ use std::path::Path;
 use plangate_records::config::repository::RepositorySettings;
 use serde::Serialize;
 
-use super::change;
+use super::change::{self, TargetSettings};
 use crate::args::repo::RepoEnv;
 use crate::error::CliError;
 use crate::exit::Exit;
@@ -31,7 +31,13 @@ pub(crate) fn list(console: &Console, args: &RepoEnv) -> Result<Exit, CliError> 
     let top = top_of(folder)?;
     let mut settings = settings_in(SettingsFile::read(&top)?);
     match change::target_settings(&top) {
-        Some(Ok(target)) => restrict(console, &mut settings, &settings_in(target), |_| true),
+        Some(Ok(TargetSettings { newest, former })) => {
+            let (newest, former) = (settings_in(newest), settings_in(former));
+            restrict(console, &mut settings, &newest, |_| true);
+            // The merge with the target branch has the names that it has listed since.
+            let added = newest.public_env().filter(|name| former.public_env().all(|known| known != *name));
+            settings.public_env.extend(added.map(str::to_owned));
+        }
         Some(Err(error)) if settings.public_env().next().is_some() => {
             console.note(&format!("note: no variable in `public_env` is passed to the plan, because {error}"));
             settings = RepositorySettings::default();

@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use http::Method;
 use plangate_base::purpose::Label;
 use plangate_wire::{
-    MOST_LISTED, MOST_WORKSPACES, PullRequestAnswer, PullRequestReport, Reason, ReportedResult, ReportedWorkspace,
-    RunView,
+    Caveat, MOST_LISTED, MOST_WORKSPACES, PullRequestAnswer, PullRequestReport, Reason, ReportedResult,
+    ReportedWorkspace, RunView,
 };
 
 use super::change::Changeset;
@@ -28,7 +28,7 @@ const MESSAGE_LIMIT: usize = 2000;
 pub(super) fn send(
     api: &Api<'_>,
     console: &Console,
-    change: &Changeset,
+    (change, caveats): (&Changeset, &[Caveat]),
     order: &Order<'_>,
     (affected, unaffected): (&[&RepositoryWorkspace], &[&RepositoryWorkspace]),
     results: &[ReportedResult],
@@ -67,12 +67,16 @@ pub(super) fn send(
             .filter_map(|workspace| Label::shortened(&workspace.folder))
             .take(MOST_LISTED)
             .collect(),
+        base: change.tip.parse().ok().filter(|_| !change.is_merged && !change.is_behind()),
+        caveats: caveats.to_vec(),
     };
     let put = |report: &PullRequestReport| {
         api.send::<PullRequestAnswer>(&Method::PUT, &["v1", "pull-requests"], report, RetryPolicy::Idempotent)
     };
+    // Release 0.6 does not know how a preview can differ from the merge.
+    let unqualified = PullRequestReport { base: None, caveats: Vec::new(), ..report.clone() };
     // Release 0.3 knows no targets.
-    let untargeted = PullRequestReport { target: None, ..report.clone() };
+    let untargeted = PullRequestReport { target: None, ..unqualified.clone() };
     // Release 0.2 knows neither pushes nor unknown folders. It gets the pull request that the message of the commit names.
     let oldest = PullRequestReport {
         pull_request: change.pull_request.clone(),
@@ -81,7 +85,7 @@ pub(super) fn send(
         ..untargeted.clone()
     };
     let mut answer = put(&report);
-    for (refused, older) in [(&report, &untargeted), (&untargeted, &oldest)] {
+    for (refused, older) in [(&report, &unqualified), (&unqualified, &untargeted), (&untargeted, &oldest)] {
         let is_refused = answer.as_ref().is_err_and(|error| error.is(Reason::InvalidRequest));
         if is_refused && older != refused && older.repository().is_some() {
             answer = put(older);

@@ -11,7 +11,7 @@ use plangate_projection::ProjectionView;
 use plangate_records::run::lifecycle::Status;
 use plangate_terminal::sheet::Sheet;
 use plangate_terminal::style::Tone;
-use plangate_wire::RunView;
+use plangate_wire::{Caveat, RunView};
 use serde::Serialize;
 
 use super::change::Changeset;
@@ -203,6 +203,7 @@ pub(super) struct Results<'a> {
     pub(super) planned: Vec<PlannedWorkspace<'a>>,
     pub(super) unaffected: Vec<&'a RepositoryWorkspace>,
     pub(super) notices: Vec<String>,
+    pub(super) caveats: &'a [Caveat],
     /// Whether the command has waited for the results.
     pub(super) is_awaited: bool,
 }
@@ -216,6 +217,8 @@ struct Output<'a> {
     /// Whether plangate itself shows the result in the pull request. Otherwise the pipeline writes `comment`.
     published: bool,
     workspaces: Vec<WorkspaceOutput<'a>>,
+    /// Why the plans can differ from what the merge does.
+    caveats: &'a [Caveat],
     comment: Option<String>,
 }
 
@@ -294,13 +297,15 @@ impl Results<'_> {
             commit: self.change.commit.as_str(),
             published: self.is_published,
             workspaces: planned.chain(unaffected).collect(),
+            caveats: self.caveats,
             comment: self.comment(changes),
         }
     }
 
     fn text(&self, changes: &[Option<ProjectionView<'_>>], console: &Console) -> String {
         let paint = console.paint;
-        let mut text = String::new();
+        let mut text =
+            String::from_iter(self.caveats.iter().map(|caveat| format!("Warning: {}\n\n", caveat.explain())));
         let errors =
             self.planned.iter().filter_map(|planned| Some((planned.workspace.name(), planned.engine_error.as_ref()?)));
         text.extend(errors.map(|(name, error)| format!("{}\n{error}\n", paint.tone(Tone::Strong, &inert(name)))));
@@ -366,11 +371,13 @@ impl Results<'_> {
             console: None,
             some_lack_credentials: false,
             commit: &self.change.commit,
+            is_merged: self.change.is_merged,
             workspaces: &sections,
             unaffected: self.unaffected.len(),
             answers: &[],
             takes_commands: false,
             notice: Some(notice.as_str()).filter(|notice| !notice.is_empty()),
+            warnings: &Vec::from_iter(self.caveats.iter().map(Caveat::explain)),
         }))
     }
 }

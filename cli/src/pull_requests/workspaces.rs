@@ -12,9 +12,11 @@ use plangate_records::config::DocumentKind;
 use plangate_records::config::pull_requests::PullRequestRules;
 use plangate_records::config::repository::{Assignment, RepositorySettings, plain};
 use plangate_terragrunt::read_usage;
-use plangate_wire::Document;
+use plangate_wire::{Document, ProposeRequest};
+use relative_path::RelativePath;
 
 use super::change::Changeset;
+use super::own_settings::Ignored;
 use crate::api::Api;
 use crate::api::configuration;
 use crate::error::CliError;
@@ -36,6 +38,12 @@ pub(super) struct RepositoryWorkspace {
     pub(super) dependencies: BTreeSet<String>,
     /// Whether the change touches it.
     pub(super) is_affected: bool,
+    /// The files that it reads and git does not track.
+    pub(super) built_inputs: BTreeSet<String>,
+    /// Whether it counts as affected only because of those.
+    pub(super) is_in_doubt: bool,
+    /// The request for its run, if its bundle was uploaded to settle that doubt.
+    pub(super) uploaded: Option<ProposeRequest>,
     /// Whether the change deletes its configuration, and gives it no other folder.
     pub(super) is_deleted: bool,
     /// Whether the job of another branch reports its pushes.
@@ -69,13 +77,27 @@ impl RepositoryWorkspace {
         self.document.as_ref().is_some_and(|document| document.spec.get("beside").is_some_and(|state| !state.is_null()))
     }
 
+    /// The entry of `others` with the same directory and workspace.
+    pub(super) fn among<'a>(&self, others: &'a [Self]) -> Option<&'a Self> {
+        others.iter().find(|other| other.folder == self.folder && other.id == self.id)
+    }
+
     fn var_files(&self) -> Vec<String> {
         let files = self.document.as_ref().and_then(|document| document.spec.get("var_files").cloned());
         files.and_then(|files| serde_json::from_value(files).ok()).unwrap_or_default()
     }
 }
 
-/// Finds the workspaces of the checkout at `top`, in the order of their folders.
+/// Whether a file makes its directory a module or a unit.
+pub(super) fn is_configuration(path: &str) -> bool {
+    [".tf", ".tf.json", ".tofu", ".tofu.json", "terragrunt.hcl"].iter().any(|end| path.ends_with(end))
+}
+
+pub(super) fn folder_of(path: &str) -> &str {
+    path.rsplit_once('/').map_or("", |(folder, _)| folder)
+}
+
+/// Finds the workspaces of the checkout at `top`, in the order of their folders. `ignored` gets what they lack of its own settings.
 ///
 /// # Errors
 /// A folder fits two patterns, or the API does not respond.
@@ -84,15 +106,13 @@ pub(super) fn find(
     top: &Path,
     settings: &RepositorySettings,
     change: &Changeset,
+    ignored: &mut Ignored,
 ) -> Result<Vec<RepositoryWorkspace>, CliError> {
     let limits = Limits::default();
     let mut folders: BTreeSet<String> = configuration_folders(top, &limits)?.into_iter().collect();
     let present = folders.clone();
-    let is_configuration = |path: &&String| {
-        [".tf", ".tf.json", ".tofu", ".tofu.json", "terragrunt.hcl"].iter().any(|end| path.ends_with(end))
-    };
-    let removed = change.paths.iter().filter(is_configuration).filter(|path| !top.join(path).exists());
-    let removed = removed.map(|path| path.rsplit_once('/').map_or("", |(folder, _)| folder).to_owned());
+    let removed = change.paths.iter().filter(|path| is_configuration(path) && !top.join(path).exists());
+    let removed = removed.map(|path| folder_of(path).to_owned());
     let deleted: BTreeSet<String> = removed.filter(|folder| !present.contains(folder)).collect();
     folders.extend(deleted.iter().cloned());
     // The change can have deleted a folder. Its workspace still has a status.
@@ -118,7 +138,15 @@ pub(super) fn find(
         found.retain(|one| one.id.is_ok() || after_merge.iter().all(|other| other.folder != one.folder));
     }
     let mut found = follow_renames(found, &deleted, &after_merge);
-    mark_affected(&mut found, top, change)?;
+    if change.is_merged {
+        mark_affected(&mut found, top, change)?;
+    } else {
+        let former = change.former.as_ref().map(|file| file.settings.clone()).unwrap_or_default();
+        let [before, after] = [&former, &next].map(|settings| assigned_to(&documents, &present, settings));
+        ignored.adopt_values(top, &mut found, &before, &after);
+        mark_affected(&mut found, top, change)?;
+        ignored.note_removed(&found, &before, &after);
+    }
     for workspace in found.iter_mut().filter(|one| deleted.contains(&one.folder)) {
         (workspace.is_affected, workspace.is_deleted) = (workspace.id.is_ok(), true);
     }
@@ -153,12 +181,20 @@ fn existing(
     folders: &BTreeSet<String>,
     settings: &RepositorySettings,
 ) -> Vec<RepositoryWorkspace> {
+    assigned_to(documents, folders, settings).into_iter().filter(|workspace| workspace.id.is_ok()).collect()
+}
+
+/// The workspaces that `settings` assign to `folders`.
+fn assigned_to(
+    documents: &[Document],
+    folders: &BTreeSet<String>,
+    settings: &RepositorySettings,
+) -> Vec<RepositoryWorkspace> {
     let mut found = Vec::new();
     for folder in folders {
         let assignments = settings.rule(folder).ok().flatten().into_iter().flat_map(|rule| rule.assignments);
         found.extend(assignments.map(|assignment| named(documents, folder.clone(), assignment)));
     }
-    found.retain(|workspace| workspace.id.is_ok());
     found
 }
 
@@ -190,8 +226,8 @@ fn without_units(
 
 /// Moves the workspaces of `deleted` folders to those that the change assigns to them.
 ///
-/// Other assignments of a change count only after its merge. These give it nothing that it could not get by writing the same files and
-/// values into the old folder. The order stays that of the target branch.
+/// Other assignments of a change count only after its merge. These give it nothing that it could not get by writing the same files
+/// into the old folder. The order stays that of the target branch.
 fn follow_renames(
     mut found: Vec<RepositoryWorkspace>,
     deleted: &BTreeSet<String>,
@@ -205,8 +241,6 @@ fn follow_renames(
                 continue;
             }
             workspace.former_folder = Some(std::mem::replace(&mut workspace.folder, renamed.folder.clone()));
-            workspace.assignment.var_files.clone_from(&renamed.assignment.var_files);
-            workspace.assignment.variables.clone_from(&renamed.assignment.variables);
         }
         found.push(workspace);
     }
@@ -234,13 +268,26 @@ fn named(documents: &[Document], folder: String, assignment: Assignment) -> Repo
         assignment,
         dependencies: BTreeSet::new(),
         is_affected: false,
+        built_inputs: BTreeSet::new(),
+        is_in_doubt: false,
+        uploaded: None,
         is_deleted: false,
         is_of_other_branch: false,
         former_folder: None,
     }
 }
 
-/// Marks the workspaces that the change touches.
+/// Whether the change alters the `backend_config` of a folder. In side-by-side mode, the other tool then applies to another state.
+fn changes_backend(folder: &str, change: &Changeset, before: &RepositorySettings, after: &RepositorySettings) -> bool {
+    let [before, after] = [before, after].map(|settings| {
+        let assignments = settings.rule(folder).ok().flatten().into_iter().flat_map(|rule| rule.assignments);
+        Vec::from_iter(assignments.flat_map(|assignment| assignment.backend_config))
+    });
+    let mut files = after.iter().map(|entry| RelativePath::new(folder).join_normalized(entry).into_string());
+    before != after || files.any(|file| change.paths.contains(&file))
+}
+
+/// Marks the workspaces that the change touches, or may touch through files that no diff shows.
 fn mark_affected(workspaces: &mut [RepositoryWorkspace], top: &Path, change: &Changeset) -> Result<(), CliError> {
     let limits = Limits::default();
     let mut reader = UsageReader::new(top, &limits)?;
@@ -283,12 +330,19 @@ fn mark_affected(workspaces: &mut [RepositoryWorkspace], top: &Path, change: &Ch
         let is_touched = match read_usage(&mut reader, &source) {
             Ok(usage) => {
                 workspace.dependencies.clone_from(&usage.dependencies);
+                workspace.built_inputs = reader.untracked_inputs(&usage);
+                let is_unit = top.join(folder).join("terragrunt.hcl").is_file();
                 change.paths.iter().any(|path| usage.includes(path))
+                    || is_unit && change.is_merged && settings.terragrunt != former.terragrunt
             }
             // It cannot be planned, and its bundle names the cause.
             Err(_) => !change.paths.is_empty(),
         };
-        workspace.is_affected = is_included_anew || is_assigned_anew || is_touched || workspace.former_folder.is_some();
+        workspace.is_affected |=
+            is_included_anew || is_assigned_anew || is_touched || workspace.former_folder.is_some();
+        workspace.is_affected |= workspace.is_beside() && changes_backend(folder, change, &former, &settings);
+        workspace.is_in_doubt = !workspace.is_affected && !workspace.built_inputs.is_empty();
+        workspace.is_affected |= workspace.is_in_doubt;
     }
     Ok(())
 }

@@ -46,6 +46,8 @@ pub(crate) struct Job {
     pub(crate) is_retargeted: bool,
     /// Whether the pull request is a part of one of GitHub's stacks, and not its lowest one.
     pub(crate) is_stacked: bool,
+    /// The default branch of the repository.
+    pub(crate) default_branch: Option<String>,
 }
 
 impl Job {
@@ -81,6 +83,12 @@ struct Event {
     head_commit: Option<HeadCommit>,
     before: Option<CommitId>,
     changes: Option<Changes>,
+    repository: Option<EventRepository>,
+}
+
+#[derive(Debug, Deserialize)]
+struct EventRepository {
+    default_branch: Option<String>,
 }
 
 #[derive(Debug, Deserialize)]
@@ -166,7 +174,17 @@ fn github(text: &dyn Fn(&str) -> Option<String>) -> Option<Job> {
         }
     }
     let folder = text("GITHUB_WORKSPACE")?.into();
-    Some(Job { system: System::GitHub, checkout, folder, purpose, comparison, is_retargeted, is_stacked })
+    let default_branch = event.repository.and_then(|repository| repository.default_branch);
+    Some(Job {
+        system: System::GitHub,
+        checkout,
+        folder,
+        purpose,
+        comparison,
+        is_retargeted,
+        is_stacked,
+        default_branch,
+    })
 }
 
 /// Whether this is a commit. A new branch has none before, and both systems then name a hash of zeros.
@@ -197,7 +215,16 @@ fn gitlab(text: &dyn Fn(&str) -> Option<String>) -> Option<Job> {
     let before = text("CI_COMMIT_BEFORE_SHA").and_then(|commit| commit.parse().ok()).filter(is_commit);
     let comparison = text("CI_MERGE_REQUEST_TARGET_BRANCH_NAME").map_or(Comparison::Before(before), Comparison::Target);
     let folder = text("CI_PROJECT_DIR")?.into();
-    Some(Job { system: System::GitLab, checkout, folder, purpose, comparison, is_retargeted: false, is_stacked: false })
+    Some(Job {
+        system: System::GitLab,
+        checkout,
+        folder,
+        purpose,
+        comparison,
+        is_retargeted: false,
+        is_stacked: false,
+        default_branch: text("CI_DEFAULT_BRANCH"),
+    })
 }
 
 #[cfg(test)]

@@ -1,6 +1,8 @@
 //! `repo`: the workspaces of a repository with three environments and two modules, and those that a change touches.
 
+mod built_inputs;
 mod environment;
+mod previews;
 mod targets;
 
 use std::path::Path;
@@ -319,8 +321,7 @@ fn after_a_merge_the_new_assignment_counts_and_the_report_names_the_push() {
     let head = repository.commit("Make production larger");
     let gate = planning(Some(true));
     let said = plan(&gate, &repository, &[], &Job::of_pull_request(&head, &head).variables());
-    assert_eq!((said.code, proposed(&gate).len()), (0, 0), "{said:?}");
-    assert!(said.err.contains("take effect after the merge"), "{said:?}");
+    assert_eq!((said.code, proposed(&gate)), (0, vec!["production".to_owned()]), "{said:?}");
 
     let before = repository.git(&["rev-parse", "main"]);
     repository.git(&["checkout", "-q", "main"]);

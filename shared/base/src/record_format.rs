@@ -83,9 +83,11 @@ pub enum Feature {
     Guests,
     Inventory,
     SourceLines,
+    OldStates,
     BypassFindings,
     DiscountedReviews,
     RuleWarnings,
+    PreviewCaveats,
 }
 
 impl Feature {
@@ -151,6 +153,8 @@ impl Feature {
             Self::Inventory => (RecordFormat::V6, "publishing the ids of resources, and which objects they use"),
             Self::SourceLines => (RecordFormat::V6, "recording the file and line of a finding"),
             Self::RuleWarnings => (RecordFormat::V7, "recording the warnings of custom rules"),
+            Self::PreviewCaveats => (RecordFormat::V7, "recording how a preview can differ from the merge"),
+            Self::OldStates => (RecordFormat::V7, "recording which workspace an old state belongs to"),
             Self::BypassFindings => (RecordFormat::V7, "the finding `pull-request-bypassed`"),
             Self::DiscountedReviews => (RecordFormat::V7, "recording why the review of a merge does not count"),
             Self::Readers => (RecordFormat::V4, "recording which workspaces read changed outputs"),

@@ -98,6 +98,13 @@ fn summary<'a>(section: &Section<'a>) -> Option<RunSummary<'a>> {
     Some(summary)
 }
 
+fn has_failed(section: &Section<'_>) -> bool {
+    match section.content {
+        SectionContent::Run { view, .. } => view.run.status == Status::Failed,
+        content => matches!(content, SectionContent::Failed(_)),
+    }
+}
+
 fn head(comment: &PullRequestComment<'_>, group: &GroupSummary) -> String {
     let affected = comment.workspaces.len();
     let workspaces = if affected > 1 { format!(" across {affected} workspaces") } else { String::new() };
@@ -108,8 +115,17 @@ fn head(comment: &PullRequestComment<'_>, group: &GroupSummary) -> String {
     let unchecked = resources
         .filter(|all| all.unchecked > 0)
         .map(|all| format!("{} not checked", count(all.unchecked, "resource")));
-    let findings = unrated.or(findings).or(unchecked).map(|text| format!(": {text}{workspaces}"));
-    let mut text = format!("{MARKER}### plangate{}\n\n", findings.unwrap_or_default());
+    let findings = unrated.or(findings).or(unchecked).map(|text| format!("{text}{workspaces}"));
+    // The findings are only those of the plans that have succeeded.
+    let failed = comment.workspaces.iter().filter(|section| has_failed(section)).count();
+    let failed = (failed > 0).then(|| format!("{} failed", count(failed as u64, "workspace")));
+    let result = failed.into_iter().chain(findings).reduce(|failed, findings| format!("{failed}; {findings}"));
+    let mut text = MARKER.to_owned();
+    // Before the heading, because its findings may be about the wrong files.
+    if !comment.warnings.is_empty() {
+        text += &format!("**Warning:** {}\n\n", sentences(&truncate(&comment.warnings.join(" "), 3 * TEXT)));
+    }
+    text += &format!("### plangate{}\n\n", result.map(|text| format!(": {text}")).unwrap_or_default());
     let all = affected + comment.unaffected;
     if all > 0 {
         let count = if affected == 0 { "none".to_owned() } else { affected.to_string() };

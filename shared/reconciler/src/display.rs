@@ -15,6 +15,7 @@ use plangate_records::pull_request::requirements::Stage;
 use plangate_records::pull_request::status::{Outcome, Summary, observing, observing_notice, of_all, of_workspace};
 use plangate_records::run::Run;
 use plangate_records::run::wording::State;
+use plangate_wire::Caveat;
 use serde_json::{Value, json};
 
 use crate::commands::FORK;
@@ -94,6 +95,8 @@ pub(crate) struct PullRequestView<'a> {
     overall: Summary,
     /// What holds for the whole pull request.
     pub(crate) notice: Option<String>,
+    /// Why the plans can differ from what the merge does.
+    pub(crate) warnings: Vec<String>,
     pub(crate) answers: &'a [CommandAnswer],
     /// Whether people can command anything here now.
     pub(crate) takes_commands: bool,
@@ -230,6 +233,7 @@ impl<'a> PullRequestView<'a> {
             rows,
             overall,
             notice,
+            warnings: warnings(situation),
             answers,
             takes_commands,
             has_rows,
@@ -290,9 +294,16 @@ impl<'a> PullRequestView<'a> {
     pub(crate) fn begins_comment(&self) -> bool {
         let is_settled = self.rows.iter().all(|row| row.summary.state != State::Running);
         let has_plans = self.has_rows
-            && (self.rows.iter().any(Row::is_affected) || self.overall.state == State::Failed)
+            && (self.rows.iter().any(Row::is_affected)
+                || self.overall.state == State::Failed
+                || !self.warnings.is_empty())
             && (is_settled || self.has_waited);
         has_plans || (self.is_from_fork && self.stage == Stage::Open) || !self.answers.is_empty()
+    }
+
+    /// The warnings and the notice, for digests.
+    fn remarks(&self) -> Option<String> {
+        self.warnings.iter().chain(&self.notice).cloned().reduce(|first, second| first + " " + &second)
     }
 
     /// In a condensed pull request, a digest of what has to be shown at once: whatever allows or blocks a merge, answers, and the end
@@ -308,7 +319,7 @@ impl<'a> PullRequestView<'a> {
             pipeline,
             verdict(self.overall.state),
             Vec::from_iter(required),
-            self.notice,
+            self.remarks(),
             self.answers,
             self.begins_comment(),
             self.rows.iter().all(awaits_people),
@@ -328,10 +339,31 @@ impl<'a> PullRequestView<'a> {
             json!([row.name, row.folder, row.summary.text, row.missing, row.next, run.map(|run| &run.id), changed])
         };
         let rows: Vec<Value> = self.rows.iter().map(row).collect();
-        let seen =
-            json!([self.commit, pipeline, self.overall.text, self.notice, self.answers, rows, self.begins_comment()]);
+        let seen = json!([
+            self.commit,
+            pipeline,
+            self.overall.text,
+            self.remarks(),
+            self.answers,
+            rows,
+            self.begins_comment()
+        ]);
         Digest::of(seen.to_string().as_bytes())
     }
+}
+
+fn warnings(situation: &Situation) -> Vec<String> {
+    let outdated = Vec::from_iter(situation.survey.outdated_previews.iter().map(|id| situation.name(id)));
+    let outdated = (!outdated.is_empty()).then(|| {
+        format!(
+            "This branch is behind {}, which has changed {} since the CI job uploaded the files. The preview lacks those changes, and \
+             can seem to undo them, also after `/plangate plan`. Update the branch, or run the CI job again.",
+            listed(&[&situation.facts.target_branch]),
+            listed(&outdated)
+        )
+    });
+    let reported = situation.report.iter().filter(|_| situation.stage() != Stage::Closed);
+    outdated.into_iter().chain(reported.flat_map(|report| &report.caveats).map(Caveat::explain)).collect()
 }
 
 /// The status for all workspaces, which can be the only one.

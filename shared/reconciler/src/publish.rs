@@ -19,6 +19,7 @@ use plangate_forge::{CallError, Forge, PullRequestFacts, ShownStatus, State, Sta
 use plangate_projection::ProjectionView;
 use plangate_records::audit::measure::{Measurement, Metric};
 use plangate_records::pull_request::PullRequestId;
+use plangate_records::pull_request::requirements::Stage;
 use plangate_records::pull_request::status::Outcome;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status as RunStatus;
@@ -122,12 +123,14 @@ impl Publisher<'_> {
             .collect();
         with_whole_plans(&PullRequestComment {
             commit: display.commit,
+            is_merged: display.stage == Stage::Merged,
             workspaces: &sections,
             // Nothing plans a fork, so nobody knows what it affects.
             unaffected: if display.is_from_fork { 0 } else { display.rows.len() - affected.len() },
             answers: display.answers,
             takes_commands: display.takes_commands,
             notice: display.notice.as_deref(),
+            warnings: &display.warnings,
             console: self.console_url(display).as_deref(),
             some_lack_credentials: self.some_lack_credentials,
         })

@@ -65,6 +65,8 @@ pub(crate) struct Survey {
     pub(crate) undone_by: BTreeMap<WorkspaceId, Run>,
     /// Where a merge had no changes, and an earlier one was applied after its plan.
     pub(crate) overtaken: BTreeSet<WorkspaceId>,
+    /// Where the target branch has a change that the uploaded files of the open pull request lack.
+    pub(crate) outdated_previews: BTreeSet<WorkspaceId>,
     /// Where a plan has no changes or lacks outputs only so far, each with the names of the workspaces that change them.
     pub(crate) deferred: BTreeMap<WorkspaceId, String>,
     /// The runs for which those of the pull request wait.

@@ -7,6 +7,7 @@ mod first_pull_request;
 mod history;
 pub(crate) mod kept_history;
 mod mergers;
+mod outdated_previews;
 mod people;
 mod review_targets;
 mod reviewed_plans;
@@ -129,6 +130,7 @@ impl<'a> Surveyor<'a> {
         situation.defer();
         self.read_pauses(situation).await?;
         situation.survey.adds_settings = Box::pin(self.adds_settings(situation)).await?;
+        situation.survey.outdated_previews = Box::pin(self.outdated_previews(situation)).await?;
         let may_apply = ids.iter().any(|id| situation.is_unapplied(id) || situation.pending_apply(id).is_some());
         if situation.stage() != Stage::Closed && (may_apply || situation.is_from_fork()) {
             self.requirements(situation).await?;

@@ -5,6 +5,7 @@
 mod audit;
 mod bundles;
 mod causes;
+mod caveats;
 mod configuration;
 mod confirmation;
 mod credentials;
@@ -41,6 +42,7 @@ mod workspace_status;
 pub use audit::*;
 pub use bundles::*;
 pub use causes::*;
+pub use caveats::*;
 pub use configuration::*;
 pub use confirmation::*;
 pub use credentials::*;

@@ -10,6 +10,8 @@ use plangate_records::pull_request::PullRequestId;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use crate::caveats::{Caveat, MAX_CAVEATS};
+
 /// The most workspaces of a report.
 pub const MOST_WORKSPACES: usize = 1000;
 
@@ -45,6 +47,14 @@ pub struct PullRequestReport {
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[schemars(length(max = MOST_LISTED))]
     pub unknown_folders: Vec<Label>,
+    /// The newest commit of the target branch that the planned files of `pull_request` contain. The comment says if a
+    /// later one has changed a planned workspace.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub base: Option<CommitId>,
+    /// Why the plans can differ from what the merge does. The comment begins with them.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    #[schemars(length(max = MAX_CAVEATS))]
+    pub caveats: Vec<Caveat>,
 }
 
 impl PullRequestReport {

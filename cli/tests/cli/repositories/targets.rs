@@ -24,7 +24,7 @@ fn a_job_names_its_target_unless_the_gate_is_too_old_for_that() {
     });
     let said = plan(&gate, &repository, &["--json"], &job.variables());
     assert_eq!(serde_json::from_str::<Value>(&said.out).unwrap()["published"], true, "{said:?}");
-    assert_eq!(targets(&gate), [json!("main"), Value::Null, json!("main"), Value::Null]);
+    assert_eq!(json!(targets(&gate)), json!(["main", "main", null, "main", "main", null]));
 }
 
 #[test]

@@ -175,6 +175,7 @@ fn comment(runs: &[(&str, &Waiting)]) -> String {
         takes_commands: true,
         notice: None,
         warnings: &[],
+        is_merged: false,
     })
 }
 

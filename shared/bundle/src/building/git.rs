@@ -1,4 +1,4 @@
-//! git is only asked, and never about a remote repository. It does not wait for input, and it gets neither hooks nor a pager.
+//! git never reaches a remote repository, and changes only temporary ones. It does not wait for input, and it gets neither hooks nor a pager.
 
 use std::io::Read as _;
 use std::path::Path;
@@ -24,7 +24,12 @@ pub struct Git<'a> {
 impl<'a> Git<'a> {
     /// git in `folder`, which answers for a limited time.
     pub fn new(folder: &'a Path) -> Self {
-        Self { folder, until: Instant::now() + PATIENCE }
+        Self::with_patience(folder, PATIENCE)
+    }
+
+    /// The same for work that takes longer than a question.
+    pub fn with_patience(folder: &'a Path, patience: Duration) -> Self {
+        Self { folder, until: Instant::now() + patience }
     }
 
     /// The answer as text.

@@ -3,6 +3,8 @@
 //! The paths are those that the configuration names, whether something is there or not, so that a deleted file counts too. Where the
 //! bundle depends on the engine, both engines count.
 
+mod untracked;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -33,8 +35,14 @@ pub struct Usage {
     pub included_units: BTreeSet<String>,
     /// The folders of which a stack generates it.
     pub stack_sources: BTreeSet<String>,
-    /// Whether git ignores a folder of its configuration, such as a module that a Makefile fetches. No diff shows a change there.
-    has_ignored_folder: bool,
+    /// Whether a stack generates the folder from files in git.
+    is_generated: bool,
+    /// Whether it runs a program, or can read any file for another reason.
+    has_unpredictable_reads: bool,
+    /// The files without which the plan fails.
+    required: BTreeSet<String>,
+    /// The files that the run itself writes.
+    written: BTreeSet<String>,
     /// The files and folders that Terragrunt reads. They count even if no bundle has them.
     of_unit: BTreeSet<String>,
     folder: String,
@@ -55,7 +63,7 @@ impl Usage {
     #[must_use]
     pub fn includes(&self, path: &str) -> bool {
         // This file decides what every bundle contains.
-        if path == IGNORE_FILE_NAME || self.has_ignored_folder {
+        if path == IGNORE_FILE_NAME {
             return true;
         }
         let is_used = |used: &str| path == used || is_above(used, path) || is_above(path, used);
@@ -138,22 +146,16 @@ impl<'l> UsageReader<'l> {
     ) -> Result<Usage, BundleError> {
         let source = source.clone().beside(&self.repository);
         let mut usage = self.read_folder(&source)?;
-        let Some(unit) = read_unit(&source, self.limits)? else {
-            usage.has_ignored_folder = any_ignored(&source, usage.modules.iter().chain([&usage.folder]));
-            return Ok(usage);
-        };
+        let Some(unit) = read_unit(&source, self.limits)? else { return Ok(usage) };
         if let Some(folder) = unit.module {
             let inputs = vec![unit.known_inputs];
             let module = self.read_folder(&source.clone().with_folder(folder.clone()).with_values(inputs))?;
             usage.modules.extend(module.modules.into_iter().chain((folder != usage.folder).then(|| folder.clone())));
             usage.files.extend(module.files.into_iter().chain([folder]));
             usage.patterns.extend(module.patterns);
+            usage.written.extend(module.written);
         }
-        let mut folders = Vec::from_iter(usage.modules.iter().chain([&usage.folder]));
-        if unit.is_generated {
-            folders.retain(|folder| **folder != usage.folder && !is_above(&usage.folder, folder));
-        }
-        usage.has_ignored_folder = any_ignored(&source, folders.into_iter());
+        usage.is_generated = unit.is_generated;
         usage.stack_sources.extend(unit.stack_sources);
         usage.included_units.extend(unit.included_units);
         (usage.dependencies, usage.of_unit) = (unit.dependencies, unit.used_paths);
@@ -180,9 +182,12 @@ impl<'l> UsageReader<'l> {
             let files = Files { tree: &tree, dialect, is_excluded: &is_excluded, limits };
             let analysis = Analysis::of(files, &mut self.definitions, &BTreeMap::new(), &given, true);
             usage.modules.extend(analysis.local.into_keys().filter(|folder| *folder != tree.planned));
+            usage.has_unpredictable_reads |= analysis.has_unpredictable_reads;
             for (pattern, access) in analysis.paths.into_keys() {
+                let exact = pattern.is_exact().then(|| pattern.base.clone());
+                usage.required.extend(exact.clone().filter(|_| access == Access::Required));
                 match access {
-                    Access::Written => {}
+                    Access::Written => usage.written.extend(exact),
                     Access::Mentioned if pattern.base == tree.planned || is_above(&pattern.base, &tree.planned) => {}
                     Access::Mentioned | Access::Passed => usage.patterns.extend([pattern.below(), pattern]),
                     Access::Optional | Access::Required | Access::Computed => usage.patterns.extend([pattern]),
@@ -261,10 +266,6 @@ impl<'l> UsageReader<'l> {
     fn relative(&self, disk: &Path) -> Option<String> {
         Some(disk.strip_prefix(&self.top).ok()?.to_str()?.to_owned())
     }
-}
-
-fn any_ignored<'f>(source: &Source, mut folders: impl Iterator<Item = &'f String>) -> bool {
-    folders.any(|folder| source.checkout().ignored(folder).is_some())
 }
 
 /// The folders below `top` that have configuration files, relative to it. Links are not followed.

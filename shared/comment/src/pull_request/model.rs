@@ -16,6 +16,8 @@ pub(super) const TEXT: usize = 1_000;
 pub struct PullRequestComment<'a> {
     /// The commit that the comment is about.
     pub commit: &'a CommitId,
+    /// Whether it is on the target branch already.
+    pub is_merged: bool,
     /// The workspaces that the commit affects, in the order of their names. The comment moves those with findings up.
     pub workspaces: &'a [Section<'a>],
     /// The number of workspaces that it does not affect.
@@ -26,6 +28,8 @@ pub struct PullRequestComment<'a> {
     pub takes_commands: bool,
     /// What holds for the whole pull request, for example that forks are not planned. Names in it stand in backticks.
     pub notice: Option<&'a str>,
+    /// Why the plans can differ from what the merge does, in sentences. Names in them stand in backticks.
+    pub warnings: &'a [String],
     /// The URL of the pull request in the console.
     pub console: Option<&'a str>,
     /// Whether some people can use neither the CLI nor the console, because both need AWS credentials here.

@@ -147,7 +147,8 @@ fn remedy(comment: &PullRequestComment<'_>, view: &RunView) -> Option<String> {
                 (Kind::PlanOnly, true) => " Otherwise, comment `/plangate plan` once its cause is gone.",
                 (Kind::PlanOnly, false) => " Otherwise, run the CI job again once its cause is gone.",
             };
-            Some(format!("If the error in the table comes from the configuration, commit a fix.{again}"))
+            let fix = if comment.is_merged { "fix it in a new pull request" } else { "commit a fix" };
+            Some(format!("If the error in the table comes from the configuration, {fix}.{again}"))
         }
         Some(_) if run.has_changed_nothing() => Some("Nothing was changed.".to_owned()),
         _ => view.next_step.as_ref().map(|step| format!("{}.", capital(&sentences(step)))),

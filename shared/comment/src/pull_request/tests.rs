@@ -125,6 +125,8 @@ fn comment_for(workspaces: &[Section<'_>], some_lack_credentials: bool) -> Strin
         answers: &[],
         takes_commands: true,
         notice: None,
+        warnings: &[],
+        is_merged: false,
     };
     of_pull_request(&comment)
 }
@@ -227,6 +229,8 @@ proptest! {
                 answers: std::slice::from_ref(&answer),
                 takes_commands,
                 notice: Some(&notice),
+                warnings: std::slice::from_ref(&notice),
+                is_merged: takes_commands,
             }))?;
         }
     }

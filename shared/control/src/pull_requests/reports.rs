@@ -10,7 +10,9 @@ use plangate_base::types::Kind;
 use plangate_records::config::grant::Action;
 use plangate_records::config::plain;
 use plangate_records::pull_request::PullRequestId;
-use plangate_wire::{MOST_LISTED, MOST_WORKSPACES, PullRequestReport, Push, Reason, ReportedResult, ReportedWorkspace};
+use plangate_wire::{
+    MAX_CAVEATS, MOST_LISTED, MOST_WORKSPACES, PullRequestReport, Push, Reason, ReportedResult, ReportedWorkspace,
+};
 
 use crate::access::{Caller, person_may};
 use crate::context::StepContext;
@@ -57,6 +59,9 @@ pub async fn put_report(context: &StepContext<'_>, caller: &Caller, report: &Pul
     }
     if !context.format.allows(Feature::TeamRules) {
         report.unknown_folders.clear();
+    }
+    if !context.format.allows(Feature::PreviewCaveats) {
+        (report.base, report.caveats) = (None, Vec::new());
     }
     report.target = match &report.pull_request {
         Some(id) if context.format.allows(Feature::Targets) => target_of(store, id, &report).await?,
@@ -137,6 +142,11 @@ fn checked(report: &PullRequestReport) -> Result<PullRequestReport, Refusal> {
     }
     if report.push.as_ref().map_or(0, |push| push.earlier.len()).max(report.unknown_folders.len()) > MOST_LISTED {
         return Err(invalid(format!("`push.earlier` and `unknown_folders` must have at most {MOST_LISTED} entries")));
+    }
+    if report.caveats.len() > MAX_CAVEATS || report.caveats.iter().any(|caveat| caveat.names.len() > MOST_LISTED) {
+        return Err(invalid(format!(
+            "`caveats` must have at most {MAX_CAVEATS} entries, each with at most {MOST_LISTED} names"
+        )));
     }
     if report.target.as_ref().is_some_and(|target| !plain(target, BRANCH_LIMIT)) {
         return Err(invalid(format!("`target` must be one line of 1 to {BRANCH_LIMIT} characters")));

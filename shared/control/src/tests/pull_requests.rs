@@ -417,6 +417,8 @@ fn report(workspaces: Vec<(WorkspaceId, ReportedResult)>) -> PullRequestReport {
         push: None,
         target: None,
         unknown_folders: Vec::new(),
+        base: None,
+        caveats: Vec::new(),
         commit: COMMIT.parse().unwrap(),
         workspaces,
     }

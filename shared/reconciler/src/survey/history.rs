@@ -365,7 +365,11 @@ impl Surveyor<'_> {
         Ok(self.history.updates.insert(updates.unwrap_or_default().into()).clone())
     }
 
-    async fn load_reports(&mut self, situation: &Situation, commits: &[CommitNode]) -> Result<(), ReconcileError> {
+    pub(super) async fn load_reports(
+        &mut self,
+        situation: &Situation,
+        commits: &[CommitNode],
+    ) -> Result<(), ReconcileError> {
         let missing: Vec<CommitId> =
             commits.iter().map(|one| &one.id).filter(|id| !self.history.reports.contains_key(id)).cloned().collect();
         let extract = |report: PullRequestReport| {

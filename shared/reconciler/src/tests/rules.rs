@@ -44,6 +44,8 @@ fn situation(newest: Run, rules: &Value) -> Situation {
             push: None,
             target: None,
             unknown_folders: Vec::new(),
+            base: None,
+            caveats: Vec::new(),
             commit: commit('a'),
             workspaces: vec![reported],
         }),

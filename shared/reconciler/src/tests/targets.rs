@@ -30,6 +30,8 @@ fn report(commit: CommitId, target: Option<&str>, result: ReportedResult) -> Pul
             after: Vec::new(),
         }],
         unknown_folders: Vec::new(),
+        base: None,
+        caveats: Vec::new(),
     }
 }
 

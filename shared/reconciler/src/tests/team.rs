@@ -21,6 +21,7 @@ mod merge_effects;
 mod mergers;
 mod next_steps;
 mod one_plan;
+mod outdated_previews;
 mod partial_plans;
 mod pauses;
 mod repository;

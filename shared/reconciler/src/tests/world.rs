@@ -148,6 +148,8 @@ impl World {
             push: None,
             target: None,
             unknown_folders: Vec::new(),
+            base: None,
+            caveats: Vec::new(),
             commit: commit.clone(),
             workspaces,
         };

@@ -317,7 +317,7 @@ fn a_generated_value_has_the_origins_that_it_has_in_its_stacks() {
     // Without its block, the unit is only an ignored directory.
     write(checkout.path(), "live/terragrunt.stack.hcl", "");
     assert!(examine(&source, &limits).iter().any(|obstacle| obstacle.message.contains("`size`")));
-    assert!(
-        read_usage(&mut UsageReader::new(checkout.path(), &limits).unwrap(), &source).unwrap().includes("README.md")
-    );
+    let mut reader = UsageReader::new(checkout.path(), &limits).unwrap();
+    let usage = read_usage(&mut reader, &source).unwrap();
+    assert!(reader.untracked_inputs(&usage).contains(&source.in_folder("terragrunt.hcl")));
 }

@@ -83,6 +83,8 @@ impl Team {
             commit,
             workspaces,
             unknown_folders: Vec::new(),
+            base: None,
+            caveats: Vec::new(),
         };
         put_report(&self.world.context(), &self.world.pipeline().await, &report).await.unwrap();
         self.settle().await;

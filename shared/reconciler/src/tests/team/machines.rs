@@ -130,8 +130,16 @@ impl Team {
         }
         let pull_request = number.map(|number| PullRequestId { number, ..id() });
         let target = number.map(|number| self.host.get().pull(number).facts.target_branch.clone());
-        let mut report =
-            PullRequestReport { pull_request, push, commit, target, workspaces, unknown_folders: Vec::new() };
+        let mut report = PullRequestReport {
+            pull_request,
+            push,
+            commit,
+            target,
+            workspaces,
+            unknown_folders: Vec::new(),
+            base: None,
+            caveats: Vec::new(),
+        };
         if self.has_job_roles {
             self.planner = if number.is_some() { PULL_REQUEST_JOB } else { BRANCH_JOB };
         }

@@ -151,6 +151,8 @@ async fn a_pipeline_cannot_report_a_partial_plan() {
             after: Vec::new(),
         }],
         unknown_folders: Vec::new(),
+        base: None,
+        caveats: Vec::new(),
     };
     let refusal = put_report(&team.world.context(), &team.world.pipeline().await, &report).await.unwrap_err();
     has(&refusal.to_string(), "is a partial plan");

@@ -1,0 +1,65 @@
+//! Proves by digests that a change leaves a workspace alone, although it reads files that git does not track.
+
+use plangate_base::digest::Digest;
+use plangate_base::types::Kind;
+use plangate_records::config::DocumentKind;
+use plangate_records::run::Run;
+use plangate_wire::{Document, ProposeRequest, RunsAnswer};
+
+use crate::api::{Api, configuration};
+use crate::error::CliError;
+
+/// How many pages of runs are searched for the current one.
+const MAX_PAGES: usize = 10;
+
+/// Whether a workspace has nothing left that a plan of its current configuration would show or end. `document` has its status.
+pub(super) fn is_settled(document: &Document) -> bool {
+    document.status.as_ref().is_some_and(|status| {
+        status.failed_apply.is_none()
+            && status.partial_apply.is_none()
+            && status.unapplied.is_empty()
+            && status.stops.is_empty()
+            && status.paused.is_empty()
+    })
+}
+
+/// Whether the bundle of `request` is the workspace's current configuration, and `branch` has had no other since. A revert of a merge
+/// that is not applied yet has the current configuration too, and only its plan cancels that merge.
+///
+/// # Errors
+/// The API refuses or does not respond.
+pub(super) fn is_unchanged(
+    api: &Api<'_>,
+    request: &ProposeRequest,
+    digest: Digest,
+    branch: Option<&str>,
+) -> Result<bool, CliError> {
+    let workspace = request.workspace.as_str();
+    let known = configuration::document(api, DocumentKind::Workspace, workspace)?.document.known;
+    let Some(current) = known.and_then(|known| known.current) else { return Ok(false) };
+    let is_same = |run: &Run| run.bundle.digest == request.bundle || run.configuration_digest() == digest;
+    let is_other_preview = |run: &Run| {
+        let own = run.purpose.as_ref().and_then(|purpose| purpose.branch.as_ref());
+        run.kind == Kind::PlanOnly && own.zip(branch).is_some_and(|(own, branch)| own.as_str() != branch)
+    };
+
+    let mut cursor: Option<String> = None;
+    for _ in 0..MAX_PAGES {
+        let mut query = vec![("workspace", workspace), ("limit", "100")];
+        query.extend(cursor.as_deref().map(|cursor| ("cursor", cursor)));
+        let page: RunsAnswer = api.get(&["v1", "runs"], &query)?;
+        for run in page.runs.iter().map(|view| &view.run) {
+            if run.id == current.run {
+                return Ok(is_same(run));
+            }
+            if !is_same(run) && !is_other_preview(run) {
+                return Ok(false);
+            }
+        }
+        cursor = page.cursor;
+        if cursor.is_none() {
+            break;
+        }
+    }
+    Ok(false)
+}

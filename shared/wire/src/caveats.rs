@@ -1,0 +1,82 @@
+//! Why the previews of a pull request can differ from what its merge does.
+
+use plangate_base::purpose::Label;
+use plangate_records::pull_request::command::listed;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::pull_requests::MOST_LISTED;
+
+/// The most caveats of a report.
+pub const MAX_CAVEATS: usize = 10;
+
+/// A reason why the plans of a report do not show the whole change, or show more than it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Caveat {
+    /// The reason.
+    pub cause: CaveatCause,
+    /// The files, directories or settings that it concerns.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    #[schemars(length(max = MOST_LISTED))]
+    pub names: Vec<Label>,
+}
+
+/// The reason for a caveat.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum CaveatCause {
+    /// These files conflict with the target branch, so the branch was planned alone.
+    Conflict,
+    /// The job could not merge the target branch for another reason, so the branch was planned alone.
+    NotMerged,
+    /// These files are not in git, and were built before the job merged the target branch.
+    BuiltBeforeMerge,
+    /// These entries of `plangate.yaml` can expose the job's secrets, and count only after the merge.
+    WithheldSettings,
+    /// The change gives these directories other workspaces, which count only after the merge.
+    Reassigned,
+    /// These new root modules have no workspace.
+    NoWorkspace,
+}
+
+impl Caveat {
+    /// A caveat about `names`, unless there are none.
+    pub fn about(cause: CaveatCause, names: impl IntoIterator<Item = impl AsRef<str>>) -> Option<Self> {
+        let names = names.into_iter().filter_map(|name| Label::shortened(name.as_ref()));
+        let names = Vec::from_iter(names.take(MOST_LISTED));
+        (!names.is_empty()).then_some(Self { cause, names })
+    }
+
+    /// What it means and what to do, for the comment and the job's log. Names stand in backticks.
+    #[must_use]
+    pub fn explain(&self) -> String {
+        const BEHIND: &str = "The preview is of the branch alone, so it can seem to undo newer changes.";
+        let names = listed(&Vec::from_iter(self.names.iter().map(Label::as_str)));
+        match self.cause {
+            CaveatCause::Conflict => {
+                format!("This branch conflicts with the target branch in {names}. {BEHIND} Resolve the conflict.")
+            }
+            CaveatCause::NotMerged => format!(
+                "This branch is behind the target branch, and could not be merged with it for the plan. {BEHIND} Update the branch."
+            ),
+            CaveatCause::BuiltBeforeMerge => format!(
+                "This branch is behind the target branch, whose newer commits are missing from the build of {names}. The preview can \
+                 seem to undo them. Update the branch."
+            ),
+            CaveatCause::WithheldSettings => format!(
+                "The preview ignores the change to {names} in `plangate.yaml`, because such settings can expose the secrets of the \
+                 CI job. They take effect after the merge, so merge them in a pull request of their own."
+            ),
+            CaveatCause::Reassigned => format!(
+                "The preview ignores the change to the workspaces of {names} in `plangate.yaml`, because a pull request cannot choose \
+                 its workspace. Read the plan after the merge."
+            ),
+            CaveatCause::NoWorkspace => format!(
+                "Nothing plans or applies {names}, because a new root module needs a workspace. To add one, run \
+                 `plangate repo init DIRECTORY` and `plangate-install`. To leave a directory out, add `DIRECTORY: []` under `folders` \
+                 in `plangate.yaml`."
+            ),
+        }
+    }
+}
