@@ -124,12 +124,18 @@ def the_recipes_keep_every_object(world: Any, root: pathlib.Path, mirror: pathli
         wait_until(lambda: world.item(f"DRIFT#{shop.id}", "OBJECTS"), "the index")
         is_handed_over(repository.play(recipes.pop("Move a resource between workspaces")), [ORDERS])
         is_handed_over(repository.play(recipes.pop("Split a workspace")), BILLING)
+        assert repository.objects("billing") == {"/billing/invoices": "ready", "/billing/refunds": "ready"}
+
+        # Otherwise the `import` block would still name the instance.
+        (root / "billing/main.tf").write_text(FILES["shop/billing.tf"])
+        forgetting, = repository.play(recipes.pop("Forget one instance"))
+        assert changes(forgetting) == {f"module.billing.{GROUP}.refunds": ["forget"]}
 
     # tests/real/test_state_entries.py plays these with the real providers.
     assert set(recipes) == {"Move keys and passwords", "Generate the configuration of an import"}, "a recipe is not played"
     assert repository.objects("shop") == {}
     assert repository.objects("platform") == {"/shop/orders": "ready"}
-    assert repository.objects("billing") == {"/billing/invoices": "ready", "/billing/refunds": "ready"}
+    assert repository.objects("billing") == {"/billing/invoices": "ready"}
 
 
 def test_the_recipes_keep_every_object(world: Any, tmp_path: pathlib.Path, mirror: pathlib.Path) -> None:

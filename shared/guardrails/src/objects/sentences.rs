@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use plangate_base::display::inert;
 use plangate_findings::{Detail, FindingRecord, Reason, code};
 use plangate_plan::actions::Actions;
+use plangate_plan::address::block_of_address;
 use plangate_projection::{Excerpt, Names, ProjectionView};
 
 use crate::description::{Description, OBJECT, codes};
@@ -16,6 +17,9 @@ use crate::sides;
 use crate::subject::{SubjectKey, in_use_by_address, subject_key};
 
 const RENAME: &str = "Remove `create_before_destroy`, or change the name";
+/// `moved` blocks cannot shift indexes, because the engines refuse a move from an address that is still declared.
+const USE_KEYS: &str =
+    "To keep it, use `for_each` instead of `count`, and write a `moved` block from each remaining index to its key";
 const HOW_TO_MOVE: &str = "To move it between workspaces, see docs/guides/drift.md#change-the-state";
 
 /// Describes the findings about one projection.
@@ -59,10 +63,17 @@ impl<'v, 'a> Sentences<'v, 'a> {
         let unnamed = if is_elsewhere { "another workspace" } else { "another resource" };
         let other = other_address(finding).as_deref().map_or_else(|| unnamed.to_owned(), code);
 
+        let is_shifted = matches!(
+            finding.detail(),
+            Some(Detail::SameAs(other) | Detail::FreedBy(other)) if are_in_one_list(&other, &resource.address)
+        );
+
         let mut description = match &resource.actions {
             _ if deleted.is_some_and(|other| other.kind != resource.kind) => {
-                taken_over().with_remedy("Write a `removed` block with `destroy = false`, and an `import` block")
+                let removal = removal(deleted.map_or("", |other| &other.address));
+                taken_over().with_remedy(format!("Write {removal}, and an `import` block"))
             }
+            _ if is_shifted && (is_freed || deleted.is_some()) => taken_over().with_remedy(USE_KEYS),
             _ if is_freed || deleted.is_some() => {
                 taken_over().with_remedy("Write a `moved` block for each object that changes its address")
             }
@@ -70,8 +81,13 @@ impl<'v, 'a> Sentences<'v, 'a> {
                 sentence(format!("The new {OBJECT} overwrites the old one, and is then deleted in its place"))
                     .with_remedy(RENAME)
             }
-            Actions::Delete => sentence(format!("{OBJECT} is deleted, although {other} still manages it"))
-                .with_remedy("To keep it, write a `removed` block with `destroy = false`"),
+            Actions::Delete => {
+                sentence(format!("{OBJECT} is deleted, although {other} still manages it")).with_remedy(if is_shifted {
+                    USE_KEYS.to_owned()
+                } else {
+                    format!("To keep it, write {}", removal(&resource.address))
+                })
+            }
             actions if actions.creates() => {
                 let [_, after] = sides::of_projection(resource);
                 sentence(match collision(&resource.kind, &after) {
@@ -160,6 +176,24 @@ impl<'v, 'a> Sentences<'v, 'a> {
             None => (changes.take(2).count() > 1).then(|| "Other changes of the plan are still applied".to_owned()),
         }
     }
+}
+
+/// The blocks that forget the object at `address`. A `removed` block cannot name an instance.
+fn removal(address: &str) -> &'static str {
+    if address.contains('[') {
+        "a `moved` block to an unused address and a `removed` block for that (docs/guides/drift.md#forget-one-instance)"
+    } else {
+        "a `removed` block with `destroy = false`"
+    }
+}
+
+/// Whether two addresses differ only in the index of a `count`.
+fn are_in_one_list(one: &str, other: &str) -> bool {
+    let is_index = |part: &str| part.bytes().all(|byte| byte.is_ascii_digit());
+    let parts = one.split(['[', ']']).zip(other.split(['[', ']']));
+    let differences = Vec::from_iter(parts.filter(|(one, other)| one != other));
+    block_of_address(one) == block_of_address(other)
+        && matches!(differences.as_slice(), [(one, other)] if is_index(one) && is_index(other))
 }
 
 /// The engine destroys what depends on an object before the object itself.

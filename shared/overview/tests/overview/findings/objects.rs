@@ -79,6 +79,24 @@ fn a_deletion_beside_a_creation_gives_the_moved_block() {
 }
 
 #[test]
+fn no_advice_names_an_instance_in_a_removed_block() {
+    let named = |name: &str| json!({ "name": name });
+    for address in ["aws_iam_role.x[N]", "module.team[N].aws_iam_role.x"] {
+        let shifted = doing(&["delete", "create"], at("aws_iam_role.x", named("a"), named("b")));
+        let mut rows = [shifted, gone("aws_iam_role.x", named("b"))];
+        for (index, row) in rows.iter_mut().enumerate() {
+            row["address"] = address.replace('N', &index.to_string()).into();
+        }
+        let texts = foreseen(&plan(rows)).texts;
+        assert!(!texts.is_empty() && texts.iter().all(|text| text.contains("`for_each`")), "{texts:?}");
+    }
+
+    let twin = |address: &str| sentence([gone(address, named("a")), kept("aws_iam_role.x[\"b\"]", named("a"))]);
+    assert!(twin("aws_iam_role.x[\"a\"]").contains("#forget-one-instance"));
+    assert!(twin("aws_iam_role.old").ends_with("write a `removed` block with `destroy = false`"));
+}
+
+#[test]
 fn an_import_is_found_by_its_id_unless_the_old_address_forgets_the_object() {
     let vpc = json!({ "id": "vpc-0123456789abcdef0" });
     let mut imported = kept("aws_vpc.new", vpc.clone());
@@ -259,9 +277,9 @@ fn an_object_that_changes_its_position_or_type_can_end_up_missing() {
     let replaced =
         |address: &str, old: &str, new: &str| doing(&["delete", "create"], at(address, name(old), name(new)));
     for shifted in [gone("aws_iam_role.r[1]", name("b")), replaced("aws_iam_role.r[1]", "b", "c")] {
-        assert!(
-            sentence([replaced("aws_iam_role.r[0]", "a", "b"), shifted]).contains("a `moved` block for each object")
-        );
+        assert!(sentence([replaced("aws_iam_role.r[0]", "a", "b"), shifted]).contains("`for_each`"));
     }
+    let renamed = [replaced("aws_iam_role.r", "a", "b"), replaced("aws_iam_role.s", "b", "c")];
+    assert!(sentence(renamed).contains("a `moved` block for each object"));
     assert!(sentence([gone("aws_alb.old", name("a")), new("aws_lb.new", name("a"))]).contains("an `import` block"));
 }
