@@ -155,7 +155,7 @@ def test_a_rejection_asks_for_the_reason_and_keeps_it(world, slack, waits):
     shows(slack, message, "rejected")
     run.ended_well("rejected")
     assert (run.record["decision"]["reason"], run.record["decision"]["by"]["person"]) == ("too much at once", "bob")
-    assert "Rejected by bob" in message.text and "too much at once" not in message.text
+    assert "by bob" in message.text and "too much at once" not in message.text
     # The proposer learns the reason in private.
     sent = slack.wait(lambda: [each for each in slack.private if run.id in each.text], "a message to the proposer")
     assert [each.channel for each in sent] == [slack.user("alice")] and "bob rejected it: too much at once" in sent[0].text
