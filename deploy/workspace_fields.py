@@ -9,8 +9,8 @@ OWNED = {"engine": dict, "policy": str, "plan_expiry_seconds": int, "secrets": l
 # These stay as they are while the settings omit them.
 OPTIONAL = {"apply_ahead_minutes": int, "apply_minutes": int, "automatic_approval_budget": dict, "aws_roles": list, "beside": dict, "confirm_applies": bool,
             "default_region": str, "distinct_approver": bool, "drift_hours": int, "environment": list, "estate": dict, "known_proposer": bool,
-            "manages_gate": bool, "parallelism": int, "plan_minutes": int, "providers": dict, "review_policy": str, "shadow_review": bool, "state": dict,
-            "task_size": dict, "top_folder": str, "var_files": list, "variables": dict, "variants": str}
+            "manages_gate": bool, "old_state": str, "parallelism": int, "plan_minutes": int, "providers": dict, "review_policy": str, "shadow_review": bool,
+            "state": dict, "task_size": dict, "top_folder": str, "var_files": list, "variables": dict, "variants": str}
 # A state does not move, so only the first document gets this.
 INITIAL = {"engine_workspace": str}
 FIELDS = OWNED | OPTIONAL | INITIAL
@@ -24,6 +24,8 @@ PULL_REQUEST_EXPIRY_SECONDS = 24 * 3600
 APPLY_MINUTES = 6 * 60
 # The fields of `pull_requests` that are on in a new workspace, each with the first record format that has it.
 MERGE_RULES = {"propose_on_merge": 3, "reviewer_may_merge": 6, "reviewer_may_merge_bots": 7}
+# The first record format that has `old_state`.
+OLD_STATE_FORMAT = 7
 
 
 def with_defaults(defaults: dict[str, Any], own: dict[str, Any]) -> dict[str, Any]:
@@ -35,6 +37,11 @@ def with_defaults(defaults: dict[str, Any], own: dict[str, Any]) -> dict[str, An
 def with_id(told: dict[str, Any], identity: str) -> dict[str, Any]:
     """Fills in the id, which names of roles and secrets contain, and which a workspace gets only at its installation."""
     return dict(json.loads(json.dumps(told).replace(ID_PLACEHOLDER, identity)))
+
+
+def in_format(told: dict[str, Any], record_format: int) -> dict[str, Any]:
+    """Leaves out `old_state` until it can be stored. `plangate repo init` writes it unasked, so it must not keep a workspace from being created."""
+    return {field: value for field, value in told.items() if field != "old_state" or record_format >= OLD_STATE_FORMAT}
 
 
 def given(told: dict[str, Any]) -> dict[str, Any]:

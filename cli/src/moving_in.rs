@@ -32,6 +32,7 @@ mod s3_backend;
 mod selection;
 pub(crate) mod shared_outputs;
 pub(crate) mod single_state;
+mod start_empty;
 pub(crate) mod trial_report;
 mod verify;
 mod version_files;

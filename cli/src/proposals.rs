@@ -1,6 +1,7 @@
 //! `propose`, `reassemble`, `rollback`, `drift` and `bundle`: a folder or an earlier run becomes a run.
 
 pub(crate) mod again;
+mod beside;
 pub(crate) mod bundle;
 pub(crate) mod engine;
 mod environment;

@@ -93,6 +93,18 @@ pub(crate) fn assigned_values(source: &Source, assignment: &Assignment) -> Resul
     Ok(values)
 }
 
+/// The settings that an assignment gives to the backend of a folder.
+///
+/// # Errors
+/// The repository does not have a file with such settings.
+pub(crate) fn assigned_backend(source: &Source, assignment: &Assignment) -> Result<Vec<Value>, CliError> {
+    let values = assignment.backend_config.iter().map(|entry| match entry.split_once('=') {
+        Some((name, value)) => Ok(Value::Variable { name: name.trim().to_owned(), value: value.to_owned() }),
+        None => source.value_file(entry, &Limits::default()),
+    });
+    Ok(values.collect::<Result<_, _>>()?)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

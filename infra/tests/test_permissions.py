@@ -276,7 +276,7 @@ def test_what_a_function_does_not_look_through_stays_closed(gate, name):
     assert refused(dynamodb.query, **events) == (name not in ("api", "archive", "announce", "console"))
     # The console shows the timeline of a run, and no other chain.
     of_workspace = {**events, "ExpressionAttributeValues": {":x": {"S": "ws/x"}}}
-    assert refused(dynamodb.query, **of_workspace) == (name not in ("api", "archive", "announce"))
+    assert refused(dynamodb.query, **of_workspace) == (name not in ("api", "archive", "announce", "configure"))
     assert refused(dynamodb.get_item, TableName=gate.outputs["AuditTable"], Key={"pk": {"S": "run/x"}, "sk": {"S": "x"}})
     assert refused(gate.client(f"plangate-{name}", "s3").list_objects_v2, Bucket=gate.bucket) == (name not in MISSES)
     assert refused(gate.client(f"plangate-{name}", "logs").filter_log_events, logGroupName=gate.outputs["LogGroup"])

@@ -103,7 +103,7 @@ class Move:
     def completes(self, steps: str) -> list[str]:
         """Follows the steps that `repo adopt` has printed, and returns the workspaces in their order."""
         done = []
-        for layer in steps.split("\nLayer ")[1:]:
+        for layer in steps.split("\nStep ")[1:]:
             commands = [line for line in layer.splitlines() if line.startswith("  plangate propose")]
             for run in [self.types(command, by="alice").out.split()[-1] for command in commands]:
                 self.types(f"plangate watch {run} --interval 0.2", by="bob", expect=8)

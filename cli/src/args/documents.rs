@@ -129,6 +129,9 @@ pub(crate) enum StateCommand {
         /// Record that you have moved the state, so that `adopt --replace` can overwrite it later
         #[arg(long)]
         moved: bool,
+        /// Change nothing, and show whether plangate holds the only current copy of a migrated state
+        #[arg(long, conflicts_with = "moved")]
+        dry_run: bool,
     },
     /// Start a run that removes a stale state lock. The run requires approval, like an apply (docs/operate/recovery.md#remove-a-stale-state-lock)
     Unlock {

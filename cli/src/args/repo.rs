@@ -68,7 +68,7 @@ pub(crate) struct RepoCheck {
 /// `repo init`
 #[derive(Debug, Args)]
 pub(crate) struct RepoInit {
-    /// Create workspaces only for the root modules in and below these directories
+    /// Create workspaces only for the root modules in and below these directories, and correct the state locations of their existing ones
     #[arg(value_name = "DIRECTORY")]
     pub(crate) folders: Vec<PathBuf>,
     /// Settings file for `plangate-install`. The command adds to the file, or creates it
@@ -144,6 +144,9 @@ pub(crate) struct RepoAdopt {
     /// Include only the workspaces in and below these directories
     #[arg(value_name = "DIRECTORY")]
     pub(crate) folders: Vec<PathBuf>,
+    /// Copy nothing: let the workspaces start empty whose S3 backend has no state, because their root modules were never applied
+    #[arg(long, conflicts_with_all = ["verify", "replace", "by_hand"])]
+    pub(crate) empty: bool,
     /// Also start a run in each workspace to verify the copied state, in dependency order, and wait until the runs are approved
     #[arg(long)]
     pub(crate) verify: bool,

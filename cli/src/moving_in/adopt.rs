@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 use plangate_records::migration::MigrationStatus;
 use serde::Serialize;
 
-use super::advice;
 use super::engines::Writers;
 use super::handover::{self, Adoption, Mode, Obstacle};
 use super::layers::Layers;
@@ -15,6 +14,7 @@ use super::old_state::OldBackend;
 use super::outcome::{LeftBehind, Outcome, Status, summarize};
 use super::own_state::OwnState;
 use super::verify::Verifier;
+use super::{advice, start_empty};
 use crate::api::Api;
 use crate::api::parallel::in_parallel;
 use crate::args::repo::RepoAdopt;
@@ -31,6 +31,9 @@ use crate::output::console::Console;
 /// The repository assigns no workspace. One that fails is a part of the result.
 pub(crate) fn adopt(api: &Api<'_>, console: &Console, args: &RepoAdopt) -> Result<Exit, CliError> {
     let migration = Migration::read(api, console, &args.folders)?;
+    if args.empty {
+        return start_empty::start(api, console, &migration, !args.folders.is_empty());
+    }
     let chosen = migration.chosen();
     if let Some((name, _)) =
         args.by_hand.iter().find(|(name, _)| migration.repository.chosen().all(|one| one.workspace != *name))
@@ -84,6 +87,12 @@ struct Copier<'a> {
 impl Copier<'_> {
     fn copy(&self, workspace: &Workspace) -> Outcome {
         let top = &self.migration.repository.top;
+        let awaited =
+            workspace.remote.spec.old_state.as_deref().filter(|_| workspace.record.is(MigrationStatus::AwaitingState));
+        if let Err(cause) = workspace.check_location(awaited) {
+            return workspace.report(self.console, Err(cause));
+        }
+
         let writer = |state: &StateFile| self.writers.of(top, &workspace.local, &workspace.remote.spec.engine, state);
         let own = OwnState::new(self.api, self.console, &workspace.remote);
         let own = OwnState { user: self.replacer.as_ref(), writer: &writer, ..own };
@@ -105,6 +114,9 @@ impl Copier<'_> {
                 let message = "skipped, because the `default` workspace of this root module is empty. If you do not use it, remove it \
                     from `plangate.yaml` and `deploy.json`";
                 workspace.report(self.console, Ok((Status::Skipped, message.to_owned())))
+            }
+            Err(Obstacle::NoOldState | Obstacle::EmptyOldState) if workspace.starts_empty(top) => {
+                workspace.report(self.console, Ok((Status::Skipped, "skipped, because it starts empty".to_owned())))
             }
             Err(obstacle) => advice::report(self.console, workspace, obstacle),
         }

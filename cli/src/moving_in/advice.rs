@@ -8,6 +8,7 @@ use super::manual_steps;
 use super::migration::Workspace;
 use super::outcome::{Outcome, Status};
 use super::own_state::NOTHING_TO_ADOPT;
+use super::s3_backend::S3Backend;
 use crate::format::{inert, shell_word};
 use crate::output::console::Console;
 
@@ -30,6 +31,7 @@ fn message(workspace: &Workspace, obstacle: &Obstacle) -> String {
     let (from, directory) = (workspace.old_location(), &workspace.directory);
     let adopt = format!("plangate repo adopt {directory}");
     let start_empty = match workspace.record.is(MigrationStatus::AwaitingState) {
+        true if S3Backend::supported_object(&workspace.local).is_ok() => format!("run `{adopt} --empty`"),
         true => format!("run `plangate state adopt {} --empty`", shell_word(workspace.name())),
         false => "run `plangate propose`".to_owned(),
     };

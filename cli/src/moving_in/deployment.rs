@@ -1,10 +1,11 @@
-//! The workspaces in `deploy.json`, the settings from which `plangate-install` creates them. Values that are there stay.
+//! The workspaces in `deploy.json`, the settings from which `plangate-install` creates them. Values that are there stay, except a
+//! location that is corrected.
 
 use std::collections::BTreeMap;
 use std::path::Path;
 
 use plangate_base::purpose::RepositoryName;
-use plangate_records::config::workspace::{Engine, EngineName, NO_REGION};
+use plangate_records::config::workspace::{Engine, EngineName, NO_REGION, StateLocation};
 use serde::Deserialize;
 use serde_json::json;
 
@@ -56,13 +57,34 @@ struct KnownWorkspace {
     engine: Option<Engine>,
     engine_workspace: Option<String>,
     beside: Option<serde_json::Value>,
+    old_state: Option<String>,
+    estate: Option<serde_json::Value>,
     var_files: Option<Vec<String>>,
     parameters: BTreeMap<String, serde_json::Value>,
+}
+
+/// Where the settings have the old state of a workspace.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) enum RecordedLocation {
+    Beside(StateLocation),
+    OldState(String),
+}
+
+impl RecordedLocation {
+    pub(super) fn url(&self) -> String {
+        match self {
+            Self::Beside(state) => state.url(),
+            Self::OldState(location) => location.clone(),
+        }
+    }
 }
 
 /// What all workspaces of a repository get.
 #[derive(Debug)]
 pub(super) struct Common<'a> {
+    pub(super) top: &'a Path,
+    /// The corrected locations, by the names of their workspaces.
+    pub(super) corrections: &'a BTreeMap<String, RecordedLocation>,
     pub(super) repository: Option<&'a RepositoryName>,
     /// Parameters for the stacks of those in `selection`.
     pub(super) parameters: Vec<(&'static str, String)>,
@@ -100,6 +122,22 @@ impl<'p> Deployment<'p> {
     /// Whether the settings have the workspace, without `beside`.
     pub(super) fn can_apply(&self, name: &str) -> bool {
         self.known.workspaces.get(name).is_some_and(|workspace| workspace.beside.is_none())
+    }
+
+    /// The account of a workspace's `estate`.
+    pub(super) fn target_account(&self, name: &str) -> Option<&str> {
+        let own = self.known.workspaces.get(name).and_then(|workspace| workspace.estate.as_ref());
+        let role = own.or(self.known.workspace_defaults.estate.as_ref())?.get("apply_role")?.as_str()?;
+        role.split(':').nth(4)
+    }
+
+    /// The locations of the old states, by the names of their workspaces.
+    pub(super) fn locations(&self) -> BTreeMap<String, RecordedLocation> {
+        let recorded = |workspace: &KnownWorkspace| match &workspace.beside {
+            Some(beside) => StateLocation::deserialize(beside).ok().map(RecordedLocation::Beside),
+            None => workspace.old_state.clone().map(RecordedLocation::OldState),
+        };
+        self.known.workspaces.iter().filter_map(|(name, known)| Some((name.clone(), recorded(known)?))).collect()
     }
 
     /// The variable files that the settings give to a workspace.
@@ -165,6 +203,8 @@ impl<'p> Deployment<'p> {
         }
         if common.args.beside {
             file.add(&settings, "beside", json!(workspace.beside()?))?;
+        } else if let Some(location) = workspace.old_state(common.top) {
+            file.add(&settings, "old_state", json!(location))?;
         }
         if let Some(engine_workspace) = &workspace.engine_workspace {
             file.add(&settings, "engine_workspace", json!(engine_workspace))?;
@@ -204,7 +244,17 @@ fn add_missing(
     let name = workspace.name();
     if common.selection.covers(&workspace.folder) {
         let settings = ["workspaces", name];
+        match common.corrections.get(name) {
+            Some(RecordedLocation::Beside(state)) => file.set(&settings, "beside", json!(state))?,
+            Some(RecordedLocation::OldState(location)) => file.set(&settings, "old_state", json!(location))?,
+            None => {}
+        }
         if common.args.end_beside {
+            if let Some(beside) =
+                file.field(&settings, "beside").and_then(|state| StateLocation::deserialize(state).ok())
+            {
+                file.set(&settings, "old_state", json!(beside.url()))?;
+            }
             // The installer leaves a field alone that the settings omit.
             file.replace(&settings, "beside", json!(null))?;
         }

@@ -1,5 +1,7 @@
 //! `plangate repo init`
 
+mod accounts;
+mod locations;
 mod report;
 mod survey;
 mod unused;
@@ -56,6 +58,7 @@ pub(crate) fn init(console: &Console, args: &RepoInit) -> Result<Exit, CliError>
         selection: &selection,
         hints: &hints,
         is_beside: args.beside,
+        ends_beside: args.end_beside,
     };
     let own = Source::alone(&top).own_top_folder();
     let own = repository.as_ref().and_then(|name| name.as_str().rsplit('/').next()).unwrap_or(&own);
@@ -64,6 +67,7 @@ pub(crate) fn init(console: &Console, args: &RepoInit) -> Result<Exit, CliError>
     let workspaces = [survey.assigned.as_slice(), &survey.new].concat();
     let mut readers = Readers::of(&workspaces);
     readers.notes.extend(survey.notes.iter().cloned());
+    readers.notes.extend(accounts::notes(&workspaces, &deployment, &selection));
     // The settings have workspaces by name. One that is assigned by its id exists, and is written elsewhere.
     let (by_id, by_name): (Vec<&LocalWorkspace>, Vec<&LocalWorkspace>) =
         workspaces.iter().partition(|workspace| workspace.name().parse::<WorkspaceId>().is_ok());
@@ -103,8 +107,15 @@ pub(crate) fn init(console: &Console, args: &RepoInit) -> Result<Exit, CliError>
     unused.extend(unused::of_atlantis(&survey));
     unused.extend(unused::value_files(&inputs, &survey));
 
-    let common =
-        Common { repository: repository.as_ref(), parameters, selection: &selection, engines: &survey.engines, args };
+    let common = Common {
+        top: &top,
+        corrections: &survey.corrections,
+        repository: repository.as_ref(),
+        parameters,
+        selection: &selection,
+        engines: &survey.engines,
+        args,
+    };
     let settings = deployment.with(&by_name, &readers, &common)?;
     let files =
         [(top.join(&file.name), assignments_text(&top, &file, &survey.new)?), (args.settings.clone(), settings)];

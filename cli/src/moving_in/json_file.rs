@@ -27,6 +27,12 @@ impl JsonFile {
         Ok(())
     }
 
+    /// Gives a field of the object at `path` this value.
+    pub(super) fn set(&self, path: &[&str], name: &str, value: Value) -> Result<(), String> {
+        self.replace(path, name, value.clone())?;
+        self.add(path, name, value)
+    }
+
     /// Adds those `items` to a list that are not in it, by `key`.
     pub(super) fn extend(
         &self,

@@ -30,7 +30,10 @@ pub(crate) fn leave(api: &Api<'_>, console: &Console, args: &RepoLeave) -> Resul
     let mut outcomes = migration.failures.clone();
     let mut ready = Vec::new();
     for workspace in migration.chosen() {
-        if workspace.record.is(MigrationStatus::Beside) {
+        if workspace.record.is(MigrationStatus::Beside) && workspace.has_only_copy {
+            // Release 0.6 let the mode begin after a migration.
+            outcomes.push(advice::report(console, workspace, Obstacle::Beside));
+        } else if workspace.record.is(MigrationStatus::Beside) {
             let message = "this workspace is in side-by-side mode, so plangate has no state to give back";
             outcomes.push(workspace.report(console, Ok((Status::Present, message.to_owned()))));
         } else if let Err(cause) = S3Backend::supported_object(&workspace.local) {

@@ -19,7 +19,7 @@ use crate::repository::shown;
 impl LeftBehind {
     /// Lists the backends of the chosen workspaces, and prints what it finds.
     pub(super) fn find(console: &Console, migration: &Migration) -> Self {
-        let known = BTreeSet::from_iter(migration.workspaces.iter().filter_map(|one| one.local.location().ok()));
+        let known = known_locations(migration);
         let mut found = Self::default();
 
         // Many root modules share a bucket, which is listed once.
@@ -65,6 +65,16 @@ impl LeftBehind {
             )));
         }
     }
+}
+
+/// Returns the states in the S3 backend of `workspace` that no workspace has.
+pub(super) fn in_backend_of(migration: &Migration, workspace: &Workspace) -> Result<Vec<UnmigratedState>, String> {
+    let key = setting(&workspace.local, "key").unwrap_or_default().to_owned();
+    unknown_states(&prefix(&workspace.local), &BTreeMap::from([(key, workspace)]), &known_locations(migration))
+}
+
+fn known_locations(migration: &Migration) -> BTreeSet<String> {
+    migration.workspaces.iter().filter_map(|one| one.local.location().ok()).collect()
 }
 
 fn setting<'w>(workspace: &'w LocalWorkspace, name: &str) -> Option<&'w str> {

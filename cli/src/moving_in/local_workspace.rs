@@ -3,14 +3,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use plangate_bundle::{DEFAULT_WORKSPACE, Limits, RootModule, Source, Unlocated, Value};
+use plangate_bundle::{DEFAULT_WORKSPACE, Limits, RootModule, Source, Unlocated};
 use plangate_records::config::repository::Assignment;
 use plangate_records::config::workspace::{StateLocation, WorkspaceSpec};
+use plangate_records::migration::UNKNOWN_LOCATION;
 use plangate_terragrunt::TerragruntUnit;
 
 use super::location::location;
 use crate::error::CliError;
-use crate::repository::assigned_values;
+use crate::repository::{assigned_backend, assigned_values};
 
 /// The advice for units that Terragrunt has given the same state.
 pub(super) const ONCE_PER_ACCOUNT: &str = "Terragrunt computes that location, probably from your AWS account: run the command once for \
@@ -55,8 +56,14 @@ pub(super) struct LocalWorkspace {
     pub(super) unit_sources: Option<BTreeSet<String>>,
     /// The outputs that a unit uses by name, each with the folder that has it.
     pub(super) unit_outputs: BTreeSet<(String, String)>,
+    /// The AWS account of a unit's `iam_role`.
+    pub(super) role_account: Option<String>,
     /// Whether only Terragrunt could tell where its state is.
     pub(super) has_computed_location: bool,
+    /// The environment variables whose defaults decide where a unit's state is.
+    pub(super) location_defaults: BTreeSet<String>,
+    /// Whether the old tool can have a backend that the files do not show.
+    may_hide_backend: bool,
 }
 
 impl LocalWorkspace {
@@ -65,11 +72,7 @@ impl LocalWorkspace {
         let limits = Limits::default();
         let Setup { engine_workspace, var_files, variables, terragrunt } = setup;
         let source = Source::of_repository(top, folder, &limits)?;
-        let backend_config = assignment.backend_config.iter().map(|entry| match entry.split_once('=') {
-            Some((name, value)) => Ok(Value::Variable { name: name.trim().to_owned(), value: value.to_owned() }),
-            None => source.value_file(entry, &limits),
-        });
-        let backend_config = backend_config.collect::<Result<Vec<_>, _>>()?;
+        let backend_config = assigned_backend(&source, &assignment)?;
         let values = assigned_values(&source, &assignment)?;
         let source = source.with_values(values).with_variable_files(var_files).with_workspace_values(variables);
         let source = source.with_env(assignment.env.clone());
@@ -82,13 +85,28 @@ impl LocalWorkspace {
         let root = read(terragrunt.as_deref())?;
         let has_computed_location =
             unit.is_some() && terragrunt.is_some() && read(None)?.backend.state(workspace).is_err();
+        let has = |path: &str| top.join(folder).join(path).exists();
+        let may_hide_backend = unit.as_ref().is_some_and(|unit| unit.may_hide_backend() || has(".terragrunt-cache"))
+            || !backend_config.is_empty()
+            || has(".terraform/terraform.tfstate");
+        let defaults = unit.iter().flat_map(TerragruntUnit::location_defaults);
+        let is_assigned = |setting: &str| {
+            assignment
+                .backend_config
+                .iter()
+                .any(|entry| entry.split_once('=').is_some_and(|(name, _)| name.trim() == setting))
+        };
+        let location_defaults = defaults.filter(|(_, setting)| !is_assigned(setting)).map(|(name, _)| name).collect();
         Ok(Self {
+            location_defaults,
+            may_hide_backend,
             folder: folder.to_owned(),
             assignment,
             engine_workspace,
             root,
             has_computed_location,
             unit_outputs: unit.as_ref().map(TerragruntUnit::used_outputs).unwrap_or_default(),
+            role_account: unit.as_ref().and_then(TerragruntUnit::role_account),
             unit_sources: unit.as_ref().map(TerragruntUnit::output_sources),
         })
     }
@@ -123,6 +141,22 @@ impl LocalWorkspace {
         let region = self.root.backend.config.get("region").and_then(serde_json::Value::as_str);
         let region = region.ok_or("the backend does not specify a region: add `--backend-config region=REGION`")?;
         Ok(StateLocation { bucket, key, region: region.to_owned() })
+    }
+
+    /// Returns the workspace's setting `old_state`. Only a root module with neither a backend nor a state has none.
+    pub(super) fn old_state(&self, top: &Path) -> Option<String> {
+        let backend = &self.root.backend;
+        let Ok(location) = self.location() else { return Some(UNKNOWN_LOCATION.to_owned()) };
+        if backend.kind != "local" {
+            return Some(location);
+        }
+
+        // A file that the configuration names can be on another machine.
+        let is_named = ["path", "workspace_dir"].iter().any(|name| backend.config.contains_key(*name));
+        if is_named || ["", ".backup"].iter().any(|end| top.join(format!("{location}{end}")).exists()) {
+            return Some(format!("local:{location}"));
+        }
+        self.may_hide_backend.then(|| UNKNOWN_LOCATION.to_owned())
     }
 
     /// Where its state is.

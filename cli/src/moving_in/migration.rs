@@ -1,12 +1,12 @@
 //! The workspaces of a repository that a migration command works on.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use plangate_base::ordering::Graph;
 use plangate_bundle::{Limits, configuration_folders};
 use plangate_records::config::repository::{Assignment, RepositorySettings};
-use plangate_records::migration::MigrationRecord;
+use plangate_records::migration::{MigrationRecord, is_unique_location};
 
 use super::local_workspace::{LocalWorkspace, ONCE_PER_ACCOUNT, Setup, by_location, listed};
 use super::outcome::{Outcome, Status};
@@ -29,6 +29,8 @@ pub(super) struct Workspace {
     pub(super) remote: RemoteWorkspace,
     /// As of the start of the command.
     pub(super) record: MigrationRecord,
+    /// Whether plangate may then have held the only current copy of its state.
+    pub(super) has_only_copy: bool,
     /// Its directory, as a word for the caller's shell.
     pub(super) directory: String,
     is_chosen: bool,
@@ -43,6 +45,23 @@ impl Workspace {
     pub(super) fn is_live(&self) -> bool {
         let has_applied = self.remote.known.as_ref().is_some_and(|known| known.current.is_some());
         self.record.is_verified() || self.record.status.is_none() && has_applied
+    }
+
+    /// Whether it needs no old state: it was started empty, or its root module has neither a backend nor a state.
+    pub(super) fn starts_empty(&self, top: &Path) -> bool {
+        self.record.status.is_none() && (self.remote.spec.old_state.is_some() || self.local.old_state(top).is_none())
+    }
+
+    /// Requires that the configuration names the `recorded` state, as far as both are known.
+    pub(super) fn check_location(&self, recorded: Option<&str>) -> Result<(), String> {
+        match recorded.filter(|recorded| is_unique_location(recorded)).zip(self.local.location().ok()) {
+            Some((recorded, configured)) if recorded != configured => Err(format!(
+                "the workspace awaits the state at `{recorded}`, but the configuration names `{configured}`. If that is right, run \
+                 `plangate repo init {}` and `plangate-install`",
+                self.directory
+            )),
+            _ => Ok(()),
+        }
     }
 
     /// Where the old tool has its state, or else the type of its backend.
@@ -112,10 +131,10 @@ impl Migration {
             let remote = RemoteWorkspace::read(api, &assignment.workspace)?;
             let setup = Setup::of(&remote.spec, is_chosen.then(local_terragrunt));
             let local = LocalWorkspace::read(&repository.top, folder, assignment.clone(), setup)?;
-            let record = own_state::migration(api, &remote.id)?;
+            let (record, has_only_copy) = own_state::holder(api, &remote.id)?;
             let path = repository.top.join(folder);
             let directory = shell_word(shown(&path.strip_prefix(&current).unwrap_or(&path).to_string_lossy()));
-            Ok::<_, CliError>(Workspace { local, remote, record, directory, is_chosen })
+            Ok::<_, CliError>(Workspace { local, remote, record, has_only_copy, directory, is_chosen })
         });
 
         let mut workspaces = Vec::new();

@@ -58,10 +58,14 @@ impl<'a> OldBackend<'a> {
                 is_locked.err().iter().for_each(|cause| self.note_unchecked_lock(cause));
                 Ok(object.map(|object| object.bytes))
             }
-            // The engine knows more ways to get credentials.
-            Err(cause) => {
-                self.pull().inspect(|_| self.note_unchecked_lock(&cause)).map_err(|_| Obstacle::Unreadable(cause))
-            }
+            // The engine knows more ways to get credentials. But it takes a workspace that it may not list for a missing one.
+            Err(cause) => match self.pull() {
+                Ok(Some(bytes)) => {
+                    self.note_unchecked_lock(&cause);
+                    Ok(Some(bytes))
+                }
+                Ok(None) | Err(_) => Err(Obstacle::Unreadable(cause)),
+            },
         }
     }
 

@@ -82,7 +82,9 @@ fn retire_one(api: &Api<'_>, console: &Console, migration: &Migration, workspace
 
 /// Whether `repo adopt` has nothing to do in a workspace either.
 fn has_nothing_to_retire(migration: &Migration, workspace: &Workspace, old: &OldBackend<'_>) -> bool {
-    let may_lack_state = workspace.is_live() || migration.is_spare_default(workspace);
+    let may_lack_state = workspace.is_live()
+        || workspace.starts_empty(&migration.repository.top)
+        || migration.is_spare_default(workspace);
     may_lack_state
         && old.read().is_ok_and(|found| match found {
             OldState::Missing => true,

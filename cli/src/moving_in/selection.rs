@@ -15,6 +15,11 @@ impl Selection {
         folders.iter().map(|folder| in_repository(top, folder)).collect::<Result<_, _>>().map(Self)
     }
 
+    /// Whether the command line has any.
+    pub(super) const fn is_limited(&self) -> bool {
+        !self.0.is_empty()
+    }
+
     /// Whether `folder` is one of them, or below one.
     pub(super) fn covers(&self, folder: &str) -> bool {
         self.0.is_empty() || self.0.iter().any(|named| Path::new(folder).starts_with(named))

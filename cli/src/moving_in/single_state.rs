@@ -6,7 +6,7 @@ use plangate_base::digest::Digest;
 use plangate_base::display::shell_word;
 use plangate_base::ids::WorkspaceId;
 use plangate_records::migration::{MigrationStatus, MigrationStep};
-use plangate_wire::{AdoptRequest, Reason};
+use plangate_wire::{AdoptRequest, MigrationAnswer, Reason};
 
 use super::advice::list_differences;
 use super::handover::{self, NewHolder as _, Obstacle};
@@ -95,6 +95,21 @@ pub(crate) fn leave(api: &Api<'_>, console: &Console, workspace: &str, is_moved:
     record(api, console, workspace, MigrationStep::Leave { exported }, done)
 }
 
+/// Prints whether the state has to be given back before the workspace or the installation is deleted.
+///
+/// # Errors
+/// The API refuses or does not respond.
+pub(crate) fn show_holder(api: &Api<'_>, console: &Console, workspace: &str) -> Result<Exit, CliError> {
+    let (migration, only_copy) = own_state::holder(api, &workspace_id(api, workspace)?)?;
+    if console.json {
+        console.out_json(&MigrationAnswer { migration, only_copy: Some(only_copy) })?;
+    } else {
+        let answer = if only_copy { "may hold" } else { "does not hold" };
+        console.out(&format!("{}: plangate {answer} the only current copy of a migrated state\n", inert(workspace)))?;
+    }
+    Ok(Exit::Success)
+}
+
 fn record(api: &Api<'_>, console: &Console, name: &str, step: MigrationStep, done: &str) -> Result<Exit, CliError> {
     let answer = own_state::record(api, &workspace_id(api, name)?, step)?;
     if console.json {
@@ -158,9 +173,7 @@ fn replace(
 fn to_error(obstacle: Obstacle) -> CliError {
     not_written(match obstacle {
         Obstacle::EmptyOldState => {
-            format!(
-                "{NOTHING_TO_ADOPT}: run `plangate propose` instead, after `--empty` if it was in side-by-side mode"
-            )
+            format!("{NOTHING_TO_ADOPT}: run `plangate propose` instead, after `--empty` if it awaits its state")
         }
         Obstacle::Failed(cause) | Obstacle::Refused(cause) => cause,
         other => format!("the state cannot be moved ({other:?})"),

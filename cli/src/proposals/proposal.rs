@@ -17,7 +17,7 @@ use crate::error::CliError;
 use crate::format::{bytes, inert};
 use crate::output::console::Console;
 use crate::proposals::purpose::Background;
-use crate::proposals::{engine, terragrunt};
+use crate::proposals::{beside, engine, terragrunt};
 
 /// A folder to propose.
 #[derive(Debug)]
@@ -60,6 +60,7 @@ impl Proposal {
         background: &Background,
     ) -> Result<(ProposeRequest, Digest), CliError> {
         let Self { source, workspace, .. } = self;
+        beside::require_same_state(&source, &workspace)?;
         let rendered = terragrunt::rendered(source.clone(), Some((api, &workspace, self.kind)), console)?;
         let bundle = engine::build_bundle(rendered, Some(&workspace), console, |draft| {
             Ok(announce(api, &workspace.id, draft)?.paths)

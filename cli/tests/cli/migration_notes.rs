@@ -153,6 +153,69 @@ fn a_version_file_chooses_the_engine_and_the_output_says_so() {
 }
 
 #[test]
+fn the_files_of_mise_choose_the_engine_in_each_of_their_forms() {
+    for tools in [
+        "[tools]\nterraform-docs = '0.19.0'\nterraform = '1.12.2' # ours\n[env]\nopentofu = '1.10.6'",
+        "\u{feff}# tools\r\n[ tools ]\r\nterraform = \"v1.12.2\"\r\n",
+        "tools.terraform = ['1.12.2', '1.11.0']",
+        "[tools]\n'aqua:hashicorp/terraform' = { version = '1.12.2', os = ['linux'] }",
+        "[tools.\"asdf:acme/asdf-terraform[a=b/c]\"]\nversion = '1.12.2'",
+        "[tools]\nterraform = '1.12.2'\n[tasks]\nbroken =\n",
+    ] {
+        assert_eq!(chosen_engine(&[("mise.toml", tools)]).0, "terraform 1.12.2", "{tools}");
+    }
+
+    let [old, new, series, latest] =
+        ["1.12.2", "1.15.5", "1.15", "latest"].map(|version| format!("[tools]\nterraform = '{version}'"));
+    let [old, new, series, latest] = [&old, &new, &series, &latest].map(String::as_str);
+    let lock = ("mise.lock", "[[tools.terraform]]\nversion = '1.15.5'\nbackend = 'aqua:hashicorp/terraform'");
+    let stale = ("mise.lock", "[[tools.terraform]]\nversion = '1.12.2'");
+    for (files, engine, cause) in [
+        (&[("mise.toml", new), (".tool-versions", "terraform 1.12.2")][..], "terraform 1.15.5", "`mise.toml`"),
+        (
+            &[("mise.toml", new), (".config/mise.toml", old), ("mise.local.toml", old)],
+            "terraform 1.15.5",
+            "`mise.toml`",
+        ),
+        (&[("mise.toml", old), ("app/.mise/config.toml", new)], "terraform 1.15.5", "`app/.mise/config.toml`"),
+        (&[("mise.toml", new), ("app/mise.toml", "[tools]\nnode = '24'")], "terraform 1.15.5", "`mise.toml`"),
+        (&[(".config/mise/conf.d/1.toml", old), (".config/mise/conf.d/2.toml", new)], "terraform 1.15.5", "2.toml`"),
+        (&[("mise.toml", series), lock], "terraform 1.15.5", "`mise.lock`"),
+        (&[("mise.toml", latest), lock], "terraform 1.15.5", "`mise.lock`"),
+        (&[("mise.toml", old), lock], "terraform 1.12.2", "`mise.toml`"),
+        (&[("mise.toml", series), stale], "terraform 1.11.4", "1.15 in `mise.toml`"),
+        (&[("mise.toml", "[tools]\nterraform = '1.11'")], "terraform 1.11.4", "named in `mise.toml`"),
+        (&[("mise.toml", latest)], "terraform 1.11.4", "named in `mise.toml`"),
+        (&[("mise.toml", "[tools]\n'aqua:opentofu/opentofu' = '1.10.6'")], "opentofu 1.10.6", "`mise.toml`"),
+        (&[("mise.toml", "[tools]\n# terraform = '1.12.2'")], "opentofu 1.11.5", "no lock file or version file"),
+    ] {
+        let (chosen, out) = chosen_engine(files);
+        let line = out.lines().find(|line| line.starts_with("Engine")).unwrap();
+        assert!(chosen == engine && line.contains(cause), "{files:?}: {line}");
+    }
+}
+
+#[test]
+fn the_account_of_a_units_iam_role_is_named_until_it_is_the_workspaces() {
+    let unit = "locals { account = \"444455556666\" }\niam_role = \"arn:aws:iam::${local.account}:role/deploy\"\n";
+    let repository =
+        repository(&[("db/terragrunt.hcl", unit), ("db/main.tf", &state("db")), ("app/main.tf", &state("app"))]);
+    let said = init(&repository, &[]);
+    assert!(
+        said.code == 0 && said.out.contains("444455556666") && said.out.contains("`estate` for `db` ("),
+        "{said:?}"
+    );
+
+    for (account, is_named) in [("777788889999", true), ("444455556666", false)] {
+        let mut settings: Value = serde_json::from_str(&text(&repository, "deploy.json")).unwrap();
+        settings["workspaces"]["db"]["estate"] =
+            json!({"apply_role": format!("arn:aws:iam::{account}:role/${{workspace_id}}-apply")});
+        crate::gate::write(repository.folder.path(), "deploy.json", &settings.to_string());
+        assert_eq!(init(&repository, &[]).out.contains("444455556666"), is_named);
+    }
+}
+
+#[test]
 fn a_unit_with_a_computed_bucket_names_the_unknown_setting_and_takes_it_from_the_option() {
     let unit = "remote_state {\n  backend = \"s3\"\n  config = {\n    bucket = \"states-${get_aws_account_id()}\"\n    key = \"db\"\n    \
         region = \"us-west-2\"\n  }\n}\n";

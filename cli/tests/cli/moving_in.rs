@@ -84,7 +84,7 @@ fn blocks_are_mapped_through_variables_loops_and_modules_and_no_credential_is_co
     assert_eq!(all["app"]["reads"], json!(expected));
     let network = json!({
         "engine": {"name": "terraform", "version": "1.11.4"}, "policy": "default", "default_region": "none", "output_readers": ["app"],
-        "pull_requests": {"repository": "github.com/acme/infra"},
+        "old_state": "s3://old/network", "pull_requests": {"repository": "github.com/acme/infra"},
         "parameters": {"PlanPolicyArns": "arn:aws:iam::aws:policy/ReadOnlyAccess", "AdoptPrincipalArns": "arn:aws:iam::111122223333:role/platform"},
     });
     assert_eq!((&all["network"], &all["decoy"]["output_readers"]), (&network, &Value::Null));

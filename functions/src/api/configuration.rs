@@ -236,7 +236,7 @@ pub(crate) async fn adopt(
 /// `GET /v1/workspaces/{id}/migration`.
 pub(crate) async fn migration(context: &RequestContext<'_>, caller: &Caller, id: &str) -> Result<HttpAnswer, Error> {
     let workspace: WorkspaceId = id.parse().map_err(|_| not_permitted())?;
-    Ok(HttpAnswer::of(200, &MigrationAnswer { migration: migrate::read(context.store, caller, &workspace).await? })?)
+    Ok(HttpAnswer::of(200, &Box::pin(migrate::read(context.store, caller, &workspace)).await?)?)
 }
 
 /// `POST /v1/workspaces/{id}/migration`.
@@ -249,7 +249,7 @@ pub(crate) async fn record_migration(
     let request: MigrationRequest = event.json()?;
     let workspace: WorkspaceId = id.parse().map_err(|_| not_permitted())?;
     let migration = Box::pin(migrate::record(&context.step(), caller, &workspace, &request)).await?;
-    Ok(HttpAnswer::of(200, &MigrationAnswer { migration })?)
+    Ok(HttpAnswer::of(200, &MigrationAnswer { migration, only_copy: None })?)
 }
 
 /// `POST /v1/workspaces/{id}/acknowledge`.

@@ -28,6 +28,13 @@
   Condition:
     ForAllValues:StringLike: {dynamodb:LeadingKeys: ["WS#*", "GRANTED#*", "WORKSPACES", "CHANGES", "ADMINISTRATORS"]}
     "Null": {dynamodb:LeadingKeys: "false"}
+- Sid: ReadEventsOfOlderMigrations
+  Effect: Allow
+  Action: dynamodb:Query
+  Resource: !GetAtt AuditTable.Arn
+  Condition:
+    ForAllValues:StringLike: {dynamodb:LeadingKeys: ["ws/*"]}
+    "Null": {dynamodb:LeadingKeys: "false"}
 - Sid: ListRunsAndDocuments
   Effect: Allow
   Action: dynamodb:Query

@@ -47,7 +47,8 @@ pub struct Waiting {
 #[must_use]
 pub fn facts(run: &Run, overview: Option<&Overview>, judgement: &Judgement, waiting: Waiting) -> Vec<Fact> {
     let urgent = |reason: &Message| Fact::new("urgent", inert(reason.subject()), Weight::Danger);
-    let mut facts = Vec::from_iter(run.guardrails.iter().flat_map(|outcome| &outcome.forbid).map(Fact::from));
+    let mut facts = Vec::from_iter(missing_state(run));
+    facts.extend(run.guardrails.iter().flat_map(|outcome| &outcome.forbid).map(Fact::from));
     facts.extend(partial(run));
     facts.extend(run.urgent().map(urgent));
     let can_plan_again = !matches!(run.status, Status::Applying | Status::Applied);
@@ -82,6 +83,29 @@ pub fn facts(run: &Run, overview: Option<&Overview>, judgement: &Judgement, wait
     facts.extend(consequences(run, waiting));
     unchecked::drop_repeated_highlights(&mut facts);
     facts
+}
+
+/// That a plan has found no state, where another tool may have one. Nothing else about such a plan can be trusted.
+fn missing_state(run: &Run) -> Option<Fact> {
+    let spec = &run.pinned.as_ref()?.spec;
+    run.plan.as_ref().filter(|plan| plan.state.digest().is_none() && run.kind == Kind::PlanOnly)?;
+
+    match (&spec.beside, &spec.old_state) {
+        (Some(beside), _) => {
+            let text = format!(
+                "`{}` does not exist, so this plan creates everything. Unless the root module was never applied, correct the \
+                 location with `plangate repo init DIRECTORY`",
+                inert(&beside.url())
+            );
+            Some(Fact::new("no state", text, Weight::Danger).with_kind(FactKind::Unreviewable))
+        }
+        (None, Some(_)) => {
+            let text = "This plan creates everything. If the infrastructure exists, an administrator must first copy its state with \
+                `plangate repo adopt --verify`";
+            Some(Fact::new("no state", text, Weight::Notice).with_kind(FactKind::Limitation))
+        }
+        (None, None) => None,
+    }
 }
 
 /// What is lost, and what the rules have found.

@@ -13,8 +13,17 @@ use crate::config::workspace::EngineName;
 pub const LEAVE_FREEZE_REASON: &str =
     "`plangate repo leave` gives the state back to its own backend. Unfreezing would make two states live";
 
+/// The `old_state` of a workspace whose backend does not show where the state is.
+pub const UNKNOWN_LOCATION: &str = "unknown";
+
 /// Each interrupted adoption adds a digest.
 const MAX_REPLACEABLE: usize = 8;
+
+/// Whether `location` means the same state in every repository. A path on a disk or in Consul does not.
+#[must_use]
+pub fn is_unique_location(location: &str) -> bool {
+    location != UNKNOWN_LOCATION && !location.starts_with("local:") && !location.starts_with("consul:")
+}
 
 /// The stage of a workspace's migration.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
@@ -23,7 +32,7 @@ const MAX_REPLACEABLE: usize = 8;
 pub enum MigrationStatus {
     /// Side-by-side mode: the other tool applies, and plangate only plans.
     Beside,
-    /// Side-by-side mode has ended, and the state is not adopted yet. No run can be applied.
+    /// The other tool may have a state, which is not adopted yet. No run can be applied.
     AwaitingState,
     /// plangate has a copy of the state. The next run requires manual approval.
     Adopted,
@@ -57,7 +66,7 @@ pub struct MigrationRecord {
     /// The stage. Absent if the workspace has never had another tool, or was started empty.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub status: Option<MigrationStatus>,
-    /// The URL of the state that side-by-side mode has read.
+    /// The location of the old state.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub source: Option<String>,
     /// The digest of the old state when it was adopted.
@@ -75,6 +84,9 @@ pub struct MigrationRecord {
     /// Whether plangate's state may have changes that the adopted state did not have.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub has_changes: bool,
+    /// Whether plangate has stopped applying while it had the only current copy, and has not given that back yet.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub awaits_export: bool,
     /// The engine that wrote the adopted state, if it is known and is not the workspace's.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub other_engine: Option<EngineName>,
@@ -116,10 +128,10 @@ pub enum MigrationError {
     /// The workspace is in side-by-side mode.
     #[error("the workspace is in side-by-side mode, so the other tool has its state")]
     Beside,
-    /// Side-by-side mode has ended without an adoption. It has the URL of the old state, if that is known.
+    /// Nobody has adopted the old state. It has its location, if that is known.
     #[error(
-        "{} has not been copied, so this run would create everything again",
-        .0.as_ref().map_or("the state of side-by-side mode".to_owned(), |url| format!("the state at `{url}`"))
+        "{} has not been copied, so this run would create everything again. An administrator must run `plangate repo adopt --verify`",
+        .0.as_ref().map_or("the old state".to_owned(), |url| format!("the state at `{url}`"))
     )]
     AwaitingState(Option<String>),
     /// The workspace has left.
@@ -159,7 +171,9 @@ impl MigrationRecord {
     pub fn admit(&self) -> Result<(), MigrationError> {
         match self.status {
             Some(MigrationStatus::Beside) => Err(MigrationError::Beside),
-            Some(MigrationStatus::AwaitingState) => Err(MigrationError::AwaitingState(self.source.clone())),
+            Some(MigrationStatus::AwaitingState) => {
+                Err(MigrationError::AwaitingState(self.source.clone().filter(|source| source != UNKNOWN_LOCATION)))
+            }
             Some(MigrationStatus::Left) => Err(MigrationError::Left),
             Some(MigrationStatus::Adopted | MigrationStatus::Verified | MigrationStatus::Retired) | None => Ok(()),
         }
@@ -176,8 +190,42 @@ impl MigrationRecord {
         if self.is(MigrationStatus::Adopted) && !is_copy { Err(MigrationError::NotTheAdoptedState) } else { Ok(()) }
     }
 
+    /// Whether plangate may hold the only current copy of a migrated state. The workspace must then be neither deleted, nor
+    /// uninstalled, nor put into side-by-side mode. `is_empty` is whether plangate's state has no resources.
+    #[must_use]
+    pub fn holds_only_copy(&self, is_empty: bool) -> bool {
+        let has_unexported_changes = self.adopted.is_some() && self.has_changes && self.replaceable.is_empty();
+        !is_empty
+            && match self.status {
+                None => false,
+                // A retirement replaces the old state before it is recorded, and one by hand may never be recorded.
+                Some(MigrationStatus::Verified | MigrationStatus::Retired) => true,
+                Some(MigrationStatus::Adopted) => self.has_changes,
+                Some(MigrationStatus::Beside | MigrationStatus::AwaitingState | MigrationStatus::Left) => {
+                    self.awaits_export || has_unexported_changes
+                }
+            }
+    }
+
+    /// Whether `location` belongs to this workspace, whose settings name `configured`. An adopted state stays its own, whatever
+    /// they name later.
+    #[must_use]
+    pub fn claims(&self, configured: Option<&str>, location: &str) -> bool {
+        [configured, self.source.as_deref()].contains(&Some(location))
+    }
+
+    /// Records that the settings name `source` as the old state. A workspace that has a state keeps its status.
+    pub fn await_state(&mut self, source: String, has_state: bool) {
+        if self.is(MigrationStatus::AwaitingState) || self.status.is_none() && !has_state {
+            self.source = Some(source);
+            self.status = Some(MigrationStatus::AwaitingState);
+        }
+    }
+
     /// Records that side-by-side mode has ended. It has read the state at `source`.
     pub fn end_beside(&mut self, source: String) {
+        // Release 0.6 let the mode begin after a migration.
+        self.awaits_export = self.holds_only_copy(false);
         self.source = Some(source);
         if !self.is(MigrationStatus::Left) {
             self.status = Some(MigrationStatus::AwaitingState);
@@ -202,6 +250,7 @@ impl MigrationRecord {
         self.expected = Some(digest);
         self.by_hand = false;
         self.has_changes = false;
+        self.awaits_export = false;
         Ok(())
     }
 
@@ -213,6 +262,7 @@ impl MigrationRecord {
         self.by_hand = true;
         self.replaceable.clear();
         self.has_changes = true;
+        self.awaits_export = false;
     }
 
     /// Records an apply of plangate.
@@ -241,6 +291,7 @@ impl MigrationRecord {
         }
         match step {
             MigrationStep::Leave { exported } => {
+                self.awaits_export = exported.is_none() && self.holds_only_copy(!has_state);
                 self.status = Some(MigrationStatus::Left);
                 self.replaceable = exported.map_or_else(|| std::mem::take(&mut self.replaceable), |state| vec![state]);
             }

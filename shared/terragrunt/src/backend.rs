@@ -3,8 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use plangate_bundle::unit_support::detect_engine;
+use plangate_bundle::unit_support::{EnvValue, detect_engine};
 use plangate_bundle::{Backend, BundleError, Limits, RootModule, Value};
+use plangate_hcl::eval::{AbstractValue, ValueOrigin};
 use plangate_hcl::{Body, parse};
 use serde::Deserialize;
 use serde_json::{Value as Json, json};
@@ -82,6 +83,36 @@ impl TerragruntUnit {
             Some((self.to_repository_path(dependency.directory.as_deref()?)?, name.clone()))
         })
         .collect()
+    }
+
+    /// Returns each environment variable whose default in `get_env` decides a setting that locates the state, with that setting.
+    #[must_use]
+    pub fn location_defaults(&self) -> BTreeSet<(String, &'static str)> {
+        let has_backend = |contents: &AbstractValue| contents.to_partial_string().to_template().contains("backend \"");
+        let files = self.generated_files().into_iter().filter(|(name, ..)| name != "remote_state");
+        let generated = Vec::from_iter(files.map(|(_, _, contents)| contents).filter(has_backend));
+        let config = self.configuration.get("remote_state").get("config");
+
+        let mut found = BTreeSet::new();
+        for setting in ["bucket", "key", "region", "workspace_key_prefix", "prefix", "path"] {
+            for origin in generated.iter().chain([&config.get(setting)]).flat_map(AbstractValue::all_origins) {
+                if let ValueOrigin::Environment(name) = origin
+                    && self.source.environment().get(&name) == EnvValue::Unset
+                    && !self.trace.unset.contains(&name)
+                {
+                    found.insert((name, setting));
+                }
+            }
+        }
+        found
+    }
+
+    /// Whether the unit can have a backend that its files do not show.
+    #[must_use]
+    pub fn may_hide_backend(&self) -> bool {
+        self.configuration.get("remote_state").can_be_present()
+            || self.module_directory().is_none()
+            || self.generated_files().iter().any(|(_, _, contents)| contents.to_exact_string().is_none())
     }
 
     /// Reads the unit's module, if it is in the repository, with the unit's backend. Without the `terragrunt` binary,

@@ -106,6 +106,10 @@ pub struct MigrationRequest {
 pub struct MigrationAnswer {
     /// The workspace's migration.
     pub migration: MigrationRecord,
+    /// Whether plangate may hold the only current copy of a migrated state. The workspace can then be neither deleted nor put
+    /// into side-by-side mode. Only `GET` returns it.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub only_copy: Option<bool>,
 }
 
 /// How to write the state.

@@ -5,8 +5,9 @@ import re
 
 import pytest
 
+from deploy import DeployError
 from gate import gate_of_its_own, wait_until
-from local.stack import ACCOUNT
+from local.stack import ACCOUNT, REGION
 from present_tool import ADMINISTRATOR, Team
 
 pytestmark = pytest.mark.xdist_group("migration-accidents")  # one gate for all
@@ -117,6 +118,67 @@ def test_after_a_trial_nothing_is_created_again_unless_an_administrator_says_so(
     team.types("plangate state adopt monitoring --empty", by="carol")
     approve(team, propose(team, "monitoring")["id"])
     assert [each["status"] for each in team.types(VERIFY, by="carol", expect=1).json["workspaces"]] == ["failed"]
+
+
+def test_no_accident_creates_everything_again_or_loses_the_only_copy(world, team):
+    team.write({"network/main.tf": team.backend("network") + resource("one")})
+    team.applies("network")
+    ids = init(team)
+    assert propose(team, "network", expect=4)["failure"]["reason"] == "state-not-adopted"
+    team.types("plangate repo adopt --empty", by="carol", expect=1)
+    verify(team)
+
+    (team.top / "network").rename(team.top / "net")
+    before = team.settings.read_text()
+    team.types(f"plangate repo init net --settings {team.settings}", expect=3)
+    assert team.settings.read_text() == before
+    team.write({"plangate.yaml": "folders:\n  net: network\n"})
+    team.types("plangate repo retire --yes", by="carol")
+
+    assert "plangate repo leave" in team.types("plangate workspace delete network --yes", by="carol", expect=3).err
+    assert team.types("plangate --json state leave network --dry-run").json["only_copy"], "the uninstaller's question"
+    beside = {"bucket": team.bucket, "key": "network.tfstate", "region": REGION}
+    team.configure(workspaces={"network": json.loads(before)["workspaces"]["network"] | {"beside": beside}})
+    with pytest.raises(DeployError, match="plangate repo leave"):
+        team.installs()
+
+    team.types(team.with_mfa("plangate repo leave --yes"), by="carol")
+    team.types("plangate workspace delete network --yes", by="carol")
+    assert team.engine_plan("net") == {} and names(own_state(team, ids["network"])) == ["one"]
+
+
+def test_a_workspace_starts_empty_only_if_s3_has_no_state(world, team):
+    roots = {name: team.backend(name) for name in ("fresh", "denied", "ghost", "unpushed")}
+    roots |= {"no-bucket": team.backend("x").replace(team.bucket, f"{team.bucket}-gone"), "plain": 'provider "terraform" {}\n'}
+    team.write({f"{name}/main.tf": text + resource("one") for name, text in roots.items()} | {"unpushed/terraform.tfstate": "{}"})
+    assert team.engine("ghost", "workspace new production && $ENGINE apply -auto-approve").returncode == 0
+    init(team)
+
+    denied = {"Effect": "Deny", "Action": "s3:GetObject", "Resource": f"arn:aws:s3:::{team.bucket}/denied.tfstate"}
+    policy = {"RoleName": "carol", "PolicyName": "no-reading"}
+    world.stack.client("iam").put_role_policy(**policy, PolicyDocument=json.dumps({"Version": "2012-10-17", "Statement": [denied]}))
+    started = team.types("plangate --json repo adopt --empty", by="carol").json["workspaces"]
+    team.types("plangate repo adopt denied --empty", by="carol", expect=1)
+    world.stack.client("iam").delete_role_policy(**policy)
+
+    assert [each["workspace"] for each in started if each["status"] == "complete"] == ["fresh"]
+    assert {name for name in roots if problems(team, name)} == {"denied", "ghost", "unpushed", "no-bucket"}
+    team.types("plangate repo adopt fresh plain --verify", by="carol")
+    approve(team, propose(team, "fresh")["id"])
+
+
+def test_a_side_by_side_plan_says_that_its_state_is_missing_or_another_one(team):
+    team.write({f"{name}/main.tf": team.backend(name) + resource("one") for name in ("seen", "absent")})
+    team.applies("seen")
+    init(team, "--beside")
+    missing = f"s3://{team.bucket}/absent.tfstate"
+    assert missing in team.types(f"plangate show {team.plans('absent')['id']}", by="alice").out
+
+    team.edit("seen/main.tf", "seen.tfstate", "other.tfstate")
+    refused = team.types("plangate propose seen --plan-only", by="alice", expect=3).err
+    assert all(f"s3://{team.bucket}/{name}.tfstate" in refused for name in ("seen", "other"))
+    init(team, "seen", "--beside")
+    assert list(team.changes_of(team.plans("seen"))) == ["terraform_data.one"]
 
 
 def test_a_team_that_has_left_gets_no_apply_after_an_unfreeze_and_can_come_back(world, team):

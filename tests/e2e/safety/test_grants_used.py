@@ -16,6 +16,7 @@ from local.stack import ACCOUNT
 # Role (a pattern, without the gate's name), statement, actions and perhaps resources (patterns): why no life below uses it. Each must exist.
 NOT_SEEN = {
     ("announce", "ReadEvents", "dynamodb:Query"): "of a run that it has not followed from its first event on, as after an update: shown in announce.rs",
+    ("configure", "ReadEventsOfOlderMigrations", "dynamodb:Query"): "when it deletes a workspace, or sets `beside`: old_states.rs",
     ("*", "WriteOwnLog", "logs:*"): "by Lambda's agent within the function's environment; the emulator writes logs as itself",
     ("*", "SendTraces", "xray:*"): "by the same agent, and by Step Functions",
     ("*", "ReadTheStream", "dynamodb:*"): "by Lambda's poller of the stream; the emulator reads streams as itself",

@@ -83,6 +83,11 @@ def test_a_trial_locates_a_state_whose_bucket_depends_on_the_account(world, tmp_
     beside = json.loads(move.settings.read_text())["workspaces"]["staging-db"]["beside"]
     assert beside == {"bucket": f"states-{ACCOUNT}", "key": "db/terraform.tfstate", "region": REGION}
 
+    # As if it had been located with the credentials of another account.
+    move.settings.write_text(move.settings.read_text().replace(f"states-{ACCOUNT}", "states-999988887777"))
+    move.types(f"{init} --beside staging")
+    assert json.loads(move.settings.read_text())["workspaces"]["staging-db"]["beside"] == beside
+
     move.types(f"{init} --end-beside")
     move.installs()
     assert "once for each account's directory" in move.types("plangate repo adopt", expect=1).err

@@ -1,4 +1,4 @@
-//! Explores every order of the migration commands, their interruptions, and applies by both tools.
+//! Explores every order of the migration commands, their interruptions, applies by both tools, and the ways to give up a workspace.
 //!
 //! The commands and the record are the real ones. Buckets and engines are in memory. The oracle knows only which resources exist.
 
@@ -12,6 +12,8 @@ use super::*;
 
 /// How many commands the advice may take.
 const MAX_ADVISED_COMMANDS: usize = 8;
+
+const LOCATION: &str = "s3://old/state";
 
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 struct Stored {
@@ -45,6 +47,8 @@ impl Stored {
 struct Situation {
     record: MigrationRecord,
     is_beside: bool,
+    /// A deleted workspace keeps its record and its bucket.
+    is_deleted: bool,
     is_frozen: bool,
     has_seen_state: bool,
     own: Option<Stored>,
@@ -63,6 +67,44 @@ struct Situation {
 }
 
 impl Situation {
+    /// A workspace without a record, next to the old tool's state.
+    fn new(old: Option<Stored>, existing: usize, max_changes: usize) -> Self {
+        Self {
+            record: MigrationRecord::default(),
+            is_beside: false,
+            is_deleted: false,
+            is_frozen: false,
+            has_seen_state: false,
+            own: None,
+            old,
+            imports: BTreeSet::new(),
+            reconciled: None,
+            existing,
+            max_changes,
+            belongs_to_old_tool: false,
+        }
+    }
+
+    /// Drops plangate's side, for a workspace that `repo init` and the installer have just created.
+    fn start_over(&mut self) {
+        *self = Self { belongs_to_old_tool: true, ..Self::new(self.old.clone(), self.existing, self.max_changes) };
+        self.record.await_state(LOCATION.to_owned(), false);
+    }
+
+    /// What the control plane asks before it lets go of a state.
+    fn require_other_copy(&self) -> Result<(), Obstacle> {
+        if self.record.holds_only_copy(!self.has_seen_state) {
+            return Err(Obstacle::NotGivenBack);
+        }
+        assert!(self.has_everything(self.old.as_ref()), "the only current copy is given up");
+        Ok(())
+    }
+
+    /// Whether plangate has created a state of its own, as only a workspace without `old_state` can. That is no migrated state.
+    const fn has_unmigrated_state(&self) -> bool {
+        self.record.status.is_none() && self.own.is_some()
+    }
+
     fn can_apply(&self) -> bool {
         !self.is_beside && !self.is_frozen && self.record.permit_apply(self.own.as_ref().map(Stored::digest)).is_ok()
     }
@@ -183,6 +225,14 @@ impl OldHolder for World {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Step {
     EndBeside,
+    SetBeside,
+    Delete,
+    /// A deleted workspace comes back.
+    Restore,
+    /// The team later installs plangate again.
+    Uninstall,
+    /// The directory is moved, and a second workspace for its state is asked for.
+    MoveDirectory,
     Adopt,
     Replace,
     /// The steps that are printed for diverged states, up to the verifying run.
@@ -198,10 +248,15 @@ enum Step {
     OldToolApplies,
 }
 
-const STEPS: [Step; 11] = {
+const STEPS: [Step; 16] = {
     use Step::*;
     [
         EndBeside,
+        SetBeside,
+        Delete,
+        Restore,
+        Uninstall,
+        MoveDirectory,
         Adopt,
         Replace,
         Reconcile,
@@ -222,10 +277,36 @@ impl World {
 
     /// Takes a step, and checks what it reports against the resources that exist.
     fn take(&self, step: Step) -> Result<(), Obstacle> {
+        let (is_deleted, is_unmigrated) = (self.now.borrow().is_deleted, self.now.borrow().has_unmigrated_state());
         match step {
+            Step::SetBeside | Step::Delete | Step::Uninstall if is_unmigrated => Ok(()),
+            Step::Restore => self.write(|now| {
+                now.is_deleted = false;
+                Ok(())
+            }),
+            Step::Uninstall => self.write(|now| now.require_other_copy().map(|()| now.start_over())),
+            Step::MoveDirectory => self.write(|now| {
+                if now.is_deleted {
+                    now.start_over();
+                } else if now.record.source.is_some() || now.is_beside {
+                    // Also after `old_state` has left the settings.
+                    assert!(
+                        now.record.claims(now.is_beside.then_some(LOCATION), LOCATION),
+                        "two workspaces have one state"
+                    );
+                }
+                Ok(())
+            }),
+            _ if is_deleted && step != Step::OldToolApplies => Ok(()),
+            Step::Delete => self.write(|now| now.require_other_copy().map(|()| now.is_deleted = true)),
+            Step::SetBeside => self.write(|now| {
+                now.require_other_copy()?;
+                (now.is_beside, now.belongs_to_old_tool) = (true, true);
+                Ok(())
+            }),
             Step::EndBeside => self.write(|now| {
                 if std::mem::take(&mut now.is_beside) {
-                    now.record.end_beside("s3://old/state".to_owned());
+                    now.record.end_beside(LOCATION.to_owned());
                 }
                 Ok(())
             }),
@@ -344,6 +425,10 @@ impl World {
 fn check(situation: &Situation) {
     let stored = BTreeSet::from_iter(situation.own.iter().chain(&situation.old).flat_map(|state| &state.resources));
     assert_eq!(stored.len(), situation.existing, "a resource is in no state");
+    if situation.is_deleted {
+        assert!(situation.has_everything(situation.old.as_ref()), "only a deleted workspace has a resource");
+        return;
+    }
 
     for goal in [&[Step::Retire][..], &[Step::Adopt, Step::Verify, Step::Retire]] {
         let world = World::new(situation, usize::MAX);
@@ -353,6 +438,7 @@ fn check(situation: &Situation) {
     let world = World::new(situation, usize::MAX);
     world.follow_advice(&[Step::Leave]);
     assert!(world.now.borrow().only_the_old_tool_is_live());
+    assert_eq!(world.now.borrow().require_other_copy(), Ok(()), "`repo leave` is the advice");
 }
 
 /// Names the steps that have led to a failure.
@@ -366,20 +452,10 @@ impl Drop for Path<'_> {
     }
 }
 
-fn explore(is_beside: bool, max_changes: usize) {
-    let start = Situation {
-        record: MigrationRecord::default(),
-        is_beside,
-        is_frozen: false,
-        has_seen_state: false,
-        own: None,
-        old: Some(Stored { lineage: "old", serial: 1, writer: "1.9.0", resources: BTreeSet::from([0]) }),
-        imports: BTreeSet::new(),
-        reconciled: None,
-        existing: 1,
-        max_changes,
-        belongs_to_old_tool: is_beside,
-    };
+/// The steps that give up a workspace multiply the situations. Unless `gives_up`, they only lead to the different beginnings.
+fn explore(max_changes: usize, gives_up: bool) {
+    let old = Stored { lineage: "old", serial: 1, writer: "1.9.0", resources: BTreeSet::from([0]) };
+    let start = Situation::new(Some(old), 1, max_changes);
     let mut known = HashSet::from([format!("{start:?}")]);
     let mut open = VecDeque::from([(start, Vec::new())]);
     let mut statuses = HashSet::new();
@@ -389,7 +465,9 @@ fn explore(is_beside: bool, max_changes: usize) {
         check(&situation);
         statuses.insert(situation.record.status);
 
-        for step in STEPS {
+        let is_giving_up =
+            |step: &Step| matches!(step, Step::SetBeside | Step::Delete | Step::Uninstall | Step::MoveDirectory);
+        for step in STEPS.into_iter().filter(|step| gives_up || steps.is_empty() || !is_giving_up(step)) {
             for writes in 1.. {
                 path.1 = Some((step, writes));
                 let world = World::new(&situation, writes);
@@ -405,17 +483,17 @@ fn explore(is_beside: bool, max_changes: usize) {
         }
     }
     println!("{} situations", known.len());
-    assert_eq!(statuses.len(), if is_beside { 6 } else { 5 }, "a status was not reached: {statuses:?}");
+    assert_eq!(statuses.len(), 6, "a status was not reached: {statuses:?}");
 }
 
 #[test]
 fn no_order_of_steps_loses_a_state_and_the_advice_leads_to_one_live_state() {
-    explore(true, 2);
-    explore(false, 2);
+    explore(2, false);
+    explore(1, true);
 }
 
 #[test]
 fn with_a_third_change_no_order_of_steps_loses_a_state_either() {
-    explore(true, 3);
-    explore(false, 3);
+    explore(3, false);
+    explore(2, true);
 }

@@ -9,15 +9,13 @@ use plangate_records::config::repository::Assignment;
 use plangate_records::config::workspace::Engine;
 use plangate_terragrunt::read_usage;
 
-use crate::api::parallel::in_parallel;
 use crate::error::CliError;
 use crate::moving_in::atlantis::{Atlantis, Project};
-use crate::moving_in::deployment::Deployment;
+use crate::moving_in::deployment::{Deployment, RecordedLocation};
 use crate::moving_in::discovery::{self, Hints, words};
 use crate::moving_in::engines::{self, Engines, Pin};
-use crate::moving_in::local_workspace::{LocalWorkspace, ONCE_PER_ACCOUNT, Setup, by_location, listed};
+use crate::moving_in::local_workspace::{LocalWorkspace, Setup};
 use crate::moving_in::selection::Selection;
-use crate::proposals::terragrunt::local_terragrunt;
 use crate::repository::roots::{Role, Roles};
 use crate::repository::settings::SettingsFile;
 use crate::repository::shown;
@@ -33,6 +31,7 @@ pub(super) struct Inputs<'a> {
     pub(super) selection: &'a Selection,
     pub(super) hints: &'a Hints,
     pub(super) is_beside: bool,
+    pub(super) ends_beside: bool,
 }
 
 #[derive(Debug)]
@@ -48,6 +47,8 @@ pub(super) struct Survey {
     pub(super) engines: BTreeMap<String, Engine>,
     /// The engine of each workspace with the reason for it, by their names.
     pub(super) engine_choices: BTreeMap<String, (Engine, String)>,
+    /// The locations that replace those in the settings, by the names of their workspaces.
+    pub(super) corrections: BTreeMap<String, RecordedLocation>,
     /// The folders that get no workspace or no settings yet, with the causes.
     pub(super) left_out: BTreeMap<String, String>,
     /// The folders that nothing calls, and that look like modules or shared files.
@@ -75,6 +76,7 @@ impl Survey {
             new: Vec::new(),
             engines: BTreeMap::new(),
             engine_choices: BTreeMap::new(),
+            corrections: BTreeMap::new(),
             left_out: BTreeMap::new(),
             modules: Vec::new(),
             notes: BTreeSet::new(),
@@ -88,16 +90,14 @@ impl Survey {
                 survey.left_out.insert(folder.clone(), cause);
             }
         }
-        if inputs.is_beside {
-            survey.locate_units(inputs);
-        }
-        survey.leave_out_shared_states();
+        survey.settle_locations(inputs);
         if inputs.is_beside {
             survey.leave_out_unobservable(inputs.deployment);
         }
         survey.name_workspaces(repository, inputs);
         survey.choose_engines(inputs.top, inputs.deployment)?;
         survey.order_workspaces(inputs.selection);
+        survey.note_assumptions(inputs);
         Ok(survey)
     }
 
@@ -145,51 +145,6 @@ impl Survey {
             }
         }
         Ok(())
-    }
-
-    /// Asks Terragrunt for the backends that a unit's files do not show, as `repo adopt` does.
-    fn locate_units(&mut self, inputs: &Inputs<'_>) {
-        let is_unknown = |one: &LocalWorkspace| {
-            one.unit_sources.is_some() && inputs.selection.covers(&one.folder) && one.beside().is_err()
-        };
-        let is_set_up = |one: &LocalWorkspace| inputs.deployment.engine(one.name()).is_some();
-        let units = self.assigned.iter_mut().filter(|one| !is_set_up(one)).chain(&mut self.new);
-        let units = Vec::from_iter(units.filter(|one| is_unknown(one)));
-
-        let rendered = in_parallel(&units, |unit| {
-            let setup = Setup::of_engine_workspace(unit.engine_workspace()).with_terragrunt(local_terragrunt());
-            LocalWorkspace::read(inputs.top, &unit.folder, unit.assignment.clone(), setup)
-        });
-        for (unit, result) in units.into_iter().zip(rendered) {
-            match result {
-                Ok(located) => *unit = located,
-                Err(error) => {
-                    let cause = unit.beside().err().unwrap_or_default();
-                    self.left_out.insert(unit.folder.clone(), format!("{cause}. Terragrunt could not tell: {error}"));
-                }
-            }
-        }
-    }
-
-    /// Two workspaces with copies of one state would both manage its resources.
-    fn leave_out_shared_states(&mut self) {
-        let mut shared = BTreeMap::new();
-        for (location, owners) in by_location(self.workspaces()) {
-            if owners.len() > 1 {
-                let folders = listed(owners.iter().map(|owner| shown(&owner.folder)));
-                let shares = format!("`{location}` is the state of more than one workspace, in {folders}");
-                let cause = match owners.iter().any(|owner| owner.has_computed_location) {
-                    true => format!("{shares}. {ONCE_PER_ACCOUNT}"),
-                    false => format!(
-                        "{shares}: keep one directory and assign `[]` to the others in `plangate.yaml`, or correct their backends"
-                    ),
-                };
-                shared.extend(owners.iter().map(|owner| (owner.folder.clone(), cause.clone())));
-            }
-        }
-        for workspace in self.new.extract_if(.., |workspace| shared.contains_key(&workspace.folder)) {
-            self.left_out.extend(shared.get(&workspace.folder).map(|cause| (workspace.folder, cause.clone())));
-        }
     }
 
     /// A workspace that cannot read its state in place must not become one that can apply.

@@ -4,9 +4,10 @@ use plangate_base::ids::WorkspaceId;
 use plangate_base::record_format::Feature;
 use plangate_records::audit::EventKind;
 use plangate_records::config::grant::Action;
+use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::migration::{LEAVE_FREEZE_REASON, MigrationRecord, MigrationStatus, MigrationStep};
 use plangate_records::run::freeze::Frozen;
-use plangate_wire::{MigrationRequest, Reason};
+use plangate_wire::{MigrationAnswer, MigrationRequest, Reason};
 
 use crate::access::Caller;
 use crate::actions::cancel::cancel_if_open;
@@ -18,16 +19,20 @@ use crate::runs::open_runs;
 use crate::table::requests::IdempotentRequest;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::{ChainRow, LockRow};
-use crate::workspaces::migration::{MigrationRow, url};
+use crate::workspaces::migration::MigrationRow;
 use crate::workspaces::state_tracker::StateTrackerRow;
 
 /// Returns the migration of a workspace.
 ///
 /// # Errors
 /// A refusal, or the table does not respond.
-pub async fn read(store: &dyn Store, caller: &Caller, workspace: &WorkspaceId) -> Result<MigrationRecord, Error> {
+pub async fn read(store: &dyn Store, caller: &Caller, workspace: &WorkspaceId) -> Result<MigrationAnswer, Error> {
     caller.require(Action::Read, Some(workspace))?;
-    Ok(load(store, workspace).await?.2.migration)
+    let spec = known_workspace(store, workspace).await?;
+    let (_, known, mut row) = MigrationRow::load_with_sources(store, workspace).await?;
+    let only_copy = Some(row.holds_only_copy(store, &known.tracker).await?);
+    show_beside(&spec, &mut row.migration);
+    Ok(MigrationAnswer { migration: row.migration, only_copy })
 }
 
 /// Records a step on behalf of `caller`. Once a workspace has left, no further apply is ordered there.
@@ -52,6 +57,7 @@ pub async fn record(
         let before = row.migration.status;
         let recorded = row.migration.record(request.step, known.tracker.seen_digest().is_some());
         recorded.map_err(|error| Refusal::new(Reason::WrongMigrationStatus, error.to_string()))?;
+        row.fit(format);
 
         let mut events = Vec::new();
         if row.migration.status != before && format.allows(Feature::Migrations) {
@@ -86,16 +92,17 @@ pub(super) async fn load(
     workspace: &WorkspaceId,
 ) -> Result<(LockRow, StateTrackerRow, MigrationRow), Error> {
     let spec = known_workspace(store, workspace).await?;
-    let lock = LockRow::load(store, workspace).await?;
-    let known = StateTrackerRow::load(store, workspace).await?;
-    let mut row = MigrationRow::load_or_derive(store, &lock.lock, &known.tracker).await?;
-
-    // The setting is the record of this status, so it is never stored.
-    if let Some(beside) = &spec.beside {
-        row.migration.status = Some(MigrationStatus::Beside);
-        row.migration.source = Some(url(beside));
-    }
+    let (lock, known, mut row) = MigrationRow::load_with_sources(store, workspace).await?;
+    show_beside(&spec, &mut row.migration);
     Ok((lock, known, row))
+}
+
+/// The setting is the record of this status, so it is never stored.
+fn show_beside(spec: &WorkspaceSpec, migration: &mut MigrationRecord) {
+    if let Some(beside) = &spec.beside {
+        migration.status = Some(MigrationStatus::Beside);
+        migration.source = Some(beside.url());
+    }
 }
 
 pub(super) async fn cancel_open_runs(

@@ -3,6 +3,7 @@
 
 mod change;
 mod in_use;
+mod old_states;
 mod related;
 mod reservations;
 pub(crate) mod retirement;

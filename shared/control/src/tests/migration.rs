@@ -1,5 +1,7 @@
 //! The status of a migration: what sets it, and what it lets runs do. The CLI's tests explore the orders of its commands.
 
+mod old_states;
+
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::types::Kind;
@@ -45,7 +47,7 @@ impl World {
     }
 
     async fn migration(&self) -> MigrationRecord {
-        migrate::read(self, &self.caller("ana").await, &self.workspace).await.unwrap()
+        migrate::read(self, &self.caller("ana").await, &self.workspace).await.unwrap().migration
     }
 
     /// As `plangate status` gets it.

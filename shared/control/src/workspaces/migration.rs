@@ -8,7 +8,7 @@ use plangate_base::record_format::{Feature, RecordFormat};
 use plangate_base::types::Kind;
 use plangate_findings::{Detail, Finding, Reason};
 use plangate_records::audit::{AuditEvent, Chain, EventKind};
-use plangate_records::config::workspace::{StateLocation, WorkspaceSpec};
+use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::failure::FailureReason;
 use plangate_records::migration::{
     FinishedApply, LEAVE_FREEZE_REASON, MigrationError, MigrationRecord, MigrationStatus,
@@ -23,7 +23,9 @@ use crate::error::Error;
 use crate::ports::store::{Item, Store, Write};
 use crate::table::keys::{migration_key, state_tracker_key};
 use crate::table::rows;
-use crate::table::rows::RunRow;
+use crate::table::rows::{LockRow, RunRow};
+use crate::workspaces::apply_history::ApplyHistory;
+use crate::workspaces::state_tracker::{StateTrackerRow, is_applying};
 
 const EVENTS_PER_PAGE: usize = 500;
 
@@ -48,6 +50,17 @@ impl MigrationRow {
     /// The table does not respond, or the item is corrupt.
     pub async fn load(store: &dyn Store, workspace: &WorkspaceId) -> Result<Self, Error> {
         Self::from_item(workspace, store.get(&migration_key(workspace)).await?.as_ref())
+    }
+
+    /// Reads the migration with the items that it can be derived from.
+    pub(crate) async fn load_with_sources(
+        store: &dyn Store,
+        workspace: &WorkspaceId,
+    ) -> Result<(LockRow, StateTrackerRow, Self), Error> {
+        let lock = LockRow::load(store, workspace).await?;
+        let known = StateTrackerRow::load(store, workspace).await?;
+        let row = Self::load_or_derive(store, &lock.lock, &known.tracker).await?;
+        Ok((lock, known, row))
     }
 
     /// Reads the migration, and derives what an older release or CLI has not stored. That can take many reads.
@@ -91,6 +104,23 @@ impl MigrationRow {
     pub(crate) fn put(&self) -> Result<Write, Error> {
         let item = Item::new(migration_key(&self.workspace), rows::write("a migration", &self.migration)?);
         Ok(Write::Put(Item { version: self.version, ..item }))
+    }
+
+    /// Leaves out what `format` cannot store.
+    pub(crate) fn fit(&mut self, format: RecordFormat) {
+        self.migration.awaits_export &= format.allows(Feature::OldStates);
+    }
+
+    /// Whether plangate may hold the only current copy of the migrated state.
+    pub(crate) async fn holds_only_copy(&self, store: &dyn Store, tracker: &StateTracker) -> Result<bool, Error> {
+        if self.migration.status.is_none() {
+            return Ok(false);
+        }
+        if tracker.unsettled.is_some() || is_applying(store, &self.workspace).await? {
+            let changed = MigrationRecord { has_changes: true, replaceable: Vec::new(), ..self.migration.clone() };
+            return Ok(changed.holds_only_copy(false));
+        }
+        Ok(self.migration.holds_only_copy(is_state_empty(store, tracker).await?))
     }
 
     /// Why `run` must not be applied, if so. Before its plan, only the stored status counts.
@@ -139,11 +169,6 @@ pub(crate) fn has_leave_freeze(lock: &Lock) -> bool {
     lock.frozen.as_ref().is_some_and(|frozen| frozen.reason == LEAVE_FREEZE_REASON)
 }
 
-/// The URL of a state.
-pub(crate) fn url(state: &StateLocation) -> String {
-    format!("s3://{}/{}", state.bucket, state.key)
-}
-
 /// The write for the transaction that ends a run whose engine was started. `is_unknown` is whether the result is unknown.
 pub(crate) async fn record_apply(store: &dyn Store, run: &Run, is_unknown: bool) -> Result<Option<Write>, Error> {
     let mut row = MigrationRow::load(store, &run.workspace).await?;
@@ -162,6 +187,18 @@ fn finished_apply(run: &Run, is_unknown: bool) -> Option<FinishedApply> {
         has_changes: !run.makes_current(),
         is_complete: run.was_fully_applied() && !run.options.refresh_only,
     })
+}
+
+/// Whether no run has seen a state, or the last apply has destroyed all that was in it.
+async fn is_state_empty(store: &dyn Store, tracker: &StateTracker) -> Result<bool, Error> {
+    let Some(seen) = tracker.seen_digest() else { return Ok(true) };
+    let Some(latest) = ApplyHistory::load(store, &tracker.workspace).await?.latest().cloned() else { return Ok(false) };
+    let Some(RunRow { run, .. }) = RunRow::find(store, &latest).await? else { return Ok(false) };
+
+    let destroys = run.findings().iter().any(|finding| finding.reason == Reason::DestroyRequested.code());
+    let only_destroys = destroys && run.change_counts().is_some_and(|counts| counts.add == 0);
+    let is_present = finished_apply(&run, false).is_some_and(|apply| apply.is_complete && apply.after == Some(seen));
+    Ok(is_present && (run.options.destroy || only_destroys))
 }
 
 fn is_awaiting_state(tracker: &StateTracker) -> bool {

@@ -116,6 +116,12 @@ impl StateLocation {
         self.key.split_once(&format!("/{name}/")).filter(|_| is_clean)
     }
 
+    /// Returns `s3://BUCKET/KEY`.
+    #[must_use]
+    pub fn url(&self) -> String {
+        format!("s3://{}/{}", self.bucket, self.key)
+    }
+
     /// The key of the lock object beside the state (`use_lockfile`).
     #[must_use]
     pub fn lock_key(&self) -> String {
@@ -227,6 +233,12 @@ pub struct WorkspaceSpec {
     /// workspace plans against that state and cannot apply. See docs/guides/migrating.md#side-by-side-mode.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub beside: Option<StateLocation>,
+    /// Where your previous tool has the state, such as `s3://acme-states/shop.tfstate`, or `unknown`. `plangate repo init`
+    /// writes it. A workspace without a state then applies nothing until that state is copied, or an administrator
+    /// starts it empty. No two workspaces can have the same location. See docs/guides/migrating.md#migrate-your-states.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(length(max = 1024), pattern(schema::LINE))]
+    pub old_state: Option<String>,
     /// The region for AWS providers that do not set one. `none` gives them no default. If omitted, they get the region
     /// that plangate is installed in.
     #[serde(skip_serializing_if = "Option::is_none", default)]
@@ -456,6 +468,12 @@ impl WorkspaceSpec {
         self.automatic_approval && !self.manages_gate
     }
 
+    /// Where the other tool has the state, by these settings.
+    #[must_use]
+    pub fn old_location(&self) -> Option<String> {
+        self.beside.as_ref().map(StateLocation::url).or_else(|| self.old_state.clone())
+    }
+
     /// Whether the review of a pull request can stand for the approval of its run.
     #[must_use]
     pub const fn accepts_reviewed_plans(&self) -> bool {
@@ -531,6 +549,8 @@ impl WorkspaceSpec {
         require("state.key", plain(&self.state.key, 512), "must be an S3 object key")?;
         require("state.region", plain(&self.state.region, 32), "must be an AWS region")?;
         self.validate_beside()?;
+        let is_location = self.old_state.as_deref().is_none_or(|location| plain(location, 1024));
+        require("old_state", is_location, "must be a location such as `s3://BUCKET/KEY`, or `unknown`")?;
         let has_region = self.default_region.as_deref().is_none_or(is_default_region);
         require("default_region", has_region, "must be a region such as `us-west-2`, or `none`")?;
         require(

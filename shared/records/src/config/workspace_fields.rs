@@ -23,6 +23,7 @@ const FIELDS: &[(&str, Choice)] = &[
     ("beside.bucket", Fixed),
     ("beside.key", Fixed),
     ("beside.region", Fixed),
+    ("old_state", Fixed),
     ("default_region", Settable),
     ("plan_role", Fixed),
     ("apply_role", Fixed),

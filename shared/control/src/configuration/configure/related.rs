@@ -9,7 +9,7 @@ use plangate_policy::Policy;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::GrantSpec;
 use plangate_records::config::principal::PrincipalSpec;
-use plangate_records::config::workspace::{StateLocation, WorkspaceSpec};
+use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::Actor;
 use plangate_wire::Reason;
 use serde_json::Value;
@@ -17,13 +17,12 @@ use serde_json::Value;
 use crate::access;
 use crate::configuration::configure::change::Change;
 use crate::configuration::configure::spec::{Spec, parsed};
-use crate::configuration::configure::{in_use, reservations, retirement, shared_roles};
+use crate::configuration::configure::{in_use, old_states, reservations, retirement, shared_roles};
 use crate::documents::{list_workspace, parse_spec};
 use crate::error::{Error, Refusal};
 use crate::ports::store::{Store, Write};
 use crate::table::keys::{config_key, grant_key, state_value};
 use crate::workspaces::creation;
-use crate::workspaces::migration::{MigrationRow, url};
 
 /// The writes for a document that becomes `spec`.
 pub(super) async fn of_change(
@@ -41,11 +40,9 @@ pub(super) async fn of_change(
             writes.extend(list_workspace(store, id).await?);
             writes.extend(reservations::writes(store, id, old.as_ref(), Some(new)).await?);
             let workspace = workspace_id(id)?;
-            // A deleted workspace can come back without the setting.
             let last: Option<WorkspaceSpec> = parsed(change.stored.as_ref().map(|stored| &stored.spec));
-            if let Some(beside) = last.and_then(|last| last.beside).filter(|_| new.beside.is_none()) {
-                writes.push(end_beside(store, &workspace, &beside).await?);
-            }
+            let last = (last.as_ref(), change.stored.is_some() && before.is_none());
+            writes.extend(Box::pin(old_states::of_change(store, &workspace, last, new, format)).await?);
             match old {
                 Some(old) if state_value(&old.state) != state_value(&new.state) => {
                     writes.extend(retirement::leave_state(store, &workspace, &old).await?);
@@ -94,8 +91,10 @@ pub(super) async fn of_deletion(
     match document.kind {
         DocumentKind::Workspace => {
             let spec: WorkspaceSpec = parse_spec("a workspace", spec)?;
-            let mut writes = reservations::writes(store, id, Some(&spec), None).await?;
-            writes.extend(retirement::retire(store, &workspace_id(id)?, &spec, actor, now).await?);
+            let workspace = workspace_id(id)?;
+            let mut writes = vec![Box::pin(old_states::require_other_copy(store, &workspace, &spec, "deleted")).await?];
+            writes.extend(reservations::writes(store, id, Some(&spec), None).await?);
+            writes.extend(retirement::retire(store, &workspace, &spec, actor, now).await?);
             Ok(writes)
         }
         DocumentKind::Grant => {
@@ -141,11 +140,4 @@ async fn exists(store: &dyn Store, kind: DocumentKind, id: &str) -> Result<Write
         Some(item) => Ok(Write::Check(key, item.version)),
         None => Err(Refusal::new(Reason::MissingReference, format!("there is no {} `{id}`", kind.as_str())).into()),
     }
-}
-
-/// The write after which a workspace awaits the state that it has read in side-by-side mode.
-async fn end_beside(store: &dyn Store, workspace: &WorkspaceId, beside: &StateLocation) -> Result<Write, Error> {
-    let mut row = MigrationRow::load(store, workspace).await?;
-    row.migration.end_beside(url(beside));
-    row.put()
 }

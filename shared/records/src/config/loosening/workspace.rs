@@ -121,6 +121,8 @@ fn weaker_spec(before: &WorkspaceSpec, after: &WorkspaceSpec) -> Vec<Effect> {
         top_folder: _,
         variables: _,
         var_files: _,
+        // It can only make runs wait.
+        old_state: _,
         // These decide nothing about a run.
         engine: _,
         plan_minutes: _,

@@ -1,0 +1,90 @@
+//! `plangate repo adopt --empty`: lets a workspace start without a state, once S3 itself has said that there is none.
+
+use plangate_records::migration::{MigrationStatus, MigrationStep};
+
+use super::location::LOCAL_WORKSPACES;
+use super::migration::{Migration, Workspace};
+use super::outcome::{LeftBehind, Status, number_with, summarize};
+use super::s3_backend::S3Backend;
+use super::{left_behind, own_state};
+use crate::api::Api;
+use crate::api::parallel::in_parallel;
+use crate::error::CliError;
+use crate::exit::Exit;
+use crate::files::state_file::StateFile;
+use crate::format::shell_word;
+use crate::output::console::Console;
+
+/// Starts the chosen workspaces empty. If the directories `are_named`, each must start. Otherwise the command looks for those that can.
+pub(super) fn start(
+    api: &Api<'_>,
+    console: &Console,
+    migration: &Migration,
+    are_named: bool,
+) -> Result<Exit, CliError> {
+    let (awaiting, others): (Vec<_>, Vec<_>) =
+        migration.chosen().into_iter().partition(|workspace| workspace.record.is(MigrationStatus::AwaitingState));
+    let proofs = in_parallel(&awaiting, |workspace| require_no_state(migration, workspace));
+    let is_failure = are_named || proofs.iter().all(Result::is_err);
+
+    let mut outcomes = migration.failures.clone();
+    for (workspace, proof) in awaiting.iter().zip(proofs) {
+        let result = match proof {
+            Ok(()) => own_state::record(api, &workspace.remote.id, MigrationStep::StartEmpty {})
+                .map(|_| {
+                    (Status::Complete, format!("starts empty, because `{}` has no resources", workspace.old_location()))
+                })
+                .map_err(|error| error.to_string()),
+            Err(cause) if is_failure => Err(format!("still awaits its state: {cause}")),
+            Err(cause) => Ok((Status::Skipped, format!("still awaits its state: {cause}"))),
+        };
+        outcomes.push(workspace.report(console, result));
+    }
+    let next = match number_with(&outcomes, Status::Complete) {
+        0 => "No workspace awaits a state.",
+        _ => "Their first runs create everything.",
+    };
+    outcomes.extend(others.iter().map(|one| one.outcome(Status::Skipped, "does not await a state".to_owned())));
+    summarize(console, &outcomes, &LeftBehind::default(), (Status::Complete, "started empty"), next)
+}
+
+/// Requires proof that the root module has no state. What cannot be read proves nothing.
+fn require_no_state(migration: &Migration, workspace: &Workspace) -> Result<(), String> {
+    let local = &workspace.local;
+    let unproven = |cause: String| {
+        let name = shell_word(workspace.name());
+        format!(
+            "{cause}. If you are sure that the root module was never applied, run `plangate state adopt {name} --empty`"
+        )
+    };
+    workspace.check_location(workspace.record.source.as_deref())?;
+
+    let folder = migration.repository.top.join(&local.folder);
+    // The engine leaves an empty file when it moves a state to a backend.
+    if folder.join("terraform.tfstate").metadata().is_ok_and(|file| file.len() > 0)
+        || folder.join(LOCAL_WORKSPACES).exists()
+    {
+        return Err(unproven("its directory has a local state".to_owned()));
+    }
+
+    let backend = S3Backend::open(local).map_err(unproven)?;
+    let is_empty = |bytes| StateFile::parse(bytes, true).is_ok_and(|state| state.is_empty());
+    if backend.read().map_err(unproven)?.is_some_and(|object| !is_empty(object.bytes)) {
+        return Err(format!(
+            "`{}` exists. Copy it with `plangate repo adopt {} --verify`",
+            backend.url(),
+            workspace.directory
+        ));
+    }
+    if backend.is_locked().map_err(unproven)? {
+        return Err(format!("`{}` is locked, so the old tool may be creating it", backend.url()));
+    }
+
+    if let Some(other) = left_behind::in_backend_of(migration, workspace).map_err(unproven)?.first() {
+        return Err(format!(
+            "the root module has the state `{}`. Give it a workspace with `{}`",
+            other.state, other.command
+        ));
+    }
+    Ok(())
+}
