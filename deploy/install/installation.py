@@ -156,6 +156,9 @@ class Installation:
         found, skipped = workspaces.find(self.account, self.settings, self.release, self.administrator())
         self.workspaces = renames.apply(self.settings, self.journal, found, asks, self.only)
         workspaces.fill_in_ids(self.workspaces)
+        stored_format = record_format.of_stack(self.stack())
+        for each in self.workspaces:
+            each.told = workspace_fields.in_format(each.told, stored_format)
         return skipped
 
     def preview(self, asks: bool) -> list[str]:
@@ -304,7 +307,8 @@ class Installation:
             failure = error
         caller = self.administrator()
         workspaces.fill_in_ids(self.workspaces)
-        for workspace in done:
+        # A correction frees its location for a new workspace.
+        for workspace in sorted(done, key=lambda each: not each.document):
             try:
                 if self.only:
                     workspaces.register_once(self.account, self.settings, caller, workspace, self.is_quiet)

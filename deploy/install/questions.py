@@ -77,11 +77,10 @@ def _offer(ask: Ask, here: Checkout, written: dict[str, Any]) -> str | None:
 
     if checkout.has_s3_states(found):
         say("  beside  plans read these states, and your current tool keeps applying (docs/guides/migrating.md#side-by-side-mode)")
-        say("  yes     plangate applies. Its states start empty, so migrate yours before you approve anything (docs/guides/migrating.md)")
+        say("  yes     plangate applies, once you have copied these states into it (docs/guides/migrating.md)")
         answer = ask("Connect this repository: beside, yes or no", "beside|yes|no|y|n", "enter beside, yes or no", "beside")
     else:
-        say("  The workspaces start with empty states. If the infrastructure exists, migrate its states before you approve anything "
-            "(docs/guides/migrating.md).")
+        say("  If a root module has a backend or a state, plangate applies once you have copied that state (docs/guides/migrating.md).")
         answer = ask("Connect this repository, yes or no", "yes|no|y|n", "enter yes or no", "yes")
     return None if answer.startswith("n") else answer
 

@@ -10,6 +10,8 @@ from ..journal import Journal
 from ..settings import Settings, load, parser_for_make
 from . import administrator, github, gitlab, roles, sign_in, slack
 
+LEAVING = "Give the states back first with `plangate repo leave` (docs/guides/migrating.md#leave-plangate)"
+
 
 class StillLocked(DeployError):
     """Everything is deleted but the archive."""
@@ -21,9 +23,10 @@ def uninstall(account: Account, settings: Settings, confirm: str | None) -> None
     if not settings.trial or (gate and changes.parameters(gate)["ArchiveDays"] != "1"):
         raise DeployError(f"`{settings.stack}` is not a trial installation. Use `plangate-install destroy`, which deletes its stacks and keeps the state, "
                           "audit log and KMS keys")
+    lines = _still_managed(account, settings, gate) if gate and gate.get("Outputs") else []
     say(f"This permanently deletes the installation `{settings.stack}` in the account {account.number}, including its audit log, its secrets and the state of "
-        "every workspace.\nThe infrastructure that the workspaces manage is not deleted: destroy it first.")
-    for line in _still_managed(account, settings, gate) if gate and gate.get("Outputs") else []:
+        "every workspace.\nThe infrastructure that the workspaces manage is not deleted.")
+    for line in lines:
         say(f"  {line}")
     if not (confirm == settings.stack if confirm else agreed("Delete everything?", settings.stack)):
         raise DeployError("nothing was deleted")
@@ -45,26 +48,39 @@ def uninstall(account: Account, settings: Settings, confirm: str | None) -> None
 
 
 def _still_managed(account: Account, settings: Settings, gate: dict[str, Any]) -> list[str]:
-    """A line for each workspace that has resources, or of which that is not known. A broken control plane can still be removed."""
+    """A line for each workspace that has resources, or of which that is not known. Refuses if a migrated state could be lost."""
     try:
         role, api = changes.parameters(gate)["AdministratorRoleArn"], changes.outputs(gate)["ApiUrl"]
         caller = onboard.Administrator(account, role, api, dist.any_program(), settings)
         documents = caller.ask("workspace", "list")["documents"]
+        holders = [caller.ask("state", "leave", document["id"], "--dry-run") for document in documents]
     except DeployError as error:
+        # A broken control plane can still be removed.
+        if any(map(_may_be_migrated, map(settings.workspace, settings.workspaces))):
+            raise DeployError(f"nothing was deleted, because plangate may hold the only current copy of a migrated state, and could not be asked: {error}\n"
+                              f"{LEAVING}. If plangate is broken, `plangate-install destroy` removes it and keeps the states") from None
         return [f"the workspaces could not be listed, so they may still manage resources: {error}"]
-    lines = []
-    for document in documents:
-        name = document["spec"]["name"]
-        try:
-            # The administrator role may not read what a workspace has published.
-            addresses = caller.ask("state", "list", document["id"], as_deployer=True)
-        except onboard.CommandFailed as error:
-            lines.append(f"`{name}` may still manage resources: {error}")
-            continue
-        if addresses:
-            destroying = f"plangate propose DIRECTORY --workspace {name} --destroy"
-            lines.append(f"`{name}` still manages {len(addresses)} resource(s), such as {addresses[0]!r}. `{destroying}` destroys them")
-    return lines
+
+    if kept := [f"`{document['spec']['name']}`" for document, holder in zip(documents, holders, strict=True) if holder["only_copy"]]:
+        raise DeployError(f"nothing was deleted, because plangate may hold the only current copy of the migrated state of {', '.join(kept)}. {LEAVING}")
+    # The resources of a workspace with a migration status belong to the previous tool.
+    own = [document for document, holder in zip(documents, holders, strict=True) if not holder["migration"].get("status")]
+    return [line for document in own if (line := _resources(caller, document))]
+
+
+def _may_be_migrated(told: dict[str, Any]) -> bool:
+    return not told.get("beside") and bool("beside" in told or told.get("old_state") or told.get("parameters", {}).get("AdoptPrincipalArns"))
+
+
+def _resources(caller: onboard.Administrator, document: dict[str, Any]) -> str | None:
+    name = document["spec"]["name"]
+    try:
+        # The administrator role may not read what a workspace has published.
+        addresses = caller.ask("state", "list", document["id"], as_deployer=True)
+    except onboard.CommandFailed as error:
+        return f"`{name}` may still manage resources: {error}"
+    destroying = f"plangate propose DIRECTORY --workspace {name} --destroy"
+    return f"`{name}` still manages {len(addresses)} resource(s), such as {addresses[0]!r}. `{destroying}` destroys them" if addresses else None
 
 
 def _remove(account: Account, kind: str, name: str) -> bool:

@@ -6,8 +6,8 @@ import shlex
 from collections.abc import Iterator
 from typing import Any
 
-from .. import onboard, workspace_access
-from ..account import say
+from .. import errors, onboard, workspace_access
+from ..account import Account, say
 from ..new_installation import REVIEW_LINKS
 from ..places import ENVIRONMENT
 from ..try_out.steps import NAME as SAMPLE_WORKSPACE
@@ -40,6 +40,8 @@ class Summary:
     # The stage of each workspace that is being migrated, by name.
     migrations: dict[str, str | None]
     is_new: bool
+    # The names of the workspaces that await a state which their bucket does not have.
+    without_old_state: frozenset[str] = frozenset()
 
     @classmethod
     def read(cls, one: Installation, stack: dict[str, str], is_new: bool) -> "Summary":
@@ -56,10 +58,11 @@ class Summary:
         def read_stage(workspace: Workspace) -> None:
             migrations[workspace.name] = caller.ask("workspace", "get", workspace.identity)["document"].get("migration")
 
-        workspaces.each_of([each for each in listed if not each.spec.get("beside") and ("beside" in each.told or _has_adopter(each))], read_stage)
+        workspaces.each_of([each for each in listed if not each.spec.get("beside") and _may_migrate(each)], read_stage)
+        missing = frozenset(each.name for each in listed if migrations.get(each.name) == "awaiting-state" and _lacks_old_state(one.account, each))
         here = checkout.find(one.settings.repositories) if one.settings.repositories else None
         is_connected = here and here.repository.lower() in map(str.lower, one.settings.repositories)
-        return cls(one, stack, Access.read(one.account, caller, stack, documents), listed, reader, here if is_connected else None, migrations, is_new)
+        return cls(one, stack, Access.read(one.account, caller, stack, documents), listed, reader, here if is_connected else None, migrations, is_new, missing)
 
     def survey(self) -> Survey:
         """Who can approve where."""
@@ -132,9 +135,9 @@ class Summary:
             yield ToDo("fix-configuration", "Fix the problems that keep root modules from being planned. This command lists them", ("plangate repo check",))
 
     def _migration(self) -> Iterator[ToDo]:
-        """The next step of the workspaces that have left side-by-side mode."""
+        """The next step of the workspaces that await a state, or have copied one."""
         def at(*stages: str) -> list[Workspace]:
-            return [each for each in self.workspaces if self.migrations.get(each.name) in stages]
+            return [each for each in self.workspaces if self.migrations.get(each.name) in stages and each.name not in self.without_old_state]
 
         def names(several: list[Workspace]) -> str:
             return some_of([each.name for each in several])
@@ -145,6 +148,13 @@ class Summary:
                        "installer again")
 
         place = "" if self.here else ", in the checkout of their repository"
+        if empty := [each for each in self.workspaces if each.name in self.without_old_state]:
+            who = "let" if self._may({"administer", "read"}, empty) else "ask an administrator to let"
+            yield ToDo("start-empty", f"There is no state at the `old_state` of {names(empty)}. If that is the wrong location, correct it "
+                       f"({MIGRATING}#correct-a-location). If they were never applied, {who} them start empty{place}", ("plangate repo adopt --empty",))
+        if unprotected := [each for each in self.workspaces if self._awaits_unrecorded_state(each)]:
+            yield ToDo("migrate-states", f"Migrate the states of {names(unprotected)} before you approve a run ({MIGRATING}#migrate-your-states). Until the "
+                       "record format is upgraded and the installer has run again, plangate does not refuse a run that creates everything again")
         if waiting := at("awaiting-state", "adopted"):
             commands = ["plangate repo adopt --verify"]
             if not all(map(_has_adopter, waiting)):
@@ -154,6 +164,12 @@ class Summary:
         elif verified := at("verified"):
             yield ToDo("retire-states", f"Retire the old states of {names(verified)}, so that your previous tool cannot apply{place}",
                        ("plangate repo retire",))
+
+    def _awaits_unrecorded_state(self, workspace: Workspace) -> bool:
+        """Whether the workspace was just created without its `old_state`, because of the record format."""
+        is_new = any(each.identity == workspace.identity and not each.has_stack for each in self.one.workspaces)
+        wanted = self.one.settings.workspaces.get(workspace.name, {}).get("old_state")
+        return is_new and bool(wanted) and not workspace.spec.get("old_state") and not self.migrations.get(workspace.name)
 
     def _first_use(self) -> Iterator[ToDo]:
         """How the installation gets to its first apply."""
@@ -168,9 +184,6 @@ class Summary:
                        (self._command("plangate repo init", *arguments), self._command()))
         if not self.is_new:
             return
-
-        if any(each not in beside and not self.migrations.get(each.name) for each in connected):
-            yield ToDo("migrate-states", f"If the infrastructure already exists, migrate its states before you approve a run ({MIGRATING}#migrate-your-states)")
 
         usable = [each for each in self.workspaces if each not in (*beside, *connected) and not self.migrations.get(each.name)
                   and not (each.spec.get("pull_requests") or {}).get("only") and self._may({"propose"}, [each])]
@@ -188,6 +201,23 @@ class Summary:
 def _decides_break_glass(workspace: Workspace) -> bool:
     """An empty value is the decision to have none."""
     return bool({workspace_access.PRINCIPALS, workspace_access.PERMISSION_SET} & set(workspace.told.get("parameters", {})))
+
+
+def _may_migrate(workspace: Workspace) -> bool:
+    return "old_state" in workspace.spec or "beside" in workspace.told or _has_adopter(workspace)
+
+
+def _lacks_old_state(account: Account, workspace: Workspace) -> bool:
+    """Only an answer of S3 counts. This chooses the advice, and the advised command checks again."""
+    scheme, _, path = workspace.spec.get("old_state", "").partition("://")
+    bucket, _, key = path.partition("/")
+    if scheme != "s3":
+        return False
+    try:
+        listed = account.client("s3").list_objects_v2(Bucket=bucket, Prefix=key, MaxKeys=1)
+    except errors.AWS:
+        return False
+    return all(each["Key"] != key for each in listed.get("Contents", []))
 
 
 def _has_adopter(workspace: Workspace) -> bool:

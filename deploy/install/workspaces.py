@@ -183,6 +183,7 @@ def show(settings: Settings, journal: Journal, workspaces: list[Workspace]) -> l
         if _is_unknown(journal, each):
             lines.append("  + the workspace settings")
             lines += ["  side-by-side mode: plans read your existing state, and the workspace cannot apply"] if each.told.get("beside") else []
+            lines += ["  no run can be applied until the old state is copied, or the workspace is started empty"] if each.told.get("old_state") else []
         lines += [_changed_field(field, value) for field, value in new_fields(settings, journal, each).items()]
         if each.is_being_renamed:
             lines.append(f"  renamed from `{each.told['renamed_from']}`: it keeps its ID and its state. Use the new name in plangate.yaml too")

@@ -83,12 +83,12 @@ def test_a_role_that_is_gone_or_cannot_call_the_api_gives_no_cli(answers, can):
 @pytest.fixture
 def ending(monkeypatch):
     """The result, with `to_do` as the commands by code."""
-    def end(listed, stack=LINKS, bob=IN_SLACK, *, reader="alice", migrations=None, is_new=True, path="deploy.json", trial=True, **left):
+    def end(listed, stack=LINKS, bob=IN_SLACK, *, reader="alice", migrations=None, is_new=True, path="deploy.json", trial=True, empty=(), **left):
         aws = account({"iam.get_role": {"Role": {"Arn": "arn:alice"}}, "ssm.describe_parameters": {"Parameters": [{"Name": "/stored"}]}})
         settings = parse({"region": REGION, "stack": "gate", "parameters": {}, "trial": trial, "repositories": {REPOSITORY: {}}})
         one = Installation(aws, settings, SimpleNamespace(manifest={"version": "1.0.0"}), [], None, pathlib.Path(path), **left)
         here, found = mock.Mock(**{"check.return_value": {}}), access(stack, bob)
-        result = summary.report(summary.Summary(one, found.stack, found, listed, reader, here, migrations or {}, is_new), [], [])
+        result = summary.report(summary.Summary(one, found.stack, found, listed, reader, here, migrations or {}, is_new, frozenset(empty)), [], [])
         return result | {"to_do": {each["code"]: list(each["commands"]) for each in result["to_do"]}}
 
     monkeypatch.setenv("PLANGATE_API", STACK["ApiUrl"])
@@ -122,7 +122,7 @@ def test_the_way_to_a_second_approver_fits_the_installation(ending, stack, spec,
 
 @pytest.mark.parametrize(("spec", "reader", "codes"), [
     ({}, "alice", ["propose"]), ({}, None, []), (BESIDE, "alice", ["end-side-by-side"]),
-    ({"pull_requests": {"repository": REPOSITORY}}, "alice", ["migrate-states"])])
+    ({"pull_requests": {"repository": REPOSITORY}}, "alice", [])])
 def test_propose_is_advised_only_where_it_works(ending, spec, reader, codes):
     assert list(ending([workspace(**spec)], reader=reader)["to_do"]) == codes
 
@@ -148,6 +148,19 @@ def test_after_side_by_side_mode_the_migration_is_next(ending, stage, adopter, c
 def test_the_way_back_comes_before_the_migration(ending, parameters, codes):
     told = {"parameters": {"AdoptPrincipalArns": "arn", **parameters}}
     assert list(ending([workspace(told=told)], migrations={"shop": "awaiting-state"}, is_new=False)["to_do"]) == codes
+
+
+def test_a_workspace_whose_bucket_has_no_state_needs_only_the_step_to_start_empty(ending):
+    listed, stages = [workspace(), workspace("data")], dict.fromkeys(("shop", "data"), "awaiting-state")
+    assert ending(listed[:1], migrations=stages, empty=["shop"])["to_do"] == {"start-empty": ["plangate repo adopt --empty"]}
+    assert list(ending(listed, migrations=stages, empty=["shop"])["to_do"]) == ["set-break-glass", "start-empty", "adopt-states"]
+
+
+@pytest.mark.parametrize(("location", "answer", "is_missing"), [
+    ("s3://b/k", {}, True), ("s3://b/k", {"Contents": [{"Key": "k.tflock"}]}, True), ("s3://b/k", {"Contents": [{"Key": "k"}]}, False),
+    ("s3://b/k", error("AccessDenied"), False), ("s3://b/k", error("NoSuchBucket"), False), ("gs://b/k", {}, False), ("unknown", {}, False)])
+def test_only_an_answer_of_s3_means_that_there_is_no_state(location, answer, is_missing):
+    assert summary._lacks_old_state(account({"s3.list_objects_v2": answer}), workspace(old_state=location)) == is_missing
 
 
 def test_the_cli_is_loaded_before_a_secret_is_stored(ending, monkeypatch):
