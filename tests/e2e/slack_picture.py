@@ -10,7 +10,6 @@ import tempfile
 
 from console_pictures import EVERYTHING, MIRROR, RIGHTS, SSH, TABLE, waiting, with_aws
 from gate import gate_of_its_own
-
 from local import deploy, slack_blocks
 from local.slack import CHANNEL, Slack
 from local.stack import ROOT
