@@ -384,7 +384,9 @@ def slack_is_off_unless_it_is_configured(found):
     for name, resource in found["Resources"].items():
         if (name in slack) != (resource.get("Condition") == "HasSlack") or (name in shared) != (resource.get("Condition") == "HasSlackOrForge"):
             yield f"{name} is there or not whatever Slack is"
-        if name not in slack | shared and name not in ("ApiStage", "Dashboard") and re.search(r"Slack", json.dumps(resource)):
+        # The name of the token's parameter tells a function that people can approve in Slack. Only its role could let it read the token.
+        told = json.dumps(resource).replace('"PLANGATE_SLACK_BOT_TOKEN": {"Ref": "SlackBotTokenParameter"}', "")
+        if name not in slack | shared and name not in ("ApiStage", "Dashboard") and re.search(r"Slack", told):
             yield f"{name} knows of Slack"
     if "ReservedConcurrentExecutions" not in of_type(found, "AWS::Lambda::Function")["SlackFunction"]:
         yield "no concurrency is reserved"
@@ -599,6 +601,7 @@ BROKEN = [
     (GATE, items_have_their_writers, lambda t: own(t, "NotifyRole")[1]["Condition"]["ForAllValues:StringLike"]["dynamodb:LeadingKeys"].append("RUN#*")),
     (GATE, slack_is_off_unless_it_is_configured, lambda t: t["Resources"]["SlackRoute"].pop("Condition")),
     (GATE, slack_is_off_unless_it_is_configured, lambda t: t["Resources"]["SweepRole"].update(Condition="HasSlack")),
+    (GATE, slack_is_off_unless_it_is_configured, lambda t: properties(t, "ApiRole").update(Policies=properties(t, "NotifyRole")["Policies"])),
     (GATE, slack_is_off_unless_it_is_configured, lambda t: properties(t, "SlackFunction").pop("ReservedConcurrentExecutions")),
     (GATE, slack_is_off_unless_it_is_configured, lambda t: properties(t, "ApiStage").pop("RouteSettings")),
     (GATE, slack_is_off_unless_it_is_configured, lambda t: t["Parameters"]["SlackBotTokenParameter"].update(Default="/slack/bot-token")),
