@@ -8,17 +8,29 @@ use plangate_wire::Reason;
 use crate::api::configuration::ProposedWorkspace;
 use crate::error::CliError;
 use crate::format::inert;
+use crate::output::console::Console;
 use crate::repository::{Repository, assigned_backend};
 
 /// Refuses a configuration whose backend names another state than the workspace reads.
 ///
 /// # Errors
 /// The refusal, with both locations.
-pub(super) fn require_same_state(source: &Source, workspace: &ProposedWorkspace) -> Result<(), CliError> {
+pub(super) fn require_same_state(
+    console: &Console,
+    source: &Source,
+    workspace: &ProposedWorkspace,
+) -> Result<(), CliError> {
     let Some((name, beside)) = &workspace.beside else { return Ok(()) };
     let engine_workspace = workspace.engine_workspace.as_deref().unwrap_or(DEFAULT_WORKSPACE);
     // The bundle names what cannot be read.
     let Some(backend) = backend(source, workspace, name, engine_workspace) else { return Ok(()) };
+    // A pipeline can add the block, so a configuration without one names no state.
+    if backend.kind == "local" && backend.config.is_empty() {
+        let url = inert(&beside.url());
+        console
+            .note(&format!("warning: the configuration has no backend. The plan assumes that your tool uses `{url}`"));
+        return Ok(());
+    }
     let Some(other) = other_state(&backend, engine_workspace, beside) else { return Ok(()) };
 
     let message = format!(
@@ -59,7 +71,7 @@ fn other_state(backend: &Backend, engine_workspace: &str, beside: &StateLocation
         |name: &str| backend.config.get(name).and_then(serde_json::Value::as_str).filter(|text| !text.is_empty());
     match backend.kind.as_str() {
         "s3" => {}
-        // A pipeline can add the block, whose settings are then in `backend_config`.
+        // These are from `backend_config`, for a block that the pipeline adds.
         "local" if text("bucket").is_some() => {}
         "local" => return Some("a local state".to_owned()),
         kind => return Some(format!("a state in the backend `{kind}`")),

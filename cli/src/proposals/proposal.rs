@@ -60,7 +60,7 @@ impl Proposal {
         background: &Background,
     ) -> Result<(ProposeRequest, Digest), CliError> {
         let Self { source, workspace, .. } = self;
-        beside::require_same_state(&source, &workspace)?;
+        beside::require_same_state(console, &source, &workspace)?;
         let rendered = terragrunt::rendered(source.clone(), Some((api, &workspace, self.kind)), console)?;
         let bundle = engine::build_bundle(rendered, Some(&workspace), console, |draft| {
             Ok(announce(api, &workspace.id, draft)?.paths)

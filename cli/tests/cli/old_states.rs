@@ -177,7 +177,11 @@ fn a_side_by_side_plan_of_a_configuration_with_another_state_is_refused_with_bot
         (with_file(&same, "bucket = \"new\"\n"), None, Some("s3://new/net")),
         (vec![("net/terragrunt.hcl", &moved)], None, Some("s3://old/other")),
         (vec![("net/main.tf", "terraform {\n  backend \"gcs\" {}\n}\n")], None, Some("`gcs`")),
-        (vec![("net/main.tf", "")], None, Some("local")),
+        (
+            vec![("net/main.tf", "terraform {\n  backend \"local\" {\n    path = \"own\"\n  }\n}\n")],
+            None,
+            Some("local"),
+        ),
     ] {
         let (goes_on, said) = plans_beside(&files, engine_workspace);
         assert_eq!(goes_on, named.is_none(), "{files:?}: {said:?}");
@@ -185,4 +189,7 @@ fn a_side_by_side_plan_of_a_configuration_with_another_state_is_refused_with_bot
             assert!(said.code == 3 && said.err.contains(named) && said.err.contains("/net`"), "{files:?}: {said:?}");
         }
     }
+
+    let (goes_on, said) = plans_beside(&[("net/main.tf", "")], None);
+    assert!(goes_on && said.err.contains("s3://old/net"), "{said:?}");
 }
