@@ -1,16 +1,37 @@
 //! Proves by digests that a change leaves a workspace alone, although it reads files that git does not track.
 
+use std::path::Path;
+
 use plangate_base::digest::Digest;
 use plangate_base::types::Kind;
 use plangate_records::config::DocumentKind;
-use plangate_records::run::Run;
-use plangate_wire::{Document, ProposeRequest, RunsAnswer};
+use plangate_records::run::{Origin, Run};
+use plangate_wire::{Document, ProposeRequest, RunAnswer, RunsAnswer};
 
+use super::workspaces::RepositoryWorkspace;
+use crate::api::parallel::in_parallel;
 use crate::api::{Api, configuration};
 use crate::error::CliError;
 
 /// How many pages of runs are searched for the current one.
 const MAX_PAGES: usize = 10;
+
+/// Puts the unaffected workspaces in doubt whose last apply had a file that a CI job has built. The checkout does not show a file that
+/// is no longer built.
+pub(super) fn doubt_earlier_builds(api: &Api<'_>, top: &Path, workspaces: &mut [RepositoryWorkspace]) {
+    let documents = configuration::workspaces_with_status(api).unwrap_or_default();
+    let were_built = in_parallel(workspaces, |workspace| {
+        let id =
+            workspace.id.as_ref().ok().filter(|_| !workspace.is_affected && top.join(&workspace.folder).is_dir())?;
+        let status = documents.iter().find(|document| document.id == id.as_str())?.status.as_ref()?;
+        let last_apply = status.last_apply.as_ref().filter(|_| !status.destroyed)?;
+        let run = api.get::<RunAnswer>(&["v1", "runs", last_apply.as_str()], &[]).ok()?.run.run;
+        Some(run.purpose.as_ref()?.uncommitted && (run.origin == Origin::Ci || run.is_from_forge()))
+    });
+    for (workspace, _) in workspaces.iter_mut().zip(were_built).filter(|(_, was_built)| *was_built == Some(true)) {
+        (workspace.is_affected, workspace.is_in_doubt) = (true, true);
+    }
+}
 
 /// Whether a workspace has nothing left that a plan of its current configuration would show or end. `document` has its status.
 pub(super) fn is_settled(document: &Document) -> bool {

@@ -81,7 +81,11 @@ impl Checkout {
             public_env::restrict(console, &mut own.settings, &assigning, |name| std::env::var_os(name).is_some());
         }
         generate_stacks(&stack_units(&top, &assigning)?, console)?;
-        let workspaces = workspaces::find(api, &top, &assigning, &change, &mut ignored)?;
+        let mut workspaces = workspaces::find(api, &top, &assigning, &change, &mut ignored)?;
+        // This takes a request for each workspace, which a change of modules alone is spared.
+        if !change.paths.iter().all(|path| workspaces::is_configuration(path)) {
+            built_inputs::doubt_earlier_builds(api, &top, &mut workspaces);
+        }
 
         // The pull request that adds the settings has no previews at all, and says so.
         if change.settings.is_some() {
@@ -113,9 +117,12 @@ impl Checkout {
             if let Some((request, is_unchanged)) = compared {
                 (workspace.uploaded, workspace.is_affected) = (Some(request), !is_unchanged);
             }
-            if let Some(file) = workspace.built_inputs.first().filter(|_| is_in_doubt(workspace)) {
-                let (name, file) = (inert(workspace.name()), inert(file));
-                console.note(&format!("{name}: reads `{file}`, which git does not track and which may have changed"));
+            if is_in_doubt(workspace) {
+                let cause = match workspace.built_inputs.first() {
+                    Some(file) => format!("reads `{file}`, which git does not track and which may have changed"),
+                    None => "its last apply had a file that git does not track, and this job may lack it".to_owned(),
+                };
+                console.note(&inert(&format!("{}: {cause}", workspace.name())));
             }
         }
 

@@ -100,3 +100,22 @@ fn equal_digests_skip_the_plan_unless_the_workspace_has_had_another_configuratio
         assert_eq!((said.code, proposed(&gate).len()), (0, usize::from(is_planned)), "{case}: {said:?}");
     }
 }
+
+#[test]
+fn a_file_that_a_job_has_built_for_the_last_apply_and_builds_no_longer_causes_a_plan() {
+    let repository = shop_with("");
+    for (origin, uncommitted, is_planned) in [("ci", true, true), ("ci", false, false), ("person", true, false)] {
+        let mut applied = json!(run(Status::Applied));
+        (applied["origin"], applied["purpose"]) = (json!(origin), json!({ "uncommitted": uncommitted }));
+        let mut own = document(3, WORKSPACES[2].0);
+        own["status"] = json!({"lock": "free", "last_apply": applied["id"]});
+        let address = format!("/v1/runs/{}", applied["id"].as_str().unwrap());
+        let gate = Gate::answering(move |request, _| match (request.method.as_str(), request.path()) {
+            ("GET", "/v1/workspaces") => ok(&json!({ "documents": [own] })),
+            ("GET", path) if path == address => ok(&json!({ "run": applied })),
+            _ => answer(request, Some(true)),
+        });
+        let said = plan(&gate, &repository, &["--target", "main", "--no-wait"], &[]);
+        assert_eq!((said.code, proposed(&gate).len()), (0, usize::from(is_planned)), "{origin}: {said:?}");
+    }
+}
