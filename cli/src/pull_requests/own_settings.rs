@@ -65,7 +65,7 @@ impl Ignored {
         }
     }
 
-    /// Notes the affected `workspaces` that the merge will not plan, because the change takes their directories away.
+    /// Notes the `workspaces` that the merge will not plan, because the change takes their directories away.
     pub(super) fn note_removed(
         &mut self,
         workspaces: &[RepositoryWorkspace],
@@ -73,7 +73,7 @@ impl Ignored {
         after: &[RepositoryWorkspace],
     ) {
         let removed = workspaces.iter().filter(|one| one.among(before).is_some() && one.among(after).is_none());
-        self.folders.extend(removed.filter(|one| one.is_affected).map(|one| one.folder.clone()));
+        self.folders.extend(removed.map(|one| one.folder.clone()));
     }
 
     /// Takes the commands, files, hooks and inputs out of `own` that the `target` branch does not declare public, and notes new names of

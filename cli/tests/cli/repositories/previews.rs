@@ -237,6 +237,14 @@ fn a_pull_request_cannot_choose_its_workspace_and_says_so() {
 }
 
 #[test]
+fn a_directory_that_only_loses_its_workspace_is_named() {
+    let repository = shop();
+    branch(&repository, |top| write(top, "plangate.yaml", &format!("{SETTINGS}  environments/test: []\n")));
+    let preview = Preview::of_branch(&repository);
+    assert_eq!(preview.caveats(), &json!([{"cause": "reassigned", "names": ["environments/test"]}]));
+}
+
+#[test]
 fn a_new_root_module_without_a_workspace_is_named() {
     let repository = shop();
     write(repository.folder.path(), "legacy/main.tf", BACKEND);
