@@ -32,7 +32,13 @@ pub(super) fn start(
         let result = match proof {
             Ok(()) => own_state::record(api, &workspace.remote.id, MigrationStep::StartEmpty {})
                 .map(|_| {
-                    (Status::Complete, format!("starts empty, because `{}` has no resources", workspace.old_location()))
+                    (
+                        Status::Complete,
+                        format!(
+                            "starts empty, because `{}` does not exist or has no resources",
+                            workspace.old_location()
+                        ),
+                    )
                 })
                 .map_err(|error| error.to_string()),
             Err(cause) if is_failure => Err(format!("still awaits its state: {cause}")),
@@ -54,7 +60,9 @@ fn require_no_state(migration: &Migration, workspace: &Workspace) -> Result<(), 
     let unproven = |cause: String| {
         let name = shell_word(workspace.name());
         format!(
-            "{cause}. If you are sure that the root module was never applied, run `plangate state adopt {name} --empty`"
+            "{cause}. Copy a state with `plangate repo adopt {} --verify`, using credentials that can read it. If you are sure that \
+             the root module was never applied, run `plangate state adopt {name} --empty`",
+            workspace.directory
         )
     };
     workspace.check_location(workspace.record.source.as_deref())?;

@@ -40,7 +40,10 @@ fn only_a_root_with_neither_a_backend_nor_a_state_awaits_nothing() {
         ("injected/.terraform/terraform.tfstate", "{}"),
         ("computed/terragrunt.hcl", &unit("states-${get_aws_account_id()}", "computed")),
         ("remote/terragrunt.hcl", "terraform {\n  source = \"git::https://example.com/module\"\n}\n"),
+        ("templated/main.tf", ROOT),
+        ("templated/backend.tf.tpl", ""),
         ("new/main.tf", ROOT),
+        ("new/backend_service.tf", ""),
     ]);
     let said = init(&repository, &[]);
     assert_eq!(said.code, 0, "{said:?}");
@@ -50,6 +53,7 @@ fn only_a_root_with_neither_a_backend_nor_a_state_awaits_nothing() {
     let expected = json!({
         "s3": "s3://old/s3", "gcs": "gs://old/default.tfstate", "http": "unknown", "file": "local:file/terraform.tfstate",
         "elsewhere": "local:/srv/a.tfstate", "injected": "unknown", "computed": "unknown", "remote": "unknown", "new": null,
+        "templated": "unknown",
     });
     assert_eq!(Value::Object(found.collect()), expected);
 }
@@ -122,6 +126,17 @@ fn a_default_of_the_environment_is_named_and_its_location_corrected() {
         let said = with_account(&["forms"]);
         assert!(said.code == 0 && !said.out.contains("FORMS_ACCOUNT"), "{said:?}");
         assert_eq!(workspaces(&repository).pointer(field).unwrap(), corrected);
+    }
+}
+
+#[test]
+fn a_backend_that_a_root_module_gets_later_is_recorded_when_its_directory_is_named() {
+    let repository = repository(&[("late/main.tf", ROOT)]);
+    assert_eq!(init(&repository, &[]).code, 0);
+    write(repository.folder.path(), "late/main.tf", &in_s3("late"));
+
+    for (arguments, expected) in [(&[][..], Value::Null), (&["late"], json!("s3://old/late"))] {
+        assert_eq!((init(&repository, arguments).code, &workspaces(&repository)["late"]["old_state"]), (0, &expected));
     }
 }
 

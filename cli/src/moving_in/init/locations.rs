@@ -102,24 +102,26 @@ impl Survey {
     fn correct(&mut self, inputs: &Inputs<'_>, recorded: &mut Recorded) {
         let mut wanted = Vec::new();
         for workspace in &self.assigned {
-            let Some(old) = recorded.get(workspace.name()) else { continue };
+            let old = recorded.get(workspace.name());
             let configured = match old {
-                RecordedLocation::Beside(_) => workspace.beside().ok().map(RecordedLocation::Beside),
-                RecordedLocation::OldState(_) => workspace
+                // Workspaces that older releases have migrated have no location, and need none.
+                None if !inputs.corrects(workspace) || inputs.deployment.engine(workspace.name()).is_none() => None,
+                Some(RecordedLocation::Beside(_)) => workspace.beside().ok().map(RecordedLocation::Beside),
+                Some(RecordedLocation::OldState(_)) | None => workspace
                     .old_state(inputs.top)
                     .filter(|one| is_unique_location(one))
                     .map(RecordedLocation::OldState),
             };
-            let Some(configured) = configured.filter(|configured| configured != old) else { continue };
+            let Some(configured) = configured.filter(|configured| Some(configured) != old) else { continue };
+            let old = old.map_or_else(|| "none".to_owned(), RecordedLocation::url);
 
             if inputs.corrects(workspace) {
-                wanted.push((workspace, old.url(), configured));
+                wanted.push((workspace, old, configured));
             } else if inputs.selection.covers(&workspace.folder) {
                 let note = format!(
-                    "the workspace `{}` has the state `{}`, but the configuration names `{}`. If the configuration is right, run the \
+                    "the workspace `{}` has the state `{old}`, but the configuration names `{}`. If the configuration is right, run the \
                      command with this directory",
                     workspace.name(),
-                    old.url(),
                     configured.url()
                 );
                 self.notes.insert((shown(&workspace.folder).to_owned(), note));
