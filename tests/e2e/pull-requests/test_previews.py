@@ -162,3 +162,11 @@ def test_a_preview_equals_the_plan_after_the_merge_or_says_why_not(world: Any, t
     # The advice helps.
     preview = plans(shop, slow)
     assert preview == merged(shop, slow) and list(preview) == ["slow"]
+
+
+def test_a_file_that_is_no_longer_generated_is_previewed(world: Any, team: Any) -> None:
+    shop = team(environments=("test",), rules={"apply": "after-merge", "require": []})
+    shop.pipeline.build = build
+    generated = 'resource "terraform_data" "generated" {}\n'
+    apply(shop, "first", {"src/handler.js": "", "src/generated.in": generated, ".gitignore": "dist\ngenerated.tf\n"})
+    compare(shop, Change("not-generated", {"src/generated.in": None}, {"generated": "delete"}))
