@@ -12,6 +12,7 @@ pub(crate) mod plan;
 mod polling;
 pub(crate) mod public_env;
 mod report;
+mod repository_workspace;
 mod results;
 mod uploads;
 mod workspaces;

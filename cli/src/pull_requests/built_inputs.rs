@@ -8,7 +8,7 @@ use plangate_records::config::DocumentKind;
 use plangate_records::run::{Origin, Run};
 use plangate_wire::{Document, ProposeRequest, RunAnswer, RunsAnswer};
 
-use super::workspaces::RepositoryWorkspace;
+use super::repository_workspace::RepositoryWorkspace;
 use crate::api::parallel::in_parallel;
 use crate::api::{Api, configuration};
 use crate::error::CliError;

@@ -6,7 +6,7 @@ use plangate_base::ids::WorkspaceId;
 use plangate_base::ordering::{Graph, ordered};
 use plangate_records::config::repository::Assignment;
 
-use super::workspaces::RepositoryWorkspace;
+use super::repository_workspace::RepositoryWorkspace;
 use crate::error::CliError;
 use crate::format::inert;
 

@@ -7,7 +7,7 @@ use plangate_records::config::grant::Action;
 use plangate_wire::{Document, Push, WhoamiAnswer};
 
 use super::change::Changeset;
-use super::workspaces::RepositoryWorkspace;
+use super::repository_workspace::RepositoryWorkspace;
 use crate::api::Api;
 use crate::error::CliError;
 

@@ -9,7 +9,7 @@ use std::path::Path;
 use plangate_bundle::Source;
 use plangate_records::config::repository::{RepositorySettings, TerragruntSettings};
 
-use super::workspaces::RepositoryWorkspace;
+use super::repository_workspace::RepositoryWorkspace;
 
 /// What the previews ignore.
 #[derive(Debug, Default)]

@@ -11,7 +11,7 @@ use plangate_wire::{
 
 use super::change::Changeset;
 use super::order::Order;
-use super::workspaces::RepositoryWorkspace;
+use super::repository_workspace::RepositoryWorkspace;
 use crate::api::{Api, RetryPolicy};
 use crate::error::CliError;
 use crate::format::inert;

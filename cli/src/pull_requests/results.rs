@@ -16,7 +16,7 @@ use serde::Serialize;
 
 use super::change::Changeset;
 use super::polling;
-use super::workspaces::RepositoryWorkspace;
+use super::repository_workspace::RepositoryWorkspace;
 use crate::api::Api;
 use crate::api::parallel::in_parallel;
 use crate::args::repo::RepoPlan;

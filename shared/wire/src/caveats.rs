@@ -5,7 +5,8 @@ use plangate_records::pull_request::command::listed;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::pull_requests::MOST_LISTED;
+/// The most entries of a list in a report: the names of a caveat, the earlier commits of a push, and the unknown folders.
+pub const MOST_LISTED: usize = 99;
 
 /// The most caveats of a report.
 pub const MAX_CAVEATS: usize = 10;

@@ -10,13 +10,10 @@ use plangate_records::pull_request::PullRequestId;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::caveats::{Caveat, MAX_CAVEATS};
+use crate::caveats::{Caveat, MAX_CAVEATS, MOST_LISTED};
 
 /// The most workspaces of a report.
 pub const MOST_WORKSPACES: usize = 1000;
-
-/// The most earlier commits of a push, and the most unknown folders.
-pub const MOST_LISTED: usize = 99;
 
 /// `PUT /v1/pull-requests`: how a commit of a pull request affects each workspace of its repository. A later report for
 /// the same commit replaces an earlier one.

@@ -23,9 +23,7 @@ use crate::error::Error;
 use crate::ports::store::{Item, Store, Write};
 use crate::table::keys::{migration_key, state_tracker_key};
 use crate::table::rows;
-use crate::table::rows::{LockRow, RunRow};
-use crate::workspaces::apply_history::ApplyHistory;
-use crate::workspaces::state_tracker::{StateTrackerRow, is_applying};
+use crate::table::rows::RunRow;
 
 const EVENTS_PER_PAGE: usize = 500;
 
@@ -50,17 +48,6 @@ impl MigrationRow {
     /// The table does not respond, or the item is corrupt.
     pub async fn load(store: &dyn Store, workspace: &WorkspaceId) -> Result<Self, Error> {
         Self::from_item(workspace, store.get(&migration_key(workspace)).await?.as_ref())
-    }
-
-    /// Reads the migration with the items that it can be derived from.
-    pub(crate) async fn load_with_sources(
-        store: &dyn Store,
-        workspace: &WorkspaceId,
-    ) -> Result<(LockRow, StateTrackerRow, Self), Error> {
-        let lock = LockRow::load(store, workspace).await?;
-        let known = StateTrackerRow::load(store, workspace).await?;
-        let row = Self::load_or_derive(store, &lock.lock, &known.tracker).await?;
-        Ok((lock, known, row))
     }
 
     /// Reads the migration, and derives what an older release or CLI has not stored. That can take many reads.
@@ -109,18 +96,6 @@ impl MigrationRow {
     /// Leaves out what `format` cannot store.
     pub(crate) fn fit(&mut self, format: RecordFormat) {
         self.migration.awaits_export &= format.allows(Feature::OldStates);
-    }
-
-    /// Whether plangate may hold the only current copy of the migrated state.
-    pub(crate) async fn holds_only_copy(&self, store: &dyn Store, tracker: &StateTracker) -> Result<bool, Error> {
-        if self.migration.status.is_none() {
-            return Ok(false);
-        }
-        if tracker.unsettled.is_some() || is_applying(store, &self.workspace).await? {
-            let changed = MigrationRecord { has_changes: true, replaceable: Vec::new(), ..self.migration.clone() };
-            return Ok(changed.holds_only_copy(false));
-        }
-        Ok(self.migration.holds_only_copy(is_state_empty(store, tracker).await?))
     }
 
     /// Why `run` must not be applied, if so. Before its plan, only the stored status counts.
@@ -179,7 +154,7 @@ pub(crate) async fn record_apply(store: &dyn Store, run: &Run, is_unknown: bool)
     (row.migration != before).then(|| row.put()).transpose()
 }
 
-fn finished_apply(run: &Run, is_unknown: bool) -> Option<FinishedApply> {
+pub(super) fn finished_apply(run: &Run, is_unknown: bool) -> Option<FinishedApply> {
     let apply = run.apply.as_ref().filter(|apply| !run.unlocks() && (is_unknown || apply.state_after.is_some()))?;
     Some(FinishedApply {
         before: run.plan.as_ref().and_then(|plan| plan.state.digest()),
@@ -187,18 +162,6 @@ fn finished_apply(run: &Run, is_unknown: bool) -> Option<FinishedApply> {
         has_changes: !run.makes_current(),
         is_complete: run.was_fully_applied() && !run.options.refresh_only,
     })
-}
-
-/// Whether no run has seen a state, or the last apply has destroyed all that was in it.
-async fn is_state_empty(store: &dyn Store, tracker: &StateTracker) -> Result<bool, Error> {
-    let Some(seen) = tracker.seen_digest() else { return Ok(true) };
-    let Some(latest) = ApplyHistory::load(store, &tracker.workspace).await?.latest().cloned() else { return Ok(false) };
-    let Some(RunRow { run, .. }) = RunRow::find(store, &latest).await? else { return Ok(false) };
-
-    let destroys = run.findings().iter().any(|finding| finding.reason == Reason::DestroyRequested.code());
-    let only_destroys = destroys && run.change_counts().is_some_and(|counts| counts.add == 0);
-    let is_present = finished_apply(&run, false).is_some_and(|apply| apply.is_complete && apply.after == Some(seen));
-    Ok(is_present && (run.options.destroy || only_destroys))
 }
 
 fn is_awaiting_state(tracker: &StateTracker) -> bool {

@@ -1,0 +1,73 @@
+//! A workspace of a repository, with what a change means for it.
+
+use std::collections::BTreeSet;
+
+use plangate_base::ids::WorkspaceId;
+use plangate_base::purpose::RepositoryName;
+use plangate_records::config::pull_requests::PullRequestRules;
+use plangate_records::config::repository::Assignment;
+use plangate_wire::{Document, ProposeRequest};
+
+/// A workspace that the settings assign to a folder.
+#[derive(Debug)]
+pub(super) struct RepositoryWorkspace {
+    /// The folder, relative to the top.
+    pub(super) folder: String,
+    pub(super) assignment: Assignment,
+    /// The id, or why there is none.
+    pub(super) id: Result<WorkspaceId, String>,
+    /// The document, if the caller may read it.
+    pub(super) document: Option<Document>,
+    /// The folders that it depends on, if it is a Terragrunt unit.
+    pub(super) dependencies: BTreeSet<String>,
+    /// Whether the change touches it.
+    pub(super) is_affected: bool,
+    /// The files that it reads and git does not track.
+    pub(super) built_inputs: BTreeSet<String>,
+    /// Whether it counts as affected only because of those.
+    pub(super) is_in_doubt: bool,
+    /// The request for its run, if its bundle was uploaded to settle that doubt.
+    pub(super) uploaded: Option<ProposeRequest>,
+    /// Whether the change deletes its configuration, and gives it no other folder.
+    pub(super) is_deleted: bool,
+    /// Whether the job of another branch reports its pushes.
+    pub(super) is_of_other_branch: bool,
+    /// Its folder on the target branch, if the change renames that.
+    pub(super) former_folder: Option<String>,
+}
+
+impl RepositoryWorkspace {
+    /// The name in the workspace document, or the one in the settings.
+    pub(super) fn name(&self) -> &str {
+        let name = self.document.as_ref().and_then(|document| document.spec.get("name")?.as_str());
+        name.unwrap_or(&self.assignment.workspace)
+    }
+
+    /// Whether the pull requests of `repository` show this workspace. The control plane knows it if the caller may not read.
+    pub(super) fn is_shown_in(&self, repository: &RepositoryName) -> bool {
+        let Some(document) = &self.document else { return true };
+        let rules = document.spec.get("pull_requests").cloned().unwrap_or_default();
+        serde_json::from_value::<PullRequestRules>(rules).is_ok_and(|rules| rules.repository.is_same(repository))
+    }
+
+    /// The workspaces whose outputs it reads, if the caller may know.
+    pub(super) fn sources(&self) -> Vec<WorkspaceId> {
+        let reads = self.document.as_ref().and_then(|document| document.spec.get("reads")?.as_array());
+        reads.into_iter().flatten().filter_map(|read| read.get("workspace")?.as_str()?.parse().ok()).collect()
+    }
+
+    /// Whether another tool applies it, if the caller may know.
+    pub(super) fn is_beside(&self) -> bool {
+        self.document.as_ref().is_some_and(|document| document.spec.get("beside").is_some_and(|state| !state.is_null()))
+    }
+
+    /// The entry of `others` with the same directory and workspace.
+    pub(super) fn among<'a>(&self, others: &'a [Self]) -> Option<&'a Self> {
+        others.iter().find(|other| other.folder == self.folder && other.id == self.id)
+    }
+
+    pub(super) fn var_files(&self) -> Vec<String> {
+        let files = self.document.as_ref().and_then(|document| document.spec.get("var_files").cloned());
+        files.and_then(|files| serde_json::from_value(files).ok()).unwrap_or_default()
+    }
+}
