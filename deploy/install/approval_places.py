@@ -120,6 +120,8 @@ class Survey:
         future = {"id": "", "spec": {"name": "", "slack": channel and {"channel": channel}}}
         grouped: dict[tuple[str, tuple[str, ...]], list[str]] = {}
         understaffed = []
+        # The API lists them by their random ids.
+        workspaces = sorted(workspaces, key=lambda each: each["spec"]["name"])
         for workspace in workspaces or [future]:
             name, approvers = workspace["spec"]["name"], access.approvers(workspace)
             for person_and_places in approvers.items():

@@ -55,8 +55,8 @@ def test_a_place_needs_the_switch_the_workspace_and_the_account(stack, bob, spec
 
 @pytest.mark.parametrize(("bob", "grant", "understaffed"), [
     ({}, {"group": "team", "namespaces": ["shop"]}, ["data"]), ({}, {"workspaces": ["ws-data"], "until": "2999-01-01"}, ["shop"]),
-    ({}, {"workspaces": ["*"], "until": "2020-01-31T17:00:00Z"}, ["shop", "data"]), ({"bot": True}, {"workspaces": ["*"]}, ["shop", "data"]),
-    ({}, {"workspaces": ["*"], "actions": ["read", "propose"]}, ["shop", "data"]), ({}, {"workspaces": ["*"], "actions": ["approve"]}, ["shop", "data"])])
+    ({}, {"workspaces": ["*"], "until": "2020-01-31T17:00:00Z"}, ["data", "shop"]), ({"bot": True}, {"workspaces": ["*"]}, ["data", "shop"]),
+    ({}, {"workspaces": ["*"], "actions": ["read", "propose"]}, ["data", "shop"]), ({}, {"workspaces": ["*"], "actions": ["approve"]}, ["data", "shop"])])
 def test_only_a_current_grant_of_a_person_counts_and_only_in_its_workspaces(bob, grant, understaffed):
     found = access({}, WITH_ROLE | bob, {"actions": ["read", "approve"], **grant})
     assert Survey.of(found, [workspace(name).document for name in ("shop", "data")], None).understaffed == understaffed
