@@ -90,6 +90,7 @@ def test_a_script_reads_a_tracked_file_outside_of_its_directory(world, team):
                 "inventory/hosts.txt": "web-1\n"})
     subprocess.run("git init --quiet && git add --all", shell=True, cwd=team.top, check=True)
     init(team)
+    team.types("plangate repo adopt scripted --empty", by="carol")
     proposed = team.types("plangate --json propose scripted --watch --interval 0.2", by="alice", expect=8)
     assert "no git history" in proposed.err and "included" in proposed.json["run"]["repository_files"]
     team.types(f"plangate approve {proposed.json['run']['id']} --yes --watch --interval 0.2", by="bob")
