@@ -239,7 +239,8 @@ def test_a_function_writes_its_own_kinds_of_items_inside_a_transaction_alone(gat
     together = lambda *writes: refused(dynamodb.transact_write_items, TransactItems=[*writes])  # noqa: E731
     kinds = RUNS + LINE + CONFIGURATION + CHATS + PULL_REQUESTS + SESSIONS + ["REVIEW#x", "AUTO#x", "DRIFT#x", "OBJECT#x", "POLICY#x", "CAPACITY", "PURGED#x", "OTHER#x", "RUN", "DOCS#x"]
     assert [pk for pk in kinds if not together({"Put": {"TableName": table, "Item": item(pk)}})] == [pk for pk in kinds if pk in mine]
-    assert not together(*({"Put": {"TableName": table, "Item": item(pk)}} for pk in mine))
+    # A review link has a grant of its own, which depends on a parameter, and a transaction of its own.
+    assert not together(*({"Put": {"TableName": table, "Item": item(pk)}} for pk in mine if pk != "REVIEW#x"))
     assert together(*({"Put": {"TableName": table, "Item": item(pk)}} for pk in [*mine, "OTHER#x"]))
     assert refused(dynamodb.put_item, TableName=table, Item=item(mine[0]))
     assert refused(dynamodb.delete_item, TableName=table, Key=item(mine[0]))
@@ -332,10 +333,11 @@ def test_secrets_of_slack_and_the_forges_are_read_by_those_alone_who_need_them(g
     for parameter in [*SECRETS, "/slack/other"]:
         assert refused(ssm.get_parameter, Name=parameter, WithDecryption=True) == (name not in SECRETS.get(parameter, ())), parameter
     assert refused(ssm.put_parameter, Name="/slack/bot-token", Value="mine", Type="SecureString", Overwrite=True)
-    # Nobody but API Gateway, the table's stream and a schedule calls them. `slack` calls itself to decide a batch.
+    # Nobody but API Gateway, the table's stream and a schedule calls them. `slack` calls itself to decide a batch, and `console` passes it
+    # the decisions of review links.
     for function in ("slack", "notify", "webhook", "pull-requests"):
         is_refused = refused(gate.client(f"plangate-{name}", "lambda").invoke, FunctionName=f"plangate-{function}", InvocationType="DryRun")
-        assert is_refused == ((name, function) != ("slack", "slack")), function
+        assert is_refused == (function != "slack" or name not in ("slack", "console")), function
 
 
 @pytest.mark.parametrize("name", CONTROL)
@@ -398,7 +400,7 @@ def test_review_alone_asks_reviewers_and_models(gate, name):
     assert refused(call, FunctionName="plangate-authorize", InvocationType="DryRun")
     assert refused(call, FunctionName="plangate-review", InvocationType="DryRun")
     assert refused(call, FunctionName="plangate-configure", InvocationType="DryRun") == (name != "slack")
-    assert refused(call, FunctionName="plangate-slack", InvocationType="DryRun") == (name != "slack")
+    assert refused(call, FunctionName="plangate-slack", InvocationType="DryRun") == (name not in ("slack", "console"))
     bedrock = gate.client(f"plangate-{name}", "bedrock-runtime")
     said = {"messages": [{"role": "user", "content": [{"text": "x"}]}]}
     assert refused(bedrock.converse, modelId="anthropic.model-1:0", **said) == (name not in ("review", "test-reviewer"))
