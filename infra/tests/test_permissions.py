@@ -248,7 +248,8 @@ def test_a_function_writes_its_own_kinds_of_items_inside_a_transaction_alone(gat
     assert together({"Update": {"TableName": table, "Key": item(mine[0]), "UpdateExpression": "SET a = :a", "ExpressionAttributeValues": {":a": {"S": "1"}}}})
     removes = REMOVES.get(name, mine)
     assert [pk for pk in kinds if not together({"Delete": {"TableName": table, "Key": item(pk)}})] == [pk for pk in kinds if pk in removes]
-    checks = {"api": mine, "prepare": [*mine, "WS#x"], "review": [*mine, "WS#x"], "request-approval": [], "notify": [], "drift": [], "purge": [], "test-reviewer": [], "webhook": []}.get(name, mine)
+    checks = {"api": mine, "prepare": [*mine, "WS#x"], "review": [*mine, "WS#x"], "slack": [pk for pk in mine if pk != "REVIEW#x"],
+              "request-approval": [], "notify": [], "drift": [], "purge": [], "test-reviewer": [], "webhook": []}.get(name, mine)
     check = lambda pk: {"ConditionCheck": {"TableName": table, "Key": item(pk), "ConditionExpression": "attribute_not_exists(nothing)"}}  # noqa: E731
     assert [pk for pk in kinds if not together(check(pk))] == [pk for pk in kinds if pk in checks]
     assert together(check("DOC#workspace#x")) == (name not in ("api", "console", "configure", "slack", "review", "pull-requests"))
