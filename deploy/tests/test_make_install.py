@@ -16,6 +16,7 @@ from local.deploy import make_person
 from local.slack import CHANNEL, Slack
 from local.stack import ACCOUNT, MAY_ASSUME_ROLES, REGION, Stack
 from releases import edited
+from tests.page import chromium
 
 pytestmark = [pytest.mark.stack, pytest.mark.skipif(not shutil.which("gpg"), reason="needs gpg")]
 AGREES = ("Apply these changes?", "yes")
@@ -30,6 +31,7 @@ def clone(tmp_path):
         yield Clone(stack, tmp_path, url)
 
 
+@pytest.mark.skipif(not chromium.PROGRAM, reason=chromium.MISSING)
 def test_an_empty_folder_leads_to_a_change_approved_in_slack(clone):
     stack, address = clone.stack, clone.publish("first")
     (stack.directory / "organization-policy").write_text(organization_policy("NameTheEncryption", "KeysWait"))
@@ -73,7 +75,11 @@ def test_an_empty_folder_leads_to_a_change_approved_in_slack(clone):
         run = re.search("run-[0-9a-z]{26}", clone.types(f"{environment}; {propose}", expect=8))[0]
         message = slack.about(run)
         assert message.channel == CHANNEL
-        slack.press(gate["ApiUrl"], message, "plangate.approve", slack.user("bob"))
+        # The example does not fit on a card.
+        with chromium.Chromium() as browser:
+            browser.open(slack.review_link(gate["ApiUrl"], message, slack.user("bob")))
+            browser.click("button#open")
+            browser.click("button[value=approve]")
         assert clone.plangate(f"watch {run}")["run"]["status"] == "applied"
         assert not any(each in screen + (clone.folder / "deploy.json").read_text() for each in (slack.secret, slack.token, "open-sesame-42"))
     assert "second administrator" not in clone.types(f"{program} secret shop GITHUB_TOKEN --phase apply", [("Value of", "writes-42")])
