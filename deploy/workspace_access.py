@@ -97,7 +97,7 @@ def ask(account: Account, settings: Settings, name: str, questions: bool) -> Set
     if parameters.get(PRINCIPALS) or parameters.get(PERMISSION_SET):
         return settings
     given: dict[str, str] = {}
-    if questions and sys.stdin.isatty() and not {PRINCIPALS, PERMISSION_SET} & set(parameters):
+    if questions and sys.stdin.isatty() and not decides_break_glass(parameters):
         say(f"\nWho is allowed to change the infrastructure of `{name}` manually if plangate is unavailable "
             "(docs/operate/recovery.md#apply-manually-in-an-emergency)?")
         say("Enter ARNs of IAM users, separated by commas, or the name of a permission set of IAM Identity Center. Leave it empty to allow nobody.")
@@ -108,3 +108,8 @@ def ask(account: Account, settings: Settings, name: str, questions: bool) -> Set
         return settings
     own = settings.workspaces[name]
     return dataclasses.replace(settings, workspaces={**settings.workspaces, name: {**own, "parameters": {**own.get("parameters", {}), **given}}})
+
+
+def decides_break_glass(parameters: dict[str, str]) -> bool:
+    """Whether the parameters of a workspace say who has break-glass access. An empty value is the decision to have none."""
+    return PRINCIPALS in parameters or PERMISSION_SET in parameters

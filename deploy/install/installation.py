@@ -335,7 +335,7 @@ class Installation:
             if each.has_stack and not each.document and (each.identity in self.journal.entries or each.name not in self.settings.workspaces):
                 yield f"the workspace `{each.name}` no longer exists, but its IAM roles do. To remove them: plangate-install remove-workspace {each.name}"
         applying = [each for each in map(self.settings.workspace, self.settings.workspaces) if not each.get("beside")]
-        if any(not {workspace_access.PRINCIPALS, workspace_access.PERMISSION_SET} & set(each.get("parameters", {})) for each in applying):
+        if any(not workspace_access.decides_break_glass(each.get("parameters", {})) for each in applying):
             yield ("some workspaces have no break-glass access, so nobody can apply them manually if plangate is unavailable "
                    "(docs/operate/recovery.md#apply-manually-in-an-emergency)")
         if not (self.settings.trial or stack.get("AlarmEmail") or stack.get("AlarmTopicArn")):

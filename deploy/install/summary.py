@@ -142,7 +142,8 @@ class Summary:
         def names(several: list[Workspace]) -> str:
             return some_of([each.name for each in several])
 
-        if lacking := [each for each in at("awaiting-state", "adopted", "verified") if not _decides_break_glass(each)]:
+        moving = at("awaiting-state", "adopted", "verified")
+        if lacking := [each for each in moving if not workspace_access.decides_break_glass(each.told.get("parameters", {}))]:
             yield ToDo("set-break-glass", f"To be able to move the states of {names(lacking)} back, set {workspace_access.PERMISSION_SET} or "
                        f"{workspace_access.PRINCIPALS} in their `parameters` (docs/operate/recovery.md#create-the-break-glass-role), and run the "
                        "installer again")
@@ -196,11 +197,6 @@ class Summary:
         if any("slack-card" in each.places for each in survey.approvers) and REVIEW_LINKS in self.stack and REVIEW_LINKS not in self.one.settings.parameters:
             needed = REVIEW_LINKS if self.access.is_enabled("Console") else f"Console and {REVIEW_LINKS}"
             yield f"to approve plans of any size from Slack, set {needed} to ENABLED under `parameters` (docs/guides/approving.md#in-slack)"
-
-
-def _decides_break_glass(workspace: Workspace) -> bool:
-    """An empty value is the decision to have none."""
-    return bool({workspace_access.PRINCIPALS, workspace_access.PERMISSION_SET} & set(workspace.told.get("parameters", {})))
 
 
 def _may_migrate(workspace: Workspace) -> bool:
