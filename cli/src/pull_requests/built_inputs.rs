@@ -1,5 +1,6 @@
 //! Proves by digests that a change leaves a workspace alone, although it reads files that git does not track.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 
 use plangate_base::digest::Digest;
@@ -16,21 +17,27 @@ use crate::error::CliError;
 /// How many pages of runs are searched for the current one.
 const MAX_PAGES: usize = 10;
 
-/// Puts the unaffected workspaces in doubt whose last apply had a file that a CI job has built. The checkout does not show a file that
-/// is no longer built.
+/// Puts the unaffected workspaces in doubt whose last apply, or a change that is not applied yet, had a file that a CI job has built.
+/// The checkout does not show a file that is no longer built.
 pub(super) fn doubt_earlier_builds(api: &Api<'_>, top: &Path, workspaces: &mut [RepositoryWorkspace]) {
     let documents = configuration::workspaces_with_status(api).unwrap_or_default();
     let were_built = in_parallel(workspaces, |workspace| {
         let id =
             workspace.id.as_ref().ok().filter(|_| !workspace.is_affected && top.join(&workspace.folder).is_dir())?;
         let status = documents.iter().find(|document| document.id == id.as_str())?.status.as_ref()?;
-        let last_apply = status.last_apply.as_ref().filter(|_| !status.destroyed)?;
-        let run = api.get::<RunAnswer>(&["v1", "runs", last_apply.as_str()], &[]).ok()?.run.run;
-        Some(run.purpose.as_ref()?.uncommitted && (run.origin == Origin::Ci || run.is_from_forge()))
+        let mut runs = BTreeSet::from_iter(status.last_apply.iter().filter(|_| !status.destroyed));
+        runs.extend(status.run.iter().chain(status.unapplied.iter().map(|merge| &merge.run)));
+        runs.extend(status.last_run.iter().map(|last| &last.id).filter(|_| !status.destroyed));
+        let mut runs = runs.into_iter().filter_map(|id| api.get::<RunAnswer>(&["v1", "runs", id.as_str()], &[]).ok());
+        Some(runs.any(|answer| has_built_file(&answer.run.run)))
     });
     for (workspace, _) in workspaces.iter_mut().zip(were_built).filter(|(_, was_built)| *was_built == Some(true)) {
         (workspace.is_affected, workspace.is_in_doubt) = (true, true);
     }
+}
+
+fn has_built_file(run: &Run) -> bool {
+    run.purpose.as_ref().is_some_and(|purpose| purpose.uncommitted) && (run.origin == Origin::Ci || run.is_from_forge())
 }
 
 /// Whether a workspace has nothing left that a plan of its current configuration would show or end. `document` has its status.

@@ -121,7 +121,7 @@ impl Checkout {
             if is_in_doubt(workspace) {
                 let cause = match workspace.built_inputs.first() {
                     Some(file) => format!("reads `{file}`, which git does not track and which may have changed"),
-                    None => "its last apply had a file that git does not track, and this job may lack it".to_owned(),
+                    None => "a recent run had a file that git does not track, and this job may lack it".to_owned(),
                 };
                 console.note(&inert(&format!("{}: {cause}", workspace.name())));
             }

@@ -170,3 +170,15 @@ def test_a_file_that_is_no_longer_generated_is_previewed(world: Any, team: Any) 
     generated = 'resource "terraform_data" "generated" {}\n'
     apply(shop, "first", {"src/handler.js": "", "src/generated.in": generated, ".gitignore": "dist\ngenerated.tf\n"})
     compare(shop, Change("not-generated", {"src/generated.in": None}, {"generated": "delete"}))
+
+
+def test_the_revert_of_a_generated_file_that_is_not_applied_yet_is_planned(world: Any, team: Any) -> None:
+    shop = team(environments=("test",), rules={"apply": "after-merge", "require": []})
+    shop.pipeline.build = build
+    apply(shop, "first", resource("old", "v1") | {"src/handler.js": "", ".gitignore": "dist\ngenerated.tf\n"})
+    added = shop.forge.open(shop.repository, AUTHOR, "add", {"src/generated.in": 'resource "terraform_data" "generated" {}\n'})
+    assert list(merged(shop, added)) == ["generated"]
+
+    revert = shop.forge.open(shop.repository, AUTHOR, "revert", {"src/generated.in": None})
+    shop.forge.merge(revert, AUTHOR)
+    assert shop.pipeline.plans(revert, "--interval", "0.2")["workspaces"][0]["affected"]
