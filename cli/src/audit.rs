@@ -113,6 +113,14 @@ fn description(event: &EventKind, moment: fn(Timestamp) -> String) -> String {
             let kind = if *kind == Kind::PlanOnly { " as plan-only" } else { "" };
             format!("proposed{kind}, configuration {bundle}{source}")
         }
+        EventKind::ReviewsRecorded { reviews } if reviews.is_empty() => "no review counts any more".to_owned(),
+        EventKind::ReviewsRecorded { reviews } => {
+            format!("approving reviews by {}", Vec::from_iter(reviews.iter().map(|one| one.by.name())).join(", "))
+        }
+        EventKind::MergeProposed { pull_request, uploaded_by, .. } => {
+            format!("proposed by the merge of {}, whose files {uploaded_by} uploaded again", pull_request.id)
+        }
+        EventKind::RunMerged { run } => format!("{run} proposed by its merge"),
         EventKind::RunQueued { place } => format!("queued with number {place}"),
         EventKind::RunAdmitted { fence: 0 } => "started, without the workspace lock".to_owned(),
         EventKind::RunAdmitted { .. } => "started, holds the workspace lock".to_owned(),

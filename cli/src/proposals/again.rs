@@ -82,6 +82,7 @@ pub(crate) fn repetition(api: &Api<'_>, view: &RunView, message: Option<Message>
         undo_drift: false,
         urgent: None,
         cancel_waiting: false,
+        on_merge: None,
         after: Vec::new(),
         bundle: run.bundle.digest,
         origin: Origin::Person,

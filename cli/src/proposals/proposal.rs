@@ -97,6 +97,7 @@ impl Proposal {
             undo_drift: false,
             urgent: None,
             cancel_waiting: false,
+            on_merge: None,
             after: Vec::new(),
             purpose: background.purpose(&source.planned(), bundle.sources(), self.message),
         };

@@ -141,6 +141,7 @@ pub(crate) fn unlock(api: &Api<'_>, console: &Console, args: &Recovery, lock: &s
         undo_drift: false,
         urgent: args.urgent.clone(),
         cancel_waiting: args.cancel_waiting,
+        on_merge: None,
         after: Vec::new(),
     };
     send(api, console, request, args)
@@ -154,6 +155,7 @@ fn request(api: &Api<'_>, view: &RunView, args: &Recovery, default: &str) -> Res
         options: PlanOptions::default(),
         urgent: args.urgent.clone(),
         cancel_waiting: args.cancel_waiting,
+        on_merge: None,
         on_behalf_of: args.on_behalf_of.clone(),
         ..request
     })

@@ -124,6 +124,7 @@ pub(crate) fn events(status: Status) -> Vec<SealedEvent> {
     let person = Actor::Person { person: run.proposer.person.clone(), arn: run.proposer.arn.clone() };
     let proposed = EventKind::RunProposed {
         renews: None,
+        on_merge: false,
         urgent: None,
         kind: Kind::Applicable,
         bundle: run.bundle.digest,

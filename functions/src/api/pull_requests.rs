@@ -4,7 +4,7 @@ use plangate_control::Error;
 use plangate_control::access::Caller;
 use plangate_control::credentials::{Service, find_refused};
 use plangate_control::pull_requests::reports::{applied_before, put_report};
-use plangate_control::pull_requests::uploads::{Uploads, uploads};
+use plangate_control::pull_requests::uploads::{Uploads, planned_on_merge, uploads};
 use plangate_wire::{PullRequestAnswer, PullRequestReport, ReportedResult};
 
 use crate::api::context::RequestContext;
@@ -30,10 +30,11 @@ pub(crate) async fn report(
     let applied = applied_before(context.store, &report).await?;
     let Uploads { undecided, proposed } = uploads(&context.step(), caller, &report).await?;
 
+    let on_merge = planned_on_merge(&context.step(), caller, &report).await?;
     let has_run = report.workspaces.iter().any(|one| matches!(one.result, ReportedResult::Planned { .. }));
     let id = report.pull_request.as_ref().filter(|_| published && has_run);
     let console = context.console_urls().zip(id).map(|(urls, id)| urls.pull_request(id));
-    Ok(HttpAnswer::of(200, &PullRequestAnswer { console, published, applied, undecided, proposed })?)
+    Ok(HttpAnswer::of(200, &PullRequestAnswer { console, published, applied, undecided, proposed, on_merge })?)
 }
 
 /// The host of a forge, which the settings can also give as a web address. Names of repositories contain no port.

@@ -90,6 +90,8 @@ pub(crate) async fn propose(
         propose::require_own_state(&spec)?;
         // No pull request can remove a lock, so `pull_requests.only` does not hold for it.
         propose::require_person(&spec, &proposer, caller.is_bot())?;
+    } else if let Some(commit) = &request.on_merge {
+        propose::require_on_merge(&spec, &commit.pull_request)?;
     } else if request.kind == Kind::Applicable {
         propose::require_allowed(&request.workspace, &spec, &proposer, caller.is_bot())?;
     }

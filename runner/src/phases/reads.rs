@@ -7,7 +7,6 @@ use std::path::PathBuf;
 
 use plangate_base::ids::WorkspaceId;
 use plangate_base::outputs::{HEAD_LIMIT, Head, Offered, Outputs};
-use plangate_base::types::Kind;
 use plangate_base::untrusted;
 use plangate_bundle::{CheckedConfiguration, Dialect, OutputUses, VerifiedBundle, output_file_name, output_files};
 use plangate_plan::address::block_of_address;
@@ -165,7 +164,7 @@ impl Reads {
                     current.run
                 )));
             }
-            if let Some(run) = changing.filter(|_| order.kind == Kind::Applicable) {
+            if let Some(run) = changing.filter(|_| !order.is_preview()) {
                 return Err(changed(format!(
                     "{run} changes the outputs of workspace `{name}` and has not published the new ones. If that run has \
                      finished, approve a full run in `{name}` to publish them, even one without changes: a fix, `plangate \

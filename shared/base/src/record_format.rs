@@ -88,6 +88,7 @@ pub enum Feature {
     DiscountedReviews,
     RuleWarnings,
     PreviewCaveats,
+    OnMerge,
 }
 
 impl Feature {
@@ -154,6 +155,7 @@ impl Feature {
             Self::SourceLines => (RecordFormat::V6, "recording the file and line of a finding"),
             Self::RuleWarnings => (RecordFormat::V7, "recording the warnings of custom rules"),
             Self::PreviewCaveats => (RecordFormat::V7, "recording how a preview can differ from the merge"),
+            Self::OnMerge => (RecordFormat::V7, "a plan that the merge of its pull request applies"),
             Self::OldStates => (RecordFormat::V7, "recording which workspace an old state belongs to"),
             Self::BypassFindings => (RecordFormat::V7, "the finding `pull-request-bypassed`"),
             Self::DiscountedReviews => (RecordFormat::V7, "recording why the review of a merge does not count"),

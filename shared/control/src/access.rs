@@ -456,7 +456,10 @@ pub(crate) async fn grants_of(store: &dyn Store, person: &Person, now: Timestamp
 }
 
 /// Whether a person may do `action` on `workspace`, according to the grants at `now`.
-pub(crate) async fn person_may(
+///
+/// # Errors
+/// The table does not answer.
+pub async fn person_may(
     store: &dyn Store,
     person: &Person,
     action: Action,

@@ -12,6 +12,7 @@ pub mod dismiss;
 pub mod freeze;
 pub mod interrupt;
 pub mod migrate;
+pub mod on_merge;
 pub mod propose;
 pub mod pull_request_runs;
 pub mod purge;

@@ -101,6 +101,9 @@ pub enum Error {
     /// The run has not been admitted yet.
     #[error("the run has not been admitted from the queue yet")]
     NotAdmitted,
+    /// A merge has proposed the run with the plan of its pull request, so no plan is ordered.
+    #[error("the run already has its plan")]
+    AlreadyPlanned,
     /// There is no decision on the run yet.
     #[error("the run is not approved")]
     NotApproved,
@@ -146,6 +149,7 @@ impl Error {
             Self::NotReady { .. } => "NotReady",
             Self::Ended { .. } => "Ended",
             Self::NotAdmitted => "NotAdmitted",
+            Self::AlreadyPlanned => "AlreadyPlanned",
             Self::NotApproved => "NotApproved",
             Self::NoApprover => "NoApprover",
             Self::ApprovalsLapsed => "ApprovalsLapsed",
@@ -162,6 +166,7 @@ impl Error {
         matches!(
             self,
             Self::NotAdmitted
+                | Self::AlreadyPlanned
                 | Self::NotApproved
                 | Self::NoApprover
                 | Self::ApprovalsLapsed

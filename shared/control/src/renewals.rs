@@ -14,7 +14,7 @@ use plangate_records::run::{EarlierRun, Run};
 use plangate_wire::Reason;
 
 use crate::access::{Caller, hide_missing_run, not_permitted, person_may};
-use crate::actions::propose::{Proposal, record_with, require_allowed, start};
+use crate::actions::propose::{record_with, require_allowed, start};
 use crate::actions::purge::purged_bundle;
 use crate::context::StepContext;
 use crate::documents::known_workspace;
@@ -22,6 +22,7 @@ use crate::error::{Error, Refusal};
 use crate::ports::store::Store;
 use crate::principals;
 use crate::pull_requests::records;
+use crate::runs::open::Proposal;
 use crate::table::keys::chain_head_key;
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
@@ -93,6 +94,7 @@ async fn renew_one(context: &StepContext<'_>, caller: &Caller, expired: &RunId) 
         let proposal = Proposal {
             workspace: &run.workspace,
             kind: run.kind,
+            on_merge: None,
             bundle: run.bundle.digest,
             origin: run.origin,
             derived_from: run.derived_from.as_ref(),

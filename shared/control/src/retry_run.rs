@@ -52,7 +52,7 @@ pub async fn retry(
     }
 
     // Any proposer can name a pull request. It counts only for the plans that plangate shows there.
-    if let Some(id) = run.pull_request_id().filter(|_| run.is_from_forge() || run.kind == Kind::PlanOnly) {
+    if let Some(id) = run.pull_request_id().filter(|_| run.is_from_forge() || run.is_preview()) {
         let newest = records::find(context.store, &id).await?.runs.remove(&run.workspace);
         if run.is_from_forge() || newest.is_some() {
             context.format.require(Feature::ConsoleRetries)?;
@@ -204,6 +204,7 @@ fn repetition(run: &Run, after: &[EarlierRun], new: &RunId) -> Result<ProposeReq
         undo_drift: false,
         urgent: None,
         cancel_waiting: false,
+        on_merge: None,
         after: after.iter().map(|earlier| earlier.run.clone()).collect(),
     })
 }

@@ -2,6 +2,7 @@
 
 pub mod confirmations;
 pub mod judgements;
+pub(crate) mod open;
 pub(crate) mod open_runs;
 pub mod orders;
 pub mod page_links;
@@ -12,3 +13,4 @@ pub mod run_lists;
 pub mod shadow_reviews;
 pub mod task_ahead;
 pub(crate) mod terminate;
+pub mod unmerged;

@@ -156,7 +156,20 @@ impl GuardrailRecord {
 
     /// Adds a finding that arose after the evaluation. It comes first, because summaries show only the first findings of each reason.
     pub fn add_finding(&mut self, finding: &Finding) {
-        let record = FindingRecord::from(finding);
+        self.add_record(FindingRecord::from(finding));
+    }
+
+    /// Adds what a later evaluation of the same plan has found besides. What it has not found again stays, because people have read it.
+    pub fn add_evaluation(&mut self, later: &Self) {
+        later.findings.iter().rev().for_each(|record| self.add_record(record.clone()));
+        // A cut can hide the new ones.
+        self.findings_total = self.findings_total.max(later.findings_total);
+        self.eligible &= later.eligible;
+        self.forbid.retain(|old| later.forbid.iter().all(|new| new.name != old.name));
+        self.forbid.splice(..0, later.forbid.iter().cloned());
+    }
+
+    fn add_record(&mut self, record: FindingRecord) {
         if self.findings.contains(&record) {
             return;
         }

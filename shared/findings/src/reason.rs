@@ -197,6 +197,70 @@ impl Reason {
         matches!(self, Self::SameObject | Self::ApplyMayFail)
     }
 
+    /// Whether it is about what the plan changes, and not about history, a failed check or plangate itself. Only such a finding can
+    /// be accepted by the review of a pull request, so each new reason has to be sorted here.
+    #[must_use]
+    pub const fn is_about_change(self) -> bool {
+        match self {
+            Self::PlanIncomplete
+            | Self::ProviderChanged
+            | Self::ProviderRoleUnconfirmed
+            | Self::ProviderVersionUnlocked
+            | Self::CredentialInPlainText
+            | Self::PolicyPatternUseless
+            | Self::UnknownAction
+            | Self::ProtectedDeleted
+            | Self::ProtectedReplaced
+            | Self::ProtectedForgotten
+            | Self::ProtectedChanged
+            | Self::ChangeCountExceeded
+            | Self::ProjectionOverBudget
+            | Self::TypeNotAllowed
+            | Self::ProviderNotAllowed
+            | Self::OutputChanged
+            | Self::OutputRemoved
+            | Self::DriftPresent
+            | Self::MovedOrImported
+            | Self::ProgramExecution
+            | Self::DestroyRequested
+            | Self::ReplacementRequested
+            | Self::CheckFailed
+            | Self::AccessWidened
+            | Self::AccessNotUnderstood
+            | Self::SafeguardRemoved
+            | Self::ServiceStopped
+            | Self::MonitoringReduced
+            | Self::AccessLost
+            | Self::ServiceDisrupted
+            | Self::SameObject
+            | Self::ApplyMayFail
+            | Self::CustomRuleDenied => true,
+            Self::PlanUnparseable
+            | Self::PlanFormatUnsupported
+            | Self::PlanErrored
+            | Self::PlanInconsistent
+            | Self::GuardrailError
+            | Self::CustomRuleError
+            | Self::ManagesGate
+            | Self::TouchesGate
+            | Self::PlanRoleGranted
+            | Self::Rollback
+            | Self::StoppedChange
+            | Self::StateWrittenOutside
+            | Self::UpstreamChanged
+            | Self::MergeOutdated
+            | Self::CommitUnreviewed
+            | Self::MergedByBot
+            | Self::PullRequestBypassed
+            | Self::WorkspacePaused
+            | Self::MadeCurrent
+            | Self::EngineChanged
+            | Self::RefreshOnly
+            | Self::PartialPlan
+            | Self::UnlockRequested => false,
+        }
+    }
+
     /// Whether it is a broken condition of auto-approval. These follow from a workspace's history, and not from a plan.
     #[must_use]
     pub const fn is_broken_condition(self) -> bool {

@@ -10,6 +10,7 @@ use plangate_base::types::Kind;
 use plangate_control::access::Caller;
 use plangate_forge::Account;
 use plangate_records::config::grant::Action as Permission;
+use plangate_records::config::pull_requests::ApplyTime;
 use plangate_records::failure::FailureReason;
 use plangate_records::pull_request::accepted::{Action, Source};
 use plangate_records::pull_request::command::{Command, Named, Verb, listed};
@@ -22,7 +23,7 @@ use serde_json::json;
 
 use crate::approval_places::ApprovalPlaces;
 use crate::merge_effect::MergeEffect;
-use crate::situation::{Situation, is_open};
+use crate::situation::{Situation, is_open_apply, is_planning};
 
 /// An older command has no effect, because its author may not expect it any more.
 const MAX_COMMAND_AGE_SECONDS: u32 = 15 * 60;
@@ -275,7 +276,7 @@ impl CommandInterpreter<'_> {
     fn in_workspace(&self, caller: &Caller, command: &Command, workspace: &WorkspaceId) -> Result<Action, Obstacle> {
         let verb = command.verb;
         let newest = self.situation.newest_run(workspace);
-        let open_apply = newest.filter(|run| run.kind == Kind::Applicable && is_open(run));
+        let open_apply = newest.filter(|run| is_open_apply(run));
         if verb == Verb::Renew {
             return self.renewal(workspace);
         }
@@ -314,7 +315,8 @@ impl CommandInterpreter<'_> {
         if verb != Verb::Plan
             && let Some(text) = wrong_time(rules.apply, self.situation.stage())
         {
-            let proposes = self.situation.awaits_merge(workspace)
+            let proposes = rules.apply == ApplyTime::AfterMerge
+                && self.situation.awaits_merge(workspace)
                 && self.situation.merge_effect(workspace) == MergeEffect::Proposes;
             return Err(if proposes && verb == Verb::Apply { MERGE_PROPOSES } else { text }.into());
         }
@@ -323,13 +325,14 @@ impl CommandInterpreter<'_> {
         }
         let planned = self.planned(workspace)?;
         let newest = newest.unwrap_or(planned);
-        if newest.kind == Kind::PlanOnly && is_open(newest) {
+        if is_planning(newest) {
             return Err("The plan is still running. Try again when it finishes.".into());
         }
         if verb == Verb::Plan {
             return Ok(Action::Plan { bundle_of: planned.id.clone() });
         }
-        let bundle_of = match (newest.kind, newest.status) {
+        let kind = if newest.is_preview() { Kind::PlanOnly } else { Kind::Applicable };
+        let bundle_of = match (kind, newest.status) {
             _ if command.options.is_partial() => &planned.id,
             // In other programs, `apply` applies the last plan. So its author may not mean the whole change.
             (Kind::PlanOnly, _) if newest.options.is_partial() => {
@@ -351,7 +354,7 @@ impl CommandInterpreter<'_> {
                 return Err(nothing_to_do("This change is already applied."));
             }
             _ if newest.lacks_outputs() && self.situation.is_unapplied(workspace) => &newest.id,
-            (Kind::PlanOnly, Status::Planned) => &newest.id,
+            _ if newest.has_preview() => &newest.id,
             (Kind::PlanOnly, _) => return Err("There is no successful plan. To plan again: `/plangate plan`.".into()),
             // An earlier apply has failed, for example.
             (Kind::Applicable, _) if newest.bundle.digest != planned.bundle.digest => &planned.id,
@@ -366,7 +369,7 @@ impl CommandInterpreter<'_> {
 
     /// `renew` checks the caller's rights and the run's status.
     fn renewal(&self, workspace: &WorkspaceId) -> Result<Action, Obstacle> {
-        let has_ended_badly = |run: &&Run| run.kind == Kind::Applicable && self.situation.is_unapplied(&run.workspace);
+        let has_ended_badly = |run: &&Run| !run.is_preview() && self.situation.is_unapplied(&run.workspace);
         let run = self.situation.newest_run(workspace).filter(has_ended_badly);
         let run = run.ok_or_else(|| nothing_to_do("There is no expired apply to renew."))?;
         let obstacles = self.situation.obstacles(workspace);

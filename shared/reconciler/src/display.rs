@@ -4,7 +4,6 @@ use plangate_base::digest::Digest;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::CommitId;
 use plangate_base::time::Timestamp;
-use plangate_base::types::Kind;
 use plangate_control::pull_requests::records::PullRequestRecord;
 use plangate_forge as forge;
 use plangate_records::advice::NextStep;
@@ -331,7 +330,7 @@ impl<'a> PullRequestView<'a> {
     pub(crate) fn digest(&self, pipeline: Option<u64>) -> Digest {
         let row = |row: &Row<'_>| {
             let run = row.run();
-            if row.summary.state == State::Running && run.is_none_or(|run| run.kind == Kind::PlanOnly) {
+            if row.summary.state == State::Running && run.is_none_or(Run::is_preview) {
                 // A plan has several states until its result. None of them is worth a call of the forge.
                 return json!([row.name, row.folder, row.missing]);
             }
@@ -399,6 +398,12 @@ fn before_merge(situation: &Situation, workspace: &WorkspaceId, outcome: Outcome
     } else if !situation.obstacles(workspace).is_empty() {
         let blocks = is_for_branch && situation.misses_requirement(workspace);
         (if blocks { State::Waiting } else { State::Passed }, "Do not merge yet: see the comment".to_owned())
+    } else if let Some(run) = situation.newest_run(workspace).filter(|run| run.collects_approvals()) {
+        let end = match run.has_enough_approvals() {
+            true => "Approved: the merge applies this plan",
+            false => "The merge applies this plan, once it is approved",
+        };
+        (State::Passed, end.to_owned())
     } else if situation.awaits_merge(workspace) {
         (State::Passed, effect.status())
     } else {

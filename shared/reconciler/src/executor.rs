@@ -6,13 +6,18 @@ use plangate_base::digest::Digest;
 use plangate_base::ids::{RequestId, RunId, WorkspaceId};
 use plangate_base::purpose::Purpose;
 use plangate_base::record_format::Feature;
-use plangate_base::types::{Kind, PlanOptions};
-use plangate_control::access::Caller;
+use plangate_base::types::PlanOptions;
+use plangate_control::access::{Caller, is_pipeline};
 use plangate_control::actions::cancel::cancel;
 use plangate_control::actions::decide::decide;
-use plangate_control::actions::pull_request_runs::{ApplyRequest, Basis, apply, end_reservation, plan_again};
+use plangate_control::actions::on_merge::MergedPlan;
+use plangate_control::actions::propose::permit;
+use plangate_control::actions::pull_request_runs::{
+    ApplyRequest, Basis, apply, end_reservation, plan_again, plan_for_merge,
+};
 use plangate_control::renewals::renew;
 use plangate_control::table::metered::emit;
+use plangate_control::table::reports::find_uploader;
 use plangate_control::table::rows::RunRow;
 use plangate_control::{Error, Refusal, StepContext};
 use plangate_records::audit::measure::Measurement;
@@ -23,7 +28,7 @@ use plangate_records::run::lifecycle::Status;
 use plangate_records::run::merges::{IncludedMerge, counted_separately};
 use plangate_records::run::provenance::{Provenance, PullRequestSource, RepeatedRun};
 use plangate_records::run::{Choice, Run, Surface};
-use plangate_wire::{CancelRequest, DecisionRequest, Reason, ReportedResult};
+use plangate_wire::{CancelRequest, DecisionRequest, PullRequestCommit, Reason, ReportedResult};
 
 use crate::commands::{sentence, with_names};
 use crate::inbox::identify_author;
@@ -96,7 +101,7 @@ impl CommandExecutor<'_> {
             };
             match result {
                 Ok(run) => {
-                    done.entry(text(action).to_owned()).or_default().push(name);
+                    done.entry(text(action, run.as_ref()).to_owned()).or_default().push(name);
                     match run {
                         Some(run) => situation.add(run),
                         None => situation.release(workspace, self.id),
@@ -150,7 +155,7 @@ impl CommandExecutor<'_> {
             }
             Action::Plan { bundle_of } => {
                 let plan = self.plan(bundle_of, command, situation).await?;
-                plan_again(context, bucket, caller, &plan, &request).await
+                Box::pin(self.plan_again(caller, &plan, &request, situation)).await
             }
             Action::Apply { bundle_of } => {
                 let plan = self.plan(bundle_of, command, situation).await?;
@@ -160,7 +165,7 @@ impl CommandExecutor<'_> {
                     earlier,
                     request,
                 };
-                apply(context, bucket, caller, &self.apply_request(caller, wanted, command, situation)?).await
+                apply(context, bucket, caller, &self.apply_request(caller, wanted, command, situation).await?).await
             }
             Action::ApplyUpload { bundle } => {
                 let wanted = RequestedApply {
@@ -169,7 +174,7 @@ impl CommandExecutor<'_> {
                     earlier,
                     request,
                 };
-                apply(context, bucket, caller, &self.apply_request(caller, wanted, command, situation)?).await
+                apply(context, bucket, caller, &self.apply_request(caller, wanted, command, situation).await?).await
             }
             Action::Renew { run } => Box::pin(renew(context, caller, run)).await.map(|renewed| renewed.run),
             // Releases before 0.7 stored such commands.
@@ -192,8 +197,47 @@ impl CommandExecutor<'_> {
         run.map(Some)
     }
 
+    /// Plans the bundle of `plan` again, for the merge if that can apply it.
+    async fn plan_again(
+        &self,
+        caller: &Caller,
+        plan: &Run,
+        request: &RequestId,
+        situation: &Situation,
+    ) -> Result<Run, Error> {
+        let Self { context, bucket, id, .. } = self;
+        let is_for_merge = situation.takes_plan_for_merge(&plan.workspace)
+            && plan.options.is_default()
+            && context.format.allows(Feature::OnMerge)
+            && is_pipeline(context.store, &plan.proposer).await?;
+        if !is_for_merge || caller.is_bot() {
+            return plan_again(context, bucket, caller, plan, request).await;
+        }
+        permit(caller, &plan.workspace, &plan.options)?;
+        let commit = PullRequestCommit { pull_request: (*id).clone(), commit: situation.facts.head.clone() };
+        plan_for_merge(context, bucket, caller.actor(), plan, commit, request).await
+    }
+
+    /// The run of the pull request that its merge may apply in place of a new one with this `basis`.
+    async fn merged_plan(&self, basis: &Basis, situation: &Situation) -> Result<Option<MergedPlan>, Error> {
+        let workspace = &basis.workspace;
+        let Some(run) = situation.run_for_merge(workspace) else { return Ok(None) };
+        let uploaded_by = match situation.reported(workspace).map(|one| &one.result) {
+            Some(ReportedResult::Planned { run }) => {
+                let plan = situation.runs.get(run).filter(|plan| plan.bundle.digest == basis.bundle);
+                plan.map(|plan| plan.proposer.person.clone())
+            }
+            _ => {
+                let push = (&self.id.repository, situation.facts.target_branch.as_str(), situation.commit());
+                find_uploader(self.context.store, push, workspace, basis.bundle).await?
+            }
+        };
+        let has_other_merges = self.contents.get(workspace).is_none_or(|contents| contents.has_others);
+        Ok(Some(MergedPlan { run: run.id.clone(), uploaded_by, has_other_merges }))
+    }
+
     /// Adds to an apply where it comes from, and who is behind it.
-    fn apply_request(
+    async fn apply_request(
         &self,
         caller: &Caller,
         wanted: RequestedApply<'_>,
@@ -205,7 +249,7 @@ impl CommandExecutor<'_> {
         let commit = basis.purpose.as_ref().and_then(|purpose| purpose.commit.as_ref());
         let Contents { people, earlier: earlier_merges, includes, rejected, .. } =
             self.contents.get(workspace).ok_or(Error::Contended)?;
-        let is_repeated = |run: &&Run| run.kind == Kind::Applicable && run.bundle.digest == basis.bundle;
+        let is_repeated = |run: &&Run| !run.is_preview() && run.bundle.digest == basis.bundle;
         let first = situation.newest_run(workspace).filter(is_repeated);
         // A push or the merge can lie between an interrupted command and its completion.
         let is_outdated = commit.is_some_and(|commit| commit != situation.commit())
@@ -246,6 +290,7 @@ impl CommandExecutor<'_> {
             includes: if is_outdated { Vec::new() } else { includes.clone() },
             reviewed: situation.survey.reviewed.get(workspace).cloned(),
             difference: None,
+            outdated: None,
             verified_at: None,
             partly_reverted_by: None,
         };
@@ -263,7 +308,11 @@ impl CommandExecutor<'_> {
             renewal: None,
         };
         let after = earlier.iter().filter_map(|one| Some(situation.awaitable(one)?.id.clone())).collect();
-        Ok(ApplyRequest { basis, changed_by, has_unknown_person, request, provenance, after })
+        let merged_plan = match merged && command.source == (Source::Merge {}) {
+            true => self.merged_plan(&basis, situation).await?,
+            false => None,
+        };
+        Ok(ApplyRequest { basis, changed_by, has_unknown_person, request, provenance, after, merged_plan })
     }
 
     /// A plan with the addresses of the command, and with this pull request in its purpose. The job of a merge does not know it.
@@ -329,8 +378,9 @@ fn uploaded(situation: &Situation, workspace: &WorkspaceId, bundle: Digest) -> B
 }
 
 /// What an action has done.
-const fn text(action: &Action) -> &'static str {
+fn text(action: &Action, run: Option<&Run>) -> &'static str {
     match action {
+        _ if action.is_apply() && run.is_some_and(Run::has_merged_plan) => "The apply of this plan was proposed.",
         Action::Plan { .. } => "Started a new plan.",
         Action::Apply { .. } | Action::ApplyUpload { .. } => "An apply was proposed. It starts with a fresh plan.",
         Action::Renew { .. } => "Planning the apply again. It will require manual approval.",

@@ -32,10 +32,11 @@ impl ExpectedApproval {
     ) -> Self {
         let changed_by = people.iter().flatten().cloned().collect();
         let proposer = Proposer { changed_by, unknown_person: people.contains(&None), ..Proposer::drift() };
-        let mut run = Run { proposer, pinned: None, provenance: None, ..newest.clone() };
+        let kind = if newest.is_preview() { Kind::PlanOnly } else { Kind::Applicable };
+        let mut run = Run { kind, proposer, on_merge: None, pinned: None, provenance: None, ..newest.clone() };
 
         // What an earlier apply needed can have had a cause that is gone.
-        let mut required = if newest.kind == Kind::PlanOnly { newest.required_approvals.clone() } else { Vec::new() };
+        let mut required = if newest.is_preview() { newest.required_approvals.clone() } else { Vec::new() };
         add_people(&mut required, &run);
         run.required_approvals = required;
         Self { run, spec: spec.clone(), candidates, excludes_merger: false }

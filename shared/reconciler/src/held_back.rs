@@ -1,7 +1,6 @@
 //! Tells Slack of a merge whose apply should have been proposed, and will not be. Slack otherwise hears only of runs.
 
 use plangate_base::ids::WorkspaceId;
-use plangate_base::types::Kind;
 use plangate_control::pull_requests::records::PullRequestRecord;
 use plangate_control::workspaces::news::announce_held_back;
 use plangate_control::{Error, StepContext};
@@ -30,7 +29,7 @@ pub(crate) async fn announce(
 }
 
 fn reason(situation: &Situation, record: &PullRequestRecord, workspace: &WorkspaceId) -> Option<String> {
-    let is_expected = situation.rules(workspace)?.propose_on_merge
+    let is_expected = situation.proposes_on_merge(workspace)
         && !situation.is_beside(workspace)
         && situation.other_target(workspace).is_none()
         && situation.withdrawn_by(workspace).is_none();
@@ -41,7 +40,7 @@ fn reason(situation: &Situation, record: &PullRequestRecord, workspace: &Workspa
     match situation.outcome(workspace) {
         _ if !is_expected => None,
         Outcome::NotPlanned(_) => failed(),
-        Outcome::Run(run) if run.kind == Kind::Applicable => None,
+        Outcome::Run(run) if !run.is_preview() => None,
         Outcome::Run(run) if run.status == Status::Failed => failed(),
         _ if !situation.is_unapplied(workspace) => None,
         _ if is_proposed => {

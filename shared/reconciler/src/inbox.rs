@@ -5,7 +5,6 @@
 
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
-use plangate_base::types::Kind;
 use plangate_control::Error;
 use plangate_control::access::{Caller, identify_forge};
 use plangate_control::ports::store::Store;
@@ -78,7 +77,7 @@ pub(crate) fn from_press(press: Press) -> Option<CommandMessage> {
 /// The command that repeats the run of a retry. `None` if another run has replaced that one.
 pub(crate) fn from_retry(request: RetryRequest, situation: &Situation) -> Option<CommandMessage> {
     let run = situation.runs.get(&request.run).filter(|run| situation.newest.get(&run.workspace) == Some(&run.id))?;
-    let verb = if run.kind == Kind::Applicable { Verb::Apply } else { Verb::Plan };
+    let verb = if run.is_preview() { Verb::Plan } else { Verb::Apply };
     Some(CommandMessage {
         source: Source::Console { request: request.id },
         author: Account { id: 0, login: request.session.person.to_string() },

@@ -11,6 +11,7 @@
 //! 3. `requirements`, `obstacles`, `order` and `commands` decide from that alone what is allowed. `merge_effect` and
 //!    `expected_approval` tell what a merge will lead to.
 //! 4. `executor` proposes, cancels and decides runs, through `plangate-control`. `withdrawal` cancels a commit and its merge, and `pauses` resumes workspaces.
+//!    `on_merge` looks after the runs that only the merge can apply.
 //! 5. `display` computes the comment and the commit statuses, and `publish` writes those that changed.
 //!
 //! # Example
@@ -46,6 +47,7 @@ mod known_commits;
 mod merge_effect;
 mod next_steps;
 mod obstacles;
+mod on_merge;
 mod order;
 mod pauses;
 mod planned_uses;

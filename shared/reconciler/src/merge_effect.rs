@@ -1,10 +1,9 @@
 //! What the merge of a pull request starts in a workspace, as its comment and its statuses say it. It only computes.
 
 use plangate_base::ids::WorkspaceId;
-use plangate_base::types::Kind;
 use plangate_records::pull_request::command::listed;
 use plangate_records::pull_request::requirements::Stage;
-use plangate_records::run::Actor;
+use plangate_records::run::{Actor, Run};
 
 use crate::situation::Situation;
 
@@ -40,7 +39,7 @@ impl Situation {
                 MergeEffect::OtherBranch
             }
             Some(by) => MergeEffect::Canceled(by),
-            None if self.rules(workspace).is_some_and(|rules| rules.propose_on_merge) => MergeEffect::Proposes,
+            None if self.proposes_on_merge(workspace) => MergeEffect::Proposes,
             None => MergeEffect::NeedsCommand,
         }
     }
@@ -49,7 +48,7 @@ impl Situation {
     pub(crate) fn merge_sentence(&self, workspace: &WorkspaceId) -> Option<String> {
         let effect = self.merge_effect(workspace);
         if self.stage() == Stage::Merged {
-            let has_no_apply = self.newest_run(workspace).is_none_or(|run| run.kind == Kind::PlanOnly);
+            let has_no_apply = self.newest_run(workspace).is_none_or(Run::is_preview);
             return (effect == MergeEffect::NeedsCommand && has_no_apply)
                 .then(|| "The merge has started no apply.".to_owned());
         }

@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::ids::WorkspaceId;
-use plangate_base::types::Kind;
 use plangate_control::Error;
 use plangate_control::ports::store::Store;
 use plangate_control::pull_requests::records::PullRequestRecord;
@@ -106,11 +105,11 @@ impl Situation {
     }
 
     fn has_failed_plan(&self, workspace: &WorkspaceId) -> bool {
-        matches!(self.outcome(workspace), Outcome::Run(run) if run.kind == Kind::PlanOnly && run.status == Status::Failed)
+        matches!(self.outcome(workspace), Outcome::Run(run) if run.is_preview() && run.status == Status::Failed)
     }
 
     fn has_partial_plan(&self, workspace: &WorkspaceId) -> bool {
-        self.newest_run(workspace).is_some_and(|run| run.kind == Kind::PlanOnly && run.options.is_partial())
+        self.newest_run(workspace).is_some_and(|run| run.is_preview() && run.options.is_partial())
     }
 
     fn is_time_for(&self, workspace: &WorkspaceId) -> bool {

@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 
 use plangate_base::ids::WorkspaceId;
 use plangate_base::ordering::{Graph, ordered};
-use plangate_base::types::Kind;
 use plangate_control::workspaces::stops::UpstreamGap;
 use plangate_control::workspaces::upstream_comparisons::MAX_UPSTREAM_WORKSPACES;
 use plangate_records::config::workspace::WorkspaceSpec;
@@ -45,7 +44,7 @@ impl Situation {
     fn awaited_sources<'a>(&'a self, workspace: &WorkspaceId, spec: &'a WorkspaceSpec) -> BTreeSet<&'a str> {
         let mut names = BTreeSet::new();
         let Some(plan) = self.newest_run(workspace) else { return names };
-        let is_empty_plan = plan.kind == Kind::PlanOnly && plan.status == Status::NoChanges;
+        let is_empty_plan = plan.is_preview() && plan.status == Status::NoChanges;
         if !is_empty_plan && !plan.lacks_outputs() {
             return names;
         }
@@ -118,7 +117,7 @@ impl Situation {
 
         let runs = before.into_iter().filter(|one| *one != workspace).filter_map(|one| self.newest_run(one));
         let gaps = runs.filter_map(|run| {
-            let has_failed = run.kind == Kind::Applicable && !is_open(run) && !run.has_succeeded();
+            let has_failed = !run.is_preview() && !is_open(run) && !run.has_succeeded();
             let was_rolled_back = self.survey.undone_by.contains_key(&run.workspace);
             let name = self.name(&run.workspace).to_owned();
             (has_failed || was_rolled_back).then(|| UpstreamGap { name, run: Some(run.id.clone()), was_rolled_back })
@@ -129,7 +128,7 @@ impl Situation {
     /// The apply of the newest commit that a later workspace can wait for.
     pub(crate) fn awaitable(&self, workspace: &WorkspaceId) -> Option<&Run> {
         let is_newest = |run: &Run| run.commit().is_some_and(|one| [&self.facts.head, self.commit()].contains(&one));
-        let run = self.newest_run(workspace).filter(|run| run.kind == Kind::Applicable && is_newest(run));
+        let run = self.newest_run(workspace).filter(|run| !run.is_preview() && is_newest(run));
         run.filter(|run| is_open(run) && !run.options.is_partial() || run.has_succeeded())
     }
 

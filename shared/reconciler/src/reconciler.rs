@@ -7,7 +7,6 @@ use std::time::{Duration, Instant};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::record_format::{Feature, RecordFormat};
 use plangate_base::time::Timestamp;
-use plangate_base::types::Kind;
 use plangate_control::access::Caller;
 use plangate_control::actions::pull_request_runs::{end_replaced, end_reservation, verify};
 use plangate_control::conditions::show_late_findings;
@@ -21,6 +20,7 @@ use plangate_control::pull_requests::records::{
 };
 use plangate_control::rate_limits;
 use plangate_control::runs::page_links::PageLinks;
+use plangate_control::runs::unmerged;
 use plangate_control::table::keys::run_key;
 use plangate_control::table::metered::emit;
 use plangate_control::table::reports::{find_push_report, find_stored_report};
@@ -48,13 +48,14 @@ use crate::forges::Forges;
 use crate::held_back::{self, MERGE_COMMAND};
 use crate::inbox::{self, Inbox};
 use crate::next_steps::follow_renewals;
+use crate::on_merge::UnmergedRunKeeper;
 use crate::pauses::resume_workspaces;
 use crate::planned_uses::adopt_planned_uses;
 use crate::publish::{Publisher, renew};
 use crate::repository_workspaces::RepositoryWorkspaces;
 use crate::requeue::requeue_at;
 use crate::reverts::notice_reverts;
-use crate::situation::{Situation, Survey, is_open, reported_runs};
+use crate::situation::{Situation, Survey, is_open, is_planning, reported_runs};
 use crate::stops::StopKeeper;
 use crate::survey::{ReconcileError, Surveyor};
 use crate::targets::{ReportMismatch, seen};
@@ -262,6 +263,7 @@ impl Worker<'_> {
         let Reconciler { context, surveyor, leased, situation, .. } = &mut reconciler;
         Box::pin(shown_plans::update(surveyor, &mut leased.record, situation)).await?;
         Box::pin(notice_reverts(context, surveyor, &mut leased.record, situation)).await?;
+        Box::pin(reconciler.keeper().update()).await?;
         let allowed = Box::pin(reconciler.follow_up()).await?;
         Box::pin(reconciler.withdrawer().carry_out_held_cancels()).await?;
         Box::pin(reconciler.update_stops()).await?;
@@ -300,8 +302,10 @@ impl Worker<'_> {
         }
         let (runs, newest) = (BTreeMap::new(), BTreeMap::new());
         let mismatch = report.as_ref().and_then(|report| ReportMismatch::find(report, &facts, record));
+        let on_merge = Vec::from_iter(workspaces.iter().filter(|(_, spec)| spec.applies_on_merge()).map(|(id, _)| id));
         let survey = Survey {
             mismatch,
+            unmerged: unmerged::find(self.store, &record.id, &on_merge).await?,
             shown_plans: record.shown_plans.clone(),
             cancels: record.cancels.clone(),
             ..Survey::default()
@@ -345,6 +349,12 @@ impl<'a> Reconciler<'a> {
         Withdrawer { context, surveyor, situation, record: &mut leased.record }
     }
 
+    fn keeper(&mut self) -> UnmergedRunKeeper<'_, 'a> {
+        let Self { worker, context, surveyor, situation, leased, .. } = self;
+        let (bucket, takes_decisions) = (worker.bucket, worker.decisions.pull_requests);
+        UnmergedRunKeeper { context, bucket, takes_decisions, surveyor, situation, leased }
+    }
+
     /// Carries out the command at which an earlier process was interrupted. Only then is it known which runs a newer commit replaces.
     async fn complete_accepted(&mut self) -> Result<(), ReconcileError> {
         let Some(command) = self.leased.record.accepted.clone() else { return Ok(()) };
@@ -360,7 +370,7 @@ impl<'a> Reconciler<'a> {
             tracing::info!(%run, why, "a replaced run is ended");
             end_replaced(&self.context, &run, why).await?;
             let run: Run = RunRow::load(self.context.store, &run).await?.run;
-            self.situation.runs.insert(run.id.clone(), run);
+            self.situation.refresh(run);
         }
         self.situation.determine_newest(&self.leased.record);
         let record = &mut self.leased.record;
@@ -522,21 +532,21 @@ impl<'a> Reconciler<'a> {
             situation.stage() == Stage::Merged
                 && situation.is_beside(id)
                 && situation.is_affected(id)
-                && situation.rules(id).is_some_and(|rules| rules.propose_on_merge)
+                && situation.proposes_on_merge(id)
         };
         self.leased.record.proposed.extend(situation.workspaces.keys().filter(is_left_to_other_tool).cloned());
 
         let record = &self.leased.record;
-        let plan = |workspace| situation.newest_run(workspace).filter(|run| run.kind == Kind::PlanOnly);
+        let plan = |workspace| situation.newest_run(workspace).filter(|run| run.is_preview());
         // The runs begin together, so that they can be approved together.
-        if !self.merge_proposes() || situation.newest.keys().filter_map(plan).any(is_open) {
+        if !self.merge_proposes() || situation.newest.keys().filter_map(plan).any(is_planning) {
             return Ok(());
         }
         let (mut actions, mut ahead) = (BTreeMap::new(), BTreeMap::new());
         for workspace in situation.newest.keys().filter(|workspace| !record.proposed.contains(workspace)) {
             if let Some(plan) = plan(workspace)
                 && !plan.options.is_partial()
-                && situation.rules(workspace).is_some_and(|rules| rules.propose_on_merge)
+                && situation.proposes_on_merge(workspace)
                 && situation.is_unapplied(workspace)
                 && situation.obstacles(workspace).is_empty()
             {
@@ -739,9 +749,10 @@ impl<'a> Reconciler<'a> {
         // Only the written comment tells whether it has room for a plan, which can change what it has to foresee.
         let mut foreseen = None;
         for _ in 0..2 {
-            let Self { surveyor, leased, situation, .. } = self;
+            let Self { worker, surveyor, leased, situation, .. } = self;
             shown_plans::update(surveyor, &mut leased.record, situation).await?;
             surveyor.foresee_approvals(situation).await?;
+            Box::pin(surveyor.foresee_merges(situation, worker.decisions.pull_requests)).await?;
             if foreseen.replace(situation.survey.second_approval.clone()).as_ref()
                 != Some(&situation.survey.second_approval)
             {

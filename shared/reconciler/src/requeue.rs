@@ -4,6 +4,7 @@ use plangate_base::time::Timestamp;
 use plangate_control::pull_requests::records::PullRequestRecord;
 use plangate_records::pull_request::requirements::Stage;
 use plangate_records::pull_request::status::Outcome;
+use plangate_records::run::Run;
 
 use crate::display::REPORT_SECONDS;
 use crate::situation::{Situation, is_open};
@@ -62,7 +63,8 @@ pub(crate) fn requeue_at(situation: &Situation, record: &PullRequestRecord, is_l
         return Some(now);
     }
     // The end of a check does not count as a change of its pull request.
-    let is_busy = runs().any(is_open) || situation.newest.keys().any(|id| situation.has_running_checks(id));
+    let is_moving = |run: &Run| is_open(run) && !run.collects_approvals();
+    let is_busy = runs().any(is_moving) || situation.newest.keys().any(|id| situation.has_running_checks(id));
     if is_listed && stage == Stage::Open && quiet >= QUIET_SECONDS && !is_busy {
         return Some(now.plus_seconds(rest_seconds(record.id.number)));
     }

@@ -50,7 +50,7 @@ pub(crate) struct UnmetRequirements {
 impl<'a> Requirements<'a> {
     pub(crate) fn new(rules: &'a PullRequestRules, target_branch: &'a str, counts_all_checks: bool) -> Self {
         // The merge itself brings the commits of the target branch.
-        let is_moot = |one: &Requirement| rules.apply == ApplyTime::AfterMerge && *one == Requirement::UpToDate;
+        let is_moot = |one: &Requirement| rules.apply != ApplyTime::BeforeMerge && *one == Requirement::UpToDate;
         Self {
             require: rules.require.iter().copied().filter(|one| !is_moot(one)).collect(),
             target_branch,

@@ -1,11 +1,10 @@
-//! Keeps the record of what the comment has shown to reviewers, where workspaces accept reviewed plans.
+//! Keeps the record of what the comment has shown to reviewers, where a review can stand for an approval.
 
 use plangate_base::ids::RunId;
 use plangate_control::pull_requests::records::PullRequestRecord;
 use plangate_control::pull_requests::shown_plans::ShownPlans;
 use plangate_records::pull_request::requirements::Stage;
 use plangate_records::review::reviewed_plan::Doubt;
-use plangate_records::run::lifecycle::Status;
 
 use crate::situation::Situation;
 use crate::survey::{ReconcileError, Surveyor};
@@ -16,7 +15,8 @@ pub(crate) fn begin(record: &mut PullRequestRecord, situation: &Situation) {
     if situation.stage() != Stage::Open || record.newest.as_ref().is_some_and(|newest| newest.commit == *head) {
         return;
     }
-    let workspaces = situation.workspaces.iter().filter(|(_, spec)| spec.accepts_reviewed_plans());
+    let workspaces =
+        situation.workspaces.iter().filter(|(_, spec)| spec.accepts_reviewed_plans() || spec.trusts_reviews());
     let mut workspaces = workspaces.map(|(id, _)| id.clone()).peekable();
     if workspaces.peek().is_some() || record.shown_plans.is_some() {
         record.shown_plans = Some(ShownPlans::begin(record.shown_plans.take(), head, workspaces));
@@ -60,7 +60,7 @@ pub(crate) async fn note_written(
     let (Some(comment), Some(shown), Stage::Open) = (record.comment, shown, situation.stage()) else { return Ok(()) };
     let mut new = Vec::new();
     for (workspace, plan) in shown.undoubted().filter(|(_, plan)| plan.run.is_some() && plan.since.is_none()) {
-        if let Some(run) = situation.newest_run(workspace).filter(|run| run.status == Status::Planned) {
+        if let Some(run) = situation.newest_run(workspace).filter(|run| run.has_preview()) {
             plan.is_cut = !whole.contains(&run.id);
             new.extend((!plan.is_cut).then_some(plan));
         }

@@ -5,11 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use plangate_base::ids::{Person, RunId, WorkspaceId};
 use plangate_base::purpose::CommitId;
 use plangate_base::time::Timestamp;
-use plangate_base::types::Kind;
 use plangate_control::access::AccountOwner;
 use plangate_control::pull_requests::cancels::HeldCancels;
 use plangate_control::pull_requests::records::PullRequestRecord;
 use plangate_control::pull_requests::shown_plans::ShownPlans;
+use plangate_control::runs::unmerged::UnmergedRuns;
 use plangate_control::workspaces::apply_history::ApplyHistory;
 use plangate_control::workspaces::branch_facts::BranchChange;
 use plangate_control::workspaces::pauses::WorkspacePause;
@@ -100,13 +100,25 @@ pub(crate) struct Survey {
     pub(crate) adds_settings: bool,
     /// What the comment has shown to reviewers.
     pub(crate) shown_plans: Option<ShownPlans>,
-    /// Whether the apply will need an approval besides the review, where a workspace accepts reviewed plans.
+    /// The runs that were proposed for a merge to apply them, oldest first.
+    pub(crate) unmerged: UnmergedRuns,
+    /// Whether the apply will need an approval besides the review, where reviews can count or the merge applies the plan.
     pub(crate) second_approval: BTreeMap<WorkspaceId, String>,
 }
 
 /// Whether a run has not ended, and nobody has asked for its end.
 pub(crate) fn is_open(run: &Run) -> bool {
     !run.status.is_terminal() && run.cancel.is_none()
+}
+
+/// Whether a preview has no result yet.
+pub(crate) fn is_planning(run: &Run) -> bool {
+    run.is_preview() && is_open(run) && !run.collects_approvals()
+}
+
+/// Whether an apply was proposed, and has not ended.
+pub(crate) fn is_open_apply(run: &Run) -> bool {
+    !run.is_preview() && is_open(run)
 }
 
 /// The runs that a report names.
@@ -143,7 +155,39 @@ impl Situation {
 
     /// Whether the pull request is open, and the workspace applies only after the merge.
     pub(crate) fn awaits_merge(&self, workspace: &WorkspaceId) -> bool {
-        self.stage() == Stage::Open && self.rules(workspace).is_some_and(|rules| rules.apply == ApplyTime::AfterMerge)
+        self.stage() == Stage::Open && self.rules(workspace).is_some_and(|rules| rules.apply != ApplyTime::BeforeMerge)
+    }
+
+    pub(crate) fn proposes_on_merge(&self, workspace: &WorkspaceId) -> bool {
+        self.rules(workspace).is_some_and(PullRequestRules::proposes_on_merge)
+    }
+
+    /// Whether the merge applies the plan that the pull request shows.
+    pub(crate) fn applies_on_merge(&self, workspace: &WorkspaceId) -> bool {
+        self.workspaces.get(workspace).is_some_and(WorkspaceSpec::applies_on_merge)
+    }
+
+    /// Whether a plan that is made now can be applied by the merge.
+    pub(crate) fn takes_plan_for_merge(&self, workspace: &WorkspaceId) -> bool {
+        self.applies_on_merge(workspace)
+            && self.stage() == Stage::Open
+            && !self.facts.is_draft
+            && self.canceled_by(workspace).is_none()
+    }
+
+    /// The last run of the pull request's last commit that was proposed for its merge, whatever has become of it.
+    pub(crate) fn run_for_merge(&self, workspace: &WorkspaceId) -> Option<&Run> {
+        let is_of_head = |run: &&Run| run.on_merge.as_ref().is_some_and(|on_merge| on_merge.commit == self.facts.head);
+        self.survey.unmerged.get(workspace)?.iter().rfind(is_of_head)
+    }
+
+    /// Takes the newer record of a run.
+    pub(crate) fn refresh(&mut self, run: Run) {
+        let mut listed = self.survey.unmerged.get_mut(&run.workspace).into_iter().flatten();
+        if let Some(old) = listed.find(|old| old.id == run.id) {
+            old.clone_from(&run);
+        }
+        self.runs.insert(run.id.clone(), run);
     }
 
     /// The commit whose bundles are applied. After a push with several merges, it is the last of them.
@@ -185,8 +229,8 @@ impl Situation {
         match self.outcome(workspace) {
             _ if self.is_beside(workspace) => false,
             Outcome::Run(run) if run.options.is_partial() => run.status.is_terminal(),
-            Outcome::Run(run) if run.kind == Kind::PlanOnly => {
-                run.status == Status::Planned
+            Outcome::Run(run) if run.is_preview() => {
+                run.has_preview()
                     || run.status == Status::NoChanges
                         && (self.survey.overtaken.contains(workspace) || self.survey.deferred.contains_key(workspace))
             }
@@ -211,7 +255,7 @@ impl Situation {
     /// Who has canceled the merge in a workspace before it had an apply there.
     pub(crate) fn withdrawn_by(&self, workspace: &WorkspaceId) -> Option<&str> {
         let cause = self.survey.pauses.get(workspace)?.cancellation_of(self.facts.number)?;
-        let has_no_apply = self.newest_run(workspace).is_none_or(|run| run.kind == Kind::PlanOnly);
+        let has_no_apply = self.newest_run(workspace).is_none_or(Run::is_preview);
         (has_no_apply && self.is_unapplied(workspace)).then_some(&cause.by)
     }
 
@@ -222,8 +266,7 @@ impl Situation {
 
     /// The applicable run that has not begun its apply yet.
     pub(crate) fn pending_apply(&self, workspace: &WorkspaceId) -> Option<&Run> {
-        self.newest_run(workspace)
-            .filter(|run| run.kind == Kind::Applicable && is_open(run) && run.status != Status::Applying)
+        self.newest_run(workspace).filter(|run| is_open_apply(run) && run.status != Status::Applying)
     }
 
     /// What the pipeline has reported about a workspace.
@@ -239,7 +282,7 @@ impl Situation {
     /// Makes a run the newest one of its workspace.
     pub(crate) fn add(&mut self, run: Run) {
         self.newest.insert(run.workspace.clone(), run.id.clone());
-        self.runs.insert(run.id.clone(), run);
+        self.refresh(run);
     }
 
     /// The open runs that a push, a new target, a merge or the end of the pull request has replaced, with the reason. None of them is being applied.
@@ -268,10 +311,10 @@ impl Situation {
         record.newest.as_ref().is_some_and(|newest| newest.commit != *self.facts.newest_commit())
     }
 
-    /// An apply that was proposed before the merge is still wanted after it.
+    /// An apply that was proposed before the merge is still wanted after it, and so is a plan that was made for the merge.
     fn survives_merge(&self, record: &PullRequestRecord, run: &Run) -> bool {
         let was_head = record.newest.as_ref().is_some_and(|newest| newest.commit == self.facts.head);
-        self.stage() == Stage::Merged && was_head && run.kind == Kind::Applicable
+        self.stage() == Stage::Merged && was_head && (!run.is_preview() || run.awaits_merge())
     }
 
     /// Determines the newest run of each workspace. The runs in [`Self::replaced`] have ended before.
@@ -284,23 +327,24 @@ impl Situation {
             let unmerged = run.pull_request().filter(|source| !source.merged);
             unmerged.is_some_and(|source| source.commit != self.facts.head || is_for_other_target(run, &self.facts))
         };
-        let counts = |run: &Run| is_open(run) || !is_outdated(run) && (!is_new || self.survives_merge(record, run));
+        // A plan that was made for the merge counts again when the merge has proposed it.
+        let counts = |run: &Run| match run.awaits_merge() {
+            true => !is_new,
+            false => is_open(run) || !is_outdated(run) && (!is_new || self.survives_merge(record, run)),
+        };
         let mut newest: BTreeMap<&WorkspaceId, &Run> = recorded.filter(|(_, run)| counts(run)).collect();
-        newest.retain(|_, run| run.kind == Kind::Applicable || self.survey.mismatch.is_none());
+        newest.retain(|_, run| !run.is_preview() || self.survey.mismatch.is_none());
         // A fast-forward brings no new commit that would replace the previews.
         if self.facts.merged_as.as_ref() == Some(&self.facts.head) {
-            newest
-                .retain(|_, run| run.kind == Kind::Applicable || run.is_from_forge() && self.has_reported_bundle(run));
+            newest.retain(|_, run| !run.is_preview() || run.is_from_forge() && self.has_reported_bundle(run));
         }
         for (workspace, run) in reported_runs(self.report.as_ref()) {
             let Some(run) = self.runs.get(run) else { continue };
             // Within a second, ids have no order. The recorded run is then the newer one, because a command follows the report.
             let is_newer = |known: &&Run| {
                 // What was applied, and who approved it, says more than that nothing is left.
-                let only_confirms = known.was_fully_applied() && run.status != Status::Planned;
-                known.proposed_at < run.proposed_at
-                    && !only_confirms
-                    && !(known.kind == Kind::Applicable && is_open(known))
+                let only_confirms = known.was_fully_applied() && !run.has_preview();
+                known.proposed_at < run.proposed_at && !only_confirms && !is_open_apply(known)
             };
             if newest.get(workspace).is_none_or(is_newer) {
                 newest.insert(workspace, run);
@@ -323,7 +367,7 @@ impl Situation {
     pub(crate) fn outcome(&self, workspace: &WorkspaceId) -> Outcome<'_> {
         let run = self.newest_run(workspace);
         // While a run may be applied, nothing else matters.
-        if let Some(run) = run.filter(|run| run.kind == Kind::Applicable && is_open(run)) {
+        if let Some(run) = run.filter(|run| is_open_apply(run)) {
             return Outcome::Run(run);
         }
         if let Some(other) = self.survey.undone_by.get(workspace) {

@@ -1,7 +1,6 @@
 //! Records a stop for a merge that is held back, and ends the stops that the plan of a merge has made obsolete.
 
 use plangate_base::ids::WorkspaceId;
-use plangate_base::types::Kind;
 use plangate_control::StepContext;
 use plangate_control::conditions::end_shown_stops;
 use plangate_control::workspaces::stops::{Cause, Stop, StoppedMerge, Stops, end_absent, end_recovered, note_merge};
@@ -46,7 +45,7 @@ impl StopKeeper<'_, '_> {
         let Some(run) = situation.newest_run(workspace).filter(|_| situation.is_unapplied(workspace)) else {
             return Ok(());
         };
-        let gaps = if run.kind == Kind::PlanOnly { situation.upstream_gaps(workspace) } else { Vec::new() };
+        let gaps = if run.is_preview() { situation.upstream_gaps(workspace) } else { Vec::new() };
         let causes = [
             (Cause::MergeMissesRequirement, situation.misses_requirement(workspace), Vec::new()),
             (Cause::MergeFailedEarlier, !gaps.is_empty(), gaps),

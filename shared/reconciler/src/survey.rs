@@ -7,6 +7,7 @@ mod first_pull_request;
 mod history;
 pub(crate) mod kept_history;
 mod mergers;
+mod on_merge;
 mod outdated_previews;
 mod people;
 mod review_targets;

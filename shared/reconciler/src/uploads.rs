@@ -48,14 +48,14 @@ pub(crate) async fn applies(
             && stops.open().is_empty()
             && !situation.survey.pauses.contains_key(workspace);
         let is_asked_for = !situation.is_beside(workspace)
-            && situation.rules(workspace).is_some_and(|rules| rules.propose_on_merge)
+            && situation.proposes_on_merge(workspace)
             && situation.obstacles(workspace).is_empty();
         if !is_free || !is_asked_for || surveyor.contents(situation, workspace).await?.has_others {
             continue;
         }
         let Some(reviewed) = surveyor.plan_of_pipeline(situation, workspace).await? else { continue };
         let action = Action::ApplyUpload { bundle: *bundle };
-        if reviewed.status == Status::Planned {
+        if reviewed.has_preview() {
             actions.insert(workspace.clone(), action);
         } else if reviewed.status == Status::NoChanges || reviewed.lacks_outputs() {
             unchanged.insert(workspace.clone(), action);

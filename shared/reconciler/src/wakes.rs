@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::ids::RunId;
 use plangate_base::record_format::{Feature, RecordFormat};
-use plangate_base::types::Kind;
 use plangate_control::Error;
 use plangate_control::documents::known_workspace;
 use plangate_control::ports::store::{Key, MOST_KEYS, Store};
@@ -55,7 +54,7 @@ pub(crate) async fn concerned<'a>(
             let Some(item) = item else { continue };
             match RunRow::from_item(&item) {
                 Ok(RunRow { run, .. }) => {
-                    if run.status.is_terminal() && run.kind == Kind::Applicable {
+                    if run.status.is_terminal() && !run.is_preview() {
                         applied.entry(run.workspace.clone()).or_insert(*position);
                     } else if run.status.is_terminal() && run.origin == Origin::Ci {
                         planned.insert(run.id.clone(), *position);
@@ -89,7 +88,7 @@ pub(crate) async fn concerned<'a>(
     let mut applied_after_merge = BTreeSet::new();
     for workspace in applied.keys().filter(|_| format.allows(Feature::WaysOut)) {
         let rules = known_workspace(store, workspace).await.ok().and_then(|spec| spec.pull_requests);
-        applied_after_merge.extend(rules.filter(|rules| rules.apply == ApplyTime::AfterMerge).map(|_| workspace));
+        applied_after_merge.extend(rules.filter(|rules| rules.apply != ApplyTime::BeforeMerge).map(|_| workspace));
     }
 
     if let Some(earliest) =

@@ -6,7 +6,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::ids::WorkspaceId;
-use plangate_base::types::Kind;
 use plangate_control::access::Caller;
 use plangate_control::actions::cancel::{cancel_if_open, may_cancel};
 use plangate_control::actions::withdraw::{MergeToWithdraw, Withdrawal, withdraw};
@@ -132,7 +131,7 @@ impl Withdrawer<'_, '_> {
 
     fn may_cancel(&self, caller: &Caller, account: &Account, workspace: &WorkspaceId) -> bool {
         let facts = &self.situation.facts;
-        let apply = self.situation.newest_run(workspace).filter(|run| run.kind == Kind::Applicable);
+        let apply = self.situation.newest_run(workspace).filter(|run| !run.is_preview());
         facts.merged_by.iter().chain([&facts.author]).any(|own| own.id == account.id)
             || apply.is_some_and(|run| may_cancel(caller, run))
             || [Action::Approve, Action::Administer].into_iter().any(|action| caller.may(action, Some(workspace)))
@@ -163,14 +162,15 @@ impl Withdrawer<'_, '_> {
         if situation.is_beside(workspace) {
             return Ok(Effect::NothingToApply);
         }
-        if let Some(id) = situation.pending_apply(workspace).map(|run| run.id.clone()) {
+        let collecting = situation.newest_run(workspace).filter(|run| run.collects_approvals());
+        if let Some(id) = situation.pending_apply(workspace).or(collecting).map(|run| run.id.clone()) {
             cancel_if_open(context, caller.actor(), &id, &format!("canceled in the pull request {}", record.id))
                 .await?;
             situation.add(RunRow::load(context.store, &id).await?.run);
         }
         // A branch that builds on this one has the change too. A canceled apply records that itself.
         if let Some(plan) =
-            situation.newest_run(workspace).filter(|run| run.kind == Kind::PlanOnly && run.status != Status::NoChanges)
+            situation.newest_run(workspace).filter(|run| run.is_preview() && run.status != Status::NoChanges)
         {
             let change = WithdrawnChange::canceled(record.id.number, &plan.id, caller.person(), context.now);
             remember_withdrawn(context, workspace, &change).await?;
@@ -214,7 +214,7 @@ impl Withdrawer<'_, '_> {
         }
 
         // The merge has had its turn, so it proposes nothing later either.
-        if situation.rules(workspace).is_some_and(|rules| rules.propose_on_merge) {
+        if situation.proposes_on_merge(workspace) {
             self.record.proposed.insert(workspace.clone());
         }
         if let Some(id) = pending_apply.map(|run| run.id.clone()) {

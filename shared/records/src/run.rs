@@ -15,6 +15,7 @@ pub mod lifecycle;
 mod lineage;
 pub mod lock;
 pub mod merges;
+pub mod on_merge;
 pub mod provenance;
 pub mod rollback;
 pub mod shadow_review;
@@ -51,6 +52,7 @@ use crate::review::ReviewRecord;
 use crate::run::apply_warnings::ApplyWarnings;
 use crate::run::drift::DriftStatus;
 use crate::run::lifecycle::{Status, TransitionError};
+use crate::run::on_merge::OnMerge;
 pub use crate::run::provenance::EarlierRun;
 use crate::run::provenance::Provenance;
 use crate::run::state_tracker::{ExternalChange, ObservedState, StateComparison};
@@ -481,6 +483,9 @@ pub struct Run {
     pub workspace: WorkspaceId,
     /// Whether the run can be applied.
     pub kind: Kind,
+    /// Present if the run plans an open pull request, so that only its merge can apply it.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub on_merge: Option<Box<OnMerge>>,
     /// The status.
     pub status: Status,
     /// The proposer.
@@ -502,7 +507,7 @@ pub struct Run {
     /// The runs that have to succeed before this one is planned.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub after: Vec<EarlierRun>,
-    /// The time of the proposal.
+    /// The time of the proposal. For a run with `on_merge`, the merge proposes it a second time.
     pub proposed_at: Timestamp,
     /// The time of the last change to this record.
     pub updated_at: Timestamp,
@@ -616,7 +621,7 @@ pub struct Run {
     /// Who canceled the run, and why. If the plan was running, this is set before the run finishes.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub cancel: Option<CancelRecord>,
-    /// The run that has renewed this one.
+    /// The run that has planned this one again, because its plan had expired or was outdated at the merge.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub renewed_as: Option<RunId>,
     /// The time at which the run ended.
@@ -661,7 +666,10 @@ impl Run {
     /// # Errors
     /// The transition is not allowed. The run is unchanged.
     pub fn step(&mut self, to: Status, now: Timestamp) -> Result<(), TransitionError> {
-        lifecycle::check(self.kind, self.status, to)?;
+        match &self.on_merge {
+            Some(_) => lifecycle::check_on_merge(!self.awaits_merge(), self.status, to)?,
+            None => lifecycle::check(self.kind, self.status, to)?,
+        }
         self.status = to;
         self.waits_for_capacity = None;
         self.updated_at = now;
@@ -714,11 +722,11 @@ impl Run {
         self.reads().iter().any(|read| read.workspace == *source && read.outputs.digest != digest)
     }
 
-    /// Whether it is a plan-only run that could not be planned, because outputs of another workspace are missing.
+    /// Whether it is a preview that could not be planned, because outputs of another workspace are missing.
     #[must_use]
     pub fn lacks_outputs(&self) -> bool {
         let is_missing = |failure: &PhaseFailure| failure.reason == FailureReason::OutputsUnavailable;
-        self.kind == Kind::PlanOnly && self.failure.as_ref().is_some_and(is_missing)
+        self.is_preview() && self.failure.as_ref().is_some_and(is_missing)
     }
 
     /// The runs that this one comes after, as long as it has not begun.
@@ -794,7 +802,7 @@ impl Run {
     pub fn is_to_be_reviewed(&self, kind: Kind, outcome: &GuardrailRecord) -> bool {
         let allowed = self.pinned.as_ref().is_some_and(|pinned| pinned.spec.automatic_approval);
         let needs_people = self.proposer.has_unknown_author() || self.approvers().is_some() || self.is_exception();
-        allowed && kind == Kind::Applicable && outcome.eligible && !needs_people
+        allowed && kind == Kind::Applicable && !self.awaits_merge() && outcome.eligible && !needs_people
     }
 
     /// Whether the reviewer examines the run while a person decides on it: the run is eligible, and its workspace is in
@@ -803,7 +811,7 @@ impl Run {
     pub fn is_reviewed_in_shadow(&self) -> bool {
         let in_shadow_mode = self.pinned.as_ref().is_some_and(|pinned| pinned.spec.shadow_review);
         let eligible = self.guardrails.as_ref().is_some_and(|outcome| outcome.eligible);
-        in_shadow_mode && eligible && self.kind == Kind::Applicable
+        in_shadow_mode && eligible && !self.is_preview()
     }
 
     /// Whether the run waits for a decision, and its plan has reached the last quarter of its life.
@@ -812,7 +820,8 @@ impl Run {
         let is_late = |plan: &PlanRecord| {
             now.seconds_until(plan.expires_at) <= plan.received_at.seconds_until(plan.expires_at) / 4
         };
-        self.status == Status::AwaitingApproval && !self.plan_expired(now) && self.plan.as_ref().is_some_and(is_late)
+        let is_waiting = self.status == Status::AwaitingApproval && !self.awaits_merge();
+        is_waiting && !self.plan_expired(now) && self.plan.as_ref().is_some_and(is_late)
     }
 
     /// Whether the plan has expired at `now` (`R13`). False for a run without a plan.

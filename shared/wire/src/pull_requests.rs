@@ -139,6 +139,9 @@ pub struct PullRequestAnswer {
     /// The applies that the merge has proposed for `uploaded` workspaces. The pipeline plans the others itself.
     #[serde(skip_serializing_if = "BTreeMap::is_empty", default)]
     pub proposed: BTreeMap<WorkspaceId, RunId>,
+    /// The workspaces in which the pipeline should propose its plan with `on_merge`, so that the merge can apply it.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub on_merge: Vec<WorkspaceId>,
     /// The permanent URL of the pull request, if the console is on and the published report has a run.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(extend("format" = "uri"))]

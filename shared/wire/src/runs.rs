@@ -2,7 +2,7 @@
 
 use plangate_base::digest::Digest;
 use plangate_base::ids::{Person, RequestId, RunId, WorkspaceId};
-use plangate_base::purpose::{Message, Purpose};
+use plangate_base::purpose::{CommitId, Message, PullRequestId, Purpose};
 use plangate_base::types::{Kind, PlanOptions};
 use plangate_base::{schema, schema_type};
 use plangate_overview::{Judgement, Waiting};
@@ -75,6 +75,21 @@ pub struct ProposeRequest {
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[schemars(length(max = MOST_WORKSPACES))]
     pub after: Vec<RunId>,
+    /// Plans a commit of an open pull request, so that only its merge can apply the run. This needs a workspace with
+    /// `pull_requests.apply: on-merge`, a bot with the `plan-pull-request` permission, the kind `applicable`, and no options.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub on_merge: Option<PullRequestCommit>,
+}
+
+/// A commit of a pull request.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "api.PullRequestCommit")]
+pub struct PullRequestCommit {
+    /// The pull request.
+    pub pull_request: PullRequestId,
+    /// Its newest commit, as in the report.
+    pub commit: CommitId,
 }
 
 /// A run, with its next steps and related information.

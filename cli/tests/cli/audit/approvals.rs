@@ -197,6 +197,7 @@ fn story(run: &Run) -> [EventKind; 6] {
     [
         EventKind::RunProposed {
             renews: None,
+            on_merge: false,
             urgent: None,
             kind: Kind::Applicable,
             bundle: run.bundle.digest,

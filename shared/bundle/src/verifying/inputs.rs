@@ -1,12 +1,12 @@
 //! Completes the inputs of a Terragrunt unit with the outputs in an order. Whatever the proposer has rendered, a mock gets only into a
-//! plan-only run.
+//! preview, and never into an apply.
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::ids::WorkspaceId;
 use plangate_base::outputs::{Offered, Outputs};
-use plangate_base::types::{Kind, Phase, VariableSource};
+use plangate_base::types::{Phase, VariableSource};
 use plangate_plan::provider_target::is_account;
 use plangate_records::config::workspace::MOST_PARALLELISM;
 use plangate_records::failure::FailureReason;
@@ -115,7 +115,7 @@ fn failed(reason: FailureReason, detail: String) -> BundleError {
 
 impl<'a> Binder<'a> {
     fn allows_mocks(&self) -> bool {
-        self.order.kind == Kind::PlanOnly
+        self.order.is_preview()
     }
 
     /// The outputs of a workspace. It has none if it has published none.

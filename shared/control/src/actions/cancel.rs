@@ -4,7 +4,6 @@
 //! that task is still working.
 
 use plangate_base::ids::RunId;
-use plangate_base::types::Kind;
 use plangate_records::audit::EventKind;
 use plangate_records::config::grant::Action;
 use plangate_records::config::{WORDS_LIMIT, plain};
@@ -31,9 +30,9 @@ use crate::waiting::queue::{wake, wake_holder};
 pub fn may_cancel(caller: &Caller, run: &Run) -> bool {
     let has_renewed = run.renewal().is_some_and(|renewal| renewal.by == *caller.person());
     let is_own = run.proposer.person == *caller.person() || has_renewed;
-    let could_propose = match run.kind {
-        Kind::PlanOnly => caller.may_plan(&run.workspace),
-        Kind::Applicable => caller.may(Action::Propose, Some(&run.workspace)),
+    let could_propose = match run.is_preview() {
+        true => caller.may_plan(&run.workspace),
+        false => caller.may(Action::Propose, Some(&run.workspace)),
     };
     is_own && could_propose || may_interrupt(caller, run)
 }

@@ -7,10 +7,11 @@ use plangate_records::run::{Proposer, Run};
 use plangate_wire::Reason;
 
 use crate::access::Caller;
-use crate::actions::propose::{self, Proposal};
+use crate::actions::propose;
 use crate::context::StepContext;
 use crate::documents::known_workspace;
 use crate::error::{Error, Refusal};
+use crate::runs::open::Proposal;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::RunRow;
 use crate::waiting::freeze_state::active_freeze_of;

@@ -37,7 +37,7 @@ use crate::waiting::queue::wake;
 
 /// Decides on a run on behalf of `caller`. The first decision that the table accepts is effective (`R46`); a later one is
 /// recorded and refused. If the policy asks for several people, the approval that completes their number is the decision, and those
-/// before it are recorded and refused with `approvals-missing`.
+/// before it are recorded and refused with `approvals-missing`. So is each approval of a run that awaits its merge.
 ///
 /// # Errors
 /// A refusal, or AWS does not answer.
@@ -139,9 +139,9 @@ pub(crate) async fn decide_with(
             return Err(refusal.into());
         }
         let signature = signed_approvals::write(&store, run, &decision, signed).await?;
-        if row.run.counts_approvals() {
+        if row.run.counts_approvals() || row.run.awaits_merge() {
             let count = Count::of(&store, &row.run, &decision, rights).await?;
-            if !count.missing.is_empty() {
+            if !count.missing.is_empty() || row.run.awaits_merge() {
                 let agreed = count.record(&store, row, signature, now).await?;
                 return Ok(agreed.map(|(run, missing)| Taken::Agreed { run, missing }));
             }
@@ -238,7 +238,7 @@ pub(crate) struct AutomaticGround {
 /// Approves a run automatically (`R34`). `row` has the review, and `reviewed` is its event in the same transaction.
 pub(crate) async fn approve_automatically(
     store: &dyn Store,
-    row: RunRow,
+    mut row: RunRow,
     ground: AutomaticGround,
     reviewed: EventKind,
     now: Timestamp,
@@ -258,6 +258,8 @@ pub(crate) async fn approve_automatically(
     if let Some(refusal) = not_decidable(&row.run, Status::Reviewing, projection, now) {
         return Err(refusal.into());
     }
+    // Those from before a merge were too few, and have no part in this decision.
+    row.run.agreements.clear();
     // `authorize` makes the same check.
     let mut after = row.run.clone();
     after.decision = Some(decision.clone());

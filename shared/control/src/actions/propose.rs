@@ -2,20 +2,19 @@
 
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
-use plangate_base::purpose::Purpose;
+use plangate_base::purpose::PullRequestId;
 use plangate_base::record_format::Feature;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Kind, PlanOptions, StoredObject};
-use plangate_plan::source_lines::SourceLines;
 use plangate_records::advice::Adviser;
-use plangate_records::audit::{Chain, EventKind};
+use plangate_records::audit::Chain;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::Action;
 use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::instance_keys::check_proposed_options;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::provenance::{Provenance, RepeatedRun};
-use plangate_records::run::{Actor, EarlierRun, Origin, Proposer, Run, RunSchema};
+use plangate_records::run::{Actor, EarlierRun, Origin, Proposer, Run};
 use plangate_wire::{ProposeRequest, Reason};
 
 use crate::access::Caller;
@@ -23,18 +22,18 @@ use crate::actions::purge::purged_bundle;
 use crate::actions::unlock;
 use crate::context::StepContext;
 use crate::error::{Error, Refusal};
-use crate::limits;
 use crate::ports::objects::{Objects, bundle_key};
 use crate::ports::store::{Key, Store, Write};
 use crate::ports::workflow::Workflow;
 use crate::pull_requests::merge_status::MergeStatus;
+use crate::runs::open::{Proposal, open};
+use crate::runs::unmerged;
 use crate::table::keys::{chain_head_key, config_key};
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::requests::IdempotentRequest;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::{ChainRow, RunRow};
 use crate::waiting::earlier_runs;
-use crate::workspaces::workspace_overview;
 
 /// Gives the repetition of a partial run the instance keys that its proposer could not read.
 ///
@@ -61,6 +60,9 @@ pub async fn restore_keys(store: &dyn Store, request: &mut ProposeRequest) -> Re
 /// As [`permit`].
 pub fn permit_request(caller: &Caller, request: &ProposeRequest) -> Result<(), Refusal> {
     let ProposeRequest { workspace, options, .. } = request;
+    if request.on_merge.is_some() {
+        return permit_on_merge(caller, request);
+    }
     if caller.may(Action::Propose, Some(workspace)) || !caller.may_plan(workspace) {
         return permit(caller, workspace, options);
     }
@@ -72,6 +74,41 @@ pub fn permit_request(caller: &Caller, request: &ProposeRequest) -> Result<(), R
         caller.person()
     );
     Err(Refusal::new(Reason::NotPermitted, message))
+}
+
+/// The permission to plan is enough, because only a merge can propose the apply of such a run.
+fn permit_on_merge(caller: &Caller, request: &ProposeRequest) -> Result<(), Refusal> {
+    caller.require(Action::PlanPullRequest, Some(&request.workspace))?;
+    let asks_for_more = request.make_current || request.rollback || request.undo_drift || request.cancel_waiting;
+    let names_more = request.urgent.is_some() || request.derived_from.is_some() || !request.after.is_empty();
+    if caller.is_bot()
+        && request.kind == Kind::Applicable
+        && request.options.is_default()
+        && !asks_for_more
+        && !names_more
+    {
+        return Ok(());
+    }
+    let message =
+        "`on_merge` is for the ordinary plan of a bot: the kind must be `applicable`, without options or other runs";
+    Err(Refusal::new(Reason::InvalidRequest, message))
+}
+
+/// Requires that the merges of a pull request's repository apply their plans in the workspace.
+///
+/// # Errors
+/// They do not.
+pub fn require_on_merge(spec: &WorkspaceSpec, id: &PullRequestId) -> Result<(), Refusal> {
+    if spec.applies_on_merge()
+        && spec.pull_requests.as_ref().is_some_and(|rules| rules.repository.is_same(&id.repository))
+    {
+        return Ok(());
+    }
+    let message = format!(
+        "`{}` does not have `pull_requests.apply: on-merge` for `{}`, so propose a plan-only run",
+        spec.name, id.repository
+    );
+    Err(Refusal::new(Reason::InvalidRequest, message))
 }
 
 /// Requires that `caller` may propose a run with these options.
@@ -275,6 +312,9 @@ pub(crate) async fn propose_as(
     if request.options.is_partial() {
         context.format.require(Feature::PartialPlans)?;
     }
+    if request.on_merge.is_some() {
+        context.format.require(Feature::OnMerge)?;
+    }
     let idempotent = idempotent(request, proposer, now)?;
     let proposed = commit(store, run.as_str(), async || {
         let store: &dyn Store = &PrefetchedStore::of(store, &keys(&idempotent, &request.workspace)).await?;
@@ -323,6 +363,7 @@ pub(crate) async fn propose_as(
         let proposal = Proposal {
             workspace: &request.workspace,
             kind: request.kind,
+            on_merge: request.on_merge.as_ref(),
             bundle: request.bundle,
             origin: request.origin,
             derived_from: request.derived_from.as_ref(),
@@ -368,7 +409,8 @@ fn inherit_proposers(proposer: &mut Proposer, first: &Run, is_rollback: bool, is
         return;
     }
     // The plans of a pipeline need not name the author.
-    let is_anonymous = (first.kind, first.origin) == (Kind::PlanOnly, Origin::Ci)
+    let is_anonymous = first.is_preview()
+        && first.origin == Origin::Ci
         && first.proposer.on_behalf_of.is_none()
         && proposer.on_behalf_of.is_none();
     proposer
@@ -394,56 +436,6 @@ fn require_no_changes(request: &ProposeRequest, first: Option<&Run>) -> Result<(
     }
     let message = "a configuration can be made current only from a run that finished with the status `no_changes` and had no plan options";
     Err(Refusal::new(Reason::InvalidRequest, message))
-}
-
-/// What a new run is made of.
-pub(crate) struct Proposal<'a> {
-    /// The workspace.
-    pub(crate) workspace: &'a WorkspaceId,
-    /// Whether the run may be applied.
-    pub(crate) kind: Kind,
-    /// The digest of the uploaded configuration.
-    pub(crate) bundle: Digest,
-    /// What has caused the proposal.
-    pub(crate) origin: Origin,
-    /// The run of the same workspace that it is derived from.
-    pub(crate) derived_from: Option<&'a RunId>,
-    /// The options of the plan.
-    pub(crate) options: &'a PlanOptions,
-    /// The reason of the proposal, and the origin of its configuration.
-    pub(crate) purpose: Option<&'a Purpose>,
-    /// The pull request or the run that it comes from.
-    pub(crate) provenance: Option<&'a Provenance>,
-    /// The runs that have to succeed first.
-    pub(crate) after: &'a [EarlierRun],
-    /// The person or function that proposes.
-    pub(crate) proposer: &'a Proposer,
-    /// The actor of the events.
-    pub(crate) actor: &'a Actor,
-}
-
-impl<'a> Proposal<'a> {
-    /// A plan of the configuration that `applied` has made the current one.
-    pub(crate) fn drift_check(
-        applied: &'a Run,
-        options: &'a PlanOptions,
-        proposer: &'a Proposer,
-        actor: &'a Actor,
-    ) -> Self {
-        Self {
-            workspace: &applied.workspace,
-            kind: Kind::PlanOnly,
-            bundle: applied.bundle.digest,
-            origin: Origin::Drift,
-            derived_from: Some(&applied.id),
-            options,
-            purpose: None,
-            provenance: None,
-            after: &[],
-            proposer,
-            actor,
-        }
-    }
 }
 
 /// The transaction that stores a proposal as `run`, together with writes of the caller.
@@ -490,102 +482,14 @@ pub(crate) async fn record_with(
     with: Vec<Write>,
 ) -> Result<Attempt<Run>, Error> {
     let StepContext { store, now, .. } = *context;
-    let Proposal {
-        workspace,
-        kind,
-        bundle: digest,
-        origin,
-        derived_from,
-        options,
-        purpose,
-        provenance,
-        after,
-        proposer,
-        actor,
-    } = *proposal;
-    let new = Run {
-        schema: RunSchema::V1,
-        id: run.clone(),
-        workspace: workspace.clone(),
-        kind,
-        status: Status::Proposed,
-        proposer: proposer.clone(),
-        origin,
-        derived_from: derived_from.cloned(),
-        options: options.clone(),
-        purpose: purpose.cloned().map(Box::new),
-        provenance: provenance.cloned().map(Box::new),
-        after: after.to_vec(),
-        proposed_at: now,
-        updated_at: now,
-        bundle,
-        fence: 0,
-        queued_as: None,
-        pinned: None,
-        sources: Vec::new(),
-        plan_order: None,
-        plan_ordered_at: None,
-        state_revision: None,
-        waits_for_capacity: None,
-        plan: None,
-        compared: None,
-        projection: None,
-        guardrails: None,
-        review: None,
-        providers: Vec::new(),
-        provider_versions: Vec::new(),
-        paths: None,
-        engine_warnings: None,
-        apply_warnings: Box::default(),
-        source_lines: SourceLines::default(),
-        readers: None,
-        required_approvals: Vec::new(),
-        agreements: Vec::new(),
-        decision: None,
-        redactions: Vec::new(),
-        severities: None,
-        verdicts: None,
-        kept_replacements: None,
-        repository_files: None,
-        interruptible: false,
-        apply: None,
-        drift: None,
-        failure: None,
-        failed_plan: None,
-        cancel: None,
-        late_findings: None,
-        renewed_as: None,
-        ended_at: None,
-    };
-    let mut chain = ChainRow::fresh(Chain::Run(run.clone()));
-    let (proposer, purpose) = (proposer.clone(), purpose.cloned().map(Box::new));
-    let urgent = new.urgent().cloned();
-    let derived_from = derived_from.filter(|_| context.format.allows(Feature::AuditDetails)).cloned();
-    let pull_request = new.pull_request().cloned().map(Box::new);
-    let renews = new.renewal().map(|renewal| renewal.of.clone());
-    let proposed = EventKind::RunProposed {
-        kind,
-        bundle: digest,
-        proposer,
-        origin,
-        purpose,
-        derived_from,
-        pull_request,
-        urgent,
-        renews,
-    };
-    chain.append(now, actor, proposed)?;
-    let mut ledger = ChainRow::of_workspace(store, workspace).await?;
-    ledger.append(now, actor, EventKind::RunOpened { run: run.clone(), partial: new.options.is_partial() })?;
-    limits::count_proposal(&mut ledger, &new.proposer, actor)?;
-    workspace_overview::note_run(&mut ledger, &new, context.format);
-    let row = RunRow { run: new, version: 0, token: None, token_at: None };
-    chain.list(&row.run);
-    let mut writes = vec![row.put()?];
+    let new = proposal.to_run(bundle, run, now);
+    let mut ledger = ChainRow::of_workspace(store, proposal.workspace).await?;
+
+    let mut writes = open(context, &mut ledger, &new, proposal.actor)?;
+    writes.extend(unmerged::add(store, &new, now).await?);
     writes.extend(with);
-    writes.extend(chain.writes()?);
     writes.extend(ledger.writes()?);
-    Ok(Attempt::Write(writes, row.run))
+    Ok(Attempt::Write(writes, new))
 }
 
 /// The bundle in the exchange bucket, by the checksum that S3 itself computed.

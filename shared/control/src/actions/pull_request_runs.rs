@@ -4,17 +4,20 @@ use plangate_base::digest::Digest;
 use plangate_base::ids::{Person, RequestId, RunId, WorkspaceId};
 use plangate_base::purpose::Purpose;
 use plangate_base::record_format::Feature;
+use plangate_base::time::Timestamp;
 use plangate_base::types::{Kind, PlanOptions};
 use plangate_records::audit::EventKind;
 use plangate_records::config::grant::Action;
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::run::on_merge::Outdated;
 use plangate_records::run::provenance::Provenance;
 use plangate_records::run::{Actor, Origin, Proposer, Run};
-use plangate_wire::{ProposeRequest, Reason};
+use plangate_wire::{ProposeRequest, PullRequestCommit, Reason};
 
 use crate::access::Caller;
 use crate::actions::cancel::cancel_if_open;
+use crate::actions::on_merge::{self, Merge, MergeResult, MergedPlan};
 use crate::actions::propose::{Channel, earlier, permit, permit_urgent, propose_as, require_engine, require_own_state};
 use crate::approvals::candidates::Candidates;
 use crate::context::StepContext;
@@ -44,7 +47,7 @@ pub async fn plan_again(
         &Basis::of(plan),
         (Kind::PlanOnly, request, &[]),
         caller.to_proposer(),
-        Provenance::default(),
+        (Provenance::default(), None),
     )
     .await
 }
@@ -80,11 +83,11 @@ impl Basis {
     /// # Errors
     /// It is another run.
     pub fn to_apply(run: &Run) -> Result<Self, Refusal> {
-        let is_finished = matches!(run.status, Status::Planned | Status::NoChanges) || run.lacks_outputs();
-        let is_usable = match run.kind {
+        let is_finished = run.has_preview() || run.status == Status::NoChanges || run.lacks_outputs();
+        let is_usable = match run.is_preview() {
             // A partial apply is the way out if the full plan fails.
-            Kind::PlanOnly => is_finished || run.options.is_partial(),
-            Kind::Applicable => run.is_from_forge() && (run.status.is_terminal() || run.cancel.is_some()),
+            true => is_finished || run.options.is_partial(),
+            false => run.is_from_forge() && (run.status.is_terminal() || run.cancel.is_some()),
         };
         if is_usable {
             return Ok(Self::of(run));
@@ -109,6 +112,8 @@ pub struct ApplyRequest {
     pub provenance: Provenance,
     /// The runs that have to succeed first.
     pub after: Vec<RunId>,
+    /// The run of the pull request that a merge applies in place of a new one, if it can.
+    pub merged_plan: Option<MergedPlan>,
 }
 
 /// Proposes an applicable run from a bundle of the pipeline. The people behind the change count as proposers. If one of them has no
@@ -134,7 +139,7 @@ pub async fn apply(
         &request.basis,
         (Kind::Applicable, &request.request, &request.after),
         proposer,
-        request.provenance.clone(),
+        (request.provenance.clone(), request.merged_plan.as_ref()),
     )
     .await
 }
@@ -147,7 +152,7 @@ async fn propose_bundle_of(
     basis: &Basis,
     (kind, request, after): (Kind, &RequestId, &[RunId]),
     proposer: Proposer,
-    provenance: Provenance,
+    (mut provenance, merged_plan): (Provenance, Option<&MergedPlan>),
 ) -> Result<Run, Error> {
     permit(caller, &basis.workspace, &basis.options)?;
     if caller.is_bot() && !caller.proposes_own_merge(&basis.workspace) {
@@ -196,14 +201,74 @@ async fn propose_bundle_of(
         urgent: provenance.urgent.clone(),
         cancel_waiting: provenance.cancels_waiting,
         after: after.to_vec(),
+        on_merge: None,
     };
     permit_urgent(caller, &proposal, &proposer)?;
     let after = earlier(context, caller, &proposal).await?;
-    // A request has one id for each person, so the run's id is as unique.
-    let name = format!("{}/{}", caller.person(), request.as_str());
-    let run = RunId::new(context.now, Digest::of(name.as_bytes()).raw().first_chunk().copied().unwrap_or_default());
+    // Only now, so that such a merge has passed every check that any other one does.
+    if let Some(plan) = merged_plan {
+        let merge = Merge {
+            request: &proposal,
+            provenance: &provenance,
+            proposer: &proposer,
+            actor: caller.actor(),
+            after: &after,
+        };
+        match Box::pin(on_merge::propose_merge(context, plan, &merge)).await? {
+            MergeResult::Proposed(run) => return Ok(*run),
+            MergeResult::NeedsFreshRun(cause) => {
+                if let Some(source) = provenance.pull_request.as_mut().filter(|_| cause.is_some()) {
+                    source.reviewed = Some(plan.run.clone());
+                    source.outdated = cause;
+                }
+            }
+        }
+    }
     let channel = Channel::PullRequest { bucket, provenance: &provenance };
+    let run = id_of_request(caller.person(), request, context.now);
     propose_as(context, channel, &proposal, (&proposer, caller.actor()), &after, &run).await
+}
+
+/// A request has one id for each person, so the run's id is as unique.
+fn id_of_request(person: &Person, request: &RequestId, now: Timestamp) -> RunId {
+    let name = format!("{person}/{}", request.as_str());
+    RunId::new(now, Digest::of(name.as_bytes()).raw().first_chunk().copied().unwrap_or_default())
+}
+
+/// Plans the bundle of a pipeline's `plan` again, so that the merge of `commit` can apply it. The pipeline stays the proposer, because
+/// it made the bundle. So whoever asks for the plan can still approve it.
+///
+/// # Errors
+/// A refusal, or AWS does not answer.
+pub async fn plan_for_merge(
+    context: &StepContext<'_>,
+    bucket: &str,
+    actor: &Actor,
+    plan: &Run,
+    commit: PullRequestCommit,
+    request: &RequestId,
+) -> Result<Run, Error> {
+    let proposal = ProposeRequest {
+        request_id: request.clone(),
+        workspace: plan.workspace.clone(),
+        kind: Kind::Applicable,
+        bundle: plan.bundle.digest,
+        origin: Origin::Ci,
+        derived_from: Some(plan.id.clone()),
+        on_behalf_of: None,
+        options: PlanOptions::default(),
+        purpose: plan.purpose.as_deref().cloned(),
+        make_current: false,
+        rollback: false,
+        undo_drift: false,
+        urgent: None,
+        cancel_waiting: false,
+        after: Vec::new(),
+        on_merge: Some(commit),
+    };
+    let channel = Channel::PullRequest { bucket, provenance: &Provenance::default() };
+    let run = id_of_request(&plan.proposer.person, request, context.now);
+    propose_as(context, channel, &proposal, (&plan.proposer, actor), &[], &run).await
 }
 
 /// Cancels a run that a new push or the end of its pull request has replaced. A run that is being applied or has ended stays as it is.
@@ -211,6 +276,9 @@ async fn propose_bundle_of(
 /// # Errors
 /// AWS does not answer.
 pub async fn end_replaced(context: &StepContext<'_>, run: &RunId, why: &str) -> Result<(), Error> {
+    if on_merge::set_aside(context, run, Outdated::Replaced).await?.status.is_terminal() {
+        return Ok(());
+    }
     cancel_if_open(context, &Actor::gate("pull-requests"), run, why).await
 }
 
@@ -224,6 +292,10 @@ pub async fn verify(context: &StepContext<'_>, run: &RunId, is_merged: bool) -> 
         let mut row = RunRow::load(store, run).await?;
         // After a freeze or the hours, the answer would be old.
         if row.run.status != Status::Approved || run_must_wait(store, &row.run, now).await? {
+            return Ok(Attempt::Done(None));
+        }
+        // `authorize` waits for this answer, so no old plan is applied unchecked.
+        if !Box::pin(on_merge::is_recent_or_rechecked(context, &row.run)).await? {
             return Ok(Attempt::Done(None));
         }
         if let Some(source) = row.run.pull_request_mut() {

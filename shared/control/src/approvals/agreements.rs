@@ -1,5 +1,5 @@
 //! Approvals of runs for which the policy asks for several people or for a group. The approval that completes the number is the
-//! decision (`R46`); those before it are agreements.
+//! decision (`R46`); those before it are agreements. So are all approvals before a merge, because the decision is made after it.
 //!
 //! The API answers an agreement with the error `approvals-missing`, so that a client which takes HTTP 200 for "decided"
 //! keeps waiting. An agreement cannot be withdrawn: its author rejects the run, which needs no further state.
@@ -20,7 +20,7 @@ use crate::approvals::candidates;
 use crate::approvals::candidates::Groups;
 use crate::error::{Error, Refusal};
 use crate::ports::store::{Item, Store, Write};
-use crate::table::keys::agreement_key;
+use crate::table::keys::{agreement_key, review_key};
 use crate::table::retry::Attempt;
 use crate::table::rows;
 use crate::table::rows::RunRow;
@@ -44,20 +44,9 @@ impl Count {
         rights: ApprovalRights<'_>,
     ) -> Result<Self, Error> {
         let groups = Groups::load(store, run).await?;
-        let agreement = |decision: &DecisionRecord| Agreement {
-            decision: decision.clone(),
-            groups: decision.by.person().map_or(Vec::new(), |person| groups.of(person)),
-        };
-        let mut earlier = Vec::new();
-        for Agreement { decision: one, .. } in &run.agreements {
-            let Some(person) = one.by.person().filter(|person| Some(*person) != decision.by.person()) else { continue };
-            if rights.allow(Approver::human(person))
-                && may_still_approve(store, &one.by, &run.workspace, decision.at).await?
-            {
-                earlier.push(agreement(one));
-            }
-        }
-        let approval = agreement(decision);
+        let others = run.agreements.iter().filter(|one| one.decision.by.person() != decision.by.person());
+        let earlier = standing_in(&groups, store, run, others.collect(), rights, decision.at).await?;
+        let approval = groups.with(decision);
         let missing = rights.missing(people(earlier.iter().chain([&approval])));
         Ok(Self { earlier, approval, missing })
     }
@@ -102,6 +91,47 @@ impl Count {
     }
 }
 
+/// Those of the approvals whose people may still approve the run, with their present groups.
+pub(crate) async fn standing<'a>(
+    store: &dyn Store,
+    run: &Run,
+    approvals: impl Iterator<Item = &'a Agreement>,
+    rights: ApprovalRights<'_>,
+    now: Timestamp,
+) -> Result<Vec<Agreement>, Error> {
+    let approvals = Vec::from_iter(approvals);
+    standing_in(&Groups::load(store, run).await?, store, run, approvals, rights, now).await
+}
+
+async fn standing_in(
+    groups: &Groups,
+    store: &dyn Store,
+    run: &Run,
+    approvals: Vec<&Agreement>,
+    rights: ApprovalRights<'_>,
+    now: Timestamp,
+) -> Result<Vec<Agreement>, Error> {
+    let mut standing = Vec::new();
+    for Agreement { decision, .. } in approvals {
+        if decision.by.person().is_some_and(|person| rights.allow(Approver::human(person)))
+            && may_still_approve(store, &decision.by, &run.workspace, now).await?
+        {
+            standing.push(groups.with(decision));
+        }
+    }
+    Ok(standing)
+}
+
+/// Whether a function in which people decide has stored this approval. The record of the run alone does not prove one.
+pub(crate) async fn is_stored(store: &dyn Store, run: &Run, approval: &DecisionRecord) -> Result<bool, Error> {
+    let Some(person) = approval.by.person() else { return Ok(false) };
+    let mut reviews = run.on_merge.iter().flat_map(|on_merge| &on_merge.reviews);
+    let is_review = reviews.any(|review| review.decision == *approval);
+    let key = if is_review { review_key(&run.id, person) } else { agreement_key(&run.id, person) };
+    let stored: Option<DecisionRecord> = store.get(&key).await?.as_ref().map(rows::read).transpose()?;
+    Ok(stored.as_ref() == Some(approval))
+}
+
 /// Removes from a waiting run the approvals of people who may not approve any more. Returns whether there was one.
 ///
 /// # Errors
@@ -121,7 +151,9 @@ pub async fn drop_lapsed(store: &dyn Store, run: &mut Run, now: Timestamp) -> Re
     Ok(has_dropped)
 }
 
-fn people<'a>(agreements: impl Iterator<Item = &'a Agreement>) -> impl Iterator<Item = (&'a Person, &'a [DocumentId])> {
+pub(crate) fn people<'a>(
+    agreements: impl Iterator<Item = &'a Agreement>,
+) -> impl Iterator<Item = (&'a Person, &'a [DocumentId])> {
     agreements.filter_map(|one| Some((one.decision.by.person()?, one.groups.as_slice())))
 }
 
@@ -132,11 +164,8 @@ fn people<'a>(agreements: impl Iterator<Item = &'a Agreement>) -> impl Iterator<
 pub(crate) async fn are_enough(store: &dyn Store, run: &Run, now: Timestamp) -> Result<bool, Error> {
     let invalid = |error: &str| Error::RecordInvalid { what: "an approved run", error: error.to_owned() };
     for Agreement { decision, .. } in &run.agreements {
-        let Some(person) = decision.by.person() else { return Err(invalid("an approval has no approver")) };
-        let stored: Option<DecisionRecord> =
-            store.get(&agreement_key(&run.id, person)).await?.as_ref().map(rows::read).transpose()?;
         let same_projection = run.decision.as_ref().is_some_and(|last| last.projection == decision.projection);
-        if stored.as_ref() != Some(decision) || !same_projection {
+        if !is_stored(store, run, decision).await? || !same_projection {
             return Err(invalid("an approval was never stored, or is for another redacted plan"));
         }
     }
@@ -164,6 +193,11 @@ pub(crate) async fn refusal(
     run: &Run,
     missing: &[MissingApproval],
 ) -> Result<Refusal, Error> {
+    if run.awaits_merge() && (missing.is_empty() || run.has_enough_approvals()) {
+        let message = "your approval is recorded, and the merge of the pull request applies this plan";
+        let details = serde_json::json!({ "missing": [], "awaits_merge": true });
+        return Ok(Refusal::new(Reason::ApprovalsMissing, message).with(details));
+    }
     let mut message = format!("your approval is recorded, and the run still needs approval by {}", in_words(missing));
     if run.proposer.has_unknown_author() {
         message += ", because a contributor to its pull request is not registered as a principal";

@@ -13,7 +13,7 @@ use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::PhaseFailure;
 use plangate_records::run::approval_rights::{ApprovalRights, Approver};
 use plangate_records::run::approvers::{in_words, missing};
-use plangate_records::run::{Run, failure};
+use plangate_records::run::{Agreement, DecisionRecord, Run, failure};
 use plangate_wire::Document;
 use serde::de::DeserializeOwned;
 
@@ -134,6 +134,14 @@ impl Groups {
     /// The groups of a person.
     pub(super) fn of(&self, person: &Person) -> Vec<DocumentId> {
         self.0.iter().filter(|(_, group)| group.members.contains(person)).map(|(id, _)| id.clone()).collect()
+    }
+
+    /// An approval with the groups of its person.
+    pub(super) fn with(&self, decision: &DecisionRecord) -> Agreement {
+        Agreement {
+            decision: decision.clone(),
+            groups: decision.by.person().map_or(Vec::new(), |person| self.of(person)),
+        }
     }
 
     fn of_each(&self, people: BTreeSet<Person>) -> Vec<(Person, Vec<DocumentId>)> {

@@ -12,13 +12,14 @@ use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, Origin, Proposer, Run};
 use serde::Serialize;
 
-use crate::actions::propose::{self, Proposal};
+use crate::actions::propose;
 use crate::actions::purge::purged_bundle;
 use crate::context::StepContext;
 use crate::documents::was_deleted;
 use crate::error::Error;
 use crate::ports::store::StoreError;
 use crate::runs::confirmations::{self, ConfirmationRow};
+use crate::runs::open::Proposal;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::RunRow;
 use crate::workspaces::drift_results::DriftCheckRow;
@@ -109,6 +110,7 @@ async fn attempt(
     let proposal = Proposal {
         workspace,
         kind: Kind::PlanOnly,
+        on_merge: None,
         bundle: applied.bundle.digest,
         origin: Origin::Drift,
         derived_from: Some(&applied.id),

@@ -14,12 +14,13 @@ use plangate_records::run::drift::{Drift, LastLook};
 use plangate_records::run::{Actor, Proposer, Run};
 use serde::Serialize;
 
-use crate::actions::propose::{self, Proposal};
+use crate::actions::propose;
 use crate::actions::purge::purged_bundle;
 use crate::context::StepContext;
 use crate::documents::{self, find_workspace, workspaces};
 use crate::error::Error;
 use crate::ports::store::{MOST_KEYS, Store, StoreError};
+use crate::runs::open::Proposal;
 use crate::table::keys::{config_key, drift_check_key, drift_key};
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::{self, RunRow};

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use plangate_base::ids::WorkspaceId;
 use plangate_base::time::Timestamp;
-use plangate_base::types::{Kind, Phase};
+use plangate_base::types::Phase;
 use plangate_records::audit::measure::{Measurement, Metric};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
@@ -23,6 +23,7 @@ fn due(run: &Run) -> Option<Timestamp> {
     let ordered = |at: Timestamp, phase| Some(at.plus_seconds(run.pinned.as_ref()?.spec.task_seconds(phase)));
     match run.status {
         Status::Applying => ordered(run.apply.as_ref()?.ordered_at, Phase::Apply),
+        Status::Planning if run.has_merged_plan() => None,
         Status::Planning => ordered(run.plan_ordered_at?, Phase::Plan),
         _ => run.plan.as_ref().map(|plan| plan.expires_at),
     }
@@ -35,8 +36,9 @@ impl OpenRunStats {
         if run.status == Status::Queued {
             *self.queues.entry(run.workspace.clone()).or_default() += 1;
         }
-        if run.kind == Kind::Applicable && run.status.holds_lock() {
-            let since = run.plan_ordered_at.unwrap_or(run.updated_at);
+        if run.holds_lock() {
+            let since = run.on_merge.as_ref().map_or(run.plan_ordered_at, |on_merge| on_merge.evaluated_at);
+            let since = since.unwrap_or(run.updated_at);
             self.longest_held = self.longest_held.max(since.seconds_until(now));
             self.overdue = self.overdue.max(due(run).map_or(0, |due| due.seconds_until(now)));
         }

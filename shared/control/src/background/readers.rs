@@ -159,7 +159,7 @@ async fn last_check_if_due(
 async fn is_busy(store: &dyn Store, workspace: &WorkspaceId) -> Result<bool, Error> {
     let last = workspace_overview::last_runs(store, std::slice::from_ref(workspace)).await?.remove(workspace);
     match last.filter(|run| !run.status.is_terminal()) {
-        Some(open) => Ok(RunRow::load(store, &open.id).await?.run.kind == Kind::Applicable),
+        Some(open) => Ok(!RunRow::load(store, &open.id).await?.run.is_preview()),
         None => Ok(false),
     }
 }

@@ -182,7 +182,7 @@ impl Swept {
 /// The run's task, if it stopped a while ago. If the execution still waits for it, the event was lost.
 async fn stopped_task(tasks: &dyn Tasks, run: &Run, now: Timestamp) -> Result<Option<AwaitedTask>, Error> {
     let phase = match run.status {
-        Status::Planning => Phase::Plan,
+        Status::Planning if !run.has_merged_plan() => Phase::Plan,
         Status::Applying => Phase::Apply,
         _ => return Ok(None),
     };
@@ -305,7 +305,8 @@ async fn sweep_run(
 /// Ends a partly approved run if too few approvers are left. It would keep the lock until its expiry.
 async fn end_if_unapprovable(context: &StepContext<'_>, row: &RunRow) -> Result<Option<Run>, Error> {
     let StepContext { store, workflow, now, .. } = *context;
-    let may_have_lapsed = row.run.status == Status::AwaitingApproval && !row.run.agreements.is_empty();
+    let may_have_lapsed =
+        row.run.status == Status::AwaitingApproval && row.run.holds_lock() && !row.run.agreements.is_empty();
     if !may_have_lapsed || !context.format.allows(Feature::TeamRules) {
         return Ok(None);
     }

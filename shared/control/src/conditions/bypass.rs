@@ -11,7 +11,7 @@ use crate::error::Error;
 /// Returns the finding of such a run, in a workspace that has pull requests.
 pub(crate) async fn finding(context: &StepContext<'_>, run: &Run) -> Result<Option<Finding>, Error> {
     let has_pull_requests = run.pinned.as_ref().is_some_and(|pinned| pinned.spec.pull_requests.is_some());
-    if !has_pull_requests || run.is_from_forge() || run.unlocks() {
+    if !has_pull_requests || run.is_from_forge() || run.awaits_merge() || run.unlocks() {
         return Ok(None);
     }
     let claim = match &run.proposer.on_behalf_of {

@@ -24,7 +24,8 @@ use crate::workspaces::stops::Stops;
 /// # Errors
 /// The table does not respond, or an item is corrupt.
 pub async fn show_late_findings(context: &StepContext<'_>, run: &Run, function: &str) -> Result<Option<Run>, Error> {
-    if run.status != Status::AwaitingApproval || run.guardrails.is_none() {
+    // Before a merge nothing is decided, and the evaluation after it finds the same.
+    if run.status != Status::AwaitingApproval || run.guardrails.is_none() || run.awaits_merge() {
         return Ok(None);
     }
     let Run { id, workspace, .. } = run;

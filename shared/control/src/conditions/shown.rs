@@ -49,6 +49,11 @@ impl ShownReasons {
         Ok(Some(Write::Put(Item { version: self.version, ..item })))
     }
 
+    /// As [`Self::put`], for a run that was evaluated before, and has `stored`.
+    pub(crate) fn put_in_place_of(self, stored: &Self, run: &RunId) -> Result<Option<Write>, Error> {
+        Self { version: stored.version, ..self }.put(run)
+    }
+
     /// Returns the present violations that are not shown.
     pub(crate) async fn unshown(&self, context: &StepContext<'_>, run: &Run) -> Result<Vec<Violation>, Error> {
         let mut violations = current_violations(context, run).await?;

@@ -129,6 +129,7 @@ impl<S: Store> Fixture<S> {
             options: Default::default(),
             purpose: None,
             after: Vec::new(),
+            on_merge: None,
         }
     }
 

@@ -201,6 +201,7 @@ fn run_writes(run: &Run, changed_at: Timestamp) -> Result<Vec<Write>, Error> {
     let (kind, bundle, proposer, origin) = (run.kind, run.bundle.digest, run.proposer.clone(), run.origin);
     let proposed = EventKind::RunProposed {
         renews: None,
+        on_merge: false,
         kind,
         bundle,
         proposer,

@@ -70,6 +70,9 @@ pub struct PullRequestRecord {
     /// The accounts whose reviews have met the requirement after the merge, while they had access. This needs record format 6.
     #[serde(skip_serializing_if = "BTreeSet::is_empty", default)]
     pub reviewers: BTreeSet<u64>,
+    /// Present if the newest commit was planned as a draft where merges apply their plans. This needs record format 7.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub draft: Option<Draft>,
     /// The cancels that are still to be carried out. They are stored beside the body, so they hold in every record format.
     #[serde(skip)]
     pub cancels: HeldCancels,
@@ -91,6 +94,16 @@ pub struct PullRequestRecord {
     /// Whether the pull request has ended, and nothing more can happen to it.
     #[serde(default)]
     pub ended: bool,
+}
+
+/// A commit of a draft.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Draft {
+    /// The commit.
+    pub commit: CommitId,
+    /// Whether the pull request has left draft since.
+    pub has_ended: bool,
 }
 
 /// What the table has of a pull request.
@@ -142,6 +155,7 @@ impl StoredPullRequest {
             awaited_checks: BTreeSet::new(),
             shown_plans: None,
             reviewers: BTreeSet::new(),
+            draft: None,
             cancels: HeldCancels::default(),
             seen_comment: 0,
             seen_presses: Vec::new(),

@@ -6,10 +6,11 @@ use plangate_base::display::list_some;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::Message;
 use plangate_base::record_format::Feature;
-use plangate_base::types::Kind;
 use plangate_records::config::grant::Action;
 use plangate_records::config::plain;
 use plangate_records::pull_request::PullRequestId;
+use plangate_records::run::Run;
+use plangate_records::run::on_merge::OnMerge;
 use plangate_wire::{
     MAX_CAVEATS, MOST_LISTED, MOST_WORKSPACES, PullRequestReport, Push, Reason, ReportedResult, ReportedWorkspace,
 };
@@ -21,7 +22,7 @@ use crate::error::{Error, Refusal};
 use crate::ports::store::{Item, MOST_KEYS, Store, Write};
 use crate::pull_requests::{KEPT_SECONDS, records};
 use crate::table::keys::{push_report_key, report_key, run_key};
-use crate::table::reports::PREVIEW_ATTRIBUTE;
+use crate::table::reports::{PREVIEW_ATTRIBUTE, REPORTER_ATTRIBUTE};
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::{self, RunRow};
 use crate::workspaces::apply_history::ApplyHistory;
@@ -80,7 +81,8 @@ pub async fn put_report(context: &StepContext<'_>, caller: &Caller, report: &Pul
     }
     let keys: Vec<_> = bodies.keys().cloned().collect();
     let is_preview = report.workspaces.iter().any(|one| !caller.may(Action::ReportPush, Some(&one.workspace)));
-    let attributes = BTreeMap::from_iter(is_preview.then(|| (PREVIEW_ATTRIBUTE.to_owned(), true.to_string())));
+    let mut attributes = BTreeMap::from_iter(is_preview.then(|| (PREVIEW_ATTRIBUTE.to_owned(), true.to_string())));
+    attributes.extend(report.push.as_ref().map(|_| (REPORTER_ATTRIBUTE.to_owned(), caller.person().to_string())));
     let is_same = |item: &Item, body: &String| item.body == *body && item.attributes == attributes;
     commit(store, caller.identity(), async || {
         let stored = store.get_all(&keys).await?;
@@ -250,7 +252,7 @@ async fn require_runs(store: &dyn Store, caller: &Caller, report: &PullRequestRe
         }
         for ((workspace, run), item) in planned.iter().zip(store.get_all(&keys).await?) {
             let record = item.as_ref().map(RunRow::from_item).transpose()?.map(|row| row.run);
-            let Some(record) = record.filter(|record| record.workspace == **workspace && record.kind == Kind::PlanOnly)
+            let Some(record) = record.filter(|record| record.workspace == **workspace && is_plan_for(record, report))
             else {
                 return Err(invalid(format!("`{run}` is not a plan-only run of the workspace `{workspace}`")).into());
             };
@@ -267,6 +269,14 @@ async fn require_runs(store: &dyn Store, caller: &Caller, report: &PullRequestRe
         }
     }
     Ok(())
+}
+
+/// A run that awaits a merge counts only for the commit that it was proposed for.
+fn is_plan_for(run: &Run, report: &PullRequestReport) -> bool {
+    let is_reported = |one: &OnMerge| {
+        one.commit == report.commit && report.pull_request.as_ref().is_some_and(|id| id.is_same(&one.pull_request))
+    };
+    run.is_preview() && run.on_merge.as_deref().is_none_or(is_reported)
 }
 
 /// The report as it is stored. Many long messages are shortened until it fits.

@@ -1,4 +1,4 @@
-//! What plangate's comment has shown of the newest commit of a pull request, where workspaces accept reviewed plans.
+//! What plangate's comment has shown of the newest commit of a pull request, where a review can stand for an approval.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -24,7 +24,7 @@ pub struct ShownPlans {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ShownPlan {
-    /// The first run with a plan. All later ones have the same, unless there is a doubt.
+    /// The first run with a plan, or the last one where the merge applies it. All have the same plan, unless there is a doubt.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub run: Option<RunId>,
     /// When the comment first showed the whole plan, by the clock of the forge, which also dates the reviews.

@@ -1,4 +1,4 @@
-//! Tells the pipeline of a merge where it need not plan, because the merge proposes the apply anyway.
+//! Tells the pipeline of a pull request where the merge can apply its plan, and that of a merge where it need not plan.
 //!
 //! Only a bot can report a bundle without a run. No run records who made that bundle, so a person could otherwise
 //! upload files and then approve them.
@@ -14,7 +14,7 @@ use crate::context::StepContext;
 use crate::documents::{of_workspaces, workspace_spec};
 use crate::error::Error;
 use crate::ports::store::Store;
-use crate::pull_requests::records::with_commit;
+use crate::pull_requests::records::{self, with_commit};
 
 /// What has become of the workspaces of a report that have no plan-only run.
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -54,7 +54,35 @@ pub async fn uploads(context: &StepContext<'_>, caller: &Caller, report: &PullRe
     Ok(uploads)
 }
 
-/// The affected workspaces without a run that have `propose_on_merge`.
+/// The workspaces in which the job of an open pull request should ask for a plan that the merge can apply.
+///
+/// # Errors
+/// The table does not answer, or an item is corrupt.
+pub async fn planned_on_merge(
+    context: &StepContext<'_>,
+    caller: &Caller,
+    report: &PullRequestReport,
+) -> Result<Vec<WorkspaceId>, Error> {
+    let is_possible = caller.is_bot() && context.format.allows(Feature::OnMerge);
+    let Some(id) = report.pull_request.as_ref().filter(|_| is_possible) else { return Ok(Vec::new()) };
+    let waiting = report.workspaces.iter().filter(|one| one.result == ReportedResult::Waiting {});
+    let ids = Vec::from_iter(waiting.map(|one| one.workspace.clone()));
+
+    let mut found = Vec::new();
+    for document in of_workspaces(context.store, &ids).await? {
+        if workspace_spec(document.spec)?.applies_on_merge() {
+            found.extend(document.id.as_str().parse::<WorkspaceId>());
+        }
+    }
+    if !found.is_empty() {
+        let record = records::find(context.store, id).await?;
+        // A job can also report a merge under the number of its pull request.
+        found.retain(|_| !record.merged && record.draft.as_ref().is_none_or(|draft| draft.has_ended));
+    }
+    Ok(found)
+}
+
+/// The affected workspaces without a run in which a merge proposes its apply.
 async fn proposed_on_merge(store: &dyn Store, report: &PullRequestReport) -> Result<BTreeSet<WorkspaceId>, Error> {
     let has_no_run =
         |result: &ReportedResult| matches!(result, ReportedResult::Waiting {} | ReportedResult::Uploaded { .. });
@@ -63,7 +91,7 @@ async fn proposed_on_merge(store: &dyn Store, report: &PullRequestReport) -> Res
     let mut found = BTreeSet::new();
     for document in of_workspaces(store, &ids).await? {
         let spec = workspace_spec(document.spec)?;
-        if spec.beside.is_none() && spec.pull_requests.is_some_and(|rules| rules.propose_on_merge) {
+        if spec.beside.is_none() && spec.pull_requests.is_some_and(|rules| rules.proposes_on_merge()) {
             found.extend(document.id.as_str().parse::<WorkspaceId>());
         }
     }

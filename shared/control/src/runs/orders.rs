@@ -103,6 +103,7 @@ fn without_outputs(
         run: run.id.clone(),
         workspace: run.workspace.clone(),
         kind: run.kind,
+        on_merge: run.on_merge.is_some(),
         phase,
         attempt: 1,
         fence: run.fence,

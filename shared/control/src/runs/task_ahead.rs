@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
-use plangate_base::types::{Kind, Phase};
+use plangate_base::types::Phase;
 use plangate_records::protocol::ahead::{CLOSED, handover_key, heartbeat_key, heartbeat_of_key};
 use plangate_records::protocol::receipt::RECEIPT_LIMIT;
 use plangate_records::run::Run;
@@ -43,9 +43,9 @@ pub struct TaskAhead {
 }
 
 impl TaskAhead {
-    /// The task of a run for which a person is asked at `now`, if its workspace wants one. A plan-only run has none (`R7`).
+    /// The task of a run for which a person is asked at `now`, if its workspace wants one. A preview has none (`R7`).
     pub(crate) fn of(run: &Run, now: Timestamp) -> Option<Self> {
-        let spec = &run.pinned.as_ref().filter(|_| run.kind == Kind::Applicable)?.spec;
+        let spec = &run.pinned.as_ref().filter(|_| !run.is_preview())?.spec;
         let wait_seconds =
             (u32::from(spec.apply_ahead_minutes?) * 60).min(now.seconds_until(run.plan.as_ref()?.expires_at));
         Some(Self { task: TaskParameters::of(run, spec, Phase::Apply), wait_seconds })

@@ -2,13 +2,14 @@
 //! lock granted to the next run.
 
 use plangate_base::record_format::Feature;
-use plangate_base::types::Kind;
+use plangate_base::time::Timestamp;
 use plangate_records::audit::{Chain, EventKind, GuardrailStatus};
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::PhaseFailure;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
-use plangate_records::run::{Actor, Run};
+use plangate_records::run::on_merge::Outdated;
+use plangate_records::run::{Actor, CancelRecord, Run};
 
 use crate::conditions::shown::ShownReasons;
 use crate::context::StepContext;
@@ -16,6 +17,7 @@ use crate::error::Error;
 use crate::limits;
 use crate::ports::store::{Item, Store, Write};
 use crate::runs::confirmations::ConfirmationRow;
+use crate::runs::open::{fresh_run, open};
 use crate::table::keys::{
     UNCHECKED_READERS, apply_history_key, chain_head_key, lock_key, queue_key_of, readers_key, shown_reasons_key,
     state_tracker_key, stops_key,
@@ -44,17 +46,43 @@ pub(crate) struct Termination {
     pub(crate) writes: Vec<Write>,
     /// The upstream workspace whose rollback ends the run.
     pub(crate) rolled_back_in: Option<String>,
+    /// Why the plan of a pull request is not applied.
+    pub(crate) outdated: Option<Outdated>,
     /// The person or function that ends the run.
     pub(crate) actor: Actor,
 }
 
 impl Termination {
     pub(crate) const fn new(status: Status, actor: Actor) -> Self {
-        Self { status, failure: None, note: None, events: Vec::new(), writes: Vec::new(), rolled_back_in: None, actor }
+        Self {
+            status,
+            failure: None,
+            note: None,
+            events: Vec::new(),
+            writes: Vec::new(),
+            rolled_back_in: None,
+            outdated: None,
+            actor,
+        }
     }
 
     pub(crate) fn failed(failure: PhaseFailure, actor: Actor) -> Self {
         Self { failure: Some(failure), ..Self::new(Status::Failed, actor) }
+    }
+
+    /// Before the merge, such a run becomes a plan like any other, so its end fails nothing.
+    pub(crate) fn outdated(run: &Run, cause: Outdated, actor: Actor) -> Self {
+        let status = if run.awaits_merge() { Status::Planned } else { Status::Canceled };
+        Self { outdated: Some(cause), note: Some(cause.clause().to_owned()), ..Self::new(status, actor) }
+    }
+
+    /// The end of a run that nobody has decided in time.
+    pub(crate) fn expired(run: &Run, actor: Actor) -> Self {
+        if run.awaits_merge() {
+            Self::outdated(run, Outdated::Expired, actor)
+        } else {
+            Self::new(Status::Expired, actor)
+        }
     }
 }
 
@@ -71,7 +99,8 @@ pub(crate) struct TerminatedRun {
 ///
 /// If the run holds the lock, the same transaction grants it to the next run (`R3`), or quarantines it if the result of an
 /// apply is unknown. The last recorded state follows an apply, and the drift results follow a drift check (`R55`, `R56`). If a plan has to
-/// confirm the apply, or other workspaces read its outputs, the transaction asks for these checks. It also records the stop and the pause that the run makes.
+/// confirm the apply, or other workspaces read its outputs, the transaction asks for these checks. It also records the stop and the pause that the run makes,
+/// and proposes the fresh run of a merge whose plan is outdated.
 pub(crate) async fn terminate(
     store: &dyn Store,
     mut row: RunRow,
@@ -79,11 +108,12 @@ pub(crate) async fn terminate(
     context: &StepContext<'_>,
 ) -> Result<Attempt<TerminatedRun>, Error> {
     let now = context.now;
-    let Termination { status, failure, note, events, writes: further, rolled_back_in, actor } = termination;
+    let Termination { status, failure, note, events, writes: further, rolled_back_in, outdated, actor } = termination;
     let before = row.run.status;
     row.run.step(status, now)?;
     row.run.failure = failure.clone();
     row.token = None;
+    let fresh = note_outdated(&mut row.run, outdated, &actor, now);
     let id = row.run.id.clone();
     let workspace = row.run.workspace.clone();
 
@@ -92,7 +122,7 @@ pub(crate) async fn terminate(
     if before == Status::Applying {
         keys.extend([state_tracker_key(&workspace), apply_history_key(&workspace)]);
     }
-    keys.extend((row.run.kind == Kind::Applicable).then(|| stops_key(&workspace)));
+    keys.extend((!row.run.is_preview()).then(|| stops_key(&workspace)));
     let was_shown = matches!(before, Status::AwaitingApproval | Status::Approved | Status::Applying);
     keys.extend(was_shown.then(|| shown_reasons_key(&id)));
     let store: &dyn Store = &PrefetchedStore::of(store, &keys).await?;
@@ -132,6 +162,9 @@ pub(crate) async fn terminate(
         ledger.append(now, &actor, event)?;
     }
     let mut writes = vec![row.put()?];
+    if let Some(fresh) = &fresh {
+        writes.extend(open(context, &mut ledger, fresh, &actor)?);
+    }
     writes.extend(state.into_iter().chain(drift.writes));
     let rolled_back_in = rolled_back_in.as_deref().or(shown.rolled_back_in());
     writes.extend(stops::record_end(step, &row.run, &actor, &shown.stops, rolled_back_in).await?);
@@ -168,6 +201,25 @@ pub(crate) async fn terminate(
     Ok(Attempt::Write(writes, TerminatedRun { run: row.run, lock_granted }))
 }
 
+/// Records why the plan of a pull request was not applied. Returns the fresh run, if it was merged. That begins in the same
+/// transaction, so the runs that wait for this one always find one of the two.
+fn note_outdated(run: &mut Run, known: Option<Outdated>, actor: &Actor, now: Timestamp) -> Option<Run> {
+    let is_still_wanted = run.has_merged_plan() && run.interruption().is_none();
+    let refused = run.failure.as_ref().filter(|_| is_still_wanted).and_then(|one| Outdated::of_failure(one.reason));
+    let cause = known.or(refused)?;
+    run.on_merge.as_mut()?.outdated = Some(cause);
+    if !is_still_wanted {
+        return None;
+    }
+
+    if run.status == Status::Canceled {
+        run.cancel = Some(CancelRecord { by: actor.clone(), reason: Some(cause.clause().to_owned()), at: now });
+    }
+    let fresh = fresh_run(run, cause, actor, now);
+    run.renewed_as = Some(fresh.id.clone());
+    Some(fresh)
+}
+
 /// The writes with which the end of `run` pauses or resumes its workspace.
 async fn pause_or_resume(
     context: &StepContext<'_>,
@@ -176,7 +228,7 @@ async fn pause_or_resume(
     shown: &ShownReasons,
     by: &Actor,
 ) -> Result<Vec<Write>, Error> {
-    if run.kind != Kind::Applicable || run.unlocks() {
+    if run.is_preview() || run.unlocks() {
         return Ok(Vec::new());
     }
     match pauses::event_of_ended_run(context, run, by).await? {

@@ -1,11 +1,10 @@
-//! Step `admit`: an applicable run takes its workspace's lock or a place in its queue, a plan-only run needs neither (`R3`).
-//! While a freeze is active no run is admitted: applicable runs are queued, plan-only runs stay `proposed`. Outside of the hours
+//! Step `admit`: an applicable run takes its workspace's lock or a place in its queue, a preview needs neither (`R3`).
+//! While a freeze is active no run is admitted: applicable runs are queued, previews stay `proposed`. Outside of the hours
 //! of applies, applicable runs are queued too, unless they are urgent. A run that comes after others stays `proposed` until they have succeeded.
 //! An applicable run fails if another tool has the workspace's live state.
 
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
-use plangate_base::types::Kind;
 use plangate_records::audit::EventKind;
 use plangate_records::config::DocumentKind;
 use plangate_records::failure::FailureReason;
@@ -47,7 +46,7 @@ pub async fn admit(context: &StepContext<'_>, run: &RunId, token: &str) -> Resul
     let StepContext { store, objects, workflow, now, .. } = *context;
     let mut urgent = None;
     let admission = commit(store, run.as_str(), async || {
-        let (store, row) = PrefetchedStore::load_run(store, run).await?;
+        let (store, mut row) = PrefetchedStore::load_run(store, run).await?;
         urgent = (row.run.cancels_waiting() || row.run.unlocks()).then(|| row.run.clone());
         match row.run.status {
             Status::Proposed if !row.run.unlocks() && !bundle_is_intact(objects, &row.run).await? => {
@@ -57,7 +56,7 @@ pub async fn admit(context: &StepContext<'_>, run: &RunId, token: &str) -> Resul
                 // An ended run waits for nothing: the next step reads its status.
                 Ok(ended.map(|_| Admission::Admitted))
             }
-            Status::Proposed => match earlier_runs::of(&store, &row.run).await? {
+            Status::Proposed => match earlier_runs::follow(&store, &mut row.run.after).await? {
                 Earlier::Succeeded => admit_proposed(context, &store, row, token).await,
                 Earlier::Open(open) => {
                     let notes = earlier_runs::notes(&store, &open, run).await?;
@@ -70,8 +69,8 @@ pub async fn admit(context: &StepContext<'_>, run: &RunId, token: &str) -> Resul
                 }
             },
             Status::Queued => park(row, token, now),
-            // The run was admitted, and a freeze began or the hours ended before its plan was ordered.
-            Status::Planning if row.run.plan_order.is_none() && run_must_wait(&store, &row.run, now).await? => {
+            // The run was admitted, and a freeze began or the hours ended before its plan was ordered or evaluated again.
+            Status::Planning if !row.run.has_plan_task() && run_must_wait(&store, &row.run, now).await? => {
                 park(row, token, now)
             }
             // The run holds the lock or has ended. The next step reads its status.
@@ -107,7 +106,7 @@ async fn admit_proposed(
     }
     let mut lock = LockRow::load(store, &workspace).await?;
     let mut writes = Vec::new();
-    if row.run.kind == Kind::PlanOnly {
+    if row.run.is_preview() {
         if active_freeze(store, &lock).await?.is_some() {
             return Ok(park_and_repeat(waiting(row, token, now)?));
         }

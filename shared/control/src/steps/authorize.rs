@@ -6,7 +6,7 @@ use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::record_format::Feature;
 use plangate_base::time::Timestamp;
-use plangate_base::types::{Kind, Phase};
+use plangate_base::types::Phase;
 use plangate_findings::{Detail, Finding};
 use plangate_guardrails::are_recorded;
 use plangate_policy::Policy;
@@ -72,7 +72,7 @@ struct ApplyFiles {
 /// # Errors
 /// `Ended` if the run has expired or must not be applied, `NotApproved` if there is no decision and the plan has not expired,
 /// `Frozen` if an approved run must wait for the end of a freeze, the hours of applies or its forge, `TakenAhead` if the task that was
-/// started ahead answers the order. Otherwise AWS does not answer.
+/// started ahead answers the order, `NotAdmitted` if a merge has just proposed the run. Otherwise AWS does not answer.
 pub async fn authorize(
     context: &StepContext<'_>,
     signer: &dyn Signer,
@@ -104,6 +104,9 @@ pub async fn authorize(
             }
             Status::AwaitingApproval if !row.run.plan_expired(now) => return Err(Error::NotApproved),
             Status::AwaitingApproval | Status::Approved => {}
+            Status::Proposed | Status::Queued | Status::Planning if row.run.has_merged_plan() => {
+                return Err(Error::NotAdmitted);
+            }
             status => return Err(Error::not_ready(status)),
         }
         // The transaction checks the lock; decisions and pinned policies never change.
@@ -197,8 +200,8 @@ fn why_not(run: &Run, lock: &LockRow, now: Timestamp) -> Option<Termination> {
     let actor = Actor::gate("authorize");
     let failed = |reason, detail: &str| Some(Termination::failed(failure(reason, detail), actor.clone()));
     if run.status == Status::AwaitingApproval {
-        Some(Termination::new(Status::Expired, actor))
-    } else if run.kind != Kind::Applicable {
+        Some(Termination::expired(run, actor))
+    } else if run.is_preview() {
         failed(FailureReason::KindMismatch, "runs of this kind are never applied")
     } else if run.plan_expired(now) {
         failed(FailureReason::PlanExpired, "the plan expired after it was approved")
@@ -213,6 +216,10 @@ fn why_not(run: &Run, lock: &LockRow, now: Timestamp) -> Option<Termination> {
 /// prove an approval. An automatic approval also needs everything that it is based on, and a workspace that still allows it.
 async fn check_decision(store: &dyn Store, run: &Run) -> Result<(), Error> {
     let decision = run.decision.as_ref().ok_or_else(|| invalid("it has no decision"))?;
+    // `guard` cannot write a person's decision. It only chooses one of the approvals that were stored before the merge.
+    if run.has_merged_plan() && agreements::is_stored(store, run, decision).await? {
+        return Ok(());
+    }
     let stored = store.get(&decision_key(&run.id, &decision.by)).await?;
     let stored: DecisionRecord = rows::read(&stored.ok_or_else(|| invalid("its decision was never stored"))?)?;
     if *decision != stored {

@@ -56,7 +56,7 @@ pub async fn conclude(
                 }
                 failed_plan(tasks, &row.run, caught, &actor).await
             }
-            Status::AwaitingApproval if row.run.plan_expired(now) => Termination::new(Status::Expired, actor.clone()),
+            Status::AwaitingApproval if row.run.plan_expired(now) => Termination::expired(&row.run, actor.clone()),
             Status::Approved if row.run.plan_expired(now) => {
                 let failure = failure(FailureReason::PlanExpired, "the plan expired after it was approved");
                 Termination::failed(failure, actor.clone())

@@ -1,62 +1,46 @@
 //! Step `guard`: evaluates the guardrails on the plan, before any reviewer and without network access (`R30`-`R35`).
 
+mod evaluation;
+mod merged_plan;
+
 use plangate_auto_approval::rules::Engines;
 use plangate_base::ids::RunId;
-use plangate_base::outputs::Readers;
 use plangate_base::record_format::Feature;
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
-use plangate_findings::{Finding, GuardrailRecord, Reason, RequiredApproval};
-use plangate_guardrails::{GuardContext, Guardrails, Installation, Outcome, objects, providers, shared_objects};
-use plangate_plan::document::PlanDocument;
-use plangate_plan::provider_target::{ProviderTarget, common_account};
-use plangate_plan::setup::{CheckoutPaths, PlanSetup};
-use plangate_policy::{CustomRules, Policy};
-use plangate_projection::Projection;
+use plangate_guardrails::Installation;
 use plangate_records::audit::EventKind;
-use plangate_records::config::grant::Action;
-use plangate_records::failure::FailureReason;
-use plangate_records::protocol::receipt::PhaseFailure;
 use plangate_records::run::approvers::add_people;
 use plangate_records::run::lifecycle::Status;
-use plangate_records::run::{Actor, PinnedWorkspace, Run, failure};
+use plangate_records::run::on_merge::ReviewGap;
+use plangate_records::run::{Actor, Run};
 use serde::Serialize;
 
-use crate::access::person_may;
-use crate::conditions::shown::ShownReasons;
-use crate::conditions::{bypass, forbidden};
+use self::evaluation::{Evaluation, evaluate, refusal};
 use crate::context::StepContext;
-use crate::documents::pinned_policy;
 use crate::error::Error;
-use crate::ports::store::Store;
 use crate::runs::task_ahead::TaskAhead;
 use crate::runs::terminate::{Termination, terminate};
-use crate::steps::project::{StoredDocument, guard_context, read_document, redactions};
-use crate::steps::stored_summary::{JudgedPlan, StoredSummary};
 use crate::table::keys::{apply_history_key, migration_key, pause_key, policy_key, state_tracker_key, stops_key};
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::RunRow;
 use crate::workspaces::apply_history::ApplyHistory;
-use crate::workspaces::last_applied::{last_applied, offered_paths};
 use crate::workspaces::migration::MigrationRow;
-use crate::workspaces::owned_objects::{Match, Relation};
-use crate::workspaces::pauses::WorkspacePause;
-use crate::workspaces::readers::Impact;
-use crate::workspaces::stops::Stops;
-use crate::workspaces::{owned_objects, pauses, readers, stops, upstream_comparisons};
+use crate::workspaces::owned_objects::Relation;
+use crate::workspaces::{owned_objects, upstream_comparisons};
 
 /// The next state of the run's execution.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Route {
-    /// The run has ended, because it was plan-only.
+    /// The run has ended, because its plan is not to be applied.
     Planned,
     /// The automatic reviewer checks the run.
     Review,
     /// A person decides.
     Ask,
-    /// The run is approved automatically.
+    /// The run is approved: automatically, or by the approvals that its pull request has collected.
     Approved,
 }
 
@@ -89,7 +73,7 @@ impl Guarded {
 /// (`R32`). `engine` evaluates custom Rego rules and the rule sets. `installation` identifies plangate's own resources (`R35`).
 ///
 /// # Errors
-/// The run has another status, or AWS does not answer.
+/// `NotAdmitted` or `Frozen` if a merged plan has to wait. Otherwise the run has another status, or AWS does not answer.
 pub async fn guard(
     context: &StepContext<'_>,
     engine: &dyn Engines,
@@ -102,6 +86,10 @@ pub async fn guard(
     if let Some(route) = recorded_route(&row.run) {
         return Ok(Guarded::by(route, &row.run, now));
     }
+    if row.run.has_merged_plan() {
+        let run = Box::pin(merged_plan::decide(context, engine, installation, &row.run)).await?;
+        return Ok(Guarded::by(recorded_route(&run).ok_or(Error::not_ready(run.status))?, &run, now));
+    }
     let workspace = &row.run.workspace;
     let keys = [apply_history_key(workspace), state_tracker_key(workspace), stops_key(workspace), pause_key(workspace)];
     let policy = row.run.pinned.as_ref().map(|pinned| policy_key(&pinned.policy));
@@ -109,10 +97,21 @@ pub async fn guard(
     store.reuse([state_tracker_key(workspace)]);
     let history = ApplyHistory::load(&store, &row.run.workspace).await?;
     let migration = MigrationRow::load(&store, &row.run.workspace).await?;
-    let Evaluation { outcome, mut approvals, setup, paths, targets, readers, matches, users, shown, summary } =
-        evaluate(&store, context, engine, installation, &row.run, &history, &migration).await?;
-    add_people(&mut approvals, &row.run);
-    let refusal = match row.run.kind == Kind::Applicable && context.format.allows(Feature::TeamRules) {
+    let Evaluation {
+        outcome,
+        approvals,
+        setup,
+        paths,
+        targets,
+        readers,
+        matches,
+        users,
+        shown,
+        summary,
+        hides_changes,
+        is_paused,
+    } = evaluate(&store, context, engine, installation, &row.run, &history, &migration).await?;
+    let refusal = match !row.run.is_preview() && context.format.allows(Feature::TeamRules) {
         true => refusal(&store, &row.run, &history, &outcome, now).await?,
         false => None,
     };
@@ -130,6 +129,8 @@ pub async fn guard(
             return Err(Error::not_ready(row.run.status));
         }
         row.run.guardrails = Some(outcome.clone());
+        let mut approvals = approvals.clone();
+        add_people(&mut approvals, &row.run);
         row.run.required_approvals = approvals.clone();
         row.run.updated_at = now;
         if context.format.allows(Feature::PlanSetup) {
@@ -149,6 +150,10 @@ pub async fn guard(
         if let Some(warnings) = &summary.apply_warnings {
             *row.run.apply_warnings = warnings.clone();
         }
+        let gap = ReviewGap::of(&row.run, hides_changes, is_paused);
+        if let Some(on_merge) = &mut row.run.on_merge {
+            on_merge.review_gap = gap;
+        }
         let mut beside = Vec::from_iter(shown.put(run)?);
         beside.extend(owned_objects::put_matches(Relation::Owns, run, &matches)?);
         beside.extend(owned_objects::put_matches(Relation::Uses, run, &users)?);
@@ -159,7 +164,8 @@ pub async fn guard(
             events.push(EventKind::ProvidersRecorded { providers: targets.clone() });
         }
         events.push(EventKind::GuardrailsEvaluated { outcome: outcome.clone(), approvals: approvals.clone() });
-        if row.run.kind == Kind::PlanOnly {
+        // Nobody is asked about a plan that no merge could apply.
+        if row.run.kind == Kind::PlanOnly || row.run.awaits_merge() && outcome.forbidden_by().is_some() {
             let mut termination = Termination::new(Status::Planned, actor.clone());
             termination.events.extend(events);
             let ended = terminate(&store, row, termination, context).await?;
@@ -182,203 +188,13 @@ pub async fn guard(
     if refusal.is_some() { Err(Error::Ended { status: Status::Failed }) } else { Ok(guarded) }
 }
 
-/// Why nobody is asked about a run. It holds the lock, so no other apply changes the history.
-async fn refusal(
-    store: &dyn Store,
-    run: &Run,
-    history: &ApplyHistory,
-    outcome: &GuardrailRecord,
-    now: Timestamp,
-) -> Result<Option<PhaseFailure>, Error> {
-    if let Some(entry) = outcome.forbidden_by() {
-        return Ok(Some(forbidden::failure_of(entry)));
-    }
-    if run.unlocks() {
-        return Ok(None);
-    }
-    if let Some(pinned) = run.pinned.as_ref().filter(|pinned| history.enforces_reservation(&pinned.spec))
-        && let Some(holder) = history.reserved_for(&pinned.spec)
-        && run.pull_request().is_none_or(|source| !source.id.is_same(holder))
-    {
-        return Ok(Some(failure(
-            FailureReason::WorkspaceReserved,
-            format!("the workspace is reserved for {holder}, which was applied but is not merged"),
-        )));
-    }
-    let person = &run.proposer.person;
-    let destroys = outcome.findings.iter().any(|finding| finding.reason == Reason::DestroyRequested.code());
-    // The option was checked with the proposal.
-    if destroys
-        && !run.options.destroy
-        && history.is_new()
-        && !person_may(store, person, Action::Destroy, &run.workspace, now).await?
-    {
-        let detail = format!(
-            "the plan destroys every resource of the workspace, and `{person}` does not have the `destroy` permission"
-        );
-        return Ok(Some(failure(FailureReason::DestroyNotPermitted, detail)));
-    }
-    Ok(None)
-}
-
 /// The next state of a run whose outcome is recorded already.
 fn recorded_route(run: &Run) -> Option<Route> {
     match run.status {
         Status::Planned => Some(Route::Planned),
         Status::Reviewing => Some(Route::Review),
+        Status::Approved if run.has_merged_plan() => Some(Route::Approved),
         Status::Evaluating if run.guardrails.is_some() => Some(Route::Ask),
         _ => None,
-    }
-}
-
-/// What the step records.
-struct Evaluation {
-    outcome: GuardrailRecord,
-    approvals: Vec<RequiredApproval>,
-    targets: Vec<ProviderTarget>,
-    setup: PlanSetup,
-    paths: Option<CheckoutPaths>,
-    readers: Option<Readers>,
-    matches: Vec<Match>,
-    users: Vec<Match>,
-    shown: ShownReasons,
-    summary: StoredSummary,
-}
-
-async fn evaluate(
-    store: &dyn Store,
-    context: &StepContext<'_>,
-    engine: &dyn Engines,
-    installation: &Installation,
-    run: &Run,
-    history: &ApplyHistory,
-    migration: &MigrationRow,
-) -> Result<Evaluation, Error> {
-    let (Some(plan), Some(pinned), Some(recorded)) = (&run.plan, &run.pinned, &run.projection) else {
-        return Err(Error::not_ready(run.status));
-    };
-    let applied = last_applied(store, &run.workspace).await?;
-    let offered = offered_paths(&pinned.spec, applied.as_ref(), context.format);
-    let not_evaluated = |policy: Option<&Policy>| not_evaluated(pinned, policy, offered.clone());
-    let policy = match pinned_policy(store, &pinned.policy).await {
-        Ok(policy) => policy,
-        Err(Error::Store(error)) => return Err(error.into()),
-        Err(_) => return Ok(not_evaluated(None)),
-    };
-    let StoredDocument::Intact(bytes) = read_document(context.objects, run, plan).await? else {
-        return Ok(not_evaluated(Some(&policy)));
-    };
-    let parsed = PlanDocument::parse_untrusted(&bytes);
-    let projection = parsed.as_ref().ok().and_then(|document| {
-        Some(Projection::with_digest(recorded.object.digest, document, &redactions(pinned, &policy).ok()?)?.0)
-    });
-    // The guardrails must evaluate the plan that people see.
-    if parsed.is_ok() && projection.is_none() {
-        return Ok(not_evaluated(Some(&policy)));
-    }
-    let targets = match (&parsed, redactions(pinned, &policy)) {
-        (Ok(document), Ok(withhold)) => providers::targets(document, &withhold, run.account()),
-        _ => Vec::new(),
-    };
-    let impact = match parsed.as_ref().ok().zip(projection.as_ref()) {
-        Some(plan) => readers::impact(context, run, &pinned.spec, plan, applied.as_ref()).await?,
-        None => Impact::default(),
-    };
-    // A runner before 0.3 does not tell whether the configuration has read its old paths.
-    let unknown = || PlanSetup { reads_own_path: true, ..PlanSetup::default() };
-    let mut setup = parsed.as_ref().ok().and_then(PlanDocument::setup).cloned().unwrap_or_else(unknown);
-    let (former_targets, former_versions) =
-        applied.as_ref().map(|run| (run.providers.clone(), run.provider_versions.clone())).unwrap_or_default();
-    setup.providers = providers::versions(&setup.providers, &former_versions);
-    let mut provider_findings =
-        if targets.is_empty() { Vec::new() } else { providers::findings(&targets, &former_targets, context.format) };
-    provider_findings.extend(providers::version_findings(&setup.providers, context.format));
-    let mut history_findings = history.findings(store, run, context.format).await?;
-    history_findings.extend(migration.engine_finding(&pinned.spec, context.format));
-    let mut shown = ShownReasons::default();
-    if run.kind == Kind::Applicable {
-        let stops = Stops::load(store, &run.workspace).await?;
-        let stops = Box::pin(stops::end_recovered(context, &run.workspace, stops, "guard")).await?;
-        let pause = WorkspacePause::load(store, &run.workspace).await?;
-        history_findings.extend(shown.update(context, run, &stops, &pause).await?);
-        history_findings.extend(pauses::finding_of_older_commit(context, &pause, run).await?);
-        history_findings.extend(stops::findings_of_older_review(context, &stops, history, run).await?);
-        history_findings.extend(bypass::finding(context, run).await?);
-    }
-    history_findings.extend(impact.findings);
-    // The code of a plan can write its document, so this does not depend on the options that the runner has put there.
-    if run.options.is_partial() {
-        history_findings.push(Finding::plan(Reason::PartialPlan));
-    }
-    let (mut matches, mut users) = (Vec::new(), Vec::new());
-    if let (Ok(document), Some(projection), Ok(withhold)) = (&parsed, &projection, redactions(pinned, &policy))
-        && context.format.allows(Feature::Objects)
-    {
-        let claims = objects::claims(document, projection, &withhold, run.account());
-        for (claim, workspace) in owned_objects::of_others(store, context.objects, &run.workspace, claims).await? {
-            history_findings.push(claim.finding());
-            matches.push(Match::new(projection.addresses().displayed(&claim.address), workspace));
-        }
-        if context.format.allows(Feature::Inventory) {
-            let taken = shared_objects::taken_away(document, projection, &policy, &withhold, run.account());
-            let used = owned_objects::other_users(store, context.objects, &run.workspace, taken).await?;
-            for ((address, deposed), others) in used {
-                history_findings.push(shared_objects::finding((&address, deposed.as_deref()), others.len()));
-                users.extend(
-                    others.into_iter().map(|other| Match::new(projection.addresses().displayed(&address), other)),
-                );
-            }
-        }
-    }
-    let judged = GuardContext {
-        installation: Some(installation.clone()),
-        provider_findings,
-        history_findings,
-        account: Some(common_account(&targets, run.account()).to_owned()),
-        workspace_account: run.account().map(str::to_owned),
-        format: Some(context.format),
-        ..guard_context(pinned)
-    };
-    let outcome = Guardrails::evaluate_with(engine, parsed.as_ref(), projection.as_ref(), &policy, &judged);
-    let record = outcome.record(pinned.policy, policy.own_rules.as_ref().map(CustomRules::digest));
-    let account = judged.account.as_deref().unwrap_or_default();
-    let plan = parsed.as_ref().ok().zip(projection.as_ref());
-    let plan = plan.map(|(document, projection)| JudgedPlan {
-        document,
-        projection,
-        outcome: &outcome,
-        record: &record,
-        policy: &policy,
-        account,
-    });
-    let summary = StoredSummary::new(context, engine, run, applied.as_ref(), plan);
-    Ok(Evaluation {
-        summary: Box::pin(summary).await?,
-        outcome: record,
-        approvals: outcome.approvals().to_vec(),
-        paths: setup.paths(offered),
-        setup,
-        targets,
-        readers: impact.readers,
-        matches,
-        users,
-        shown,
-    })
-}
-
-/// The outcome if the guardrails could not be evaluated: ineligible (`R32`).
-fn not_evaluated(pinned: &PinnedWorkspace, policy: Option<&Policy>, paths: Option<CheckoutPaths>) -> Evaluation {
-    let outcome = Outcome::not_judged(policy);
-    Evaluation {
-        outcome: outcome.record(pinned.policy, None),
-        approvals: outcome.approvals().to_vec(),
-        targets: Vec::new(),
-        setup: PlanSetup::default(),
-        paths,
-        readers: None,
-        matches: Vec::new(),
-        users: Vec::new(),
-        shown: ShownReasons::default(),
-        summary: StoredSummary::default(),
     }
 }

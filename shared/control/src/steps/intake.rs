@@ -7,9 +7,11 @@ use plangate_base::record_format::Feature;
 use plangate_base::time::Timestamp;
 use plangate_base::types::Phase;
 use plangate_records::audit::EventKind;
+use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::{PhaseFailure, Planned, RECEIPT_LIMIT, Receipt, ShortLivedToken};
 use plangate_records::run::lifecycle::Status;
+use plangate_records::run::on_merge::MAX_LOCKED_SECONDS;
 use plangate_records::run::{Actor, FailedPlan, PlanRecord, Run, failure};
 
 use crate::context::StepContext;
@@ -38,6 +40,8 @@ pub async fn intake(context: &StepContext<'_>, run: &RunId, longest_expiry: u32)
         match row.run.status {
             // The run was canceled. `conclude` ends it once its task has stopped.
             Status::Planning if row.run.cancel.is_some() => return Err(Error::not_ready(row.run.status)),
+            // Its receipt was taken before the merge. Taking it again would prolong the plan's life.
+            Status::Planning if row.run.has_merged_plan() => return Err(Error::not_ready(row.run.status)),
             Status::Planning => {}
             Status::Evaluating => return Ok(Attempt::Done(false)),
             status => return Err(Error::not_ready(status)),
@@ -87,7 +91,11 @@ fn plan_of(
     let receipt = Receipt::parse_untrusted(&object.bytes)
         .map_err(|error| failure(FailureReason::ReceiptInvalid, error.to_string()))?;
     let (receipt, planned) = verify_plan(run, receipt)?;
-    let expiry = run.pinned.as_ref().map_or(0, |pinned| pinned.spec.plan_expiry_seconds.min(longest_expiry));
+    let spec = run.pinned.as_ref().map(|pinned| &pinned.spec);
+    let mut expiry = spec.map_or(0, |spec| spec.plan_expiry_seconds.min(longest_expiry));
+    if run.holds_lock() && spec.is_some_and(WorkspaceSpec::applies_on_merge) {
+        expiry = expiry.min(MAX_LOCKED_SECONDS);
+    }
     let mut expires_at = now.plus_seconds(expiry);
     let mut expires_with = None;
     if let Some(token) = planned.token.as_ref().filter(|token| token.expires_at < expires_at) {

@@ -3,7 +3,7 @@
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
-use plangate_base::types::{Kind, Phase};
+use plangate_base::types::Phase;
 use plangate_records::audit::EventKind;
 use plangate_records::config::DocumentKind;
 use plangate_records::protocol::order::Roles;
@@ -30,7 +30,8 @@ const PLAN_ORDER_SECONDS: u32 = 2 * 3600;
 /// Pins the workspace on an admitted run and orders its plan. Called again, it writes the same order.
 ///
 /// # Errors
-/// `NotAdmitted` if the run waits for the lock, `Frozen` if a freeze began or the hours ended before the plan was ordered. Otherwise the
+/// `NotAdmitted` if the run waits for the lock, `Frozen` if a freeze began or the hours ended before the plan was ordered,
+/// `AlreadyPlanned` if a merge has proposed it with the plan of its pull request. Otherwise the
 /// workspace is corrupt, or AWS does not answer.
 pub async fn prepare(context: &StepContext<'_>, run: &RunId) -> Result<TaskParameters, Error> {
     let StepContext { store, objects, now, .. } = *context;
@@ -39,6 +40,7 @@ pub async fn prepare(context: &StepContext<'_>, run: &RunId) -> Result<TaskParam
         match row.run.status {
             // The run was canceled.
             Status::Planning if row.run.cancel.is_some() => return Err(Error::not_ready(row.run.status)),
+            Status::Planning if row.run.has_merged_plan() => return Err(Error::AlreadyPlanned),
             Status::Planning => {}
             // The token of a waiting run was used outside plangate. The run waits again.
             Status::Proposed | Status::Queued => return Err(Error::NotAdmitted),
@@ -48,7 +50,7 @@ pub async fn prepare(context: &StepContext<'_>, run: &RunId) -> Result<TaskParam
         let document = config_key(DocumentKind::Workspace, workspace.as_str());
         store.prefetch(&[lock_key(&workspace), state_tracker_key(&workspace), document]).await?;
         let lock = LockRow::load(&store, &workspace).await?;
-        if row.run.kind == Kind::Applicable && !lock.lock.held_by(run, row.run.fence) {
+        if !row.run.is_preview() && !lock.lock.held_by(run, row.run.fence) {
             return Err(Error::NotReady { status: row.run.status });
         }
         if row.run.plan_order.is_some() {

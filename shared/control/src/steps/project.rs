@@ -166,7 +166,7 @@ pub async fn project(context: &StepContext<'_>, run: &RunId) -> Result<Projected
 /// full apply publishes outputs, and makes its configuration the current one.
 async fn has_to_be_applied(context: &StepContext<'_>, run: &Run) -> Result<bool, Error> {
     let is_empty = run.plan.as_ref().is_some_and(|plan| plan.exit_code == PlanExit::NoChanges);
-    let could = is_empty && run.kind == Kind::Applicable && run.options.is_default();
+    let could = is_empty && !run.is_preview() && run.options.is_default();
     if could && ApplyHistory::load(context.store, &run.workspace).await?.is_latest_partial(context.store).await? {
         return Ok(true);
     }
@@ -197,13 +197,15 @@ async fn compare(
     Ok(difference(objects, &earlier, &applied_since(store, &earlier).await?, record).await)
 }
 
-/// The last few applies that have ended since `plan` was proposed, oldest first. A merge that waited for them has less left to do.
+/// The last few applies that have ended since `plan` was ordered, oldest first. A merge that waited for them has less left to do.
 async fn applied_since(store: &dyn Store, plan: &Run) -> Result<Vec<Run>, Error> {
     const MAX_COMPARED_APPLIES: usize = 5;
     let mut applies = Vec::new();
     for id in ApplyHistory::load(store, &plan.workspace).await?.newest_first().take(MAX_COMPARED_APPLIES) {
         match RunRow::find(store, id).await?.map(|row| row.run) {
-            Some(run) if run.status == Status::Applied && run.ended_at >= Some(plan.proposed_at) => {
+            Some(run)
+                if run.status == Status::Applied && run.ended_at >= plan.plan_ordered_at.or(Some(plan.proposed_at)) =>
+            {
                 applies.insert(0, run)
             }
             _ => break,

@@ -28,7 +28,9 @@ pub async fn request_approval(context: &StepContext<'_>, run: &RunId, token: &st
                     return Err(Error::NotReady { status: row.run.status });
                 };
                 let (projection, expires_at) = (projection.object.digest, plan.expires_at);
-                if context.format.allows(Feature::TeamRules) && !can_be_approved(&store, &row.run, now).await? {
+                // Until the merge it is not known who is behind the run, and the comment warns of too few approvers.
+                let is_checked = context.format.allows(Feature::TeamRules) && !row.run.awaits_merge();
+                if is_checked && !can_be_approved(&store, &row.run, now).await? {
                     return Err(Error::NoApprover);
                 }
                 row.run.step(Status::AwaitingApproval, now)?;
@@ -39,6 +41,10 @@ pub async fn request_approval(context: &StepContext<'_>, run: &RunId, token: &st
             Status::Approved if !row.run.plan_expired(now) && run_must_wait(&store, &row.run, now).await? => None,
             // The run is decided or has ended, so it waits for nothing. The next step reads its status.
             status if status == Status::Approved || status.is_terminal() => return Ok(Attempt::Done(false)),
+            // The merge has come in between, so the run needs the lock first.
+            Status::Proposed | Status::Queued | Status::Planning if row.run.has_merged_plan() => {
+                return Ok(Attempt::Done(false));
+            }
             status => return Err(Error::not_ready(status)),
         };
         if !row.wait_with(token, now) {

@@ -81,6 +81,16 @@ pub(crate) fn agreement_key(run: &RunId, person: &Person) -> Key {
     Key::new(format!("DEC#{run}"), format!("BY#{person}"))
 }
 
+/// The key of a person's review of the pull request that counts as an approval. It is in the same partition.
+pub(crate) fn review_key(run: &RunId, person: &Person) -> Key {
+    Key::new(format!("DEC#{run}"), format!("REVIEW#{person}"))
+}
+
+/// The key of the runs in a workspace that await the merge of a pull request.
+pub(crate) fn unmerged_runs_key(workspace: &WorkspaceId, id: &PullRequestId) -> Key {
+    Key::new(workspace_partition(workspace), pull_request_partition("UNMERGED#", id))
+}
+
 /// The key of a person's signed approval. It is in the same partition, beside the record of that approval.
 pub(crate) fn signed_approval_key(run: &RunId, person: &Person) -> Key {
     Key::new(format!("DEC#{run}"), format!("SIGNED#{person}"))

@@ -2,8 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use plangate_base::digest::Digest;
+use plangate_base::ids::{Person, WorkspaceId};
 use plangate_base::purpose::{CommitId, PullRequestId, RepositoryName};
-use plangate_wire::PullRequestReport;
+use plangate_wire::{PullRequestReport, ReportedResult};
 
 use super::keys::{push_report_key, report_key};
 use super::rows;
@@ -12,6 +14,9 @@ use crate::ports::store::{MOST_KEYS, Store};
 
 /// Marks the report of a caller without `report-push`. The body is the caller's own text.
 pub(crate) const PREVIEW_ATTRIBUTE: &str = "preview";
+
+/// Has the person who reported a push.
+pub(crate) const REPORTER_ATTRIBUTE: &str = "reporter";
 
 /// A report that names a pull request.
 #[derive(Debug)]
@@ -42,6 +47,24 @@ pub async fn find_push_report(
         }
     }
     Ok(None)
+}
+
+/// Who has reported `bundle` as uploaded to a workspace by the push whose newest commit is `commit`.
+///
+/// # Errors
+/// The table does not respond.
+pub async fn find_uploader(
+    store: &dyn Store,
+    (repository, branch, commit): (&RepositoryName, &str, &CommitId),
+    workspace: &WorkspaceId,
+    bundle: Digest,
+) -> Result<Option<Person>, Error> {
+    let Some(item) = store.get(&push_report_key(repository, branch, commit)).await? else { return Ok(None) };
+    let reported = rows::read::<PullRequestReport>(&item).into_iter().flat_map(|report| report.workspaces);
+    let mut results = reported.filter(|one| one.workspace == *workspace).map(|one| one.result);
+    let has_it =
+        results.any(|result| matches!(result, ReportedResult::Uploaded { bundle: found, .. } if found == bundle));
+    Ok(item.attributes.get(REPORTER_ATTRIBUTE).filter(|_| has_it).and_then(|name| name.parse().ok()))
 }
 
 /// Finds the report of the push that brought each of `commits` to a branch, and keeps what `extract` makes of it. A history can have

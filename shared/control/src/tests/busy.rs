@@ -177,6 +177,7 @@ impl Busy {
             undo_drift: false,
             urgent: None,
             cancel_waiting: false,
+            on_merge: None,
             workspace: workspace.clone(),
             kind,
             bundle,

@@ -89,6 +89,7 @@ async fn apply_plan(world: &World, plan: &Run, changed_by: &[&str], has_unknown_
         has_unknown_person,
         request: request("apply"),
         after: Vec::new(),
+        merged_plan: None,
         provenance: Default::default(),
     };
     apply(&world.context(at(20)), BUCKET, &ana, &request).await
@@ -192,6 +193,7 @@ async fn a_command_has_the_same_limits_as_a_request_of_the_api() {
         has_unknown_person: false,
         request: request("early"),
         after: Vec::new(),
+        merged_plan: None,
         provenance: Default::default(),
     };
     let early = refusal(apply(&world.context_at_format(1, context.now), BUCKET, &ana, &early).await);
@@ -217,6 +219,7 @@ async fn the_first_event_names_the_plan_and_the_pull_request_from_format_3() {
             has_unknown_person: false,
             request: request("apply"),
             after: Vec::new(),
+            merged_plan: None,
             provenance: serde_json::from_value(json!({ "pull_request": source })).unwrap(),
         };
         let run = apply(&world.context_at_format(format, at(20)), BUCKET, &ana, &request).await.unwrap();

@@ -294,6 +294,7 @@ impl World {
             undo_drift: false,
             urgent: None,
             cancel_waiting: false,
+            on_merge: None,
             workspace: self.workspace.clone(),
             kind,
             bundle,

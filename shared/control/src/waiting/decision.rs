@@ -19,7 +19,7 @@ pub async fn waiting(store: &dyn Store, run: &Run, now: Timestamp) -> Result<Wai
     if run.keeps_hours() && matches!(run.status, Status::AwaitingApproval | Status::Approved) {
         waiting.hours = apply_hours::view(store, &run.workspace, now).await?.map(|hours| hours.status());
     }
-    if run.status == Status::AwaitingApproval {
+    if run.status == Status::AwaitingApproval && !run.awaits_merge() {
         let lock = LockRow::load(store, &run.workspace).await?;
         waiting.frozen = freeze_state::active_freeze(store, &lock).await?.is_some();
         waiting.queued = Some(queue::count(store, &lock.lock, None).await?.0);

@@ -9,7 +9,6 @@
 use std::collections::BTreeSet;
 
 use plangate_base::ids::RunId;
-use plangate_base::types::Kind;
 use plangate_records::config::grant::Action;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::PhaseFailure;
@@ -65,8 +64,7 @@ pub(crate) async fn named(
     for (id, row) in ids.iter().zip(rows(store, ids.iter().copied()).await?) {
         let is_known =
             |run: &Run| [Action::Read, Action::Propose].iter().any(|one| caller.may(*one, Some(&run.workspace)));
-        let Some(run) =
-            row.map(|row| row.run).filter(|run| run.kind == Kind::Applicable && !run.unlocks() && is_known(run))
+        let Some(run) = row.map(|row| row.run).filter(|run| !run.is_preview() && !run.unlocks() && is_known(run))
         else {
             return Err(invalid(format!(
                 "`{id}` in `after` must be a run that can be applied and that you are allowed to read"
@@ -85,9 +83,19 @@ pub(crate) async fn named(
 
 /// How the runs are that `run` waits for.
 pub(crate) async fn of(store: &dyn Store, run: &Run) -> Result<Earlier, Error> {
-    let (awaited, mut open) = (run.awaited(), Vec::new());
-    for (earlier, row) in awaited.iter().zip(rows(store, awaited.iter().map(|earlier| &earlier.run)).await?) {
-        let found = row.ok_or(Error::NoSuchRun)?.run;
+    follow(store, &mut run.awaited().to_vec()).await
+}
+
+/// The same for the `awaited` runs. It replaces one whose plan was outdated by the fresh run of that merge.
+pub(crate) async fn follow(store: &dyn Store, awaited: &mut [EarlierRun]) -> Result<Earlier, Error> {
+    let mut open = Vec::new();
+    let ids = Vec::from_iter(awaited.iter().map(|earlier| earlier.run.clone()));
+    for (earlier, row) in awaited.iter_mut().zip(rows(store, ids.iter()).await?) {
+        let mut found = row.ok_or(Error::NoSuchRun)?.run;
+        if let Some(fresh) = found.fresh_run().cloned() {
+            found = RunRow::load(store, &fresh).await?.run;
+            earlier.run = fresh;
+        }
         if !found.status.is_terminal() {
             open.push(found.id);
         } else if !found.has_succeeded() {
@@ -126,7 +134,7 @@ pub(crate) async fn notes(store: &dyn Store, open: &[RunId], later: &RunId) -> R
 
 /// Resumes the runs that wait for `ended`. Each finds out for itself whether it may begin.
 pub(crate) async fn wake_later(store: &dyn Store, workflow: &dyn Workflow, ended: &Run) -> Result<(), Error> {
-    if ended.kind == Kind::PlanOnly || !ended.status.is_terminal() {
+    if ended.is_preview() || !ended.status.is_terminal() {
         return Ok(());
     }
     let (later, _) = later_runs(store, &ended.id).await?;

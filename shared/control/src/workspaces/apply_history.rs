@@ -4,7 +4,6 @@ use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::{CommitId, PullRequestId};
 use plangate_base::record_format::{Feature, RecordFormat};
-use plangate_base::types::Kind;
 use plangate_findings::{Detail, Finding, FindingRecord, Reason};
 use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::Run;
@@ -176,7 +175,7 @@ impl ApplyHistory {
             return Ok(Vec::new());
         }
         let mut findings = Vec::from_iter(run.makes_current().then(|| Finding::plan(Reason::MadeCurrent)));
-        let applies_bundle = run.kind == Kind::Applicable && !run.options.refresh_only && !run.options.destroy;
+        let applies_bundle = !run.is_preview() && !run.options.refresh_only && !run.options.destroy;
         // A pull request or a rollback can follow an apply that has failed, and still lack what the workspace runs.
         let may_lack_it = run.pull_request().is_some() || run.is_proposed_as_rollback();
         let current = self.current.as_ref().filter(|current| may_lack_it && self.latest() != Some(current));

@@ -5,7 +5,6 @@
 
 use plangate_base::ids::WorkspaceId;
 use plangate_base::record_format::{Feature, RecordFormat};
-use plangate_base::types::Kind;
 use plangate_findings::{Detail, Finding, Reason};
 use plangate_records::audit::{AuditEvent, Chain, EventKind};
 use plangate_records::config::workspace::WorkspaceSpec;
@@ -105,7 +104,7 @@ impl MigrationRow {
         run: &Run,
         format: RecordFormat,
     ) -> Result<Option<PhaseFailure>, Error> {
-        if run.kind != Kind::Applicable || run.unlocks() {
+        if run.is_preview() || run.unlocks() {
             return Ok(None);
         }
         let result = match run.plan.as_ref().map(|plan| plan.state.digest()) {

@@ -3,7 +3,7 @@
 
 use plangate_base::ids::WorkspaceId;
 use plangate_base::time::Timestamp;
-use plangate_base::types::{Kind, Phase};
+use plangate_base::types::Phase;
 use plangate_records::audit::EventKind;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
@@ -64,8 +64,8 @@ pub(crate) async fn compare_state(
     let (Some(observed), Some(revision)) = (run.observed_state(now), run.state_revision) else {
         return Ok((None, None));
     };
-    // An applicable run holds the lock itself, so no other run applies.
-    let applying = run.kind == Kind::PlanOnly && is_applying(store, &run.workspace).await?;
+    // Any other run holds the lock itself, so no other run applies.
+    let applying = run.is_preview() && is_applying(store, &run.workspace).await?;
     let mut row = StateTrackerRow::load(store, &run.workspace).await?;
     if run.is_beside() {
         // The other tool is expected to write this state, so there is nothing to compare.

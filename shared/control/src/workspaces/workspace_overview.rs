@@ -7,7 +7,6 @@ use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::PullRequestId;
 use plangate_base::record_format::{Feature, RecordFormat};
 use plangate_base::time::Timestamp;
-use plangate_base::types::Kind;
 use plangate_records::audit::Chain;
 use plangate_records::migration::MigrationStatus;
 use plangate_records::run::Run;
@@ -49,7 +48,7 @@ pub(crate) fn last_applicable(ledger: &mut ChainRow) -> Option<RunId> {
 
 /// Notes a new run in the ledger of its workspace. Drift checks do not count.
 pub(crate) fn note_run(ledger: &mut ChainRow, run: &Run, format: RecordFormat) {
-    if run.kind == Kind::Applicable && !run.unlocks() && format.allows(Feature::WaysOut) {
+    if !run.is_preview() && !run.unlocks() && format.allows(Feature::WaysOut) {
         ledger.attributes().insert(LAST_APPLICABLE.to_owned(), run.id.to_string());
     }
     if !run.looks_for_drift() {

@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::ids::{Person, RunId, WorkspaceId};
 use plangate_base::purpose::CommitId;
-use plangate_base::types::Kind;
 use plangate_control::Error;
 use plangate_control::pull_requests::records::{self, PullRequestRecord, followed};
 use plangate_control::table::reports::{find_push_report, find_report};
@@ -22,7 +21,7 @@ use plangate_wire::ReportedResult;
 
 use super::history::{Landing, Landings};
 use super::{ReconcileError, Surveyor, applied_commit, has_no_changes, is_overtaken};
-use crate::situation::{Situation, is_open};
+use crate::situation::{Situation, is_open_apply};
 
 /// What an apply of the pull request brings into a workspace.
 #[derive(Debug, Default)]
@@ -261,7 +260,11 @@ impl Surveyor<'_> {
         other: ContainedPullRequest,
     ) -> Result<(), ReconcileError> {
         let ContainedPullRequest { record, facts, plan, pushed_as } = other;
-        let run = self.run(record.runs.get(workspace)).await?;
+        let mut run = self.run(record.runs.get(workspace)).await?;
+        // Its record follows a moment later.
+        if let Some(fresh) = run.as_ref().and_then(Run::fresh_run).cloned() {
+            run = self.run(Some(&fresh)).await?;
+        }
         let may_be_preview = facts.merged_as.is_some() && self.predates_merge(&record);
         if run
             .as_ref()
@@ -275,7 +278,7 @@ impl Surveyor<'_> {
         if let Some(rejected) = run.as_ref().map(RepeatedRun::of).filter(|run| run.rejected_by.is_some()) {
             contents.rejected = Some(RepeatedRun { since: situation.now, ..rejected });
         }
-        if let Some(run) = run.filter(|run| run.kind == Kind::Applicable && is_open(run))
+        if let Some(run) = run.filter(is_open_apply)
             && self.includes(situation.commit(), &run).await?
         {
             contents.includes.push(run.id.clone());

@@ -74,9 +74,8 @@ impl Surveyor<'_> {
             owners.insert(workspace, self.change_owner(situation, workspace, &situation.facts).await?);
         }
 
-        let (proposed, mut free): (ChangeOwners<'_>, ChangeOwners<'_>) = owners
-            .into_iter()
-            .partition(|(workspace, _)| situation.rules(workspace).is_some_and(|rules| rules.propose_on_merge));
+        let (proposed, mut free): (ChangeOwners<'_>, ChangeOwners<'_>) =
+            owners.into_iter().partition(|(workspace, _)| situation.proposes_on_merge(workspace));
         if self.proposing_owner(situation, &proposed).await?.is_some() {
             free.extend(proposed);
         }
@@ -215,7 +214,10 @@ impl Surveyor<'_> {
             _ => None,
         };
         match self.run(self.plans_of(merge).await?.get(workspace)).await? {
-            Some(plan) if merged == Some(plan.bundle.digest) => Ok(is_pipeline(self.store, &plan.proposer).await?),
+            Some(plan) if merged == Some(plan.bundle.digest) => {
+                // Only a bot can propose a run with `on_merge`, whose proposer the merge has replaced.
+                Ok(plan.on_merge.is_some() || is_pipeline(self.store, &plan.proposer).await?)
+            }
             _ => Ok(false),
         }
     }

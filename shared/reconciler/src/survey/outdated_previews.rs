@@ -5,20 +5,19 @@ use std::collections::BTreeSet;
 
 use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::CommitId;
-use plangate_base::types::Kind;
 use plangate_records::pull_request::requirements::Stage;
 use plangate_records::run::Run;
 use plangate_wire::ReportedResult;
 
 use super::{ReconcileError, Surveyor, unless_refused};
-use crate::situation::{Situation, reported_runs};
+use crate::situation::{Situation, is_planning, reported_runs};
 
 impl Surveyor<'_> {
     pub(super) async fn outdated_previews(
         &mut self,
         situation: &Situation,
     ) -> Result<BTreeSet<WorkspaceId>, ReconcileError> {
-        let is_shown = |run: &Run| run.kind == Kind::PlanOnly && run.status.is_terminal();
+        let is_shown = |run: &Run| run.is_preview() && !is_planning(run);
         let previews = Vec::from_iter(
             reported_runs(situation.report.as_ref())
                 .filter(|(workspace, _)| situation.newest_run(workspace).is_some_and(is_shown))

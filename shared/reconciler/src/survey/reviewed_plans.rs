@@ -33,6 +33,12 @@ impl Surveyor<'_> {
         for (workspace, plan) in shown.undoubted() {
             // After the merge, the newest run is that of another commit.
             let newest = situation.newest_run(workspace).filter(|_| situation.stage() == Stage::Open);
+            if situation.applies_on_merge(workspace) {
+                if let Some(run) = newest.filter(|run| plan.run.as_ref() != Some(&run.id)) {
+                    self.note_plan_for_merge(plan, run).await?;
+                }
+                continue;
+            }
             let reported = match situation.survey.reviewed.get(workspace) {
                 Some(id) if plan.run.as_ref() != Some(id) => self.run(Some(id)).await?,
                 _ => None,
@@ -77,15 +83,18 @@ impl Surveyor<'_> {
         if self.contents(situation, workspace).await?.has_others {
             return Ok(Err(Doubt::OtherMerge));
         }
-        // An edit is recorded only when plangate overwrites it.
-        let edit = match records::find(self.store, self.id).await?.comment {
-            Some(comment) => self.own_edit(comment).await?,
-            None => None,
-        };
-        Ok(edit.map_or(Err(Doubt::CommentEdited), |_| reviewed))
+        Ok(if self.is_comment_unedited().await? { reviewed } else { Err(Doubt::CommentEdited) })
     }
 
-    async fn reviewed_plan(
+    /// An edit is recorded only when plangate overwrites it, so this asks the forge.
+    pub(super) async fn is_comment_unedited(&self) -> Result<bool, ReconcileError> {
+        match records::find(self.store, self.id).await?.comment {
+            Some(comment) => Ok(self.own_edit(comment).await?.is_some()),
+            None => Ok(false),
+        }
+    }
+
+    pub(super) async fn reviewed_plan(
         &mut self,
         situation: &Situation,
         workspace: &WorkspaceId,
@@ -234,7 +243,10 @@ fn with_reviews(expected: &ExpectedApproval, reviewers: &BTreeSet<Person>) -> St
 }
 
 /// The first plan of the pull request's last commit, if reviews of it can count.
-fn shown_plan<'a>(situation: &'a Situation, workspace: &WorkspaceId) -> Result<(&'a RunId, &'a ShownPlan), Doubt> {
+pub(super) fn shown_plan<'a>(
+    situation: &'a Situation,
+    workspace: &WorkspaceId,
+) -> Result<(&'a RunId, &'a ShownPlan), Doubt> {
     let shown = situation.survey.shown_plans.as_ref().filter(|shown| shown.commit == situation.facts.head);
     let plan = shown.and_then(|shown| shown.workspaces.get(workspace)).ok_or(Doubt::NotRecorded)?;
     plan.doubt.map_or(Ok(()), Err)?;

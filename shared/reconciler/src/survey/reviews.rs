@@ -6,9 +6,11 @@ use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::CommitId;
 use plangate_control::Error;
 use plangate_control::pull_requests::records;
+use plangate_control::runs::unmerged;
 use plangate_control::workspaces::branch_facts::Arrival;
 use plangate_control::workspaces::creation::created_before_0_5;
 use plangate_forge::{CallError, PullRequestFacts, Readiness};
+use plangate_records::run::Run;
 
 use super::{ReconcileError, Surveyor};
 use crate::requirements::{Requirements, ReviewState, is_approved};
@@ -80,7 +82,23 @@ impl Surveyor<'_> {
                 .by(&facts.head, workspace)
                 .is_some(),
         };
-        Ok(is_canceled.then_some(Arrival::Canceled))
+        let is_withdrawn = is_canceled || self.has_withdrawn_run(situation, workspace, facts).await?;
+        Ok(is_withdrawn.then_some(Arrival::Canceled))
+    }
+
+    /// Whether somebody has rejected or canceled the plan of the last commit, and the record does not hold that yet.
+    async fn has_withdrawn_run(
+        &self,
+        situation: &Situation,
+        workspace: &WorkspaceId,
+        facts: &PullRequestFacts,
+    ) -> Result<bool, Error> {
+        if !situation.applies_on_merge(workspace) {
+            return Ok(false);
+        }
+        let listed = unmerged::find(self.store, &self.sibling(facts.number), &[workspace]).await?;
+        let is_of_head = |run: &&Run| run.on_merge.as_ref().is_some_and(|on_merge| on_merge.commit == facts.head);
+        Ok(listed.values().flatten().filter(is_of_head).any(|run| run.withdrawn_before_merge_by().is_some()))
     }
 
     /// The commits whose checks were read for a pull request.

@@ -20,6 +20,8 @@ mod machines;
 mod merge_effects;
 mod mergers;
 mod next_steps;
+mod on_merge;
+mod on_merge_reviews;
 mod one_plan;
 mod outdated_previews;
 mod partial_plans;

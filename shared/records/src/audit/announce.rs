@@ -9,6 +9,7 @@ use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::schema_tag;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Counts, Kind};
+use plangate_findings::GuardrailRecord;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -95,6 +96,7 @@ pub struct Announcer<'a> {
     run: &'a Run,
     kind: Kind,
     origin: Origin,
+    awaits_merge: bool,
     status: Option<Status>,
     projection: Option<Digest>,
     counts: Option<Counts>,
@@ -104,15 +106,31 @@ impl<'a> Announcer<'a> {
     /// Starts at the beginning of the chain of `run`. It uses only immutable fields of the record.
     #[must_use]
     pub const fn new(run: &'a Run) -> Self {
-        Self { run, kind: run.kind, origin: run.origin, status: None, projection: None, counts: None }
+        Self {
+            run,
+            kind: run.kind,
+            origin: run.origin,
+            awaits_merge: false,
+            status: None,
+            projection: None,
+            counts: None,
+        }
+    }
+
+    fn is_to_be_reviewed(&self, outcome: &GuardrailRecord) -> bool {
+        !self.awaits_merge && !self.run.has_collected_decision() && self.run.is_to_be_reviewed(self.kind, outcome)
     }
 
     /// Reads the next event. `digest` is that of its bytes.
     pub fn next(&mut self, event: &AuditEvent, digest: Digest) -> Option<Announcement> {
         let mut failure = None;
         let after = match &event.what {
-            EventKind::RunProposed { kind, origin, .. } => {
-                (self.kind, self.origin) = (*kind, *origin);
+            EventKind::RunProposed { kind, origin, on_merge, .. } => {
+                (self.kind, self.origin, self.awaits_merge) = (*kind, *origin, *on_merge);
+                Status::Proposed
+            }
+            EventKind::MergeProposed { .. } => {
+                self.awaits_merge = false;
                 Status::Proposed
             }
             EventKind::RunQueued { .. } => Status::Queued,
@@ -122,9 +140,7 @@ impl<'a> Announcer<'a> {
                 (self.projection, self.counts) = (Some(format_1.unwrap_or(*projection)), Some(*counts));
                 return None;
             }
-            EventKind::GuardrailsEvaluated { outcome, .. } if self.run.is_to_be_reviewed(self.kind, outcome) => {
-                Status::Reviewing
-            }
+            EventKind::GuardrailsEvaluated { outcome, .. } if self.is_to_be_reviewed(outcome) => Status::Reviewing,
             EventKind::ApprovalRequested { .. } => Status::AwaitingApproval,
             EventKind::Decided { decision } if decision.choice == Choice::Approve => Status::Approved,
             EventKind::ApplyOrdered { .. } => Status::Applying,
@@ -139,6 +155,7 @@ impl<'a> Announcer<'a> {
             | EventKind::Reviewed { .. }
             | EventKind::ProvidersRecorded { .. }
             | EventKind::Agreed { .. }
+            | EventKind::ReviewsRecorded { .. }
             | EventKind::DecisionWithoutEffect { .. }
             | EventKind::ApplyReceived { .. }
             | EventKind::NotificationFailed { .. }
@@ -146,6 +163,7 @@ impl<'a> Announcer<'a> {
             | EventKind::RunAnnotated { .. }
             | EventKind::BundlePurged { .. }
             | EventKind::RunOpened { .. }
+            | EventKind::RunMerged { .. }
             | EventKind::RunClosed { .. }
             | EventKind::LockQuarantined { .. }
             | EventKind::LockAcknowledged { .. }

@@ -87,6 +87,24 @@ pub enum EventKind {
         /// run.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         renews: Option<RunId>,
+        /// Whether the run plans an open pull request, so that only its merge can apply it.
+        #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+        #[schemars(extend("const" = true))]
+        on_merge: bool,
+    },
+    /// The approving reviews of the pull request that can count for the run have changed.
+    ReviewsRecorded {
+        /// All that can count from now on.
+        reviews: Vec<DecisionRecord>,
+    },
+    /// The merge of the pull request proposed the apply of this run's plan. The target branch has the same bundle.
+    MergeProposed {
+        /// Who counts as the proposer from now on.
+        proposer: Proposer,
+        /// The merged pull request, as GitHub or GitLab described it.
+        pull_request: Box<PullRequestSource>,
+        /// Who uploaded the bundle from the target branch.
+        uploaded_by: Person,
     },
     /// The run waits, because another run holds the workspace's lock or because of a freeze.
     RunQueued {
@@ -240,6 +258,11 @@ pub enum EventKind {
         #[serde(skip_serializing_if = "std::ops::Not::not", default)]
         #[schemars(extend("const" = true))]
         partial: bool,
+    },
+    /// Workspace audit log: a merge proposed the apply of a run that had planned its pull request.
+    RunMerged {
+        /// The run.
+        run: RunId,
     },
     /// Workspace audit log: a run finished. This event records the end of the run's hash chain.
     RunClosed {

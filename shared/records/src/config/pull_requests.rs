@@ -12,8 +12,9 @@ pub struct PullRequestRules {
     /// The repository whose pull requests can plan and apply in this workspace, such as
     /// `github.com/acme/infrastructure`.
     pub repository: RepositoryName,
-    /// When a pull request can be applied with `/plangate apply`: while it is still open (`before-merge`), or only once
-    /// it is merged (`after-merge`).
+    /// When a pull request is applied. `on-merge`: the merge applies the plan that the pull request showed, with the
+    /// approvals that it collected. `after-merge`: a new plan is made and approved after the merge. `before-merge`:
+    /// `/plangate apply` also works while the pull request is open.
     #[serde(default)]
     pub apply: ApplyTime,
     /// What a pull request needs before it can be applied. `approved-review`: someone other than its authors has
@@ -29,8 +30,8 @@ pub struct PullRequestRules {
     /// must, except in workspaces created before release 0.5, where all must. See docs/guides/pull-requests.md#checks.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub merge_checks: Option<Vec<Label>>,
-    /// Allows approving and rejecting runs in pull request comments. Anyone who controls your GitHub or GitLab instance
-    /// can then approve in an approver's name.
+    /// Allows approving and rejecting runs in pull request comments. With `apply: on-merge`, an approver's review also
+    /// counts as an approval. Anyone who controls your GitHub or GitLab instance can then approve in an approver's name.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schemars(!skip_serializing_if)]
     pub decide: bool,
@@ -42,7 +43,7 @@ pub struct PullRequestRules {
     #[schemars(!skip_serializing_if)]
     pub only: bool,
     /// Proposes the apply as soon as a pull request is merged, without a `/plangate apply` comment. The run still needs
-    /// approval.
+    /// approval. `apply: on-merge` always does this.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schemars(!skip_serializing_if)]
     pub propose_on_merge: bool,
@@ -69,6 +70,14 @@ pub struct PullRequestRules {
     pub always_status: Option<bool>,
 }
 
+impl PullRequestRules {
+    /// Whether a merge proposes its apply without a command.
+    #[must_use]
+    pub fn proposes_on_merge(&self) -> bool {
+        self.propose_on_merge || self.apply == ApplyTime::OnMerge
+    }
+}
+
 /// When a pull request is applied.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
@@ -78,6 +87,8 @@ pub enum ApplyTime {
     /// After it was merged.
     #[default]
     AfterMerge,
+    /// By its merge, with the plan that it showed.
+    OnMerge,
 }
 
 /// A condition for applying a pull request.

@@ -15,7 +15,7 @@ use crate::config::approval_budget::ApprovalBudget;
 use crate::config::aws_roles::{self, AwsRole, MOST_ROLES};
 use crate::config::environment::{self, EnvironmentVariable, MOST_VARIABLES};
 use crate::config::providers::ProviderSources;
-use crate::config::pull_requests::PullRequestRules;
+use crate::config::pull_requests::{ApplyTime, PullRequestRules};
 use crate::config::reads::{self, MOST_READERS, MOST_READS, Read};
 use crate::config::reviewer::ReviewerBinding;
 use crate::config::task_size::TaskSize;
@@ -480,6 +480,18 @@ impl WorkspaceSpec {
         self.approves_automatically() && matches!(self.reviewer, ReviewerBinding::Rules { reviewed_plans: true, .. })
     }
 
+    /// Whether the merge of a pull request applies the plan that it showed.
+    #[must_use]
+    pub fn applies_on_merge(&self) -> bool {
+        self.beside.is_none() && self.pull_requests.as_ref().is_some_and(|rules| rules.apply == ApplyTime::OnMerge)
+    }
+
+    /// Whether an approver's review of such a pull request counts as an approval of its plan.
+    #[must_use]
+    pub fn trusts_reviews(&self) -> bool {
+        self.applies_on_merge() && self.pull_requests.as_ref().is_some_and(|rules| rules.decide)
+    }
+
     /// How long `phase` may take in seconds, if the workspace limits it.
     #[must_use]
     pub fn phase_seconds(&self, phase: Phase) -> Option<u32> {
@@ -639,6 +651,11 @@ impl WorkspaceSpec {
             budget.validate()?;
         }
         self.validate_shadow_review()?;
+        require(
+            "reviewer.reviewed_plans",
+            !(self.accepts_reviewed_plans() && self.applies_on_merge()),
+            "cannot be combined with `pull_requests.apply: on-merge`, where `pull_requests.decide` lets reviews approve",
+        )?;
         let channel = self.slack.as_ref().is_none_or(|slack| slack_id(&slack.channel, "CG"));
         require("slack.channel", channel, "must be a Slack channel id such as `C024BE91L`, not the channel's name")?;
         let hours = self.drift_hours.is_none_or(|hours| (1..=720).contains(&hours));

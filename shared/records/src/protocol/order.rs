@@ -75,12 +75,16 @@ pub struct WorkOrder {
     pub workspace: WorkspaceId,
     /// The kind of the run. A plan-only run is never applied.
     pub kind: Kind,
+    /// Whether the plan is that of a pull request, which its merge applies. The apply then compares the plan file with
+    /// the bundle and the current secrets.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub on_merge: bool,
     /// The phase to execute.
     pub phase: Phase,
     /// Always 1, because no phase is repeated.
     #[schemars(extend("const" = 1))]
     pub attempt: u32,
-    /// The fencing token with which the run holds the workspace lock, or 0 for a plan-only run.
+    /// The fencing token with which the run holds the workspace lock, or 0 if it holds none.
     pub fence: u64,
     /// The time at which the work order was written.
     pub issued_at: Timestamp,
@@ -183,6 +187,12 @@ pub struct ApprovedPlan {
 }
 
 impl WorkOrder {
+    /// Whether it orders a plan without the workspace lock, which may use mock outputs and outputs that are about to change.
+    #[must_use]
+    pub fn is_preview(&self) -> bool {
+        self.kind == Kind::PlanOnly || self.on_merge && self.phase == Phase::Plan
+    }
+
     /// Returns the state that the engine reads.
     #[must_use]
     pub fn planned_state(&self) -> &StateLocation {

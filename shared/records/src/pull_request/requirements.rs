@@ -39,6 +39,7 @@ pub const fn wrong_time(apply: ApplyTime, stage: Stage) -> Option<&'static str> 
         (ApplyTime::AfterMerge, Stage::Open) => {
             Some("This workspace can only be applied after the merge. Merge the pull request, then repeat the command.")
         }
+        (ApplyTime::OnMerge, Stage::Open) => Some("Only the merge applies this plan. Merge the pull request."),
         (_, Stage::Closed) => Some("The pull request was closed without merging. Reopen it, or open a new one."),
     }
 }

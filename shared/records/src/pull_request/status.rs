@@ -106,6 +106,7 @@ pub fn observing_notice(workspaces: &[&str]) -> Option<String> {
 fn of_run(run: &Run, apply: ApplyTime, stage: Stage) -> Summary {
     let words = capital(&run.status_in_words());
     let text = match run.status {
+        Status::AwaitingApproval | Status::Canceled if run.has_preview() => return of_plan(run, apply, stage),
         Status::Planned => return of_plan(run, apply, stage),
         Status::Applied => format!("{words}: {}", changes(run)),
         Status::AwaitingApproval => format!("{}. {words}", changes(run)),
@@ -116,7 +117,7 @@ fn of_run(run: &Run, apply: ApplyTime, stage: Stage) -> Summary {
         }
         Status::Expired | Status::Canceled => format!("{words}. See the comment for the next step"),
         Status::Failed => {
-            let what = if run.kind == Kind::PlanOnly { "plan" } else { "apply" };
+            let what = if run.is_preview() { "plan" } else { "apply" };
             let detail = run.failure.as_ref().map_or("no reason recorded", |failure| failure.detail.as_str());
             format!("The {what} {}: {detail}", run.status.in_words())
         }
@@ -144,7 +145,7 @@ fn of_plan(run: &Run, apply: ApplyTime, stage: Stage) -> Summary {
         (ApplyTime::BeforeMerge, Stage::Open) => {
             Summary::new(State::Waiting, format!("{}. Apply before merging", changes(run)))
         }
-        (ApplyTime::AfterMerge, Stage::Open) => {
+        (ApplyTime::AfterMerge | ApplyTime::OnMerge, Stage::Open) => {
             Summary::new(State::Passed, format!("{}. Apply after merging", changes(run)))
         }
         (_, Stage::Merged) => Summary::new(State::Passed, format!("{}. Not applied yet", changes(run))),

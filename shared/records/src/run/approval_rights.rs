@@ -112,7 +112,7 @@ impl<'a> ApprovalRights<'a> {
     #[must_use]
     pub fn awaits(&self, approver: Approver<'_>, groups: &[DocumentId]) -> bool {
         let has_approved = self.run.agreed().any(|name| name == approver.person.as_str());
-        if has_approved || !self.allow(approver) {
+        if has_approved || !self.allow(approver) || self.run.awaits_merge() && self.run.has_enough_approvals() {
             return false;
         }
         match self.run.missing_approvals() {
@@ -144,9 +144,22 @@ impl Run {
         if !self.counts_approvals() || self.status != Status::AwaitingApproval {
             return None;
         }
-        let given = self.agreements.iter().filter(|one| one.decision.choice == Choice::Approve);
-        let given = given.filter_map(|one| Some((one.decision.by.person()?, one.groups.as_slice())));
-        Some(ApprovalRights::recorded(self).missing(given))
+        let given = self.approving_people();
+        Some(ApprovalRights::recorded(self).missing(given.iter().map(|(person, groups)| (person, groups.as_slice()))))
+    }
+
+    /// Whether the approvals so far would decide the run, as far as its record shows.
+    #[must_use]
+    pub fn has_enough_approvals(&self) -> bool {
+        ApprovalRights::recorded(self).are_enough(&self.approving_people())
+    }
+
+    fn approving_people(&self) -> Vec<(Person, Vec<DocumentId>)> {
+        let rights = ApprovalRights::recorded(self);
+        let given = self.approvals().filter(|one| one.decision.choice == Choice::Approve);
+        let given = given.filter_map(|one| Some((one.decision.by.person()?.clone(), one.groups.clone())));
+        // Before the merge, an approver can turn out to be an author.
+        given.filter(|(person, _)| !self.awaits_merge() || rights.allow(Approver::human(person))).collect()
     }
 }
 

@@ -151,7 +151,7 @@ impl Run {
 
     /// The persons who have approved the run, without the one whose approval was the decision.
     pub fn agreed(&self) -> impl Iterator<Item = &str> {
-        self.agreements.iter().map(|one| one.decision.by.name())
+        self.approvals().map(|one| one.decision.by.name())
     }
 }
 

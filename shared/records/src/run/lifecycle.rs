@@ -13,7 +13,7 @@ pub enum Status {
     Proposed,
     /// The run waits for the lock of its workspace.
     Queued,
-    /// The engine makes the plan. An applicable run holds the lock from here until it ends.
+    /// The engine makes the plan. An applicable run holds the lock from here until it ends, unless it awaits a merge.
     Planning,
     /// The plan exists. It is projected, and the guardrails evaluate it.
     Evaluating,
@@ -27,7 +27,8 @@ pub enum Status {
     Applying,
     /// The plan changes nothing (`R14`).
     NoChanges,
-    /// The end of a plan-only run: its projection and the result of the guardrails exist.
+    /// The end of a plan-only run, or of a pull request's plan that no merge will apply. The projection and the result of
+    /// the guardrails exist.
     Planned,
     /// The approved plan was applied.
     Applied,
@@ -76,7 +77,7 @@ impl Status {
         )
     }
 
-    /// Whether an applicable run with this status holds the lock of its workspace (`R3`).
+    /// Whether an applicable run with this status holds the lock of its workspace (`R3`), if it was ever granted that.
     #[must_use]
     pub const fn holds_lock(self) -> bool {
         matches!(
@@ -161,6 +162,21 @@ pub const TRANSITIONS: &[(Status, Status, bool)] = {
     ]
 };
 
+/// The further transitions of a run that its merge applies: from, to, and whether they come after the merge. Before it, the run
+/// otherwise takes only those of a plan-only run.
+pub const MERGE_TRANSITIONS: &[(Status, Status, bool)] = {
+    use Status as S;
+    &[
+        (S::Evaluating, S::AwaitingApproval, false),
+        (S::AwaitingApproval, S::Planned, false),
+        (S::AwaitingApproval, S::Rejected, false),
+        (S::AwaitingApproval, S::Canceled, false),
+        // The merge proposes it again, so that it waits for the lock as any other run does.
+        (S::AwaitingApproval, S::Proposed, false),
+        (S::Evaluating, S::Approved, true),
+    ]
+};
+
 /// A transition that the table does not allow.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("a run of kind `{kind}` cannot change from status `{from}` to `{to}`")]
@@ -186,6 +202,19 @@ pub fn check(kind: Kind, from: Status, to: Status) -> Result<(), TransitionError
         Ok(())
     } else {
         Err(TransitionError { kind, from, to })
+    }
+}
+
+/// As [`check`], for a run that its merge applies. Until then it never reaches the queue, a decision or the apply.
+///
+/// # Errors
+/// The transition is not allowed.
+pub fn check_on_merge(is_merged: bool, from: Status, to: Status) -> Result<(), TransitionError> {
+    let usual = check(if is_merged { Kind::Applicable } else { Kind::PlanOnly }, from, to);
+    if usual.is_ok() || MERGE_TRANSITIONS.contains(&(from, to, is_merged)) {
+        Ok(())
+    } else {
+        Err(TransitionError { kind: Kind::Applicable, from, to })
     }
 }
 

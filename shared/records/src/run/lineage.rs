@@ -3,7 +3,7 @@
 use plangate_base::digest::Digest;
 use plangate_base::purpose::{CommitId, Message, PullRequestId};
 use plangate_base::time::Timestamp;
-use plangate_base::types::{Kind, Phase};
+use plangate_base::types::Phase;
 use plangate_findings::{Detail, Reason};
 use plangate_plan::setup::RepositoryFiles;
 
@@ -68,7 +68,8 @@ impl Run {
     #[must_use]
     pub fn pull_request_id(&self) -> Option<PullRequestId> {
         let claimed = || PullRequestId::of(self.purpose.as_ref()?.pull_request.as_ref()?);
-        self.pull_request().map(|source| source.id.clone()).or_else(claimed)
+        let planned_for = || Some(self.on_merge.as_ref()?.pull_request.clone());
+        self.pull_request().map(|source| source.id.clone()).or_else(planned_for).or_else(claimed)
     }
 
     /// The commit, by the forge or else by the proposer's claim.
@@ -170,7 +171,7 @@ impl Run {
     /// Whether the hours of applies hold for the run.
     #[must_use]
     pub fn keeps_hours(&self) -> bool {
-        self.kind == Kind::Applicable && self.urgent().is_none()
+        !self.is_preview() && self.urgent().is_none()
     }
 
     /// Whether the run was proposed to undo drift.
@@ -202,6 +203,12 @@ impl Run {
                 merges => merges.iter().all(|merge| approvers.clone().any(|one| !merge.people.contains(one))),
             };
         self.was_fully_applied() && !self.options.destroy && !self.options.refresh_only && has_second_person
+    }
+
+    /// Whether its plan is ordered and not recorded yet. A merged plan has the status `planning` a second time, without a task.
+    #[must_use]
+    pub const fn has_plan_task(&self) -> bool {
+        self.plan_order.is_some() && self.plan.is_none()
     }
 
     /// Whether the run waits for ECS to accept the task of this phase.

@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::run::lifecycle::Status;
 use crate::run::merges::IncludedMerge;
+use crate::run::on_merge::Outdated;
 
 /// Where a run comes from.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -89,6 +90,9 @@ pub struct PullRequestSource {
     /// How this run's plan differs from the plan in `reviewed`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub difference: Option<PlanDifference>,
+    /// Why the merge could not apply the plan in `reviewed` itself.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub outdated: Option<Outdated>,
     /// When GitHub or GitLab last confirmed, after the approval, that the pull request can be applied.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub verified_at: Option<Timestamp>,

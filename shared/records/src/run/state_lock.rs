@@ -3,7 +3,7 @@
 
 use plangate_base::ids::WorkspaceId;
 use plangate_base::time::Timestamp;
-use plangate_base::types::{Kind, is_lock_id};
+use plangate_base::types::is_lock_id;
 
 use crate::config::workspace::StateLocation;
 use crate::protocol::receipt::OrphanedLock;
@@ -54,7 +54,7 @@ impl Run {
     /// The lock that another process held on the state when the plan was made. `None` if the run is not going to be applied.
     #[must_use]
     pub fn held_state_lock(&self) -> Option<&OrphanedLock> {
-        let undecided = self.kind == Kind::Applicable && !self.status.is_terminal() && self.apply.is_none();
+        let undecided = !self.is_preview() && !self.status.is_terminal() && self.apply.is_none();
         self.plan.as_ref().filter(|_| undecided && !self.unlocks())?.state_lock.orphan.as_ref()
     }
 

@@ -90,6 +90,9 @@ impl Run {
             Status::Planned if matches!(self.drift, Some(DriftStatus::Found { .. } | DriftStatus::Standing { .. })) => {
                 "drift found".to_owned()
             }
+            Status::AwaitingApproval if self.awaits_merge() && self.has_enough_approvals() => {
+                "approved, waiting for the merge".to_owned()
+            }
             status => status.in_words().to_owned(),
         }
     }

@@ -153,7 +153,7 @@ pub(super) async fn planned(store: &dyn Store, id: &RunId) -> Result<Option<Run>
     let source = RunRow::find(store, source).await?.map(|row| row.run);
     let is_alike = |one: &Run| one.bundle.digest == run.bundle.digest && one.options == run.options;
     // An older applicable run has planned against another state, such as the one to which a rollback returns.
-    Ok(source.filter(|one| one.kind == Kind::PlanOnly && one.projection.is_some() && is_alike(one)))
+    Ok(source.filter(|one| (one.is_preview() || one.outdated().is_some()) && one.projection.is_some() && is_alike(one)))
 }
 
 /// Whether the forge has confirmed that a pull request contains the urgent fix of another one. A fix from the command line can have

@@ -2,7 +2,6 @@
 
 use plangate_base::record_format::Feature;
 use plangate_base::time::Timestamp;
-use plangate_base::types::Kind;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, Run};
 
@@ -27,7 +26,7 @@ pub(crate) async fn record_end(
     rolled_back_in: Option<&str>,
 ) -> Result<Option<Write>, Error> {
     let StepContext { store, format, now, .. } = *context;
-    if run.kind != Kind::Applicable || run.unlocks() || !format.allows(Feature::Stops) {
+    if run.is_preview() || run.unlocks() || !format.allows(Feature::Stops) {
         return Ok(None);
     }
     let before = Stops::load(store, &run.workspace).await?;

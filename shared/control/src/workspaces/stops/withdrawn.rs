@@ -154,7 +154,9 @@ pub(crate) async fn findings_of_older_review(
     history: &ApplyHistory,
     run: &Run,
 ) -> Result<Vec<Finding>, Error> {
-    let Some(reviewed_at) = BranchFacts::find(context.store, run).await?.and_then(|facts| facts.oldest_review) else {
+    let of_forge = BranchFacts::find(context.store, run).await?.and_then(|facts| facts.oldest_review);
+    // An approval from before the merge is as old as such a review.
+    let Some(reviewed_at) = of_forge.into_iter().chain(run.approvals().map(|one| one.decision.at)).min() else {
         return Ok(Vec::new());
     };
     let mut changes = withdrawn_since(context, stops, run, reviewed_at).await?;

@@ -59,12 +59,18 @@ pub(super) struct Team {
     pub(super) holds_applies: bool,
     /// Whether the job of a merge hands its bundles over, as jobs do since 0.4.
     pub(super) plans_once: bool,
+    /// Whether the job of a pull request merges the target branch into its files, as jobs do since 0.7.
+    pub(super) previews_merges: bool,
+    /// A resource that the jobs of pull requests upload although no commit has it.
+    pub(super) smuggled: Option<(u64, usize)>,
     /// Whether every change also updates one shared resource, as releases of a service do.
     pub(super) has_service: bool,
     /// Which resources the rules accept.
     pub(super) is_routine: fn(&(u64, usize)) -> bool,
     /// The `change` of the shared resource, if it is not that of a release.
     pub(super) service_change: Option<Value>,
+    /// An entry of `resource_changes` that each plan with changes has besides.
+    pub(super) further_change: Option<Value>,
     /// Whether the first workspace comes after staging.
     pub(super) has_order: bool,
     /// The resources of staging at each apply in `applies`.
@@ -128,10 +134,13 @@ impl Team {
             begun: Vec::new(),
             holds_applies: false,
             plans_once: true,
+            previews_merges: false,
+            smuggled: None,
             goes_down_at_approval: false,
             has_service: false,
             is_routine: |_| true,
             service_change: None,
+            further_change: None,
             has_order: true,
             staging_at_applies: Vec::new(),
             mishaps: BTreeMap::new(),
@@ -357,11 +366,11 @@ impl Team {
         self.webhook(number).await;
     }
 
-    /// The run that waits for approval.
+    /// The run that waits for approval with the lock.
     pub(super) async fn waiting(&self) -> Option<Run> {
         for id in &self.open {
             let run = self.run(id).await;
-            if run.status == Status::AwaitingApproval {
+            if run.status == Status::AwaitingApproval && !run.awaits_merge() {
                 return Some(run);
             }
         }

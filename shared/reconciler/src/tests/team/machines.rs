@@ -20,7 +20,7 @@ use plangate_control::ports::signer::Signer;
 use plangate_control::ports::store::{Store, Write};
 use plangate_control::ports::workflow::WorkflowError;
 use plangate_control::pull_requests::reports::put_report;
-use plangate_control::pull_requests::uploads::uploads;
+use plangate_control::pull_requests::uploads::{planned_on_merge, uploads};
 use plangate_control::steps::{admit, authorize, conclude, guard, intake, prepare, project, request_approval, review};
 use plangate_control::{Error, StepContext};
 use plangate_guardrails::{Installation, NoRuleEngine};
@@ -39,7 +39,7 @@ use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Origin, Proposer, Run, failure};
 use plangate_records::state::StateIdentity;
 use plangate_reviewer::{Reviewer, Rules};
-use plangate_wire::{ProposeRequest, PullRequestReport, Push, ReportedResult, ReportedWorkspace};
+use plangate_wire::{ProposeRequest, PullRequestCommit, PullRequestReport, Push, ReportedResult, ReportedWorkspace};
 use serde_json::{Value, json};
 
 use super::gate::{BRANCH_JOB, BegunApply, Mishap, PULL_REQUEST_JOB, STAGING, Team};
@@ -79,6 +79,15 @@ impl Reviewers for AcceptsAll {
 
 const SERVICE: &str = "terraform_data.service";
 
+fn state(serial: usize) -> StateIdentity {
+    StateIdentity::Present {
+        lineage: "l".into(),
+        serial: serial as u64,
+        version_id: serial.to_string(),
+        digest: Digest::of(&serial.to_be_bytes()),
+    }
+}
+
 fn address(resource: &(u64, usize)) -> String {
     format!("terraform_data.r{}", resource.1)
 }
@@ -112,7 +121,12 @@ impl Team {
                 workspaces.push(ReportedWorkspace { workspace: place, folder: String::new(), result, after });
                 continue;
             }
-            let bundle = json!(self.host.get().configuration(&commit, is_staging)).to_string();
+            let mut files = self.host.get().configuration(&commit, is_staging);
+            if let Some(number) = number.filter(|_| self.previews_merges) {
+                files = self.host.get().configuration_of_merge(number, is_staging);
+            }
+            files.extend(self.smuggled.filter(|_| number.is_some()));
+            let bundle = json!(files).to_string();
             let (request, world) = (self.request(), &self.world);
             let request = ProposeRequest {
                 kind: Kind::PlanOnly,
@@ -144,6 +158,11 @@ impl Team {
             self.planner = if number.is_some() { PULL_REQUEST_JOB } else { BRANCH_JOB };
         }
         let pipeline = self.world.with_role(if self.has_job_roles { self.planner } else { "pipeline" }).await;
+        for workspace in planned_on_merge(&self.world.context(), &pipeline, &report).await.unwrap() {
+            let (request, _) = requests.get_mut(&workspace).unwrap();
+            let (pull_request, commit) = (report.pull_request.clone().unwrap(), report.commit.clone());
+            (request.kind, request.on_merge) = (Kind::Applicable, Some(PullRequestCommit { pull_request, commit }));
+        }
         let mut undecided = Vec::new();
         if self.plans_once {
             undecided = uploads(&self.world.context(), &pipeline, &report).await.unwrap().undecided;
@@ -214,7 +233,7 @@ impl Team {
         for _ in 0..50 {
             for run in self.open.clone() {
                 match Box::pin(self.advance(&run)).await {
-                    Ok(()) | Err(Error::Frozen | Error::NotApproved) => {}
+                    Ok(()) | Err(Error::Frozen | Error::NotApproved | Error::NotAdmitted) => {}
                     Err(Error::Ended { .. }) => drop(self.open.remove(&run)),
                     Err(error) => panic!("{run}: {error}"),
                 }
@@ -253,7 +272,7 @@ impl Team {
     /// The next steps of a run, up to one that the reconciler sees before the run goes on.
     async fn advance(&mut self, id: &RunId) -> Result<(), Error> {
         let mut run = self.run(id).await;
-        if self.is_stepping && run.kind == Kind::Applicable && !run.status.is_terminal() {
+        if self.is_stepping && !run.is_preview() && !run.status.is_terminal() {
             return Ok(());
         }
         loop {
@@ -304,10 +323,16 @@ impl Team {
         if admit::admit(&context, id, "admit").await? == admit::Admission::Parked {
             return Ok(());
         }
-        prepare::prepare(&context, id).await?;
-        self.runner(run, Phase::Plan, None).await;
-        intake::intake(&context, id, self.longest_expiry).await?;
-        if project::project(&context, id).await? == project::Projected::Changes {
+        let has_changes = match prepare::prepare(&context, id).await {
+            Err(Error::AlreadyPlanned) => true,
+            ordered => {
+                ordered?;
+                self.runner(run, Phase::Plan, None).await;
+                intake::intake(&context, id, self.longest_expiry).await?;
+                project::project(&context, id).await? == project::Projected::Changes
+            }
+        };
+        if has_changes {
             self.forget_withheld().await;
             let installation = Installation::new("plangate", &["arn:aws:kms:eu-central-1:111122223333:key/0f0f"]);
             guard::guard(&context, &NoRuleEngine, &installation, id).await?;
@@ -330,6 +355,11 @@ impl Team {
     /// The task of an apply that is ordered, and the end of its run.
     async fn apply(&mut self, run: Run) -> Result<(), Error> {
         let (mishap, wanted) = (self.mishaps.remove(&run.workspace), self.resources_of(&run).await);
+        if run.plan.as_ref().unwrap().state != self.state_of(&run.workspace) {
+            self.runner(&run, Phase::Apply, None).await;
+            let context = self.world.context();
+            return conclude::conclude(&context, &MemoryTasks::default(), &run.id, None, "conclude").await.map(drop);
+        }
         let is_killed = matches!(mishap, Some(Mishap::KilledEarly | Mishap::KilledLate));
         self.runner(&run, Phase::Apply, mishap).await;
         if run.workspace == workspace(1) && mishap != Some(Mishap::Fails) {
@@ -408,6 +438,10 @@ impl Team {
             .unwrap_or(&self.estate)
     }
 
+    fn state_of(&self, place: &WorkspaceId) -> StateIdentity {
+        self.serials.get(place).map_or(StateIdentity::None, |serial| state(*serial))
+    }
+
     /// The resources in the bundle of a run.
     pub(super) async fn resources_of(&self, run: &Run) -> Resources {
         let bundle = Objects::get(&self.world.objects, &run.bundle.key, None, 1 << 20).await.unwrap().unwrap();
@@ -430,14 +464,8 @@ impl Team {
         let serial = self.serials.get(workspace).copied().unwrap_or_default();
         let bytes = read(&order_key(workspace, id, phase)).await;
         let order = WorkOrder::parse_untrusted(&bytes).unwrap();
-        let state = |serial: usize| StateIdentity::Present {
-            lineage: "l".into(),
-            serial: serial as u64,
-            version_id: serial.to_string(),
-            digest: Digest::of(&serial.to_be_bytes()),
-        };
-        let (mut planned, mut applied, before) =
-            (None, None, if serial == 0 { StateIdentity::None } else { state(serial) });
+        let (mut planned, mut applied, before) = (None, None, self.state_of(workspace));
+        let mut failed = mishap.map(|_| failure(FailureReason::ApplyErrored, "`apply` failed"));
         if phase == Phase::Plan {
             let rows = wanted.symmetric_difference(estate).map(|one| {
                 let change = match wanted.contains(one) {
@@ -451,6 +479,7 @@ impl Team {
             let release = self.service_change.clone().unwrap_or(release);
             let service = json!({ "address": SERVICE, "mode": "managed", "type": "terraform_data", "change": release });
             let rows = rows.chain((self.has_service && wanted != *estate).then_some(service));
+            let rows = rows.chain(self.further_change.clone().filter(|_| wanted != *estate));
             let document = json!({ "plangate_plan": { "projection": 2 }, "format_version": "1.2", "resource_changes": Vec::from_iter(rows) }).to_string();
             objects.replace(&document_key(workspace, id), document.as_bytes());
             let object = |bucket: &str, key| StoredObject {
@@ -471,6 +500,8 @@ impl Team {
                 reads: Vec::new(),
                 token: None,
             });
+        } else if order.approved.as_ref().unwrap().state != before {
+            failed = Some(failure(FailureReason::StateIdentityMismatch, "the state has changed since the plan"));
         } else {
             let claim = Claim {
                 schema: ClaimSchema::V1,
@@ -510,7 +541,7 @@ impl Team {
             log: None,
             planned,
             applied,
-            failure: mishap.map(|_| failure(FailureReason::ApplyErrored, "`apply` failed")),
+            failure: failed,
             lock_file: None,
         };
         objects.replace(&receipt_key(workspace, id, phase), &serde_json::to_vec(&receipt).unwrap());

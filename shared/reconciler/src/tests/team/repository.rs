@@ -152,7 +152,16 @@ impl Repository {
 
     /// The resources that a commit has for one environment.
     pub(super) fn configuration(&self, commit: &CommitId, is_staging: bool) -> Resources {
-        let all = self.resources(commit);
+        self.for_environment(&self.resources(commit), is_staging)
+    }
+
+    /// Those that a merge of the pull request would have now.
+    pub(super) fn configuration_of_merge(&self, number: u64, is_staging: bool) -> Resources {
+        let all = &self.resources(&self.pulls[&number].facts.head) | &self.resources(&self.tip());
+        self.for_environment(&(&all - &self.withdrawn), is_staging)
+    }
+
+    fn for_environment(&self, all: &Resources, is_staging: bool) -> Resources {
         let revert = if is_staging { REVERT_IN_STAGING } else { REVERT_IN_PRODUCTION };
         let kept =
             all.iter().filter(|(author, number)| *author < REVERT_IN_STAGING && !all.contains(&(revert, *number)));

@@ -27,7 +27,7 @@ async fn team() -> Team {
     team
 }
 
-fn update(before: &str, after: &str, is_secret: bool) -> Value {
+pub(super) fn update(before: &str, after: &str, is_secret: bool) -> Value {
     let marks = json!({ "input": is_secret });
     json!({ "actions": ["update"], "before": { "input": before }, "after": { "input": after },
         "before_sensitive": marks, "after_sensitive": marks, "after_unknown": {} })
@@ -39,7 +39,7 @@ impl Team {
         self.job(head, Some(number), None).await;
     }
 
-    fn edits_comment(&self, number: u64) {
+    pub(super) fn edits_comment(&self, number: u64) {
         self.host.get().pull(number).last_edit.as_mut().unwrap().is_by_author = false;
     }
 

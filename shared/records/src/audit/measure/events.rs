@@ -2,7 +2,6 @@
 
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
-use plangate_base::types::Kind;
 
 use super::{Class, Outcome, Phase};
 use super::{DECISION, ELIGIBLE, INELIGIBLE, LINE, Measurement, Metric, choice};
@@ -26,15 +25,17 @@ pub fn measured(event: &AuditEvent, run: Option<&Run>) -> Vec<Measurement> {
     let of = Measurement::by;
     let all = match &event.what {
         EventKind::RunProposed { .. } => vec![one(M::RunsProposed)],
-        EventKind::RunAdmitted { .. } if run.kind == Kind::Applicable => {
+        EventKind::RunAdmitted { .. } if !run.is_preview() => {
             vec![of(M::TimeWaiting, seconds(run.proposed_at, event.at), LINE)]
         }
         EventKind::PlanReceived { plan } => {
             let ordered = run.plan_ordered_at.map(|ordered| seconds(ordered, plan.received_at));
             ordered.map(|took| of(M::TimeInPhase, took, Phase::Plan.code())).into_iter().collect()
         }
-        // A late finding is no second evaluation.
-        EventKind::GuardrailsEvaluated { .. } if run.status == Status::AwaitingApproval => Vec::new(),
+        // Neither a late finding nor the merge of a plan is a second evaluation.
+        EventKind::GuardrailsEvaluated { .. } if run.status == Status::AwaitingApproval || run.has_merged_plan() => {
+            Vec::new()
+        }
         EventKind::GuardrailsEvaluated { outcome, .. } => {
             let word = if outcome.eligible { ELIGIBLE } else { INELIGIBLE };
             let received = run.plan.as_ref().map(|plan| seconds(plan.received_at, event.at));

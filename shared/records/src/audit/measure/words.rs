@@ -109,6 +109,7 @@ impl Class {
             | F::ObjectReplaced
             | F::ProjectionMismatch
             | F::ApprovalNotSigned
+            | F::PlanFileMismatch
             | F::KindMismatch
             | F::LockLost
             | F::ClaimTaken => Self::Integrity,

@@ -324,7 +324,9 @@ fn weaker_pull_requests(before: Option<&PullRequestRules>, after: &PullRequestRu
         let text = format!("pull requests of `{}` instead of `{repository}` can be applied", after.repository);
         return Some(effect(text).coded("repository", &[&after.repository, repository]));
     }
-    let earlier = after.apply == ApplyTime::BeforeMerge && *apply == ApplyTime::AfterMerge;
+    let earlier = after.apply == ApplyTime::BeforeMerge && *apply != ApplyTime::BeforeMerge;
+    let (is_on_merge, was_on_merge) = (after.apply == ApplyTime::OnMerge, *apply == ApplyTime::OnMerge);
+    let trusts_reviews = is_on_merge && after.decide && !(was_on_merge && *decide);
     let fewer = !require.iter().all(|one| after.require.contains(one));
     let fewer_checks = match merge_checks {
         Some(names) => names.iter().any(|name| !after.merge_checks.iter().flatten().any(|kept| kept == name)),
@@ -339,6 +341,8 @@ fn weaker_pull_requests(before: Option<&PullRequestRules>, after: &PullRequestRu
     let decides = after.decide && !decide;
     let parts = [
         (earlier, "apply", "be applied before their merge"),
+        (is_on_merge && !was_on_merge, "on-merge", "be approved before their merge, and applied by it"),
+        (trusts_reviews, "reviews", "be approved by a review"),
         (fewer, "require", "be applied with fewer requirements"),
         (other_checks, "checks", "be applied with other checks"),
         (fewer_checks, "merge_checks", "be applied with other checks of the merged commit"),

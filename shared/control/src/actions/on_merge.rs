@@ -1,0 +1,99 @@
+//! What the reconciler does to a run that only its merge can apply. `plangate_records::run::on_merge` shows the way of such a run.
+
+mod merge;
+mod recheck;
+mod reviews;
+
+use std::collections::BTreeSet;
+
+use plangate_base::ids::{Person, RunId};
+use plangate_records::run::approvers::add_people;
+use plangate_records::run::on_merge::Outdated;
+use plangate_records::run::{Actor, Run};
+
+pub use self::merge::MergedPlan;
+pub(super) use self::merge::{Merge, MergeResult, propose_merge};
+pub(super) use self::recheck::is_recent_or_rechecked;
+pub use self::reviews::record_reviews;
+use crate::actions::propose::start;
+use crate::context::StepContext;
+use crate::error::Error;
+use crate::runs::terminate::{Termination, terminate};
+use crate::table::retry::{Attempt, commit};
+use crate::table::rows::RunRow;
+use crate::waiting::queue::wake;
+
+fn reconciler() -> Actor {
+    Actor::gate("pull-requests")
+}
+
+/// Ends a run that collects approvals, which end with it. Returns the run as it is then: any other one stays as it is.
+///
+/// # Errors
+/// AWS does not answer.
+pub async fn set_aside(context: &StepContext<'_>, run: &RunId, cause: Outdated) -> Result<Run, Error> {
+    end_if(context, run, cause, Run::collects_approvals).await
+}
+
+/// Ends a run that waits with a task token as outdated, if its current record is `meant`.
+async fn end_if(
+    context: &StepContext<'_>,
+    run: &RunId,
+    cause: Outdated,
+    meant: impl Fn(&Run) -> bool,
+) -> Result<Run, Error> {
+    let StepContext { store, workflow, .. } = *context;
+    let (run, token) = commit(store, run.as_str(), async || {
+        let row = RunRow::load(store, run).await?;
+        if !meant(&row.run) {
+            return Ok(Attempt::Done((row.run, None)));
+        }
+        let (token, termination) = (row.token.clone(), Termination::outdated(&row.run, cause, reconciler()));
+        Ok(Box::pin(terminate(store, row, termination, context)).await?.map(|ended| (ended.run, token)))
+    })
+    .await?;
+
+    // Its execution reads the status, and resumes the runs that have waited for this one.
+    if let Some(token) = token {
+        wake(workflow, &run.id, &token).await;
+    }
+    Ok(run)
+}
+
+/// Starts the execution of a fresh run. The steps that propose one are not allowed to, and the sweeper would come minutes later.
+pub async fn start_fresh_run(context: &StepContext<'_>, run: &Run) {
+    start(context.workflow, run).await;
+}
+
+/// Records the authors of an open pull request, so that they are not asked to approve its run. `None` has no principal. The merge
+/// determines the proposers anew, so no decision rests on this.
+///
+/// # Errors
+/// The table does not answer.
+pub async fn record_authors(
+    context: &StepContext<'_>,
+    run: &Run,
+    authors: &BTreeSet<Option<Person>>,
+) -> Result<Run, Error> {
+    let with_authors = |run: &Run| {
+        let mut proposer = run.proposer.clone();
+        proposer.changed_by = authors.iter().flatten().cloned().collect();
+        proposer.unknown_person |= authors.contains(&None);
+        Some(proposer).filter(|new| *new != run.proposer && run.awaits_merge() && !run.status.is_terminal())
+    };
+    if with_authors(run).is_none() {
+        return Ok(run.clone());
+    }
+
+    commit(context.store, run.id.as_str(), async || {
+        let mut row = RunRow::load(context.store, &run.id).await?;
+        let Some(proposer) = with_authors(&row.run) else { return Ok(Attempt::Done(row.run)) };
+        row.run.proposer = proposer;
+        let mut required = row.run.required_approvals.clone();
+        add_people(&mut required, &row.run);
+        row.run.required_approvals = required;
+        row.run.updated_at = context.now;
+        Ok(Attempt::Write(vec![row.put()?], row.run))
+    })
+    .await
+}

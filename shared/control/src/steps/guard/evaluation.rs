@@ -1,0 +1,239 @@
+//! Computes the findings of a plan: those of the guardrails, and those about history and other workspaces.
+
+use plangate_auto_approval::rules::Engines;
+use plangate_base::outputs::Readers;
+use plangate_base::record_format::Feature;
+use plangate_base::time::Timestamp;
+use plangate_base::types::Kind;
+use plangate_findings::{Finding, GuardrailRecord, Reason, RequiredApproval};
+use plangate_guardrails::{GuardContext, Guardrails, Installation, Outcome, objects, providers, shared_objects};
+use plangate_plan::document::PlanDocument;
+use plangate_plan::provider_target::{ProviderTarget, common_account};
+use plangate_plan::setup::{CheckoutPaths, PlanSetup};
+use plangate_policy::{CustomRules, Policy};
+use plangate_projection::Projection;
+use plangate_records::config::grant::Action;
+use plangate_records::failure::FailureReason;
+use plangate_records::protocol::receipt::PhaseFailure;
+use plangate_records::run::{PinnedWorkspace, Run, failure};
+
+use crate::access::person_may;
+use crate::conditions::shown::ShownReasons;
+use crate::conditions::{bypass, forbidden};
+use crate::context::StepContext;
+use crate::documents::pinned_policy;
+use crate::error::Error;
+use crate::ports::store::Store;
+use crate::steps::project::{StoredDocument, guard_context, read_document, redactions};
+use crate::steps::stored_summary::{JudgedPlan, StoredSummary};
+use crate::workspaces::apply_history::ApplyHistory;
+use crate::workspaces::last_applied::{last_applied, offered_paths};
+use crate::workspaces::migration::MigrationRow;
+use crate::workspaces::owned_objects::Match;
+use crate::workspaces::pauses::WorkspacePause;
+use crate::workspaces::readers::Impact;
+use crate::workspaces::stops::Stops;
+use crate::workspaces::{owned_objects, pauses, readers, stops};
+
+/// What the step records.
+pub(super) struct Evaluation {
+    pub(super) outcome: GuardrailRecord,
+    pub(super) approvals: Vec<RequiredApproval>,
+    pub(super) targets: Vec<ProviderTarget>,
+    pub(super) setup: PlanSetup,
+    pub(super) paths: Option<CheckoutPaths>,
+    pub(super) readers: Option<Readers>,
+    pub(super) matches: Vec<Match>,
+    pub(super) users: Vec<Match>,
+    pub(super) shown: ShownReasons,
+    pub(super) summary: StoredSummary,
+    /// Whether a changed value may be redacted. Only a run that its merge applies needs to know.
+    pub(super) hides_changes: bool,
+    pub(super) is_paused: bool,
+}
+
+pub(super) async fn evaluate(
+    store: &dyn Store,
+    context: &StepContext<'_>,
+    engine: &dyn Engines,
+    installation: &Installation,
+    run: &Run,
+    history: &ApplyHistory,
+    migration: &MigrationRow,
+) -> Result<Evaluation, Error> {
+    let (Some(plan), Some(pinned), Some(recorded)) = (&run.plan, &run.pinned, &run.projection) else {
+        return Err(Error::not_ready(run.status));
+    };
+    let applied = last_applied(store, &run.workspace).await?;
+    let offered = offered_paths(&pinned.spec, applied.as_ref(), context.format);
+    let not_evaluated = |policy: Option<&Policy>| not_evaluated(pinned, policy, offered.clone());
+    let policy = match pinned_policy(store, &pinned.policy).await {
+        Ok(policy) => policy,
+        Err(Error::Store(error)) => return Err(error.into()),
+        Err(_) => return Ok(not_evaluated(None)),
+    };
+    let StoredDocument::Intact(bytes) = read_document(context.objects, run, plan).await? else {
+        return Ok(not_evaluated(Some(&policy)));
+    };
+    let parsed = PlanDocument::parse_untrusted(&bytes);
+    let projection = parsed.as_ref().ok().and_then(|document| {
+        Some(Projection::with_digest(recorded.object.digest, document, &redactions(pinned, &policy).ok()?)?.0)
+    });
+    // The guardrails must evaluate the plan that people see.
+    if parsed.is_ok() && projection.is_none() {
+        return Ok(not_evaluated(Some(&policy)));
+    }
+    let targets = match (&parsed, redactions(pinned, &policy)) {
+        (Ok(document), Ok(withhold)) => providers::targets(document, &withhold, run.account()),
+        _ => Vec::new(),
+    };
+    let impact = match parsed.as_ref().ok().zip(projection.as_ref()) {
+        Some(plan) => readers::impact(context, run, &pinned.spec, plan, applied.as_ref()).await?,
+        None => Impact::default(),
+    };
+    // A runner before 0.3 does not tell whether the configuration has read its old paths.
+    let unknown = || PlanSetup { reads_own_path: true, ..PlanSetup::default() };
+    let mut setup = parsed.as_ref().ok().and_then(PlanDocument::setup).cloned().unwrap_or_else(unknown);
+    let (former_targets, former_versions) =
+        applied.as_ref().map(|run| (run.providers.clone(), run.provider_versions.clone())).unwrap_or_default();
+    setup.providers = providers::versions(&setup.providers, &former_versions);
+    let mut provider_findings =
+        if targets.is_empty() { Vec::new() } else { providers::findings(&targets, &former_targets, context.format) };
+    provider_findings.extend(providers::version_findings(&setup.providers, context.format));
+    let mut history_findings = history.findings(store, run, context.format).await?;
+    history_findings.extend(migration.engine_finding(&pinned.spec, context.format));
+    let (mut shown, mut is_paused) = (ShownReasons::default(), false);
+    if run.kind == Kind::Applicable {
+        let mut stops = Stops::load(store, &run.workspace).await?;
+        if !run.awaits_merge() {
+            stops = Box::pin(stops::end_recovered(context, &run.workspace, stops, "guard")).await?;
+        }
+        let pause = WorkspacePause::load(store, &run.workspace).await?;
+        is_paused = pause.latest().is_some();
+        history_findings.extend(shown.update(context, run, &stops, &pause).await?);
+        history_findings.extend(pauses::finding_of_older_commit(context, &pause, run).await?);
+        history_findings.extend(stops::findings_of_older_review(context, &stops, history, run).await?);
+        history_findings.extend(bypass::finding(context, run).await?);
+    }
+    history_findings.extend(impact.findings);
+    // The code of a plan can write its document, so this does not depend on the options that the runner has put there.
+    if run.options.is_partial() {
+        history_findings.push(Finding::plan(Reason::PartialPlan));
+    }
+    let (mut matches, mut users) = (Vec::new(), Vec::new());
+    if let (Ok(document), Some(projection), Ok(withhold)) = (&parsed, &projection, redactions(pinned, &policy))
+        && context.format.allows(Feature::Objects)
+    {
+        let claims = objects::claims(document, projection, &withhold, run.account());
+        for (claim, workspace) in owned_objects::of_others(store, context.objects, &run.workspace, claims).await? {
+            history_findings.push(claim.finding());
+            matches.push(Match::new(projection.addresses().displayed(&claim.address), workspace));
+        }
+        if context.format.allows(Feature::Inventory) {
+            let taken = shared_objects::taken_away(document, projection, &policy, &withhold, run.account());
+            let used = owned_objects::other_users(store, context.objects, &run.workspace, taken).await?;
+            for ((address, deposed), others) in used {
+                history_findings.push(shared_objects::finding((&address, deposed.as_deref()), others.len()));
+                users.extend(
+                    others.into_iter().map(|other| Match::new(projection.addresses().displayed(&address), other)),
+                );
+            }
+        }
+    }
+    let judged = GuardContext {
+        installation: Some(installation.clone()),
+        provider_findings,
+        history_findings,
+        account: Some(common_account(&targets, run.account()).to_owned()),
+        workspace_account: run.account().map(str::to_owned),
+        format: Some(context.format),
+        ..guard_context(pinned)
+    };
+    let outcome = Guardrails::evaluate_with(engine, parsed.as_ref(), projection.as_ref(), &policy, &judged);
+    let record = outcome.record(pinned.policy, policy.own_rules.as_ref().map(CustomRules::digest));
+    let account = judged.account.as_deref().unwrap_or_default();
+    let plan = parsed.as_ref().ok().zip(projection.as_ref());
+    let plan = plan.map(|(document, projection)| JudgedPlan {
+        document,
+        projection,
+        outcome: &outcome,
+        record: &record,
+        policy: &policy,
+        account,
+    });
+    let summary = StoredSummary::new(context, engine, run, applied.as_ref(), plan);
+    let view = projection.as_ref().filter(|_| run.on_merge.is_some()).and_then(|projection| projection.view().ok());
+    let hides_changes = view.is_none_or(|view| view.hides_changes());
+    Ok(Evaluation {
+        summary: Box::pin(summary).await?,
+        outcome: record,
+        approvals: outcome.approvals().to_vec(),
+        paths: setup.paths(offered),
+        setup,
+        targets,
+        readers: impact.readers,
+        matches,
+        users,
+        shown,
+        hides_changes,
+        is_paused,
+    })
+}
+
+/// The outcome if the guardrails could not be evaluated: ineligible (`R32`).
+fn not_evaluated(pinned: &PinnedWorkspace, policy: Option<&Policy>, paths: Option<CheckoutPaths>) -> Evaluation {
+    let outcome = Outcome::not_judged(policy);
+    Evaluation {
+        outcome: outcome.record(pinned.policy, None),
+        approvals: outcome.approvals().to_vec(),
+        targets: Vec::new(),
+        setup: PlanSetup::default(),
+        paths,
+        readers: None,
+        matches: Vec::new(),
+        users: Vec::new(),
+        shown: ShownReasons::default(),
+        summary: StoredSummary::default(),
+        hides_changes: true,
+        is_paused: false,
+    }
+}
+
+/// Why nobody is asked about a run. It holds the lock, so no other apply changes the history.
+pub(super) async fn refusal(
+    store: &dyn Store,
+    run: &Run,
+    history: &ApplyHistory,
+    outcome: &GuardrailRecord,
+    now: Timestamp,
+) -> Result<Option<PhaseFailure>, Error> {
+    if let Some(entry) = outcome.forbidden_by() {
+        return Ok(Some(forbidden::failure_of(entry)));
+    }
+    if run.unlocks() {
+        return Ok(None);
+    }
+    if let Some(pinned) = run.pinned.as_ref().filter(|pinned| history.enforces_reservation(&pinned.spec))
+        && let Some(holder) = history.reserved_for(&pinned.spec)
+        && run.pull_request().is_none_or(|source| !source.id.is_same(holder))
+    {
+        return Ok(Some(failure(
+            FailureReason::WorkspaceReserved,
+            format!("the workspace is reserved for {holder}, which was applied but is not merged"),
+        )));
+    }
+    let person = &run.proposer.person;
+    let destroys = outcome.findings.iter().any(|finding| finding.reason == Reason::DestroyRequested.code());
+    // The option was checked with the proposal.
+    if destroys
+        && !run.options.destroy
+        && history.is_new()
+        && !person_may(store, person, Action::Destroy, &run.workspace, now).await?
+    {
+        let detail = format!(
+            "the plan destroys every resource of the workspace, and `{person}` does not have the `destroy` permission"
+        );
+        return Ok(Some(failure(FailureReason::DestroyNotPermitted, detail)));
+    }
+    Ok(None)
+}

@@ -1,0 +1,254 @@
+//! A run that plans an open pull request, and that only its merge can apply (`pull_requests.apply: on-merge`).
+//!
+//! ```text
+//! job ─ plan without the lock ─ awaiting_approval ─ merge ─ proposed ─ lock ─ one decision ─ apply of the same plan file
+//!                                      │ approvals are collected          │ outdated
+//!                                      └ push, close, expiry: planned     └ canceled, and a fresh run follows
+//! ```
+
+use plangate_base::coded_enum;
+use plangate_base::ids::{Person, RunId};
+use plangate_base::purpose::{CommitId, PullRequestId};
+use plangate_base::time::Timestamp;
+use plangate_base::types::Kind;
+use plangate_findings::Reason;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::failure::FailureReason;
+use crate::run::lifecycle::Status;
+use crate::run::{Actor, Agreement, DecisionRecord, Run};
+
+/// How long a run waits with the lock in such a workspace, in seconds. Its plans live for days so that pull requests can stay open.
+pub const MAX_LOCKED_SECONDS: u32 = 24 * 3600;
+/// An older plan is applied only after a new one has shown the same, in seconds.
+pub const MAX_UNCHECKED_AGE_SECONDS: u32 = 24 * 3600;
+
+/// What a run of an open pull request records for its merge.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "run.v1.on_merge")]
+pub struct OnMerge {
+    /// The pull request, as the job claims it.
+    pub pull_request: PullRequestId,
+    /// The pull request's newest commit at the time, as the job claims it.
+    pub commit: CommitId,
+    /// The bot that uploaded the bundle. Another principal has to upload the same one from the target branch.
+    pub uploaded_by: Person,
+    /// The approving reviews of the pull request that were given after its comment showed this plan.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub reviews: Vec<Agreement>,
+    /// Why no review counts as an approval of this run.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub review_gap: Option<ReviewGap>,
+    /// When the run was evaluated again, after the merge and under the workspace lock.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub evaluated_at: Option<Timestamp>,
+    /// The plan-only run that has to show the same changes, because the plan was older than a day when its apply was due.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub recheck: Option<RunId>,
+    /// Why the plan was not applied, if plangate ended the run.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub outdated: Option<Outdated>,
+}
+
+impl OnMerge {
+    /// The record of a new run.
+    #[must_use]
+    pub const fn new(pull_request: PullRequestId, commit: CommitId, uploaded_by: Person) -> Self {
+        Self {
+            pull_request,
+            commit,
+            uploaded_by,
+            reviews: Vec::new(),
+            review_gap: None,
+            evaluated_at: None,
+            recheck: None,
+            outdated: None,
+        }
+    }
+}
+
+coded_enum! {
+    /// Why the plan of a pull request is not applied by its merge. The codes are stable.
+    #[derive(JsonSchema)]
+    #[schemars(rename = "run.v1.outdated")]
+    pub enum Outdated => &'static str {
+        /// A push, a new plan, a new target or the end of the pull request replaced it.
+        Replaced = "replaced" => "the pull request has moved on from that plan",
+        /// The pull request was a draft.
+        Draft = "draft" => "the pull request was a draft",
+        /// The plan had expired.
+        Expired = "expired" => "that plan had expired",
+        /// The plan had not finished at the merge.
+        Unfinished = "unfinished" => "that plan had not finished at the merge",
+        /// The bundle from the target branch has another digest.
+        OtherFiles = "other-files" => "the merged files or variable values differ from the planned ones",
+        /// One principal uploaded both bundles, so nothing proves that the planned files are the merged ones.
+        SameUploader = "same-uploader" => "the jobs of the pull request and of the branch use the same principal",
+        /// The workspace settings have changed.
+        OtherSettings = "other-settings" => "the workspace settings have changed",
+        /// The policy has changed.
+        OtherPolicy = "other-policy" => "the policy has changed",
+        /// The outputs of another workspace have changed.
+        OtherOutputs = "other-outputs" => "the outputs of another workspace have changed",
+        /// The state has changed.
+        OtherState = "other-state" => "the state has changed",
+        /// The plan was older than a day, and a new one failed or showed other changes or drift.
+        OtherChanges = "other-changes" => "that plan was older than a day, and a new one did not show the same",
+        /// The plan file was not made from the merged files and the current secrets.
+        OtherPlanFile = "other-plan-file" => "the plan file does not match the merged files and the current secrets",
+        /// A review that had approved the run stopped counting before the apply.
+        ReviewLapsed = "review-lapsed" => "the review that approved it no longer counts",
+    }
+}
+
+impl Outdated {
+    /// The cause as a clause that can follow "because".
+    #[must_use]
+    pub const fn clause(self) -> &'static str {
+        self.value()
+    }
+
+    /// What the runner has found out, if it refused an apply for `reason`. It finds these before it starts the engine.
+    #[must_use]
+    pub const fn of_failure(reason: FailureReason) -> Option<Self> {
+        match reason {
+            FailureReason::StateIdentityMismatch => Some(Self::OtherState),
+            FailureReason::OutputsChanged => Some(Self::OtherOutputs),
+            FailureReason::PlanFileMismatch => Some(Self::OtherPlanFile),
+            _ => None,
+        }
+    }
+}
+
+coded_enum! {
+    /// Why the review of a pull request cannot approve its plan. The codes are stable.
+    #[derive(JsonSchema)]
+    #[schemars(rename = "run.v1.review_gap")]
+    pub enum ReviewGap => &'static str {
+        /// The workspace requires signed approvals.
+        Signed = "signed" => "approvals are signed in this workspace",
+        /// The workspace has `manages_gate`.
+        ManagesGate = "manages-gate" => "this workspace manages plangate",
+        /// The plan has a critical finding.
+        Critical = "critical" => "it has a critical finding",
+        /// A changed value is redacted.
+        Redacted = "redacted" => "a changed value is redacted",
+        /// The workspace is paused.
+        Paused = "paused" => "the workspace is paused after a failed, canceled or rolled-back change",
+        /// A finding is about history, a failed check or plangate itself.
+        OtherFinding = "other-finding" => "it has a finding that is not about the change itself",
+        /// The run also applies another merge or push.
+        OtherMerge = "other-merge" => "it also applies another merge or push",
+        /// A finding arose after the comment showed the plan.
+        LateFinding = "late-finding" => "a finding arose after the review",
+    }
+}
+
+impl ReviewGap {
+    /// The cause as a clause that can follow "because".
+    #[must_use]
+    pub const fn clause(self) -> &'static str {
+        self.value()
+    }
+
+    /// The gap of an evaluated run. Its record tells neither whether a change is redacted nor whether the workspace is paused.
+    #[must_use]
+    pub fn of(run: &Run, hides_changes: bool, is_paused: bool) -> Option<Self> {
+        let may_be_critical = run.severities.map_or(run.findings_total() > 0, |severities| severities.critical > 0);
+        let is_about_change = |reason: &str| Reason::of_code(reason).is_some_and(Reason::is_about_change);
+        [
+            (Self::Signed, run.approvers().is_some()),
+            (Self::ManagesGate, run.pinned.as_ref().is_none_or(|pinned| pinned.spec.manages_gate)),
+            (Self::Critical, may_be_critical),
+            (Self::Redacted, hides_changes),
+            (Self::Paused, is_paused),
+            (Self::OtherFinding, !run.findings().iter().all(|finding| is_about_change(&finding.reason))),
+            (Self::LateFinding, run.late_findings.is_some()),
+        ]
+        .into_iter()
+        .find_map(|(gap, holds)| holds.then_some(gap))
+    }
+}
+
+impl Run {
+    /// Whether only a merge can apply the run, and none has proposed that. This stays true if it ends before.
+    #[must_use]
+    pub fn awaits_merge(&self) -> bool {
+        self.on_merge.is_some() && self.pull_request().is_none()
+    }
+
+    /// Whether the run is plan-only or awaits a merge. Such a run has no lock, and its end says nothing about the workspace.
+    #[must_use]
+    pub fn is_preview(&self) -> bool {
+        self.kind == Kind::PlanOnly || self.awaits_merge()
+    }
+
+    /// Whether it is a preview with changes whose evaluation has finished.
+    #[must_use]
+    pub fn has_preview(&self) -> bool {
+        match self.status {
+            Status::Planned => self.is_preview(),
+            Status::AwaitingApproval | Status::Rejected | Status::Canceled => {
+                self.awaits_merge() && self.guardrails.is_some()
+            }
+            _ => false,
+        }
+    }
+
+    /// Whether the run collects approvals for its merge now.
+    #[must_use]
+    pub fn collects_approvals(&self) -> bool {
+        self.awaits_merge() && self.status == Status::AwaitingApproval
+    }
+
+    /// Whether a merge has proposed the run with the plan of its pull request.
+    #[must_use]
+    pub fn has_merged_plan(&self) -> bool {
+        self.on_merge.is_some() && !self.awaits_merge()
+    }
+
+    /// Whether the run holds the lock of its workspace (`R3`).
+    #[must_use]
+    pub const fn holds_lock(&self) -> bool {
+        self.fence > 0 && self.status.holds_lock()
+    }
+
+    /// Who has rejected or canceled the run before its merge. A job that gives up its own run withdraws nothing.
+    #[must_use]
+    pub fn withdrawn_before_merge_by(&self) -> Option<&Actor> {
+        let uploader = &self.on_merge.as_ref().filter(|_| self.awaits_merge())?.uploaded_by;
+        let by =
+            self.decision.as_ref().map(|rejection| &rejection.by).or(self.cancel.as_ref().map(|cancel| &cancel.by));
+        by.filter(|by| by.person().is_some_and(|person| person != uploader))
+    }
+
+    /// Why plangate has not applied the plan of a pull request.
+    #[must_use]
+    pub fn outdated(&self) -> Option<Outdated> {
+        self.on_merge.as_ref()?.outdated
+    }
+
+    /// The fresh run that has taken the place of this outdated one.
+    #[must_use]
+    pub fn fresh_run(&self) -> Option<&RunId> {
+        self.outdated().and(self.renewed_as.as_ref())
+    }
+
+    /// The approvals that have not decided the run, one for each person. Reviews are among them until the evaluation after the
+    /// merge, which moves those that count to `agreements` and `decision`.
+    pub fn approvals(&self) -> impl Iterator<Item = &Agreement> {
+        let counted = self.on_merge.iter().filter(|one| one.review_gap.is_none() && one.evaluated_at.is_none());
+        let is_only =
+            |review: &&Agreement| self.agreements.iter().all(|one| one.decision.by.name() != review.decision.by.name());
+        self.agreements.iter().chain(counted.flat_map(|one| &one.reviews).filter(is_only))
+    }
+
+    /// Whether approvals from before the merge have decided the run.
+    #[must_use]
+    pub fn has_collected_decision(&self) -> bool {
+        let is_collected = |one: &DecisionRecord| one.by.person().is_some() && one.at <= self.proposed_at;
+        self.has_merged_plan() && self.decision.as_ref().is_some_and(is_collected)
+    }
+}
