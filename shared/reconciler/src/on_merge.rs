@@ -169,7 +169,7 @@ impl UnmergedRunKeeper<'_, '_> {
         let proposed = self.situation.pending_apply(workspace);
         let collecting = self.situation.run_for_merge(workspace).filter(|run| run.collects_approvals());
         let Some(mut run) = proposed.or(collecting).cloned() else { return Ok(()) };
-        if self.situation.stage() == Stage::Open {
+        if self.situation.stage() == Stage::Open && self.situation.newest.get(workspace) == Some(&run.id) {
             run = record_authors(self.context, &run, &self.surveyor.own_people(&self.situation.facts).await?).await?;
         }
 

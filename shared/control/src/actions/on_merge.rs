@@ -66,7 +66,7 @@ pub async fn start_fresh_run(context: &StepContext<'_>, run: &Run) {
 }
 
 /// Records the authors of an open pull request, so that they are not asked to approve its run. `None` has no principal. The merge
-/// determines the proposers anew, so no decision rests on this.
+/// determines the proposers anew, so no decision rests on this. It also confirms the run as the plan that the pull request shows.
 ///
 /// # Errors
 /// The table does not answer.
@@ -79,7 +79,8 @@ pub async fn record_authors(
         let mut proposer = run.proposer.clone();
         proposer.changed_by = authors.iter().flatten().cloned().collect();
         proposer.unknown_person |= authors.contains(&None);
-        Some(proposer).filter(|new| *new != run.proposer && run.awaits_merge() && !run.status.is_terminal())
+        let is_news = proposer != run.proposer || run.is_only_claimed();
+        (is_news && run.awaits_merge() && !run.status.is_terminal()).then_some(proposer)
     };
     if with_authors(run).is_none() {
         return Ok(run.clone());
@@ -89,6 +90,9 @@ pub async fn record_authors(
         let mut row = RunRow::load(context.store, &run.id).await?;
         let Some(proposer) = with_authors(&row.run) else { return Ok(Attempt::Done(row.run)) };
         row.run.proposer = proposer;
+        if let Some(on_merge) = &mut row.run.on_merge {
+            on_merge.confirmed = true;
+        }
         let mut required = row.run.required_approvals.clone();
         add_people(&mut required, &row.run);
         row.run.required_approvals = required;

@@ -35,6 +35,10 @@ pub struct OnMerge {
     pub commit: CommitId,
     /// The bot that uploaded the bundle. Another principal has to upload the same one from the target branch.
     pub uploaded_by: Person,
+    /// Whether plangate has found that the pull request is open, is no draft, and shows this plan for its newest commit. Slack
+    /// offers the run only then.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub confirmed: bool,
     /// The approving reviews of the pull request that were given after its comment showed this plan.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub reviews: Vec<Agreement>,
@@ -60,6 +64,7 @@ impl OnMerge {
             pull_request,
             commit,
             uploaded_by,
+            confirmed: false,
             reviews: Vec::new(),
             review_gap: None,
             evaluated_at: None,
@@ -201,6 +206,12 @@ impl Run {
     #[must_use]
     pub fn collects_approvals(&self) -> bool {
         self.awaits_merge() && self.status == Status::AwaitingApproval
+    }
+
+    /// Whether nothing but its job says that the run is the plan of a pull request.
+    #[must_use]
+    pub fn is_only_claimed(&self) -> bool {
+        self.awaits_merge() && self.on_merge.as_ref().is_some_and(|on_merge| !on_merge.confirmed)
     }
 
     /// Whether a merge has proposed the run with the plan of its pull request.
