@@ -814,11 +814,13 @@ impl Run {
         in_shadow_mode && eligible && !self.is_preview()
     }
 
-    /// Whether the run waits for a decision, and its plan has reached the last quarter of its life.
+    /// Whether the run waits for a decision, and the last quarter of the time for that has begun.
     #[must_use]
     pub fn expires_soon(&self, now: Timestamp) -> bool {
+        let asked_at = self.on_merge.as_ref().and_then(|on_merge| on_merge.evaluated_at);
         let is_late = |plan: &PlanRecord| {
-            now.seconds_until(plan.expires_at) <= plan.received_at.seconds_until(plan.expires_at) / 4
+            now.seconds_until(plan.expires_at)
+                <= asked_at.unwrap_or(plan.received_at).seconds_until(plan.expires_at) / 4
         };
         let is_waiting = self.status == Status::AwaitingApproval && !self.awaits_merge();
         is_waiting && !self.plan_expired(now) && self.plan.as_ref().is_some_and(is_late)

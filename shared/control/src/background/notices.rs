@@ -48,7 +48,7 @@ pub struct Notice {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Announcement {
-    /// Nothing yet, because other runs are still being planned.
+    /// Nothing yet, because other runs are still being planned, or because it awaits its merge.
     Held,
     /// That it awaits approval.
     Announced,

@@ -162,10 +162,11 @@ impl Run {
         matches!(self.status, Status::Failed | Status::Expired) || self.has_made_way()
     }
 
-    /// Whether the run was approved, and its apply then failed, was interrupted or could not start.
+    /// Whether the run was approved, and its apply then failed, was interrupted or could not start. An outdated plan only makes
+    /// way for its fresh run.
     #[must_use]
     pub fn has_failed_after_approval(&self) -> bool {
-        self.status == Status::Failed && self.decision.is_some()
+        self.status == Status::Failed && self.decision.is_some() && self.fresh_run().is_none()
     }
 
     /// Whether the hours of applies hold for the run.
