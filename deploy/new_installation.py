@@ -8,6 +8,8 @@ from typing import Any
 # Where people approve. The first is the default answer.
 SLACK, SINGLE_SIGN_ON, CLI = PLACES = ("slack", "sso", "cli")
 REVIEW_LINKS = "SlackReviewLinks"
+# What lets an approver's review count as the approval: in the stack's parameters, and in each workspace's `pull_requests`.
+REVIEW_PARAMETERS, REVIEW_RULES = {"PullRequestDecisions": "ENABLED"}, {"decide": True}
 # What an installation has if it is older than the parameter. An upgrade opens no route, shows no log in a new place, takes no status from a branch
 # protection, and leaves the roles of workspaces in the shared paths.
 BEFORE_UPGRADE = {"Console": "DISABLED", "ConsoleErrors": "DISABLED", "ConsoleLogs": "DISABLED", REVIEW_LINKS: "DISABLED",
@@ -29,8 +31,8 @@ def answered(trial: bool, place: str) -> dict[str, str]:
 
 
 def default_parameters() -> dict[str, str]:
-    """The stack's parameters after the default answers, without names, URLs and secrets."""
-    return switches(has_slack=True, given={}) | answered(trial=True, place=SLACK)
+    """The stack's parameters after the default answers in a checkout, without names, URLs and secrets."""
+    return switches(has_slack=True, given={}) | answered(trial=True, place=SLACK) | REVIEW_PARAMETERS
 
 
 def default_policy(record_format: int) -> dict[str, Any]:

@@ -232,7 +232,7 @@ def register(account: Account, settings: Settings, administrator: Administrator,
         approvers.write_first_list(account, administrator, identity, told["approvers"])
     there = administrator.ask("workspace", "get", identity, missing=True)
     if there is None:
-        longest_expiry = int(parameters.get("LongestPlanExpirySeconds", workspace_fields.PULL_REQUEST_EXPIRY_SECONDS))
+        longest_expiry = int(parameters.get("LongestPlanExpirySeconds", workspace_fields.ON_MERGE_EXPIRY_SECONDS))
         written["spec"] = workspace_fields.for_new_workspace(written["spec"], "approvers" in told, record_format.of_stack(parameters), longest_expiry)
         # Until Slack is connected, the settings have the channel's name and not its id.
         if re.fullmatch("[CG][A-Z0-9]+", settings.slack.get("channel", "")):

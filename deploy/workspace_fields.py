@@ -20,10 +20,14 @@ MERGED = ("parameters", "variables")
 ID_PLACEHOLDER = "${workspace_id}"
 # A merge before the evening can still be approved the next morning.
 PULL_REQUEST_EXPIRY_SECONDS = 24 * 3600
+# With `on-merge`, a plan waits for its review without the lock. No installation allows more.
+ON_MERGE_EXPIRY_SECONDS = 7 * 24 * 3600
 # Database restores and cluster upgrades take hours, and stopping one costs more than waiting.
 APPLY_MINUTES = 6 * 60
 # The fields of `pull_requests` that are on in a new workspace, each with the first record format that has it.
 MERGE_RULES = {"propose_on_merge": 3, "reviewer_may_merge": 6, "reviewer_may_merge_bots": 7}
+# The value of `pull_requests.apply` that new workspaces get, and the first record format that has it.
+ON_MERGE, ON_MERGE_FORMAT = "on-merge", 7
 # The first record format that has `old_state`.
 OLD_STATE_FORMAT = 7
 
@@ -49,22 +53,41 @@ def given(told: dict[str, Any]) -> dict[str, Any]:
     return {field: told[field] for field in FIELDS if told.get(field) is not None}
 
 
+def allows_on_merge(spec: dict[str, Any]) -> bool:
+    """Whether the settings have pull requests, and ask for nothing that `apply: on-merge` replaces."""
+    rules, has_reviewed_plans = spec.get("pull_requests") or {}, (spec.get("reviewer") or {}).get("reviewed_plans")
+    if "apply" in rules:
+        return bool(rules["apply"] == ON_MERGE)
+    return bool(rules and rules.get("propose_on_merge", True) and not has_reviewed_plans)
+
+
 def for_new_workspace(spec: dict[str, Any], is_signed: bool, record_format: int, longest_expiry: int) -> dict[str, Any]:
     """Adds what a new workspace gets unless the settings say otherwise."""
     spec = {"apply_minutes": APPLY_MINUTES} | spec
     if not spec.get("pull_requests"):
         return spec
-    rules = {rule: True for rule, since in MERGE_RULES.items() if record_format >= since}
-    expiry = {} if is_signed else {"plan_expiry_seconds": min(PULL_REQUEST_EXPIRY_SECONDS, longest_expiry)}
+
+    rules: dict[str, Any] = {rule: True for rule, since in MERGE_RULES.items() if record_format >= since}
+    seconds = PULL_REQUEST_EXPIRY_SECONDS
+    if record_format >= ON_MERGE_FORMAT and allows_on_merge(spec):
+        del rules["propose_on_merge"]
+        rules["apply"], seconds = ON_MERGE, ON_MERGE_EXPIRY_SECONDS
+    expiry = {} if is_signed else {"plan_expiry_seconds": min(seconds, longest_expiry)}
     return expiry | spec | {"pull_requests": rules | spec["pull_requests"]}
 
 
 def keeping_merge_rule(fields: dict[str, Any], stored: dict[str, Any], installed: dict[str, Any] | None = None) -> dict[str, Any]:
-    """The `MERGE_RULES` stay while the settings omit them, because the installer may have written them. `installed` are the last settings."""
+    """`ON_MERGE` and the `MERGE_RULES` stay while the settings omit them, because the installer may have written them. `installed` are the last settings."""
     if not fields.get("pull_requests"):
         return fields
-    kept = {rule: True for rule in MERGE_RULES if (stored.get("pull_requests") or {}).get(rule)}
-    # Whoever has written this line turns it off by removing it.
-    if "propose_on_merge" in ((installed or {}).get("pull_requests") or {}):
+
+    present, written = stored.get("pull_requests") or {}, (installed or {}).get("pull_requests") or {}
+    kept: dict[str, Any] = {rule: True for rule in MERGE_RULES if present.get(rule)}
+    # Whoever has written the line `apply` or `propose_on_merge` turns it off by removing it.
+    if present.get("apply") == ON_MERGE:
+        stays = allows_on_merge(fields) and ("apply" in fields["pull_requests"] or "apply" not in written)
+        # In another mode, merges go on proposing their applies.
+        kept |= {"apply": ON_MERGE} if stays else {"propose_on_merge": True}
+    if "propose_on_merge" in written:
         kept.pop("propose_on_merge", None)
     return fields | {"pull_requests": kept | fields["pull_requests"]}

@@ -15,9 +15,11 @@ ROLES = workspace_access.role_parameters("aws", ACCOUNT, workspace_access.aws_po
 
 
 def workspace(identity: str, name: str, outputs: dict[str, str], entry: dict[str, Any]) -> dict[str, Any]:
-    """The spec of a new workspace with this entry in `deploy.json`. `outputs` are those of its stack."""
+    """The spec of a new workspace with this entry in `deploy.json`, and the default answers. `outputs` are those of its stack."""
+    if "pull_requests" in entry:
+        entry = entry | {"pull_requests": new_installation.REVIEW_RULES | entry["pull_requests"]}
     spec = onboard.document(identity, name, {"policy": "default", "slack": {"channel": CHANNEL}, **entry}, outputs, REGION)["spec"]
-    return workspace_fields.for_new_workspace(spec, False, RECORD_FORMAT, workspace_fields.PULL_REQUEST_EXPIRY_SECONDS)
+    return workspace_fields.for_new_workspace(spec, False, RECORD_FORMAT, workspace_fields.ON_MERGE_EXPIRY_SECONDS)
 
 
 def announcement(*additions: str) -> list[str]:

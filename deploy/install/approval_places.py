@@ -130,10 +130,9 @@ class Survey:
         return cls([Approver(person, places, names) for (person, places), names in sorted(grouped.items())],
                    [each["spec"]["name"] for each in workspaces], understaffed if workspaces else [], not understaffed)
 
-    @property
-    def nowhere(self) -> list[str]:
-        """The people who have the permission, and no place to use it."""
-        able = {each.person for each in self.approvers if each.places}
+    def limited_to(self, *places: str) -> list[str]:
+        """The people who have the permission, and no other place to use it."""
+        able = {each.person for each in self.approvers if set(each.places) - set(places)}
         return list(dict.fromkeys(each.person for each in self.approvers if each.person not in able))
 
     def show(self) -> list[str]:

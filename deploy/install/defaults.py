@@ -14,9 +14,11 @@ def show(settings: Settings, record_format: int) -> list[str]:
     def everywhere(rule: str) -> bool:
         return bool(pull_requests) and all(each.get(rule) for each in pull_requests)
 
+    is_on_merge = bool(pull_requests) and all(each.get("apply") == workspace_fields.ON_MERGE for each in pull_requests)
     defaults = {
         "every apply requires manual approval (`automatic_approval`)": not any(each.get("automatic_approval") for each in workspaces),
-        "a merge proposes its apply, except in side-by-side mode (`pull_requests.propose_on_merge`)": everywhere("propose_on_merge"),
+        "a merge applies the plan that its pull request showed, except in side-by-side mode (`pull_requests.apply`)": is_on_merge,
+        "a review of a pull request does not approve its plan (`pull_requests.decide`)": is_on_merge and not any(each.get("decide") for each in pull_requests),
         "a reviewer can merge a pull request and approve its apply (`pull_requests.reviewer_may_merge`)": everywhere("reviewer_may_merge"),
         "that also holds for the updates of registered bots (`pull_requests.reviewer_may_merge_bots`)":
             settings.bots and everywhere("reviewer_may_merge") and everywhere("reviewer_may_merge_bots"),

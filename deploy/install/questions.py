@@ -3,11 +3,12 @@
 import os
 import re
 import sys
+from collections.abc import Container
 from typing import Any
 
 from ci.install import DEFAULT_ENGINE, VERSION
 
-from .. import DeployError, changes, errors, new_installation, workspace_access
+from .. import DeployError, changes, errors, new_installation, workspace_access, workspace_fields
 from ..account import Account, say
 from ..preflight import network
 from ..settings import Settings, parse
@@ -52,6 +53,7 @@ def settings(ask: Ask, written: dict[str, Any], here: Checkout | None = None) ->
     if not trial:
         _production(ask, begun, common)
 
+    _reviews(ask, begun)
     place = _approval_place(ask, begun)
     parameters |= new_installation.answered(trial, place)
     begun["people"] = first_people.ask_for(account, ask, stack, kind, trial, place, here.git("config", "user.email") if here else "")
@@ -60,8 +62,11 @@ def settings(ask: Ask, written: dict[str, Any], here: Checkout | None = None) ->
 
 def repository(ask: Ask, here: Checkout, written: dict[str, Any]) -> dict[str, Any] | None:
     """Offers to connect a repository on a server that the settings know. Returns the settings with its workspaces, or None."""
-    mode = _offer(ask, here, written)
-    return here.add_workspaces(written, mode == "beside") if mode else None
+    if not (mode := _offer(ask, here, written)):
+        return None
+    extended = here.add_workspaces(written, mode == "beside")
+    _reviews(ask, extended, written.get("workspaces", {}))
+    return extended
 
 
 def _offer(ask: Ask, here: Checkout, written: dict[str, Any]) -> str | None:
@@ -121,7 +126,7 @@ def _production(ask: Ask, begun: dict[str, Any], common: dict[str, Any]) -> None
     """Adds the answers for which a trial has defaults. `common` are the settings of all workspaces."""
     parameters = begun["parameters"]
     if "reviewer" not in begun["workspace_defaults"] and (sets := _rule_sets(ask)):
-        common.setdefault("reviewer", {"binding": "rules", "sets": sets, **_reviewed_plans(ask)})
+        common.setdefault("reviewer", {"binding": "rules", "sets": sets})
         common.setdefault("automatic_approval", True)
     begun["image"] |= _tools(ask)
     parameters |= _alarms(ask)
@@ -188,11 +193,22 @@ def _rule_sets(ask: Ask) -> list[str]:
     return [name for name in rule_sets() if name in re.split("[ ,]+", answer)]
 
 
-def _reviewed_plans(ask: Ask) -> dict[str, bool]:
-    say("An approver's review of a pull request can count as the approval of its plan, if the plan has no findings and is the same after the merge. This "
-        "trusts GitHub or GitLab with such approvals (docs/guides/pull-requests.md#approve-once).")
-    answer = ask("Auto-approve plans that were reviewed in a pull request, yes or no", "yes|no|y|n", "enter yes or no", "no")
-    return {"reviewed_plans": True} if answer.startswith("y") else {}
+def _reviews(ask: Ask, told: dict[str, Any], existing: Container[str] = ()) -> None:
+    """Asks for the new workspaces whose settings leave it open, and adds a yes to `told`. Only a trial trusts reviews by pressing Enter."""
+    entries = {name: own for name, own in told["workspaces"].items() if name not in existing}
+    specs = {name: workspace_fields.with_defaults(told.get("workspace_defaults", {}), own) for name, own in entries.items()}
+    undecided = {name: spec["pull_requests"] for name, spec in specs.items()
+                 if workspace_fields.allows_on_merge(spec) and "decide" not in spec["pull_requests"]}
+    if not undecided:
+        return
+
+    say("An approver's review of a pull request can count as the approval of its plan. Whoever controls GitHub, GitLab or an approver's account there can "
+        "then approve applies, by a review or a comment (docs/guides/pull-requests.md#approve-once).")
+    answer = ask("Count an approver's review as the approval, yes or no", "yes|no|y|n", "enter yes or no", "yes" if told.get("trial") else "no")
+    if answer.startswith("y"):
+        told["parameters"] |= new_installation.REVIEW_PARAMETERS
+        for name, rules in undecided.items():
+            entries[name]["pull_requests"] = rules | new_installation.REVIEW_RULES
 
 
 def _roles(account: Account, ask: Ask, trial: bool, workspaces: list[dict[str, Any]]) -> dict[str, str]:

@@ -103,9 +103,10 @@ class Summary:
 
     def _approvers(self, survey: Survey) -> Iterator[ToDo]:
         """How more people get a place to approve."""
-        nowhere, path = survey.nowhere, os.path.relpath(self.one.path)
+        nowhere, path = survey.limited_to(), os.path.relpath(self.one.path)
         signs_in = self.stack.get("ConsoleIssuer") and self.access.is_enabled("Console", "ConsoleDecisions")
-        if signs_in and (unlinked := [name for name in nowhere if not self.access.accounts(name, "oidc")]):
+        # A large plan cannot be approved in its pull request.
+        if signs_in and (unlinked := [name for name in survey.limited_to("pull-request") if not self.access.accounts(name, "oidc")]):
             yield ToDo("link-sign-in", f"Ask {some_of(unlinked)} to sign in at {self.stack['ConsoleUrl']}, and to tell you the code that the console shows. "
                        "An administrator then links each code", tuple(f"plangate people link CODE {shlex.quote(name)}" for name in unlinked))
             return

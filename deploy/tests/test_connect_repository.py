@@ -101,9 +101,9 @@ def test_five_commands_lead_to_a_plan_comment_on_github(clone, tmp_path):
         clone.variables["GITHUB_API_URL"] = github.api
 
         screen = clone.types(install.replace("plangate-install", program).replace("URL", address), [
-            ("AWS region", ""), ("trial or production", ""), ("[beside]", ""), ("Dependency bots", "dependabot"), ("Where do people approve", ""),
-            ("Slack channel", ""), ("logins of", "alice bob"), ("address of alice", "alice@example.com"), ("address of bob", "bob@example.com"), AGREES,
-            ("Signing Secret", ""), ("press Enter.", click_through)])
+            ("AWS region", ""), ("trial or production", ""), ("[beside]", ""), ("Dependency bots", "dependabot"), ("approver's review as", "no"),
+            ("Where do people approve", ""), ("Slack channel", ""), ("logins of", "alice bob"), ("address of alice", "alice@example.com"),
+            ("address of bob", "bob@example.com"), AGREES, ("Signing Secret", ""), ("press Enter.", click_through)])
         assert "Not complete yet: Slack.\n" in screen and "Bob Example" in screen.partition("Apply these changes?")[0]
         assert "bob: nowhere yet\nFewer than two" in screen and "plangate propose" not in screen and "plangate-install secret data password\n" in screen
         assert clone.plangate("principal get dependabot")["document"]["spec"]["forge"][0]["user"] == github.account("dependabot[bot]").id
@@ -175,7 +175,7 @@ def test_gitlab_and_single_sign_on_are_connected_across_an_interruption(clone, t
 
         screen = clone.types(f"{program} --release {address} --without-sample", [
             ("AWS region", ""), ("trial or production", ""), ("Connect this", ""), ("Software of", "gitlab"), ("Dependency bots", ""), ("IAM policy for", ""),
-            ("Where do people approve", "sso"), ("issuer", "https://id.example/realms/acme"), ("logins of", "alice bob"), AGREES,
+            ("approver's review as", ""), ("Where do people approve", "sso"), ("issuer", "https://id.example/realms/acme"), ("logins of", "alice bob"), AGREES,
             ("GitLab access token:", gitlab.token), ("Token of a maintainer:", "\x04")], expect=130)
         screen += clone.types(f"{program} --without-sample", [
             AGREES, ("Token of a maintainer:", gitlab.maintainer_token), ("Client ID:", "console"), ("Client secret", "sesame-for-the-console")])

@@ -81,13 +81,14 @@ def checkout_with(top, state, repository="github.com/acme/shop", ssh_host=None):
     return Found(top, repository, f"https://{repository.partition('/')[0]}", ssh_host)
 
 
-@pytest.mark.parametrize(("state", "questions"), [(None, 10), ("s3://states/a.tfstate", 9), ("no checkout", 10)])
+@pytest.mark.parametrize(("state", "questions"), [(None, 11), ("s3://states/a.tfstate", 10), ("no checkout", 10)])
 def test_a_trial_has_few_questions_and_assumes_nothing_wide(answered, tmp_path, state, questions):
     is_beside = (state or "").startswith("s3")
     settings = answered([] if is_beside else [("IAM policy", "none")], here=None if state == "no checkout" else checkout_with(tmp_path, state))
     assert len(answered.asked) == questions
 
-    assert not any(value == "ENABLED" for value in settings.parameters.values()) and not settings.image_has_libraries and not settings.bots
+    assert [name for name, value in settings.parameters.items() if value == "ENABLED"] == ["PullRequestDecisions"] * (state != "no checkout")
+    assert not settings.image_has_libraries and not settings.bots
     for name in settings.workspaces:
         # Without the key, `repo init --end-beside --apply-policy` can add it.
         assert settings.workspace(name)["parameters"] == {"PlanPolicyArns": play.READ_ONLY, **({} if is_beside else {"ApplyPolicyArns": ""})}
@@ -104,8 +105,8 @@ def test_people_approve_in_slack_by_default(answered, kind):
     assert sum("Where do" in each or "console" in each or "issuer" in each for each in answered.asked) == 1
 
 
-def test_the_default_parameters_are_those_of_the_default_answers(answered):
-    parameters = answered([]).parameters
+def test_the_default_parameters_are_those_of_the_default_answers(answered, tmp_path):
+    parameters = answered([], here=checkout_with(tmp_path, None)).parameters
     del parameters["RunnerRepository"]
     assert new_installation.switches(True, parameters) | parameters == new_installation.default_parameters()
 
@@ -127,10 +128,11 @@ def test_the_preview_names_the_defaults_that_the_installation_gets(answered, tmp
         return {line.rpartition("`")[0].rpartition("`")[2] for line in defaults.show(settings, 7)[1:]}
 
     settings = answered([], here=checkout_with(tmp_path, None))
-    assert {"pull_requests.propose_on_merge", "SlackReviewLinks"} <= named(settings) and "slack" not in named(settings)
+    assert {"pull_requests.apply", "SlackReviewLinks"} <= named(settings) and "slack" not in named(settings)
+    assert "pull_requests.decide" in named(answered([("approver's review", "no")], here=checkout_with(tmp_path, None))) - named(settings)
     settings.workspaces["a"]["pull_requests"]["propose_on_merge"] = False
     settings.parameters["Console"] = "DISABLED"
-    assert not {"pull_requests.propose_on_merge", "SlackReviewLinks"} & named(settings)
+    assert not {"pull_requests.apply", "SlackReviewLinks"} & named(settings)
 
 
 @pytest.mark.parametrize(("repository", "files", "typed", "bots"), [
@@ -178,9 +180,40 @@ def test_secrets_are_named_by_their_names(answered, typed, ends):
     assert found == ",".join(f"arn:aws:secretsmanager:*:{NUMBER}:secret:{end}" for end in ends)
 
 
-def test_reviewed_plans_are_offered_and_off_by_default(answered):
-    assert answered([PRODUCTION, ("Rule sets", "basic")]).workspace("shop")["reviewer"] == {"binding": "rules", "sets": ["basic"]}
-    assert answered([PRODUCTION, ("Rule sets", "basic"), ("were reviewed", "yes")]).workspace("shop")["reviewer"]["reviewed_plans"]
+def trusted(settings):
+    """Whether the installation takes decisions in pull requests, and the workspaces that do."""
+    deciding = [name for name in settings.workspaces if settings.workspace(name)["pull_requests"].get("decide")]
+    return settings.parameters.get("PullRequestDecisions") == "ENABLED", deciding
+
+
+@pytest.mark.parametrize(("typed", "counts"), [
+    ([], True), ([("approver's review", "no")], False), ([PRODUCTION], False), ([PRODUCTION, ("approver's review", "yes"), ("Rule sets", "basic")], True)])
+def test_enter_lets_reviews_approve_only_in_a_trial(answered, tmp_path, typed, counts):
+    settings = answered(typed, here=checkout_with(tmp_path, None))
+    assert trusted(settings) == (counts, ["a", "b"] * counts)
+    assert sum("review" in each for each in answered.asked) == 1
+
+
+@pytest.mark.parametrize("rules", [{"decide": False}, {"apply": "after-merge"}])
+def test_settings_that_have_decided_on_reviews_are_not_asked(answered, rules):
+    settings = answered([], {"workspaces": {"a": {**PLAIN, "pull_requests": {"repository": "github.com/acme/shop", **rules}}}})
+    assert trusted(settings) == (False, []) and not any("review" in each for each in answered.asked)
+
+
+@pytest.mark.parametrize(("has_terminal", "result"), [(True, (True, ["b"])), (False, (False, []))])
+def test_reviews_approve_in_a_further_repository_only_after_the_question(tmp_path, monkeypatch, has_terminal, result):
+    path, here = tmp_path / "deploy.json", checkout_with(tmp_path, None)
+    path.write_text(json.dumps({"region": REGION, "stack": "gate", "trial": True, "parameters": {}, "repositories": {here.repository: {}},
+                                "workspaces": {"a": PLAIN}}))
+    monkeypatch.setattr("sys.argv", ["install", str(path)])
+    monkeypatch.setattr("sys.stdin", SimpleNamespace(isatty=lambda: has_terminal))
+    monkeypatch.setattr("builtins.input", lambda _: "")
+    monkeypatch.setattr(command.checkout, "find", lambda _: here)
+    monkeypatch.setattr(command, "WORK", tmp_path)
+    for owner, name in ((Account, "of"), (command, "dist"), (command, "processors"), (command, "install")):
+        monkeypatch.setattr(owner, name, mock.Mock())
+    command.main(parser_for_make("deploy.install"))
+    assert trusted(command.install.call_args.args[1]) == result
 
 
 def test_several_workspaces_share_the_answers_and_keep_what_they_have(answered):

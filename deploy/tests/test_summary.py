@@ -120,6 +120,12 @@ def test_the_way_to_a_second_approver_fits_the_installation(ending, stack, spec,
     assert ending([workspace(**spec)], stack, {}, is_new=False, **left)["to_do"] == to_do
 
 
+def test_whoever_approves_only_in_pull_requests_is_still_asked_to_sign_in(ending):
+    deciding = workspace(pull_requests={"repository": REPOSITORY, "decide": True})
+    result = ending([deciding], SIGN_ON | {"PullRequestDecisions": "ENABLED"}, ON_GITHUB, is_new=False)
+    assert result["two_can_approve"] and result["to_do"] == {"link-sign-in": ["plangate people link CODE bob"]}
+
+
 @pytest.mark.parametrize(("spec", "reader", "codes"), [
     ({}, "alice", ["propose"]), ({}, None, []), (BESIDE, "alice", ["end-side-by-side"]),
     ({"pull_requests": {"repository": REPOSITORY}}, "alice", [])])

@@ -21,7 +21,7 @@ from tests.manual.pages import blocks
 
 PEOPLE = ("alice", "bob", "carol")
 BACKEND = 'terraform {\n  backend "s3" {\n    bucket = "acme-states"\n    key    = "%s.tfstate"\n    region = "eu-central-1"\n  }\n}\n'
-ANSWERS = ["eu-central-1", "trial", "beside", "dependabot", "slack", "#changes", "alice bob", "alice@example.com", "bob@example.com"]
+ANSWERS = ["eu-central-1", "trial", "beside", "dependabot", "yes", "slack", "#changes", "alice bob", "alice@example.com", "bob@example.com"]
 
 
 def account(answers):

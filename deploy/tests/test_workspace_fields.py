@@ -12,7 +12,8 @@ from deploy.release import ROOT
 ID = "ws-0123456789abcdef"
 ENGINE = {"name": "opentofu", "version": "1.12.6"}
 OUTPUTS = dict.fromkeys(("StateBucket", "StateKey", "PlanRoleArn", "ApplyRoleArn", "SealedKeyArn", "SecretPrefix"), "of the stack")
-NEW_RULES = {"propose_on_merge": True, "reviewer_may_merge": True, "reviewer_may_merge_bots": True}
+MAY_MERGE, ON_MERGE = {"reviewer_may_merge": True, "reviewer_may_merge_bots": True}, {"apply": "on-merge"}
+NEW_RULES, AFTER_MERGE_RULES = ON_MERGE | MAY_MERGE, {"propose_on_merge": True} | MAY_MERGE
 SCHEMA = json.loads((ROOT / "docs/schemas/workspace.v1.json").read_text())
 
 
@@ -66,27 +67,51 @@ def test_only_what_the_settings_have_changed_is_written(stored, installed, now, 
     assert workspaces.new_fields(told, journal, workspace) == written
 
 
+@pytest.mark.parametrize(("stored", "installed", "now", "written"), [
+    # An older workspace keeps its mode until the settings name the new one.
+    (AFTER_MERGE_RULES | {"apply": "after-merge"}, {}, {"only": True}, AFTER_MERGE_RULES | {"only": True}),
+    ({"apply": "after-merge"}, {}, ON_MERGE, ON_MERGE),
+    (ON_MERGE, ON_MERGE, ON_MERGE | {"decide": True}, ON_MERGE | {"decide": True}),
+    (NEW_RULES | {"decide": True}, {"decide": True}, {}, NEW_RULES),
+    (NEW_RULES, {}, {"apply": "after-merge"}, AFTER_MERGE_RULES | {"apply": "after-merge"}),
+    (NEW_RULES, ON_MERGE, {}, AFTER_MERGE_RULES),
+    (NEW_RULES, {}, {"propose_on_merge": False}, MAY_MERGE | {"propose_on_merge": False})])
+def test_only_the_settings_change_the_mode_of_a_workspace(stored, installed, now, written):
+    def fields(rules):
+        return {"pull_requests": {"repository": "a", **rules}}
+
+    assert workspace_fields.keeping_merge_rule(fields(now), fields(stored), fields(installed)) == fields(written)
+
+
 @pytest.mark.parametrize(("own", "is_signed", "record_format", "longest", "may_merge", "expiry"), [
     ({}, False, 6, 604_800, None, None),
     ({"pull_requests": {"repository": "a"}}, False, 6, 604_800, True, 86_400),
     ({"pull_requests": {"repository": "a"}}, True, 6, 604_800, True, None),
     ({"pull_requests": {"repository": "a"}}, False, 5, 7200, None, 7200),
     ({"pull_requests": {"reviewer_may_merge": False}, "plan_expiry_seconds": 600}, False, 6, 604_800, False, 600),
+    ({}, False, 7, 604_800, None, None),
+    ({"pull_requests": {"repository": "a"}}, False, 7, 604_800, True, 604_800),
+    ({"pull_requests": {"repository": "a"}}, False, 7, 172_800, True, 172_800),
+    ({"pull_requests": {"repository": "a"}}, True, 7, 604_800, True, None),
+    ({"pull_requests": {"apply": "after-merge"}}, False, 7, 604_800, True, 86_400),
 ])
-def test_a_new_workspace_with_pull_requests_lets_the_reviewer_merge_and_its_plans_last_a_day(own, is_signed, record_format, longest, may_merge, expiry):
+def test_a_new_workspace_with_pull_requests_lets_the_reviewer_merge_and_its_plans_last(own, is_signed, record_format, longest, may_merge, expiry):
     spec = workspace_fields.for_new_workspace(own, is_signed, record_format, longest)
     assert (spec.get("pull_requests", {}).get("reviewer_may_merge"), spec.get("plan_expiry_seconds")) == (may_merge, expiry)
 
 
-@pytest.mark.parametrize(("own", "record_format", "rules"), [
-    ({}, 7, NEW_RULES),
-    ({}, 6, {"propose_on_merge": True, "reviewer_may_merge": True}),
-    ({"propose_on_merge": False}, 7, NEW_RULES | {"propose_on_merge": False}),
+@pytest.mark.parametrize(("own", "more", "record_format", "rules"), [
+    ({}, {}, 7, NEW_RULES),
+    ({}, {"beside": {"key": "a"}}, 7, NEW_RULES),
+    ({"propose_on_merge": True}, {}, 7, NEW_RULES),
+    ({}, {}, 6, {"propose_on_merge": True, "reviewer_may_merge": True}),
+    ({"propose_on_merge": False}, {}, 7, MAY_MERGE),
+    ({"apply": "before-merge"}, {}, 7, AFTER_MERGE_RULES),
+    ({}, {"reviewer": {"binding": "rules", "reviewed_plans": True}}, 7, AFTER_MERGE_RULES),
 ])
-def test_a_new_workspace_proposes_on_merge_also_in_side_by_side_mode(own, record_format, rules):
-    for mode in ({}, {"beside": {"key": "a"}}):
-        spec = workspace_fields.for_new_workspace(mode | {"pull_requests": {"repository": "a", **own}}, False, record_format, 3600)
-        assert spec["pull_requests"] == {"repository": "a", **rules}
+def test_a_new_workspace_applies_on_merge_unless_its_settings_or_the_record_format_prevent_it(own, more, record_format, rules):
+    spec = workspace_fields.for_new_workspace(more | {"pull_requests": {"repository": "a", **own}}, False, record_format, 3600)
+    assert spec["pull_requests"] == {"repository": "a", **rules, **own}
 
 
 def test_a_new_workspace_may_apply_for_hours_unless_it_has_its_own_limit():

@@ -39,6 +39,7 @@ def installed(tmp_path, monkeypatch):
     account = mock.MagicMock(region=REGION, number=ACCOUNT, partition="aws", caller={"Arn": f"arn:aws:sts::{ACCOUNT}:assumed-role/alice/alice"})
     account.client().get_policy = lambda PolicyArn: {"Policy": {"Arn": PolicyArn.replace(ACCOUNT, "aws")}}
     answers = {"AWS region": REGION}
+    written = {"engine": {"name": ENGINE.name, "version": ENGINE.version}, "policy": "default", "pull_requests": {"repository": "github.com/acme/shop"}}
     with monkeypatch.context() as patch:
         patch.setattr(Account, "of", lambda *_: account)
         patch.setattr("sys.stdin", SimpleNamespace(isatty=lambda: True))
@@ -46,7 +47,7 @@ def installed(tmp_path, monkeypatch):
         patch.setattr(questions.changes, "describe", lambda *_: None)
         patch.setattr(questions.network, "obstacle", lambda _: None)
         patch.setattr(questions.first_people, "ask_for", lambda *_, **__: {})
-        told = questions.settings(Answers(tmp_path / "deploy.json").ask, {})
+        told = questions.settings(Answers(tmp_path / "deploy.json").ask, {"workspaces": {"shop": written}})
     told.slack["channel"] = defaults.CHANNEL
     (release := tmp_path / "release").mkdir()
     (release / "gate.yaml").symlink_to(ROOT / "infra/gate.yaml")
@@ -56,7 +57,8 @@ def installed(tmp_path, monkeypatch):
     def like(repository):
         stored = {}
         administrator = SimpleNamespace(ask=lambda kind, verb, *_, stdin=None, **__: stored.update({kind: json.loads(stdin)["spec"]}) if stdin else None)
-        entry = told.workspace("shop") | ({"pull_requests": {"repository": repository}} if repository else {})
+        entry = told.workspace("shop")
+        entry["pull_requests"] = entry["pull_requests"] | {"repository": repository} if repository else None
         stack = {"Parameters": [{"ParameterKey": name, "ParameterValue": value} for name, value in parameters.items()]}
         with mock.patch.object(onboard, "complete", return_value=stack), mock.patch.object(onboard.receipt_keys, "store"):
             onboard.register(account, told, administrator, "shop", WORKSPACE, entry, Outputs(), quiet=True)
@@ -118,7 +120,7 @@ def test_make_up_announces_exactly_what_it_adds(sandbox, installed, tmp_path, ca
     for has_pull_requests in (False, True):
         play.add_workspace("network", has_pull_requests)
         found |= differences(sandbox, installed)
-    assert sandbox.noted["workspace"]["pull_requests"]["propose_on_merge"]
+    assert sandbox.noted["workspace"]["pull_requests"].items() >= {"apply": "on-merge", "decide": True}.items()
 
     # The sandbox's `plangate-install`, which runs the installer's own code with these settings.
     (tmp_path / "deploy.json").write_text(json.dumps({"workspaces": {"app": {"engine": {"name": "opentofu", "version": "1.12.6"}, "policy": "default"}}}))
@@ -137,4 +139,4 @@ def test_make_demo_announces_exactly_what_it_adds(sandbox, installed, tmp_path, 
 def test_the_settings_of_the_tests_would_be_noticed(sandbox, installed, monkeypatch):
     monkeypatch.setattr(defaults, "PARAMETERS", None)
     play.up()
-    assert {"ConsoleDecisions", "PullRequestDecisions"} <= differences(sandbox, installed)
+    assert {"ConsoleDecisions", "ConsoleActions"} <= differences(sandbox, installed)
