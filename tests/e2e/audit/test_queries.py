@@ -244,6 +244,15 @@ def alike(gate, query):
         found = gate.ask(query, without=lambda key, event, of=of, kind=kind: event["chain"] == of and event["what"]["type"] == kind)
         assert "by another" in {row["of"] for row in found}, kind
 
+    # A pipeline proposes the plan of a pull request, and only the merge names the people behind it.
+    key, first = next((key, event) for key, content in gate.objects.items()
+                      if (event := json.loads(content))["chain"] == of and event["what"]["type"] == "run-proposed")
+    planned = first | {"what": first["what"] | {"on_merge": True, "proposer": {"person": "robot", "unknown_person": True}}}
+    for author, is_listed in (("carol", False), ("bob", True)):
+        merged = first | {"what": {"type": "merge-proposed", "proposer": {"person": "alice", "changed_by": [author]}}}
+        found = gate.ask(query, added={key: json.dumps(planned), f"{key}.merged": json.dumps(merged)})
+        assert ("by another" in {row["of"] for row in found}) == is_listed, author
+
 
 @story("Auto-approved runs", 1)
 def automatic(gate, query):
