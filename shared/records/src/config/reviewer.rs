@@ -56,7 +56,7 @@ pub enum ReviewerBinding {
         #[schemars(with = "schema::RegoModules")]
         modules: BTreeMap<String, String>,
         /// Also accepts the run of a merge whose plan is exactly the one that an approver has reviewed in the pull
-        /// request. See docs/guides/pull-requests.md#approve-once.
+        /// request. See docs/reference/limits.md#reviewed-plans.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         #[schemars(!skip_serializing_if)]
         reviewed_plans: bool,
