@@ -23,12 +23,12 @@ use crate::engine::{Ended, Output, Stopped, abilities};
 use crate::error::{Result, RunnerError};
 use crate::folder::read_plain;
 use crate::phase_context::PhaseContext;
+use crate::phases::comparison::{GivenValues, check_plan_file, mismatch_reason};
 use crate::phases::copies::Copies;
 use crate::phases::interruption::{INTERRUPTED, Interruption, release_own_lock};
 use crate::phases::prepare::{Prepared, variable_argument};
 use crate::phases::publish::Publisher;
 use crate::phases::show::GivenPlan;
-use crate::phases::signed_variables::GivenValues;
 use crate::phases::{
     approvers, hidden_places, new_attributes, partial, redaction, secrets, sections, show, written_files,
 };
@@ -84,9 +84,9 @@ fn ready(context: &mut PhaseContext<'_>) -> Result<Ready> {
         return Err(RunnerError::failed(FailureReason::LockFileInvalid, detail));
     }
     partial::check_plan_file(&artifact, context)?;
-    // Engines apply the configuration in the plan file, which the signature of a bundle does not cover.
-    let compared = if is_signed { Some(approvers::check_plan_file(context, &prepared, &artifact)?) } else { None };
-    let given = if is_signed { Some(GivenValues::of(context, &prepared)?) } else { None };
+    let mismatch = mismatch_reason(context.order, is_signed);
+    let compared = mismatch.map(|reason| check_plan_file(context, &prepared, &artifact, reason)).transpose()?;
+    let given = mismatch.map(|reason| GivenValues::of(context, &prepared, reason)).transpose()?;
     let installed = prepared.initialise(context)?;
     prepared.pinned.check_plan_file(&artifact)?;
     let mut schemas = Schemas::fetch(context, &prepared.packages(&installed), &prepared.platform);

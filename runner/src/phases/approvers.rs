@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use plangate_approval::{APPROVALS_LIMIT, Approvers, Expected, SignedApproval};
-use plangate_bundle::ReadyBundle;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::keys::{approvals_key, approvers_parameter, receipt_keys_parameter};
 use plangate_records::protocol::order::ApprovedPlan;
@@ -11,7 +10,6 @@ use plangate_records::protocol::order::ApprovedPlan;
 use crate::cloud::Place;
 use crate::error::{Result, RunnerError};
 use crate::phase_context::PhaseContext;
-use crate::phases::prepare::{Prepared, bundle_limits};
 
 /// How many parameters are read at once: as many as one request can name.
 const AT_ONCE: usize = 10;
@@ -78,20 +76,4 @@ pub(crate) fn check_signed(context: &mut PhaseContext<'_>, approved: &ApprovedPl
         context.log.text(&format!("plangate: approved by {} with the key {}", signer.person(), signer.fingerprint()));
     }
     Ok(true)
-}
-
-/// Checks that the plan file was made of the signed bundle, because engines apply the configuration in the plan file. Returns the plan file for
-/// the engine.
-///
-/// # Errors
-/// `approval-not-signed`: it has another configuration, or the plan has replaced a file of the bundle.
-pub(crate) fn check_plan_file(context: &PhaseContext<'_>, prepared: &Prepared, plan: &[u8]) -> Result<Vec<u8>> {
-    let bundle = ReadyBundle {
-        folder: &prepared.folder.source(),
-        planned: &prepared.engine.directory,
-        configuration: &prepared.configuration,
-        dialect: prepared.dialect,
-        limits: &bundle_limits(&context.config.limits),
-    };
-    bundle.own_plan(plan).map_err(|error| RunnerError::failed(FailureReason::ApprovalNotSigned, error))
 }

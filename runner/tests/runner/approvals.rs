@@ -14,8 +14,8 @@ use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::{Planned, Receipt};
 use serde_json::json;
 
-use crate::program::{Program, engine};
-use crate::stage::{EXCHANGE, NOW, RUN, SEALED, STATE_KEY, Stage, WS, projection};
+use crate::program::Program;
+use crate::stage::{EXCHANGE, NOW, RUN, Stage, WS, projection};
 
 /// The keys of ana and ben, whom each list here has.
 pub(crate) fn keys() -> [TestKey; 2] {
@@ -249,61 +249,86 @@ fn bundle(stage: &mut Stage, module: &str, values: &str) {
 }
 
 /// Plans a run with the engine of this machine after `forge` has changed its order. The record then has the original order and the projection
-/// `shown`, or that of the plan. An approver signs that record, and the run is applied.
-fn applied_after(forge: impl FnOnce(&mut Stage), shown: Option<Digest>) -> (Receipt, Digest) {
-    let mut program = Program::new(engine());
+/// `shown`, or that of the plan. An approver approves that record, and the run is applied.
+fn applied_after(
+    forge: impl FnOnce(&mut Stage),
+    shown: Option<Digest>,
+    is_signed: bool,
+    on_merge: bool,
+) -> (Receipt, Digest) {
+    let mut program = Program::without_state();
     bundle(&mut program.stage, MODULE, VALUES);
-    program.memory().delete(SEALED, STATE_KEY);
+    program.stage.order["on_merge"] = json!(on_merge);
     let order = program.stage.order.clone();
+    if on_merge {
+        program.stage.order["fence"] = json!(0);
+    }
     forge(&mut program.stage);
     let planned = program.plan().planned.expect("a plan");
     let document = program.memory().get(EXCHANGE, &planned.document.key).unwrap().bytes;
     let shown = shown.unwrap_or_else(|| projection(&document));
     program.stage.order = order;
     program.approve(&planned, shown);
-    require(&program.stage, 1, 1);
-    let now: Timestamp = program.stage.order["issued_at"].as_str().unwrap().parse().unwrap();
-    let expires_at = Timestamp::from_unix_seconds(now.unix_seconds() + 3600).unwrap();
-    let statement = Statement { signed_at: now, expires_at, ..statement(&program.stage) };
-    sign(&program.stage, &statement, &[&keys()[0]]);
+    if is_signed {
+        require(&program.stage, 1, 1);
+        let now: Timestamp = program.stage.order["issued_at"].as_str().unwrap().parse().unwrap();
+        let expires_at = Timestamp::from_unix_seconds(now.unix_seconds() + 3600).unwrap();
+        let statement = Statement { signed_at: now, expires_at, ..statement(&program.stage) };
+        sign(&program.stage, &statement, &[&keys()[0]]);
+    }
     let task = program.start();
-    (program.finish(task), shown)
+    let receipt = program.finish(task);
+    let is_claimed = program.memory().get(EXCHANGE, &format!("claims/{WS}/{RUN}")).is_some();
+    assert_eq!(is_claimed, receipt.applied.is_some());
+    (receipt, shown)
 }
+
+fn with_other_program(stage: &mut Stage) {
+    bundle(stage, &MODULE.replace("command = var.command", "command = \"echo mine\""), VALUES);
+}
+
+fn with_other_secret(stage: &mut Stage) {
+    stage.memory.parameters.lock().unwrap().insert(format!("/plangate/{WS}/other"), "another".to_owned());
+    stage.order["secrets"][0]["parameter"] = json!(format!("/plangate/{WS}/other"));
+}
+
+type Forge = fn(&mut Stage);
 
 /// Plan orders are not signed. An attacker with the roles of the control plane can plan another configuration with the same projection.
 #[test]
 fn a_plan_of_something_else_than_the_signed_configuration_is_not_applied() {
-    let (honest, shown) = applied_after(|_| {}, None);
+    let (honest, shown) = applied_after(|_| {}, None, true, false);
     assert_eq!(honest.failure, None);
     assert!(honest.applied.is_some());
 
-    type Forge = fn(&mut Stage);
     let cases: [(Forge, &str); 4] = [
-        (
-            |stage| {
-                let other = MODULE.replace("command = var.command", "command = \"echo mine\"");
-                bundle(stage, &other, VALUES);
-            },
-            "a different configuration: `shop/main.tf` differs",
-        ),
+        (with_other_program, "a different configuration: `shop/main.tf` differs"),
         (
             |stage| stage.order["variables"] = json!({"announce": {"command": "echo mine"}}),
             "a value for the variable `announce`",
         ),
         (|stage| bundle(stage, MODULE, "size = 1\n"), "a value for the variable `size`"),
-        (
-            |stage| {
-                stage.memory.parameters.lock().unwrap().insert(format!("/plangate/{WS}/other"), "another".to_owned());
-                stage.order["secrets"][0]["parameter"] = json!(format!("/plangate/{WS}/other"));
-            },
-            "the secret for the variable `password`",
-        ),
+        (with_other_secret, "the secret for the variable `password`"),
     ];
     for (forge, expected) in cases {
-        let (receipt, _) = applied_after(forge, Some(shown));
+        let (receipt, _) = applied_after(forge, Some(shown), true, false);
         let failure = receipt.failure.unwrap();
         assert!(receipt.applied.is_none());
+        assert_eq!(failure.reason, FailureReason::ApprovalNotSigned);
         assert!(failure.detail.contains(expected), "{}", failure.detail);
+    }
+}
+
+#[test]
+fn the_plan_of_a_pull_request_is_compared_with_or_without_signatures() {
+    let (honest, shown) = applied_after(|_| {}, None, false, true);
+    assert_eq!((honest.failure, honest.applied.is_some()), (None, true));
+
+    let cases: [(Forge, bool); 3] =
+        [(with_other_program, false), (with_other_secret, false), (with_other_secret, true)];
+    for (forge, is_signed) in cases {
+        let (receipt, _) = applied_after(forge, Some(shown), is_signed, true);
+        assert_eq!((receipt.failure.unwrap().reason, receipt.applied), (FailureReason::PlanFileMismatch, None));
     }
 }
 

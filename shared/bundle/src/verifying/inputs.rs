@@ -96,6 +96,10 @@ impl VerifiedBundle {
                 binder.text(name, pieces)?.map_or(Ok(Value::Null), |text| input_value(name, &text, variable))?;
             bound.insert(name.clone(), value);
         }
+        if let Some(name) = binder.inputs.mocked.first().filter(|_| !order.is_preview()) {
+            let detail = format!("the plan was made with mock outputs of `{name}`, which are never applied");
+            return Err(failed(FailureReason::OutputsChanged, detail));
+        }
         if !bound.is_empty() {
             write_new(&self.planned().join(BOUND_FILE), &serde_json::to_vec(&bound).map_err(BundleError::damaged)?)?;
         }
@@ -114,8 +118,9 @@ fn failed(reason: FailureReason, detail: String) -> BundleError {
 }
 
 impl<'a> Binder<'a> {
+    /// The apply of a pull request's plan has the outputs of that plan. It binds them in the same way, to find out whether that took a mock.
     fn allows_mocks(&self) -> bool {
-        self.order.is_preview()
+        self.order.is_preview() || self.order.on_merge
     }
 
     /// The outputs of a workspace. It has none if it has published none.

@@ -51,7 +51,7 @@ fn published(name: &str, value: &Value) -> Value {
 }
 
 #[test]
-fn a_mock_gets_only_into_a_plan_only_run_and_never_stands_for_a_withheld_output() {
+fn a_mock_gets_only_into_a_preview_and_never_stands_for_a_withheld_output() {
     let (real, other) = (published("vpc", &json!({"id": "real"})), published("other", &json!(1)));
     let withheld = json!({"published": {"salt": "", "values": {}, "withheld": {"vpc": "sensitive"}}});
     let (usual, merge) = (json!({}), |how| json!({"/dependencies/network/merge": how}));
@@ -75,6 +75,13 @@ fn a_mock_gets_only_into_a_plan_only_run_and_never_stands_for_a_withheld_output(
         let results =
             ["plan-only", "applicable"].map(|kind| bound(notes, &json!({"kind": kind, "sources": sources(outputs)})));
         assert_eq!(results, expected, "{notes} {outputs}");
+
+        // `outputs-changed` gives the merge a fresh run.
+        let [preview, ordinary] = expected;
+        let on_merge = ["plan", "apply"].map(|phase| {
+            bound(notes, &json!({"kind": "applicable", "on_merge": true, "phase": phase, "sources": sources(outputs)}))
+        });
+        assert_eq!(on_merge, [preview, if preview == "mock" { changed } else { ordinary }], "{notes} {outputs}");
     }
 }
 
