@@ -108,17 +108,28 @@ fn actor(actor: &Actor) -> String {
 /// An event in one line. `moment` writes a time.
 fn description(event: &EventKind, moment: fn(Timestamp) -> String) -> String {
     match event {
-        EventKind::RunProposed { kind, bundle, derived_from, .. } => {
+        EventKind::RunProposed { kind, bundle, derived_from, on_merge, .. } => {
             let source = derived_from.as_ref().map_or(String::new(), |run| format!(", derived from {run}"));
-            let kind = if *kind == Kind::PlanOnly { " as plan-only" } else { "" };
+            let kind = match kind {
+                Kind::PlanOnly => " as plan-only",
+                Kind::Applicable if *on_merge => " for an open pull request",
+                Kind::Applicable => "",
+            };
             format!("proposed{kind}, configuration {bundle}{source}")
         }
         EventKind::ReviewsRecorded { reviews } if reviews.is_empty() => "no review counts any more".to_owned(),
         EventKind::ReviewsRecorded { reviews } => {
             format!("approving reviews by {}", Vec::from_iter(reviews.iter().map(|one| one.by.name())).join(", "))
         }
-        EventKind::MergeProposed { pull_request, uploaded_by, .. } => {
-            format!("proposed by the merge of {}, whose files {uploaded_by} uploaded again", pull_request.id)
+        EventKind::MergeProposed { proposer, pull_request, uploaded_by } => {
+            let id = inert(&pull_request.id.to_string());
+            format!("proposed by {proposer} with the merge of {id}, whose files {uploaded_by} uploaded again")
+        }
+        EventKind::ApprovalsCounted { approvals } if approvals.is_empty() => {
+            "no approval from before the merge counts".to_owned()
+        }
+        EventKind::ApprovalsCounted { approvals } => {
+            format!("the approvals by {} count", Vec::from_iter(approvals.iter().map(|one| one.by.name())).join(", "))
         }
         EventKind::RunMerged { run } => format!("{run} proposed by its merge"),
         EventKind::RunQueued { place } => format!("queued with number {place}"),
@@ -137,6 +148,9 @@ fn description(event: &EventKind, moment: fn(Timestamp) -> String) -> String {
             let is_forbidden = outcome.forbid.iter().any(|entry| entry.is_blocking());
             let effect = if is_forbidden { "; the policy forbids the change" } else { " for a person to review" };
             format!("policy checks: {}{effect}", count(outcome.findings_total, "finding"))
+        }
+        EventKind::Agreed { decision, missing } if missing.is_empty() => {
+            format!("approved{} before the merge, redacted plan {}", key(decision), decision.projection)
         }
         EventKind::Agreed { decision, missing } => {
             format!("approved{}, still needs approval by {}", key(decision), in_words(missing))

@@ -7,6 +7,8 @@ use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::{CommitId, Message, PullRequestId};
 use plangate_base::time::Timestamp;
 use plangate_records::audit::{AuditEvent, Chain, EventKind};
+use plangate_records::run::provenance::PullRequestSource;
+use plangate_records::run::{Actor, DecisionRecord, Proposer};
 use serde::Serialize;
 
 use super::chains::Chains;
@@ -72,6 +74,11 @@ impl RunFacts {
         for event in events {
             match &event.what {
                 EventKind::RunProposed { .. } => facts.add_proposal(event),
+                // Until here, the proposer was only the job that had uploaded the files.
+                EventKind::MergeProposed { proposer, pull_request, .. } => {
+                    facts.set_proposer(proposer);
+                    facts.set_source(pull_request);
+                }
                 EventKind::GuardrailsEvaluated { outcome, .. } => {
                     facts.findings = outcome.findings.iter().map(|finding| finding.reason.clone()).collect();
                     facts.findings_total = outcome.findings_total;
@@ -92,20 +99,13 @@ impl RunFacts {
         let EventKind::RunProposed { proposer, purpose, derived_from, pull_request, urgent, .. } = &event.what else {
             return;
         };
-        self.proposer = Some(proposer.person.to_string());
-        self.on_behalf_of = proposer.on_behalf_of.as_ref().map(ToString::to_string);
-        self.claimed_by = proposer.on_behalf_of.as_ref().map(|_| proposer.person.to_string());
-        let authors = [&proposer.person].into_iter().chain(&proposer.on_behalf_of).chain(&proposer.changed_by);
-        self.authors = authors.map(ToString::to_string).collect();
-        self.has_unknown_author = proposer.has_unknown_author();
+        self.set_proposer(proposer);
         self.derived_from.clone_from(derived_from);
         self.urgent = urgent.as_ref().map(|reason| reason.subject().to_owned());
         let purpose = purpose.as_deref().cloned().unwrap_or_default();
         self.purpose = purpose.message;
         if let Some(source) = pull_request {
-            (self.commit, self.pull_request) = (Some(source.commit.clone()), Some(source.id.to_string()));
-            self.reported_by = Some("forge");
-            return;
+            return self.set_source(source);
         }
         self.commit = purpose.commit;
         self.pull_request = purpose
@@ -113,6 +113,20 @@ impl RunFacts {
             .map(|address| PullRequestId::of(&address).map_or_else(|| address.to_string(), |id| id.to_string()));
         let source = if purpose.uncommitted { "proposer, with uncommitted changes" } else { "proposer" };
         self.reported_by = (self.commit.is_some() || self.pull_request.is_some()).then_some(source);
+    }
+
+    fn set_proposer(&mut self, proposer: &Proposer) {
+        self.proposer = Some(proposer.person.to_string());
+        self.on_behalf_of = proposer.on_behalf_of.as_ref().map(ToString::to_string);
+        self.claimed_by = proposer.on_behalf_of.as_ref().map(|_| proposer.person.to_string());
+        let authors = [&proposer.person].into_iter().chain(&proposer.on_behalf_of).chain(&proposer.changed_by);
+        self.authors = authors.map(ToString::to_string).collect();
+        self.has_unknown_author = proposer.has_unknown_author();
+    }
+
+    fn set_source(&mut self, source: &PullRequestSource) {
+        (self.commit, self.pull_request) = (Some(source.commit.clone()), Some(source.id.to_string()));
+        self.reported_by = Some("forge");
     }
 
     pub(super) fn authors_text(&self) -> String {
@@ -131,18 +145,38 @@ impl RunFacts {
     }
 }
 
+/// The approvals and the rejection that took effect, in order. Of those from before a merge, only the counted ones remain.
+pub(super) fn effective(events: &[AuditEvent]) -> Vec<&DecisionRecord> {
+    let mut all = Vec::new();
+    let mut reviews: &[DecisionRecord] = &[];
+    for event in events {
+        match &event.what {
+            EventKind::Agreed { decision, .. } => all.push(decision),
+            EventKind::ReviewsRecorded { reviews: standing } => {
+                all.retain(|one| !reviews.contains(one) || standing.contains(one));
+                all.extend(standing.iter().filter(|one| !reviews.contains(one)));
+                reviews = standing;
+            }
+            EventKind::ApprovalsCounted { approvals } => all = approvals.iter().collect(),
+            EventKind::Decided { decision } => {
+                // Auto-approval rests on nobody's approval.
+                all.retain(|one| *one != decision && decision.by != Actor::Automatic);
+                all.push(decision);
+            }
+            _ => {}
+        }
+    }
+    all
+}
+
 impl Decision {
     /// The decision about a run, if there is one. Decisions without effect do not count.
     fn of(run: &RunId, events: &[AuditEvent], ledgers: &Ledgers) -> Option<Self> {
-        let (mut decided, mut agreed) = (None, BTreeSet::new());
-        for event in events {
-            match &event.what {
-                EventKind::Agreed { decision, .. } => drop(agreed.insert(actor(&decision.by))),
-                EventKind::Decided { decision } => decided = Some(decision),
-                _ => {}
-            }
-        }
-        let decided = decided?;
+        let decided = events.iter().rev().find_map(|event| match &event.what {
+            EventKind::Decided { decision } => Some(decision),
+            _ => None,
+        })?;
+        let mut agreed = BTreeSet::from_iter(effective(events).into_iter().map(|one| actor(&one.by)));
         agreed.remove(&actor(&decided.by));
         let workspace = ledgers.runs.get(run);
         Some(Self {

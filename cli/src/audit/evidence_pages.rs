@@ -10,7 +10,7 @@ use plangate_records::audit::{AuditEvent, EventKind};
 use plangate_records::config::grant::Action;
 use plangate_records::run::DecisionRecord;
 
-use super::decisions::RunFacts;
+use super::decisions::{RunFacts, effective};
 use super::ledgers::Ledgers;
 use super::projections::StoredProjection;
 use super::rights::Question;
@@ -50,10 +50,7 @@ pub(super) struct RunEvidence<'a> {
 impl RunEvidence<'_> {
     /// The approvals and the rejection that took effect, in order.
     fn decisions(&self) -> impl Iterator<Item = &DecisionRecord> {
-        self.events.iter().filter_map(|event| match &event.what {
-            EventKind::Agreed { decision, .. } | EventKind::Decided { decision } => Some(decision),
-            _ => None,
-        })
+        effective(&self.events).into_iter()
     }
 
     /// The projection that was shown for the decision, or without one that of the plan.
@@ -140,10 +137,17 @@ impl RunEvidence<'_> {
     fn people(&self) -> Facts {
         let mut facts = Facts::new();
         for event in &self.events {
-            if let EventKind::RunProposed { proposer, .. } = &event.what {
-                let lines = [format!("{proposer}, {}", moment_utc(event.at)), proposer.arn.clone()];
-                facts.extend(lines.map(|line| ("proposed by".to_owned(), line)));
-            }
+            let (label, proposer) = match &event.what {
+                EventKind::RunProposed { proposer, on_merge: true, .. } => {
+                    ("planned for its pull request by", proposer)
+                }
+                EventKind::RunProposed { proposer, .. } | EventKind::MergeProposed { proposer, .. } => {
+                    ("proposed by", proposer)
+                }
+                _ => continue,
+            };
+            let lines = [format!("{proposer}, {}", moment_utc(event.at)), proposer.arn.clone()];
+            facts.extend(lines.map(|line| (label.to_owned(), line)));
         }
         for decision in self.decisions() {
             let person = format!("{}{}, {}", actor(&decision.by), key(decision), moment_utc(decision.at));

@@ -4,6 +4,7 @@ mod access;
 pub(crate) mod approvals;
 mod evidence;
 mod export;
+mod merges;
 pub(crate) mod outside_changes;
 mod receipts;
 pub(crate) mod records;

@@ -156,6 +156,7 @@ impl<'a> Announcer<'a> {
             | EventKind::ProvidersRecorded { .. }
             | EventKind::Agreed { .. }
             | EventKind::ReviewsRecorded { .. }
+            | EventKind::ApprovalsCounted { .. }
             | EventKind::DecisionWithoutEffect { .. }
             | EventKind::ApplyReceived { .. }
             | EventKind::NotificationFailed { .. }

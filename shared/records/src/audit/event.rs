@@ -106,6 +106,11 @@ pub enum EventKind {
         /// Who uploaded the bundle from the target branch.
         uploaded_by: Person,
     },
+    /// The approvals and reviews from before the merge were checked again, under the workspace lock.
+    ApprovalsCounted {
+        /// Those that count. The others have no part in the decision.
+        approvals: Vec<DecisionRecord>,
+    },
     /// The run waits, because another run holds the workspace's lock or because of a freeze.
     RunQueued {
         /// The position in the queue.
@@ -167,7 +172,7 @@ pub enum EventKind {
         /// The time at which the plan expires.
         expires_at: Timestamp,
     },
-    /// A person approved the run, and the policy requires more approvals.
+    /// A person approved the run, and it keeps waiting: for more approvals, or for the merge of its pull request.
     Agreed {
         /// The approval.
         decision: DecisionRecord,

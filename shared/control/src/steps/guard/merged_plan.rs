@@ -81,7 +81,10 @@ pub(super) async fn decide(
         let mut chain = ChainRow::of_run(store, &run.id).await?;
         chain.append(now, &actor, evaluated)?;
         row.run.step(Status::Evaluating, now)?;
-        if let Some(decision) = take_approvals(context, &mut row.run, &spec).await? {
+        let decided = take_approvals(context, &mut row.run, &spec).await?;
+        let counted = row.run.agreements.iter().map(|one| &one.decision).chain(&row.run.decision);
+        chain.append(now, &actor, EventKind::ApprovalsCounted { approvals: counted.cloned().collect() })?;
+        if let Some(decision) = decided {
             row.run.step(Status::Approved, now)?;
             chain.append(now, &actor, decision)?;
         } else if is_to_be_reviewed {
