@@ -37,7 +37,9 @@ pub(crate) fn fitting_rows(facts: &[&Fact], room: usize) -> (String, bool) {
 pub(crate) fn fact_row(fact: &Fact) -> String {
     let text = match fact.at {
         Some(at) => sentences(&format!("{} {}", fact.text, moment_utc(at))),
-        None if fact.is_prose() || matches!(fact.kind, FactKind::Lock | FactKind::Approval) => sentences(&fact.text),
+        None if fact.is_prose() || matches!(fact.kind, FactKind::Lock | FactKind::Approval | FactKind::Merge) => {
+            sentences(&fact.text)
+        }
         None => code(&fact.text),
     };
     let text = if fact.weight == Weight::Danger { format!("**{text}**") } else { text };

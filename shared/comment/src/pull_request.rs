@@ -7,7 +7,6 @@ mod table;
 
 use plangate_base::display::{count, inert, moment_utc, truncate};
 use plangate_base::ids::RunId;
-use plangate_base::types::Kind;
 use plangate_overview::{FactKind, GroupSummary, RunSummary, VerdictLine};
 use plangate_records::pull_request::CommandAnswer;
 use plangate_records::run::lifecycle::Status;
@@ -92,15 +91,19 @@ fn summary<'a>(section: &Section<'a>) -> Option<RunSummary<'a>> {
     summary.workspace = inert(section.name);
     // The proposer of a preview is the CI job, which a reader would take for the author.
     let run = &view.run;
-    if run.kind == Kind::PlanOnly && !run.is_from_forge() && run.proposer.on_behalf_of.is_none() {
+    if run.is_preview() && !run.is_from_forge() && run.proposer.on_behalf_of.is_none() {
         summary.facts.retain(|fact| fact.kind != FactKind::Proposer);
+    }
+    // The next step says what the merge will do, and knows more than the run's record.
+    if run.awaits_merge() {
+        summary.facts.retain(|fact| !matches!(fact.kind, FactKind::Merge | FactKind::Approval));
     }
     Some(summary)
 }
 
 fn has_failed(section: &Section<'_>) -> bool {
     match section.content {
-        SectionContent::Run { view, .. } => view.run.status == Status::Failed,
+        SectionContent::Run { view, .. } => view.run.status == Status::Failed && view.run.fresh_run().is_none(),
         content => matches!(content, SectionContent::Failed(_)),
     }
 }

@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 use futures_util::future::try_join_all;
 use plangate_base::ids::{Person, RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
-use plangate_base::types::Kind;
 use plangate_records::advice::{Adviser, Circumstances, NextStep};
 use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::pull_request::Unapplied;
@@ -66,7 +65,7 @@ pub async fn next_steps(
     if !run.has_ended_unwanted() || run.looks_for_drift() {
         return Ok(Vec::new());
     }
-    if run.kind == Kind::PlanOnly {
+    if run.is_preview() {
         return Ok(adviser.after(run, Circumstances::default()));
     }
     let workspace = &run.workspace;
@@ -223,7 +222,7 @@ async fn is_made_good(store: &dyn Store, workspace: &WorkspaceId, failed: &RunId
 /// Whether the last run is a plan that its pull request shows, or that pull request has nothing left to do in the workspace.
 async fn is_obsolete(store: &dyn Store, workspace: &WorkspaceId, id: &RunId) -> Result<bool, Error> {
     let Some(RunRow { run, .. }) = RunRow::find(store, id).await? else { return Ok(false) };
-    if run.kind == Kind::PlanOnly {
+    if run.is_preview() {
         return Ok(run.pull_request_id().is_some() && !run.looks_for_drift());
     }
     match run.pull_request() {

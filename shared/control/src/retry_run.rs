@@ -192,7 +192,7 @@ fn repetition(run: &Run, after: &[EarlierRun], new: &RunId) -> Result<ProposeReq
     Ok(ProposeRequest {
         request_id: new.as_str().parse().map_err(|_| invalid("the run's id is not a valid request id"))?,
         workspace: run.workspace.clone(),
-        kind: run.kind,
+        kind: run.kind_to_repeat(),
         bundle: run.bundle.digest,
         origin: Origin::Person,
         derived_from: Some(run.id.clone()),

@@ -4,7 +4,6 @@ use plangate_base::display::{and_more, count, inert, list_some};
 use plangate_base::outputs::ReaderEffect;
 use plangate_base::purpose::{Message, Purpose};
 use plangate_base::time::Timestamp;
-use plangate_base::types::Kind;
 use plangate_findings::{Detail, Reason};
 use plangate_guardrails::providers;
 use plangate_plan::provider_target::Setting;
@@ -15,6 +14,8 @@ use plangate_records::protocol::approvers::ApproversSummary;
 use plangate_records::review::ReviewRecord;
 use plangate_records::run::approval_rights::ApprovalRights;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::run::on_merge::Outdated;
+use plangate_records::run::provenance::PullRequestSource;
 use plangate_records::run::rollback::UNREVIEWED;
 use plangate_records::run::{CancelRecord, Run};
 
@@ -26,7 +27,7 @@ use crate::group::split;
 use crate::judgement::Judgement;
 use crate::model::Overview;
 use crate::notes::HOLDER_UNKNOWN;
-use crate::{apply_warnings, default_region, plan_facts, readers, unchecked};
+use crate::{apply_warnings, default_region, on_merge, plan_facts, readers, unchecked};
 
 /// How many of the people who can sign are named, and how many accounts.
 const NAMED: usize = 10;
@@ -56,9 +57,10 @@ pub fn facts(run: &Run, overview: Option<&Overview>, judgement: &Judgement, wait
     facts.extend(dangers(run, judgement));
     facts.extend(apply_warnings::facts(run));
     facts.extend(run.guardrails.iter().flat_map(|outcome| Fact::from_rule_warnings(&outcome.rule_warnings)));
-    facts.extend(run.cancel.as_ref().map(canceled));
+    facts.extend(run.cancel.as_ref().filter(|_| run.outdated().is_none()).map(canceled));
     facts.extend(interruption(run));
     facts.extend(provenance(run, overview));
+    facts.extend(on_merge::facts(run));
     facts.extend(overview.into_iter().flat_map(|overview| plan_facts::changes(overview, Tense::of(run))));
     facts.extend(accounts(run).into_iter().map(|fact| fact.with_kind(FactKind::Account)));
     facts.extend(default_region::to_fact(run));
@@ -88,7 +90,7 @@ pub fn facts(run: &Run, overview: Option<&Overview>, judgement: &Judgement, wait
 /// That a plan has found no state, where another tool may have one. Nothing else about such a plan can be trusted.
 fn missing_state(run: &Run) -> Option<Fact> {
     let spec = &run.pinned.as_ref()?.spec;
-    run.plan.as_ref().filter(|plan| plan.state.digest().is_none() && run.kind == Kind::PlanOnly)?;
+    run.plan.as_ref().filter(|plan| plan.state.digest().is_none() && run.is_preview())?;
 
     match (&spec.beside, &spec.old_state) {
         (Some(beside), _) => {
@@ -180,7 +182,7 @@ fn provenance(run: &Run, overview: Option<&Overview>) -> Vec<Fact> {
             None if run.projection.is_none() => (String::new(), Weight::Plain),
             None => (", without a plan to compare this one with".to_owned(), Weight::Notice),
             Some(difference) if difference.total == 0 => {
-                let (text, weight) = same_plan("before", overview);
+                let (text, weight) = no_difference("the same plan as before", overview);
                 (format!(", with {text}"), weight)
             }
             Some(difference) => (format!(", with another plan than before: it {}", named(difference)), Weight::Danger),
@@ -193,12 +195,20 @@ fn provenance(run: &Run, overview: Option<&Overview>) -> Vec<Fact> {
     if let Some(by) = run.pull_request().and_then(|source| source.partly_reverted_by.as_ref()) {
         facts.push(Fact::new("reverted", format!("{} reverts a part of this change", inert(by)), Weight::Danger));
     }
+    if run.on_merge.is_some() {
+        return facts;
+    }
+
     let has_pull_requests = run.pinned.as_ref().is_some_and(|pinned| pinned.spec.pull_requests.is_some());
-    if let Some(source) = run.pull_request().filter(|_| run.projection.is_some()) {
+    if let Some((source, cause)) = run.pull_request().and_then(|source| Some((source, source.outdated?))) {
+        facts.push(planned_again(source, cause, overview));
+    } else if let Some(source) = run.pull_request().filter(|_| run.projection.is_some()) {
         let place = format!("#{} into {}", source.id.number, inert(&source.branch));
         let (text, weight) = match &source.difference {
             None => (format!("{place} has no plan from its pipeline to compare this plan with"), Weight::Notice),
-            Some(difference) if difference.total == 0 => same_plan(&format!("in {place}"), overview),
+            Some(difference) if difference.total == 0 => {
+                no_difference(&format!("the same plan as in {place}"), overview)
+            }
             Some(difference) => {
                 let reviewed = source.reviewed.as_ref().map(|run| format!("; compare {run}")).unwrap_or_default();
                 (format!("another plan than in {place}: it {}{reviewed}", named(difference)), Weight::Danger)
@@ -206,7 +216,7 @@ fn provenance(run: &Run, overview: Option<&Overview>) -> Vec<Fact> {
         };
         facts.push(Fact::new("reviewed", text, weight));
         facts.extend(run.review.as_ref().and_then(pull_request_review));
-    } else if has_pull_requests && run.kind == Kind::Applicable && !run.is_from_forge() && !confirms_migration(run) {
+    } else if has_pull_requests && !run.is_preview() && !run.is_from_forge() && !confirms_migration(run) {
         facts.push(Fact::new(
             "unreviewed",
             "this run bypasses pull requests, with their reviews and checks",
@@ -214,6 +224,22 @@ fn provenance(run: &Run, overview: Option<&Overview>) -> Vec<Fact> {
         ));
     }
     facts
+}
+
+/// Why a merge has not applied the plan of its pull request, and how the new plan differs. That is why the approver is asked again.
+fn planned_again(source: &PullRequestSource, cause: Outdated, overview: Option<&Overview>) -> Fact {
+    let number = source.id.number;
+    let (comparison, weight) = match &source.difference {
+        None => (String::new(), Weight::Notice),
+        Some(difference) if difference.total == 0 => {
+            (no_difference(&format!(". The changes are the same as in #{number}"), overview).0, Weight::Notice)
+        }
+        Some(difference) => {
+            let reviewed = source.reviewed.as_ref().map(|run| format!("; compare {run}")).unwrap_or_default();
+            (format!(". This is another plan than in #{number}: it {}{reviewed}", named(difference)), Weight::Danger)
+        }
+    };
+    on_merge::fact("planned again", format!("because {}{comparison}", cause.clause()), weight)
 }
 
 /// Whether this is the run without changes of `repo adopt --verify`, for which no pull request can stand in.
@@ -233,15 +259,15 @@ fn pull_request_review(review: &ReviewRecord) -> Option<Fact> {
     Some(Fact::new("review", text, weight))
 }
 
-/// Says that a comparison with `other` found no difference, and what it could not compare. Equal redacted plans have
+/// Adds to the `result` of a comparison without a difference what it could not compare. Equal redacted plans have
 /// the same gaps, so those of this run are enough.
-fn same_plan(other: &str, overview: Option<&Overview>) -> (String, Weight) {
+fn no_difference(result: &str, overview: Option<&Overview>) -> (String, Weight) {
     let gaps = overview.map_or_else(|| Some(NOT_COMPARED.to_owned()), Overview::not_compared);
     let limit = gaps.map(|gaps| format!(", but {gaps}")).unwrap_or_default();
     let needs_attention =
         overview.is_some_and(|plan| !plan.unknown.unreviewable.is_empty() || !plan.unreadable.is_empty());
 
-    (format!("the same plan as {other}{limit}"), if needs_attention { Weight::Notice } else { Weight::Plain })
+    (format!("{result}{limit}"), if needs_attention { Weight::Notice } else { Weight::Plain })
 }
 
 /// That the plan is partial. The addresses are in the notes of the overview, because only a projection hides instance keys.
@@ -294,7 +320,7 @@ fn people(run: &Run) -> Vec<Fact> {
     if let Some(approvers) = run.approvers().filter(|_| run.status == Status::AwaitingApproval) {
         facts.push(Fact::new("can sign", signers(approvers), Weight::Plain));
     }
-    let agreed: Vec<String> = run.agreed().map(inert).collect();
+    let agreed = Vec::from_iter(run.approvals().map(|approval| on_merge::approver(run, approval)));
     facts.extend(
         (!agreed.is_empty())
             .then(|| Fact::new("approved by", agreed.join(", "), Weight::Plain).with_kind(FactKind::Agreed)),
@@ -315,6 +341,8 @@ fn merges(run: &Run) -> Option<Fact> {
 
 /// What waits for the decision, how long is left, and what a yes does.
 fn consequences(run: &Run, waiting: Waiting) -> Vec<Fact> {
+    // Before its merge, a run has no lock and is not about to be applied.
+    let waiting = if run.awaits_merge() { Waiting { frozen: waiting.frozen, ..Waiting::default() } } else { waiting };
     let hours = |(text, at): (&str, Timestamp)| Fact { at: Some(at), ..Fact::new("apply hours", text, Weight::Notice) };
     let expires_at = match (run.status, &run.plan, waiting.hours) {
         (Status::AwaitingApproval, Some(plan), _) => plan.expires_at,
@@ -347,6 +375,7 @@ impl Waiting {
     #[must_use]
     pub fn time_of_apply(self, run: &Run) -> &'static str {
         match (run.missing_approvals(), self.hours) {
+            _ if run.awaits_merge() => "at the merge",
             (Some(_), _) => "once it has all approvals",
             (None, Some(HoursStatus::Closed { .. })) => "within the apply hours",
             (None, _) => "immediately",
@@ -449,6 +478,7 @@ fn why_without_findings(run: &Run) -> Option<String> {
     let asked = match run.review.as_ref().and_then(|review| review.cause) {
         Some(cause) => cause.meaning().trim(),
         None if !is_automatic => "Auto-approval is off in this workspace.",
+        None if run.awaits_merge() => "Auto-approval is decided after the merge.",
         None if run.urgent().is_some() => "This run is urgent, so it requires manual approval.",
         None if run.is_known_rollback() => "This run is a rollback, so it requires manual approval.",
         None if run.undoes_drift() => "This run undoes drift, so it requires manual approval.",

@@ -59,6 +59,8 @@ pub enum FactKind {
     Expiry,
     /// What an approval does.
     Approval,
+    /// What becomes of the plan of a pull request, and of its reviews, at the merge.
+    Merge,
     /// Anything else.
     Other,
 }

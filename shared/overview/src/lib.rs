@@ -36,6 +36,7 @@ mod losses;
 mod members;
 mod model;
 mod notes;
+mod on_merge;
 mod outline;
 mod places;
 mod plan_facts;

@@ -49,7 +49,7 @@ impl Badge {
         if run.forbidden_by().is_some() {
             return Self::new(State::Failed, "forbidden by policy");
         }
-        Self::new(run.status.state(), run.qualified(&run.status_in_words()).replace('`', ""))
+        Self::new(run.state(), run.qualified(&run.status_in_words()).replace('`', ""))
     }
 
     const fn class(&self) -> &'static str {

@@ -401,7 +401,7 @@ impl<'a> Adviser<'a> {
 
     /// Proposes the bundle of a run again, on the way that it came.
     fn again(&self, run: &Run, is_alone: bool) -> Vec<NextStep> {
-        match (run.pull_request_id().filter(|_| self.rules.is_some()), run.kind) {
+        match (run.pull_request_id().filter(|_| self.rules.is_some()), run.kind_to_repeat()) {
             // The command would lack the addresses, and bring the whole change.
             (Some(_), _) if run.is_from_forge() && run.options.is_partial() => Vec::new(),
             (Some(id), Kind::Applicable) if run.is_from_forge() => self.unapplied(&id, is_alone),

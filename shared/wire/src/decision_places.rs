@@ -74,8 +74,9 @@ impl DecisionSettings<'_> {
 
         let in_slack = self.slack && workspace.is_some_and(|one| one.slack.is_some()) && !principal.slack.is_empty();
         let takes_comments = workspace.and_then(|one| one.pull_requests.as_ref()).is_some_and(|rules| rules.decide);
-        let has_account = run.pull_request().is_some_and(|source| {
-            principal.forge.iter().any(|account| account.host.eq_ignore_ascii_case(source.id.repository.host()))
+        let planned_for = run.on_merge.as_ref().map(|on_merge| &on_merge.pull_request);
+        let has_account = run.pull_request().map(|source| &source.id).or(planned_for).is_some_and(|id| {
+            principal.forge.iter().any(|account| account.host.eq_ignore_ascii_case(id.repository.host()))
         });
         let can_sign_in = has_role || principal.oidc.iter().any(|user| user.issuer == self.issuer);
 
@@ -104,7 +105,7 @@ pub struct RunApprover {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "api.ApproversAnswer")]
 pub struct ApproversAnswer {
-    /// The people, by name. Empty if the run is not awaiting approval. A recent change of permissions can be missing.
+    /// The people, by name. Empty if the run is not awaiting approval, or only its merge. A recent change of permissions can be missing.
     pub approvers: Vec<RunApprover>,
 }
 

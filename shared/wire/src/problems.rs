@@ -164,6 +164,8 @@ impl WorkspaceStatus {
     /// The problems of the workspace. `open` are its runs in progress.
     #[must_use]
     pub fn problems(&self, adviser: &Adviser<'_>, open: &[&Run]) -> Vec<Problem> {
+        // An open pull request says nothing about the workspace.
+        let open = Vec::from_iter(open.iter().filter(|run| !run.awaits_merge()));
         // A second proposal would only queue behind the first.
         let unless_proposed = |is_it: fn(&Run) -> bool, steps: Vec<NextStep>| {
             let proposed = open.iter().find(|run| run.kind == Kind::Applicable && is_it(run));

@@ -52,7 +52,8 @@ plangate_base::coded_enum! {
         BundleInUse = "bundle-in-use" => (409, "cancel that run or wait for it to finish, then purge the bundle"),
         /// The run was already approved or rejected.
         AlreadyDecided = "already-decided" => (409, "see the decision with `plangate show`"),
-        /// The approval is recorded, but the run needs more approvals and keeps waiting.
+        /// The approval is recorded, but the run keeps waiting: for more approvals, or, with `awaits_merge` in the details, only
+        /// for the merge of its pull request.
         ApprovalsMissing = "approvals-missing" => (409, "ask the remaining approvers"),
         /// The workspace requires signed approvals, and this approval has no signature.
         SignatureRequired = "signature-required" => (409, "use the CLI, which signs with your SSH key"),
@@ -113,6 +114,19 @@ impl Reason {
     #[must_use]
     pub const fn next_step(self) -> &'static str {
         self.value().1
+    }
+
+    /// Whether a refusal with these `details` only says that the approval is recorded for the merge, and that none is missing.
+    #[must_use]
+    pub fn awaits_merge(self, details: &serde_json::Value) -> bool {
+        self == Self::ApprovalsMissing && details.get("awaits_merge").is_some_and(|value| value == true)
+    }
+
+    /// What the caller should do after a refusal with these `details`.
+    #[must_use]
+    pub fn next_step_for(self, details: &serde_json::Value) -> &'static str {
+        // Older CLIs append the general step to a message that does not contain it.
+        if self.awaits_merge(details) { "there is no need to ask the remaining approvers" } else { self.next_step() }
     }
 }
 

@@ -188,7 +188,10 @@ pub struct OtherWorkspace {
 impl From<Run> for RunView {
     /// The record for clients. Its `projection` has format 1, which every client can read.
     fn from(mut run: Run) -> Self {
-        let next_step = run.failure.as_ref().map(|failure| failure.next_step().to_owned());
+        let next_step = run.failure.as_ref().map(|failure| match run.fresh_run() {
+            Some(_) => "nothing was applied, and a new run plans the merge again".to_owned(),
+            None => failure.next_step().to_owned(),
+        });
         let mut whole_projection = None;
         if let Some(projection) = &mut run.projection
             && let Some(former) = projection.format_1.take()

@@ -47,7 +47,10 @@ impl WorkspaceCondition {
         let neutral = |label| Self { label, state: None, run: None };
         match (&status.last_run, &status.last_apply) {
             _ if status.migration == Some(MigrationStatus::Beside) => neutral("side by side"),
-            (Some(last), _) if !last.status.is_terminal() => Self::from_run(last.status, &last.id),
+            // Only the plan of an open pull request awaits approval without the lock.
+            (Some(last), _) if !last.status.is_terminal() && last.status != Status::AwaitingApproval => {
+                Self::from_run(last.status, &last.id)
+            }
             _ if status.destroyed => neutral("destroyed"),
             (Some(last), _) if last.status == Status::NoChanges => Self::from_run(last.status, &last.id),
             (_, Some(run)) => Self::from_run(Status::Applied, run),

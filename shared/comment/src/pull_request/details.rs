@@ -84,6 +84,7 @@ fn decisions(section: &Section<'_>, view: &RunView) -> String {
     let in_comment = can_comment.then(|| code(&format!("/plangate approve {name} {digest}")));
     let in_cli = has_cli.then(|| format!("`plangate approve {id} --projection {digest}`"));
     let approve = in_comment.into_iter().chain(in_cli).reduce(|first, second| format!("{first} or {second}"));
+    let approve = approve.filter(|_| !view.run.is_ready_for_merge());
     let reject = match section.can_decide {
         true => Some(code(&format!("/plangate reject {name} REASON"))),
         false => has_cli.then(|| format!("`plangate reject {id} --reason TEXT`")),

@@ -45,7 +45,8 @@ impl NextSteps {
         let place = if concerned.len() < sections.len() { format!(" For {names}:") } else { String::new() };
         let mut text = format!("\n**Next:**{place} {first}");
         if let Some(at) = concerned.iter().filter_map(|section| expiry(section)).min() {
-            text += &format!(" Decide before {}.", moment_utc(at));
+            let is_open = concerned.iter().all(|section| collects_approvals(section));
+            text += &format!(" {} {}.", if is_open { "The plan expires at" } else { "Decide before" }, moment_utc(at));
         }
         if let [Section { content: SectionContent::Run { view, .. }, .. }] = concerned.as_slice() {
             let console =
@@ -67,6 +68,10 @@ fn is_forbidden(section: &Section<'_>) -> bool {
     matches!(section.content, SectionContent::Run { view, .. } if view.run.forbidden_by().is_some())
 }
 
+fn collects_approvals(section: &Section<'_>) -> bool {
+    matches!(section.content, SectionContent::Run { view, .. } if view.run.collects_approvals())
+}
+
 fn expiry(section: &Section<'_>) -> Option<Timestamp> {
     let SectionContent::Run { view, .. } = section.content else { return None };
     view.run.plan.as_ref().filter(|_| view.run.status == Status::AwaitingApproval).map(|plan| plan.expires_at)
@@ -75,7 +80,7 @@ fn expiry(section: &Section<'_>) -> Option<Timestamp> {
 fn step(comment: &PullRequestComment<'_>, section: &Section<'_>, applies_all: bool) -> String {
     let view = if let SectionContent::Run { view, .. } = section.content { Some(view) } else { None };
     if let Some(view) = view.filter(|_| is_forbidden(section)) {
-        let command = if view.run.kind == Kind::Applicable { APPLY } else { "/plangate plan" };
+        let command = if view.run.is_preview() { "/plangate plan" } else { APPLY };
         return format!(
             "{}. Once the rule has changed: {}.",
             capital(FailureReason::PolicyForbidden.next_step()),
@@ -88,13 +93,16 @@ fn step(comment: &PullRequestComment<'_>, section: &Section<'_>, applies_all: bo
         texts.push("Fix the cause, and run the pipeline again.".to_owned());
     }
     texts.extend(section.missing.iter().map(|text| sentences(&truncate(text, TEXT))));
+    if view.is_some_and(|view| view.run.collects_approvals() && !view.run.has_enough_approvals()) {
+        texts.extend(places(section));
+    }
 
     if let Some(NextStep { command: Some(command), by, .. }) = section.next {
         let command = if applies_all && *command == format!("{APPLY} {}", section.name) { APPLY } else { command };
         let aim = match view.map(|view| &view.run) {
             Some(run) if run.options.is_partial() => "For the whole change",
             Some(run) if run.status == Status::Rejected => "To propose the same change again",
-            Some(run) if run.kind == Kind::Applicable && run.status.is_terminal() => "To try again",
+            Some(run) if !run.is_preview() && run.status.is_terminal() => "To try again",
             _ => "To apply",
         };
         texts.push(format!("{aim}: {}.", code(&inert(command))));
@@ -107,18 +115,19 @@ fn run_step(comment: &PullRequestComment<'_>, section: &Section<'_>, view: &RunV
     let run = &view.run;
     let in_console = |text| view.console.as_ref().and_then(|url| link(text, url)).map(|link| format!("{link}."));
     match run.status {
+        // Whether an approval is needed before the merge is among what is `missing`.
+        _ if run.collects_approvals() || run.fresh_run().is_some() => Vec::new(),
         Status::AwaitingApproval => {
-            let places = section.approvers.into_iter().flat_map(ApproversAnswer::sentences);
-            let places = places.map(|text| sentences(&format!("{text}.")));
-            ["Read the whole change, then approve or reject it.".to_owned()].into_iter().chain(places).collect()
+            [vec!["Read the whole change, then approve or reject it.".to_owned()], places(section)].concat()
         }
         Status::Rejected => {
             let command = code(&format!("plangate show {}", run.id));
             let command = || format!("Read the reason with {command}{}.", comment.credentials_note());
-            let remedy = match run.pull_request().is_some_and(|source| source.merged) {
-                true => "Then revert or correct the change in a new pull request.",
-                false => "Then correct the change.",
-            };
+            let remedy =
+                match run.pull_request().map_or(comment.is_merged && run.awaits_merge(), |source| source.merged) {
+                    true => "Then revert or correct the change in a new pull request.",
+                    false => "Then correct the change.",
+                };
             vec![in_console("Read the reason").unwrap_or_else(command), remedy.to_owned()]
         }
         Status::Failed => {
@@ -136,13 +145,19 @@ fn run_step(comment: &PullRequestComment<'_>, section: &Section<'_>, view: &RunV
     }
 }
 
+/// Who can approve, and where.
+fn places(section: &Section<'_>) -> Vec<String> {
+    let places = section.approvers.into_iter().flat_map(ApproversAnswer::sentences);
+    places.map(|text| sentences(&format!("{text}."))).collect()
+}
+
 /// What to do about a failed run. The general advice about a plan is for people who propose with the CLI.
 fn remedy(comment: &PullRequestComment<'_>, view: &RunView) -> Option<String> {
     let run = &view.run;
     let unexplained = run.failure.as_ref().filter(|failure| failure.known_cause().is_none());
     match unexplained.map(|failure| failure.reason) {
         Some(FailureReason::InitFailed | FailureReason::PlanErrored) => {
-            let again = match (run.kind, comment.takes_commands) {
+            let again = match (run.kind_to_repeat(), comment.takes_commands) {
                 (Kind::Applicable, _) => "",
                 (Kind::PlanOnly, true) => " Otherwise, comment `/plangate plan` once its cause is gone.",
                 (Kind::PlanOnly, false) => " Otherwise, run the CI job again once its cause is gone.",

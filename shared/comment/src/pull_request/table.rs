@@ -88,7 +88,7 @@ pub(super) fn status(section: &Section<'_>) -> (State, String) {
         }
         SectionContent::Run { view, .. } => match view.run.forbidden_by() {
             Some(entry) => (State::Failed, format!("forbidden by policy rule {}", code(&inert(&entry.name)))),
-            None => (view.run.status.state(), view.run.qualified(&run_status(&view.run, section))),
+            None => (view.run.state(), view.run.qualified(&run_status(&view.run, section))),
         },
     };
 
@@ -111,6 +111,10 @@ fn run_status(run: &Run, section: &Section<'_>) -> String {
     match (run.status, &run.decision, &run.failure) {
         (Status::Planned, ..) if section.next.is_some() => "planned, not applied yet".to_owned(),
         (Status::Planned, ..) => "planned".to_owned(),
+        // Both stay true between the merge and the upload of the branch's job.
+        _ if run.is_ready_for_merge() => "approved, not applied yet".to_owned(),
+        _ if run.collects_approvals() => "planned, not approved yet".to_owned(),
+        _ if run.fresh_run().is_some() => "outdated, planning again".to_owned(),
         (Status::Rejected, Some(decision), _) => format!("{words} by {}", code(&inert(decision.by.name()))),
         (Status::Applied, Some(decision), _) if decision.by.person().is_none() => format!("{words}, auto-approved"),
         (Status::Applied, Some(decision), _) => {

@@ -115,20 +115,22 @@ fn comment(workspaces: &[Section<'_>]) -> String {
 }
 
 fn comment_for(workspaces: &[Section<'_>], some_lack_credentials: bool) -> String {
-    let commit = COMMIT.parse().unwrap();
-    let comment = PullRequestComment {
+    of_pull_request(&PullRequestComment { workspaces, some_lack_credentials, ..empty(&COMMIT.parse().unwrap()) })
+}
+
+fn empty(commit: &plangate_base::purpose::CommitId) -> PullRequestComment<'_> {
+    PullRequestComment {
         console: None,
-        some_lack_credentials,
-        commit: &commit,
-        workspaces,
+        some_lack_credentials: false,
+        commit,
+        workspaces: &[],
         unaffected: 2,
         answers: &[],
         takes_commands: true,
         notice: None,
         warnings: &[],
         is_merged: false,
-    };
-    of_pull_request(&comment)
+    }
 }
 
 /// Checks that a comment contains only the markup of plangate, and that its folds and blocks are whole.
@@ -282,6 +284,48 @@ fn each_workspace_has_its_state_and_the_next_step() {
         section("tools", SectionContent::Waiting),
     ]);
     assert_eq!(text, include_str!("tests/four_workspaces.txt"));
+}
+
+/// The run of an open pull request, which `bob` may have approved.
+fn unmerged(status: Status, is_approved: bool) -> RunView {
+    let mut view = run(Kind::Applicable, status, "shop");
+    let run = &mut view.run;
+    let id = serde_json::json!({ "repository": "github.com/acme/shop", "number": 1 });
+    let on_merge = serde_json::json!({ "pull_request": id, "commit": COMMIT, "uploaded_by": "pipeline" });
+    run.on_merge = serde_json::from_value(on_merge).unwrap();
+    (run.decision, run.review, run.apply, run.proposer.on_behalf_of) = (None, None, None, None);
+    run.required_approvals.clear();
+    run.agreements.truncate(usize::from(is_approved));
+    view
+}
+
+#[test]
+fn before_the_merge_the_comment_shows_the_whole_plan_and_says_where_to_approve_it() {
+    let change = change(1, "value");
+    let change = ProjectionView::parse(change.bytes()).unwrap();
+    let mut expired = unmerged(Status::Planned, false);
+    expired.run.on_merge.as_mut().unwrap().outdated = Some(plangate_records::run::on_merge::Outdated::Expired);
+    let stages = [unmerged(Status::AwaitingApproval, false), unmerged(Status::AwaitingApproval, true), expired];
+    let approvers = serde_json::json!({ "approvers": [{ "person": "bob", "places": ["slack", "cli"] }] });
+    let approvers = serde_json::from_value(approvers).unwrap();
+    let (commit, missing) = (COMMIT.parse().unwrap(), ["The forecast.".to_owned()]);
+
+    let mut lines = String::new();
+    for view in &stages {
+        let content = SectionContent::Run { view, change: Some(&change) };
+        let section =
+            Section { can_decide: true, approvers: Some(&approvers), missing: &missing, ..section("shop", content) };
+        let (text, whole) = with_whole_plans(&PullRequestComment { workspaces: &[section], ..empty(&commit) });
+        check(&text).unwrap();
+        assert_eq!(whole, std::slice::from_ref(&view.run.id));
+        assert!(!text.contains("bypasses") && !text.contains('❌') && !text.contains("Proposed by"), "{text}");
+        let is_open = view.run.collects_approvals();
+        assert_eq!(text.contains("/plangate approve shop"), is_open && view.run.agreements.is_empty(), "{text}");
+        assert_eq!(text.contains("/plangate reject shop"), is_open, "{text}");
+        let told = text.lines().filter(|line| line.starts_with("| `shop`") || line.starts_with("**Next"));
+        told.for_each(|line| lines += &format!("{}\n", line.split(" [Open").next().unwrap()));
+    }
+    assert_eq!(lines, include_str!("tests/before_the_merge.txt"));
 }
 
 #[test]

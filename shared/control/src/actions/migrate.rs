@@ -6,6 +6,7 @@ use plangate_records::audit::EventKind;
 use plangate_records::config::grant::Action;
 use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::migration::{LEAVE_FREEZE_REASON, MigrationRecord, MigrationStatus, MigrationStep};
+use plangate_records::run::Actor;
 use plangate_records::run::freeze::Frozen;
 use plangate_wire::{MigrationAnswer, MigrationRequest, Reason};
 
@@ -115,7 +116,9 @@ pub(super) async fn cancel_open_runs(
     let mut open = open_runs::of_workspace(context.store, workspace).await?;
     open.sort_by_key(|row| row.run.fence);
     for row in open {
-        Box::pin(cancel_if_open(context, caller.actor(), &row.run.id, why)).await?;
+        // A person's cancel would withdraw the commit of an open pull request, although only its plan is outdated.
+        let actor = if row.run.awaits_merge() { Actor::gate("api") } else { caller.actor().clone() };
+        Box::pin(cancel_if_open(context, &actor, &row.run.id, why)).await?;
     }
     Ok(())
 }

@@ -149,7 +149,7 @@ pub async fn warnings(
                 if run.apply.is_some() || run.status.is_terminal() || !caller.may(Action::Read, Some(&run.workspace)) {
                     continue;
                 }
-                for by in run.decision.iter().chain(run.agreements.iter().map(|one| &one.decision)).map(|one| &one.by) {
+                for by in run.decision.iter().chain(run.approvals().map(|one| &one.decision)).map(|one| &one.by) {
                     if by.person().is_some() && !may_still_approve(after, by, &run.workspace, now).await? {
                         warnings.insert(format!("the approval of {} by `{}` no longer counts", run.id, by.name()));
                     }

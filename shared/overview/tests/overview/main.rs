@@ -17,6 +17,7 @@ mod judgement;
 mod kinds_of_change;
 mod limits;
 mod masking;
+mod on_merge;
 mod oracle;
 mod outages;
 mod planned_run;

@@ -190,6 +190,12 @@ impl Run {
         self.kind == Kind::PlanOnly || self.awaits_merge()
     }
 
+    /// The kind of a run that repeats this one. That of a preview must not become an apply outside its pull request.
+    #[must_use]
+    pub fn kind_to_repeat(&self) -> Kind {
+        if self.is_preview() { Kind::PlanOnly } else { Kind::Applicable }
+    }
+
     /// Whether it is a preview with changes whose evaluation has finished.
     #[must_use]
     pub fn has_preview(&self) -> bool {
@@ -212,6 +218,12 @@ impl Run {
     #[must_use]
     pub fn is_only_claimed(&self) -> bool {
         self.awaits_merge() && self.on_merge.as_ref().is_some_and(|on_merge| !on_merge.confirmed)
+    }
+
+    /// Whether the run has collected all its approvals, and waits only for its merge.
+    #[must_use]
+    pub fn is_ready_for_merge(&self) -> bool {
+        self.collects_approvals() && self.has_enough_approvals()
     }
 
     /// Whether a merge has proposed the run with the plan of its pull request.

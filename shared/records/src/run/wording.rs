@@ -79,7 +79,7 @@ impl Run {
         }
     }
 
-    /// As [`Status::in_words`], except for a run that waits for capacity or for earlier runs. The text is not escaped.
+    /// As [`Status::in_words`], except for a run that waits for capacity, earlier runs or its merge. The text is not escaped.
     #[must_use]
     pub fn status_in_words(&self) -> String {
         match self.status {
@@ -90,10 +90,21 @@ impl Run {
             Status::Planned if matches!(self.drift, Some(DriftStatus::Found { .. } | DriftStatus::Standing { .. })) => {
                 "drift found".to_owned()
             }
-            Status::AwaitingApproval if self.awaits_merge() && self.has_enough_approvals() => {
-                "approved, waiting for the merge".to_owned()
-            }
+            _ if self.is_ready_for_merge() => "approved, waiting for the merge".to_owned(),
+            _ if self.collects_approvals() => "awaiting approval and merge".to_owned(),
+            _ if self.outdated().is_some() => "outdated".to_owned(),
+            Status::Proposed | Status::Planning if self.has_merged_plan() => Status::Evaluating.in_words().to_owned(),
             status => status.in_words().to_owned(),
+        }
+    }
+
+    /// The state that goes with [`Self::status_in_words`]. The plan of a pull request that became outdated is no failure.
+    #[must_use]
+    pub fn state(&self) -> State {
+        match self.status.state() {
+            _ if self.outdated().is_some() => State::Passed,
+            _ if self.is_ready_for_merge() => State::Running,
+            state => state,
         }
     }
 }

@@ -85,6 +85,8 @@ async fn check_free_state(store: &dyn Store, owner: &WorkspaceId, state: &StateL
     let uses =
         |run: &Run| run.pinned.as_ref().is_some_and(|pinned| state_value(&pinned.spec.state) == state_value(state));
     let mut runs = open_runs::of_workspace(store, owner).await?;
+    // A pull request can stay open for days, and its merge applies no plan that was made with other settings.
+    runs.retain(|row| !row.run.collects_approvals());
     // The index of open runs may lag, so the only run that may apply is read with the lock. The result of an apply can also be unknown.
     if let LockState::Held { run } | LockState::Quarantined { run, .. } = LockRow::load(store, owner).await?.lock.lock {
         runs.extend(RunRow::find(store, &run).await?);
