@@ -192,7 +192,7 @@ impl From<FileError> for CliError {
 
 fn refusal(body: &ApiErrorBody) -> String {
     let message = inert(&body.message);
-    let next = body.reason.next_step();
+    let next = body.reason.next_step_for(&body.details);
     let approvers = body.details.get("approvers").and_then(|names| names.as_array()).into_iter().flatten();
     let approvers: Vec<String> = approvers.filter_map(|name| name.as_str()).map(inert).collect();
     let names = if approvers.is_empty() { String::new() } else { format!(": {}", approvers.join(", ")) };

@@ -15,7 +15,7 @@ use plangate_terminal::style::Tone;
 use plangate_wire::{DecisionRequest, MOST_WORKSPACES, Reason, RunView, WhoamiAnswer};
 
 use crate::api::Api;
-use crate::approval::decision::decide;
+use crate::approval::decision::send_approval;
 use crate::approval::signed_approval;
 use crate::args::decision::Approve;
 use crate::args::show::ChangeArguments;
@@ -32,7 +32,7 @@ use crate::runs::run_list::{self, RunFilter};
 use crate::runs::{change, facts, projection, run_view, state_lock};
 
 /// Approves a run, after its projection was shown and confirmed unless the arguments name a digest (`R46`). If the policy asks for
-/// further people, the approval is recorded and the run waits.
+/// further people, the approval is recorded and the run waits. An approval before the merge succeeds without an apply.
 ///
 /// # Errors
 /// The API refuses, the projection has another digest than expected, or there is no terminal for the question.
@@ -55,7 +55,7 @@ pub(crate) fn approve(api: &Api<'_>, console: &Console, args: Approve) -> Result
         },
     };
     let request = DecisionRequest { decision: Choice::Approve, projection, reason: args.reason, signed };
-    let answer = match decide(api, console, &run, &request) {
+    let mut answer = match send_approval(api, console, &run, &request) {
         Err(error) if error.is(Reason::ApprovalsMissing) && !console.json => {
             console.note(&error.to_string());
             if !args.watch {
@@ -66,13 +66,13 @@ pub(crate) fn approve(api: &Api<'_>, console: &Console, args: Approve) -> Result
         }
         answer => answer?,
     };
-    if !args.watch {
+    let Some(view) = answer.applying().filter(|_| args.watch) else {
         if console.json {
             console.out_json(&answer)?;
         }
         return Ok(Exit::Success);
-    }
-    let view = follow(api, console, answer.run, Until::End, args.interval)?;
+    };
+    let view = follow(api, console, view.clone(), Until::End, args.interval)?;
     print_outcome(api, console, &view)
 }
 
@@ -148,6 +148,9 @@ fn confirm_projection(
     let Shown { digest, tally } = show(api, console, &view, args)?;
     let workspace = view.run.workspace_name();
     let question = match view.run.missing_approvals() {
+        _ if view.run.awaits_merge() => {
+            format!("Approve this for `{}`, so that the merge applies it?", inert(workspace))
+        }
         None => format!("Apply this to `{}` now?", inert(workspace)),
         Some(_) => format!("Approve this for `{}`?", inert(workspace)),
     };
@@ -281,7 +284,7 @@ fn approve_several(api: &Api<'_>, console: &Console, args: &Approve) -> Result<E
         let answer = signed_approval::sign(console, &run, &view, projection, args.key.as_deref()).and_then(|signed| {
             require_no_new_finding(api, &view, args)?;
             let projection = view.run.digest_to_approve(projection);
-            decide(
+            send_approval(
                 api,
                 console,
                 &run,
@@ -296,13 +299,9 @@ fn approve_several(api: &Api<'_>, console: &Console, args: &Approve) -> Result<E
             }
         }
     }
-    for answer in answers.iter_mut().filter(|_| args.watch) {
-        answer.run = follow(api, console, answer.run.clone(), Until::End, args.interval)?;
-        exits.push(if console.json {
-            Exit::of(answer.run.run.status)
-        } else {
-            print_outcome(api, console, &answer.run)?
-        });
+    for view in answers.iter_mut().filter(|_| args.watch).filter_map(|answer| answer.applying()) {
+        *view = follow(api, console, view.clone(), Until::End, args.interval)?;
+        exits.push(if console.json { Exit::of(view.run.status) } else { print_outcome(api, console, view)? });
     }
     if console.json {
         console.out_json(&answers)?;
@@ -324,7 +323,8 @@ fn several(api: &Api<'_>, console: &Console, args: &Approve) -> Result<BTreeSet<
     let (mut runs, mut repositories) = (BTreeSet::new(), BTreeSet::new());
     for RunView { run, .. } in run_list::list(api, &filter, MOST_WORKSPACES)?.runs {
         // Everybody can claim a pull request in a purpose.
-        if let Some(id) = run.pull_request_id().filter(|id| id.number == number && run.is_from_forge()) {
+        let is_known = run.is_from_forge() || run.awaits_merge();
+        if let Some(id) = run.pull_request_id().filter(|id| id.number == number && is_known) {
             repositories.insert(id.repository.as_str().to_ascii_lowercase());
             runs.insert(run.id);
         }

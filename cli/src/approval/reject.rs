@@ -11,7 +11,7 @@ use crate::error::CliError;
 use crate::exit::Exit;
 use crate::output::console::Console;
 use crate::runs::find_run::find_to_decide;
-use crate::runs::projection;
+use crate::runs::{projection, waiting};
 
 /// Rejects a run.
 ///
@@ -39,6 +39,7 @@ pub(crate) fn reject(api: &Api<'_>, console: &Console, args: Reject) -> Result<E
     let request =
         DecisionRequest { decision: Choice::Reject, projection: digest, reason: Some(args.reason), signed: None };
     let answer = decide(api, console, &run, &request)?;
+    waiting::withdrawal(&answer.run.run).iter().for_each(|text| console.note(text));
     if console.json {
         console.out_json(&answer)?;
     }

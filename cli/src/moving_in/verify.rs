@@ -224,7 +224,7 @@ impl<'a> Verifier<'a> {
         let workspace = Some(workspace.remote.id.clone());
         let filter = RunFilter { workspace, statuses: run_list::open(), ..RunFilter::default() };
         let open = run_list::list(self.api, &filter, usize::MAX)?.runs.into_iter().rev();
-        let open = open.filter(|view| view.run.kind == Kind::Applicable && view.run.cancel.is_none());
+        let open = open.filter(|view| !view.run.is_preview() && view.run.cancel.is_none());
 
         match open.min_by_key(|view| (view.run.fence == 0, view.run.queued_as)) {
             Some(view) if !view.run.options.is_default() => Err(Obstacle::Failed(format!(

@@ -103,7 +103,9 @@ pub(crate) fn remove(api: &Api<'_>, console: &Console, person: &Person, yes: boo
 
 /// The runs with an approval of the person that are not applying yet, as far as the caller may read them.
 fn open_approvals(api: &Api<'_>, person: &Person) -> Result<Vec<RunId>, CliError> {
-    let statuses = [Status::AwaitingApproval, Status::Approved].map(|status| status.as_str().to_owned()).to_vec();
+    // After its merge, an approved plan is in the queue.
+    let statuses = [Status::Proposed, Status::Queued, Status::AwaitingApproval, Status::Approved];
+    let statuses = statuses.map(|status| status.as_str().to_owned()).to_vec();
     let runs = run_list::list(api, &RunFilter { statuses, ..RunFilter::default() }, usize::MAX)?.runs;
     let approved = runs.into_iter().map(|view| view.run).filter(|run| {
         run.agreed().any(|name| name == person.as_str())

@@ -76,7 +76,7 @@ pub(crate) fn repetition(api: &Api<'_>, view: &RunView, message: Option<Message>
     Ok(ProposeRequest {
         request_id: random_ids::request_id()?,
         workspace: run.workspace,
-        kind: run.kind,
+        kind: view.run.kind_to_repeat(),
         make_current: false,
         rollback: false,
         undo_drift: false,
@@ -97,5 +97,7 @@ pub(crate) fn repetition(api: &Api<'_>, view: &RunView, message: Option<Message>
 fn applied_after(api: &Api<'_>, run: &Run) -> Option<RunId> {
     let query = [("workspace", run.workspace.as_str()), ("status", "applied"), ("limit", "10")];
     let page: RunsAnswer = api.get(&["v1", "runs"], &query).ok()?;
-    page.runs.into_iter().find(|view| !view.run.unlocks()).map(|view| view.run.id).filter(|last| *last > run.id)
+    // The id of a merged plan is older than the proposal of its apply.
+    let last = page.runs.into_iter().map(|view| view.run).find(|last| !last.unlocks())?;
+    ((last.proposed_at, &last.id) > (run.proposed_at, &run.id)).then_some(last.id)
 }

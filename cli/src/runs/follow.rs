@@ -4,7 +4,6 @@ use std::time::{Duration, Instant};
 
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
-use plangate_base::types::Kind;
 use plangate_records::advice::either;
 use plangate_records::config::DocumentKind;
 use plangate_records::run::Run;
@@ -58,6 +57,7 @@ impl Until {
 }
 
 /// Reads a run every `interval` seconds until it has come as far as `until`. Prints each new status, and what the run waits for.
+/// If the plan of a merge turns out to be outdated, this goes on with the run that plans it again.
 ///
 /// # Errors
 /// The API refuses or does not respond after several attempts.
@@ -89,6 +89,12 @@ pub(crate) fn follow(
             // Below the status, behind the time.
             waiting::causes(&view, now).iter().for_each(|cause| console.note(&format!("          {cause}")));
             printed_obstacles = obstacles;
+        }
+        if let Some((fresh, cause)) = run.fresh_run().zip(run.outdated()) {
+            console.note(&format!("          {fresh} plans the merge again, because {}", cause.clause()));
+            view = api.run(fresh)?;
+            (printed_status, log) = (None, LogTail::default());
+            continue;
         }
         if until.is_reached(run) {
             console.clear_status();
@@ -166,10 +172,9 @@ fn status_detail(view: &RunView, now: Timestamp) -> String {
     let text = match run.status {
         // An older control plane does not report the queue.
         Status::Queued if view.queue.is_none() => "behind other runs".to_owned(),
-        Status::Planning => match run.kind {
-            Kind::Applicable => "holds the workspace's lock".to_owned(),
-            Kind::PlanOnly => "needs no lock".to_owned(),
-        },
+        Status::Planning if run.is_preview() => "needs no lock".to_owned(),
+        Status::Planning => "holds the workspace's lock".to_owned(),
+        _ if run.is_ready_for_merge() => run.status_in_words(),
         Status::AwaitingApproval => {
             run.plan.as_ref().map_or(String::new(), |plan| match now.seconds_until(plan.expires_at) {
                 0 => format!("until {}", moment(plan.expires_at)),

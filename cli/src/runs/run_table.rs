@@ -42,7 +42,7 @@ impl RunTable<'_> {
     pub(crate) fn text(&self, runs: &[RunView]) -> String {
         let mut rows: Vec<Vec<String>> = runs.iter().map(|view| self.cells(view)).collect();
         let mut headings = HEADINGS.to_vec();
-        if runs.iter().all(|view| view.run.decision.is_none() && view.run.agreements.is_empty()) {
+        if runs.iter().all(|view| view.run.decision.is_none() && view.run.agreed().next().is_none()) {
             headings.pop();
             for row in &mut rows {
                 row.pop();
@@ -90,6 +90,9 @@ impl RunTable<'_> {
         let words = match (hours.and_then(|hours| hours.plans_from), confirmation::in_list(view)) {
             (Some(from), _) => format!("{status} until {}", short_moment(from, self.now)),
             (None, Some((_, result))) => format!("{status}, {result}"),
+            _ if view.run.is_ready_for_merge() => "awaiting merge".to_owned(),
+            _ if view.run.collects_approvals() => format!("{status}, unmerged"),
+            _ if view.run.outdated().is_some() => format!("{status}, outdated"),
             (None, None) => status.to_string(),
         };
         view.run.qualified(&words)
@@ -113,8 +116,11 @@ impl RunTable<'_> {
 fn decided(run: &Run) -> String {
     match &run.decision {
         Some(decision) => inert(decision.by.name()),
-        None if run.agreements.is_empty() => "-".to_owned(),
-        None => run.agreed().map(inert).chain(["…".to_owned()]).collect::<Vec<_>>().join(", "),
+        None if run.agreed().next().is_none() => "-".to_owned(),
+        None => {
+            let more = (!run.is_ready_for_merge()).then(|| "…".to_owned());
+            Vec::from_iter(run.agreed().map(inert).chain(more)).join(", ")
+        }
     }
 }
 

@@ -223,6 +223,12 @@ fn add_head(sheet: &mut Sheet, view: &RunView, now: Timestamp) {
     let name = run.pinned.as_ref().map_or(String::new(), |pinned| format!(" {}", inert(&pinned.spec.name)));
     sheet.row("workspace", &format!("{}{name}", run.workspace));
     sheet.row("kind", &run.kind.to_string());
+    if let Some(on_merge) = &run.on_merge {
+        let commit = on_merge.commit.short();
+        sheet.row("", &format!("only by the merge of {}", inert(&on_merge.pull_request.to_string())));
+        sheet.row("uploaded by", &format!("{}, from commit {commit}", on_merge.uploaded_by));
+        on_merge.outdated.iter().for_each(|cause| sheet.row("outdated", cause.clause()));
+    }
     add_options(sheet, run);
     sheet.row("proposed by", &proposer(&run.proposer));
     let origin = match run.origin {
@@ -426,16 +432,18 @@ const fn chosen(choice: Choice) -> (&'static str, Tone) {
 
 /// The required approvals, and those before the decision.
 fn add_approvals(sheet: &mut Sheet, run: &Run) {
-    if run.required_approvals.is_empty() {
+    if run.required_approvals.is_empty() && run.approvals().next().is_none() {
         return;
     }
     sheet.heading("Approvals");
-    sheet.row("required", &in_words(&missing(&run.required_approvals, std::iter::empty())));
-    if let Some(missing) = run.missing_approvals() {
+    if !run.required_approvals.is_empty() {
+        sheet.row("required", &in_words(&missing(&run.required_approvals, std::iter::empty())));
+    }
+    if let Some(missing) = run.missing_approvals().filter(|missing| !missing.is_empty()) {
         let text = sheet.tone(Tone::Wait, &run.missing_in_words(&missing));
         sheet.row("missing", &text);
     }
-    for Agreement { decision, .. } in &run.agreements {
+    for Agreement { decision, .. } in run.approvals() {
         let reason = decision.reason.as_ref().map_or(String::new(), |reason| format!(": {}", inert(reason)));
         sheet.row("approved by", &format!("{}, {}{reason}", actor(&decision.by), moment(decision.at)));
         add_key(sheet, decision);

@@ -3,7 +3,7 @@
 use plangate_base::time::Timestamp;
 use plangate_records::advice::either;
 use plangate_records::run::lifecycle::Status;
-use plangate_records::run::listed_proposer;
+use plangate_records::run::{Run, listed_proposer};
 use plangate_wire::{LockHolder, QueueView, RunView};
 
 use crate::format::{self, inert, moment, span};
@@ -13,7 +13,8 @@ pub(crate) fn causes(view: &RunView, now: Timestamp) -> Vec<String> {
     let freeze = |freeze| format!("frozen: {}", format::freeze(freeze));
     let mut lines: Vec<String> = view.frozen.iter().map(freeze).collect();
     let earlier = view.run.awaited().iter();
-    lines.extend(earlier.map(|one| format!("will be planned after {} in {} succeeds", one.run, inert(&one.name))));
+    let next = if view.run.has_merged_plan() { "continue" } else { "be planned" };
+    lines.extend(earlier.map(|one| format!("will {next} after {} in {} succeeds", one.run, inert(&one.name))));
     lines.extend(hours(view));
     lines.extend(capacity(view));
     let Some(queue) = &view.queue else { return lines };
@@ -39,6 +40,12 @@ pub(crate) fn causes(view: &RunView, now: Timestamp) -> Vec<String> {
         lines.push(format!("{runs} for this decision"));
     }
     lines
+}
+
+/// What a rejection or a cancel before the merge means for the pull request.
+pub(crate) fn withdrawal(run: &Run) -> Option<String> {
+    let number = run.withdrawn_before_merge_by().and(run.on_merge.as_ref())?.pull_request.number;
+    Some(format!("the merge of #{number} now starts no apply in this workspace, unless a new commit is pushed"))
 }
 
 /// That ECS has refused the task of a run, and why.

@@ -144,6 +144,7 @@ impl<'a> Reader<'a> {
         let run = &view.run;
         let proposer = run.proposer.listed();
         let mut parts = vec![run.qualified(&run.status_in_words())];
+        parts.extend(run.on_merge.as_ref().map(|on_merge| format!("#{}", on_merge.pull_request.number)));
         parts.extend(run.failure.as_ref().map(|failure| failure.reason.code().to_owned()));
         parts.extend(run.projection.is_some().then(|| size(run)));
         let ago = age(run.proposed_at.seconds_until(self.now));

@@ -85,7 +85,7 @@ impl Report {
     pub(super) fn new(run: &Run, variants: Variants) -> Self {
         Self {
             run: run.id.clone(),
-            holds_lock: run.status == Status::AwaitingApproval,
+            holds_lock: run.status == Status::AwaitingApproval && !run.awaits_merge(),
             passes: false,
             suggest: variants == Variants::Suggest,
             reason: None,

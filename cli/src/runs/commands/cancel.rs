@@ -10,6 +10,7 @@ use crate::error::CliError;
 use crate::exit::Exit;
 use crate::output::console::Console;
 use crate::runs::find_run::{Candidates, find};
+use crate::runs::waiting;
 
 /// Cancels a run that is not being applied yet, or interrupts its apply.
 ///
@@ -34,6 +35,7 @@ pub(crate) fn cancel(api: &Api<'_>, console: &Console, args: Cancel) -> Result<E
         ),
         status => format!("{run} is being canceled; it is still {status}, and finishes as soon as that step has stopped"),
     });
+    waiting::withdrawal(&answer.run.run).iter().for_each(|text| console.note(text));
     if console.json {
         console.out_json(&answer)?;
     }
