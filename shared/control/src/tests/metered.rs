@@ -286,6 +286,15 @@ async fn a_sweep_tells_how_the_gate_stands_and_what_it_cannot_read() {
     let mut late = crate::background::open_run_stats::OpenRunStats::default();
     late.add(&world.run(&ids[0]).await, at(3 + 3600 + 30));
     assert_eq!(late.measurements().map(|told| told.value).last(), Some(&30.0));
+    // The plan of an open pull request holds no lock, however long it takes.
+    let mut unmerged = world.run(&ids[0]).await;
+    let claim = serde_json::json!({
+        "pull_request": { "repository": "github.com/acme/shop", "number": 42 }, "commit": "a".repeat(40), "uploaded_by": "ci",
+    });
+    (unmerged.on_merge, unmerged.fence) = (serde_json::from_value(claim).unwrap(), 0);
+    let mut open = crate::background::open_run_stats::OpenRunStats::default();
+    open.add(&unmerged, at(3 + 3600 + 30));
+    assert!(open.measurements().iter().skip(2).all(|told| told.value == 0.0));
 
     // A record that nobody can read: the sweep goes on with the others, and says so.
     let item = world.store.get(&run_key(&ids[1])).await.unwrap().unwrap();

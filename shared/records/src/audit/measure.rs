@@ -70,13 +70,14 @@ macro_rules! metrics {
 metrics! {
     /// Runs that were proposed.
     RunsProposed, Count, None, true;
-    /// Runs that finished, each counted once.
+    /// Runs that finished, each counted once. A merged plan that was outdated and planned again counts as `canceled`, and not
+    /// in `RunsFailed`, unless its failure reason is `plan-file-mismatch`.
     RunsEnded, Count, Some(By::Status), true;
     /// Runs that failed. The metric's log line has the failure reason in `code`.
     RunsFailed, Count, Some(By::Class), false;
     /// Runs that the sweeper, a scheduled cleanup function, had to finish.
     RunsReaped, Count, None, true;
-    /// The time from a run's proposal until the run finished.
+    /// The time from a run's proposal until the run finished. The time that a pull request was open is not included.
     TimeOfRun, Seconds, Some(By::Status), false;
     /// The time that a run spent in a phase.
     TimeInPhase, Seconds, Some(By::Phase), false;
@@ -112,7 +113,7 @@ metrics! {
     RunsNotSeenTo, Count, None, true;
     /// Runs that the sweeper could not process because a DynamoDB item is corrupt.
     ItemsUnreadable, Count, None, true;
-    /// Runs that have not finished.
+    /// Runs that have not finished, including those that wait for the merge of their pull request.
     RunsOpen, Count, None, true;
     /// Runs that are waiting in a workspace's queue.
     RunsInLine, Count, None, true;

@@ -51,8 +51,8 @@ pub fn measured(event: &AuditEvent, run: Option<&Run>) -> Vec<Measurement> {
             [counted].into_iter().chain(took).collect()
         }
         EventKind::Decided { decision } => {
-            let received = run.plan.as_ref().filter(|_| decision.by != Actor::Automatic);
-            let waited = received.map(|plan| of(M::TimeWaiting, seconds(plan.received_at, decision.at), DECISION));
+            let asked = asked_at(run).filter(|_| decision.by != Actor::Automatic);
+            let waited = asked.map(|asked| of(M::TimeWaiting, seconds(asked, decision.at), DECISION));
             [of(M::Decisions, 1.0, choice(decision.choice))].into_iter().chain(waited).collect()
         }
         EventKind::RunEnded { status, failure, .. } => ended(event, run, *status, failure.as_ref().map(|f| f.reason)),
@@ -62,13 +62,26 @@ pub fn measured(event: &AuditEvent, run: Option<&Run>) -> Vec<Measurement> {
     all.into_iter().map(|each| each.about(run)).collect()
 }
 
+/// Since when a run has waited for its decision. An open pull request waits for none.
+fn asked_at(run: &Run) -> Option<Timestamp> {
+    match &run.on_merge {
+        Some(on_merge) => on_merge.evaluated_at.filter(|_| !run.has_collected_decision()),
+        None => run.plan.as_ref().map(|plan| plan.received_at),
+    }
+}
+
 fn ended(event: &AuditEvent, run: &Run, status: Status, failure: Option<FailureReason>) -> Vec<Measurement> {
     use Metric as M;
     let of = Measurement::by;
-    let mut all = vec![
-        of(M::RunsEnded, 1.0, status.as_str()),
-        of(M::TimeOfRun, seconds(run.proposed_at, event.at), status.as_str()),
-    ];
+    // It makes no difference whether `guard` or the runner finds a plan outdated. Only another plan file may be an attack.
+    let is_outdated = run.fresh_run().is_some() && failure != Some(FailureReason::PlanFileMismatch);
+    let (status, failure) = if is_outdated { (Status::Canceled, None) } else { (status, failure) };
+
+    let mut all = vec![of(M::RunsEnded, 1.0, status.as_str())];
+    // Otherwise this would measure how long a pull request was open.
+    if !(run.awaits_merge() && run.has_preview()) {
+        all.push(of(M::TimeOfRun, seconds(run.proposed_at, event.at), status.as_str()));
+    }
     if let Some(reason) = failure {
         all.push(of(M::RunsFailed, 1.0, Class::of(reason).code()).with_code(reason.code()));
     }
