@@ -4,6 +4,7 @@ use async_trait::async_trait;
 use plangate_approval::test_keys::TestKey;
 use plangate_approval::{ApproverKey, ApproversSummary};
 use plangate_base::digest::Digest;
+use plangate_base::purpose::PullRequestId;
 use plangate_base::time::Timestamp;
 use plangate_control::StepContext;
 use plangate_control::access::identify_slack;
@@ -14,6 +15,7 @@ use plangate_control::ports::workflow::WorkflowError;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::effect::{Effect, EffectKind};
 use plangate_records::config::source::Source;
+use plangate_records::run::on_merge::OnMerge;
 use plangate_records::run::{PlanRecord, Run};
 use plangate_wire::ChangeView;
 use serde_json::json;
@@ -46,6 +48,12 @@ pub(crate) fn plan_to_sign(expires_at: Timestamp) -> PlanRecord {
     let list = ApproversSummary { version: 1, digest: Digest::of(b"list"), required: 1, approvers };
     let plan = examples.into_iter().find_map(|run| run.plan).unwrap();
     PlanRecord { approvers: Some(list), expires_at, ..plan }
+}
+
+/// What a run records whose job says that it plans the commit with only this digit, of `acme/shop#42`.
+pub(crate) fn claim_for_merge(digit: char) -> Box<OnMerge> {
+    let id = PullRequestId { repository: "github.com/acme/shop".parse().unwrap(), number: 42 };
+    Box::new(OnMerge::new(id, digit.to_string().repeat(40).parse().unwrap(), "ci".parse().unwrap()))
 }
 
 /// The rules of an installation where a second person must accept what loosens control.

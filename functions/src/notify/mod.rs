@@ -17,7 +17,7 @@ use plangate_control::{Error, advice};
 use plangate_records::advice::{Adviser, NextStep};
 use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::Run;
-use plangate_slack::ApprovalRoute;
+use plangate_slack::{ApprovalRoute, CallError};
 use tracing::Instrument as _;
 use tracing::field::Empty;
 
@@ -39,7 +39,7 @@ mod run_message;
 mod tests;
 mod verification_message;
 
-use messenger::{Backoff, SlackMessenger};
+use messenger::{Backoff, Messenger, SlackMessenger};
 
 const REQUIRED_ENV: &[&str] = &["PLANGATE_SLACK_BOT_TOKEN", "PLANGATE_SLACK_API", "PLANGATE_SLACK_RETRY_SECONDS"];
 
@@ -71,6 +71,20 @@ impl<C> Notifier<'_, C> {
 
     fn has_just_ended(&self, run: &Run) -> bool {
         run.ended_at.is_some_and(|ended| ended.seconds_until(self.now) < NEWS_SECONDS)
+    }
+
+    /// Posts and updates all messages about a run that has changed.
+    async fn follow_run<M: Messenger>(&self, run: &Run) -> Result<(), Error>
+    where
+        C: AsyncFn() -> Result<M, CallError>,
+    {
+        let shown = self.update_run_message(run).await;
+        // The other messages are posted even if the run's own message failed.
+        self.post_findings(run).await?;
+        Box::pin(self.post_failed_apply(run)).await?;
+        self.tell_proposer(run).await?;
+        self.update_holder_message(run).await?;
+        shown
     }
 
     /// What the readers of a message can do about a run.
@@ -137,13 +151,7 @@ async fn handle(clients: &'static Clients, event: StreamEvent, now: Timestamp) -
                 let span = tracing::info_span!("run", run = %run, workspace = Empty);
                 let notified = async {
                     let Some(RunRow { run, .. }) = RunRow::find(store, &run).await? else { return Ok(()) };
-                    let shown = notifier.update_run_message(&run).await;
-                    // The other messages are posted even if the run's own message failed.
-                    notifier.post_findings(&run).await?;
-                    Box::pin(notifier.post_failed_apply(&run)).await?;
-                    notifier.tell_proposer(&run).await?;
-                    notifier.update_holder_message(&run).await?;
-                    shown
+                    notifier.follow_run(&run).await
                 };
                 notified.instrument(span).await?;
             }

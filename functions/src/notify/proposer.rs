@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 
 use plangate_base::ids::Person;
-use plangate_base::types::Kind;
 use plangate_control::Error;
 use plangate_control::background::notices::{self, Topic};
 use plangate_control::documents::find_workspace;
@@ -94,13 +93,14 @@ fn proposer(run: &Run) -> &Person {
 }
 
 /// The people to inform: all proposers of a run that has made way for an urgent one, otherwise the first, unless that person has
-/// rejected it. The results of plan-only runs are where they were proposed: in a terminal or a pull request.
+/// rejected it. The results of previews are where they were proposed: in a terminal or a pull request. An outdated plan has its fresh run.
 fn recipients(run: &Run) -> BTreeSet<&Person> {
     if run.has_made_way() {
         return run.proposer.changed_by.iter().chain([proposer(run)]).collect();
     }
     let knows = run.status == Status::Rejected
         && run.decision.as_ref().is_some_and(|decision| decision.by.person() == Some(proposer(run)));
-    let is_bad_news = run.kind == Kind::Applicable && matches!(run.status, Status::Rejected | Status::Failed);
+    let is_bad_news =
+        matches!(run.status, Status::Rejected | Status::Failed) && !run.is_preview() && run.fresh_run().is_none();
     BTreeSet::from_iter((is_bad_news && !knows).then(|| proposer(run)))
 }

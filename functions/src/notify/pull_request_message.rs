@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 use futures_util::future::try_join_all;
 use plangate_base::ids::RunId;
 use plangate_base::purpose::PullRequestId;
-use plangate_base::types::Kind;
 use plangate_control::Error;
 use plangate_control::background::notices::{Announcement, LeasedNotice, Topic};
 use plangate_control::background::{notices, run_batches};
@@ -57,7 +56,7 @@ impl<C> Notifier<'_, C> {
     where
         C: AsyncFn() -> Result<M, CallError>,
     {
-        if run.kind != Kind::Applicable || run.status < Status::AwaitingApproval && run.status != Status::Queued {
+        if !pull_request_runs::changes_card(run) {
             return Ok(());
         }
         let Some(slack) = find_workspace(self.store, &run.workspace).await?.and_then(|spec| spec.slack) else {
@@ -71,7 +70,7 @@ impl<C> Notifier<'_, C> {
 
         // The runs are read after the lease, so no other process shows older statuses later.
         let mut leased = self.wait_for_lease(topic, channel).await?;
-        match self.prepare(id, &run.id, &mut leased).await {
+        match self.prepare(id, run, &mut leased).await {
             Ok(Some(update)) => self.send(leased, update).await,
             nothing => notices::release(self.store, leased, None, self.now).await.and(nothing.map(drop)),
         }
@@ -92,24 +91,28 @@ impl<C> Notifier<'_, C> {
     async fn prepare(
         &self,
         id: &PullRequestId,
-        changed: &RunId,
+        changed: &Run,
         leased: &mut LeasedNotice<'_>,
     ) -> Result<Option<Update>, Error> {
         let notice = &mut leased.notice;
         let recorded = records::find(self.store, id).await?.runs.into_values();
-        let ids = recorded.chain(notice.runs.keys().chain([changed]).cloned()).collect();
+        // A claim alone puts no run on the card. The record may not have the fresh run yet.
+        let changed = (!changed.is_only_claimed()).then_some(&changed.id).into_iter().chain(changed.fresh_run());
+        let ids = recorded.chain(notice.runs.keys().chain(changed).cloned()).collect();
         let mut runs = pull_request_runs::load(self.store, &notice.channel, ids).await?;
-        // The record also names runs of later merges that contain this one.
-        runs.retain(|ChannelRun { run, .. }| {
-            run.pull_request().map_or(run.kind == Kind::PlanOnly, |source| source.id.is_same(id))
-        });
+        pull_request_runs::keep_current(&mut runs, id);
+        if runs.is_empty() {
+            return Ok(None);
+        }
 
         // A run counts as announced only when Slack has accepted that.
         let announcements = pull_request_runs::announcements(&runs, &notice.runs, self.now);
         let known = |id: &RunId| notice.runs.get(id).copied().unwrap_or(Announcement::Held);
         notice.runs = announcements.keys().map(|id| (id.clone(), known(id))).collect();
-        let is_held = |run: &Run| {
-            run.status == Status::AwaitingApproval && announcements.get(&run.id) == Some(&Announcement::Held)
+        let is_held = |run: &Run| match run.status {
+            Status::AwaitingApproval if run.awaits_merge() => run.is_only_claimed(),
+            Status::AwaitingApproval => announcements.get(&run.id) == Some(&Announcement::Held),
+            _ => false,
         };
         let waits = |run: &Run| run.status == Status::AwaitingApproval && !is_held(run);
         if notice.posted.is_none() && !runs.iter().any(|listed| waits(&listed.run)) {

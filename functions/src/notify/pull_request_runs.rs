@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::ids::RunId;
+use plangate_base::purpose::PullRequestId;
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_control::Error;
@@ -21,6 +22,22 @@ use plangate_records::run::lifecycle::Status;
 pub(super) struct ChannelRun {
     pub(super) run: Run,
     pub(super) workspace: WorkspaceSpec,
+}
+
+/// The pull request on whose card a run can be.
+pub(super) fn pull_request_of(run: &Run) -> Option<&PullRequestId> {
+    let planned_for = || run.on_merge.as_ref().map(|on_merge| &on_merge.pull_request);
+    run.pull_request().map(|source| &source.id).or_else(planned_for)
+}
+
+/// Whether the present status of a run is a reason to post or update the card of its pull request.
+pub(super) fn changes_card(run: &Run) -> bool {
+    match run.status {
+        _ if run.kind != Kind::Applicable => false,
+        Status::AwaitingApproval => !run.is_only_claimed(),
+        // The merge takes the buttons away.
+        status => status > Status::AwaitingApproval || status == Status::Queued || run.has_merged_plan(),
+    }
 }
 
 /// Loads the applicable runs among `ids` that post to `channel`: in each workspace the newest, and those that have not ended. A failed
@@ -57,9 +74,28 @@ pub(super) async fn load(store: &dyn Store, channel: &str, ids: BTreeSet<RunId>)
     Ok(found)
 }
 
+/// Keeps the runs that say something about the pull request as it is now.
+pub(super) fn keep_current(runs: &mut Vec<ChannelRun>, id: &PullRequestId) {
+    // The record also names runs of later merges that contain this one.
+    runs.retain(|ChannelRun { run, .. }| pull_request_of(run).map_or(run.kind == Kind::PlanOnly, |of| of.is_same(id)));
+
+    // After a push, a workspace may have no plan any more that would replace its old one.
+    let commit = |run: &Run| run.on_merge.as_ref().map(|on_merge| on_merge.commit.clone());
+    let newest =
+        runs.iter().filter_map(|listed| Some((&listed.run.id, commit(&listed.run)?))).max_by_key(|(id, _)| *id);
+    let newest = newest.map(|(_, commit)| commit);
+    runs.retain(|ChannelRun { run, .. }| !run.awaits_merge() || commit(run) == newest);
+
+    let is_empty = |listed: &ChannelRun| listed.run.awaits_merge() && listed.run.status == Status::NoChanges;
+    if !runs.iter().all(is_empty) {
+        runs.retain(|listed| !is_empty(listed));
+    }
+}
+
 /// Returns what the channel should know of each run that awaits approval, or did.
 ///
-/// New runs are held back while others are about to get their plans, so that people read and decide once.
+/// New runs are held back while others are about to get their plans, so that people read and decide once. A run that awaits its merge
+/// is only on the card. It is news if it still needs a person after the merge.
 pub(super) fn announcements(
     runs: &[ChannelRun],
     known: &BTreeMap<RunId, Announcement>,
@@ -75,13 +111,15 @@ pub(super) fn announcements(
     };
 
     let stage = |run: &Run| known.get(&run.id).copied().unwrap_or(Announcement::Held);
-    let waiting = |wanted| runs().filter(move |run| run.status == Status::AwaitingApproval && stage(run) == wanted);
+    let asks = |run: &Run| run.status == Status::AwaitingApproval && !run.awaits_merge();
+    let waiting = |wanted| runs().filter(move |run| asks(run) && stage(run) == wanted);
     let announces = !runs().any(is_coming) || waiting(Announcement::Held).any(|run| is_overdue(run, now));
     let reminds = waiting(Announcement::Announced).any(|run| run.expires_soon(now));
 
     let next = runs().filter_map(|run| {
         let next = match stage(run) {
-            _ if run.status != Status::AwaitingApproval => *known.get(&run.id)?,
+            _ if run.collects_approvals() => Announcement::Held,
+            _ if !asks(run) => *known.get(&run.id)?,
             Announcement::Held if announces => Announcement::Announced,
             // Plans of one pull request expire minutes apart, and share one reminder.
             Announcement::Announced

@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 
 use plangate_base::digest::Digest;
-use plangate_base::types::Kind;
 use plangate_control::Error;
 use plangate_control::background::notices::{self, LeasedNotice, Topic};
 use plangate_control::credentials::{self, Service};
@@ -19,8 +18,8 @@ use plangate_records::run::lock::LockState;
 use plangate_slack::message::PROJECTION_LIMIT;
 use plangate_slack::{ApprovalRoute, CallError, Message, Subject, Surroundings, is_token_refused};
 
-use crate::notify::Notifier;
 use crate::notify::messenger::Messenger;
+use crate::notify::{Notifier, pull_request_runs};
 
 impl<C> Notifier<'_, C> {
     /// Posts or updates the message about a run.
@@ -34,8 +33,8 @@ impl<C> Notifier<'_, C> {
     {
         let known = notices::find(self.store, Topic::Run(&run.id)).await?;
         // A run that an earlier release has posted keeps its own message.
-        if let (None, Some(source)) = (&known, run.pull_request()) {
-            return Box::pin(self.update_pull_request_message(&source.id, run)).await;
+        if let (None, Some(id)) = (&known, pull_request_runs::pull_request_of(run)) {
+            return Box::pin(self.update_pull_request_message(id, run)).await;
         }
         if known.is_none() && Box::pin(self.update_verification_message(run)).await? {
             return Ok(());
@@ -97,7 +96,7 @@ impl<C> Notifier<'_, C> {
     where
         C: AsyncFn() -> Result<M, CallError>,
     {
-        let ended_without_lock = run.kind == Kind::Applicable && run.status.is_terminal() && run.fence == 0;
+        let ended_without_lock = !run.is_preview() && run.status.is_terminal() && run.fence == 0;
         if run.status != Status::Queued && !ended_without_lock {
             return Ok(());
         }

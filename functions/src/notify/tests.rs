@@ -2,6 +2,7 @@
 
 mod changes;
 mod news;
+mod on_merge;
 mod pull_requests;
 
 use std::sync::{Arc, Mutex};

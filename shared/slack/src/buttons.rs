@@ -54,6 +54,12 @@ pub(crate) fn reject(about: &About, label: &str) -> Value {
     button(REJECT, about, label, [("style", json!("danger"))])
 }
 
+/// An approved plan can still be read and rejected until its merge.
+pub(crate) fn before_merge(about: &About, reject_label: &str, has_review: bool) -> Vec<Value> {
+    let review = has_review.then(|| button(REVIEW, about, "Review", None));
+    review.into_iter().chain([reject(about, reject_label)]).collect()
+}
+
 pub(crate) fn renew(about: &About) -> Value {
     button(RENEW, about, "Plan again", None)
 }

@@ -1,6 +1,6 @@
 //! What the cards of one run and of several have in common: their first line, their notification, and how much they show.
 
-use plangate_base::display::{capital, inert, truncate};
+use plangate_base::display::{capital, inert, list_some, truncate};
 use plangate_base::purpose::PullRequestId;
 use plangate_overview::{Fact, FactKind, Severity, Weight, describe_omitted, severity_sign};
 use plangate_records::run::Run;
@@ -17,6 +17,7 @@ const PHONE_COLUMNS: usize = 50;
 pub(crate) const PRESS_REVIEW: &str = "This is only a summary. Press Review to read the whole plan and decide.";
 
 const MAX_TITLE_CHARS: usize = 150;
+const MAX_NAMED_AUTHORS: usize = 3;
 /// For each part of a row of a summary.
 const MAX_SUMMARY_CHARS: usize = 200;
 
@@ -29,7 +30,14 @@ pub(crate) fn heading(run: &Run, fallback: &str) -> Vec<Value> {
 
 /// Returns the end of the first line of a card that waits.
 pub(crate) fn proposer(run: &Run) -> Value {
-    text(&format!(" · {}", run.proposer.listed()))
+    // Until the merge, the proposer is the job of the pull request.
+    let names = match run.proposer.changed_by.as_slice() {
+        authors @ [_, ..] if run.awaits_merge() => {
+            list_some(authors.iter().map(ToString::to_string), MAX_NAMED_AUTHORS)
+        }
+        _ => run.proposer.listed(),
+    };
+    text(&format!(" · {names}"))
 }
 
 fn title(run: &Run) -> Option<String> {
@@ -38,9 +46,12 @@ fn title(run: &Run) -> Option<String> {
 
 fn pull_request(run: &Run) -> Option<Value> {
     let url = run.purpose.as_ref().and_then(|purpose| purpose.pull_request.as_ref());
+    // The job names this URL, and the card of a pull request must not lead anywhere else.
+    let planned_for = run.on_merge.as_ref().filter(|_| run.awaits_merge()).map(|on_merge| &on_merge.pull_request);
+    let url = url.filter(|url| planned_for.is_none_or(|id| PullRequestId::of(url).is_some_and(|of| of.is_same(id))));
     let name = |id: &PullRequestId| format!("{}#{}", inert(id.repository.as_str()), id.number);
-    let label = match run.pull_request() {
-        Some(source) => name(&source.id).split_once('/')?.1.to_owned(),
+    let label = match run.pull_request().map(|source| &source.id).or(planned_for) {
+        Some(id) => name(id).split_once('/')?.1.to_owned(),
         // Its commit only happens to be that of a merge.
         None if run.makes_current() => return None,
         // The proposer names this URL, so the text shows where it leads.
@@ -66,6 +77,7 @@ pub(crate) fn drop_repeated(facts: &mut Vec<Fact>, run: &Run) {
     facts.retain(|fact| match fact.kind {
         FactKind::Purpose => Some(&fact.text) != title(run).as_ref(),
         FactKind::Proposer => fact.text != run.proposer.listed(),
+        FactKind::Approval => !run.awaits_merge(),
         _ => !fact.is_link || !fact.workspaces.is_empty(),
     });
 }

@@ -3,6 +3,7 @@
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::run::on_merge::{OnMerge, Outdated};
 use serde_json::json;
 
 use super::*;
@@ -172,9 +173,82 @@ fn the_words_of_cards() {
         card(&[plan(1)], Status::Rejected, link, |_| {}),
         card(&[plan(1)], Status::Failed, link, |_| {}),
     ];
+    insta::assert_snapshot!(words(&cards));
+}
+
+fn words(cards: &[Message]) -> String {
     let shown = cards.iter().map(|card| {
         let blocks = card.blocks.iter().filter(|block| block["type"] != "actions").cloned().collect();
         format!("[{}]\n{}{:?}\n", card.text, all(&Message { blocks, ..card.clone() }), actions(card))
     });
-    insta::assert_snapshot!(Vec::from_iter(shown).join("\n"));
+    Vec::from_iter(shown).join("\n")
+}
+
+/// Makes it the plan of the pull request, which `cleo` has written.
+fn plan_for_merge(run: &mut Run) {
+    let source = run.pull_request().unwrap();
+    run.on_merge = Some(Box::new(OnMerge::new(source.id.clone(), source.commit.clone(), "ci".parse().unwrap())));
+    run.proposer.changed_by = vec!["cleo".parse().unwrap()];
+}
+
+fn open(workspaces: usize, status: Status, edit: impl Fn(&mut Run)) -> Message {
+    card(&vec![plan(1); workspaces], status, ApprovalRoute::ReviewLink, |run| {
+        plan_for_merge(run);
+        (run.provenance, run.decision) = (None, None);
+        edit(run);
+    })
+}
+
+fn review(reviewed: &mut Run) {
+    let approval = json!([{"decision": run(Status::Applied, &plan(1)).decision, "groups": []}]);
+    reviewed.on_merge.as_mut().unwrap().reviews = serde_json::from_value(approval).unwrap();
+}
+
+#[test]
+fn the_card_of_an_open_pull_request_links_to_no_other_place() {
+    for (url, is_linked) in [
+        ("https://github.com/acme/infrastructure/pull/203", true),
+        ("https://github.com/acme/infrastructure/pull/204", false),
+        ("https://example.com/acme/infrastructure/pull/203", false),
+    ] {
+        let claim = |run: &mut Run| run.purpose = serde_json::from_value(json!({"pull_request": url})).unwrap();
+        let message = open(1, Status::AwaitingApproval, claim);
+        assert_eq!(json!(message).to_string().contains(url), is_linked);
+        assert!(all(&message).contains("acme/infrastructure#203"));
+    }
+}
+
+#[test]
+fn the_words_of_cards_before_and_at_the_merge() {
+    let (asks, link) = (Status::AwaitingApproval, ApprovalRoute::ReviewLink);
+    let outdated = |cause| move |run: &mut Run| run.on_merge.as_mut().unwrap().outdated = Some(cause);
+    let is_first = |run: &Run| run.id == RunId::new(run.proposed_at, [0; 10]);
+    let cards = [
+        open(1, asks, |_| {}),
+        open(2, asks, |run| {
+            if is_first(run) {
+                review(run);
+            }
+        }),
+        open(1, asks, review),
+        open(2, asks, review),
+        open(2, asks, |run| if is_first(run) { review(run) } else { run.status = Status::Planning }),
+        open(1, Status::Planned, outdated(Outdated::Replaced)),
+        open(2, Status::Planned, outdated(Outdated::Expired)),
+        card(&[plan(1)], Status::Proposed, link, |run| {
+            plan_for_merge(run);
+            run.decision = None;
+        }),
+        card(&[plan(1)], Status::Failed, link, |run| {
+            plan_for_merge(run);
+            outdated(Outdated::OtherState)(run);
+        }),
+        card(&[plan(1)], Status::Planning, link, |run| {
+            run.decision = None;
+            run.pull_request_mut().unwrap().outdated = Some(Outdated::OtherState);
+        }),
+    ];
+    let confirmation = &cards[0].blocks.last().unwrap()["elements"][0]["confirm"];
+    let confirmation = format!("{} {}", confirmation["text"]["text"], confirmation["confirm"]["text"]);
+    insta::assert_snapshot!(format!("{confirmation}\n\n{}", words(&cards)));
 }

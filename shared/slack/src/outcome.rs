@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 
 use plangate_base::display::{capital, count, inert, list_some, truncate};
 use plangate_overview::SeverityCounts;
-use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::wording::State;
+use plangate_records::run::{DecisionRecord, Run};
 use serde_json::Value;
 
 use crate::facts::{rich_text, text};
-use crate::{card, failure_reason};
+use crate::{card, failure_reason, on_merge};
 
 const MAX_LINES: usize = 6;
 const MAX_NAMED_WORKSPACES: usize = 5;
@@ -28,11 +28,12 @@ pub(crate) fn leading<'a>(runs: &[NamedRun<'a>]) -> Option<&'a Run> {
 
 /// Returns the block with the title of the runs, or else `fallback`, and the results of all. `end` follows on their last line.
 pub(crate) fn block(runs: &[NamedRun<'_>], fallback: &str, end: Vec<Value>) -> Value {
-    let has = |state| runs.iter().any(|(run, _)| run.status.state() == state);
-    let sign = match (has(State::Running) || has(State::Waiting), has(State::Failed)) {
-        (_, true) => "❌ ",
-        (true, false) => "⏳ ",
-        (false, false) => "✅ ",
+    let has = |test: fn(&Run) -> bool| runs.iter().any(|(run, _)| test(run));
+    let sign = match (has(has_failed), has(|run| !run.status.is_terminal()), has(on_merge::is_set_aside)) {
+        (true, ..) => "❌ ",
+        (_, true, _) => "⏳ ",
+        (_, _, true) => "➖ ",
+        _ => "✅ ",
     };
 
     let heading = leading(runs).map(|run| card::heading(run, fallback)).unwrap_or_default();
@@ -45,7 +46,9 @@ pub(crate) fn lines(runs: &[NamedRun<'_>]) -> Vec<String> {
     let mut groups = BTreeMap::<_, Vec<NamedRun<'_>>>::new();
     for &(run, name) in runs {
         // What went wrong comes first, so it is not cut.
-        let key = (run.status.state() != State::Failed, status(run), cause(run), approvers(run));
+        let special = on_merge::status(run).map(|(status, cause)| (status.to_owned(), cause));
+        let (status, cause) = special.unwrap_or_else(|| (status(run), cause(run)));
+        let key = (!has_failed(run), status, cause, approvers(run));
         groups.entry(key).or_default().push((run, name));
     }
 
@@ -56,6 +59,10 @@ pub(crate) fn lines(runs: &[NamedRun<'_>]) -> Vec<String> {
         format!("{} in {}{cause}.{approval}", capital(&status), list_some(names, MAX_NAMED_WORKSPACES))
     });
     lines.chain((more > 0).then(|| format!("And {}.", count(more as u64, "more run")))).collect()
+}
+
+fn has_failed(run: &Run) -> bool {
+    run.status.state() == State::Failed && !on_merge::is_set_aside(run) || on_merge::is_forbidden(run)
 }
 
 fn status(run: &Run) -> String {
@@ -85,12 +92,17 @@ fn cause(run: &Run) -> String {
 }
 
 /// The people who have approved the run, who are none if it was auto-approved.
-fn approvers(run: &Run) -> Option<Vec<&str>> {
-    let decision = run.decision.as_ref().filter(|_| run.status != Status::Rejected)?;
-    Some(run.agreed().chain(decision.by.person().map(|person| person.as_str())).collect())
+fn approvers(run: &Run) -> Option<Vec<String>> {
+    let is_decided = run.decision.is_some() && run.status != Status::Rejected && run.outdated().is_none();
+    let name = |approval: &DecisionRecord| {
+        let is_review = run.on_merge.iter().flat_map(|one| &one.reviews).any(|review| review.decision == *approval);
+        Some(format!("{}{}", approval.by.person()?, if is_review { " (review)" } else { "" }))
+    };
+    let approvals = run.approvals().map(|one| &one.decision).chain(&run.decision);
+    (is_decided || run.is_ready_for_merge()).then(|| approvals.filter_map(name).collect())
 }
 
-fn approval(approvers: &[&str], runs: &[NamedRun<'_>]) -> String {
+fn approval(approvers: &[String], runs: &[NamedRun<'_>]) -> String {
     let people = approvers.join(" and ");
     let findings =
         runs.iter().filter_map(|(run, _)| run.severities).fold(SeverityCounts::default(), SeverityCounts::plus);

@@ -15,7 +15,7 @@ use crate::facts::{self, link, rich_text, text};
 use crate::interaction::{About, Target};
 use crate::message::{ApprovalRoute, Message, Subject, Surroundings, code_blocks, fits, summarize, view};
 use crate::text::{pieces, section};
-use crate::{card, outcome};
+use crate::{card, on_merge, outcome};
 
 /// For the runs that Approve does not cover.
 const MAX_NAMED_RUNS: usize = 5;
@@ -29,7 +29,7 @@ pub struct ListedRun<'a> {
     pub subject: Subject<'a>,
     /// What surrounds it.
     pub surroundings: &'a Surroundings,
-    /// Whether it is held back until the other plans are done.
+    /// Whether it is held back until the other plans are done, or until plangate has confirmed it as the plan of the pull request.
     pub is_held: bool,
 }
 
@@ -81,7 +81,9 @@ impl PullRequestRuns<'_> {
         }
 
         let waiting = Vec::from_iter(self.runs.iter().filter(|run| run.waits()).map(|run| (run, view(&run.subject))));
-        let Some((first, _)) = waiting.first() else { return self.result() };
+        let Some((first, _)) = waiting.iter().find(|(run, _)| !run.subject.run.is_ready_for_merge()) else {
+            return self.result();
+        };
         let summaries =
             Vec::from_iter(waiting.iter().map(|(run, plan)| summarize(&run.subject, plan.as_ref(), run.surroundings)));
         let waiting = Vec::from_iter(&summaries);
@@ -110,17 +112,29 @@ impl PullRequestRuns<'_> {
         self.runs.iter().filter(|run| !run.waits()).map(|run| (run.subject.run, run.subject.workspace)).collect()
     }
 
-    /// The card while no run awaits approval.
+    /// The card while no run lacks an approval.
     fn result(&self) -> PullRequestMessage {
-        let (renew, batches): (Vec<_>, Vec<_>) = self.renewal().into_iter().unzip();
-        let console =
-            self.console.filter(|_| self.runs.iter().all(|run| run.surroundings.route != ApprovalRoute::ReviewLink));
-        let end = console.into_iter().flat_map(|url| [text(" "), link(url, "Open in console")]);
+        let all = Vec::from_iter(self.runs.iter().map(|run| (run.subject.run, run.subject.workspace)));
+        let approved = Vec::from_iter(self.runs.iter().filter(|run| run.waits()).map(|run| run.subject.run));
+        let has_review = self.runs.iter().any(|run| run.surroundings.route == ApprovalRoute::ReviewLink);
 
-        let mut blocks = vec![outcome::block(&self.not_waiting(), &self.about(), end.collect())];
-        blocks.extend((!renew.is_empty()).then(|| buttons::row(&renew)));
+        let is_ready = !approved.is_empty() && approved.len() == all.len();
+        let mut end = Vec::from_iter(is_ready.then(|| on_merge::nothing_more(&approved)));
+        end.extend(
+            self.console.filter(|_| !has_review).into_iter().flat_map(|url| [text(" "), link(url, "Open in console")]),
+        );
+
+        let (mut row, mut batches): (Vec<_>, Vec<_>) = self.renewal().into_iter().unzip();
+        if !approved.is_empty() {
+            let batch = RunBatch::new(self.channel, approved);
+            row.extend(buttons::before_merge(&about(&batch), &reject_label(&batch), has_review));
+            batches.push(batch);
+        }
+
+        let mut blocks = vec![outcome::block(&all, &self.about(), end)];
+        blocks.extend((!row.is_empty()).then(|| buttons::row(&row)));
         let status = format!("{}: {}", self.about(), count(self.runs.len() as u64, "run"));
-        let text = card::notification(None, outcome::leading(&self.not_waiting()), &status);
+        let text = card::notification(None, outcome::leading(&all), &status);
         PullRequestMessage { message: Message { text, blocks }, batches }
     }
 
@@ -154,6 +168,10 @@ fn narrow() -> TextStyle<'static> {
 
 fn about(batch: &RunBatch) -> About {
     About { target: Target::Batch, shown: batch.digest() }
+}
+
+fn reject_label(batch: &RunBatch) -> String {
+    format!("Reject {}…", count(batch.runs.len() as u64, "run"))
 }
 
 /// Lays out the card while runs await approval.
@@ -206,9 +224,13 @@ impl Layout<'_> {
     }
 
     fn assemble(&self, body: Vec<Value>, covered: &[&RunSummary<'_>]) -> PullRequestMessage {
-        let waiting = format!("{} awaiting approval", count(self.waiting.len() as u64, "run"));
+        let runs = || self.waiting.iter().map(|summary| summary.run);
+        let approved = runs().filter(|run| run.is_ready_for_merge()).count();
+        let mut waiting = format!("{} awaiting approval", count((self.waiting.len() - approved) as u64, "run"));
+        waiting.extend((approved > 0).then(|| format!(", {approved} approved")));
         let mut head = card::heading(self.first, &self.all.about());
         head.extend([card::proposer(self.first), text(&format!("\n{waiting}. {}", self.verdict))]);
+        head.extend(on_merge::effect_of_approval(runs()));
 
         let mut others = Vec::from_iter(self.waiting.iter().copied().filter(|summary| !contains(covered, summary.run)));
         others.sort_by_key(|summary| summary.judgement.verdict.rank());
@@ -271,13 +293,12 @@ impl Layout<'_> {
 
     fn buttons(&self, covered: &[&RunSummary<'_>]) -> (Vec<Value>, Vec<RunBatch>) {
         let batch = |runs: &[&RunSummary<'_>]| RunBatch::new(self.all.channel, runs.iter().map(|summary| summary.run));
-        let runs = |batch: &RunBatch| count(batch.runs.len() as u64, "run");
         let mut row = Vec::new();
         let mut batches = Vec::new();
 
         if !covered.is_empty() {
             let approved = batch(covered);
-            let label = &format!("Approve {}", runs(&approved));
+            let label = &format!("Approve {}", count(approved.runs.len() as u64, "run"));
             // Slack allows 300 characters, and may count those of a name twice.
             let names = list_some(covered.iter().map(|summary| truncate(&summary.workspace, 30)), 3);
             let text = &format!("You approve exactly the plans in this message, for {names}.");
@@ -291,7 +312,7 @@ impl Layout<'_> {
         row.extend(
             (self.route == ApprovalRoute::ReviewLink).then(|| buttons::review(&about(&waiting), !covered.is_empty())),
         );
-        row.push(buttons::reject(&about(&waiting), &format!("Reject {}…", runs(&waiting))));
+        row.push(buttons::reject(&about(&waiting), &reject_label(&waiting)));
         batches.push(waiting);
 
         if let Some((button, expired)) = self.all.renewal() {

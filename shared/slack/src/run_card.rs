@@ -4,6 +4,7 @@
 use plangate_base::display::truncate;
 use plangate_overview::{FactKind, RunSummary, Waiting, Weight};
 use plangate_policy::apply_hours::HoursStatus;
+use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use serde_json::Value;
 
@@ -14,7 +15,7 @@ use crate::message::{
     ApprovalRoute, Message, Subject, Surroundings, change, fits, footer, next_steps, summarize, view,
 };
 use crate::text::{date, section};
-use crate::{card, outcome};
+use crate::{card, on_merge, outcome};
 
 const MAX_NAME_CHARS: usize = 150;
 
@@ -24,8 +25,9 @@ impl Message {
     pub fn of(subject: &Subject<'_>, surroundings: &Surroundings) -> Self {
         let run = subject.run;
         let name = truncate(subject.workspace, MAX_NAME_CHARS);
-        if run.status != Status::AwaitingApproval {
-            let status = format!("{name}: {}", run.qualified(run.status.in_words()));
+        if run.status != Status::AwaitingApproval || run.is_ready_for_merge() {
+            let words = on_merge::status(run).map_or(run.status.in_words(), |(status, _)| status);
+            let status = format!("{name}: {}", run.qualified(words));
             return Self { text: card::notification(None, Some(run), &status), blocks: result(subject, surroundings) };
         }
 
@@ -78,6 +80,7 @@ fn head(subject: &Subject<'_>, summary: &RunSummary<'_>) -> Value {
     parts.push(card::proposer(subject.run));
     parts.push(text(&format!("\n{}{account}: {}", truncate(&summary.workspace, MAX_NAME_CHARS), summary.tally())));
     parts.extend(summary.verdict().map(|verdict| text(&format!("\n{verdict}"))));
+    parts.extend(on_merge::effect_of_approval(std::iter::once(subject.run)));
     rich_text(&parts)
 }
 
@@ -99,6 +102,11 @@ fn advice(subject: &Subject<'_>, route: ApprovalRoute, is_whole: bool) -> Option
     }
 }
 
+fn about(run: &Run) -> Option<About> {
+    let shown = run.digest_to_approve(run.projection.as_ref()?.object.digest);
+    Some(About { target: Target::Run(run.id.clone()), shown })
+}
+
 fn decision(
     subject: &Subject<'_>,
     summary: &RunSummary<'_>,
@@ -106,8 +114,7 @@ fn decision(
     is_whole: bool,
 ) -> Option<Value> {
     let run = subject.run;
-    let shown = run.digest_to_approve(run.projection.as_ref()?.object.digest);
-    let about = About { target: Target::Run(run.id.clone()), shown };
+    let about = about(run)?;
     let has_approve = is_whole && run.approvers().is_none();
 
     let mut row = Vec::from_iter(has_approve.then(|| approve(&about, summary, surroundings.waiting)));
@@ -117,26 +124,35 @@ fn decision(
 }
 
 fn approve(about: &About, summary: &RunSummary<'_>, waiting: Waiting) -> Value {
-    let confirm = if summary.run.missing_approvals().is_none() { "Approve and apply" } else { "Approve" };
+    let applies = summary.run.missing_approvals().is_none() && !summary.run.awaits_merge();
+    let confirm = if applies { "Approve and apply" } else { "Approve" };
     // Slack allows 300 characters, and may count those of the name twice.
     let (name, when) = (truncate(&summary.workspace, 64), waiting.time_of_apply(summary.run));
     let text = &format!("Exactly this plan is applied to {name}, {when}: {}.", truncate(&summary.tally(), 100));
     buttons::approve(about, "Approve", Confirmation { title: "Approve this change?", text, confirm }, &summary.findings)
 }
 
-/// The blocks for a run on which nobody can decide.
+/// The blocks for a run for which nobody is asked.
 fn result(subject: &Subject<'_>, surroundings: &Surroundings) -> Vec<Value> {
     let run = subject.run;
     let mut end = match (run.status, surroundings.waiting.hours, &run.failure) {
         (Status::Approved, Some(HoursStatus::Closed { until }), _) => {
             vec![text(" It is not applied before "), date(until)]
         }
-        (.., Some(failure)) => vec![text(&format!(" Next: {}.", failure.next_step()))],
+        _ if run.is_ready_for_merge() => vec![on_merge::nothing_more(&[run])],
+        (.., Some(failure)) if run.outdated().is_none() => vec![text(&format!(" Next: {}.", failure.next_step()))],
         _ => Vec::new(),
     };
     // With review links, the console may have no other way in.
-    let console = surroundings.console.as_deref().filter(|_| surroundings.route != ApprovalRoute::ReviewLink);
+    let has_review = surroundings.route == ApprovalRoute::ReviewLink;
+    let console = surroundings.console.as_deref().filter(|_| !has_review);
     end.extend(console.into_iter().flat_map(|url| [text(" "), link(url, "Open in console")]));
 
-    [vec![outcome::block(&[(run, subject.workspace)], &untitled(subject), end)], next_steps(subject)].concat()
+    let next = match about(run).filter(|_| run.is_ready_for_merge()) {
+        Some(about) => vec![buttons::row(&buttons::before_merge(&about, "Reject…", has_review))],
+        // The next push or the fresh run follows by itself.
+        None if run.awaits_merge() || run.outdated().is_some() => Vec::new(),
+        None => next_steps(subject),
+    };
+    [vec![outcome::block(&[(run, subject.workspace)], &untitled(subject), end)], next].concat()
 }

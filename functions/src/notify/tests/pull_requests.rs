@@ -9,13 +9,13 @@ use plangate_records::run::{EarlierRun, PlanRecord};
 use super::*;
 use crate::testing::plan_to_sign;
 
-fn pull_request() -> PullRequestId {
+pub(super) fn pull_request() -> PullRequestId {
     PullRequestId { repository: "github.com/acme/shop".parse().unwrap(), number: 42 }
 }
 
 impl World {
     /// Adds a workspace for each channel, with a run of the pull request that is being planned.
-    async fn with_pull_request(channels: &[&str]) -> (Self, Vec<RunId>) {
+    pub(super) async fn with_pull_request(channels: &[&str]) -> (Self, Vec<RunId>) {
         let world = Self::new(None).await;
         world.becomes(Status::Planning).await;
         let projection = world.record().await.projection;
@@ -57,7 +57,7 @@ impl World {
     }
 
     /// The runs behind the Approve button of the last message.
-    async fn approvable(&self) -> Vec<RunId> {
+    pub(super) async fn approvable(&self) -> Vec<RunId> {
         let blocks: Vec<serde_json::Value> = serde_json::from_str(&self.wall.text()).unwrap();
         let value = blocks.last().unwrap()["elements"][0]["value"].as_str().unwrap();
         let batch = run_batches::find(&self.store, &value.strip_prefix("v1 batch ").unwrap().parse().unwrap()).await;
