@@ -18,6 +18,7 @@ use plangate_control::ports::workflow::WorkflowError;
 use plangate_records::run::approval_digest::approval_digest;
 use plangate_records::run::batch::BatchedRun;
 use plangate_slack::{About, Signed, Target};
+use plangate_wire::Reason;
 use serde_json::json;
 
 use crate::aws::OwnFunction;
@@ -28,6 +29,16 @@ pub(super) const MAX_CONCURRENT_DECISIONS: usize = 10;
 /// Slack allows 3,000 characters in a reply.
 const MAX_REPLY_BYTES: usize = 2_800;
 const NAMES_PER_LINE: usize = 10;
+
+/// The names of workspaces, by the reply about their runs.
+type Replies = BTreeMap<String, Vec<String>>;
+
+/// What a person is told about one run of a batch.
+enum RunReply {
+    /// The approval counts, and has not decided the run yet.
+    Recorded(String),
+    Refused(String),
+}
 
 /// A request of Slack, and the function that will get it again.
 pub(crate) struct SecondInvocation<'a> {
@@ -52,7 +63,7 @@ impl Deferral for SecondInvocation<'_> {
 }
 
 impl Interactions<'_> {
-    /// Acts on each run of a batch, and tells `user` of those that were refused. Returns a reply if nothing was done.
+    /// Acts on each run of a batch, and tells `user` of those that were not decided. Returns a reply if nothing was done.
     pub(super) async fn act_on_batch(
         &self,
         caller: &Caller,
@@ -73,21 +84,24 @@ impl Interactions<'_> {
 
         // A renewal also renews the runs that come after it.
         let at_once = if action == BatchAction::Renew { 1 } else { MAX_CONCURRENT_DECISIONS };
-        let mut refused = BTreeMap::<String, Vec<String>>::new();
+        let (mut recorded, mut refused) = (Replies::new(), Replies::new());
         for runs in batch.runs.chunks(at_once) {
             let results = join_all(runs.iter().map(|run| self.act_on_run(caller, press, run, action))).await;
             for (run, result) in runs.iter().zip(results) {
                 let reply = result.unwrap_or_else(|error| {
                     tracing::error!(run = %run.id, %error, "a run of a batch was not decided");
-                    Some(replies::UNAVAILABLE.to_owned())
+                    Some(RunReply::Refused(replies::UNAVAILABLE.to_owned()))
                 });
-                if let Some(reply) = reply {
-                    refused.entry(reply).or_default().push(truncate(&inert(&run.workspace), 100));
-                }
+                let names = match reply {
+                    Some(RunReply::Recorded(text)) => recorded.entry(text),
+                    Some(RunReply::Refused(text)) => refused.entry(text),
+                    None => continue,
+                };
+                names.or_default().push(truncate(&inert(&run.workspace), 100));
             }
         }
 
-        for (index, text) in report(action, batch.runs.len(), &refused).into_iter().enumerate() {
+        for (index, text) in report(action, batch.runs.len(), &recorded, &refused).into_iter().enumerate() {
             let reply = PrivateReply { run: None, channel: batch.channel.clone(), user: user.to_owned(), text };
             store_reply(store, &Digest::of(format!("{press} {index}").as_bytes()), &reply, self.context.now).await?;
         }
@@ -100,21 +114,26 @@ impl Interactions<'_> {
         press: &Digest,
         run: &BatchedRun,
         action: BatchAction<'_>,
-    ) -> Result<Option<String>, Error> {
+    ) -> Result<Option<RunReply>, Error> {
         let about = About { target: Target::Run(run.id.clone()), shown: approval_digest(run.projection, run.findings) };
         let press = Digest::of(format!("{press} {about}").as_bytes());
 
-        match action {
-            BatchAction::Renew => self.renew(caller, &about.target).await,
-            BatchAction::Reject(reason) => Box::pin(self.decide(caller, &press, &about, Some(reason))).await,
-            BatchAction::Approve => Box::pin(self.decide(caller, &press, &about, None)).await,
-        }
+        let rejection = match action {
+            BatchAction::Renew => return Ok(self.renew(caller, &about.target).await?.map(RunReply::Refused)),
+            BatchAction::Reject(reason) => Some(reason),
+            BatchAction::Approve => None,
+        };
+        let refusal = Box::pin(self.try_decision(caller, &press, &about, rejection)).await?;
+        Ok(refusal.map(|refusal| match refusal.reason {
+            Reason::ApprovalsMissing => RunReply::Recorded(refusal.message),
+            _ => RunReply::Refused(refusal.message),
+        }))
     }
 }
 
-/// Names every refused run with its reason, in as many replies as that takes.
-fn report(action: BatchAction<'_>, total: usize, refused: &BTreeMap<String, Vec<String>>) -> Vec<String> {
-    if refused.is_empty() {
+/// Names every run that was not decided with its reason, in as many replies as that takes.
+fn report(action: BatchAction<'_>, total: usize, recorded: &Replies, refused: &Replies) -> Vec<String> {
+    if recorded.is_empty() && refused.is_empty() {
         return Vec::new();
     }
     let verb = match action {
@@ -124,14 +143,19 @@ fn report(action: BatchAction<'_>, total: usize, refused: &BTreeMap<String, Vec<
     };
     let done = total - refused.values().map(Vec::len).sum::<usize>();
 
-    let mut replies = vec![format!("{verb} {done} of {}. The others:", count(total as u64, "run"))];
-    for (reason, names) in refused {
-        for line in names.chunks(NAMES_PER_LINE).map(|names| format!("{}: {reason}", names.join(", "))) {
-            match replies.last_mut().filter(|reply| reply.len() + line.len() < MAX_REPLY_BYTES) {
-                Some(reply) => reply.extend(["\n", &line]),
-                None => replies.push(line),
-            }
+    let mut replies = vec![format!("{verb} {done} of {}.", count(total as u64, "run"))];
+    let heading = (!refused.is_empty()).then(|| "The others:".to_owned());
+    for line in lines(recorded).chain(heading).chain(lines(refused)) {
+        match replies.last_mut().filter(|reply| reply.len() + line.len() < MAX_REPLY_BYTES) {
+            Some(reply) => reply.extend(["\n", &line]),
+            None => replies.push(line),
         }
     }
     replies
+}
+
+fn lines(replies: &Replies) -> impl Iterator<Item = String> {
+    replies.iter().flat_map(|(text, names)| {
+        names.chunks(NAMES_PER_LINE).map(move |names| format!("{}: {text}", names.join(", ")))
+    })
 }

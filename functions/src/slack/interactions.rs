@@ -218,7 +218,8 @@ impl Interactions<'_> {
         tracing::info!(on = %target, reason = %refusal.reason, %person, "refused");
         emit(&Measurement::refusal(refusal.reason.code()));
         self.audit_refusal(caller.identity(), &format!("decide:{target}"), refusal.reason).await;
-        Ok(Some(Refusal::new(refusal.reason, replies::refused(self.context.store, caller, target, &refusal).await?)))
+        let message = replies::refused(self.context.store, caller, target, &refusal).await?;
+        Ok(Some(Refusal { message, ..refusal }))
     }
 
     /// Opens the modal for the reason of a rejection. Returns the reply to the person if it was not opened.

@@ -93,6 +93,10 @@ pub(crate) async fn refused(
         _ => None,
     };
     text.push('.');
+    // Nobody is missing, so there is no next step.
+    if refusal.reason.awaits_merge(&refusal.details) {
+        return Ok(text);
+    }
     text.push_str(&who.map_or_else(|| next_step(refusal.reason), |who| format!(" {who}")));
     Ok(text)
 }

@@ -2,6 +2,7 @@
 
 mod batches;
 mod changes;
+mod on_merge;
 pub(crate) mod review;
 
 use std::sync::Mutex;

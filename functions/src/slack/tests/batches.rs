@@ -9,7 +9,7 @@ use super::*;
 
 impl World {
     /// Adds runs that await approval, in workspaces of their own. `bob` may approve the first `permitted`.
-    async fn with_runs(count: u8, permitted: usize) -> (Self, RunBatch) {
+    pub(super) async fn with_runs(count: u8, permitted: usize) -> (Self, RunBatch) {
         let world = Self::new().await;
         let projection = world.run().await.projection;
         let mut runs = Vec::new();
@@ -43,7 +43,7 @@ impl World {
     }
 
     /// Sends a request as Slack does, and again as the function itself does. Lambda may deliver that event twice.
-    async fn send_with_deferral(&self, payload: &Value) {
+    pub(super) async fn send_with_deferral(&self, payload: &Value) {
         let mut event = signed(payload, 0);
         event["requestContext"] = json!({ "requestId": "first" });
         assert_eq!(self.send(event.clone()).await, HttpAnswer::status(200));
@@ -54,7 +54,7 @@ impl World {
         }
     }
 
-    async fn statuses(&self, batch: &RunBatch) -> Vec<Status> {
+    pub(super) async fn statuses(&self, batch: &RunBatch) -> Vec<Status> {
         let mut statuses = Vec::new();
         for run in &batch.runs {
             statuses.push(RunRow::load(&self.store, &run.id).await.unwrap().run.status);
@@ -63,7 +63,7 @@ impl World {
     }
 }
 
-fn approval(batch: &RunBatch, person: &str) -> Value {
+pub(super) fn approval(batch: &RunBatch, person: &str) -> Value {
     let mut payload = pressed("approve", person, "1.1");
     payload["actions"][0]["value"] = format!("v1 batch {}", batch.digest()).into();
     payload

@@ -55,7 +55,7 @@ impl ReviewDecider for SlackFunction<'_> {
 
 impl Opened {
     /// The links that were sent, each with its recipient.
-    fn links(&self) -> Vec<(String, String)> {
+    pub(super) fn links(&self) -> Vec<(String, String)> {
         let url =
             |message: &Message| message.blocks[0]["elements"][0]["elements"][0]["url"].as_str().unwrap().to_owned();
         self.private.lock().unwrap().iter().map(|(_, user, message)| (user.clone(), url(message))).collect()
@@ -64,7 +64,7 @@ impl Opened {
 
 impl World {
     /// Presses Review, and delivers the request a second time if the function passes it on to itself.
-    async fn press_review(&self, person: &str) {
+    pub(super) async fn press_review(&self, person: &str) {
         let mut event = signed(&pressed("review", person, "1.1"), 0);
         event["requestContext"] = json!({ "requestId": person });
         let deferrals = self.deferrals.0.load(Ordering::SeqCst);
