@@ -9,6 +9,7 @@ mod history;
 mod known_answers;
 mod pull_requests;
 mod reviews;
+mod trees;
 
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -29,10 +30,11 @@ use crate::Forge;
 use crate::checks::Check;
 use crate::error::{CallError, ClientError};
 use crate::facts::{Account, Comment, Decision, LastEdit, PullRequestFacts, Readiness};
-use crate::history::{BranchUpdate, CommitNode};
+use crate::history::{BranchUpdate, CommitNode, Contributors};
 use crate::http::{Answer, Request, all_pages, now};
 use crate::rate_limits::RateLimits;
 use crate::status::{ShownStatus, Status};
+use crate::tree::{Directory, TreeEntry};
 
 /// How long before its end a token is renewed, in seconds.
 const RENEWED_BEFORE: u64 = 300;
@@ -215,7 +217,7 @@ impl Forge for GitHub {
         self.read_commit_author(commit).await
     }
 
-    async fn contributors(&self, pull_request: &PullRequestFacts) -> Result<Vec<Account>, CallError> {
+    async fn contributors(&self, pull_request: &PullRequestFacts) -> Result<Contributors, CallError> {
         self.read_contributors(pull_request).await
     }
 
@@ -237,6 +239,10 @@ impl Forge for GitHub {
 
     async fn file(&self, path: &str, at: &str) -> Result<Option<Vec<u8>>, CallError> {
         self.read_file(path, at).await
+    }
+
+    async fn directory(&self, _commit: &CommitId, _path: &str, entry: &TreeEntry) -> Result<Directory, CallError> {
+        self.read_directory(entry).await
     }
 
     async fn comments(&self, number: u64, since: Timestamp) -> Result<Vec<Comment>, CallError> {

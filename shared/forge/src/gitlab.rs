@@ -6,6 +6,7 @@ mod merge_requests;
 mod notes;
 mod reviews;
 mod statuses;
+mod trees;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -23,10 +24,11 @@ use crate::Forge;
 use crate::checks::Check;
 use crate::error::{CallError, ClientError};
 use crate::facts::{Account, Comment, LastEdit, PullRequestFacts, Readiness};
-use crate::history::{BranchUpdate, CommitNode, sole_pusher};
+use crate::history::{BranchUpdate, CommitNode, Contributors, unbroken_chain};
 use crate::http::{Answer, Api, Request, all_pages};
 use crate::rate_limits::RateLimits;
 use crate::status::{ShownStatus, Status};
+use crate::tree::{Directory, TreeEntry};
 
 /// GitLab at its address. The clients of all projects share its connections.
 #[derive(Debug, Clone)]
@@ -196,8 +198,8 @@ impl Forge for GitLab {
         self.read_branch_updates(branch).await
     }
 
-    async fn sole_pusher(&self, branch: &str, head: &CommitId) -> Result<Option<Account>, CallError> {
-        Ok(sole_pusher(&self.updates_since_creation(branch).await?, head))
+    async fn pushes_up_to(&self, branch: &str, head: &CommitId) -> Result<Option<Vec<BranchUpdate>>, CallError> {
+        Ok(unbroken_chain(self.updates_since_creation(branch).await?, head))
     }
 
     async fn merges_with(&self, commit: &CommitId) -> Result<Vec<u64>, CallError> {
@@ -208,7 +210,7 @@ impl Forge for GitLab {
         self.read_commit_author(commit).await
     }
 
-    async fn contributors(&self, pull_request: &PullRequestFacts) -> Result<Vec<Account>, CallError> {
+    async fn contributors(&self, pull_request: &PullRequestFacts) -> Result<Contributors, CallError> {
         self.read_contributors(pull_request).await
     }
 
@@ -242,6 +244,10 @@ impl Forge for GitLab {
         }
         answer.success()?;
         Ok(Some(answer.body))
+    }
+
+    async fn directory(&self, commit: &CommitId, path: &str, _entry: &TreeEntry) -> Result<Directory, CallError> {
+        self.read_directory(commit, path).await
     }
 
     async fn comments(&self, number: u64, since: Timestamp) -> Result<Vec<Comment>, CallError> {

@@ -32,14 +32,38 @@ pub struct BranchUpdate {
     pub at: Option<Timestamp>,
 }
 
-/// The account that has made every update of a branch, from its creation up to `head`. `updates` begin with the newest.
+/// Who has written or pushed commits of a pull request.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Contributors {
+    /// The commits whose author has an account.
+    pub authors: Vec<(CommitId, Account)>,
+    /// One for each push. [`Account::unknown`] is among them if there are too many pushes or commits to read.
+    pub pushers: Vec<Account>,
+}
+
+impl Contributors {
+    /// The authors and the pushers.
+    pub fn accounts(&self) -> impl Iterator<Item = &Account> {
+        self.authors.iter().map(|(_, author)| author).chain(&self.pushers)
+    }
+}
+
+/// Every update of a branch, from `head` back to its creation. `updates` begin with the newest.
 ///
 /// Each update must start where the one before it ended: the list can be cut, and GitLab leaves out a push of many branches.
-pub(crate) fn sole_pusher(updates: &[BranchUpdate], head: &CommitId) -> Option<Account> {
-    let mut older = updates.iter().skip_while(|update| update.after != *head);
-    let mut update = older.next().filter(|update| update.by.id != Account::unknown().id)?;
-    while let Some(before) = &update.before {
-        update = older.next().filter(|earlier| earlier.after == *before && earlier.by.id == update.by.id)?;
+pub(crate) fn unbroken_chain(updates: Vec<BranchUpdate>, head: &CommitId) -> Option<Vec<BranchUpdate>> {
+    let mut older = updates.into_iter().skip_while(|update| update.after != *head);
+    let mut chain = vec![older.next()?];
+    while let Some(before) = &chain.last()?.before {
+        let earlier = older.next().filter(|earlier| earlier.after == *before)?;
+        chain.push(earlier);
     }
-    Some(update.by.clone())
+    Some(chain)
+}
+
+/// The known account that has made all of the updates.
+pub(crate) fn sole_pusher(updates: &[BranchUpdate]) -> Option<Account> {
+    let pusher = &updates.last()?.by;
+    (pusher.id != Account::unknown().id && updates.iter().all(|update| update.by.id == pusher.id))
+        .then(|| pusher.clone())
 }

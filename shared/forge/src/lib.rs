@@ -11,6 +11,7 @@ mod http;
 mod moment;
 mod rate_limits;
 mod status;
+mod tree;
 pub mod webhook;
 
 pub use checks::{Check, CheckState, Checks};
@@ -18,10 +19,11 @@ pub use error::{CallError, ClientError, is_credential_refused};
 pub use facts::{Account, Comment, LastEdit, Pipeline, PullRequestFacts, Readiness, TargetChange};
 pub use github::{AppSigner, GitHub, GitHubApp};
 pub use gitlab::{GitLab, GitLabServer};
-pub use history::{BranchUpdate, CommitNode, MAX_COMMITS};
+pub use history::{BranchUpdate, CommitNode, Contributors, MAX_COMMITS};
 pub use plangate_http::Token;
 pub use rate_limits::RateLimit;
 pub use status::{ShownStatus, State, Status};
+pub use tree::{Directory, TreeEntry};
 
 use async_trait::async_trait;
 use plangate_base::purpose::CommitId;
@@ -62,18 +64,23 @@ pub trait Forge: Send + Sync {
     /// The account with the email address of a commit's author, if there is one.
     async fn commit_author(&self, commit: &CommitId) -> Result<Option<Account>, CallError>;
 
-    /// Who has written or pushed commits of the pull request. [`Account::unknown`] is among them if there are too many to read.
-    async fn contributors(&self, pull_request: &PullRequestFacts) -> Result<Vec<Account>, CallError>;
+    /// Who has written or pushed commits of the pull request.
+    async fn contributors(&self, pull_request: &PullRequestFacts) -> Result<Contributors, CallError>;
 
     /// Who has pushed the commits of the pull request. GitLab does not tell who did so before it was opened.
     async fn pushers(&self, _pull_request: &PullRequestFacts) -> Result<Vec<Account>, CallError> {
         Ok(vec![Account::unknown()])
     }
 
+    /// Every update of `branch` from `head` back to its creation, newest first. `None` if the forge's record of them has a gap.
+    async fn pushes_up_to(&self, branch: &str, head: &CommitId) -> Result<Option<Vec<BranchUpdate>>, CallError> {
+        Ok(history::unbroken_chain(self.branch_updates(branch).await?, head))
+    }
+
     /// The account that has created `branch` and made every push to it up to `head`. `None` unless the forge's own record of the
     /// pushes proves that.
     async fn sole_pusher(&self, branch: &str, head: &CommitId) -> Result<Option<Account>, CallError> {
-        Ok(history::sole_pusher(&self.branch_updates(branch).await?, head))
+        Ok(self.pushes_up_to(branch, head).await?.as_deref().and_then(history::sole_pusher))
     }
 
     /// Whether a [`BranchUpdate`] that is no push is known to be the forge's own merge, to which nobody can add content.
@@ -100,6 +107,9 @@ pub trait Forge: Send + Sync {
 
     /// A file at a branch or a commit. `None` if it does not exist.
     async fn file(&self, path: &str, at: &str) -> Result<Option<Vec<u8>>, CallError>;
+
+    /// The directory `entry`, which a commit has at `path`. The path of the top one is empty. An incomplete list is an error.
+    async fn directory(&self, commit: &CommitId, path: &str, entry: &TreeEntry) -> Result<Directory, CallError>;
 
     /// The comments since a time that may be commands, oldest first. Those of bots are left out.
     async fn comments(&self, number: u64, since: Timestamp) -> Result<Vec<Comment>, CallError>;

@@ -65,6 +65,7 @@ mod targets;
 #[cfg(test)]
 mod tests;
 mod unread_withdrawals;
+mod update_proof;
 mod uploads;
 mod wakes;
 mod withdrawal;

@@ -13,6 +13,7 @@ mod people;
 mod review_targets;
 mod reviewed_plans;
 mod reviews;
+mod updaters;
 mod upstream;
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
@@ -41,6 +42,7 @@ use plangate_records::run::lock::LockState;
 
 use self::cache::{AccountCache, CountedReviews, HistoryCache, unless_refused};
 use self::kept_history::KeptHistory;
+use self::updaters::UpdateScope;
 use crate::requirements::ReviewState;
 use crate::situation::{Situation, reported_runs};
 
@@ -80,11 +82,18 @@ pub(crate) struct Surveyor<'a> {
     history: HistoryCache,
     kept: KeptHistory<'a>,
     accounts: AccountCache,
+    update_scope: Option<UpdateScope>,
     candidates: Option<Candidates>,
 }
 
 impl<'a> Surveyor<'a> {
-    pub(crate) fn new(context: &StepContext<'a>, forge: &'a dyn Forge, id: &'a PullRequestId, branch: &str) -> Self {
+    pub(crate) fn new(
+        context: &StepContext<'a>,
+        forge: &'a dyn Forge,
+        id: &'a PullRequestId,
+        situation: &Situation,
+    ) -> Self {
+        let branch = &situation.facts.target_branch;
         Self {
             store: context.store,
             objects: context.objects,
@@ -101,6 +110,7 @@ impl<'a> Surveyor<'a> {
             history: HistoryCache::default(),
             kept: KeptHistory::new(context.store, forge, Memo::history(&id.repository, branch), context.now),
             accounts: AccountCache::default(),
+            update_scope: UpdateScope::new(situation),
             candidates: None,
         }
     }

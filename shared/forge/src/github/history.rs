@@ -7,6 +7,7 @@ use serde::Deserialize;
 use super::{GitHub, User, account};
 use crate::error::CallError;
 use crate::facts::{Account, PullRequestFacts};
+use crate::history::Contributors;
 use crate::http::{PAGE, Request};
 use crate::moment::Moment;
 
@@ -38,15 +39,15 @@ struct Reference {
 
 impl GitHub {
     /// Everybody can write any author into a commit, so those who pushed count too.
-    pub(super) async fn read_contributors(&self, pull_request: &PullRequestFacts) -> Result<Vec<Account>, CallError> {
+    pub(super) async fn read_contributors(&self, pull_request: &PullRequestFacts) -> Result<Contributors, CallError> {
         let commits = self.commits(pull_request).await?;
-        let mut people: Vec<Account> =
-            commits.iter().flat_map(|one| User::deserialize(&one.author)).map(Account::from).collect();
-        people.extend((commits.len() >= MOST_COMMITS).then(Account::unknown));
+        let authors =
+            commits.iter().filter_map(|one| Some((one.sha.clone(), User::deserialize(&one.author).ok()?.into())));
+        let mut pushers = Vec::from_iter((commits.len() >= MOST_COMMITS).then(Account::unknown));
         if !pull_request.is_from_fork {
-            people.extend(self.pushers_of(pull_request, &commits).await?);
+            pushers.extend(self.pushers_of(pull_request, &commits).await?);
         }
-        Ok(people)
+        Ok(Contributors { authors: authors.collect(), pushers })
     }
 
     pub(super) async fn read_pushers(&self, pull_request: &PullRequestFacts) -> Result<Vec<Account>, CallError> {

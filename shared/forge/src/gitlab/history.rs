@@ -8,11 +8,12 @@ use serde_json::{Value, json};
 use super::GitLab;
 use crate::error::CallError;
 use crate::facts::{Account, PullRequestFacts};
+use crate::history::Contributors;
 use crate::http::Request;
 
 /// The REST API has only the addresses of authors, and not their accounts.
 const AUTHORS: &str = "query($project: ID!, $iid: String!) { project(fullPath: $project) { mergeRequest(iid: $iid) \
-                       { commits(first: 100) { pageInfo { hasNextPage } nodes { author { id username } } } } } }";
+                       { commits(first: 100) { pageInfo { hasNextPage } nodes { sha author { id username } } } } } }";
 
 #[derive(Deserialize)]
 struct Commit {
@@ -33,16 +34,24 @@ impl GitLab {
         Ok(Some(answer.json::<Branch>()?.commit.id))
     }
 
-    pub(super) async fn read_contributors(&self, pull_request: &PullRequestFacts) -> Result<Vec<Account>, CallError> {
+    pub(super) async fn read_contributors(&self, pull_request: &PullRequestFacts) -> Result<Contributors, CallError> {
         let variables = json!({ "project": self.name, "iid": pull_request.number.to_string() });
         let request = Request::post("/graphql", json!({ "query": AUTHORS, "variables": variables }));
         let answer: Value = self.graphql.send(&self.token, request).await?.json()?;
         let commits = answer.pointer("/data/project/mergeRequest/commits").ok_or_else(CallError::unreadable)?;
         let nodes = commits.get("nodes").and_then(Value::as_array).ok_or_else(CallError::unreadable)?;
-        let mut people: Vec<Account> = nodes.iter().filter_map(author).collect();
-        people.extend((commits.pointer("/pageInfo/hasNextPage") != Some(&Value::Bool(false))).then(Account::unknown));
-        people.extend(self.noted(pull_request.number, is_push).await?.into_iter().map(|(user, _)| Account::from(user)));
-        Ok(people)
+        let mut authors = Vec::new();
+        for node in nodes {
+            let Some(author) = author(node) else { continue };
+            let commit = node.get("sha").and_then(|sha| CommitId::deserialize(sha).ok());
+            authors.push((commit.ok_or_else(CallError::unreadable)?, author));
+        }
+
+        let is_cut = commits.pointer("/pageInfo/hasNextPage") != Some(&Value::Bool(false));
+        let mut pushers = Vec::from_iter(is_cut.then(Account::unknown));
+        pushers
+            .extend(self.noted(pull_request.number, is_push).await?.into_iter().map(|(user, _)| Account::from(user)));
+        Ok(Contributors { authors, pushers })
     }
 
     pub(super) async fn has_ancestor(&self, commit: &CommitId, ancestor: &CommitId) -> Result<bool, CallError> {

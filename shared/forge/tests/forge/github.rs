@@ -522,7 +522,9 @@ async fn contributors_are_authors_and_those_who_pushed_for_this_pull_request() {
         let path = format!("GET {REPOSITORY}/activity?ref=refs%2Fheads%2Fbigger&direction=desc&per_page=100");
         let commits = json!([{ "sha": commit('b'), "author": user(1, "ana") }, { "sha": commit('a'), "author": null }]);
         let (github, _server) = github(vec![list("/pulls/42/commits?", commits), answer(&path, 200, pushes.collect())]);
-        assert_eq!(Vec::from_iter(github.contributors(&facts()).await.unwrap().iter().map(|one| one.id)), expected);
+        let contributors = github.contributors(&facts()).await.unwrap();
+        assert_eq!(Vec::from_iter(contributors.accounts().map(|one| one.id)), expected);
+        assert_eq!(contributors.authors, [(commit('b'), account(1, "ana"))]);
     }
 }
 

@@ -440,13 +440,16 @@ fn notes(notes: &[(u64, &str, bool)]) -> Answer {
 #[tokio::test]
 async fn contributors_are_authors_and_those_who_pushed() {
     for (has_more, expected) in [(false, vec![5, 2]), (true, vec![5, 0, 2])] {
-        let nodes = json!([{ "author": { "id": "gid://gitlab/User/5", "username": "eve" } }, { "author": null }]);
+        let eve = json!({ "id": "gid://gitlab/User/5", "username": "eve" });
+        let nodes = json!([{ "sha": commit('b'), "author": eve }, { "sha": commit('a'), "author": null }]);
         let commits = json!({ "commits": { "pageInfo": { "hasNextPage": has_more }, "nodes": nodes } });
         let (gitlab, _server) = gitlab(vec![
             answer("POST /api/graphql", 200, json!({ "data": { "project": { "mergeRequest": commits } } })),
             notes(&[(2, "added 2 commits\n\n<ul>", true), (3, "added 1 commit", false), (4, "added 1 design", true)]),
         ]);
-        assert_eq!(Vec::from_iter(gitlab.contributors(&facts()).await.unwrap().iter().map(|one| one.id)), expected);
+        let contributors = gitlab.contributors(&facts()).await.unwrap();
+        assert_eq!(Vec::from_iter(contributors.accounts().map(|one| one.id)), expected);
+        assert_eq!(contributors.authors, [(commit('b'), account(5, "eve"))]);
     }
 }
 

@@ -8,6 +8,7 @@ mod gitlab;
 mod gitlab_webhook;
 mod limits;
 mod server;
+mod trees;
 
 use plangate_base::purpose::CommitId;
 use plangate_forge::{Account, State, Status};

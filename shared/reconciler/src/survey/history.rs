@@ -89,12 +89,15 @@ pub(super) struct CommitRange {
 impl Surveyor<'_> {
     /// The newest commit of the target branch.
     pub(crate) async fn branch_head(&mut self, situation: &Situation) -> Result<Option<CommitId>, CallError> {
-        let branch = &situation.facts.target_branch;
+        self.head_of(&situation.facts.target_branch).await
+    }
+
+    pub(super) async fn head_of(&mut self, branch: &str) -> Result<Option<CommitId>, CallError> {
         if let Some(known) = self.history.heads.get(branch) {
             return Ok(known.clone());
         }
         let head = unless_refused(self.forge.branch_head(branch).await)?.flatten();
-        Ok(self.history.heads.entry(branch.clone()).or_insert(head).clone())
+        Ok(self.history.heads.entry(branch.to_owned()).or_insert(head).clone())
     }
 
     /// The landings that an apply of the pull request brings. The bundle of an open one can have all of the branch.
@@ -358,10 +361,15 @@ impl Surveyor<'_> {
     }
 
     pub(super) async fn branch_updates(&mut self, situation: &Situation) -> Result<Arc<[BranchUpdate]>, CallError> {
+        self.updates_of_target(&situation.facts.target_branch).await
+    }
+
+    /// A reconciliation has only one target branch.
+    pub(super) async fn updates_of_target(&mut self, branch: &str) -> Result<Arc<[BranchUpdate]>, CallError> {
         if let Some(known) = &self.history.updates {
             return Ok(known.clone());
         }
-        let updates = unless_refused(self.forge.branch_updates(&situation.facts.target_branch).await)?;
+        let updates = unless_refused(self.forge.branch_updates(branch).await)?;
         Ok(self.history.updates.insert(updates.unwrap_or_default().into()).clone())
     }
 

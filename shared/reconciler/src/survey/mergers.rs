@@ -180,7 +180,9 @@ impl Surveyor<'_> {
                 return Ok(None);
             }
         }
-        Ok(pushers.into_iter().next())
+        // The change does not belong to somebody who has only updated its branch.
+        let authors = self.authors(facts).await?;
+        Ok(pushers.into_iter().find(|pusher| authors.contains(&pusher.id)))
     }
 
     async fn is_person(&mut self, account: &Account) -> Result<bool, ReconcileError> {

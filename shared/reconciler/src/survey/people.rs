@@ -7,7 +7,7 @@ use plangate_base::record_format::Feature;
 use plangate_control::Error;
 use plangate_control::access::{AccountOwner, account_owner};
 use plangate_control::approvals::candidates::Candidates;
-use plangate_forge::{Account, CallError, PullRequestFacts};
+use plangate_forge::{Account, CallError, Contributors, PullRequestFacts};
 use plangate_records::pull_request::requirements::Stage;
 use plangate_records::run::merges::IncludedMerge;
 
@@ -136,19 +136,21 @@ impl Surveyor<'_> {
         Ok(self.people(accounts).await?)
     }
 
-    /// The accounts that have opened a pull request, or written or pushed its commits.
-    pub(super) async fn authors(&mut self, facts: &PullRequestFacts) -> Result<BTreeSet<u64>, CallError> {
+    /// The accounts that have opened a pull request, or written or pushed its commits, without its [`Self::updaters`].
+    pub(super) async fn authors(&mut self, facts: &PullRequestFacts) -> Result<BTreeSet<u64>, ReconcileError> {
         if let Some(known) = self.accounts.authors.get(&facts.number) {
             return Ok(known.clone());
         }
         let contributors = match self.forge.contributors(facts).await {
             Err(CallError::Never { code }) => {
                 tracing::error!(code, "the forge does not tell who has pushed, so two people must approve");
-                vec![Account::unknown()]
+                Contributors { authors: Vec::new(), pushers: vec![Account::unknown()] }
             }
             contributors => contributors?,
         };
-        let accounts = contributors.iter().chain([&facts.author]).map(|account| account.id).collect();
+        let updaters = Box::pin(self.updaters(facts, &contributors)).await?;
+        let accounts = contributors.accounts().chain([&facts.author]).map(|account| account.id);
+        let accounts = accounts.filter(|account| !updaters.contains(account)).collect();
         Ok(self.accounts.authors.entry(facts.number).or_insert(accounts).clone())
     }
 

@@ -7,8 +7,8 @@ use async_trait::async_trait;
 use plangate_base::purpose::{CommitId, RepositoryName};
 use plangate_base::time::Timestamp;
 use plangate_forge::{
-    Account, BranchUpdate, CallError, Check, CheckState, Checks, Comment, CommitNode, Forge, LastEdit,
-    PullRequestFacts, Readiness, ShownStatus, State, Status,
+    Account, BranchUpdate, CallError, Check, CheckState, Checks, Comment, CommitNode, Contributors, Directory, Forge,
+    LastEdit, PullRequestFacts, Readiness, ShownStatus, State, Status, TreeEntry,
 };
 
 use super::fuse::{Fate, Fuse};
@@ -203,8 +203,12 @@ impl Forge for FakeForge {
         self.call("commit author", |_| None)
     }
 
-    async fn contributors(&self, _pull_request: &PullRequestFacts) -> Result<Vec<Account>, CallError> {
-        self.call("contributors", |_| Vec::new())
+    async fn contributors(&self, _pull_request: &PullRequestFacts) -> Result<Contributors, CallError> {
+        self.call("contributors", |_| Contributors::default())
+    }
+
+    async fn directory(&self, _: &CommitId, _: &str, _: &TreeEntry) -> Result<Directory, CallError> {
+        self.call("directory", |_| Directory::new())
     }
 
     async fn contains(&self, _commit: &CommitId, _ancestor: &CommitId) -> Result<bool, CallError> {

@@ -8,8 +8,8 @@ use plangate_base::purpose::{CommitId, RepositoryName};
 use plangate_base::time::Timestamp;
 use plangate_control::workspaces::stops::Cause;
 use plangate_forge::{
-    Account, BranchUpdate, CallError, Check, Checks, Comment, CommitNode, Forge, LastEdit, PullRequestFacts, RateLimit,
-    Readiness, ShownStatus, Status, TargetChange,
+    Account, BranchUpdate, CallError, Check, Checks, Comment, CommitNode, Contributors, Directory, Forge, LastEdit,
+    PullRequestFacts, RateLimit, Readiness, ShownStatus, Status, TargetChange, TreeEntry,
 };
 
 use crate::forges::Forges;
@@ -46,6 +46,14 @@ pub(super) enum Withheld {
     Targets,
     /// The table forgets when pull requests were reviewed.
     ReviewTimes,
+    /// The job of the branch uploads what that of a pull request has smuggled in.
+    MergedFiles,
+    /// The forge keeps a review that was dismissed.
+    Dismissals,
+    /// A review seems to follow the plans that came after it.
+    ReviewOrder,
+    /// No plan shows drift.
+    Drift,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -78,6 +86,10 @@ pub(super) struct Pull {
     pub(super) pushed: Vec<CommitId>,
     /// Who has pushed them, unless the author has.
     pub(super) pushers: BTreeMap<CommitId, u64>,
+    /// Who has made the pushes that add nothing to `own`, newest first.
+    pub(super) other_pushers: Vec<u64>,
+    /// The authors of the commits of those pushes.
+    pub(super) written: BTreeMap<CommitId, u64>,
 }
 
 #[derive(Default)]
@@ -87,6 +99,11 @@ pub(super) struct Repository {
     parents: BTreeMap<CommitId, Vec<CommitId>>,
     /// The authors of direct pushes.
     pub(super) authors: BTreeMap<CommitId, u64>,
+    /// The mode and the text of `shared/main.tf`, in the commits that have it. Each resource is a file beside it.
+    pub(super) shared_file: BTreeMap<CommitId, (&'static str, &'static str)>,
+    /// The error with which directories cannot be read, and how often one was.
+    pub(super) directory_error: Option<CallError>,
+    pub(super) directory_requests: usize,
     /// The updates of the main branch, oldest first.
     pub(super) updates: Vec<BranchUpdate>,
     /// The checks that each pull request has besides its own.
@@ -226,6 +243,8 @@ impl Repository {
                 target_changes: Vec::new(),
                 pushed: Vec::new(),
                 pushers: BTreeMap::new(),
+                other_pushers: Vec::new(),
+                written: BTreeMap::new(),
             },
         );
         number
@@ -239,6 +258,23 @@ impl Repository {
         self.pull(number).pushers.insert(commit.clone(), by);
         self.pull(number).facts.head = commit;
         self.pull(number).own.insert(new);
+    }
+
+    /// Pushes a commit that exists already, with force if necessary.
+    pub(super) fn push_commit(&mut self, number: u64, by: u64, commit: &CommitId) {
+        let pull = self.pull(number);
+        pull.pushed.push(commit.clone());
+        pull.pushers.insert(commit.clone(), by);
+        pull.other_pushers.insert(0, by);
+        pull.facts.head = commit.clone();
+    }
+
+    /// Presses *Update branch*, which merges the main branch.
+    pub(super) fn update_branch(&mut self, number: u64, by: u64) -> CommitId {
+        let commit = self.commit(&[self.pulls[&number].facts.head.clone(), self.tip()], Resources::new());
+        self.push_commit(number, by, &commit);
+        self.pull(number).written.insert(commit.clone(), by);
+        commit
     }
 
     pub(super) fn merge(&mut self, number: u64, by: u64, method: Method) {
@@ -440,14 +476,36 @@ impl Forge for Host {
     }
 
     async fn commit_author(&self, commit: &CommitId) -> Result<Option<Account>, CallError> {
-        Ok(self.request().authors.get(commit).copied().map(account))
+        let repository = self.request();
+        let in_pull_request = || repository.pulls.values().find_map(|pull| pull.written.get(commit));
+        Ok(repository.authors.get(commit).or_else(in_pull_request).copied().map(account))
     }
 
-    async fn contributors(&self, facts: &PullRequestFacts) -> Result<Vec<Account>, CallError> {
+    async fn contributors(&self, facts: &PullRequestFacts) -> Result<Contributors, CallError> {
         let repository = self.request();
-        let pushed =
-            repository.pulls[&facts.number].own.iter().filter(|_| repository.withheld != Some(Withheld::Pushers));
-        Ok(pushed.filter(|(by, _)| *by < REVERT_IN_STAGING).map(|(by, _)| account(*by)).collect())
+        let pull = &repository.pulls[&facts.number];
+        let added = pull.own.iter().map(|(by, _)| by).filter(|by| **by < REVERT_IN_STAGING);
+        let pushers = pull.other_pushers.iter().chain(added).filter(|_| repository.withheld != Some(Withheld::Pushers));
+        let written = pull.written.iter().filter(|(commit, _)| repository.commits[&facts.head].0.contains(commit));
+        Ok(Contributors {
+            authors: written.map(|(commit, by)| (commit.clone(), account(*by))).collect(),
+            pushers: pushers.copied().map(account).collect(),
+        })
+    }
+
+    async fn directory(&self, commit: &CommitId, path: &str, _: &TreeEntry) -> Result<Directory, CallError> {
+        let mut repository = self.request();
+        repository.directory_requests += 1;
+        if let Some(error) = &repository.directory_error {
+            return Err(error.clone());
+        }
+
+        let entry = |mode: &str, id: String| TreeEntry { mode: mode.to_owned(), id };
+        let resources = repository.resources(commit).into_iter().map(|one| format!("{one:?}"));
+        let mut files = Directory::from_iter(resources.map(|name| (name.clone(), entry("100644", name))));
+        let shared = repository.shared_file.get(commit);
+        files.extend(shared.map(|(mode, text)| ("main.tf".to_owned(), entry(mode, (*text).to_owned()))));
+        Ok(if path.is_empty() { [("shared".to_owned(), entry("040000", format!("{files:?}")))].into() } else { files })
     }
 
     async fn contains(&self, commit: &CommitId, ancestor: &CommitId) -> Result<bool, CallError> {
@@ -470,6 +528,13 @@ impl Forge for Host {
     }
 
     async fn file(&self, path: &str, at: &str) -> Result<Option<Vec<u8>>, CallError> {
+        if path == "shared/main.tf" {
+            return Ok(self
+                .request()
+                .shared_file
+                .get(&at.parse::<CommitId>().unwrap())
+                .map(|(_, text)| text.as_bytes().to_vec()));
+        }
         Ok((path == "plangate.yaml" && self.request().with_settings.contains(at)).then(Vec::new))
     }
 
@@ -490,7 +555,7 @@ impl Forge for Host {
     }
 
     async fn pushers(&self, facts: &PullRequestFacts) -> Result<Vec<Account>, CallError> {
-        self.contributors(facts).await
+        Ok(self.contributors(facts).await?.pushers)
     }
 
     fn tells_merges_from_pushes(&self) -> bool {
