@@ -39,16 +39,28 @@ class GitRepository:
     def merge(self, ref: str, other: str, message: str, author: str, squash: bool = False) -> str:
         """Merges a commit into another without moving a ref, and returns the new commit. Each file is taken whole from one side."""
         ours, theirs = self.resolve(ref), self.resolve(other)
-        index = {"GIT_INDEX_FILE": str(self.folder / f"index-{ours}-{theirs}")}
-        try:
-            self._git("read-tree", "-i", "-m", "--aggressive", self.base(ours, theirs), ours, theirs, more=index)
-            if self._git("ls-files", "--unmerged", more=index):
-                raise MergeConflict(f"{other} does not merge into {ref}")
-            tree = self._git("write-tree", more=index)
-        finally:
-            pathlib.Path(index["GIT_INDEX_FILE"]).unlink(missing_ok=True)
+        tree = self._merged_tree(self.base(ours, theirs), ours, theirs)
         options = [part for parent in ([ours] if squash else [ours, theirs]) for part in ("-p", parent)]
         return self._git("commit-tree", tree, *options, given=message.encode(), more=_author(author))
+
+    def rebase(self, head: str, onto: str) -> str:
+        """Repeats the commits that `onto` lacks on top of it, with their authors and without moving a ref. Returns the last one."""
+        rebased = self.resolve(onto)
+        for commit in self._git("rev-list", "--reverse", "--no-merges", f"{rebased}..{head}").split():
+            tree = self._merged_tree(f"{commit}^", rebased, commit)
+            author = _author(self._git("show", "--no-patch", "--format=%an", commit))
+            rebased = self._git("commit-tree", tree, "-p", rebased, given=self.message(commit).encode(), more=author)
+        return rebased
+
+    def _merged_tree(self, base: str, ours: str, theirs: str) -> str:
+        index = {"GIT_INDEX_FILE": str(self.folder / f"index-{ours}-{theirs}")}
+        try:
+            self._git("read-tree", "-i", "-m", "--aggressive", base, ours, theirs, more=index)
+            if self._git("ls-files", "--unmerged", more=index):
+                raise MergeConflict(f"{theirs} does not merge into {ours}")
+            return self._git("write-tree", more=index)
+        finally:
+            pathlib.Path(index["GIT_INDEX_FILE"]).unlink(missing_ok=True)
 
     def move(self, ref: str, commit: str) -> None:
         """Lets a ref name a commit."""
@@ -97,6 +109,11 @@ class GitRepository:
     def files(self, at: str) -> list[str]:
         """The paths of all files at a commit."""
         return self._git("ls-tree", "-r", "--name-only", at).splitlines()
+
+    def directory(self, tree: str) -> list[list[str]]:
+        """The mode, type, object id and name of each entry of a tree or a commit. Empty if there is no such tree."""
+        listed = self._run("ls-tree", "-z", "--end-of-options", tree).stdout.decode()
+        return [entry.split(maxsplit=3) for entry in listed.split("\0") if entry]
 
     def parents(self, commit: str) -> list[str]:
         """The parents of a commit."""

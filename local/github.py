@@ -112,6 +112,18 @@ class GitHub(GitHubSetup):
             self._told(pull, "opened", pull.author)
             return pull
 
+    def update_branch(self, pull: PullRequest, by: str, rebase: bool = False) -> str:
+        """Presses *Update branch*, which merges the target branch or rebases on it; gives the commit."""
+        with self.server.lock:
+            if not pull.can_be_updated or pull.repository.permission(by) not in ("write", "admin"):
+                raise NotAllowed(f"{by} cannot update the branch")
+            git = pull.repository.git
+            commit = git.rebase(pull.head, pull.base) if rebase else git.merge(pull.ref, pull.base, f"Merge branch '{pull.base}' into {pull.branch}", by)
+            git.move(f"refs/heads/{pull.branch}", commit)
+            pull.updates[commit] = "rebase" if rebase else "merge"
+            self.pushed(pull.repository, by, pull.branch)
+            return commit
+
     def retarget(self, pull: PullRequest, by: str, base: str) -> None:
         """Changes the target branch. The merge on trial stays until the next push: https://github.com/actions/checkout/issues/919."""
         with self.server.lock:

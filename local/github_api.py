@@ -226,6 +226,7 @@ class GitHubApi:
             ("GET", f"{at}/actions/runs", {"actions": "read"}, self._workflow_runs),
             ("GET", rf"{at}/git/matching-refs/heads/gh-readonly-queue/.+/pr-(\d+)-", {"contents": "read"}, self._merge_groups),
             ("GET", rf"{at}/git/ref/heads/(.+)", {"contents": "read"}, self._branch),
+            ("GET", rf"{at}/git/trees/([^/]+)", {"contents": "read"}, self._tree),
             ("GET", rf"{at}/collaborators/([^/]+)/permission", {"metadata": "read"}, self._permission),
             ("GET", rf"{at}/compare/(.+)\.\.\.(.+)", {"contents": "read"}, self._compare),
             ("GET", rf"{at}/contents/(.*)", {"contents": "read"}, self._contents),
@@ -308,14 +309,17 @@ class GitHubApi:
                             "protection_url": f"{url}/protection", "_links": {"self": url, "html": url}})
 
     def _commits(self, request: Request, repository: Repository, number: str) -> Answer:
-        """All commits name the author of the pull request, as anybody who pushes can have it."""
+        """All commits name the author of the pull request, as anybody who pushes can have it. The merge of *Update branch* names who pressed it."""
         pull = self._find(repository, number)
-        return Answer(200, page([{**forms.commit(repository.full_name, commit), "author": pull.author.json} for commit, _ in pull.pushes], request, PAGE))
+        authors = [(commit, by if pull.updates.get(commit) == "merge" else pull.author) for commit, by in pull.pushes]
+        return Answer(200, page([{**forms.commit(repository.full_name, commit), "author": author.json} for commit, author in authors], request, PAGE))
 
     def _activity(self, request: Request, repository: Repository) -> Answer:
         pushes = [push for pull in repository.pulls.values() if f"refs/heads/{pull.branch}" == request.query["ref"] for push in pull.pushes]
+        kinds = {commit: "force_push" for pull in repository.pulls.values() for commit, kind in pull.updates.items() if kind == "rebase"}
         told = [{"id": at, **forms.node("PSH", at), "ref": request.query["ref"], "before": pushes[at - 1][0] if at else "0" * 40, "after": commit,
-                 "timestamp": forms.LONG_AGO, "actor": by.json, "activity_type": "push" if at else "branch_creation"} for at, (commit, by) in enumerate(pushes)]
+                 "timestamp": forms.LONG_AGO, "actor": by.json, "activity_type": kinds.get(commit, "push") if at else "branch_creation"}
+                for at, (commit, by) in enumerate(pushes)]
         told = told or github_history.activity(repository, request.query["ref"], self.account)
         return Answer(200, page(told[::-1], request, PAGE))
 
@@ -338,6 +342,12 @@ class GitHubApi:
         if commit is None:
             raise Refused(404, "Not Found")
         return Answer(200, forms.reference(repository.full_name, f"refs/heads/{name}", commit))
+
+    def _tree(self, _: Request, repository: Repository, tree: str) -> Answer:
+        entries = [{"path": name, "mode": mode, "type": kind, "sha": sha} for mode, kind, sha, name in repository.git.directory(tree)]
+        if not entries:
+            raise Refused(404, "Not Found")
+        return Answer(200, {"sha": tree, "url": f"{forms.API}/repos/{repository.full_name}/git/trees/{tree}", "tree": entries, "truncated": False})
 
     def _permission(self, _: Request, repository: Repository, login: str) -> Answer:
         permission = repository.permission(login)

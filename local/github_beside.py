@@ -115,6 +115,9 @@ class Site:
                     self.github.comment(pull, person, form.get("text", ""))
                 case "close" if pull.state == "open":
                     self.github.close(pull, person)
+                case "update":
+                    self.github.update_branch(pull, person)
+                    self._start_job(pull)
                 case "merge":
                     self.github.merge(pull, person)
                     self._start_job(pull)

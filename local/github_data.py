@@ -165,6 +165,7 @@ class PullRequest:
     comments: list[Comment] = field(default_factory=list)
     reviews: list[Review] = field(default_factory=list)
     pushes: list[tuple[str, Account]] = field(default_factory=list)
+    updates: dict[str, str] = field(default_factory=dict)  # the commits of *Update branch*: `merge` or `rebase`
     base_changes: list[JSON] = field(default_factory=list)  # as GraphQL has them
     draft: bool = False
     queued_as: str | None = None  # its commit in the merge queue
@@ -189,6 +190,12 @@ class PullRequest:
     def head(self) -> str:
         """Its newest commit."""
         return self.repository.git.resolve(self.ref)
+
+    @property
+    def can_be_updated(self) -> bool:
+        """Whether its page offers *Update branch*."""
+        git = self.repository.git
+        return self.state == "open" and not self.fork and git.distance(git.resolve(self.base), self.head)[1] > 0
 
     @property
     def url(self) -> str:

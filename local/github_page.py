@@ -37,6 +37,8 @@ def conversation(pull: PullRequest, checks: dict[str, str], log: str | None, peo
     parts += [f"<p>Status <b>{html.escape(name)}</b>: {state}" for name, state in checks.items()]
     parts.append("<p>The job is running." if log is None else f"<details><summary>Log of the job</summary><pre>{html.escape(log)}</pre></details>")
     others = [person for person in people if person != pull.author.login]
+    if pull.can_be_updated:
+        parts.append(_form("update", "Update branch", people))
     if pull.state == "open":
         parts += [_form("review", "Approve the pull request", others), _form("merge", "Merge", people), _form("close", "Close", people)]
     parts.append(_form("comment", "Comment", people, '<input name=text size=40 required placeholder="/plangate plan"> '))

@@ -66,12 +66,16 @@ class GitLab(GitLabApi):
         """Commits changes of files to a branch; gives the commit."""
         with self.server.lock:
             commit = project.git.commit(f"refs/heads/{branch}", files, message, by, project.git.resolve(MAIN))
-            record_update(project.updates, branch, commit, by)
-            for merge_request in project.merge_requests.values():
-                if merge_request.state == "opened" and merge_request.branch == branch and merge_request.source_project == project.id:
-                    self._follow(merge_request, commit)
-                    merge_request.notes.append(Note(self.account(by), [f"added 1 commit\n\n<ul><li>{commit[:8]}</li></ul>"], system=True))
-                    self._told(merge_request, "update", self.account(by))
+            self._pushed(project, by, branch, commit)
+            return commit
+
+    def update_branch(self, merge_request: MergeRequest, by: str) -> str:
+        """Presses *Rebase*, which GitLab records as a push by that person; gives the commit."""
+        with self.server.lock:
+            git = merge_request.project.git
+            commit = git.rebase(merge_request.head, MAIN)
+            git.move(f"refs/heads/{merge_request.branch}", commit)
+            self._pushed(merge_request.project, by, merge_request.branch, commit)
             return commit
 
     def open(self, project: Project, by: str, branch: str, files: Mapping[str, str | None], title: str = "", fork: str | None = None) -> MergeRequest:
@@ -166,6 +170,14 @@ class GitLab(GitLabApi):
         return [note for note in merge_request.notes if note.author == self.bot]
 
     # -- webhooks -------------------------------------------------------------------------------------------------
+
+    def _pushed(self, project: Project, by: str, branch: str, commit: str) -> None:
+        record_update(project.updates, branch, commit, by)
+        for merge_request in project.merge_requests.values():
+            if merge_request.state == "opened" and merge_request.branch == branch and merge_request.source_project == project.id:
+                self._follow(merge_request, commit)
+                merge_request.notes.append(Note(self.account(by), [f"added 1 commit\n\n<ul><li>{commit[:8]}</li></ul>"], system=True))
+                self._told(merge_request, "update", self.account(by))
 
     def _follow(self, merge_request: MergeRequest, commit: str) -> None:
         merge_request.versions.append((commit, now()))

@@ -224,6 +224,8 @@ class GitLabApi:
                 gitlab_history.commits(project.git, request.query["ref_name"]), request, PAGE))),
             ("GET", "/repository/commits/([^/]+)/merge_requests", lambda request, project, commit: Answer(200, page(
                 [each.json for each in project.merge_requests.values() if commit in (each.merge_commit, *dict(each.versions))], request, PAGE))),
+            ("GET", "/repository/tree", lambda request, project: Answer(200, page(
+                gitlab_history.directory(project.git, request.query["ref"], request.query.get("path", "")), request, PAGE))),
             ("GET", "/pipelines", self._pipelines),
             ("GET", "/repository/branches/([^/]+)", self._branch),
             ("GET", "/repository/commits/([^/]+)", self._commit),
@@ -273,7 +275,7 @@ class GitLabApi:
             return Answer(200, gitlab_history.last_commit(self.projects[asked["project"]].git, asked["ref"], user_ids))
         merge_request = self._find(self.projects[asked["project"]], asked["iid"])
         author = {"id": f"gid://gitlab/User/{merge_request.author.id}", "username": merge_request.author.username}
-        commits = {"pageInfo": {"hasNextPage": False}, "nodes": [{"author": author} for _ in merge_request.versions]}
+        commits = {"pageInfo": {"hasNextPage": False}, "nodes": [{"sha": commit, "author": author} for commit, _ in merge_request.versions]}
         return Answer(200, {"data": {"project": {"mergeRequest": {"commits": commits}}}})
 
     def _reviewers(self, _: Request, project: Project, iid: str) -> Answer:

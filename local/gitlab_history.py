@@ -14,6 +14,12 @@ def commits(git: GitRepository, revisions: str) -> list[JSON]:
     return [{"id": commit.id, "parent_ids": commit.parents, "author_name": commit.author} for commit in log(git, revisions)]
 
 
+def directory(git: GitRepository, ref: str, path: str) -> list[JSON]:
+    """The entries of a directory: https://docs.gitlab.com/api/repositories."""
+    entries = git.directory(f"{ref}:{path}")
+    return [{"id": sha, "name": name, "type": kind, "path": f"{path}/{name}".lstrip("/"), "mode": mode} for mode, kind, sha, name in entries]
+
+
 def push_events(updates: list[BranchUpdate], user: Callable[[str], JSON]) -> list[JSON]:
     """A merge is a push event too."""
     return [{

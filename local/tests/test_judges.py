@@ -42,6 +42,9 @@ def test_the_answers_and_webhooks_that_no_other_quick_test_causes_are_as_describ
     github.push(shop, "bob", {"other.tf": "four"}, "release")
     github.retarget(pull, "alice", "release")
     github.push(shop, "alice", {"main.tf": "five"}, "bigger")
+    for rebase in (False, True):
+        github.push(shop, "bob", {"other.tf": f"rebase: {rebase}"}, "release")
+        github.update_branch(pull, "bob", rebase)
     github.report(pull, "tests", "success")
     github.enqueue(pull, "bob")
     shop.statuses.append((pull.head, "scan", "success"))
@@ -51,7 +54,8 @@ def test_the_answers_and_webhooks_that_no_other_quick_test_causes_are_as_describ
     shop.rules.append({"type": "pull_request", "parameters": parameters})
     headers = {"Authorization": f"Bearer {token}", "User-Agent": "test"}
     for path in ("", "/pulls/1/commits", "/activity?ref=refs/heads/bigger", "/rules/branches/main", f"/actions/runs?head_sha={pull.head}",
-                 "/contents/modules/queue", "/git/matching-refs/heads/gh-readonly-queue/release/pr-1-", "/git/ref/heads/main", f"/commits/{pull.head}/status"):
+                 "/contents/modules/queue", "/git/matching-refs/heads/gh-readonly-queue/release/pr-1-", "/git/ref/heads/main", f"/commits/{pull.head}/status",
+                 f"/git/trees/{pull.head}"):
         status, answer, _ = ask("GET", f"{github.api}{HERE}{path}", None, headers)
         assert status == 200 and answer, path
     comment = github.comment(pull, "bob", "/plangate plan")
