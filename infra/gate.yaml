@@ -337,7 +337,8 @@ Parameters:
     Default: DISABLED
     AllowedValues: [ENABLED, DISABLED]
     Description: >-
-      Whether people can approve and reject runs by commenting on pull requests, in workspaces that allow it. If disabled, the Lambda function `pull-requests` has
+      Whether people can approve and reject runs in pull requests, in workspaces with `pull_requests.decide`: by a comment, or with `pull_requests.apply: on-merge`
+      also by an approving review. Whoever controls GitHub or GitLab can then approve in an approver's name. If disabled, the Lambda function `pull-requests` has
       no permission to record decisions.
   LogRetentionDays: {Type: Number, Default: 365, AllowedValues: [30, 60, 90, 180, 365, 400, 731, 1096, 1827, 3653], Description: "Days for which the CloudWatch logs of the Lambda functions, the runner and the API are kept. The plan and apply logs of runs are stored in S3 (output ExchangeBucket), and do not expire."}
   # Limits for all workspaces, and resources that an account already has (docs/guides/permissions.md#your-own-network-and-keys).
