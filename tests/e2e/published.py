@@ -292,6 +292,8 @@ def printed(command, text):
     """Raises Unpublished unless the command line tool may print this for a command that went well."""
     if command in PRINTED and not _is_of_a_forgery(text):
         answers = json.loads(text) if command == "approve" and text.startswith("[") else [json.loads(text)]
+        if command == "approve":  # Before a merge there is no decision, and the CLI prints this in place of the API's error.
+            answers = [one for one in answers if one != {"run": {"id": one["run"]["id"]}, "awaits_merge": True}]
         if command == "dismiss":
             answers[0].pop("places", None)  # The CLI adds them for `--everywhere`.
         # `dismiss --workspace` calls another route.
