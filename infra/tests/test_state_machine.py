@@ -18,8 +18,11 @@ def test_every_failure_but_the_conclusions_own_leads_to_the_conclusion_or_to_a_p
     assert ends.pop("Review") == ends.pop("ReviewInShadow") == [(everything, "RequestApproval")]
     assert ends.pop("Admit") == [(["States.Timeout"], "Admit"), (everything, "Conclude")]
     # A token that somebody else completed is no admission and no approval, and who is frozen is not started: the run waits on.
-    assert ends.pop("PreparePlan") == [(["NotAdmitted", "Frozen"], "Admit"), (everything, "Conclude")]
-    assert ends.pop("Authorize") == [(["NotApproved", "Frozen"], "RequestApproval"), (["TakenAhead"], "AwaitApply"), (everything, "Conclude")]
+    assert ends.pop("PreparePlan") == [(["NotAdmitted", "Frozen"], "Admit"), (["AlreadyPlanned"], "Guard"), (everything, "Conclude")]
+    # The merge of a pull request sends its run back for the lock, and then to a second evaluation.
+    assert ends.pop("Guard") == [(["NotAdmitted", "Frozen"], "Admit"), (everything, "Conclude")]
+    assert ends.pop("Authorize") == [(["NotApproved", "Frozen"], "RequestApproval"), (["NotAdmitted"], "Admit"), (["TakenAhead"], "AwaitApply"),
+                                     (everything, "Conclude")]
     assert ends.pop("StartAhead") == [(everything, "IsInShadow")]
     assert ends.pop("RequestApproval") == [(["States.Timeout"], "Authorize"), (everything, "Conclude")]
     for phase in ("Plan", "Apply"):
