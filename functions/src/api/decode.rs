@@ -63,7 +63,7 @@ impl HttpAnswer {
     /// A refusal, with the suggested next step.
     pub(crate) fn refusal(refusal: Refusal) -> Self {
         let Refusal { reason, message, details } = refusal;
-        let message = format!("{message}; {}", reason.next_step());
+        let message = format!("{message}; {}", reason.next_step_for(&details));
         let error = ApiError { error: ApiErrorBody { reason, message, details } };
         let fallback = || format!("{{\"error\":{{\"reason\":\"{reason}\",\"message\":\"{}\"}}}}", reason.next_step());
         Self::with_json(reason.status(), serde_json::to_string(&error).unwrap_or_else(|_| fallback()))

@@ -110,20 +110,24 @@ pub(crate) fn fit_chain(chain: &Chain, events: &mut [StoredEvent], release: Rele
 mod tests {
     use plangate_records::audit::{EventKind, SealedEvent};
     use plangate_records::run::Actor;
+    use serde_json::json;
 
     use super::*;
 
     /// Three events. Release 0.1 does not know the actor of the second.
     fn events() -> Vec<StoredEvent> {
         let forge = Actor::Forge { person: "bob".parse().unwrap(), host: "github.com".to_owned(), user: 7 };
+        sealed([Actor::Automatic, forge, Actor::Automatic].map(|actor| (actor, EventKind::RunQueued { place: 1 })))
+    }
+
+    fn sealed(story: impl IntoIterator<Item = (Actor, EventKind)>) -> Vec<StoredEvent> {
         let (mut head, at) = (None, "2026-11-30T05:00:00Z".parse().unwrap());
-        let seal = |actor| {
-            let event =
-                SealedEvent::next(Chain::Gate, head.as_ref(), at, actor, EventKind::RunQueued { place: 1 }).unwrap();
+        let seal = |(actor, what)| {
+            let event = SealedEvent::next(Chain::Gate, head.as_ref(), at, actor, what).unwrap();
             head = Some(event.head());
             StoredEvent { seq: event.seq, bytes: event.bytes, digest: event.digest }
         };
-        [Actor::Automatic, forge, Actor::Automatic].map(seal).into()
+        story.into_iter().map(seal).collect()
     }
 
     fn fitted(mut events: Vec<StoredEvent>, release: Release) -> Vec<StoredEvent> {
@@ -150,6 +154,27 @@ mod tests {
         assert!(refused.status_code == 403 && refused.body.contains("must accept the change `chg-1`"), "{refused:?}");
         let unsigned = HttpAnswer::refusal(Refusal::new(Reason::SignatureRequired, "sign"));
         assert!(unsigned.fitted(&request, Release::V0_1).body.contains("CLI 0.3"));
+    }
+
+    #[test]
+    fn the_events_of_a_merged_plan_reach_the_first_releases_as_notes() {
+        let (proposer, bundle) = (json!({ "person": "ana", "arn": "arn" }), Digest::of(b""));
+        let id = json!({ "repository": "github.com/acme/shop", "number": 42 });
+        let source = json!({ "id": id, "commit": "b".repeat(40), "branch": "main", "merged": true, "includes": [] });
+        let story = [
+            json!({ "type": "run-proposed", "kind": "applicable", "bundle": bundle, "proposer": proposer, "origin": "ci", "on_merge": true }),
+            json!({ "type": "reviews-recorded", "reviews": [] }),
+            json!({ "type": "merge-proposed", "proposer": proposer, "pull_request": source, "uploaded_by": "ci" }),
+            json!({ "type": "approvals-counted", "approvals": [] }),
+        ];
+        let events = sealed(story.map(|what| (Actor::Automatic, serde_json::from_value(what).unwrap())));
+
+        for release in [Release::V0_1, Release::V0_2] {
+            let old = fitted(events.clone(), release);
+            audit::verify(&Chain::Gate, old.iter().map(|event| (event.bytes.as_str(), event.digest))).unwrap();
+            let is_note = Vec::from_iter(old.iter().map(|event| event.bytes.contains("run-annotated")));
+            assert!(is_note == [false, true, true, true] && !old[0].bytes.contains("on_merge"), "{old:?}");
+        }
     }
 
     #[test]

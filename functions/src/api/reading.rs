@@ -185,7 +185,9 @@ pub(crate) async fn log(
     };
     let still = page.next.as_deref() == live || page.next.is_none();
     let over = match phase {
-        Phase::Plan => !matches!(run.status, Status::Proposed | Status::Queued | Status::Planning),
+        Phase::Plan => {
+            run.has_merged_plan() || !matches!(run.status, Status::Proposed | Status::Queued | Status::Planning)
+        }
         Phase::Apply => run.status.is_terminal(),
     };
     let complete = still && over;

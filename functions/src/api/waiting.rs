@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use plangate_base::ids::DocumentId;
-use plangate_base::types::Kind;
 use plangate_control::Error;
 use plangate_control::credentials::{Service, find_refused};
 use plangate_control::table::prefetch::{self, PrefetchedStore};
@@ -30,7 +29,7 @@ pub(crate) async fn add_to(
         view.refused_credential = find_refused(context.store, Service::Repository(&source.id.repository)).await?;
     }
     let mut keys = prefetch::lock_keys(&view.run.workspace);
-    if view.run.kind == Kind::Applicable {
+    if !view.run.is_preview() {
         let planned_with = view.run.pinned.as_ref().map(|pinned| &pinned.spec.policy);
         keys.extend(apply_hours::keys(&view.run.workspace, policy.or(planned_with)));
     }
@@ -43,7 +42,7 @@ pub(crate) async fn add_to(
     // Without a freeze and within the hours, nobody waits for a free lock.
     let waits = !view.frozen.is_empty() || view.apply_hours.is_some_and(|hours| hours.plans_from.is_some());
     let gets_lock = view.run.status == Status::Proposed && lock.lock.lock == LockState::Free && !waits;
-    if view.run.kind == Kind::Applicable && !gets_lock && view.run.awaited().is_empty() {
+    if !view.run.is_preview() && !gets_lock && view.run.awaited().is_empty() {
         view.queue = queue_of(context, &view.run, lock.lock).await?;
     }
     Ok(())

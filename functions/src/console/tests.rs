@@ -10,6 +10,7 @@ mod growth;
 mod id_tokens;
 mod linking;
 mod logs;
+mod on_merge;
 mod pages;
 mod recovery;
 mod resources;

@@ -29,8 +29,11 @@ const PAGES: usize = 10;
 const PAGES_OF_FILE: usize = 100;
 const DAY: u32 = 86_400;
 
-/// The statuses that a run with a decision or an approval can have.
-const DECIDED: [Status; 8] = [
+/// The statuses that a run with a decision or an approval can have. After its merge, an approved plan can be in the queue. The
+/// approvals of a plan that ended before its merge had no effect, and all previews would have to be read to find them.
+const DECIDED: [Status; 10] = [
+    Status::Proposed,
+    Status::Queued,
     Status::AwaitingApproval,
     Status::Approved,
     Status::Applying,
@@ -94,7 +97,7 @@ struct Row {
     run: RunId,
     title: String,
     proposer: String,
-    status: &'static str,
+    status: String,
 }
 
 fn invalid(message: &str) -> Error {
@@ -139,7 +142,8 @@ impl Wanted {
             let is_person = self.person.is_empty() || decision.by.name().eq_ignore_ascii_case(&self.person);
             is_person && self.choice.is_none_or(|choice| decision.choice == choice)
         };
-        run.decision.iter().chain(run.agreements.iter().rev().map(|one| &one.decision)).filter(is_wanted).collect()
+        let earlier = Vec::from_iter(run.approvals().map(|one| &one.decision));
+        run.decision.iter().chain(earlier.into_iter().rev()).filter(is_wanted).collect()
     }
 
     /// Makes a row of each decision, until there are `enough` or `pages` are read. Also returns the run behind which the search can go on.
@@ -229,7 +233,7 @@ fn row(run: &Run, decision: &DecisionRecord) -> Row {
         run: run.id.clone(),
         title: title(run),
         proposer: run.proposer.to_string(),
-        status: run.status.in_words(),
+        status: inert(&run.status_in_words()).replace('`', ""),
     }
 }
 

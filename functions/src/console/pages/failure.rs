@@ -49,7 +49,8 @@ impl Failure {
             errors,
             further,
             effect,
-            advice: has_more_to_say.then(|| Prose::new(&format!("{}.", capital(failure.next_step())))),
+            advice: (has_more_to_say && run.fresh_run().is_none())
+                .then(|| Prose::new(&format!("{}.", capital(failure.next_step())))),
             obstacle: log.and_then(|log| log.obstacle(run)).map(|why| Prose::new(&why)),
         })
     }

@@ -24,7 +24,7 @@ use crate::api::document_list;
 use crate::console::answers::{Answer, Area, Page};
 use crate::console::visit::{Entry, Visit};
 
-/// The most pages of waiting runs. A workspace has at most one such run.
+/// The most pages of waiting runs. A workspace has at most one such run, besides those of open pull requests.
 const WAITING_PAGES: usize = 20;
 /// The most runs in progress that are listed.
 const IN_PROGRESS: usize = 50;
@@ -62,6 +62,8 @@ pub(in crate::console) async fn page(visit: &Visit<'_>) -> Result<Answer, Error>
     };
     let (mine, mut open): (Vec<_>, Vec<_>) = undecided.into_iter().partition(is_mine);
     open.extend(moving);
+    // Open pull requests can be many, and must not push an apply off the page.
+    open.sort_by_key(|view| view.run.awaits_merge());
     let home = Home {
         is_guest: matches!(visit.entry, Entry::SignedIn(Session { identity: SignedInAs::Guest { .. }, .. })),
         workspaces: workspaces.len(),

@@ -94,7 +94,11 @@ impl Offer {
 async fn obstacle(visit: &Visit<'_>, view: &RunView) -> Result<Option<String>, Error> {
     let (run, person) = (&view.run, visit.caller.person());
     if run.agreed().any(|name| name == person.as_str()) {
-        return Ok(Some("You have approved this run. It still needs approval from other people.".to_owned()));
+        let next = match run.is_ready_for_merge() {
+            true => "The merge of the pull request applies it.",
+            false => "It still needs approval from other people.",
+        };
+        return Ok(Some(format!("You have approved this run. {next}")));
     }
     if run.approvers().is_some() {
         return Ok(Some(format!(

@@ -65,6 +65,12 @@ impl PullRequestPage<'_> {
         self.shown.iter().any(|one| matches!(one.offer, Offer::Decide { obstacle: None, .. }))
     }
 
+    /// Whether no approval on this page starts an apply.
+    fn awaits_merge(&self) -> bool {
+        let mut decidable = self.shown.iter().filter(|one| matches!(one.offer, Offer::Decide { .. }));
+        decidable.all(|one| one.summary.run.awaits_merge())
+    }
+
     fn can_renew(&self) -> bool {
         self.shown.iter().any(|one| matches!(one.offer, Offer::Renew { .. }))
     }
@@ -88,7 +94,9 @@ pub(in crate::console) async fn page(visit: &Visit<'_>) -> Result<Answer, Error>
 pub(in crate::console) async fn review(visit: &Visit<'_>, runs: &[RunId]) -> Result<Answer, Error> {
     let mut runs = run_list::with_ids(visit.api, visit.caller, runs.iter().cloned().collect()).await?;
     runs.sort_by(|one, other| one.run.workspace_name().cmp(other.run.workspace_name()));
-    of_runs(visit, runs.first().and_then(|view| Some(view.run.pull_request()?.id.clone())), runs).await
+    let first = runs.first().map(|view| &view.run).filter(|run| run.pull_request().is_some() || run.awaits_merge());
+    let id = first.and_then(Run::pull_request_id);
+    of_runs(visit, id, runs).await
 }
 
 async fn of_runs(visit: &Visit<'_>, id: Option<PullRequestId>, runs: Vec<RunView>) -> Result<Answer, Error> {
@@ -152,6 +160,8 @@ async fn of_runs(visit: &Visit<'_>, id: Option<PullRequestId>, runs: Vec<RunView
 fn choose(visit: &Visit<'_>, mut runs: Vec<Ranked>) -> (Vec<RunId>, Vec<Ranked>) {
     let is_done = runs.iter().all(|one| one.view.run.has_succeeded());
     let is_wanted = |run: &Run| match run.status {
+        // It is the plan of the pull request, also for those who have approved it.
+        _ if run.collects_approvals() => true,
         Status::AwaitingApproval => !run.agreed().any(|name| name == visit.caller.person().as_str()),
         Status::Expired => run.renewed_as.is_none(),
         Status::Planned => true,

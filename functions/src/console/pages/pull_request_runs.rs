@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::ids::RunId;
 use plangate_base::purpose::PullRequestId;
-use plangate_base::types::Kind;
 use plangate_control::Error;
 use plangate_control::pull_requests::records;
 use plangate_records::run::Run;
@@ -38,15 +37,13 @@ pub(super) async fn find(
     // The plan of an older commit shows what the pull request may no longer change.
     let commit = by_id.values().next_back().and_then(|view| view.run.commit().cloned());
     let is_current = |run: &Run| {
-        run.kind == Kind::Applicable
-            || recorded.contains(&run.id)
-            || recorded.is_empty() && run.commit() == commit.as_ref()
+        !run.is_preview() || recorded.contains(&run.id) || recorded.is_empty() && run.commit() == commit.as_ref()
     };
 
     let mut seen = BTreeSet::new();
     let mut runs = Vec::from_iter(by_id.into_values().rev().filter(|view| is_current(&view.run)));
     runs.retain(|RunView { run, .. }| {
-        seen.insert(run.workspace.clone()) || run.kind == Kind::Applicable && !run.status.is_terminal()
+        seen.insert(run.workspace.clone()) || !run.is_preview() && !run.status.is_terminal()
     });
     runs.sort_by(|one, other| one.run.workspace_name().cmp(other.run.workspace_name()));
     Ok(runs)

@@ -145,7 +145,8 @@ pub(in crate::console) async fn page(visit: &Visit<'_>, id: &str) -> Result<Answ
 
 /// The phase whose log has something for the page.
 fn shown_phase(visit: &Visit<'_>, run: &Run) -> Option<Phase> {
-    let planning = Some(Phase::Plan).filter(|_| visit.enabled.logs && run.status == Status::Planning);
+    let is_planning = run.status == Status::Planning && !run.has_merged_plan();
+    let planning = Some(Phase::Plan).filter(|_| visit.enabled.logs && is_planning);
     run.apply.as_ref().map(|_| Phase::Apply).or(failed_phase(run)).or(planning)
 }
 
@@ -165,18 +166,28 @@ fn rejection(run: &Run) -> Option<Rejection> {
     let remedy = match run.pull_request() {
         Some(source) if source.merged => "The change is merged. Revert or correct it in a new pull request.",
         Some(_) => "Correct the change with a new commit.",
+        None if run.awaits_merge() => {
+            "The merge of this commit starts no apply here. Correct the change with a new commit."
+        }
         None => "Correct the change, and propose it again.",
     };
     Some(Rejection { by: name(&decision.by).to_owned(), reason: decision.reason.as_deref().map(inert), remedy })
 }
 
-/// The runs that this one waits for, and its renewal.
+/// The runs that this one waits for, its renewal, and the outdated plan that it replaces.
 fn related(view: &RunView) -> Vec<Link> {
     let link = |run: &RunId, text: &str| Link { path: ConsoleUrls::RELATIVE.run(run), text: inert(text) };
     let holder = view.queue.as_ref().and_then(|queue| queue.holder.as_ref());
 
-    let mut related =
-        Vec::from_iter(view.run.renewed_as.as_ref().map(|renewal| link(renewal, "The run that renews this one")));
+    let run = &view.run;
+    let later =
+        if run.fresh_run().is_some() { "The run that plans this merge again" } else { "The run that renews this one" };
+    let outdated = run.pull_request().filter(|source| source.outdated.is_some()).and_then(|one| one.reviewed.as_ref());
+    let recheck = run.on_merge.as_ref().and_then(|on_merge| on_merge.recheck.as_ref());
+
+    let mut related = Vec::from_iter(run.renewed_as.as_ref().map(|renewal| link(renewal, later)));
+    related.extend(outdated.map(|earlier| link(earlier, "The outdated plan of the pull request")));
+    related.extend(recheck.map(|check| link(check, "The run that checks whether this plan is still current")));
     related.extend(holder.map(|holder| link(&holder.run, "The run that holds the lock")));
     related
         .extend(view.run.awaited().iter().map(|earlier| link(&earlier.run, &format!("The run of {}", earlier.name))));

@@ -24,13 +24,15 @@ pub(super) struct Moment {
 pub(super) async fn of(visit: &Visit<'_>, run: &Run) -> Result<Vec<Moment>, Error> {
     let stored = visit.api.store.events(&Chain::Run(run.id.clone()), 1, EVENTS).await?;
     let mut moments = Vec::new();
+    let mut is_merged = false;
     for (number, one) in (1..).zip(&stored) {
         let event: AuditEvent = serde_json::from_str(&one.bytes)
             .map_err(|error| Error::RecordInvalid { what: "an event", error: error.to_string() })?;
+        is_merged |= matches!(event.what, EventKind::MergeProposed { .. });
         let words = if number == EVENTS {
             Some((format!("For later events, run plangate audit {}", run.id), None))
         } else {
-            words(&event)
+            words(&event, run, is_merged)
         };
         moments.extend(words.map(|(text, quote)| Moment {
             at: Time::utc(event.at),
@@ -41,13 +43,28 @@ pub(super) async fn of(visit: &Visit<'_>, run: &Run) -> Result<Vec<Moment>, Erro
     Ok(moments)
 }
 
-fn words(event: &AuditEvent) -> Option<(String, Option<&String>)> {
+/// `is_merged` is whether a merge has proposed the run before this event.
+fn words<'e>(event: &'e AuditEvent, run: &Run, is_merged: bool) -> Option<(String, Option<&'e String>)> {
     let by = name(&event.actor);
     let plain = |text: &str| (text.to_owned(), None);
     Some(match &event.what {
         EventKind::RunProposed { renews: Some(_), .. } => (format!("Renewed by {by}"), None),
         EventKind::RunProposed { origin: Origin::Drift, .. } => (format!("Drift check started by {by}"), None),
+        EventKind::RunProposed { proposer, on_merge: true, .. } => {
+            (format!("Proposed for the open pull request by {proposer}"), None)
+        }
         EventKind::RunProposed { proposer, .. } => (format!("Proposed by {proposer}"), None),
+        EventKind::ReviewsRecorded { reviews } if reviews.is_empty() => plain("No review counts any more"),
+        EventKind::ReviewsRecorded { reviews } => (format!("Reviewed in the pull request by {}", names(reviews)), None),
+        EventKind::MergeProposed { proposer, .. } => (format!("Merged, and so proposed by {proposer}"), None),
+        EventKind::GuardrailsEvaluated { .. } if is_merged => plain("Checked again"),
+        EventKind::ApprovalsCounted { approvals } if approvals.is_empty() => {
+            plain("No approval from before the merge counts")
+        }
+        EventKind::ApprovalsCounted { approvals } => (format!("Approvals counted: {}", names(approvals)), None),
+        EventKind::Decided { decision } if decision.by.person().is_some() && event.actor.person().is_none() => {
+            plain("Approved with the approvals from before the merge")
+        }
         EventKind::RunQueued { .. } => plain("Queued"),
         EventKind::PlanOrdered { .. } => plain("Plan started"),
         EventKind::GuardrailsEvaluated { outcome, .. } if outcome.findings_total == 0 => {
@@ -69,9 +86,14 @@ fn words(event: &AuditEvent) -> Option<(String, Option<&String>)> {
         EventKind::CancelRequested { note } => (format!("Asked to stop by {by}"), note.as_ref()),
         EventKind::RunAnnotated { note, .. } => (format!("Note by {by}"), Some(note)),
         EventKind::BundlePurged { reason, .. } => (format!("Configuration purged by {by}"), Some(reason)),
+        EventKind::RunEnded { note, .. } if run.outdated().is_some() => ("Outdated".to_owned(), note.as_ref()),
         EventKind::RunEnded { status, note, .. } => (capital(status.in_words()), note.as_ref()),
         _ => return None,
     })
+}
+
+fn names(approvals: &[DecisionRecord]) -> String {
+    Vec::from_iter(approvals.iter().map(|one| name(&one.by))).join(", ")
 }
 
 fn decided(decision: &DecisionRecord) -> String {
