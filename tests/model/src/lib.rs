@@ -1,5 +1,5 @@
-//! Models of the protocols of a run, of a task that is started ahead, of the configuration and of signed approvals, and a checker that
-//! explores all of them. See `README.md` for what is modelled and what is left out.
+//! Models of the protocols of a run, of a task that is started ahead, of a merge that applies its plan, of the configuration and of signed
+//! approvals, and a checker that explores all of them. See `README.md` for what is modelled and what is left out.
 
 #![expect(clippy::indexing_slicing, reason = "a model is a test: a place that is not there is a mistake in it")]
 
@@ -10,6 +10,7 @@ mod conclude;
 pub mod configuration;
 mod freeze;
 mod mistake;
+pub mod on_merge;
 mod people;
 mod properties;
 mod propose;

@@ -5,5 +5,6 @@ mod configuration;
 mod holds;
 mod mistakes;
 mod names;
+mod on_merge;
 mod signing;
 mod transitions;

@@ -3,6 +3,8 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
+use plangate_model::on_merge::{At, CATCHES};
+
 fn read(path: &str) -> String {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
     std::fs::read_to_string(root.join(path)).unwrap_or_else(|error| format!("{path}: {error}"))
@@ -40,6 +42,51 @@ fn the_execution_is_in_the_states_of_the_state_machine() {
     let mut modelled = variants(&read("tests/model/src/state.rs"), "At");
     assert!(modelled.remove("Absent") && modelled.remove("Ended"), "{modelled:?}");
     assert_eq!(states, modelled);
+}
+
+#[test]
+fn the_plan_of_a_merge_follows_the_errors_that_the_state_machine_catches() {
+    let machine: serde_json::Value = serde_json::from_str(&read("statemachine/run.asl.json")).unwrap();
+    let mut caught = BTreeSet::new();
+    for at in [At::PreparePlan, At::Guard, At::RequestApproval, At::Authorize] {
+        for catch in machine["States"][format!("{at:?}")]["Catch"].as_array().unwrap() {
+            let errors = catch["ErrorEquals"].as_array().unwrap().iter().map(|error| error.as_str().unwrap());
+            // A time-out is an early wake-up, and the task that is started ahead has a model of its own.
+            let errors = errors.filter(|error| !["States.ALL", "States.Timeout", "TakenAhead"].contains(error));
+            caught.extend(errors.map(|error| format!("{at:?} {error} {}", catch["Next"].as_str().unwrap())));
+        }
+    }
+    assert_eq!(caught, CATCHES.iter().map(|(at, error, next)| format!("{at:?} {error:?} {next:?}")).collect());
+
+    let errors = read("shared/control/src/error.rs");
+    for error in variants(&read("tests/model/src/on_merge/execution.rs"), "StepError") {
+        assert!(errors.contains(&format!("=> \"{error}\",")), "no error has the name `{error}`");
+    }
+}
+
+#[test]
+fn the_model_of_a_merge_has_the_functions_of_the_code() {
+    for (model, code, functions) in [
+        ("table", "control/src/runs/open", &["open"][..]),
+        ("table", "control/src/runs/terminate", &["terminate"]),
+        ("table", "control/src/actions/on_merge", &["set_aside"]),
+        ("table", "control/src/actions/cancel", &["cancel_if_open"]),
+        ("execution", "control/src/steps/guard/merged_plan", &["decide"]),
+        ("reconciler", "control/src/actions/on_merge/merge", &["propose_merge"]),
+        ("reconciler", "control/src/actions/on_merge/reviews", &["record_reviews"]),
+        ("reconciler", "control/src/actions/pull_request_runs", &["end_replaced", "verify"]),
+        ("reconciler", "reconciler/src/executor", &["merged_plan"]),
+        ("reconciler", "reconciler/src/on_merge", &["end_unwanted"]),
+        ("reconciler", "reconciler/src/situation", &["run_for_merge"]),
+        ("reconciler", "reconciler/src/survey/on_merge", &["note_plan_for_merge"]),
+        ("reconciler", "reconciler/src/withdrawal", &["withdraw_merge"]),
+    ] {
+        for file in [format!("tests/model/src/on_merge/{model}.rs"), format!("shared/{code}.rs")] {
+            for function in functions {
+                assert!(read(&file).contains(&format!("fn {function}(")), "`{file}` has no function `{function}`");
+            }
+        }
+    }
 }
 
 #[test]
@@ -83,18 +130,21 @@ fn the_steps_are_functions_of_the_code() {
     }
 }
 
-/// The files that change the status of a run, each of which the model knows.
-const MODELLED: [&str; 15] = [
+/// The files that change the status of a run, each of which a model knows.
+const MODELLED: [&str; 18] = [
     "actions/acknowledge.rs",
     "actions/cancel.rs",
     "actions/decide.rs",
     "actions/freeze.rs",
+    "actions/on_merge.rs",
+    "actions/on_merge/merge.rs",
     "background/sweep.rs",
     "runs/terminate.rs",
     "steps/admit.rs",
     "steps/authorize.rs",
     "steps/conclude.rs",
     "steps/guard.rs",
+    "steps/guard/merged_plan.rs",
     "steps/intake.rs",
     "steps/project.rs",
     "steps/request_approval.rs",
@@ -115,7 +165,7 @@ fn every_file_that_changes_the_status_of_a_run_is_modelled() {
                 continue;
             }
             let text = std::fs::read_to_string(&path).unwrap();
-            let calls = [".run.step(", "terminate(", "grant_to_next(", "approve_automatically("];
+            let calls = ["run.step(", "terminate(", "grant_to_next(", "approve_automatically("];
             if calls.iter().any(|call| text.contains(call)) {
                 found.insert(path.strip_prefix(&root).unwrap().to_string_lossy().into_owned());
             }

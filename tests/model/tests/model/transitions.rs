@@ -4,8 +4,11 @@ use std::collections::BTreeSet;
 
 use plangate_base::types::Kind;
 use plangate_model::bounds::{BESIDE, ONE, SURFACES, TWO_IN_LINE};
+use plangate_model::on_merge::{Event, MergeBounds, OnMerge};
 use plangate_model::{Bounds, Left, Protocols, check};
-use plangate_records::run::lifecycle::{Status, TRANSITIONS};
+use plangate_records::run::lifecycle::{MERGE_TRANSITIONS, Status, TRANSITIONS, check_on_merge};
+
+use crate::on_merge::TWO;
 
 type Transition = (Status, Status, bool);
 
@@ -63,5 +66,22 @@ fn the_model_takes_the_transitions_of_the_table_and_no_other() {
             let excused = NEVER_TAKEN_PLAN_ONLY.contains(&(*from, *to));
             assert_eq!(taken.contains(&(*from, *to, true)), !excused, "from {from} to {to}, plan-only");
         }
+    }
+}
+
+#[test]
+fn the_run_of_a_pull_request_takes_each_of_its_further_transitions_and_no_forbidden_one() {
+    let events: &[&[_]] =
+        &[&[Event::Close, Event::Rejection, Event::Cancel, Event::OtherApply, Event::Expiry, Event::Abort]];
+    let model = OnMerge::new(MergeBounds { events, ..TWO }, None);
+    let report = check(&model, 4_000_000);
+    assert!(report.broken.is_none(), "{report:?}");
+
+    let taken = model.taken.borrow();
+    for (from, to, is_merged) in taken.iter() {
+        assert_eq!(check_on_merge(*is_merged, *from, *to), Ok(()), "merged: {is_merged}");
+    }
+    for transition in MERGE_TRANSITIONS {
+        assert!(taken.contains(transition), "the model never takes {transition:?}");
     }
 }
