@@ -82,8 +82,9 @@ inputs:
     default: ""
   mode:
     description: >-
-      `plan-only` starts a run that can never be applied. `applicable` starts a run that can be applied, and requires `workspace`; the job finishes without
-      waiting for the approval. `install` only installs plangate-review, which fills the cache if it has to be built.
+      `plan-only` only plans. Without `workspace`, the pull request's merge can apply that plan in workspaces with `pull_requests.apply: on-merge`.
+      `applicable` starts a run that can be applied, and requires `workspace`; the job finishes without waiting for the approval. `install` only installs
+      plangate-review, which fills the cache if it has to be built.
     required: false
     default: plan-only
   on-behalf-of:

@@ -7,7 +7,7 @@ Everything comes by environment, so that no secret is an argument of a program a
 
     PLANGATE_API, PLANGATE_WORKSPACE, PLANGATE_FOLDER   the gate's address, the workspace, the configuration or the repository
     PLANGATE_ROLE, AWS_REGION       the IAM role that trusts the pipeline's identity token, and the gate's region
-    PLANGATE_MODE                   plan-only (default): only look; applicable: the run waits for somebody to decide
+    PLANGATE_MODE                   plan-only (default): only a merge can apply the plan; applicable: the run waits for somebody to decide
     PLANGATE_ON_BEHALF_OF           the person behind the change, as the gate knows them; a bot may name one
     PLANGATE_CLI                    the program; `plangate` otherwise
     PLANGATE_COMMENT                true (default) or false
@@ -44,7 +44,7 @@ CHANGE = (
     "GITLAB_CI", "CI_COMMIT_AUTHOR", "CI_COMMIT_BEFORE_SHA", "CI_COMMIT_BRANCH", "CI_COMMIT_MESSAGE", "CI_COMMIT_SHA", "CI_PROJECT_DIR",
     "CI_PROJECT_URL", "CI_DEFAULT_BRANCH", "CI_MERGE_REQUEST_TARGET_BRANCH_NAME",
     "CI_MERGE_REQUEST_IID", "CI_MERGE_REQUEST_PROJECT_URL", "CI_MERGE_REQUEST_SOURCE_BRANCH_NAME", "CI_MERGE_REQUEST_SOURCE_BRANCH_SHA",
-    "CI_MERGE_REQUEST_TITLE")
+    "CI_MERGE_REQUEST_TITLE", "CI_MERGE_REQUEST_DRAFT")
 # Private modules are fetched with these, as on any other machine.
 MODULES = ("TF_TOKEN_", "TF_CLI_CONFIG_FILE", "GIT_", "SSH_AUTH_SOCK")
 # The setup actions put a wrapper on PATH, and the engine itself into this directory.

@@ -5,6 +5,7 @@ mod change;
 pub(crate) mod check;
 mod merge;
 mod new_roots;
+mod on_merge;
 mod order;
 mod other_branches;
 mod own_settings;

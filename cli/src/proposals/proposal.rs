@@ -1,7 +1,6 @@
 //! Creates a run: bundles a folder, uploads the bundle and proposes it.
 
 use http::Method;
-use plangate_base::digest::Digest;
 use plangate_base::ids::{Person, RunId, WorkspaceId};
 use plangate_base::purpose::Message;
 use plangate_base::types::{Kind, PlanOptions};
@@ -46,19 +45,19 @@ impl Proposal {
         console: &Console,
         background: &Background,
     ) -> Result<ProposeRequest, CliError> {
-        self.upload_with_digest(api, console, background).map(|(request, _)| request)
+        self.upload_bundle(api, console, background).map(|(request, _)| request)
     }
 
-    /// The same, with the digest by which configurations are compared.
+    /// The same, with the bundle.
     ///
     /// # Errors
     /// As [`Self::upload`].
-    pub(crate) fn upload_with_digest(
+    pub(crate) fn upload_bundle(
         self,
         api: &Api<'_>,
         console: &Console,
         background: &Background,
-    ) -> Result<(ProposeRequest, Digest), CliError> {
+    ) -> Result<(ProposeRequest, Bundle), CliError> {
         let Self { source, workspace, .. } = self;
         beside::require_same_state(console, &source, &workspace)?;
         let rendered = terragrunt::rendered(source.clone(), Some((api, &workspace, self.kind)), console)?;
@@ -101,7 +100,7 @@ impl Proposal {
             after: Vec::new(),
             purpose: background.purpose(&source.planned(), bundle.sources(), self.message),
         };
-        Ok((request, bundle.configuration_digest()))
+        Ok((request, bundle))
     }
 }
 

@@ -3,13 +3,12 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use plangate_base::digest::Digest;
-use plangate_base::types::Kind;
 use plangate_records::config::DocumentKind;
+use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Origin, Run};
-use plangate_wire::{Document, ProposeRequest, RunAnswer, RunsAnswer};
+use plangate_wire::{Document, Reason, RunAnswer, RunsAnswer};
 
-use super::repository_workspace::RepositoryWorkspace;
+use super::repository_workspace::{RepositoryWorkspace, Upload};
 use crate::api::parallel::in_parallel;
 use crate::api::{Api, configuration};
 use crate::error::CliError;
@@ -18,18 +17,23 @@ use crate::error::CliError;
 const MAX_PAGES: usize = 10;
 
 /// Puts the unaffected workspaces in doubt whose last apply, or a change that is not applied yet, had a file that a CI job has built.
-/// The checkout does not show a file that is no longer built.
+/// The checkout does not show a file that is no longer built, so a request that fails leaves the doubt.
 pub(super) fn doubt_earlier_builds(api: &Api<'_>, top: &Path, workspaces: &mut [RepositoryWorkspace]) {
-    let documents = configuration::workspaces_with_status(api).unwrap_or_default();
+    let documents = match configuration::workspaces_with_status(api) {
+        // A job without the permission to read would plan every workspace for every change.
+        Err(error) if error.is(Reason::NotPermitted) => return,
+        documents => documents.ok(),
+    };
     let were_built = in_parallel(workspaces, |workspace| {
         let id =
             workspace.id.as_ref().ok().filter(|_| !workspace.is_affected && top.join(&workspace.folder).is_dir())?;
+        let Some(documents) = &documents else { return Some(true) };
         let status = documents.iter().find(|document| document.id == id.as_str())?.status.as_ref()?;
         let mut runs = BTreeSet::from_iter(status.last_apply.iter().filter(|_| !status.destroyed));
         runs.extend(status.run.iter().chain(status.unapplied.iter().map(|merge| &merge.run)));
         runs.extend(status.last_run.iter().map(|last| &last.id).filter(|_| !status.destroyed));
-        let mut runs = runs.into_iter().filter_map(|id| api.get::<RunAnswer>(&["v1", "runs", id.as_str()], &[]).ok());
-        Some(runs.any(|answer| has_built_file(&answer.run.run)))
+        let mut runs = runs.into_iter().map(|id| api.get::<RunAnswer>(&["v1", "runs", id.as_str()], &[]).ok());
+        Some(runs.any(|answer| answer.is_none_or(|answer| has_built_file(&answer.run.run))))
     });
     for (workspace, _) in workspaces.iter_mut().zip(were_built).filter(|(_, was_built)| *was_built == Some(true)) {
         (workspace.is_affected, workspace.is_in_doubt) = (true, true);
@@ -51,25 +55,37 @@ pub(super) fn is_settled(document: &Document) -> bool {
     })
 }
 
-/// Whether the bundle of `request` is the workspace's current configuration, and `branch` has had no other since. A revert of a merge
+/// Whether the bundle of `upload` is the workspace's current configuration, and `branch` has had no other since. A revert of a merge
 /// that is not applied yet has the current configuration too, and only its plan cancels that merge.
 ///
 /// # Errors
 /// The API refuses or does not respond.
 pub(super) fn is_unchanged(
     api: &Api<'_>,
-    request: &ProposeRequest,
-    digest: Digest,
+    repository_workspace: &RepositoryWorkspace,
+    upload: &Upload,
     branch: Option<&str>,
 ) -> Result<bool, CliError> {
-    let workspace = request.workspace.as_str();
+    let workspace = upload.request.workspace.as_str();
     let known = configuration::document(api, DocumentKind::Workspace, workspace)?.document.known;
     let Some(current) = known.and_then(|known| known.current) else { return Ok(false) };
-    let is_same = |run: &Run| run.bundle.digest == request.bundle || run.configuration_digest() == digest;
+    let is_same =
+        |run: &Run| run.bundle.digest == upload.request.bundle || run.configuration_digest() == upload.configuration;
     let is_other_preview = |run: &Run| {
         let own = run.purpose.as_ref().and_then(|purpose| purpose.branch.as_ref());
-        run.kind == Kind::PlanOnly && own.zip(branch).is_some_and(|(own, branch)| own.as_str() != branch)
+        run.is_preview() && own.zip(branch).is_some_and(|(own, branch)| own.as_str() != branch)
     };
+
+    // The run of a merge has the id that it got in its pull request, which can be older than the current one.
+    if repository_workspace.applies_on_merge() {
+        let open =
+            Vec::from_iter(Status::ALL.iter().filter(|one| !one.is_terminal()).map(|one| one.as_str())).join(",");
+        let page: RunsAnswer =
+            api.get(&["v1", "runs"], &[("workspace", workspace), ("status", &open), ("limit", "100")])?;
+        if page.cursor.is_some() || page.runs.iter().any(|view| view.run.has_merged_plan() && !is_same(&view.run)) {
+            return Ok(false);
+        }
+    }
 
     let mut cursor: Option<String> = None;
     for _ in 0..MAX_PAGES {

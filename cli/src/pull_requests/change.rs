@@ -24,6 +24,10 @@ pub(super) struct Changeset {
     pub(super) push: Option<Push>,
     /// The commit as people know it. GitHub checks out a merge for a pull request, which exists only there.
     pub(super) commit: CommitId,
+    /// The commit that is checked out.
+    pub(super) checkout: CommitId,
+    /// Whether the pull request is known to be a draft.
+    pub(super) is_draft: bool,
     /// The target branch for which it is planned, if that is known.
     pub(super) target: Option<String>,
     /// The changed files, relative to the top.
@@ -83,6 +87,8 @@ impl Changeset {
                 .as_ref()
                 .and_then(|job| job.default_branch.clone())
                 .or_else(|| default_branch(&git).ok()),
+            is_draft: job.as_ref().is_some_and(|job| job.is_draft),
+            checkout: head.clone(),
             commit: job.and_then(|job| job.purpose.commit).unwrap_or(head),
             tip: range.target,
             base: range.base,
@@ -92,6 +98,11 @@ impl Changeset {
     /// Whether the target branch has commits that the checkout lacks.
     pub(super) fn is_behind(&self) -> bool {
         !self.is_merged && self.base != self.tip
+    }
+
+    /// The pull request, if it is not merged yet.
+    pub(super) fn open_pull_request(&self) -> Option<&PullRequestId> {
+        self.pull_request.as_ref().filter(|_| !self.is_merged)
     }
 
     /// The branch that has the change, or will have it.

@@ -3,24 +3,24 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use plangate_base::digest::Digest;
 use plangate_base::types::{Kind, PlanOptions};
 use plangate_bundle::{Limits, SETTINGS_FILE_NAMES, STACK_FOLDER, Source, configuration_folders};
 use plangate_records::config::repository::{RepositorySettings, fits, plain};
 use plangate_records::pull_request::status::observing_notice;
 use plangate_records::run::Origin;
-use plangate_wire::{Caveat, CaveatCause, ProposeRequest, ReportedResult, RunView};
+use plangate_wire::{Caveat, CaveatCause, ProposeRequest, PullRequestCommit, ReportedResult, RunView};
 
 use super::built_inputs;
 use super::change::Changeset;
 use super::merge::{MergeFailure, MergedCheckout};
 use super::new_roots;
+use super::on_merge;
 use super::order::Order;
 use super::other_branches;
 use super::own_settings::Ignored;
 use super::public_env;
 use super::report;
-use super::repository_workspace::RepositoryWorkspace;
+use super::repository_workspace::{RepositoryWorkspace, Upload};
 use super::results::{self, PlannedWorkspace, Results};
 use super::uploads::{self, Progress};
 use super::workspaces;
@@ -44,7 +44,7 @@ struct Checkout {
     top: PathBuf,
     merge: Option<MergedCheckout>,
     background: Background,
-    /// The kind of its runs.
+    /// The kind for which its bundles are built. The jobs of a pull request and of its merge have to build the same ones.
     kind: Kind,
     change: Changeset,
     /// Its own settings.
@@ -110,18 +110,20 @@ impl Checkout {
         let compared = in_parallel(&self.workspaces, |workspace| {
             let id = workspace.id.as_ref().ok().filter(|_| is_in_doubt(workspace))?;
             documents.iter().find(|document| document.id == id.as_str() && built_inputs::is_settled(document))?;
-            let (request, digest) = self.bundle(api, console, workspace, args).ok()?;
-            let is_unchanged = built_inputs::is_unchanged(api, &request, digest, self.change.branch());
-            Some((request, is_unchanged.unwrap_or(false)))
+            let upload = self.bundle(api, console, workspace, args).ok()?;
+            let is_unchanged = built_inputs::is_unchanged(api, workspace, &upload, self.change.branch());
+            Some((upload, is_unchanged.unwrap_or(false)))
         });
         for (workspace, compared) in self.workspaces.iter_mut().zip(compared) {
-            if let Some((request, is_unchanged)) = compared {
-                (workspace.uploaded, workspace.is_affected) = (Some(request), !is_unchanged);
+            if let Some((upload, is_unchanged)) = compared {
+                (workspace.uploaded, workspace.is_affected) = (Some(upload), !is_unchanged);
             }
             if is_in_doubt(workspace) {
                 let cause = match workspace.built_inputs.first() {
                     Some(file) => format!("reads `{file}`, which git does not track and which may have changed"),
-                    None => "a recent run had a file that git does not track, and this job may lack it".to_owned(),
+                    None => {
+                        "a recent run may have had a file that git does not track, and that this job lacks".to_owned()
+                    }
                 };
                 console.note(&inert(&format!("{}: {cause}", workspace.name())));
             }
@@ -139,10 +141,7 @@ impl Checkout {
 
     /// Prints what people should know, and returns the notices among it.
     fn introduce(&self, console: &Console) -> Vec<String> {
-        // The text output begins with them.
-        for caveat in self.caveats.iter().filter(|_| console.json) {
-            console.note(&format!("warning: {}", caveat.explain()));
-        }
+        warn(console, &self.caveats);
         let notices = notices(&self.top, &self.change, self.settings.as_ref(), &self.workspaces);
         notices.iter().for_each(|notice| console.note(notice));
         let affected = self.workspaces.iter().filter(|workspace| workspace.is_affected).count();
@@ -154,25 +153,25 @@ impl Checkout {
         self.workspaces.iter().partition(|workspace| workspace.is_affected)
     }
 
-    /// Uploads the bundle of a workspace. Returns the request that creates its run.
+    /// Uploads the bundle of a workspace, unless that is done.
     fn upload(
         &self,
         api: &Api<'_>,
         console: &Console,
         workspace: &RepositoryWorkspace,
         args: &RepoPlan,
-    ) -> Result<ProposeRequest, CliError> {
-        workspace.uploaded.clone().map_or_else(|| Ok(self.bundle(api, console, workspace, args)?.0), Ok)
+    ) -> Result<Upload, CliError> {
+        workspace.uploaded.clone().map_or_else(|| self.bundle(api, console, workspace, args), Ok)
     }
 
-    /// The same, always anew, and with the digest of the configuration.
+    /// The same, always anew.
     fn bundle(
         &self,
         api: &Api<'_>,
         console: &Console,
         workspace: &RepositoryWorkspace,
         args: &RepoPlan,
-    ) -> Result<(ProposeRequest, Digest), CliError> {
+    ) -> Result<Upload, CliError> {
         let kind = self.kind;
         let id = workspace.id.as_ref().map_err(|reason| CliError::Usage(reason.clone()))?;
         if workspace.is_deleted {
@@ -187,7 +186,7 @@ impl Checkout {
         let source = self.settings.iter().fold(source, |source, file| source.with_settings(&file.settings));
         let values = assigned_values(&source, &workspace.assignment)?;
         let proposal = Proposal {
-            source: source.with_values(values).with_env(workspace.assignment.env.clone()),
+            source: source.clone().with_values(values).with_env(workspace.assignment.env.clone()),
             workspace: proposed_workspace(api, id.as_str())?,
             kind,
             origin: if kind == Kind::PlanOnly || args.on_behalf_of.is_some() { Origin::Ci } else { Origin::Person },
@@ -196,7 +195,21 @@ impl Checkout {
             on_behalf_of: args.on_behalf_of.clone(),
             derived_from: None,
         };
-        proposal.upload_with_digest(api, &console.about(&inert(workspace.name())), &self.background)
+        let (request, bundle) =
+            proposal.upload_bundle(api, &console.about(&inert(workspace.name())), &self.background)?;
+
+        let is_for_merge =
+            kind == Kind::PlanOnly && self.change.open_pull_request().is_some() && workspace.applies_on_merge();
+        let caveats =
+            if is_for_merge { on_merge::foresee(&self.change, workspace.name(), &source, &bundle) } else { Vec::new() };
+        Ok(Upload { request, configuration: bundle.configuration_digest(), caveats })
+    }
+}
+
+/// Prints caveats beside the JSON output. The text output begins with them anyway.
+fn warn(console: &Console, caveats: &[Caveat]) {
+    for caveat in caveats.iter().filter(|_| console.json) {
+        console.note(&format!("warning: {}", caveat.explain()));
     }
 }
 
@@ -240,14 +253,14 @@ pub(crate) fn plan(api: &Api<'_>, console: &Console, args: &RepoPlan) -> Result<
         (None, Some(first)) if !checkout.change.is_merged => workspaces::upcoming(api, &checkout.top, &first.settings)?,
         _ => Vec::new(),
     };
-    let report = |checkout: &Checkout, results: &[ReportedResult]| {
+    let report = |checkout: &Checkout, caveats: &[Caveat], results: &[ReportedResult]| {
         let ((affected, mut unaffected), order) = (checkout.partition(), Order::of(&checkout.workspaces)?);
         unaffected.extend(&upcoming);
         order.of_change()?;
-        report::send(api, console, (&checkout.change, &checkout.caveats), &order, (&affected, &unaffected), results)
+        report::send(api, console, (&checkout.change, caveats), &order, (&affected, &unaffected), results)
     };
     // The pull request shows at once what will be planned.
-    let mut answer = report(&checkout, &[])?;
+    let mut answer = report(&checkout, &checkout.caveats, &[])?;
     for workspace in &mut checkout.workspaces {
         workspace.is_affected |=
             answer.iter().flat_map(|answer| &answer.applied).any(|id| workspace.id.as_ref() == Ok(id));
@@ -255,13 +268,26 @@ pub(crate) fn plan(api: &Api<'_>, console: &Console, args: &RepoPlan) -> Result<
     let notices = checkout.introduce(console);
     let (affected, unaffected) = checkout.partition();
     let undecided = answer.as_ref().filter(|_| uploads::is_wanted(args)).map_or(&[][..], |answer| &answer.undecided);
-    let progress = in_parallel(&affected, |workspace| match checkout.upload(api, console, workspace, args) {
-        Ok(request) if undecided.contains(&request.workspace) => Progress::Uploaded(Box::new(request)),
-        request => Progress::Planned(Box::new(send(api, console, workspace, request))),
+    let progress = in_parallel(&affected, |workspace| {
+        let upload = checkout.upload(api, console, workspace, args);
+        let caveats = upload.as_ref().map(|upload| upload.caveats.clone()).unwrap_or_default();
+        let progress = match upload.map(|upload| upload.request) {
+            Ok(request) if undecided.contains(&request.workspace) => Progress::Uploaded(Box::new(request)),
+            request => {
+                let commit =
+                    request.as_ref().ok().and_then(|one| on_merge::commit(&checkout.change, answer.as_ref(), one));
+                Progress::Planned(Box::new(send(api, console, workspace, request, commit)))
+            }
+        };
+        (progress, caveats)
     });
+    let (progress, foreseen): (Vec<Progress>, Vec<Vec<Caveat>>) = progress.into_iter().unzip();
+    let foreseen = on_merge::joined(foreseen.iter().flatten());
+    warn(console, &foreseen);
+    let caveats = [checkout.caveats.clone(), foreseen].concat();
     let mut results: Vec<ReportedResult> = progress.iter().map(Progress::result).collect();
     let applies = match progress.iter().any(|one| matches!(one, Progress::Uploaded(_))) {
-        true => uploads::await_applies(args, || report(&checkout, &results))?,
+        true => uploads::await_applies(args, || report(&checkout, &caveats, &results))?,
         false => BTreeMap::new(),
     };
     let mut runs = Vec::new();
@@ -278,7 +304,7 @@ pub(crate) fn plan(api: &Api<'_>, console: &Console, args: &RepoPlan) -> Result<
                     Ok(apply)
                 }
                 None => {
-                    let run = send(api, console, workspace, Ok(*request));
+                    let run = send(api, console, workspace, Ok(*request), None);
                     *result = report::result(&run);
                     run
                 }
@@ -286,7 +312,7 @@ pub(crate) fn plan(api: &Api<'_>, console: &Console, args: &RepoPlan) -> Result<
         });
     }
     if !affected.is_empty() {
-        answer = report(&checkout, &results)?;
+        answer = report(&checkout, &caveats, &results)?;
     }
     let order = Order::of(&checkout.workspaces)?.of_change()?;
     let earlier = |workspace: &RepositoryWorkspace| {
@@ -302,7 +328,7 @@ pub(crate) fn plan(api: &Api<'_>, console: &Console, args: &RepoPlan) -> Result<
         planned,
         unaffected,
         notices,
-        caveats: &checkout.caveats,
+        caveats: &caveats,
         is_awaited: !args.no_wait,
     }
     .print(console)
@@ -317,13 +343,13 @@ pub(crate) fn propose(api: &Api<'_>, console: &Console, args: &RepoPlan) -> Resu
     checkout.settle_doubts(api, console, args);
     let order = Order::of(&checkout.workspaces)?.of_change()?;
     let notices = checkout.introduce(console);
-    let requests = in_parallel(&order, |(one, _)| checkout.upload(api, console, one, args));
+    let uploads = in_parallel(&order, |(one, _)| checkout.upload(api, console, one, args));
     let mut planned: Vec<PlannedWorkspace<'_>> = Vec::new();
-    for ((workspace, places), request) in order.iter().zip(requests) {
+    for ((workspace, places), upload) in order.iter().zip(uploads) {
         let earlier = places.iter().filter_map(|place| planned.get(*place));
         let after = earlier.clone().map(PlannedWorkspace::awaitable).collect::<Result<_, _>>();
-        let run =
-            send(api, console, workspace, request.and_then(|request| Ok(ProposeRequest { after: after?, ..request })));
+        let request = upload.and_then(|upload| Ok(ProposeRequest { after: after?, ..upload.request }));
+        let run = send(api, console, workspace, request, None);
         planned.push(PlannedWorkspace::new(workspace, earlier.map(|one| one.workspace).collect(), run));
     }
     let (planned, (_, unaffected)) = (results::awaited(api, console, planned, args)?, checkout.partition());
@@ -340,15 +366,19 @@ pub(crate) fn propose(api: &Api<'_>, console: &Console, args: &RepoPlan) -> Resu
     .print(console)
 }
 
-/// Creates the run of a workspace, or prints why there is none.
+/// Creates the run of a workspace, or prints why there is none. The merge of `commit` can apply it.
 fn send(
     api: &Api<'_>,
     console: &Console,
     workspace: &RepositoryWorkspace,
     request: Result<ProposeRequest, CliError>,
+    commit: Option<PullRequestCommit>,
 ) -> Result<RunView, CliError> {
     let name = inert(workspace.name());
-    let answer = request.and_then(|request| proposal::send(api, &console.about(&name), request));
+    let answer = request.and_then(|request| match commit {
+        Some(commit) => on_merge::send(api, &console.about(&name), request, commit),
+        None => proposal::send(api, &console.about(&name), request),
+    });
     answer.map(|answer| answer.run).inspect_err(|error| console.note(&format!("{name}: {error}")))
 }
 

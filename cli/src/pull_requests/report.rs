@@ -111,7 +111,7 @@ pub(super) fn send(
     }
 }
 
-/// The result of a workspace with this plan-only run.
+/// The result of a workspace with this preview.
 pub(super) fn result(run: &Result<RunView, CliError>) -> ReportedResult {
     match run {
         Ok(view) => ReportedResult::Planned { run: view.run.id.clone() },

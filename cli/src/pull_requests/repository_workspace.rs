@@ -2,11 +2,23 @@
 
 use std::collections::BTreeSet;
 
+use plangate_base::digest::Digest;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::RepositoryName;
-use plangate_records::config::pull_requests::PullRequestRules;
+use plangate_records::config::pull_requests::{ApplyTime, PullRequestRules};
 use plangate_records::config::repository::Assignment;
-use plangate_wire::{Document, ProposeRequest};
+use plangate_wire::{Caveat, Document, ProposeRequest};
+
+/// The uploaded bundle of a workspace.
+#[derive(Debug, Clone)]
+pub(super) struct Upload {
+    /// The request that creates its run.
+    pub(super) request: ProposeRequest,
+    /// The digest by which configurations are compared.
+    pub(super) configuration: Digest,
+    /// Why the merge may not be able to apply its plan.
+    pub(super) caveats: Vec<Caveat>,
+}
 
 /// A workspace that the settings assign to a folder.
 #[derive(Debug)]
@@ -26,8 +38,8 @@ pub(super) struct RepositoryWorkspace {
     pub(super) built_inputs: BTreeSet<String>,
     /// Whether it counts as affected only because of those.
     pub(super) is_in_doubt: bool,
-    /// The request for its run, if its bundle was uploaded to settle that doubt.
-    pub(super) uploaded: Option<ProposeRequest>,
+    /// Its bundle, if that was uploaded to settle the doubt.
+    pub(super) uploaded: Option<Upload>,
     /// Whether the change deletes its configuration, and gives it no other folder.
     pub(super) is_deleted: bool,
     /// Whether the job of another branch reports its pushes.
@@ -45,9 +57,16 @@ impl RepositoryWorkspace {
 
     /// Whether the pull requests of `repository` show this workspace. The control plane knows it if the caller may not read.
     pub(super) fn is_shown_in(&self, repository: &RepositoryName) -> bool {
-        let Some(document) = &self.document else { return true };
-        let rules = document.spec.get("pull_requests").cloned().unwrap_or_default();
-        serde_json::from_value::<PullRequestRules>(rules).is_ok_and(|rules| rules.repository.is_same(repository))
+        self.document.is_none() || self.rules().is_some_and(|rules| rules.repository.is_same(repository))
+    }
+
+    /// Whether a merge applies the plan of its pull request, if the caller may know.
+    pub(super) fn applies_on_merge(&self) -> bool {
+        !self.is_beside() && self.rules().is_some_and(|rules| rules.apply == ApplyTime::OnMerge)
+    }
+
+    fn rules(&self) -> Option<PullRequestRules> {
+        serde_json::from_value(self.document.as_ref()?.spec.get("pull_requests")?.clone()).ok()
     }
 
     /// The workspaces whose outputs it reads, if the caller may know.

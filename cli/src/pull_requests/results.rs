@@ -8,6 +8,7 @@ use plangate_base::types::Kind;
 use plangate_comment::{PullRequestComment, Section, SectionContent, of_pull_request};
 use plangate_overview::{FactKind, GroupSummary, RunContext, RunSummary};
 use plangate_projection::ProjectionView;
+use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_terminal::sheet::Sheet;
 use plangate_terminal::style::Tone;
@@ -37,8 +38,8 @@ pub(super) struct PlannedWorkspace<'a> {
     /// The names of the workspaces of the change that come before it, in backticks.
     earlier: String,
     run: Result<RunView, CliError>,
-    /// Whether the run is an apply that a merge has proposed. Only its plan concerns the job.
-    is_of_merge: bool,
+    /// Whether the job has only asked for a plan.
+    only_plans: bool,
     /// Whether another tool applies the workspace, so that its plan must not fail the job.
     only_observes: bool,
     projection: Option<VerifiedProjection>,
@@ -53,7 +54,7 @@ impl<'a> PlannedWorkspace<'a> {
         run: Result<RunView, CliError>,
     ) -> Self {
         let earlier = Vec::from_iter(earlier.into_iter().map(|one| format!("`{}`", inert(one.name())))).join(", ");
-        Self { workspace, earlier, run, is_of_merge: false, only_observes: false, projection: None, engine_error: None }
+        Self { workspace, earlier, run, only_plans: false, only_observes: false, projection: None, engine_error: None }
     }
 
     /// The same for a job that has only asked for a plan.
@@ -62,8 +63,12 @@ impl<'a> PlannedWorkspace<'a> {
         earlier: Vec<&RepositoryWorkspace>,
         run: Result<RunView, CliError>,
     ) -> Self {
-        let is_of_merge = run.as_ref().is_ok_and(|view| view.run.kind == Kind::Applicable);
-        Self { is_of_merge, only_observes: workspace.is_beside(), ..Self::new(workspace, earlier, run) }
+        Self { only_plans: true, only_observes: workspace.is_beside(), ..Self::new(workspace, earlier, run) }
+    }
+
+    /// Whether the run is an apply that a merge has proposed, perhaps while the job was waiting. Only its plan concerns the job.
+    fn is_of_merge(&self) -> bool {
+        self.only_plans && self.run.as_ref().is_ok_and(|view| !view.run.is_preview())
     }
 
     /// The run that a later workspace waits for.
@@ -92,7 +97,7 @@ impl<'a> PlannedWorkspace<'a> {
         if let Some(entry) = view.run.forbidden_by() {
             return format!("forbidden by policy rule `{}`", inert(&entry.name));
         }
-        match (view.run.status, change) {
+        match (status_of(&view.run), change) {
             _ if self.is_deferred() => format!("planned after the apply of {}", self.earlier),
             (Status::Proposed, _) if !view.run.after.is_empty() => format!("waits for {}", self.earlier),
             (Status::Planned, Some(change)) => {
@@ -100,7 +105,9 @@ impl<'a> PlannedWorkspace<'a> {
                 summary.trim_start_matches("Plan: ").trim_end_matches('.').to_owned()
             }
             (Status::NoChanges, _) => "no changes".to_owned(),
-            (status, _) if self.is_of_merge && !status.is_terminal() => "apply proposed".to_owned(),
+            (status, _) if self.is_of_merge() && (!status.is_terminal() || view.run.fresh_run().is_some()) => {
+                "apply proposed".to_owned()
+            }
             (Status::Failed, _) => {
                 let reason = view.run.failure.as_ref().map_or("", |failure| failure.reason.code());
                 format!("failed: {reason}")
@@ -126,6 +133,11 @@ pub(super) fn awaited<'a>(
     read(api, planned)
 }
 
+/// The status of a run for the job. What people decide about a plan before its merge is no result of the job.
+fn status_of(run: &Run) -> Status {
+    if run.has_preview() { Status::Planned } else { run.status }
+}
+
 fn has_failed_to_plan(view: &RunView) -> bool {
     view.run.status == Status::Failed && view.run.projection.is_none()
 }
@@ -136,7 +148,7 @@ fn any_moves(planned: &[PlannedWorkspace<'_>]) -> bool {
     let ended: BTreeMap<&RunId, bool> =
         runs().filter(|run| run.status.is_terminal()).map(|run| (&run.id, run.has_succeeded())).collect();
     let mut followed =
-        planned.iter().filter_map(|planned| Some((&planned.run.as_ref().ok()?.run, planned.is_of_merge)));
+        planned.iter().filter_map(|planned| Some((&planned.run.as_ref().ok()?.run, planned.is_of_merge())));
     followed.any(|(run, is_of_merge)| match run.awaited() {
         [] if is_of_merge => run.projection.is_none() && !Until::Queued.is_reached(run),
         [] => !Until::Queued.is_reached(run),
@@ -155,7 +167,7 @@ fn follow(
     planned: &mut [PlannedWorkspace<'_>],
     interval: f64,
 ) -> Result<(), CliError> {
-    let is_open = |view: &&RunView| !view.run.status.is_terminal();
+    let is_open = |view: &&RunView| !status_of(&view.run).is_terminal();
     let mut explained: BTreeSet<RunId> = BTreeSet::new();
     while any_moves(planned) {
         std::thread::sleep(Duration::from_secs_f64(interval));
@@ -169,8 +181,8 @@ fn follow(
             let causes = waiting::causes(&view, now);
             if view.run.lacks_outputs() && !planned.earlier.is_empty() {
                 console.note(&format!("{name}: waits for outputs"));
-            } else if view.run.status.is_terminal() {
-                console.note(&format!("{name}: {}", view.run.status));
+            } else if status_of(&view.run).is_terminal() {
+                console.note(&format!("{name}: {}", status_of(&view.run)));
             } else if !causes.is_empty() && explained.insert(view.run.id.clone()) {
                 causes.iter().for_each(|cause| console.note(&format!("{name}: {cause}")));
             }
@@ -229,8 +241,11 @@ struct WorkspaceOutput<'a> {
     folder: &'a str,
     affected: bool,
     run: Option<&'a RunId>,
-    /// `applicable` if the merge has proposed its apply without a plan-only run.
+    /// `applicable` if the merge has proposed its apply. Until then, a run with `on_merge` reads as `plan-only`.
     kind: Option<Kind>,
+    /// Whether the run is one that the pull request's merge can apply.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    on_merge: bool,
     status: Option<Status>,
     summary: Option<String>,
     /// Why there is no run.
@@ -246,6 +261,7 @@ impl<'a> WorkspaceOutput<'a> {
             affected: false,
             run: None,
             kind: None,
+            on_merge: false,
             status: None,
             summary: None,
             error: None,
@@ -270,9 +286,9 @@ impl Results<'_> {
             Err(error) => error.exit(),
             Ok(view) if planned.is_deferred() || !view.run.awaited().is_empty() => Exit::Success,
             // What people decide about a merge is no result of its job.
-            Ok(view) if planned.is_of_merge && !has_failed_to_plan(view) => Exit::Success,
+            Ok(view) if planned.is_of_merge() && !has_failed_to_plan(view) => Exit::Success,
             Ok(view) if view.run.forbidden_by().is_some() => Exit::Failed,
-            Ok(view) if view.run.status.is_terminal() || self.is_awaited => Exit::of(view.run.status),
+            Ok(view) if view.run.status.is_terminal() || self.is_awaited => Exit::of(status_of(&view.run)),
             Ok(_) => Exit::Success,
         });
         Ok(exits.find(|exit| *exit != Exit::Success).unwrap_or(Exit::Success))
@@ -284,8 +300,9 @@ impl Results<'_> {
             WorkspaceOutput {
                 affected: true,
                 run: view.map(|view| &view.run.id),
-                kind: view.map(|view| view.run.kind),
-                status: view.map(|view| view.run.status),
+                kind: view.map(|view| if view.run.is_preview() { Kind::PlanOnly } else { view.run.kind }),
+                on_merge: view.is_some_and(|view| view.run.on_merge.is_some()),
+                status: view.map(|view| status_of(&view.run)),
                 summary: Some(planned.summary(change.as_ref())),
                 error: planned.run.as_ref().err().map(ToString::to_string),
                 ..WorkspaceOutput::unaffected(planned.workspace)

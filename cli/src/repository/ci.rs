@@ -46,6 +46,8 @@ pub(crate) struct Job {
     pub(crate) is_retargeted: bool,
     /// Whether the pull request is a part of one of GitHub's stacks, and not its lowest one.
     pub(crate) is_stacked: bool,
+    /// Whether the system says that the pull request is a draft. GitLab does since 17.10.
+    pub(crate) is_draft: bool,
     /// The default branch of the repository.
     pub(crate) default_branch: Option<String>,
 }
@@ -103,6 +105,7 @@ struct Request {
     head: Head,
     base: Option<Base>,
     stack: Option<Stack>,
+    draft: Option<bool>,
     user: Option<User>,
 }
 
@@ -153,6 +156,7 @@ fn github(text: &dyn Fn(&str) -> Option<String>) -> Option<Job> {
         .pull_request
         .as_ref()
         .is_some_and(|request| request.stack.as_ref().is_some_and(|stack| request.base.as_ref() != Some(&stack.base)));
+    let is_draft = event.pull_request.as_ref().is_some_and(|request| request.draft == Some(true));
     // Other events with a pull request, such as `pull_request_target`, check out the target branch.
     match event.pull_request.filter(|_| reference.starts_with("refs/pull/")) {
         Some(request) => {
@@ -183,6 +187,7 @@ fn github(text: &dyn Fn(&str) -> Option<String>) -> Option<Job> {
         comparison,
         is_retargeted,
         is_stacked,
+        is_draft,
         default_branch,
     })
 }
@@ -223,6 +228,7 @@ fn gitlab(text: &dyn Fn(&str) -> Option<String>) -> Option<Job> {
         comparison,
         is_retargeted: false,
         is_stacked: false,
+        is_draft: text("CI_MERGE_REQUEST_DRAFT").is_some_and(|value| value == "true"),
         default_branch: text("CI_DEFAULT_BRANCH"),
     })
 }

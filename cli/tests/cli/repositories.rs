@@ -2,6 +2,7 @@
 
 mod built_inputs;
 mod environment;
+mod on_merge;
 mod previews;
 mod targets;
 

@@ -28,3 +28,4 @@ pub(crate) mod source;
 mod tracked_files;
 pub(crate) mod usage;
 pub(crate) mod variable_file;
+mod volatile;

@@ -11,7 +11,7 @@ pub const MOST_LISTED: usize = 99;
 /// The most caveats of a report.
 pub const MAX_CAVEATS: usize = 10;
 
-/// A reason why the plans of a report do not show the whole change, or show more than it.
+/// A reason why the plans of a report do not show the whole change, show more than it, or may not be the ones that the merge applies.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Caveat {
@@ -24,7 +24,7 @@ pub struct Caveat {
 }
 
 /// The reason for a caveat.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum CaveatCause {
     /// These files conflict with the target branch, so the branch was planned alone.
@@ -39,6 +39,16 @@ pub enum CaveatCause {
     Reassigned,
     /// These new root modules have no workspace.
     NoWorkspace,
+    /// These archives contain the time of their build, so the job of the merge uploads other bytes.
+    RebuiltArchives,
+    /// These archives are uploaded, and the plan writes them again.
+    OverwrittenArchives,
+    /// The files or variable values of these workspaces contain the commit's ID.
+    CommitId,
+    /// Neither a committed lock file nor an exact constraint pins these providers.
+    UnpinnedProviders,
+    /// The uploads of these workspaces contain the whole repository.
+    WholeRepository,
 }
 
 impl Caveat {
@@ -53,6 +63,7 @@ impl Caveat {
     #[must_use]
     pub fn explain(&self) -> String {
         const BEHIND: &str = "The preview is of the branch alone, so it can seem to undo newer changes.";
+        const AGAIN: &str = "needs a new plan and a new approval";
         let names = listed(&Vec::from_iter(self.names.iter().map(Label::as_str)));
         match self.cause {
             CaveatCause::Conflict => {
@@ -77,6 +88,25 @@ impl Caveat {
                 "Nothing plans or applies {names}, because a new root module needs a workspace. To add one, run \
                  `plangate repo init DIRECTORY` and `plangate-install`. To leave a directory out, add `DIRECTORY: []` under `folders` \
                  in `plangate.yaml`."
+            ),
+            CaveatCause::RebuiltArchives => format!(
+                "The merge probably {AGAIN}, because each build writes its own time into {names}. Build archives with fixed \
+                 timestamps, or let the `archive_file` data source build them."
+            ),
+            CaveatCause::OverwrittenArchives => format!(
+                "The merge {AGAIN} if the plan changes {names}, which the CI job uploads too. List archives that the plan writes in \
+                 `.terraformignore`."
+            ),
+            CaveatCause::CommitId => format!(
+                "The merge probably {AGAIN} in {names}, because a variable or a generated file contains the commit's ID, and the merge \
+                 has another one. Use a version or a hash of the content instead, such as `git rev-parse HEAD:DIRECTORY`."
+            ),
+            CaveatCause::UnpinnedProviders => format!(
+                "The merge {AGAIN} if a new version of {names} is released before it. Commit `.terraform.lock.hcl`."
+            ),
+            CaveatCause::WholeRepository => format!(
+                "The merge {AGAIN} in {names} if anything else is merged before it, because a script or a provider there can read any \
+                 file of the repository. Update the branch before you merge, or list unrelated directories in `.terraformignore`."
             ),
         }
     }

@@ -5,11 +5,13 @@ use std::path::Path;
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_records::run::lifecycle::Status;
+use plangate_wire::Reason;
 use serde_json::{Value, json};
 
+use super::on_merge::on_merge;
 use super::previews::{Preview, branch, overtake};
 use super::{WORKSPACES, answer, document, id_of, plan, proposed, shop};
-use crate::gate::{Gate, ok, write};
+use crate::gate::{Gate, ok, refuse, write};
 use crate::purposes::Repository;
 use crate::runs::{now, run};
 
@@ -74,6 +76,10 @@ fn equal_digests_skip_the_plan_unless_the_workspace_has_had_another_configuratio
         record
     };
     let applied = |bundle| run_of(9, Status::Applied, bundle, "main");
+    let mut collecting = run_of(8, Status::AwaitingApproval, &other, "theirs");
+    collecting["on_merge"] = on_merge();
+    let mut merged = collecting.clone();
+    merged["provenance"] = json!({"pull_request": {"id": on_merge()["pull_request"], "commit": "2".repeat(40), "branch": "main", "merged": true, "includes": []}});
     let (free, failed) = (json!({"lock": "free"}), json!({"lock": "free", "failed_apply": RunId::new(now(), [7; 10])}));
 
     for (case, runs, status, is_planned) in [
@@ -82,11 +88,14 @@ fn equal_digests_skip_the_plan_unless_the_workspace_has_had_another_configuratio
         ("another pull request", vec![run_of(8, Status::Planned, &other, "theirs"), applied(&same)], &free, false),
         ("an unapplied merge", vec![run_of(8, Status::Planned, &other, "main"), applied(&same)], &free, true),
         ("a waiting apply", vec![run_of(8, Status::AwaitingApproval, &other, "theirs"), applied(&same)], &free, true),
+        ("a plan that awaits its merge", vec![collecting, applied(&same)], &free, false),
+        ("a merged plan that is older than the apply", vec![applied(&same), merged], &free, true),
         ("a failed apply", vec![applied(&same)], &failed, true),
         ("no run", vec![], &free, true),
     ] {
         let mut own = document(3, WORKSPACES[2].0);
         own["status"] = status.clone();
+        own["spec"]["pull_requests"]["apply"] = json!("on-merge");
         own["known"] = json!({"current": {"run": RunId::new(now(), [9; 10]), "bundle": same}});
         let gate = Gate::answering(move |request, _| match (request.method.as_str(), request.path()) {
             ("GET", "/v1/runs") => ok(&json!({ "runs": runs })),
@@ -117,5 +126,25 @@ fn a_file_that_a_job_has_built_for_the_last_apply_and_builds_no_longer_causes_a_
         });
         let said = plan(&gate, &repository, &["--target", "main", "--no-wait"], &[]);
         assert_eq!((said.code, proposed(&gate).len()), (0, usize::from(is_planned)), "{origin}: {said:?}");
+    }
+}
+
+#[test]
+fn a_request_that_fails_does_not_prove_that_no_file_was_built() {
+    let repository = shop_with("");
+    for (refused, reason, planned) in [
+        ("/v1/runs/", Reason::NoSuchRoute, 1),
+        ("status=true", Reason::NoSuchRoute, 3),
+        ("status=true", Reason::NotPermitted, 0),
+    ] {
+        let mut documents = WORKSPACES.map(|(name, number)| document(number, name));
+        documents[2]["status"] = json!({"lock": "free", "last_apply": RunId::new(now(), [9; 10])});
+        let gate = Gate::answering(move |request, _| match (request.method.as_str(), request.path()) {
+            ("GET", _) if request.target.contains(refused) => refuse(reason, "not now"),
+            ("GET", "/v1/workspaces") => ok(&json!({ "documents": documents })),
+            _ => answer(request, Some(true)),
+        });
+        let said = plan(&gate, &repository, &["--target", "main", "--no-wait"], &[]);
+        assert_eq!(proposed(&gate).len(), planned, "{refused} {reason}: {said:?}");
     }
 }

@@ -5,12 +5,14 @@ use std::io::{Read as _, Write};
 use std::path::{Path, PathBuf};
 
 use plangate_base::digest::Digest;
+use plangate_base::purpose::CommitId;
 use tar::{EntryType, Header};
 
 use crate::building::capture::CapturedModules;
 use crate::building::dialects::dialects;
 use crate::building::obstacles::{Obstacle, obstacles};
 use crate::building::repository::{Gathered, TrackedFiles, gather_with};
+use crate::building::volatile;
 use crate::configuration::lock::{LOCK_FILE_NAME, LockFile};
 use crate::content::tree::{Node, Tree};
 use crate::{BundleError, CheckedConfiguration, Dialect, Limits, Source};
@@ -38,6 +40,8 @@ pub struct Bundle {
     excluded: Option<String>,
     obstacles: Vec<Obstacle>,
     single_platform_provider: Option<String>,
+    unpinned_providers: Vec<String>,
+    overwritten_archives: Vec<String>,
 }
 
 impl Bundle {
@@ -88,7 +92,12 @@ impl Bundle {
         if bytes.len() as u64 > limits.archive_bytes {
             return Err(BundleError::TooLarge { what: "archive".to_owned(), limit: limits.archive_bytes });
         }
+        let files = tree.layout.iter().filter(|(_, node)| !matches!(node, Node::Folder { .. }));
+        let files = Vec::from_iter(files.map(|(path, _)| tree.disk(path)));
+        let dialect = engine.or_else(|| dialects(&tree).first().copied()).unwrap_or(Dialect::OpenTofu);
         Ok(Self {
+            unpinned_providers: volatile::unpinned_providers(&tree, dialect, limits)?,
+            overwritten_archives: volatile::overwritten_archives(source, &files, &analyses),
             digest: Digest::of(&bytes),
             configuration_digest: checked.first().and_then(|one| one.setup().repository_files?.configuration()),
             lock_file_digest: tree.read(&tree.in_planned(LOCK_FILE_NAME), limits)?.map(|lock| Digest::of(&lock)),
@@ -106,12 +115,7 @@ impl Bundle {
                 .map(str::to_owned)
                 .collect(),
             remarks: remarks.into_iter().collect(),
-            sources: source.originals(
-                tree.layout
-                    .iter()
-                    .filter(|(_, node)| !matches!(node, Node::Folder { .. }))
-                    .map(|(path, _)| tree.disk(path)),
-            ),
+            sources: source.originals(files.into_iter()),
             single_platform_provider: lock.and_then(LockFile::single_platform_provider).map(str::to_owned),
         })
     }
@@ -192,6 +196,36 @@ impl Bundle {
     #[must_use]
     pub fn single_platform_provider(&self) -> Option<&str> {
         self.single_platform_provider.as_deref()
+    }
+
+    /// Whether it has the repository's other files, so that any commit changes its digest.
+    #[must_use]
+    pub const fn has_whole_repository(&self) -> bool {
+        self.configuration_digest.is_some()
+    }
+
+    /// The providers of which a later bundle can lock a newer version.
+    #[must_use]
+    pub fn unpinned_providers(&self) -> &[String] {
+        &self.unpinned_providers
+    }
+
+    /// Its archives that the configuration writes again.
+    #[must_use]
+    pub fn overwritten_archives(&self) -> &[String] {
+        &self.overwritten_archives
+    }
+
+    /// Its archives that the next build gives other bytes, by their paths in the checkout of `source`.
+    #[must_use]
+    pub fn rebuilt_archives(&self, source: &Source) -> Vec<String> {
+        volatile::rebuilt_archives(source, &self.sources)
+    }
+
+    /// Whether one of its files or values has the ID of one of `commits`, whole or as git abbreviates it.
+    #[must_use]
+    pub fn names_commit(&self, commits: &[&CommitId]) -> bool {
+        volatile::has_number(&self.bytes, &Vec::from_iter(commits.iter().filter_map(|id| id.as_str().get(..7))))
     }
 
     /// The bytes of its files once unpacked.

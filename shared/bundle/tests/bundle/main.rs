@@ -18,6 +18,7 @@ mod unit_inputs;
 mod usage;
 mod variants;
 mod versions;
+mod volatile;
 
 use std::fs;
 use std::path::Path;
