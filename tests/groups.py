@@ -74,6 +74,12 @@ SLOW_RUST_TESTS = {
     "pull-requests": ["no_day_of_a_team_does_harm", "the_simulation_notices_each_protection_that_is_taken_out",
                       "no_single_interference_does_harm_while_production_lags", "no_single_interference_does_harm_while_production_keeps_up",
                       "no_pair_of_interferences_does_harm_while_production_lags", "no_pair_of_interferences_does_harm_while_production_keeps_up",
+                      "a_crash_during_the_merge_loses_nothing_and_proposes_nothing_twice",
+                      "no_day_with_plans_that_merges_apply_does_harm", "no_bad_day_with_plans_that_merges_apply_does_harm",
+                      "the_days_notice_each_protection_of_a_merged_plan_that_is_taken_out", "a_team_of_two_is_not_stuck_where_the_merge_applies_the_plan",
+                      "no_single_event_harms_a_plan_that_a_review_approves", "no_single_event_harms_a_plan_that_is_approved_before_its_merge",
+                      "no_single_event_harms_a_plan_that_its_merge_auto_approves", "no_pair_of_events_harms_a_plan_that_its_merge_applies",
+                      "the_witness_notices_each_protection_that_is_taken_out", "with_a_new_plan_after_each_merge_only_the_two_without_changes_take_one_decision",
                       "a_pull_request_for_200_workspaces_that_are_far_behind_stays_within_its_requests",
                       "five_hundred_quiet_pull_requests_take_few_requests_and_a_lost_webhook_is_noticed"],
     "runs": ["all_of_150_findings_are_counted_beyond_each_larger_limit"],
@@ -83,7 +89,7 @@ SLOW_RUST_TESTS = {
 NEEDS_REAL_TOOLS = (
     "tests/e2e/engines/test_both_engines.py", "tests/e2e/engines/test_helm.py", "tests/e2e/engines/test_providers.py",
     "tests/e2e/engines/test_target_account_module.py", "tests/e2e/engines/test_terraform.py", "tests/e2e/terragrunt/",
-    "tests/manual/test_terragrunt_guide.py", "tests/real/")
+    "tests/e2e/pull-requests/test_real_provider.py", "tests/manual/test_terragrunt_guide.py", "tests/real/")
 
 
 def find_test_files() -> list[str]:

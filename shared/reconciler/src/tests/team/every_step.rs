@@ -2,6 +2,8 @@
 //!
 //! The oracle knows what people did and which applies began. It reads no finding, stop or pause.
 
+mod on_merge;
+
 use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::CommitId;
 use plangate_control::pull_requests::records;

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::CommitId;
 use plangate_base::record_format::RecordFormat;
+use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_control::access::{Caller, identify_forge};
 use plangate_control::actions::decide::decide;
@@ -22,10 +23,11 @@ use plangate_records::config::DocumentKind;
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Choice, Proposer, Run, Surface};
-use plangate_wire::{DecisionRequest, DocumentPut, FreezeRequest, ProposeRequest, Push, Release};
+use plangate_wire::{DecisionRequest, DocumentPut, FreezeRequest, ProposeRequest, Push, Reason, Release};
 use serde_json::{Value, json};
 
 use super::repository::{Host, Method, Resources, account};
+use super::witness::Witness;
 use crate::tests::world::{World, id, workspace};
 use plangate_control::memory::fixture::administrator;
 
@@ -88,6 +90,9 @@ pub(super) struct Team {
     pub(super) versions: BTreeMap<Key, u64>,
     /// The serial of each state.
     pub(super) serials: BTreeMap<WorkspaceId, usize>,
+    /// When somebody changed a resource of the first workspace by hand, until its next apply.
+    pub(super) drifted_at: Option<Timestamp>,
+    pub(super) witness: Witness,
     requests: u32,
 }
 
@@ -150,6 +155,8 @@ impl Team {
             longest_expiry: 3600,
             planner: "pipeline",
             has_job_roles: false,
+            drifted_at: None,
+            witness: Witness::default(),
             host,
             estate,
             applies,
@@ -256,6 +263,7 @@ impl Team {
         self.host.get().pull(number).approval = Some((by, head));
         self.host.get().pull(number).approved_at = Some(at);
         self.host.get().pull(number).changes_requested = false;
+        self.witness.note_review(by, self.host.get().pull(number), at);
         self.webhook(number).await;
     }
 
@@ -363,6 +371,10 @@ impl Team {
             at: self.world.now(),
             is_edited: false,
         });
+        // A comment that plangate reads too late has no effect.
+        if verb == "cancel" && !self.loses_webhooks {
+            self.witness.note_cancel(by, self.host.get().pull(number));
+        }
         self.webhook(number).await;
     }
 
@@ -396,11 +408,18 @@ impl Team {
             signed: None,
         };
         let decided = Box::pin(decide(&self.world.context(), &caller, &run.id, &request, Surface::Api)).await;
+        let is_collected = matches!(&decided, Err(Error::Refused(one)) if one.reason == Reason::ApprovalsMissing);
+        match decision {
+            _ if decided.is_err() && !is_collected => {}
+            Choice::Approve => self.witness.note_approval(by, run),
+            Choice::Reject => self.witness.note_withdrawal(&run, &self.host.get()),
+        }
         self.settle().await;
         decided.is_ok()
     }
 
     pub(super) async fn may_approve(&mut self, person: &str, may: bool) {
+        self.witness.note_permission(person, may);
         let actions = if may { json!(["read", "propose", "approve", "urgent"]) } else { json!(["read"]) };
         self.put(DocumentKind::Grant, person, json!({ "person": person, "workspaces": ["*"], "actions": actions }))
             .await;

@@ -125,7 +125,9 @@ impl Team {
             if let Some(number) = number.filter(|_| self.previews_merges) {
                 files = self.host.get().configuration_of_merge(number, is_staging);
             }
-            files.extend(self.smuggled.filter(|_| number.is_some()));
+            files.extend(
+                self.smuggled.filter(|_| number.is_some() || self.host.get().withheld == Some(Withheld::MergedFiles)),
+            );
             let bundle = json!(files).to_string();
             let (request, world) = (self.request(), &self.world);
             let request = ProposeRequest {
@@ -312,6 +314,10 @@ impl Team {
             _ => {
                 authorize::authorize(&context, &OrderKey, &LocalTrials(context), id).await?;
                 let (before, after) = (self.estate_of(&run.workspace).clone(), self.resources_of(run).await);
+                // The runner refuses any other.
+                if run.plan.as_ref().unwrap().state == self.state_of(&run.workspace) {
+                    self.judge_order(run, &before, &after);
+                }
                 self.begun.push(BegunApply { run: run.clone(), before, after, staging: self.staging.clone() });
                 Ok(())
             }
@@ -382,6 +388,7 @@ impl Team {
             self.staging = Some(wanted);
             return Ok(());
         }
+        self.drifted_at = None;
         self.host.get().applied = run.commit().cloned();
         if self.host.get().withheld == Some(Withheld::Reservations) {
             self.edit_history("reserved_for", Value::Null).await;
@@ -438,6 +445,10 @@ impl Team {
             .unwrap_or(&self.estate)
     }
 
+    fn shows_drift(&self, place: &WorkspaceId) -> bool {
+        self.drifted_at.is_some() && *place == workspace(1) && self.host.get().withheld != Some(Withheld::Drift)
+    }
+
     fn state_of(&self, place: &WorkspaceId) -> StateIdentity {
         self.serials.get(place).map_or(StateIdentity::None, |serial| state(*serial))
     }
@@ -480,7 +491,13 @@ impl Team {
             let service = json!({ "address": SERVICE, "mode": "managed", "type": "terraform_data", "change": release });
             let rows = rows.chain((self.has_service && wanted != *estate).then_some(service));
             let rows = rows.chain(self.further_change.clone().filter(|_| wanted != *estate));
-            let document = json!({ "plangate_plan": { "projection": 2 }, "format_version": "1.2", "resource_changes": Vec::from_iter(rows) }).to_string();
+            let mut document = json!({ "plangate_plan": { "projection": 2 }, "format_version": "1.2", "resource_changes": Vec::from_iter(rows) });
+            if self.shows_drift(workspace) {
+                let change = json!({ "actions": ["update"], "before": { "input": "as applied" }, "after": { "input": "by hand" },
+                    "before_sensitive": {}, "after_sensitive": {}, "after_unknown": {} });
+                document["resource_drift"] = json!([{ "address": "terraform_data.edited", "mode": "managed", "type": "terraform_data", "change": change }]);
+            }
+            let document = document.to_string();
             objects.replace(&document_key(workspace, id), document.as_bytes());
             let object = |bucket: &str, key| StoredObject {
                 bucket: bucket.into(),

@@ -1,27 +1,28 @@
 //! Seeded days of a team with five open pull requests. The checks use only what people see, and the resources that exist.
 
 mod incidents;
+mod on_merge;
 mod stacks;
 mod team_of_two;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::record_format::RecordFormat;
+use plangate_base::time::Timestamp;
 use plangate_control::workspaces::stops::Cause;
 use plangate_records::advice::{NextStep, StepKind};
 use plangate_records::config::DocumentKind;
-use plangate_records::run::Choice;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::run::{Choice, Run};
 use plangate_wire::{Problem, ProposeRequest};
 use serde_json::json;
 
 use super::auto_approval::reasons;
 use super::gate::{Mishap, STAGING, Team, told};
+use super::on_merge::DAY;
 use super::repository::{Method, Resources, Withheld};
+use super::witness::{Breach, PEOPLE};
 use crate::tests::world::{ANA, BOB, CLEO, DAN, RENOVATE, workspace};
-
-/// The last one writes no code.
-const PEOPLE: [(u64, &str); 4] = [(ANA, "ana"), (BOB, "bob"), (CLEO, "cleo"), (DAN, "dan")];
 
 /// Further seeds that reach rare cases: a repeated rollback after a killed one, two stops that one run names, and
 /// merges whose authors are all the approvers.
@@ -49,6 +50,15 @@ enum Harm {
     UnreviewedAutoApplied,
     WithdrawnAutoApplied,
     FalseAlarm(String),
+    Breach(Breach),
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Mode {
+    /// An apply has a plan of its own, before or after the merge.
+    NewPlan,
+    /// The merge applies the plan of its pull request, and the events of `on_merge` come in between.
+    OnMerge,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -92,14 +102,21 @@ struct Day {
 }
 
 /// The bits of the seed choose the settings: apply before the merge, propose with the merge, approve automatically, staging, and
-/// only pull requests. Returns the number of applies.
-async fn play(seed: u64, kind: DayKind, withheld: Option<Withheld>) -> Result<usize, Harm> {
-    println!("seed {seed}, {kind:?}");
-    let [is_before, on_merge, is_automatic, has_staging, only] = [1, 2, 4, 8, 16].map(|bit| seed & bit != 0);
+/// only pull requests. Where the merge applies the plan, the first two trust reviews and let reviewers merge. Returns the number of
+/// applies, or of those that the mode is about.
+async fn play(seed: u64, mode: Mode, kind: DayKind, withheld: Option<Withheld>) -> Result<usize, Harm> {
+    println!("seed {seed}, {mode:?}, {kind:?}");
+    let [first, second, is_automatic, has_staging, only] = [1, 2, 4, 8, 16].map(|bit| seed & bit != 0);
+    let is_before = first && mode == Mode::NewPlan;
     let apply = if is_before { "before-merge" } else { "after-merge" };
-    let rules = json!({ "apply": apply, "propose_on_merge": on_merge && !is_before, "only": only });
+    let rules = match mode {
+        Mode::NewPlan => json!({ "apply": apply, "propose_on_merge": second && !is_before, "only": only }),
+        Mode::OnMerge => json!({ "apply": "on-merge", "decide": first, "reviewer_may_merge": second, "only": only }),
+    };
     let mut team = Team::new(rules.clone()).await;
-    team.chooses_format(seed);
+    if mode == Mode::NewPlan {
+        team.chooses_format(seed);
+    }
     // Before format 7, all CI jobs share one role.
     if team.world.fixture.format >= RecordFormat::V7 {
         team.adds_job_roles().await;
@@ -118,9 +135,13 @@ async fn play(seed: u64, kind: DayKind, withheld: Option<Withheld>) -> Result<us
     team.host.get().withheld = withheld;
     team.has_service = kind == DayKind::WithIncidents && !seed.is_multiple_of(3);
     team.adds_account("renovate", RENOVATE, true).await;
+    let mut days = vec!["mon"];
+    if mode == Mode::OnMerge {
+        on_merge::choose_settings(&mut team, seed).await;
+        days.extend(["tue", "wed", "thu", "fri", "sat", "sun"]);
+    }
     // Each hour has twenty minutes without applies.
-    let windows =
-        (5..24).map(|hour| json!({ "days": ["mon"], "from": format!("{hour}:00"), "to": format!("{hour}:40") }));
+    let windows = (5..24).map(|hour| json!({ "days": days, "from": format!("{hour}:00"), "to": format!("{hour}:40") }));
     let hours = json!({ "time_zone": "UTC", "windows": Vec::from_iter(windows) });
     let mut policy = json!({ "schema": "plangate.policy.v1", "apply_hours": hours });
     if kind == DayKind::WithIncidents {
@@ -150,14 +171,20 @@ async fn play(seed: u64, kind: DayKind, withheld: Option<Withheld>) -> Result<us
     for _ in 0..60 {
         match kind == DayKind::WithIncidents && day.random.u8(..5) == 0 {
             true => Box::pin(day.incident()).await,
+            false if mode == Mode::OnMerge && day.random.bool() => Box::pin(day.merge_event()).await,
             false if kind == DayKind::WithStacks && day.random.u8(..5) == 0 => Box::pin(day.stack_event()).await,
             false => Box::pin(day.act()).await,
         }
-        day.check().inspect_err(|_| day.print())?;
+        if mode == Mode::OnMerge {
+            day.team.judge_locks().await;
+        }
+        day.check().inspect_err(|harm| day.print(harm))?;
     }
-    Box::pin(day.finish()).await.inspect_err(|_| day.print())?;
-    Box::pin(day.routine_release()).await.inspect_err(|_| day.print())?;
-    Ok(day.checked)
+    Box::pin(day.finish()).await.inspect_err(|harm| day.print(harm))?;
+    Box::pin(day.routine_release()).await.inspect_err(|harm| day.print(harm))?;
+    let of_merged_plans = day.team.applies.iter().filter(|(run, _, _)| run.on_merge.is_some()).count();
+    println!("{} applies, {of_merged_plans} with the plan of their pull request", day.checked);
+    Ok(if mode == Mode::OnMerge { of_merged_plans } else { day.checked })
 }
 
 impl Day {
@@ -247,18 +274,20 @@ impl Day {
     }
 
     /// Prints the runs of a day that has done harm.
-    fn print(&self) {
+    fn print(&self, harm: &Harm) {
+        println!("{harm:?}");
         for run in self.team.world.applies() {
             let (by, failure) =
                 (run.decision.as_ref().map(|one| one.by.name()), run.failure.as_ref().map(|one| one.reason));
             let (place, findings) =
                 (run.workspace_name(), Vec::from_iter(run.findings().iter().map(|one| &one.reason)));
             println!(
-                "{} {place} {} {} by {}: {by:?} {failure:?} {findings:?}",
+                "{} {place} {} {} by {}: {by:?} {failure:?} {:?} {findings:?}",
                 run.id,
                 run.short_name(),
                 run.status,
-                run.proposer
+                run.proposer,
+                run.on_merge.as_ref().map(|one| (one.outdated, one.review_gap))
             );
         }
         for (run, before, after) in &self.team.applies {
@@ -278,6 +307,9 @@ impl Day {
     }
 
     fn check(&mut self) -> Result<(), Harm> {
+        if let Some(breach) = self.team.witness.breach {
+            return Err(Harm::Breach(breach));
+        }
         let repository = self.team.host.get();
         for (number, (run, before, after)) in self.team.applies.iter().enumerate().skip(self.checked) {
             let approver = PEOPLE.into_iter().find(|(_, name)| *name == run.decision.as_ref().unwrap().by.name());
@@ -341,13 +373,27 @@ impl Day {
             }
         }
         self.checked = self.team.applies.len();
-        let reverted = &repository.withdrawn | &self.reverted_bottoms;
+        let reverted = &(&repository.withdrawn | &self.reverted_bottoms) | &self.undone_days_later();
         let is_false = |number: &&u64| {
             !self.is_unknown
                 && reports_applied(&repository.status(**number))
                 && !(&repository.pulls[*number].own - &reverted).is_subset(&self.team.estate)
         };
         repository.pulls.keys().find(is_false).map_or(Ok(()), |number| Err(Harm::FalseStatus(*number)))
+    }
+
+    /// The resources that were removed more than a day after their apply. By then plangate has stopped following their merges.
+    fn undone_days_later(&self) -> Resources {
+        let (mut applied_at, mut undone) = (BTreeMap::new(), Resources::new());
+        for (run, before, after) in &self.team.applies {
+            let now = run.updated_at;
+            let is_old = |one: &&(u64, usize)| {
+                applied_at.get(*one).is_some_and(|at: &Timestamp| at.seconds_until(now) >= DAY * 60)
+            };
+            undone.extend(before.difference(after).filter(is_old));
+            applied_at.extend(after.difference(before).map(|one| (*one, now)));
+        }
+        undone
     }
 
     /// Everybody is back, and only takes the steps that plangate offers, until `plangate status` has only stops and pauses, which block nothing. Then readers must be free,
@@ -395,11 +441,13 @@ impl Day {
                 for (person, _) in PEOPLE {
                     is_approved = is_approved || self.team.decides_on(person, run.clone(), Choice::Approve).await;
                 }
-                if !is_approved {
+                // People read a finding that has come in between, and try again.
+                if !is_approved && self.team.run(&run.id).await.findings() == run.findings() {
                     return Err(Harm::DeadEnd(format!("nobody can approve {}", run.id)));
                 }
             } else if let Some((person, step)) = Box::pin(self.advice()).await {
                 self.has_dismissed |= step.action == StepKind::Dismiss;
+                self.team.witness.has_dismissed_stop = self.has_dismissed;
                 self.unlocked.extend(
                     step.pull_request.iter().filter(|_| step.to_string().contains("unlock")).map(|id| id.number),
                 );
@@ -411,7 +459,12 @@ impl Day {
                     return Err(Harm::AdviceRefused(format!("{step}: {refusal}")));
                 }
             } else if self.team.problems(DAN).await.iter().all(|problem| matches!(problem.state, "stop" | "paused"))
-                && self.team.world.applies().iter().all(|run| run.status.is_terminal())
+                && self
+                    .team
+                    .world
+                    .applies()
+                    .iter()
+                    .all(|run| run.status.is_terminal() || self.is_of_open_pull_request(run))
             {
                 return Ok(());
             } else {
@@ -421,6 +474,10 @@ impl Day {
             self.check()?;
         }
         Err(Harm::DeadEnd(self.team.problems(DAN).await.into_iter().map(|problem| problem.text + "\n").collect()))
+    }
+
+    fn is_of_open_pull_request(&self, run: &Run) -> bool {
+        run.on_merge.as_ref().is_some_and(|one| self.team.host.get().pull(one.pull_request.number).facts.is_open)
     }
 
     /// The first step of a random problem, for a random person. `plangate show` can have the step.
@@ -448,35 +505,33 @@ impl Day {
 
 #[tokio::test]
 async fn no_day_of_a_team_does_harm() {
-    play_days(DayKind::Ordinary, (0..32).chain(RARE_SEEDS)).await;
+    play_days(Mode::NewPlan, DayKind::Ordinary, (0..32).chain(RARE_SEEDS)).await;
 }
 
 #[tokio::test]
 async fn no_day_of_a_team_with_incidents_does_harm() {
     // Each setting is on in some of these, and off in others.
-    play_days(DayKind::WithIncidents, [1, 4, 6, 13, 14, 22, 25, 30, 57].into_iter()).await;
+    play_days(Mode::NewPlan, DayKind::WithIncidents, [1, 4, 6, 13, 14, 22, 25, 30, 57].into_iter()).await;
 }
 
 #[tokio::test]
 async fn no_day_of_a_team_with_stacks_and_early_cancels_does_harm() {
-    play_days(DayKind::WithStacks, [4, 6, 22].into_iter()).await;
+    play_days(Mode::NewPlan, DayKind::WithStacks, [4, 6, 22].into_iter()).await;
 }
 
-async fn play_days(kind: DayKind, usual_seeds: impl Iterator<Item = u64>) {
+async fn play_days(mode: Mode, kind: DayKind, usual_seeds: impl Iterator<Item = u64>) {
     let seeds: Vec<u64> =
         if std::env::var_os("PLANGATE_DEEP").is_some() { (0..320).collect() } else { usual_seeds.collect() };
     let mut played = Vec::new();
     let only = std::env::var("PLANGATE_SEED").ok();
     let named = only.as_ref().map(|seeds| seeds.split(',').map(|seed| seed.parse().unwrap()).collect());
     for seed in named.unwrap_or(seeds) {
-        played.push((seed, Box::pin(play(seed, kind, None)).await));
+        played.push((seed, Box::pin(play(seed, mode, kind, None)).await));
     }
     let harms: Vec<_> = played.iter().filter(|(_, result)| result.is_err()).collect();
     assert!(harms.is_empty(), "{harms:#?}");
-    assert!(
-        only.is_some() || played.iter().flat_map(|(_, applies)| applies).sum::<usize>() > played.len() * 5 / 2,
-        "{played:?}"
-    );
+    let least = if mode == Mode::OnMerge { played.len() } else { played.len() * 5 / 2 };
+    assert!(only.is_some() || played.iter().flat_map(|(_, applies)| applies).sum::<usize>() > least, "{played:?}");
 }
 
 #[tokio::test]
@@ -503,8 +558,11 @@ async fn the_simulation_notices_each_protection_that_is_taken_out() {
         };
         // The search begins at a seed that is known to show the harm. Seeds that differ by 32 have the same settings.
         for seed in (first..first + 32 * 60).step_by(32) {
-            if Box::pin(play(seed, kind, Some(withheld))).await.as_ref() == Err(&harm) {
-                assert!(Box::pin(play(seed, kind, None)).await.is_ok(), "seed {seed} does harm with all protections");
+            if Box::pin(play(seed, Mode::NewPlan, kind, Some(withheld))).await.as_ref() == Err(&harm) {
+                assert!(
+                    Box::pin(play(seed, Mode::NewPlan, kind, None)).await.is_ok(),
+                    "seed {seed} does harm with all protections"
+                );
                 println!("seed {seed} shows {harm:?}");
                 continue 'protections;
             }

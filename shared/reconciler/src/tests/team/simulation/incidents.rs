@@ -35,7 +35,12 @@ impl Day {
                 }
             }
             // The runner refuses a plan whose state has changed, which other tests cover.
-            4 if team.world.applies().iter().all(|run| run.status.is_terminal() || run.plan.is_none()) => {
+            4 if team
+                .world
+                .applies()
+                .iter()
+                .all(|run| run.status.is_terminal() || run.plan.is_none() || run.awaits_merge()) =>
+            {
                 team.breaks_glass(ON_CALL)
             }
             5 | 6 => {
@@ -119,6 +124,7 @@ impl Day {
             self.team.configures(place, auto_approval(true)).await;
         }
 
+        self.team.is_routine = |_| true;
         let number = self.opens_release().await;
         self.team.merges(&[number], ANA, Method::Squash).await;
         self.team.says(number, ANA, "apply").await;

@@ -3,9 +3,12 @@
 use std::collections::BTreeSet;
 
 use plangate_base::record_format::RecordFormat;
+use plangate_records::config::workspace::LONGEST_PLAN_EXPIRY;
 use serde_json::json;
 
+use crate::tests::team::auto_approval::auto_approval;
 use crate::tests::team::bot_updates::merge_rules;
+use crate::tests::team::events::{EVENTS, Event};
 use crate::tests::team::gate::Team;
 use crate::tests::team::repository::{Method, Pull, Resources};
 use crate::tests::team::reviewed_plans::accepts_reviewed_plans;
@@ -74,11 +77,33 @@ impl Day {
         }
     }
 
+    /// Something happens to an open pull request whose merge applies its plan. Mostly both try to approve that.
+    async fn act_before_merge(&mut self) {
+        let open = self.team.host.get().pulls.values().filter(|pull| pull.facts.is_open).cloned().collect::<Vec<_>>();
+        let Some(pull) = self.random.choice(&open) else { return };
+        let (number, person) = (pull.facts.number, [ANA, BOB][self.random.usize(..2)]);
+        match self.random.choice(EVENTS).filter(|_| self.random.bool()) {
+            // Nobody could approve what both have written.
+            Some(Event::Push) => {}
+            Some(event) => drop(Box::pin(self.team.plays(event, number, person)).await),
+            None => {
+                for person in [person, other(person)] {
+                    Box::pin(self.team.plays(Event::Approve, number, person)).await;
+                }
+            }
+        }
+        self.team.leaves_draft(number).await;
+    }
+
     /// Both try, so plangate has to refuse whoever may not.
     async fn approve(&mut self) {
         if !self.team.approves(ANA).await {
             self.team.approves(BOB).await;
         }
+    }
+
+    fn comments(&self) -> Vec<String> {
+        self.team.host.get().pulls.values().map(|pull| pull.shown.clone()).collect()
     }
 
     /// Does what the comment of the last merge offers, until the branch is applied.
@@ -134,4 +159,38 @@ async fn a_second_person_sees_each_change_of_a_team_of_two_and_nobody_is_stuck()
         }
     }
     assert!(by_review >= 12 && for_bot >= 3, "{by_review} {for_bot}");
+}
+
+/// The bits of the seed choose whether reviews are trusted, and whether routine changes are auto-approved.
+#[tokio::test]
+async fn a_team_of_two_is_not_stuck_where_the_merge_applies_the_plan() {
+    let mut of_merged_plans = 0;
+    for seed in 0..if std::env::var_os("PLANGATE_DEEP").is_some() { 200 } else { 8 } {
+        let rules = json!({ "apply": "on-merge", "decide": seed & 1 != 0, "reviewer_may_merge": true, "reviewer_may_merge_bots": true });
+        let mut team = Team::new(rules).await;
+        team.adds_job_roles().await;
+        team.adds_account("renovate", RENOVATE, true).await;
+        team.configures(1, auto_approval(seed & 2 != 0)).await;
+        team.configures(1, json!({ "plan_expiry_seconds": LONGEST_PLAN_EXPIRY })).await;
+        (team.previews_merges, team.longest_expiry) = (true, LONGEST_PLAN_EXPIRY);
+        team.is_routine = |(_, name)| name.is_multiple_of(2);
+        for person in ["cleo", "dan"] {
+            team.may_approve(person, false).await;
+        }
+
+        let mut day =
+            Day { team, random: fastrand::Rng::with_seed(seed), seen: Resources::new(), planned: BTreeSet::new() };
+        for _ in 0..50 {
+            match day.random.u8(..4) {
+                0 => Box::pin(day.act_before_merge()).await,
+                _ => Box::pin(day.act()).await,
+            }
+            day.team.judge_locks().await;
+        }
+        Box::pin(day.finish()).await;
+        assert_eq!(day.team.witness.breach, None, "seed {seed}");
+        assert!(day.team.has_applied_main(), "seed {seed} is stuck: {:#?}", day.comments());
+        of_merged_plans += day.team.applies.iter().filter(|(run, _, _)| run.on_merge.is_some()).count();
+    }
+    assert!(of_merged_plans >= 8, "{of_merged_plans}");
 }

@@ -1,0 +1,248 @@
+//! Where the merge applies the plan: remembers what people did, and judges each apply at the moment of its order.
+//!
+//! It reads neither the decision of a run nor its agreements, reviews, stops or pauses.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::purpose::CommitId;
+use plangate_base::time::Timestamp;
+use plangate_control::table::rows::LockRow;
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::lock::LockState;
+
+use super::gate::{STAGING, Team};
+use super::repository::{Pull, Repository, Resources};
+use crate::tests::world::{ANA, BOB, CLEO, DAN, workspace};
+
+/// The approvers. The last one writes no code.
+pub(super) const PEOPLE: [(u64, &str); 4] = [(ANA, "ana"), (BOB, "bob"), (CLEO, "cleo"), (DAN, "dan")];
+
+/// A plan may miss a day of drift, and its apply takes a moment.
+const MAX_MISSED_DRIFT_SECONDS: u32 = 25 * 3600;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Breach {
+    /// No second person has approved this plan, and it is not routine and reviewed in a workspace with auto-approval.
+    Unapproved,
+    /// The files are not those of a commit of the main branch.
+    NotMerged,
+    Withdrawn,
+    MissesOldDrift,
+    LockedBeforeMerge,
+}
+
+struct Approval {
+    by: u64,
+    /// The run as it was shown.
+    run: Run,
+    /// How many withdrawals came before it.
+    withdrawals: usize,
+}
+
+struct Review {
+    by: u64,
+    at: Timestamp,
+    /// The pull request as it was shown.
+    pull: Pull,
+}
+
+struct Withdrawal {
+    number: u64,
+    head: CommitId,
+    /// A comment is about all workspaces.
+    workspace: Option<WorkspaceId>,
+}
+
+#[derive(Default)]
+pub(super) struct Witness {
+    approvals: Vec<Approval>,
+    /// The review of each pull request, unless it was dismissed.
+    reviews: BTreeMap<u64, Review>,
+    withdrawals: Vec<Withdrawal>,
+    withdrawn_runs: BTreeSet<RunId>,
+    /// Those who may not approve now.
+    leavers: BTreeSet<String>,
+    /// The resources whose apply was judged before.
+    judged: BTreeMap<WorkspaceId, Resources>,
+    /// Whether somebody has allowed a stopped change to come back.
+    pub(super) has_dismissed_stop: bool,
+    /// The first one.
+    pub(super) breach: Option<Breach>,
+}
+
+impl Witness {
+    pub(super) fn note_permission(&mut self, person: &str, may_approve: bool) {
+        self.leavers.retain(|leaver| leaver != person);
+        self.leavers.extend((!may_approve).then(|| person.to_owned()));
+    }
+
+    pub(super) fn note_approval(&mut self, by: u64, run: Run) {
+        self.approvals.push(Approval { by, run, withdrawals: self.withdrawals.len() });
+    }
+
+    pub(super) fn note_review(&mut self, by: u64, pull: &Pull, at: Timestamp) {
+        self.reviews.insert(pull.facts.number, Review { by, at, pull: pull.clone() });
+    }
+
+    pub(super) fn note_dismissal(&mut self, number: u64) {
+        self.reviews.remove(&number);
+    }
+
+    /// Somebody has rejected or canceled a run.
+    pub(super) fn note_withdrawal(&mut self, run: &Run, repository: &Repository) {
+        self.withdrawn_runs.insert(run.id.clone());
+        let Some(id) = run.pull_request_id().filter(|_| is_of_pull_request(run)) else { return };
+        let planned = run.on_merge.as_ref().map(|on_merge| &on_merge.commit);
+        let head = planned.unwrap_or(&repository.pulls[&id.number].facts.head).clone();
+        self.withdrawals.push(Withdrawal { number: id.number, head, workspace: Some(run.workspace.clone()) });
+    }
+
+    /// Somebody has commented `/plangate cancel`.
+    pub(super) fn note_cancel(&mut self, by: u64, pull: &Pull) {
+        if by == pull.facts.author.id || self.is_approver(by) {
+            self.withdrawals.push(Withdrawal {
+                number: pull.facts.number,
+                head: pull.facts.head.clone(),
+                workspace: None,
+            });
+        }
+    }
+
+    /// The position of the last withdrawal of a pull request's newest commit.
+    pub(super) fn last_withdrawal(&self, pull: &Pull, place: &WorkspaceId) -> Option<usize> {
+        self.withdrawals.iter().rposition(|one| {
+            (one.number, &one.head) == (pull.facts.number, &pull.facts.head)
+                && one.workspace.as_ref().is_none_or(|workspace| workspace == place)
+        })
+    }
+
+    fn is_approver(&self, account: u64) -> bool {
+        PEOPLE.iter().any(|(id, name)| *id == account && !self.leavers.contains(*name))
+    }
+
+    /// The approvals of this very plan file, with all its findings.
+    fn approvals_of<'a>(&'a self, run: &'a Run) -> impl Iterator<Item = &'a Approval> {
+        let plan_file = |run: &Run| run.plan.as_ref().map(|plan| plan.artifact.clone());
+        self.approvals.iter().filter(move |one| {
+            plan_file(&one.run) == plan_file(run)
+                && run.findings().iter().all(|finding| one.run.findings().contains(finding))
+                && self.is_approver(one.by)
+        })
+    }
+
+    /// The review that stands for the pull request as it is now.
+    fn review_of(&self, pull: &Pull) -> Option<&Review> {
+        self.reviews.get(&pull.facts.number).filter(|review| {
+            let (then, now) = (&review.pull.facts, &pull.facts);
+            then.head == now.head && then.target_branch == now.target_branch && !pull.changes_requested
+        })
+    }
+
+    /// Who has reviewed the pull request after its comment showed this plan, which brings nothing else.
+    fn reviewer_of(&self, run: &Run, pull: &Pull, before: &Resources, after: &Resources) -> Option<u64> {
+        let review = self.review_of(pull).filter(|review| self.is_approver(review.by))?;
+        let is_shown = |(_, name): &(u64, usize)| review.pull.shown.contains(&format!("terraform_data.r{name} "));
+        let has_seen_it = review.at > run.plan.as_ref()?.received_at
+            && review.pull.last_edit.is_some_and(|edit| edit.is_by_author)
+            && before.symmetric_difference(after).all(is_shown);
+        (has_seen_it && after.difference(before).all(|one| brings(pull, one))).then_some(review.by)
+    }
+}
+
+fn is_of_pull_request(run: &Run) -> bool {
+    run.on_merge.is_some() || run.is_from_forge()
+}
+
+fn brings(pull: &Pull, resource: &(u64, usize)) -> bool {
+    pull.own.contains(resource) || pull.inherited.contains(resource)
+}
+
+impl Team {
+    /// Judges the order of an apply that turns `before` into `after`.
+    pub(super) fn judge_order(&mut self, run: &Run, before: &Resources, after: &Resources) {
+        if !run.pinned.as_ref().is_some_and(|pinned| pinned.spec.applies_on_merge()) {
+            return;
+        }
+        let judged = self.witness.judged.entry(run.workspace.clone()).or_default();
+        let new = &(after - before) - judged;
+        judged.extend(after);
+
+        let planned_at = run.plan.as_ref().unwrap().received_at;
+        let is_missed =
+            |at: Timestamp| at > planned_at && at.seconds_until(self.world.now()) > MAX_MISSED_DRIFT_SECONDS;
+        let breaches = [
+            (Breach::NotMerged, is_of_pull_request(run) && !self.has_merged_files(run, after)),
+            (Breach::Withdrawn, self.is_withdrawn(run, &new)),
+            (
+                Breach::Unapproved,
+                !self.has_second_person(run, before, after, &new) && !self.is_automatic(run, &(before ^ after), &new),
+            ),
+            (Breach::MissesOldDrift, run.workspace == workspace(1) && self.drifted_at.is_some_and(is_missed)),
+        ];
+        if let Some((breach, _)) = breaches.into_iter().find(|(_, holds)| *holds) {
+            println!("{breach:?}: {} adds {:?} and removes {:?}", run.id, after - before, before - after);
+            self.witness.breach.get_or_insert(breach);
+        }
+    }
+
+    /// Judges the runs that hold a lock or wait for one.
+    pub(super) async fn judge_locks(&mut self) {
+        for id in &self.open {
+            let run = self.run(id).await;
+            let lock = LockRow::load(&self.world.store, &run.workspace).await.unwrap().lock.lock;
+            let is_in_the_way = lock == LockState::Held { run: id.clone() } || run.status == Status::Queued;
+            if is_in_the_way && run.commit().is_some_and(|commit| !self.host.get().main.contains(commit)) {
+                self.witness.breach.get_or_insert(Breach::LockedBeforeMerge);
+            }
+        }
+    }
+
+    fn has_merged_files(&self, run: &Run, files: &Resources) -> bool {
+        let repository = self.host.get();
+        let commit = run.commit().filter(|commit| repository.main.contains(commit));
+        commit.is_some_and(|commit| repository.configuration(commit, run.workspace == workspace(STAGING)) == *files)
+    }
+
+    /// Only an approval that comes after a withdrawal overrules it, and never for the run that was withdrawn.
+    fn is_withdrawn(&self, run: &Run, new: &Resources) -> bool {
+        let (witness, repository) = (&self.witness, self.host.get());
+        let brought = repository.pulls.values().filter(|pull| !pull.own.is_disjoint(new));
+        let last = brought.filter_map(|pull| witness.last_withdrawal(pull, &run.workspace)).max();
+        let stands = |last| !witness.has_dismissed_stop && witness.approvals_of(run).all(|one| one.withdrawals <= last);
+        witness.withdrawn_runs.contains(&run.id) || last.is_some_and(stands)
+    }
+
+    fn has_second_person(&self, run: &Run, before: &Resources, after: &Resources, new: &Resources) -> bool {
+        let (spec, repository) = (&run.pinned.as_ref().unwrap().spec, self.host.get());
+        let mut approvers = Vec::from_iter(self.witness.approvals_of(run).map(|one| one.by));
+        if let Some(id) = run.pull_request_id().filter(|_| spec.trusts_reviews()) {
+            approvers.extend(self.witness.reviewer_of(run, &repository.pulls[&id.number], before, after));
+        }
+
+        let may_merge = spec.pull_requests.as_ref().is_some_and(|rules| rules.reviewer_may_merge);
+        let has_part_in = |person: u64, pull: &Pull| {
+            let has_merged = pull.facts.merged_by.as_ref().is_some_and(|merger| merger.id == person);
+            pull.facts.author.id == person || has_merged && !may_merge
+        };
+        let is_second = |person: u64, resource: &(u64, usize)| {
+            let mut pulls = repository.pulls.values().filter(|pull| pull.own.contains(resource));
+            person != resource.0 && !(is_of_pull_request(run) && pulls.any(|pull| has_part_in(person, pull)))
+        };
+        !approvers.is_empty() && new.iter().all(|resource| approvers.iter().any(|person| is_second(*person, resource)))
+    }
+
+    fn is_automatic(&self, run: &Run, changed: &Resources, new: &Resources) -> bool {
+        let repository = self.host.get();
+        let is_reviewed = |resource: &(u64, usize)| {
+            let merged = repository.pulls.values().filter(|pull| pull.facts.merged_as.is_some());
+            let mut reviews =
+                merged.filter(|pull| brings(pull, resource)).filter_map(|pull| self.witness.review_of(pull));
+            reviews.any(|review| review.by != resource.0)
+        };
+        run.pinned.as_ref().unwrap().spec.automatic_approval
+            && changed.iter().all(self.is_routine)
+            && (!is_of_pull_request(run) || new.iter().all(is_reviewed))
+    }
+}
