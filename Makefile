@@ -64,7 +64,7 @@ demo up: ONLY_NEEDS := $(if $(RELEASE),engine)
 workspace workspaces down: ONLY_NEEDS := python
 
 .PHONY: demo
-demo: $(SANDBOX) ## show a pull request with a routine and a dangerous change, a stale plan and an audit in a local sandbox; ALL=1 adds more chapters; with RELEASE=URL, Rust is not needed
+demo: $(SANDBOX) ## show pull requests with a reviewed, a routine and a dangerous change, a stale plan and an audit in a local sandbox; ALL=1 adds more chapters; with RELEASE=URL, Rust is not needed
 	@$(USE_RELEASE) $(PYTHON) -m local.demo $(if $(call on,ALL),--all)
 
 .PHONY: up

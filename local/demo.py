@@ -29,7 +29,8 @@ from .stack import ACCOUNT, ROOT, Stack, StackError, second_after, wait_for
 
 WAITS, REFUSED, FAILED = 8, 3, 4  # exit codes of the command line tool
 SECONDS = 120
-APPROVE = "Approve and apply"
+APPROVE = "Approve"
+QUEUE = 'resource "terraform_data" "queue" {\n  input = { name = "orders", consumers = 2 }\n}\n'
 AUTO_APPROVAL = {"automatic_approval": True, "reviewer": {"binding": "rules"}}
 
 
@@ -162,6 +163,7 @@ class Story:
         """The story, and with `everything` the further chapters."""
         self.install()
         self.open_the_shop()
+        self.add_a_queue()
         self.change_the_banner()
         run, version, state = self.lose_the_table()
         self.move_the_state()
@@ -200,15 +202,16 @@ class Story:
         tell(*defaults.announcement("routine changes are auto-approved (`automatic_approval`, `reviewer`)"))
 
     def open_the_shop(self):
-        """The first apply from a branch is never auto-approved."""
+        """The first apply from a branch is approved after its merge."""
         self.repository = self.github.create(shop.REPOSITORY, {"main.tf": "", "plangate.yaml": "folders:\n  .: shop\n"}, by="alice")
         subprocess.run(["git", "clone", "--quiet", self.repository.git.folder, "shop"], cwd=self.folder, env=git_repository.ENVIRONMENT, check=True)
         pull = self.github.open(self.repository, "alice", "open", {"main.tf": (ROOT / "examples/shop/main.tf").read_text()}, "Open the shop")
         self.plan(pull)
+        self.github.review(pull, "bob")
         self.merge(pull)
-        self.comment(pull, "Awaiting approval")
+        wait_for(lambda: (run := self.last_run())["status"] == "awaiting_approval" and "provenance" in run, SECONDS, "the run of the merge", 0.2)
         self.first_run = self.last_run()
-        self.bob.asks("approve", self.first_run["id"], "--projection", digest(self.first_run), "--watch")
+        self.bob.asks("approve", self.first_run["id"], "--yes", "--watch")
 
     def git(self, *arguments):
         identity = ("-c", "user.name=alice", "-c", "user.email=alice@example.com")
@@ -230,19 +233,34 @@ class Story:
 
     # -- the chapters ---------------------------------------------------------------------------------------------
 
-    def change_the_banner(self):
-        self.narrator.chapter("A routine change is auto-approved", "Alice opens a pull request that changes the text of a banner. plangate comments with its plan.")
-        text = (self.folder / "shop" / "main.tf").read_text().replace("Summer sale", "Autumn sale")
-        pull = self.github.open(self.repository, "alice", "autumn", {"main.tf": text}, "Prepare the autumn sale")
+    def add_a_queue(self):
+        self.narrator.chapter("The plan that was reviewed is applied", "Alice opens a pull request that adds a queue. plangate comments with its plan.")
+        pull = self.github.open(self.repository, "alice", "queue", {"queue.tf": QUEUE}, "Add a queue for orders")
         self.plan(pull)
-        self.shows(pull, "| Planned |")
+        self.shows(pull, "terraform_data.queue will be created")
+        shown = self.last_run()
 
         self.narrator.tell("", "(bob reviews the pull request, and alice merges it)")
+        time.sleep(1)  # GitHub tells whole seconds, and a review has to be later than the plan
+        self.github.review(pull, "bob")
+        self.merge(pull)
+        self.comment(pull, "✅ Applied")
+        run = self.last_run()
+        self.check(run["decision"]["by"].get("person") == "bob" and run["decision"]["surface"] == "pull-request", "bob's review was the only approval")
+        self.check(run["status"] == "applied" and run["plan"]["artifact"] == shown["plan"]["artifact"], "the merge applied the plan file that he reviewed")
+
+    def change_the_banner(self):
+        self.narrator.chapter("A routine change is auto-approved", "Alice changes the text of a banner. Bob reviews the code before there is a plan, and she merges.")
+        text = (self.folder / "shop" / "main.tf").read_text().replace("Summer sale", "Autumn sale")
+        pull = self.github.open(self.repository, "alice", "autumn", {"main.tf": text}, "Prepare the autumn sale")
+        self.github.review(pull, "bob")
+        self.plan(pull)
+        self.comment(pull, "Autumn sale")
         self.merge(pull)
         self.comment(pull, "✅ Applied")
         run = self.last_run()
         self.check(run["status"] == "applied" and b"Autumn sale" in self.state()[0] and run["decision"]["by"] == {"kind": "automatic"},
-                   "the plan has no findings, so it was auto-approved and applied")
+                   'the plan changes only "Summer sale" to "Autumn sale", so it was auto-approved and applied')
 
     def lose_the_table(self):
         self.narrator.chapter(
@@ -251,20 +269,21 @@ class Story:
         pull = self.github.open(self.repository, "alice", "ledger", {"recorded.tf": recorded.PLACEHOLDER}, "Key the ledger by entry, and let the vendor in")
         self.plan(pull)
         self.comment(pull, "will be lost")
-        self.merge(pull)
-        self.comment(pull, "Awaiting approval")
 
         run, version = self.last_run(), self.state()[1]
         message = self.slack.about(run["id"], SECONDS)
-        self.narrator.tell("", "(after the review and the merge, this appears in Slack)")
+        self.narrator.tell("", "(before the merge, this appears in Slack)")
         self.show_card(message)
-        self.check(run["severities"]["critical"] == 2 and self.first_secret not in message.text, "the lost table and the open port are critical findings")
+        self.check(run["severities"]["critical"] == 2 and run["on_merge"]["review_gap"] == "critical" and self.first_secret not in message.text,
+                   "the lost table and the open port are critical findings, which no review of the pull request approves")
 
         self.narrator.tell("", "(Review replies privately with a link that works once. It opens the whole plan in the console, without AWS credentials)")
         buttons = self.review(message, "alice").buttons
         self.check("Reject" in buttons and APPROVE not in buttons, "alice cannot approve her own change there")
-        self.narrator.tell("", "(bob presses Review, accepts the critical findings, and approves. The message becomes)")
+        self.narrator.tell("", "(bob presses Review, accepts the critical findings, and approves. After his review and alice's merge, the message becomes)")
         self.review(message, "bob").press(APPROVE)
+        self.github.review(pull, "bob")
+        self.merge(pull)
         self.comment(pull, "✅ Applied")
         self.slack.wait(lambda: "Applied" in message.text, "the result in Slack", SECONDS)
         self.show_card(message)
@@ -286,8 +305,8 @@ class Story:
         for row in rows:
             approval = "auto-approved" if row["decided_by"] == "automatic" else f"approved by {row['decided_by']}"
             self.narrator.output(f"{row['run']}  {approval:<16} {row['result']}")
-        self.check([(row["decided_by"], row["result"]) for row in rows] == [("bob", "applied"), ("automatic", "applied"), ("bob", "applied"), ("bob", "failed")],
-                   "the report has all four approvals")
+        self.check([(row["decided_by"], row["result"]) for row in rows] == [
+            ("bob", "applied"), ("bob", "applied"), ("automatic", "applied"), ("bob", "applied"), ("bob", "failed")], "the report has all five approvals")
 
     def find_an_overwrite(self):
         self.narrator.chapter("A plan can mislead", "This plan from the real AWS provider shows only `1 to add`, but applying it would remove a Deny statement "
@@ -427,7 +446,6 @@ class Story:
 
     def merge(self, pull):
         second_after(self.last_run()["proposed_at"])  # or the comment could go on to show the plan as the newest run
-        self.github.review(pull, "bob")
         self.comment(pull, self.github.merge(pull, "alice")[:7])  # on GitHub, the webhook comes long before the job
         self.plan(pull)
         self.git("pull", "--quiet")

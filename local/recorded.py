@@ -17,10 +17,12 @@ CREATED = f'"before":null,"after":{{"input":"{EXAMPLE}"'
 
 def replaying(stack: Stack, engine: deploy.Engine) -> deploy.Engine:
     """An engine that shows the recorded plan in place of one that creates the placeholder."""
-    recorded = json.loads((ROOT / EXAMPLE / "plan.json").read_text()) | {"terraform_version": engine.version}
+    # The versions and the variables come first, and stay the engine's own: the runner compares the variables with the workspace's.
+    recorded = json.loads((ROOT / EXAMPLE / "plan.json").read_text())
+    rest = json.dumps({name: value for name, value in recorded.items() if not name.endswith("_version")}).removeprefix("{")
     prelude = f"""if [ "$1" = show ]; then
   shown=$({shlex.quote(engine.path)} "$@") || exit
-  case $shown in *{shlex.quote(CREATED)}*) shown={shlex.quote(json.dumps(recorded))};; esac
+  case $shown in *{shlex.quote(CREATED)}*) shown=${{shown%%'"planned_values":'*}}{shlex.quote(rest)};; esac
   printf '%s\\n' "$shown"
   exit
 fi

@@ -57,7 +57,8 @@ def test_the_story_is_short_and_names_what_is_lost_and_opened(tmp_path):
     assert demo.process.wait(300) == 0, demo.text
     assert demo.left() == []
     assert re.findall(r"^\d+\. (.+)$", demo.text, re.M) == [
-        "A routine change is auto-approved", "A dangerous change is approved in Slack", "A stale plan is not applied", "An auditor verifies the audit log"]
+        "The plan that was reviewed is applied", "A routine change is auto-approved", "A dangerous change is approved in Slack", "A stale plan is not applied",
+        "An auditor verifies the audit log"]
     assert len(demo.text.splitlines()) <= 120
     assert all(words in demo.text for words in ("Autumn sale", "Critical: All data in table ledger will be lost", "Port 22 opens", "a recording"))
 
@@ -67,7 +68,7 @@ def test_the_demo_is_told_to_its_end_and_leaves_nothing(tmp_path):
     demo = Telling(tmp_path, "--all")
     assert demo.process.wait(300) == 0, demo.text
     assert demo.left() == []
-    for words in ("1. A routine change is auto-approved", "distinct-approver-required", "state-identity-mismatch", "9. A plan with a finding becomes a suggestion without findings", "10. Where the passwords are", "All checks have passed."):
+    for words in ("1. The plan that was reviewed is applied", "distinct-approver-required", "state-identity-mismatch", "10. A plan with a finding becomes a suggestion without findings", "11. Where the passwords are", "All checks have passed."):
         assert words in demo.text
     assert "\x1b" not in demo.text, "colour is for terminals"
 
