@@ -1,16 +1,22 @@
 """Plays docs/guides/pull-requests.md with git, and on the page that `make up` has in place of GitHub."""
 
+import json
 import re
+import time
 import urllib.error
 
 import pytest
 
-from local.stack import STATE
+from local.stack import PATIENCE, STATE, wait_for
 from tests.manual.browser import fetch, showing
 from tests.manual.examples import Examples
 
 QUEUE = """resource "terraform_data" "queue" {
   input = { name = "orders", consumers = 2 }
+}
+"""
+TOPIC = """resource "terraform_data" "topic" {
+  input = { name = "refunds", subscribers = 2 }
 }
 """
 
@@ -31,20 +37,43 @@ def test_a_configuration_goes_from_a_push_to_its_apply(laptop, clone, tmp_path):
         clone.output(prepare)
         examples.given("prepare", "sh", f"{prepare}\ncd ../playground")
         alice.write({"orders/main.tf": QUEUE})
-        examples.given("configuration", "hcl", QUEUE)
         commands = ["git switch -qc queue", "git add orders", 'git commit -qm "Add a queue for orders"', "git push -q origin queue"]
         pushed = "".join(map(alice.run, commands))
         examples.console("push", pushed)
         page = re.search(r"http://\S+", pushed)[0]
-        examples.comment("planned", showing(f"{page}.md", "`+1`"))
+        showing(f"{page}.md", "`+1`")
         assert "<b>plangate[bot]</b>" in showing(page, "Log of the job")
 
-        fetch(page, action="review", person="bob")
-        fetch(page, action="merge", person="alice")
-        examples.comment("waiting", showing(f"{page}.md", "Awaiting approval"))
-        examples.console("approve", bob.become("bob"), bob.run("plangate approve --pull-request 1", answers=[("[y/N]", "y")]))
+        # The first apply is approved after its merge.
+        review_and_merge(page)
+        bob.become("bob")
+        wait_for(lambda: any(run["status"] == "awaiting_approval" and "provenance" in run for run in runs(bob)), PATIENCE, "the run of the merge", 0.5)
+        bob.run("plangate approve --pull-request 1", answers=[("[y/N]", "y")])
+        showing(f"{page}.md", "✅ Applied")
+
+        alice.output("git switch -q main && git pull -q && git switch -qc refunds")
+        alice.write({"orders/refunds.tf": TOPIC})
+        examples.given("configuration", "hcl", TOPIC)
+        alice.commit("Add a topic for refunds")
+        page = re.search(r"http://\S+", alice.output("git push origin refunds"))[0]
+        examples.comment("planned", showing(f"{page}.md", "`+1`"))
+        reviewed, *earlier = runs(bob)
+
+        review_and_merge(page)
         examples.comment("applied", showing(f"{page}.md", "✅ Applied"))
-    assert "terraform_data.queue" in bob.output("plangate state list orders")
+    applied, *others = runs(bob)
+    assert (applied["id"], applied["plan"]["artifact"], len(others)) == (reviewed["id"], reviewed["plan"]["artifact"], len(earlier))
+    assert "terraform_data.topic" in bob.output("plangate state list orders")
+
+
+def runs(terminal):
+    return json.loads(terminal.output("plangate --json runs --workspace orders"))["runs"]
+
+
+def review_and_merge(page):
+    time.sleep(1)  # GitHub tells whole seconds, and a review has to be later than the plan
+    fetch(page, action="review", person="bob")
+    fetch(page, action="merge", person="alice")
 
 
 def test_the_page_follows_further_pushes_comments_and_conflicts(laptop, tmp_path):
