@@ -138,7 +138,7 @@ def up(with_sample=False):
         (stack.directory / "gate.json").write_text(json.dumps(known))
         if with_sample:
             with contextlib.redirect_stdout(io.StringIO()):  # the advice for each new workspace
-                sample.fill(gate, add_workspace)
+                sample.fill(gate, add_workspace, github.page)
     except BaseException:
         stack.stop()
         raise

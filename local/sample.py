@@ -5,11 +5,13 @@ import os
 import pathlib
 import subprocess
 import tempfile
+import urllib.parse
+import urllib.request
 from collections.abc import Callable
 from typing import Any
 
-from . import deploy, recorded
-from .stack import StackError
+from . import deploy, git_repository, github_beside, recorded
+from .stack import PATIENCE, StackError, wait_for
 
 SERVICE = 'resource "terraform_data" "service" {\n  input = { image = "app:%s", replicas = 3 }\n}\n\noutput "url" {\n  value = "https://app.example.com"\n}\n'
 TYPOS = 'resource "terraform_data" "index" {\n  inptu = "products"\n}\n\nresource "terraform_data" "synonyms" {\n  imput = ["sofa", "couch"]\n}\n'
@@ -20,9 +22,11 @@ CHANGES = {
     "payments": ("Release payments 1.5.0", SERVICE % "1.5.0", "rejected"),
     "search": ("Add the search index", SERVICE % "1.4.2" + TYPOS, "failed"),
 }
+# The workspace that pull requests change.
+CATALOG = "catalog"
 
 
-def fill(gate: deploy.Gate, add_workspace: Callable[[str], None]) -> None:
+def fill(gate: deploy.Gate, add_workspace: Callable[[str, bool], None], github_page: str) -> None:
     """The gate needs the engine of `recorded.replaying`."""
     alice, bob = (gate.environment(gate.person(name)) for name in ("alice", "bob"))
     with tempfile.TemporaryDirectory() as top:
@@ -39,10 +43,47 @@ def fill(gate: deploy.Gate, add_workspace: Callable[[str], None]) -> None:
             return plangate(alice, "propose", ".", "--workspace", name, "--message", message, "--watch")
 
         for name, (message, text, status) in CHANGES.items():
-            add_workspace(name)
+            add_workspace(name, False)
             plangate(bob, "approve", propose(name, f"Set up {name}", SERVICE % "1.4.2")["id"], "--yes", "--watch")
             run = propose(name, message, text)
             if status == "rejected":
                 plangate(bob, "reject", run["id"], "--reason", "The migration has to run first")
             elif run["status"] != status:
                 raise StackError(f"the sample run of `{name}` is `{run['status']}` instead of `{status}`")
+
+        def waiting() -> Any:
+            """The newest run of the pull requests, if it awaits approval."""
+            listed = subprocess.run([deploy.binary("plangate", "dev"), "--json", "runs", "--workspace", CATALOG], env={"HOME": top, **bob},
+                                    capture_output=True, check=True)
+            return next((run for run in json.loads(listed.stdout)["runs"][:1] if run["status"] == "awaiting_approval"), {})
+
+        # The first apply is approved after its merge. The second pull request needs only a review.
+        add_workspace(CATALOG, True)
+        _push(gate, "set-up", f"Set up {CATALOG}", SERVICE % "1.4.2")
+        wait_for(waiting, PATIENCE, "the plan of the first pull request", 0.5)
+        _press(f"{github_page}/pull/1", "review", "bob")
+        _press(f"{github_page}/pull/1", "merge", "alice")
+        merged = wait_for(lambda: "provenance" in (run := waiting()) and run, PATIENCE, "the run of the merge", 0.5)
+        plangate(bob, "approve", merged["id"], "--yes", "--watch")
+        _push(gate, "release", f"Release {CATALOG} 1.5.0", SERVICE % "1.5.0")
+        wait_for(waiting, PATIENCE, "the plan of the second pull request", 0.5)
+
+
+def _push(gate: deploy.Gate, branch: str, message: str, text: str) -> None:
+    """Opens a pull request on the fake GitHub."""
+    with tempfile.TemporaryDirectory() as clone:
+        def git(*arguments: str) -> None:
+            identity = ("-c", "user.name=alice", "-c", "user.email=alice@example.com")
+            subprocess.run(["git", *identity, *arguments], cwd=clone, env=git_repository.ENVIRONMENT, capture_output=True, check=True)
+
+        git("clone", str(github_beside.remote(gate.stack)), ".")
+        pathlib.Path(clone, CATALOG).mkdir(exist_ok=True)
+        pathlib.Path(clone, CATALOG, "main.tf").write_text(text)
+        git("add", "--all")
+        git("commit", "--message", message)
+        git("push", "origin", f"HEAD:refs/heads/{branch}")
+
+
+def _press(page: str, action: str, person: str) -> None:
+    direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+    direct.open(page, urllib.parse.urlencode({"action": action, "person": person}).encode(), PATIENCE).close()
