@@ -13,6 +13,7 @@ mod people;
 mod review_targets;
 mod reviewed_plans;
 mod reviews;
+mod update_scope;
 mod updaters;
 mod upstream;
 
@@ -42,7 +43,7 @@ use plangate_records::run::lock::LockState;
 
 use self::cache::{AccountCache, CountedReviews, HistoryCache, unless_refused};
 use self::kept_history::KeptHistory;
-use self::updaters::UpdateScope;
+use self::update_scope::UpdateScope;
 use crate::requirements::ReviewState;
 use crate::situation::{Situation, reported_runs};
 

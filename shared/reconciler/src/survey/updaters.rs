@@ -2,37 +2,16 @@
 
 use std::collections::BTreeSet;
 
-use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::CommitId;
 use plangate_control::Error;
 use plangate_control::table::reports::find_report;
 use plangate_forge::{Account, CallError, Contributors, PullRequestFacts};
-use plangate_wire::{PullRequestReport, ReportedResult};
 
 use super::{ReconcileError, Surveyor};
-use crate::situation::Situation;
 use crate::update_proof::UpdateProof;
 
 /// How many of the newest updates of the target branch are searched for the one with which a merge queue has merged several at once.
 const MAX_SEARCHED_UPDATES: usize = 3;
-
-/// The pull requests that get a proof: those for this branch that concern only these workspaces.
-pub(super) struct UpdateScope {
-    branch: String,
-    workspaces: BTreeSet<WorkspaceId>,
-}
-
-impl UpdateScope {
-    /// A pull request has the same authors in all workspaces. So none gets a proof if this one concerns a workspace in another mode.
-    pub(super) fn new(situation: &Situation) -> Option<Self> {
-        let workspaces =
-            BTreeSet::from_iter(situation.workspaces.keys().filter(|id| situation.applies_on_merge(id)).cloned());
-        let mut concerned =
-            affected(situation.report.as_ref()).chain(situation.runs.values().map(|run| &run.workspace));
-        let applies = !workspaces.is_empty() && concerned.all(|id| workspaces.contains(id));
-        applies.then(|| Self { branch: situation.facts.target_branch.clone(), workspaces })
-    }
-}
 
 impl Surveyor<'_> {
     /// The contributors who have only brought the pull request up to date.
@@ -62,11 +41,11 @@ impl Surveyor<'_> {
     }
 
     async fn is_in_update_scope(&self, facts: &PullRequestFacts) -> Result<bool, Error> {
-        let scope = self.update_scope.as_ref().filter(|scope| scope.branch == facts.target_branch);
-        let Some(scope) = scope.filter(|_| !facts.is_from_fork && facts.stacked_on.is_none()) else { return Ok(false) };
+        let Some(scope) = self.update_scope.as_ref().filter(|scope| scope.has_branches_of(facts)) else {
+            return Ok(false);
+        };
         let report = find_report(self.store, &self.sibling(facts.number), &facts.head).await?;
-        let affected = Vec::from_iter(affected(report.as_ref()));
-        Ok(!affected.is_empty() && affected.into_iter().all(|id| scope.workspaces.contains(id)))
+        Ok(scope.has_workspaces_of(report.as_ref()))
     }
 
     /// The target branch without the pull request. Only the forge's record tells that after the merge: whoever pushes a merge chooses
@@ -85,11 +64,6 @@ impl Surveyor<'_> {
         }
         Ok(None)
     }
-}
-
-fn affected(report: Option<&PullRequestReport>) -> impl Iterator<Item = &WorkspaceId> {
-    let reported = report.into_iter().flat_map(|report| &report.workspaces);
-    reported.filter(|one| !matches!(one.result, ReportedResult::Unaffected {})).map(|one| &one.workspace)
 }
 
 /// A read that will never succeed proves nothing.
