@@ -37,5 +37,7 @@ def test_who_has_only_updated_the_branch_reviews_and_approves(world, tmp_path, s
     shop.pipeline.plans(change, role=BRANCH)
     run = apply_of(shop, change).wait("awaiting_approval")
     assert run.approve(APPROVER, expect=3).reason == "distinct-approver-required"
-    run.approve(REVIEWER)
+    # The first apply gets a finding at the merge, and the error has the digest that covers it.
+    digest = run.approve(REVIEWER, expect=3).json["error"]["details"]["command"].split()[-1]
+    run.approve(REVIEWER, projection=digest)
     run.ended_well("applied")
