@@ -93,3 +93,67 @@ async fn a_large_report_is_taken() {
     assert!(given.to_string().len() > 256 * 1024);
     assert_eq!(world.ask("eve", "PUT", "/v1/pull-requests", Some(given)).await.0, 200);
 }
+
+/// A workspace whose merges apply their plans, and the bot `job`, which can only plan pull requests.
+async fn on_merge_world() -> (World, WorkspaceId) {
+    let (world, id) = (World::new().await, WorkspaceId::new([11; 10]));
+    let mut spec = workspace_spec(id.as_str(), "shop");
+    spec["pull_requests"] = json!({ "repository": "github.com/acme/shop", "apply": "on-merge", "only": true });
+    world.put(DocumentKind::Workspace, id.as_str(), spec).await;
+    for (person, is_bot, action) in [("job", true, "plan-pull-request"), ("bob", false, "propose")] {
+        let iam = json!([{ "account": "111122223333", "role": person }]);
+        world.put(DocumentKind::Principal, person, json!({ "person": person, "bot": is_bot, "iam": iam })).await;
+        let grant = json!({ "person": person, "workspaces": ["*"], "actions": ["read", action] });
+        world.put(DocumentKind::Grant, person, grant).await;
+    }
+    (world, id)
+}
+
+#[tokio::test]
+async fn only_the_ordinary_plan_of_a_job_can_await_a_merge() {
+    let (world, id) = on_merge_world().await;
+    let commit =
+        |repository: &str| json!({ "pull_request": { "repository": repository, "number": 42 }, "commit": COMMIT });
+    let cases = [
+        ("job", &id, json!({}), 201),
+        ("job", &id, json!({ "on_merge": null }), 403),
+        ("job", &id, json!({ "kind": "plan-only" }), 400),
+        ("job", &id, json!({ "options": { "destroy": true } }), 400),
+        ("job", &id, json!({ "urgent": "now" }), 400),
+        ("job", &id, json!({ "rollback": true }), 400),
+        ("job", &id, json!({ "on_merge": commit("github.com/acme/other") }), 400),
+        ("job", &workspace(), json!({}), 400),
+        ("bob", &id, json!({}), 400),
+        ("eve", &id, json!({}), 403),
+    ];
+    for (number, (role, workspace, fields, expected)) in (1..).zip(cases) {
+        let mut request = json!(world.proposal(number, workspace.clone(), b"bundle"));
+        request["on_merge"] = commit("github.com/acme/shop");
+        request.as_object_mut().unwrap().extend(fields.as_object().unwrap().clone());
+        let (status, body) = world.ask(role, "POST", "/v1/runs", Some(request)).await;
+        assert_eq!(status, expected, "{role} {fields}: {body}");
+    }
+}
+
+#[tokio::test]
+async fn a_job_learns_where_the_merge_applies_its_plan_and_reports_it_for_that_commit_alone() {
+    let (world, id) = on_merge_world().await;
+    let given = report("github.com/acme/shop", &json!([waiting(&id)]));
+    let (_, body) = world.ask("job", "PUT", "/v1/pull-requests", Some(given.clone())).await;
+    assert_eq!(serde_json::from_str::<Value>(&body).unwrap()["on_merge"], json!([id]));
+
+    let mut request = json!(world.proposal(1, id.clone(), b"bundle"));
+    request["on_merge"] = json!({ "pull_request": given["pull_request"], "commit": COMMIT });
+    let (_, body) = world.ask("job", "POST", "/v1/runs", Some(request)).await;
+    let run = serde_json::from_str::<Value>(&body).unwrap()["run"]["id"].clone();
+    for (pointer, value, expected) in [
+        ("/commit", json!(COMMIT), 200),
+        ("/commit", json!("f".repeat(40)), 400),
+        ("/pull_request/number", json!(43), 400),
+    ] {
+        let mut planned = given.clone();
+        planned["workspaces"][0]["result"] = json!({ "kind": "planned", "run": run });
+        *planned.pointer_mut(pointer).unwrap() = value;
+        assert_eq!(world.ask("job", "PUT", "/v1/pull-requests", Some(planned)).await.0, expected, "{pointer}");
+    }
+}

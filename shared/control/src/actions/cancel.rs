@@ -54,8 +54,24 @@ pub async fn cancel(
     run: &RunId,
     request: &CancelRequest,
 ) -> Result<Run, Error> {
-    let permit = |run: &Run| if may_cancel(caller, run) { Ok(()) } else { Err(not_permitted()) };
+    let permit = |run: &Run| if may_cancel(caller, run) { require_effect(caller, run) } else { Err(not_permitted()) };
     cancel_as(context, caller.actor(), run, request, permit).await.map_err(hide_missing_run)
+}
+
+/// A repeated cancel succeeds. But where plangate or its job has ended the plan of a pull request, the change is still on its way.
+fn require_effect(caller: &Caller, run: &Run) -> Result<(), Refusal> {
+    let (Some(on_merge), Some(cancel)) = (&run.on_merge, &run.cancel) else { return Ok(()) };
+    if cancel.by.person().is_some_and(|person| person == caller.person() || *person != on_merge.uploaded_by) {
+        return Ok(());
+    }
+    let message = match run.fresh_run() {
+        Some(fresh) => format!("plangate has ended this run, and {fresh} plans its merge again: cancel that one"),
+        None => format!(
+            "the run has ended, and its change is not withdrawn: comment `/plangate cancel` in {}",
+            on_merge.pull_request
+        ),
+    };
+    Err(Refusal::new(Reason::RunEnded, message))
 }
 
 /// Cancels a run on behalf of `actor`, whatever its rights. A run that is being applied or has ended stays as it is.
@@ -64,10 +80,19 @@ pub async fn cancel(
 /// AWS does not answer.
 pub async fn cancel_if_open(context: &StepContext<'_>, actor: &Actor, run: &RunId, why: &str) -> Result<(), Error> {
     let request = CancelRequest { reason: Some(why.to_owned()) };
-    match cancel_as(context, actor, run, &request, |_| Ok(())).await {
-        Err(Error::Refused(refusal)) if matches!(refusal.reason, Reason::AlreadyApplying | Reason::RunEnded) => Ok(()),
-        ended => ended.map(drop),
+    let mut next = Some(run.clone());
+    while let Some(run) = next {
+        let ended = match cancel_as(context, actor, &run, &request, |_| Ok(())).await {
+            Err(Error::Refused(refusal)) if refusal.reason == Reason::AlreadyApplying => break,
+            Err(Error::Refused(refusal)) if refusal.reason == Reason::RunEnded => {
+                RunRow::load(context.store, &run).await?.run
+            }
+            ended => ended?,
+        };
+        // The caller may have read the run just before a fresh one took its place.
+        next = ended.fresh_run().cloned();
     }
+    Ok(())
 }
 
 /// As [`cancel`], on behalf of `actor`. `permit` gets the current record of the run in each attempt.
