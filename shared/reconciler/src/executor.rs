@@ -219,9 +219,17 @@ impl CommandExecutor<'_> {
     }
 
     /// The run of the pull request that its merge may apply in place of a new one with this `basis`.
-    async fn merged_plan(&self, basis: &Basis, situation: &Situation) -> Result<Option<MergedPlan>, Error> {
+    async fn merged_plan(
+        &self,
+        basis: &Basis,
+        command: &AcceptedCommand,
+        situation: &Situation,
+    ) -> Result<Option<MergedPlan>, Error> {
         let workspace = &basis.workspace;
-        let Some(run) = situation.run_for_merge(workspace) else { return Ok(None) };
+        // A job can add a run between two attempts of the command, which must both choose the same one.
+        let taken = situation.runs_for_merge(workspace).find(|run| run.has_merged_plan());
+        let last = || situation.runs_for_merge(workspace).rfind(|run| run.proposed_at <= command.at);
+        let Some(run) = taken.or_else(last) else { return Ok(None) };
         let uploaded_by = match situation.reported(workspace).map(|one| &one.result) {
             Some(ReportedResult::Planned { run }) => {
                 let plan = situation.runs.get(run).filter(|plan| plan.bundle.digest == basis.bundle);
@@ -309,7 +317,7 @@ impl CommandExecutor<'_> {
         };
         let after = earlier.iter().filter_map(|one| Some(situation.awaitable(one)?.id.clone())).collect();
         let merged_plan = match merged && command.source == (Source::Merge {}) {
-            true => self.merged_plan(&basis, situation).await?,
+            true => self.merged_plan(&basis, command, situation).await?,
             false => None,
         };
         Ok(ApplyRequest { basis, changed_by, has_unknown_person, request, provenance, after, merged_plan })
@@ -393,5 +401,5 @@ fn text(action: &Action, run: Option<&Run>) -> &'static str {
 
 /// A refusal in words, with the next step.
 fn refusal_text(refusal: &Refusal) -> String {
-    format!("{} {}", sentence(&refusal.message), sentence(refusal.reason.next_step()))
+    format!("{} {}", sentence(&refusal.message), sentence(refusal.reason.next_step_for(&refusal.details)))
 }

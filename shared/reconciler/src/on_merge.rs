@@ -35,9 +35,9 @@ pub(crate) struct UnmergedRunKeeper<'a, 'b> {
 impl UnmergedRunKeeper<'_, '_> {
     /// Needs the survey, and has to come before anything proposes or releases an apply.
     pub(crate) async fn update(&mut self) -> Result<(), ReconcileError> {
+        Box::pin(self.end_unwanted()).await?;
         let is_used = self.situation.workspaces.values().any(|spec| spec.applies_on_merge());
         if is_used && self.context.format.allows(Feature::OnMerge) {
-            Box::pin(self.end_unwanted()).await?;
             Box::pin(self.follow_draft()).await?;
         }
         for workspace in Vec::from_iter(self.situation.workspaces.keys().cloned()) {
@@ -59,8 +59,8 @@ impl UnmergedRunKeeper<'_, '_> {
             }
         }
         has_held |= self.hold_withdrawals().await?;
-        if has_held {
-            // Before the runs leave the list, or a crash would lose the cancel.
+        if has_held || self.listed().iter().any(Run::has_merged_plan) {
+            // Before the runs leave the list, or a crash would lose the cancel, or propose the merge a second time.
             keep(self.context.store, self.leased, self.context.now).await?;
         }
 
@@ -101,6 +101,7 @@ impl UnmergedRunKeeper<'_, '_> {
         let newest = situation.newest_run(workspace);
         let is_last = situation.run_for_merge(workspace).is_some_and(|last| last.id == run.id);
         let is_wanted = match situation.stage() {
+            _ if !situation.applies_on_merge(workspace) => return Some(Outdated::OtherSettings),
             Stage::Closed => false,
             Stage::Open if situation.facts.is_draft => return Some(Outdated::Draft),
             // A job reports its run a moment after proposing it, and only then does that replace the one before.

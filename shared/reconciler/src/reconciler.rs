@@ -18,6 +18,7 @@ use plangate_control::ports::workflow::Workflow;
 use plangate_control::pull_requests::records::{
     LeasedPullRequest, PullRequestRecord, concerns_approved_run, keep, lease, release,
 };
+use plangate_control::pull_requests::shown_plans::ShownPlans;
 use plangate_control::rate_limits;
 use plangate_control::runs::page_links::PageLinks;
 use plangate_control::runs::unmerged;
@@ -246,12 +247,14 @@ impl Worker<'_> {
         };
         let context =
             StepContext { store: self.store, objects: self.objects, workflow: self.workflow, format: self.format, now };
+        let situation = self.read(&leased.record, facts, workspaces.clone(), now).await?;
         let mut reconciler = Reconciler {
             worker: self,
             context,
             forge: forge.as_ref(),
-            surveyor: Surveyor::new(&context, forge.as_ref(), &id, &facts.target_branch),
-            situation: self.read(&leased.record, facts, workspaces.clone(), now).await?,
+            surveyor: Surveyor::new(&context, forge.as_ref(), &id, &situation),
+            situation,
+            kept_plans: leased.record.shown_plans.clone(),
             leased,
             id: &id,
             look_again_at: None,
@@ -302,10 +305,11 @@ impl Worker<'_> {
         }
         let (runs, newest) = (BTreeMap::new(), BTreeMap::new());
         let mismatch = report.as_ref().and_then(|report| ReportMismatch::find(report, &facts, record));
-        let on_merge = Vec::from_iter(workspaces.iter().filter(|(_, spec)| spec.applies_on_merge()).map(|(id, _)| id));
+        // In any mode, because an administrator can change it while a run collects approvals.
+        let listed = Vec::from_iter(workspaces.keys().filter(|_| self.format.allows(Feature::OnMerge)));
         let survey = Survey {
             mismatch,
-            unmerged: unmerged::find(self.store, &record.id, &on_merge).await?,
+            unmerged: unmerged::find(self.store, &record.id, &listed).await?,
             shown_plans: record.shown_plans.clone(),
             cancels: record.cancels.clone(),
             ..Survey::default()
@@ -339,6 +343,8 @@ struct Reconciler<'a> {
     situation: Situation,
     leased: &'a mut LeasedPullRequest,
     id: &'a PullRequestId,
+    /// What the stored record says that the comment has shown.
+    kept_plans: Option<ShownPlans>,
     /// Set if an apply or a write was put off.
     look_again_at: Option<Timestamp>,
 }
@@ -796,8 +802,11 @@ impl<'a> Reconciler<'a> {
         // If one of the writes fails, the pull request shows neither the old state nor the new one.
         self.leased.record.shown = None;
         if record.comment.is_some() || display.begins_comment() {
-            if shown_plans::notice_edit(&self.surveyor, &mut self.leased.record).await? {
+            shown_plans::notice_edit(&self.surveyor, &mut self.leased.record).await?;
+            // Before people can read the new text, or a crash would forget an edit or a plan that they have seen.
+            if self.leased.record.shown_plans != self.kept_plans {
                 keep(store, self.leased, self.context.now).await?;
+                self.kept_plans.clone_from(&self.leased.record.shown_plans);
             }
             let places = Box::pin(ApprovalPlaces::load(store, &decisions, &self.situation)).await?;
             let (comment, whole) = publisher.comment(&display, &places, record.comment).await?;

@@ -36,17 +36,13 @@ pub(crate) async fn update(
     Ok(())
 }
 
-/// Looks for someone else's edit, which the next text of plangate would conceal. Returns whether the record has changed.
-pub(crate) async fn notice_edit(
-    surveyor: &Surveyor<'_>,
-    record: &mut PullRequestRecord,
-) -> Result<bool, ReconcileError> {
-    let (Some(comment), Some(shown)) = (record.comment, &mut record.shown_plans) else { return Ok(false) };
-    if shown.undoubted().next().is_none() || surveyor.own_edit(comment).await?.is_some() {
-        return Ok(false);
+/// Looks for someone else's edit, which the next text of plangate would conceal.
+pub(crate) async fn notice_edit(surveyor: &Surveyor<'_>, record: &mut PullRequestRecord) -> Result<(), ReconcileError> {
+    let (Some(comment), Some(shown)) = (record.comment, &mut record.shown_plans) else { return Ok(()) };
+    if shown.undoubted().next().is_some() && surveyor.own_edit(comment).await?.is_none() {
+        shown.undoubted().for_each(|(_, plan)| plan.doubt = Some(Doubt::CommentEdited));
     }
-    shown.undoubted().for_each(|(_, plan)| plan.doubt = Some(Doubt::CommentEdited));
-    Ok(true)
+    Ok(())
 }
 
 /// Notes since when the comment shows the plans of these `whole` runs.

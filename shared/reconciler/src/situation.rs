@@ -175,10 +175,15 @@ impl Situation {
             && self.canceled_by(workspace).is_none()
     }
 
-    /// The last run of the pull request's last commit that was proposed for its merge, whatever has become of it.
-    pub(crate) fn run_for_merge(&self, workspace: &WorkspaceId) -> Option<&Run> {
+    /// The runs of the pull request's last commit that were proposed for its merge, oldest first, whatever has become of them.
+    pub(crate) fn runs_for_merge(&self, workspace: &WorkspaceId) -> impl DoubleEndedIterator<Item = &Run> {
         let is_of_head = |run: &&Run| run.on_merge.as_ref().is_some_and(|on_merge| on_merge.commit == self.facts.head);
-        self.survey.unmerged.get(workspace)?.iter().rfind(is_of_head)
+        self.survey.unmerged.get(workspace).into_iter().flatten().filter(is_of_head)
+    }
+
+    /// The last of those.
+    pub(crate) fn run_for_merge(&self, workspace: &WorkspaceId) -> Option<&Run> {
+        self.runs_for_merge(workspace).next_back()
     }
 
     /// Takes the newer record of a run.

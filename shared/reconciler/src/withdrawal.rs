@@ -112,10 +112,11 @@ impl Withdrawer<'_, '_> {
     /// Withdraws a merge wherever its last commit was canceled.
     pub(crate) async fn carry_out_held_cancels(&mut self) -> Result<(), ReconcileError> {
         let situation = &*self.situation;
-        // An apply that is pending was asked for after the cancel, and needs a person.
-        let without_apply = situation.workspaces.keys().filter(|id| situation.pending_apply(id).is_none());
-        let held =
-            Vec::from_iter(without_apply.filter_map(|id| Some((id.clone(), situation.canceled_by(id)?.clone()))));
+        // An apply that is pending was asked for after the cancel, and needs a person. But where the merge applies its plan, people
+        // can still cancel another run of the same commit after that.
+        let is_open_to_it = |id: &&WorkspaceId| situation.pending_apply(id).is_none() || situation.applies_on_merge(id);
+        let workspaces = situation.workspaces.keys().filter(is_open_to_it);
+        let held = Vec::from_iter(workspaces.filter_map(|id| Some((id.clone(), situation.canceled_by(id)?.clone()))));
         if held.is_empty() || situation.stage() != Stage::Merged {
             return Ok(());
         }

@@ -222,6 +222,19 @@ pub fn check_on_merge(is_merged: bool, from: Status, to: Status) -> Result<(), T
 mod tests {
     use super::*;
 
+    #[test]
+    fn only_its_merge_takes_a_run_to_the_queue_a_decision_or_the_apply() {
+        for from in Status::ALL {
+            for to in [Status::Queued, Status::Reviewing, Status::Approved, Status::Applying] {
+                assert!(check_on_merge(false, *from, to).is_err(), "{from} to {to}");
+            }
+            assert!(check_on_merge(true, *from, Status::Proposed).is_err(), "{from}");
+            assert!(check_on_merge(true, *from, Status::Planned).is_err(), "{from}");
+        }
+        assert!(check_on_merge(false, Status::AwaitingApproval, Status::Proposed).is_ok());
+        assert!(check_on_merge(true, Status::Evaluating, Status::Approved).is_ok());
+    }
+
     fn reachable(kind: Kind) -> Vec<Status> {
         let mut seen = vec![Status::Proposed];
         let mut next = 0;

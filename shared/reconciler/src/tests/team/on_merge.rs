@@ -3,7 +3,8 @@
 use plangate_auto_approval::is_auto_approved;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::types::Kind;
-use plangate_control::actions::cancel::cancel;
+use plangate_control::Error;
+use plangate_control::actions::cancel::{cancel, cancel_if_open};
 use plangate_control::runs::unmerged;
 use plangate_control::table::rows::LockRow;
 use plangate_records::config::DocumentKind;
@@ -14,13 +15,14 @@ use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
 use plangate_records::run::on_merge::{MAX_LOCKED_SECONDS, Outdated};
 use plangate_records::run::{Choice, Run};
-use plangate_wire::CancelRequest;
+use plangate_wire::{CancelRequest, ProposeRequest, PullRequestCommit, Reason};
 use serde_json::{Value, json};
 
 use super::auto_approval::{auto_approval, reasons};
-use super::gate::{Mishap, STAGING, Team};
+use super::gate::{Mishap, PULL_REQUEST_JOB, STAGING, Team};
 use super::repository::Method;
 use super::reviewed_plans::update;
+use crate::Worker;
 use crate::tests::world::{ANA, BOB, CLEO, DAN, id, workspace};
 
 pub(super) const DAY: u32 = 24 * 60;
@@ -92,6 +94,11 @@ impl Team {
     async fn sets_draft(&mut self, number: u64, is_draft: bool) {
         self.host.get().pull(number).facts.is_draft = is_draft;
         self.webhook(number).await;
+    }
+
+    async fn cancels_run(&self, run: &Run) -> Result<Run, Error> {
+        let caller = self.caller(CLEO).await;
+        Box::pin(cancel(&self.world.context(), &caller, &run.id, &CancelRequest { reason: None })).await
     }
 
     async fn lock(&self) -> LockState {
@@ -236,6 +243,7 @@ async fn the_run_of_an_older_commit_that_nobody_has_seen_is_ended_too() {
     team.job(old_head, Some(number), None).await;
     assert_eq!(team.plan_of(number).status, Status::Planned);
     assert!(team.run(&current).await.collects_approvals());
+    assert!(team.plan_of(number).is_only_claimed() && !team.run(&current).await.is_only_claimed());
 }
 
 #[tokio::test]
@@ -250,6 +258,7 @@ async fn a_draft_is_only_planned_and_leaving_draft_plans_again() {
     let runs = team.world.runs().len();
     team.waits(90).await;
     assert!(team.plan_of(number).collects_approvals() && team.world.runs().len() == runs);
+    assert!(!team.plan_of(number).is_only_claimed());
     team.reviews(number, DAN).await;
     team.decides_before_merge(number, BOB, Choice::Approve).await;
     team.squashes(number).await;
@@ -266,10 +275,7 @@ async fn a_rejection_or_a_cancel_holds_for_the_commit_and_its_merge() {
         match way {
             "reject" => team.decides_before_merge(number, CLEO, Choice::Reject).await,
             "comment" => team.says(number, CLEO, "cancel").await,
-            _ => {
-                let (caller, run) = (team.caller(CLEO).await, team.plan_of(number).id);
-                Box::pin(cancel(&team.world.context(), &caller, &run, &CancelRequest { reason: None })).await.unwrap();
-            }
+            _ => drop(team.cancels_run(&team.plan_of(number)).await.unwrap()),
         }
         // Another plan of the same commit does not get around it.
         team.reruns_job(number).await;
@@ -445,4 +451,96 @@ async fn nobody_is_asked_about_a_plan_that_the_policy_forbids() {
     assert_eq!(team.plan_of(number).status, Status::Planned);
     team.squashes(number).await;
     assert_eq!((team.applies.len(), team.waiting().await), (1, None));
+}
+
+#[tokio::test]
+async fn a_cancel_that_would_stop_nothing_is_refused() {
+    let mut team = on_merge_team(false, false).await;
+    let number = team.approved_pull_request().await;
+    team.configures(1, json!({ "parallelism": 3 })).await;
+    team.squashes(number).await;
+    let (outdated, fresh) = (team.plan_of(number), team.waiting().await.unwrap());
+    assert!(
+        matches!(team.cancels_run(&outdated).await, Err(Error::Refused(refusal)) if refusal.reason == Reason::RunEnded)
+    );
+
+    // Whoever has read the outdated run a moment earlier withdraws the fresh one.
+    let cleo = team.caller(CLEO).await;
+    Box::pin(cancel_if_open(&team.world.context(), cleo.actor(), &outdated.id, "no")).await.unwrap();
+    assert_eq!(team.run(&fresh.id).await.status, Status::Canceled);
+    assert!(team.cancels_run(&fresh).await.is_ok());
+}
+
+#[tokio::test]
+async fn a_cancel_of_another_run_of_the_commit_stops_the_merge() {
+    let mut team = on_merge_team(false, true).await;
+    let number = team.approved_pull_request().await;
+    let head = team.host.get().pull(number).facts.head.clone();
+    team.holds_applies = true;
+    team.squashes(number).await;
+    let merged = team.plan_of(number);
+
+    // A job that began before the merge proposes its plan only now.
+    let on_merge = Some(PullRequestCommit { pull_request: PullRequestId { number, ..id() }, commit: head });
+    let request = team.request();
+    let request = ProposeRequest { on_merge, ..team.world.proposal(request, workspace(1), b"[]") };
+    team.planner = PULL_REQUEST_JOB;
+    team.plans(&request, team.world.now()).await;
+    team.cancels_run(&team.plan_of(number)).await.unwrap();
+    team.holds_applies = false;
+    team.waits(5).await;
+    assert_eq!((team.run(&merged.id).await.status, team.applies.len()), (Status::Canceled, 1));
+}
+
+#[tokio::test]
+async fn a_rejection_holds_when_the_workspace_leaves_the_mode() {
+    for is_rejected in [false, true] {
+        let mut team = on_merge_team(false, false).await;
+        team.configures(1, auto_approval(true)).await;
+        let number = team.reviewed_pull_request(ANA).await;
+        let rules = json!({ "repository": "github.com/Acme/shop", "propose_on_merge": true });
+        team.configures(1, json!({ "pull_requests": rules })).await;
+        if is_rejected {
+            team.decides_before_merge(number, BOB, Choice::Reject).await;
+        }
+        team.squashes(number).await;
+        assert!(team.plan_of(number).awaits_merge() && team.plan_of(number).status.is_terminal());
+        assert_eq!(team.has_applied_main(), !is_rejected);
+    }
+}
+
+/// The reconciler dies at each of its calls while it proposes a merge for staging and production.
+#[tokio::test]
+async fn a_crash_during_the_merge_loses_nothing_and_proposes_nothing_twice() {
+    for call in 1.. {
+        let mut team = on_merge_team(true, true).await;
+        let number = team.reviewed_pull_request(ANA).await;
+        let is_outdated = call % 2 == 0;
+        if is_outdated {
+            team.configures(STAGING, json!({ "parallelism": 3 })).await;
+        }
+        (team.plans_once, team.host.get().is_down) = (false, true);
+        team.squashes(number).await;
+        let before = team.world.runs().len();
+
+        team.host.get().is_down = false;
+        team.world.store.fuse.arm(call / 2 + 1, true);
+        let pull_request = PullRequestId { number, ..id() };
+        let look = async |worker: &Worker<'_>| {
+            Worker { forges: &team.host, ..*worker }.reconcile(&pull_request, true, team.world.now()).await
+        };
+        Box::pin(team.world.with_worker(look)).await.ok();
+        let has_died = team.world.store.fuse.renew();
+        // The runs go on before the lease of the dead process ends.
+        team.settle().await;
+        team.waits(10).await;
+
+        assert_eq!(team.approves(BOB).await, is_outdated, "call {call}");
+        assert_eq!(team.plan_of(number).status, Status::Applied, "call {call}");
+        assert_eq!(team.world.runs().len() - before, usize::from(is_outdated), "call {call}");
+        if !has_died {
+            assert!(call > 40, "{call} calls are too few for a merge");
+            break;
+        }
+    }
 }
