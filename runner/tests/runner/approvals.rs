@@ -257,6 +257,7 @@ fn applied_after(
     on_merge: bool,
 ) -> (Receipt, Digest) {
     let mut program = Program::without_state();
+    program.record_format = Some("7");
     bundle(&mut program.stage, MODULE, VALUES);
     program.stage.order["on_merge"] = json!(on_merge);
     let order = program.stage.order.clone();
