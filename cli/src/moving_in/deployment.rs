@@ -60,6 +60,7 @@ struct KnownWorkspace {
     old_state: Option<String>,
     estate: Option<serde_json::Value>,
     var_files: Option<Vec<String>>,
+    pull_requests: Option<serde_json::Value>,
     parameters: BTreeMap<String, serde_json::Value>,
 }
 
@@ -211,11 +212,26 @@ impl<'p> Deployment<'p> {
         }
         if let Some(repository) = common.repository {
             file.add(&settings, "pull_requests", json!({ "repository": repository }))?;
+            if self.all_decide_in(repository) {
+                file.add(&["workspaces", workspace.name(), "pull_requests"], "decide", json!(true))?;
+            }
         }
         if let Some(policy) = self.plan_policy().filter(|_| !defaults.parameters.contains_key("PlanPolicyArns")) {
             file.add(&["workspaces", workspace.name(), "parameters"], "PlanPolicyArns", json!(policy))?;
         }
         Ok(())
+    }
+
+    /// Whether the repository has workspaces, and each has `pull_requests.decide`. That is the answer to the installer's question,
+    /// which is not asked again for a further directory.
+    fn all_decide_in(&self, repository: &RepositoryName) -> bool {
+        let is_own = |rules: &&serde_json::Value| {
+            let named = rules.get("repository").and_then(|name| RepositoryName::deserialize(name).ok());
+            named.is_some_and(|named| named.is_same(repository))
+        };
+        let all = self.known.workspaces.values().filter_map(|workspace| workspace.pull_requests.as_ref());
+        let mut own = all.filter(is_own).peekable();
+        own.peek().is_some() && own.all(|rules| rules.get("decide") == Some(&json!(true)))
     }
 
     /// The policy that `plangate-install` gives to the plans of its first workspace. Without a region, it adds this itself.

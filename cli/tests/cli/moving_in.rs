@@ -102,6 +102,29 @@ fn blocks_are_mapped_through_variables_loops_and_modules_and_no_credential_is_co
 }
 
 #[test]
+fn a_further_workspace_decides_in_pull_requests_only_if_all_of_its_repository_do() {
+    let (own, other) = ("github.com/acme/infra", "github.com/acme/other");
+    for (existing, decide) in [
+        (vec![(own, true), (other, false)], json!(true)),
+        (vec![(own, true), (own, false)], Value::Null),
+        (vec![(other, true)], Value::Null),
+    ] {
+        let mut settings: Value = serde_json::from_str(SETTINGS).unwrap();
+        for (number, (name, decide)) in existing.iter().enumerate() {
+            settings["workspaces"][format!("old-{number}")] =
+                json!({"pull_requests": {"repository": name, "decide": decide}});
+        }
+        let repository = repository(&[("deploy.json", &settings.to_string()), ("app/main.tf", &state("app"))]);
+
+        let said = init(&repository, &[]);
+
+        assert_eq!(said.code, 0, "{said:?}");
+        let rules = &workspaces(&repository)["app"]["pull_requests"];
+        assert_eq!((&rules["repository"], &rules["decide"]), (&json!(own), &decide), "{existing:?}");
+    }
+}
+
+#[test]
 fn each_engine_workspace_and_each_file_of_a_backend_gets_a_workspace() {
     let app = backend("bucket = \"old\"")
         + "variable \"stage\" {}\n"
