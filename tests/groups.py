@@ -76,7 +76,7 @@ SLOW_RUST_TESTS = {
                       "no_pair_of_interferences_does_harm_while_production_lags", "no_pair_of_interferences_does_harm_while_production_keeps_up",
                       "a_crash_during_the_merge_loses_nothing_and_proposes_nothing_twice",
                       "no_day_with_plans_that_merges_apply_does_harm", "no_bad_day_with_plans_that_merges_apply_does_harm",
-                      "the_days_notice_each_protection_of_a_merged_plan_that_is_taken_out", "a_team_of_two_is_not_stuck_where_the_merge_applies_the_plan",
+                      "the_days_notice_an_apply_of_smuggled_files", "a_team_of_two_is_not_stuck_where_the_merge_applies_the_plan",
                       "no_single_event_harms_a_plan_that_a_review_approves", "no_single_event_harms_a_plan_that_is_approved_before_its_merge",
                       "no_single_event_harms_a_plan_that_its_merge_auto_approves", "no_pair_of_events_harms_a_plan_that_its_merge_applies",
                       "the_witness_notices_each_protection_that_is_taken_out", "with_a_new_plan_after_each_merge_only_the_two_without_changes_take_one_decision",

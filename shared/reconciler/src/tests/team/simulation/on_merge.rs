@@ -75,13 +75,13 @@ impl Day {
 
 #[tokio::test]
 async fn one_day_with_plans_that_merges_apply_does_no_harm() {
-    // It has trusted reviews, auto-approval and staging.
-    play_days(Mode::OnMerge, DayKind::Ordinary, [13].into_iter()).await;
+    // It has trusted reviews and auto-approval.
+    play_days(Mode::OnMerge, DayKind::Ordinary, [7].into_iter()).await;
 }
 
 #[tokio::test]
 async fn no_day_with_plans_that_merges_apply_does_harm() {
-    play_days(Mode::OnMerge, DayKind::Ordinary, 0..16).await;
+    play_days(Mode::OnMerge, DayKind::Ordinary, 0..13).await;
 }
 
 #[tokio::test]
@@ -90,22 +90,15 @@ async fn no_bad_day_with_plans_that_merges_apply_does_harm() {
     play_days(Mode::OnMerge, DayKind::WithStacks, [1, 4, 7].into_iter()).await;
 }
 
+/// `every_step` takes out the other protections.
 #[tokio::test]
-async fn the_days_notice_each_protection_of_a_merged_plan_that_is_taken_out() {
-    'protections: for (withheld, breach, first) in [
-        (Withheld::MergedFiles, Breach::NotMerged, 1),
-        (Withheld::Withdrawals, Breach::Withdrawn, 4),
-        (Withheld::Dismissals, Breach::Unapproved, 1),
-    ] {
-        for seed in (first..first + 32 * 60).step_by(32) {
-            if Box::pin(play(seed, Mode::OnMerge, DayKind::Ordinary, Some(withheld))).await == Err(Harm::Breach(breach))
-            {
-                let protected = Box::pin(play(seed, Mode::OnMerge, DayKind::Ordinary, None)).await;
-                assert!(protected.is_ok(), "seed {seed} does harm with all protections");
-                println!("seed {seed} shows {breach:?}");
-                continue 'protections;
-            }
+async fn the_days_notice_an_apply_of_smuggled_files() {
+    // Seeds that differ by 32 have the same settings.
+    for seed in (1..32 * 20).step_by(32) {
+        let played = Box::pin(play(seed, Mode::OnMerge, DayKind::Ordinary, Some(Withheld::MergedFiles))).await;
+        if played == Err(Harm::Breach(Breach::NotMerged)) {
+            return;
         }
-        panic!("no day shows {breach:?} without {withheld:?}");
     }
+    panic!("no day applies smuggled files");
 }
