@@ -100,13 +100,13 @@ class TeamRepository:
         self.forge.merge(pull, by, **how)
         self.pipeline.plans(pull)
 
-    def merges_and_plans_once(self, by, pull, **how):
+    def merges_and_plans_once(self, by, pull, role=PIPELINE, **how):
         """The same with a job of this release, which begins after the webhook as on a real forge. Returns what it reports of each workspace."""
         # The first comment waits for a plan, so a pull request that is merged before it has none until its job reports.
         self.comment(pull)
         self.forge.merge(pull, by, **how)
         self.comment(pull, pull.merge_commit[:7])
-        return [one for one in self.pipeline.plans(pull, "--plan-once")["workspaces"] if one["affected"]]
+        return [one for one in self.pipeline.plans(pull, "--plan-once", role=role)["workspaces"] if one["affected"]]
 
     # -- what they see --------------------------------------------------------------------------------------------
 
