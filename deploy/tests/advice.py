@@ -18,7 +18,7 @@ def commands(text):
 
 def kind(command):
     """The same advice for another run or workspace is not new."""
-    return re.sub(rf"{RUN}( {RUN})*|sha256:[0-9a-f]+|(?<=^/plangate plan ).+", "ID", command)
+    return re.sub(rf"{RUN}( {RUN})*|sha256:[0-9a-f]+|(?<=^/plangate plan ).+|(?<=^/plangate approve ).+|(?<=^/plangate reject ).+", "ID", command)
 
 
 class Advice:

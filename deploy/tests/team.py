@@ -3,6 +3,7 @@
 import json
 import re
 import secrets
+import time
 
 from advice import Advice
 from local.stack import PATIENCE
@@ -94,6 +95,7 @@ class Team:
 
     def merges(self, pull):
         """Bob reviews, and alice merges."""
+        time.sleep(1)  # GitHub tells whole seconds, and a review has to be later than the plan
         self.github.review(pull, "bob")
         self.github.merge(pull, "alice")
         self.job(pull)

@@ -1,4 +1,4 @@
-"""From release files and the default answers to an applied merge of 200 resources, which somebody with only Slack and a browser approves.
+"""From release files and the default answers to an applied merge of 200 resources, which somebody with only Slack and a browser approves before it.
 
 Alice types only commands that plangate has advised, and at the end no advised command is left.
 """
@@ -83,8 +83,9 @@ def test_a_colleague_with_only_slack_approves_a_merge_of_200_resources(team):
         end_side_by_side_mode(team)
         migrate(team, browser)
         merge_the_installers_files(team)
-        small = merge_a_small_change(team)
-        pull, run, card = merge_200_resources(team)
+        approve_by_a_review(team)
+        small = plan_a_small_change(team)
+        pull, run, card = plan_200_resources(team)
         links_give_others_nothing(team, browser, run, card)
         approve_200_resources(team, browser, pull, run, card)
         merge_the_installers_files(team)
@@ -99,9 +100,10 @@ def look_around(team):
 def install(team):
     program, release = check_out(team.clone, team.repository)
     screen = team.types(f"{program} --release {release}", [
-        ("AWS region", ""), ("trial or production", ""), ("Connect this repository", ""), ("Dependency bots", ""), ("Where do people approve", ""),
-        ("Slack channel", ""), ("logins of", "alice bob"), ("address of alice", "alice@example.com"), ("address of bob", "bob@example.com"), AGREES,
-        ("Signing Secret", team.slack.secret), ("Bot User OAuth Token", team.slack.token), ("press Enter.", click_through)])
+        ("AWS region", ""), ("trial or production", ""), ("Connect this repository", ""), ("Dependency bots", ""), ("approver's review as", ""),
+        ("Where do people approve", ""), ("Slack channel", ""), ("logins of", "alice bob"), ("address of alice", "alice@example.com"),
+        ("address of bob", "bob@example.com"), AGREES, ("Signing Secret", team.slack.secret), ("Bot User OAuth Token", team.slack.token),
+        ("press Enter.", click_through)])
     assert "Not complete" not in screen and "warning" not in screen
     team.advice.take("plangate-install github-app")  # instead of the browser, which alice has used
 
@@ -159,28 +161,37 @@ def migrate(team, browser):
     look_around(team)
 
 
-def merge_a_small_change(team):
+def approve_by_a_review(team):
+    pull = team.github.open(team.repository, "alice", "cache", {"app/cache.tf": RESOURCE % "large"}, "Add a cache")
+    team.job(pull)
+    team.comment(pull, "`+1`")
+    reviewed, *earlier = team.runs("app")
+    team.merges(pull)
+    team.comment(pull, "✅ Applied")
+
+    applied, *others = team.runs("app")
+    assert (applied["id"], applied["plan"]["artifact"], len(others)) == (reviewed["id"], reviewed["plan"]["artifact"], len(earlier))
+    assert applied["decision"]["by"].items() >= {"kind": "forge", "person": "bob"}.items()
+
+
+def plan_a_small_change(team):
     """Its run goes on waiting."""
     pull = team.github.open(team.repository, "alice", "larger", {"network/main.tf": BACKEND % "network" + RESOURCE % "large"}, "Enlarge the network")
     team.job(pull)
-    team.comment(pull, "Planned")
-    for command in team.advice.open("/plangate"):
+    team.comment(pull, "`~1`")
+    for command in team.advice.open("/plangate (plan|help)"):
         team.comments(pull, f"{re.escape(command)}$", by="bob")
-        wait_for(lambda: team.runs("network")[0]["status"] == "planned", PATIENCE, "the plan", 1)
-    team.merges(pull)
-    team.comment(pull, "Awaiting approval")
-    assert set(team.card("Enlarge the network").buttons) == {"plangate.approve", "plangate.review", "plangate.reject"}
+        wait_for(lambda: team.runs("network")[0]["status"] == "awaiting_approval", PATIENCE, "the plan", 1)
+    card = team.card("Enlarge the network")
+    team.slack.wait(lambda: set(card.buttons) == {"plangate.approve", "plangate.review", "plangate.reject"}, "the buttons of the newest plan")
     return pull
 
 
-def merge_200_resources(team):
+def plan_200_resources(team):
     text = "".join(f'resource "terraform_data" "{address.partition(".")[2]}" {{\n  input = "input of {address}"\n}}\n' for address in sorted(QUEUES))
     pull = team.github.open(team.repository, "alice", "queues", {"app/queues.tf": text}, "Add the queues")
     team.job(pull)
-    assert "after the merge" in team.comment(pull, "`+200`")
-    team.merges(pull)
-    team.comment(pull, "Awaiting approval")
-    assert pull.comments == team.github.own_comments(pull), "nobody has asked for the apply"
+    team.comment(pull, "`+200`")
 
     run, = (each["id"] for each in team.runs("app") if each["status"] == "awaiting_approval")
     card = team.card("Add the queues")
@@ -219,8 +230,8 @@ def links_give_others_nothing(team, browser, run, card):
     result = json.loads(team.types("plangate-install --yes --json 2> ../screen"))
     team.reads((team.clone.folder.parent / "screen").read_text())
     assert (result["complete"], result["two_can_approve"], [each["code"] for each in result["to_do"]]) == (True, True, ["commit-files"])
-    assert result["approvers"] == [{"person": "alice", "places": ["slack", "cli"], "workspaces": ["app", "network"]},
-                                   {"person": "bob", "places": ["slack"], "workspaces": ["app", "network"]}]
+    assert result["approvers"] == [{"person": "alice", "places": ["slack", "pull-request", "cli"], "workspaces": ["app", "network"]},
+                                   {"person": "bob", "places": ["slack", "pull-request"], "workspaces": ["app", "network"]}]
     browser.click("button[value=approve]")
     assert is_refused(), "with the page that she had open"
     open_link(team, browser, unopened)
@@ -237,22 +248,32 @@ def approve_200_resources(team, browser, pull, run, card):
     assert not [address for address in QUEUES if f"input of {address}" not in text]
     browser.click("button[value=approve]")
     page(team, browser)
+    approved = team.clone.plangate(f"show {run} --no-projection")["run"]
+    assert (approved["status"], len(approved["agreements"])) == ("awaiting_approval", 1), "nothing is applied before the merge"
 
+    team.merges(pull)
     team.comment(pull, "✅ Applied")
+    assert pull.comments == team.github.own_comments(pull), "nobody has asked for the apply"
     team.check_passes(pull)
     team.slack.wait(lambda: "Applied" in card.text and not card.buttons, "the result on the card")
     record = team.clone.plangate(f"show {run} --no-projection")["run"]
-    assert (record["status"], record["proposer"]["person"]) == ("applied", "alice")
+    assert (record["status"], record["proposer"]["person"], record["plan"]["artifact"]) == ("applied", "alice", approved["plan"]["artifact"])
     assert record["decision"]["by"].items() >= {"kind": "slack", "person": "bob", "team": TEAM, "user": team.slack.user("bob")}.items()
 
 
 def conclude(team, waiting):
     """The ways back come last."""
+    team.comment(waiting, "/plangate approve")
+    team.comments(waiting, "/plangate approve", by="bob")
     team.comments(waiting, "/plangate cancel")
-    wait_for(lambda: team.runs("network")[0]["status"] == "canceled", PATIENCE, "the cancel", 1)
+    unwanted = team.github.open(team.repository, "alice", "smaller-cache", {"app/cache.tf": RESOURCE % "tiny"}, "Shrink the cache")
+    team.job(unwanted)
+    team.comment(unwanted, "`~1`")
+    team.comments(unwanted, "/plangate reject", by="bob")
+    wait_for(lambda: [team.runs(name)[0]["status"] for name in CONFIGURATIONS] == ["rejected", "canceled"], PATIENCE, "their ends", 1)
     team.follows("plangate repo leave", [("[y/N]", "y")])
     state = json.load(team.clone.stack.client("s3").get_object(Bucket="acme-states", Key="app.tfstate")["Body"])
-    assert {f"{each['type']}.{each['name']}" for each in state["resources"]} == QUEUES | {"terraform_data.password"}
+    assert {f"{each['type']}.{each['name']}" for each in state["resources"]} == QUEUES | {"terraform_data.password", "terraform_data.size"}
     assert PASSWORD in json.dumps(state), "or the search below would prove nothing"
 
     look_around(team)
