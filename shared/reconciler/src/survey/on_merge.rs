@@ -12,8 +12,11 @@ use plangate_records::run::on_merge::Outdated;
 use plangate_records::run::{Actor, Choice, DecisionRecord, Run, Surface};
 
 use super::reviewed_plans::shown_plan;
-use super::{ReconcileError, Surveyor};
+use super::{ReconcileError, Surveyor, applied_commit};
 use crate::situation::Situation;
+
+const FIRST_APPLY: &str = "Expect to approve after the merge, because this is the workspace's first apply from the branch. \
+    Later plans can be approved before their merge.";
 
 impl Surveyor<'_> {
     /// Lets reviews count from when the comment shows `run`. If that differs from the plan before it, none does: the commit is the
@@ -76,21 +79,26 @@ impl Surveyor<'_> {
         for run in situation.workspaces.keys().filter(is_concerned).filter_map(|id| situation.newest_run(id)) {
             if run.has_preview() && run.forbidden_by().is_none() {
                 let text = match self.why_planned_again(situation, run).await? {
+                    _ if self.is_first_apply(situation, &run.workspace).await? => FIRST_APPLY.to_owned(),
                     Some(text) => text,
                     None => needed_approval(situation, run, takes_decisions),
-                };
-                let history = situation.survey.histories.get(&run.workspace);
-                let text = match history.and_then(|history| history.latest()) {
-                    None => {
-                        text + " This is the workspace's first apply, which can need another approval after the merge."
-                    }
-                    Some(_) => text,
                 };
                 forecasts.push((run.workspace.clone(), text));
             }
         }
         situation.survey.second_approval.extend(forecasts);
         Ok(())
+    }
+
+    /// Whether no recent apply names its commit. The merge then cannot check the commits before it, which is a finding.
+    async fn is_first_apply(&self, situation: &Situation, workspace: &WorkspaceId) -> Result<bool, ReconcileError> {
+        let history = situation.survey.histories.get(workspace);
+        for id in history.iter().flat_map(|history| history.current.iter().chain(history.newest_first().take(10))) {
+            if self.run(Some(id)).await?.is_some_and(|run| run.was_fully_applied() && applied_commit(&run).is_some()) {
+                return Ok(false);
+            }
+        }
+        Ok(true)
     }
 
     /// The warning if the merge is already known not to apply the plan of `run`.

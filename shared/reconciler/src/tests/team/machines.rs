@@ -277,6 +277,11 @@ impl Team {
         if self.is_stepping && !run.is_preview() && !run.status.is_terminal() {
             return Ok(());
         }
+        // A step that opens a fresh run cannot start its execution.
+        let is_fresh = run.status == Status::Proposed && run.pull_request().is_some_and(|one| one.outdated.is_some());
+        if is_fresh && !self.world.workflow.executions.lock().unwrap().contains_key(id) {
+            return Ok(());
+        }
         loop {
             Box::pin(self.next_step(&run)).await?;
             let before = std::mem::replace(&mut run, self.run(id).await).status;

@@ -5,8 +5,10 @@ use plangate_base::ids::WorkspaceId;
 use plangate_base::types::Kind;
 use plangate_control::Error;
 use plangate_control::actions::cancel::{cancel, cancel_if_open};
+use plangate_control::ports::store::Store;
 use plangate_control::runs::unmerged;
 use plangate_control::table::rows::LockRow;
+use plangate_records::audit::{AuditEvent, Chain, EventKind};
 use plangate_records::config::DocumentKind;
 use plangate_records::config::workspace::LONGEST_PLAN_EXPIRY;
 use plangate_records::failure::FailureReason;
@@ -19,8 +21,9 @@ use plangate_wire::{CancelRequest, ProposeRequest, PullRequestCommit, Reason};
 use serde_json::{Value, json};
 
 use super::auto_approval::{auto_approval, reasons};
+use super::cases::shows;
 use super::gate::{Mishap, PULL_REQUEST_JOB, STAGING, Team};
-use super::repository::Method;
+use super::repository::{Method, Resources};
 use super::reviewed_plans::update;
 use crate::Worker;
 use crate::tests::world::{ANA, BOB, CLEO, DAN, id, workspace};
@@ -130,6 +133,22 @@ async fn the_merge_applies_the_approved_plan_without_another_plan_or_decision() 
         assert_eq!(team.world.runs().len() - before, if plans_once { 1 } else { 2 }, "{method:?}");
         let listed = unmerged::find(&team.world.store, &PullRequestId { number, ..id() }, &[&workspace(1)]).await;
         assert!(listed.unwrap().is_empty());
+    }
+}
+
+#[tokio::test]
+async fn the_comment_promises_one_decision_only_after_the_first_apply() {
+    let mut team = Team::new(on_merge_rules(false)).await;
+    team.adds_job_roles().await;
+    // The branch has a commit from before plangate.
+    team.opens(CLEO).await;
+    team.host.get().push_directly(CLEO, Resources::new());
+    for (is_first, forecast) in [(true, "Expect to approve after the merge"), (false, "The merge applies this plan")] {
+        let number = team.approved_pull_request().await;
+        shows(&team, number, forecast);
+        team.squashes(number).await;
+        assert_eq!(team.approves(DAN).await, is_first);
+        assert_eq!(team.plan_of(number).status, Status::Applied);
     }
 }
 
@@ -490,6 +509,38 @@ async fn a_cancel_of_another_run_of_the_commit_stops_the_merge() {
     team.holds_applies = false;
     team.waits(5).await;
     assert_eq!((team.run(&merged.id).await.status, team.applies.len()), (Status::Canceled, 1));
+}
+
+#[tokio::test]
+async fn a_rejection_that_plangate_has_not_read_yet_stops_a_later_merge_too() {
+    let mut team = on_merge_team(false, false).await;
+    team.configures(1, auto_approval(true)).await;
+    let rejected = team.approved_pull_request().await;
+    let later = team.approved_pull_request().await;
+    team.host.get().is_down = true;
+    team.squashes(rejected).await;
+    team.decides_before_merge(rejected, CLEO, Choice::Reject).await;
+
+    team.host.get().is_down = false;
+    team.squashes(later).await;
+    assert_eq!(team.applies.len(), 1);
+    assert_eq!(reasons(&team.waiting().await.unwrap()), ["commit-unreviewed"]);
+}
+
+#[tokio::test]
+async fn the_chain_names_the_approvals_that_counted() {
+    let mut team = on_merge_team(false, false).await;
+    let number = team.approved_pull_request().await;
+    team.squashes(number).await;
+    let events = team.world.store.events(&Chain::Run(team.plan_of(number).id), 1, 100).await.unwrap();
+    let counted =
+        events.iter().filter_map(|event| match serde_json::from_str::<AuditEvent>(&event.bytes).unwrap().what {
+            EventKind::ApprovalsCounted { approvals } => {
+                Some(Vec::from_iter(approvals.iter().map(|one| one.by.name().to_owned())))
+            }
+            _ => None,
+        });
+    assert_eq!(Vec::from_iter(counted), [["bob"]]);
 }
 
 #[tokio::test]
