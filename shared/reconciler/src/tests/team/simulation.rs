@@ -98,6 +98,8 @@ struct Day {
     has_dismissed: bool,
     /// Whether plangate cannot know which merges the workspace has.
     is_unknown: bool,
+    /// When each resource was merged.
+    merged_at: BTreeMap<(u64, usize), Timestamp>,
     checked: usize,
 }
 
@@ -166,6 +168,7 @@ async fn play(seed: u64, mode: Mode, kind: DayKind, withheld: Option<Withheld>) 
         stopped: BTreeSet::new(),
         has_dismissed: false,
         is_unknown: false,
+        merged_at: BTreeMap::new(),
         checked: 0,
     };
     for _ in 0..60 {
@@ -373,6 +376,9 @@ impl Day {
             }
         }
         self.checked = self.team.applies.len();
+        for resource in repository.resources(&repository.tip()) {
+            self.merged_at.entry(resource).or_insert(self.team.world.now());
+        }
         let reverted = &(&repository.withdrawn | &self.reverted_bottoms) | &self.undone_days_later();
         let is_false = |number: &&u64| {
             !self.is_unknown
@@ -382,16 +388,14 @@ impl Day {
         repository.pulls.keys().find(is_false).map_or(Ok(()), |number| Err(Harm::FalseStatus(*number)))
     }
 
-    /// The resources that were removed more than a day after their apply. By then plangate has stopped following their merges.
+    /// The resources that were removed more than a day after their merge. By then plangate has stopped following that.
     fn undone_days_later(&self) -> Resources {
-        let (mut applied_at, mut undone) = (BTreeMap::new(), Resources::new());
+        let mut undone = Resources::new();
         for (run, before, after) in &self.team.applies {
-            let now = run.updated_at;
             let is_old = |one: &&(u64, usize)| {
-                applied_at.get(*one).is_some_and(|at: &Timestamp| at.seconds_until(now) >= DAY * 60)
+                self.merged_at.get(*one).is_some_and(|at| at.seconds_until(run.updated_at) >= DAY * 60)
             };
             undone.extend(before.difference(after).filter(is_old));
-            applied_at.extend(after.difference(before).map(|one| (*one, now)));
         }
         undone
     }

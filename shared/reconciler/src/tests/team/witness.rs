@@ -55,6 +55,12 @@ struct Withdrawal {
     workspace: Option<WorkspaceId>,
 }
 
+impl Review {
+    fn has_target_of(&self, pull: &Pull) -> bool {
+        self.pull.facts.target_branch == pull.facts.target_branch
+    }
+}
+
 #[derive(Default)]
 pub(super) struct Witness {
     approvals: Vec<Approval>,
@@ -132,17 +138,15 @@ impl Witness {
         })
     }
 
-    /// The review that stands for the pull request as it is now.
+    /// The review that stands for the newest commit of a pull request.
     fn review_of(&self, pull: &Pull) -> Option<&Review> {
-        self.reviews.get(&pull.facts.number).filter(|review| {
-            let (then, now) = (&review.pull.facts, &pull.facts);
-            then.head == now.head && then.target_branch == now.target_branch && !pull.changes_requested
-        })
+        let review = self.reviews.get(&pull.facts.number)?;
+        (review.pull.facts.head == pull.facts.head && !pull.changes_requested).then_some(review)
     }
 
     /// Who has reviewed the pull request after its comment showed this plan, which brings nothing else.
     fn reviewer_of(&self, run: &Run, pull: &Pull, before: &Resources, after: &Resources) -> Option<u64> {
-        let review = self.review_of(pull).filter(|review| self.is_approver(review.by))?;
+        let review = self.review_of(pull).filter(|review| self.is_approver(review.by) && review.has_target_of(pull))?;
         let is_shown = |(_, name): &(u64, usize)| review.pull.shown.contains(&format!("terraform_data.r{name} "));
         let has_seen_it = review.at > run.plan.as_ref()?.received_at
             && review.pull.last_edit.is_some_and(|edit| edit.is_by_author)
@@ -236,10 +240,14 @@ impl Team {
     fn is_automatic(&self, run: &Run, changed: &Resources, new: &Resources) -> bool {
         let repository = self.host.get();
         let is_reviewed = |resource: &(u64, usize)| {
-            let merged = repository.pulls.values().filter(|pull| pull.facts.merged_as.is_some());
-            let mut reviews =
-                merged.filter(|pull| brings(pull, resource)).filter_map(|pull| self.witness.review_of(pull));
-            reviews.any(|review| review.by != resource.0)
+            let mut merged = repository.pulls.values().filter(|pull| pull.facts.merged_as.is_some());
+            merged.any(|pull| {
+                let Some(review) = self.witness.review_of(pull).filter(|review| review.by != resource.0) else {
+                    return false;
+                };
+                // A review against the bottom of a stack has shown only the top.
+                pull.own.contains(resource) || pull.inherited.contains(resource) && review.has_target_of(pull)
+            })
         };
         run.pinned.as_ref().unwrap().spec.automatic_approval
             && changed.iter().all(self.is_routine)
