@@ -16,6 +16,9 @@ _SENT = re.compile(r"'(\w+)':")
 STILL_GIVEN = frozenset({"hints"})
 # Errors that AWS names itself; all others are names of ours, which a function gives.
 _NOT_OURS = ("States.", "Lambda.", "Runtime.", "Sandbox.", "ECS.")
+# Errors that only lead into a feature. Older functions lack the feature, so their runs do without them: a task that was started ahead, and the
+# plan that a merge applies.
+_OF_NEWER_FEATURES = {"authorize": {"TakenAhead", "NotAdmitted"}, "guard": {"NotAdmitted", "Frozen"}, "prepare": {"AlreadyPlanned"}}
 
 
 @dataclasses.dataclass(frozen=True)
@@ -87,13 +90,13 @@ def asked(definition):
         # With functions that do not know it, a refusal of ECS ends the run, as it does in their release.
         if "capacity" in payload:
             continue
-        # Older functions start no task ahead, so their executions never meet `TakenAhead`, nor wait for such a task.
+        # Older functions start no task ahead, so their executions never wait for one.
         if "token" in payload and function_name(arguments["FunctionName"]) == "conclude":
             continue
-        routed = [name for rule in (*state.get("Catch", []), *state.get("Retry", [])) for name in rule["ErrorEquals"] if name != "TakenAhead"]
-        one = Asked(frozenset(payload if isinstance(payload, dict) else _SENT.findall(payload)), frozenset(_ANSWERED.findall(json.dumps(state))),
-                    frozenset(name for name in routed if not name.startswith(_NOT_OURS)))
+        routed = [name for rule in (*state.get("Catch", []), *state.get("Retry", [])) for name in rule["ErrorEquals"]]
         name = function_name(arguments["FunctionName"])
+        one = Asked(frozenset(payload if isinstance(payload, dict) else _SENT.findall(payload)), frozenset(_ANSWERED.findall(json.dumps(state))),
+                    frozenset(error for error in routed if not error.startswith(_NOT_OURS) and error not in _OF_NEWER_FEATURES.get(name, ())))
         found[name] = one.union(found[name]) if name in found else one
     return found
 

@@ -39,6 +39,7 @@ def test_what_the_state_machine_asks_is_found_under_the_functions_own_names():
     assert found["guard"].reads == {"route", "seconds_left", "in_shadow"}
     assert found["authorize"].reads == {"task_role", "workspace", "run"}
     assert found["authorize"].errors == {"Unavailable", "NotApproved", "Frozen"}
+    assert found["guard"].errors == {"Unavailable"}, "or a waiting run would prevent a downgrade"
     assert asked(deployed()) == found
 
 
