@@ -400,6 +400,9 @@ fn before_merge(situation: &Situation, workspace: &WorkspaceId, outcome: Outcome
         (if blocks { State::Waiting } else { State::Passed }, "Do not merge yet: see the comment".to_owned())
     } else if let Some(run) = situation.newest_run(workspace).filter(|run| run.collects_approvals()) {
         let end = match run.has_enough_approvals() {
+            _ if situation.survey.asks_after_merge.contains(workspace) => {
+                "Expect to approve after the merge: see the comment"
+            }
             true => "Approved: the merge applies this plan",
             false => "The merge applies this plan, once it is approved",
         };

@@ -54,7 +54,10 @@ impl UnmergedRunKeeper<'_, '_> {
         // A cancel of the commit ends its other runs, and ending those can reveal a rejection.
         let mut has_held = self.hold_withdrawals().await?;
         for run in self.listed().iter().filter(|run| run.collects_approvals()) {
-            if let Some(cause) = self.why_unwanted(run) {
+            // Nobody is to be asked about a plan that can never be applied.
+            let is_overtaken = self.situation.stage() == Stage::Open
+                && self.surveyor.overtaking_apply(self.situation, run).await?.is_some();
+            if let Some(cause) = self.why_unwanted(run).or(is_overtaken.then_some(Outdated::OtherState)) {
                 self.situation.refresh(set_aside(self.context, &run.id, cause).await?);
             }
         }

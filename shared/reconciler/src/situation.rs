@@ -104,6 +104,8 @@ pub(crate) struct Survey {
     pub(crate) unmerged: UnmergedRuns,
     /// Whether the apply will need an approval besides the review, where reviews can count or the merge applies the plan.
     pub(crate) second_approval: BTreeMap<WorkspaceId, String>,
+    /// Where no approval from before the merge is expected to be enough, although the merge can apply the plan.
+    pub(crate) asks_after_merge: BTreeSet<WorkspaceId>,
 }
 
 /// Whether a run has not ended, and nobody has asked for its end.

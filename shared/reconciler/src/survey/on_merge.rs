@@ -1,13 +1,17 @@
 //! Where the merge applies the plan: which reviews approve it, and what the comment says is still needed.
 
+use std::collections::BTreeSet;
+
 use plangate_base::ids::{Person, WorkspaceId};
 use plangate_control::access::person_may;
 use plangate_control::pull_requests::shown_plans::ShownPlan;
+use plangate_control::table::rows::LockRow;
 use plangate_records::config::grant::Action;
 use plangate_records::pull_request::command::listed;
 use plangate_records::pull_request::requirements::Stage;
 use plangate_records::review::reviewed_plan::Doubt;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::run::lock::LockState;
 use plangate_records::run::on_merge::Outdated;
 use plangate_records::run::{Actor, Choice, DecisionRecord, Run, Surface};
 
@@ -75,19 +79,36 @@ impl Surveyor<'_> {
                 && situation.is_unapplied(id)
                 && !situation.facts.is_draft
         };
-        let mut forecasts = Vec::new();
+        let (mut forecasts, mut asking) = (Vec::new(), BTreeSet::new());
         for run in situation.workspaces.keys().filter(is_concerned).filter_map(|id| situation.newest_run(id)) {
             if run.has_preview() && run.forbidden_by().is_none() {
-                let text = match self.why_planned_again(situation, run).await? {
-                    _ if self.is_first_apply(situation, &run.workspace).await? => FIRST_APPLY.to_owned(),
-                    Some(text) => text,
-                    None => needed_approval(situation, run, takes_decisions),
+                let warning = match self.is_first_apply(situation, &run.workspace).await? {
+                    true => Some(FIRST_APPLY.to_owned()),
+                    false => self.why_planned_again(situation, run).await?,
                 };
+                asking.extend(warning.as_ref().map(|_| run.workspace.clone()));
+                let text = warning.unwrap_or_else(|| needed_approval(situation, run, takes_decisions));
                 forecasts.push((run.workspace.clone(), text));
             }
         }
         situation.survey.second_approval.extend(forecasts);
+        situation.survey.asks_after_merge = asking;
         Ok(())
+    }
+
+    /// The apply that has replaced the state for which `run` was planned.
+    pub(crate) async fn overtaking_apply(
+        &self,
+        situation: &Situation,
+        run: &Run,
+    ) -> Result<Option<Run>, ReconcileError> {
+        let history = situation.survey.histories.get(&run.workspace);
+        let last = self.run(history.and_then(|history| history.latest())).await?;
+        Ok(last.filter(|last| {
+            let state_after = last.apply.as_ref().and_then(|apply| apply.state_after.as_ref());
+            last.ended_at > run.plan_ordered_at
+                && state_after.zip(run.plan.as_ref()).is_some_and(|(after, plan)| *after != plan.state)
+        }))
     }
 
     /// Whether no recent apply names its commit. The merge then cannot check the commits before it, which is a finding.
@@ -106,15 +127,21 @@ impl Surveyor<'_> {
         const PLAN_AGAIN: &str = "To approve before the merge, comment `/plangate plan`.";
         const UPDATE_BRANCH: &str = "To approve before the merge, update the branch.";
         let workspace = &run.workspace;
-        let last = self.run(situation.survey.histories.get(workspace).and_then(|history| history.latest())).await?;
-        let state_after = last.as_ref().and_then(|last| last.apply.as_ref()?.state_after.as_ref());
-        let is_overtaken = last.as_ref().is_some_and(|last| last.ended_at > run.plan_ordered_at)
-            && state_after != run.plan.as_ref().map(|plan| &plan.state);
+        let overtaken_by = self.overtaking_apply(situation, run).await?;
+        let is_busy = matches!(LockRow::load(self.store, workspace).await?.lock.lock, LockState::Held { .. });
         let (why, remedy) = match &run.on_merge {
-            _ if is_overtaken => (Outdated::OtherState.clause(), UPDATE_BRANCH),
             _ if situation.survey.outdated_previews.contains(workspace) => {
                 ("the target branch has changed this workspace", UPDATE_BRANCH)
             }
+            // The job has planned the files of an earlier merge too, so the branch may have nothing to update.
+            _ if overtaken_by.as_ref().is_some_and(|apply| apply.proposed_at < run.proposed_at) => {
+                (Outdated::OtherState.clause(), PLAN_AGAIN)
+            }
+            _ if overtaken_by.is_some() => (Outdated::OtherState.clause(), UPDATE_BRANCH),
+            _ if is_busy => (
+                "another change is on its way to this workspace",
+                "To approve before the merge, wait for it, and then plan again.",
+            ),
             None if run.options.is_partial() => ("this plan is partial", PLAN_AGAIN),
             None => ("the CI job asked for a plan-only run", PLAN_AGAIN),
             Some(one)

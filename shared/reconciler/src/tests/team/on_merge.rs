@@ -163,6 +163,26 @@ async fn an_open_pull_request_keeps_nobody_waiting() {
 }
 
 #[tokio::test]
+async fn nobody_is_asked_about_a_plan_that_another_change_has_overtaken() {
+    let mut team = on_merge_team(false, false).await;
+    let other = team.reviewed_pull_request(CLEO).await;
+    team.squashes(other).await;
+    let number = team.approved_pull_request().await;
+    shows(&team, number, "Expect a new plan and its own approval");
+    assert!(team.plan_of(number).collects_approvals());
+
+    assert!(team.approves(BOB).await);
+    team.webhook(number).await;
+    let overtaken = team.plan_of(number);
+    assert_eq!((overtaken.status, overtaken.outdated()), (Status::Planned, Some(Outdated::OtherState)));
+
+    team.says(number, ANA, "plan").await;
+    team.decides_before_merge(number, BOB, Choice::Approve).await;
+    team.squashes(number).await;
+    assert_eq!(team.plan_of(number).status, Status::Applied);
+}
+
+#[tokio::test]
 async fn without_approvals_the_same_run_waits_with_the_lock_for_a_day() {
     let mut team = on_merge_team(false, false).await;
     let number = team.lands(ANA, BOB).await;
