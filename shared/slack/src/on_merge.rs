@@ -28,8 +28,15 @@ pub(crate) fn effect_of_approval<'a>(mut runs: impl Iterator<Item = &'a Run>) ->
 
 /// The last line of a card whose `runs` have all their approvals.
 pub(crate) fn nothing_more(runs: &[&Run]) -> Value {
-    let excludes_merger = runs.iter().any(|run| ApprovalRights::recorded(run).excludes_proposers());
-    let caveat = if excludes_merger { " An approval does not count for the person who merges." } else { "" };
+    let excluding = Vec::from_iter(runs.iter().filter(|run| ApprovalRights::recorded(run).excludes_proposers()));
+    let reviewer_may_merge = |run: &Run| {
+        run.pinned.iter().flat_map(|pinned| &pinned.spec.pull_requests).any(|rules| rules.reviewer_may_merge)
+    };
+    let caveat = match excluding.iter().all(|run| reviewer_may_merge(run)) {
+        _ if excluding.is_empty() => "",
+        true => " The comment in the pull request says if an approver must not merge.",
+        false => " An approval does not count for the person who merges.",
+    };
     text(&format!(
         "\nNothing more is needed before the merge. It applies this plan, or plangate asks again here.{caveat}"
     ))
