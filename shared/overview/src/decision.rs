@@ -228,15 +228,14 @@ fn provenance(run: &Run, overview: Option<&Overview>) -> Vec<Fact> {
 
 /// Why a merge has not applied the plan of its pull request, and how the new plan differs. That is why the approver is asked again.
 fn planned_again(source: &PullRequestSource, cause: Outdated, overview: Option<&Overview>) -> Fact {
-    let number = source.id.number;
     let (comparison, weight) = match &source.difference {
         None => (String::new(), Weight::Notice),
         Some(difference) if difference.total == 0 => {
-            (no_difference(&format!(". The changes are the same as in #{number}"), overview).0, Weight::Notice)
+            (no_difference(". It has only changes that the plan before the merge had too", overview).0, Weight::Notice)
         }
         Some(difference) => {
             let reviewed = source.reviewed.as_ref().map(|run| format!("; compare {run}")).unwrap_or_default();
-            (format!(". This is another plan than in #{number}: it {}{reviewed}", named(difference)), Weight::Danger)
+            (format!(". Unlike the plan before the merge, it {}{reviewed}", named(difference)), Weight::Danger)
         }
     };
     on_merge::fact("planned again", format!("because {}{comparison}", cause.clause()), weight)

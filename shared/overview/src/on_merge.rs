@@ -52,7 +52,7 @@ fn uncounted(run: &Run, on_merge: &OnMerge) -> Option<Fact> {
     run.pinned.as_ref().filter(|pinned| pinned.spec.trusts_reviews())?;
     let why = on_merge.review_gap.map(ReviewGap::clause)?;
     let weight = if run.has_merged_plan() { Weight::Notice } else { Weight::Plain };
-    Some(fact("review", format!("of the pull request does not approve this plan, because {why}"), weight))
+    Some(fact("review", format!("does not count as an approval, because {why}"), weight))
 }
 
 /// The name of an approver, marked if the approval is a review of the pull request.
