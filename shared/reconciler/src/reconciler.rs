@@ -320,16 +320,14 @@ impl Worker<'_> {
             situation.report = None;
         }
         let reported = reported_runs(situation.report.as_ref()).map(|(_, run)| run);
-        let ids: Vec<&RunId> = record.runs.values().chain(reported).collect::<BTreeSet<_>>().into_iter().collect();
-        let mut runs = BTreeMap::new();
-        for ids in ids.chunks(MOST_KEYS) {
-            let keys: Vec<_> = ids.iter().map(|run| run_key(run)).collect();
-            for item in self.store.get_all(&keys).await?.iter().flatten() {
-                let run = RunRow::from_item(item)?.run;
-                runs.insert(run.id.clone(), run);
+        let ids = BTreeSet::from_iter(record.runs.values().chain(reported));
+        let keys = Vec::from_iter(ids.into_iter().map(run_key));
+        for keys in keys.chunks(MOST_KEYS) {
+            for item in self.store.get_all(keys).await?.iter().flatten() {
+                // A run can have moved on since its list was read, and a reconciliation must see it in one state only.
+                situation.refresh(RunRow::from_item(item)?.run);
             }
         }
-        situation.runs = runs;
         Ok(situation)
     }
 }
