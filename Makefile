@@ -234,7 +234,7 @@ test-fault-switches: prerequisites ## prove that a release build ignores the fau
 test-deep: setup build provider ## run the long randomized tests: in Rust, with all OpenTofu and Terraform versions, then in the sandbox; continues after a failure
 	@$(PYTHON) -m tests.every_part --sequential \
 		"env PLANGATE_DEEP=1 cargo test --locked --workspace --no-fail-fast" \
-		"cargo test --locked --workspace --test model -- --ignored --test-threads 1 changes_of_all_kinds_together one_run_and_more two_runs_and_more" \
+		"cargo test --locked --workspace --test model -- --ignored --test-threads 1 changes_of_all_kinds_together one_run_and_more two_runs_and_more each_pair_of_events with_three_events" \
 		"make --no-print-directory test-fault-switches" \
 		"env PLANGATE_DEEP=1 $(PYTHON) -m pytest tests/api" \
 		"$(PYTHON) -m tests.engines" \

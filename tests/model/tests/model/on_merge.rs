@@ -105,7 +105,7 @@ fn the_rule_holds_where_a_mistake_takes_several_events() {
 }
 
 #[test]
-#[ignore = "takes minutes"]
+#[ignore = "takes minutes: `make test-deep` runs it"]
 fn the_rule_holds_with_each_pair_of_events() {
     for first in EVENTS.chunks(1) {
         for team in [TWO, PRODUCTION, THREE] {
@@ -115,7 +115,7 @@ fn the_rule_holds_with_each_pair_of_events() {
 }
 
 #[test]
-#[ignore = "takes a minute"]
+#[ignore = "takes a minute: `make test-deep` runs it"]
 fn the_rule_holds_with_three_events_against_a_withdrawal_or_a_review() {
     const WITHDRAWAL: &[Event] =
         &[Rejection, Cancel, CancelComment, ReconcilerCrash, NewSettings, OutsideApply, Dismissal, OtherMode, Expiry];
