@@ -84,7 +84,7 @@ pub struct ProposeRequest {
 /// A commit of a pull request.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[schemars(rename = "api.PullRequestCommit")]
+#[schemars(rename = "api.OnMergeRequest")]
 pub struct PullRequestCommit {
     /// The pull request.
     pub pull_request: PullRequestId,
