@@ -9,7 +9,7 @@ import pytest
 import yaml
 
 from local.stack import ROOT
-from tests import npm
+from tests import catalog, npm
 from tests.permissions import table
 
 SERVICES_FILE = table.ACTIONS.with_name("services.txt")
@@ -93,7 +93,7 @@ def test_the_services_agree_with_the_actions() -> None:
 
 def test_no_prefix_captures_a_longer_word() -> None:
     """For example, `aws_vpc` must not capture `aws_vpclattice_service`."""
-    for resource_type, *_ in table.read_rows(ROOT / "shared/guardrails/src/access/table/classes/aws.txt"):
+    for resource_type in catalog.read().names():
         prefix = max(filter(resource_type.startswith, SERVICES), key=len, default="")
         if SERVICES.get(prefix, "-") != "-":
             assert f"{resource_type}_".startswith(f"{prefix.rstrip('_')}_")

@@ -1,4 +1,4 @@
-"""The real AWS provider on the emulator judges the tables in shared/guardrails/src/objects. foresight/README.md says what it cannot show."""
+"""The real AWS provider on the emulator judges the names and deletions in shared/catalog. foresight/README.md says what it cannot show."""
 
 import concurrent.futures
 import dataclasses
@@ -18,6 +18,7 @@ import pytest
 import yaml
 
 from local.stack import REGION
+from tests import catalog
 from tests.corpus.estate import Estate, emulated
 
 ROOT = pathlib.Path(__file__).parents[2]
@@ -27,7 +28,7 @@ NAMES, DELETIONS = (yaml.safe_load((CASES / f"{name}.yaml").read_text()) for nam
 TWICE = NAMES["twice"]
 FAILING = [case for case in TWICE if "read" not in TWICE[case]]
 OVERWRITING = [case for case in TWICE if "read" in TWICE[case]]
-# The emulator limits the size of no other policy in failures.txt.
+# The emulator limits the size of no other policy in the catalog.
 TABLE_POLICY_BYTES = 20480
 PROTECTION = re.compile(r"(delet|terminat)[a-z]*_protect|disable_api_(termination|stop)")
 NO_PROTECTION = {
@@ -111,11 +112,6 @@ class Account:
         step = self.apply(resources)
         assert not step.errors
         return step
-
-
-def table(name: str) -> list[list[str]]:
-    lines = (ROOT / f"shared/guardrails/src/objects/{name}.txt").read_text().splitlines()
-    return [line.split(" | ") for line in lines if line and not line.startswith("#")]
 
 
 def filled(template: Any, word: str) -> Any:
@@ -297,31 +293,30 @@ def attributes(block: Json, prefix: str = "") -> Iterator[tuple[str, Json]]:
             yield from attributes(nested["block"], f"{name}.")
 
 
-def mentioned(column: str) -> list[str]:
-    return re.findall(r"(?:^| )([a-z][\w.]*)", column)
-
-
-def test_the_tables_name_only_what_the_provider_has(named: Json) -> None:
-    uses = [(kinds, mentioned(names) + mentioned(second.partition(" if ")[2])) for kinds, _, names, second in table("names")]
-    uses += [(kinds, mentioned(conditions)) for _, kinds, conditions in table("failures")]
-    uses += [(kinds, mentioned(conditions) + re.findall("{(.*?)}", text)) for kinds, conditions, text in table("remains")]
-    for kinds, names in uses:
-        for kind in re.findall(r"\baws_\w+", kinds):
-            # A sensitive value is hidden, so a line that needs one would never hold.
-            visible = {name for name, attribute in attributes(named["schemas"][kind]["block"]) if not attribute.get("sensitive")}
-            assert set(names) <= visible, kind
+def test_names_and_deletions_read_only_visible_attributes(named: Json) -> None:
+    for kind, entry in catalog.read().types.items():
+        name, deletion = entry.get("name", {}), entry.get("deletion", {})
+        cases = deletion.get("fails", []) + deletion.get("remains", [])
+        read = [*name.get("attributes", []), *name.get("overwrites_if", {}), *(path for case in cases for path in case.get("if", {}))]
+        read += [path for case in cases for path in re.findall("{(.*?)}", case.get("text", ""))]
+        read += [entry["policy_size"]["attribute"]] if "policy_size" in entry else []
+        if read and kind.startswith("aws_"):
+            # A sensitive value is redacted, so a condition that needs one would never hold.
+            assert set(read) <= {path for path, attribute in attributes(named["schemas"][kind]["block"]) if not attribute.get("sensitive")}, kind
 
 
 def test_a_configuration_sets_each_name(named: Json) -> None:
-    for kinds, _, names, _ in table("names"):
-        for kind in kinds.split():
-            for name in mentioned(names):
-                attribute = named["schemas"][kind]["block"]["attributes"][name]
-                assert attribute["type"] in ("string", "number", "bool") and (attribute.get("required") or attribute.get("optional")), (kind, name)
+    types = catalog.read().types
+    for kind, entry in types.items():
+        for name in types[entry.get("same_object_as", kind)].get("name", {}).get("attributes", []):
+            attribute = named["schemas"][kind]["block"]["attributes"][name]
+            assert attribute["type"] in ("string", "number", "bool") and (attribute.get("required") or attribute.get("optional")), (kind, name)
 
 
-def test_each_protection_of_the_provider_has_a_line(named: Json) -> None:
-    listed = {(kind, mentioned(conditions)[0]) for what, kinds, conditions in table("failures") if what == "protected" for kind in kinds.split()}
+def test_the_catalog_has_each_protection_of_the_provider(named: Json) -> None:
+    listed = {
+        (name, next(iter(failure["if"]))) for kind, entry in catalog.read().types.items() for name in (kind, *entry.get("aliases", []))
+        for failure in entry.get("deletion", {}).get("fails", []) if failure["because"] == "protected"}
     found = {
         (kind, name) for kind, schema in named["schemas"].items() for name, attribute in attributes(schema["block"])
         if PROTECTION.search(name) and (attribute.get("optional") or attribute.get("required"))}

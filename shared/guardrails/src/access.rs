@@ -73,9 +73,8 @@ pub fn is_about_access(kind: &str, path: &str) -> bool {
 
 /// All tables as lines of text, for the digest of the rule set.
 pub(super) fn digest_lines() -> Vec<String> {
-    let words = name_heuristics::digest_lines().chain(unset::TABLE.lines()).chain(tags::DESCRIBING_TAGS);
-    let words = words.chain(sentences::digest_lines()).chain(losses::digest_lines());
-    table::digest_lines().into_iter().chain(words.map(str::to_owned)).chain([contents::digest_line()]).collect()
+    let words = name_heuristics::digest_lines().chain(table::digest_lines()).chain(tags::DESCRIBING_TAGS);
+    words.chain(losses::digest_lines()).map(str::to_owned).chain([contents::digest_line()]).collect()
 }
 
 /// Adds a finding for each change that widens access or may widen it, and for each right of the plan role.
@@ -168,7 +167,7 @@ fn unknown_type<'c>(kind: &str, diff: ResourceDiff<'c, '_>, budget: &StepBudget)
     let attributes = || diff.names().into_iter().map(|name| (name, diff.attribute(name)));
     let mut found: Vec<AccessFinding<'c>> = Vec::new();
     for (name, attribute) in attributes() {
-        let widens = table::common_rule(name).is_some_and(|rule| rule.widens(&attribute, budget));
+        let widens = table::common_rule(name).is_some_and(|rule| evaluate::widens(rule, &attribute, budget));
         if widens || access_type && attribute.opens_to_all() {
             found.push((Reason::AccessWidened, Some(name)));
         }

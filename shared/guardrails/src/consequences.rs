@@ -10,7 +10,6 @@ pub(crate) mod staying_drift;
 use plangate_projection::ProjectionView;
 
 pub use consequence::{Consequence, ConsequenceKind};
-pub(crate) use deletions::is_disposable_type;
 
 /// Describes the consequences of a plan. `account` is the one in which it acts, if that is known.
 #[must_use]

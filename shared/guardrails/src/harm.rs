@@ -14,6 +14,7 @@ mod tls;
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_catalog::harm::{Direction, HarmRule, SettingOf};
 use plangate_findings::{Detail, Finding, Reason};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::PlanDocument;
@@ -22,17 +23,16 @@ use plangate_policy::{AccessWidening, Policy};
 
 use crate::access::StepBudget;
 use crate::description::Description;
-use crate::harm::direction::{Direction, Owner};
+use crate::harm::direction::Loss;
 use crate::harm::documents::Content;
 pub(crate) use crate::harm::table::Entries;
-use crate::harm::table::Entry;
 use crate::reference_types::is_proven_to_fit;
 use crate::resolved_policies::ResolvedPolicies;
 use crate::sides;
 use crate::sides::{Change, UNKNOWN, has_hidden, has_unseen, is_hidden, is_unseen};
 use crate::subject::SubjectKey;
 
-pub(super) use table::{Tables, digest_lines};
+pub(super) use table::Tables;
 
 /// Fields that tell which block of a list becomes which.
 const NAMES: [&str; 8] =
@@ -53,18 +53,21 @@ pub(super) fn check<'m, 'd>(
     let new_objects = LazyCell::new(|| new_objects(document));
     for row in document.planned().rows.iter().filter(|row| row.actions.counted().is_some() || row.actions.replaces()) {
         let entries = tables.of(&row.kind);
-        if row.actions == Actions::Create && owners(entries).next().is_none() {
+        if row.actions == Actions::Create && entries.owner.is_none() {
             continue;
         }
         // What a major version is depends on the engine.
-        let needs_all = entries.all.iter().any(|entry| entry.direction == Direction::Upgrade);
+        let needs_all = entries.all.iter().any(|entry| entry.change == Direction::Upgrade);
         let difference = policies.applied(row, if needs_all { row.change() } else { row.difference() });
         let [before, after] = sides::of_row(&difference, &redactions.paths_for(&row.kind));
-        let is_new = |owner: Owner| {
-            is_proven_to_fit(document, row, owner.attribute)
-                || !owner.kind.is_empty() && new_objects.contains(&identity(owner.kind, owner.attribute, &after))
+        let is_new = |owner: &SettingOf| {
+            is_proven_to_fit(document, row, &owner.attribute)
+                || owner
+                    .kind
+                    .as_ref()
+                    .is_some_and(|kind| new_objects.contains(&identity(kind, &owner.attribute, &after)))
         };
-        if row.actions == Actions::Create && owners(entries).any(is_new) {
+        if row.actions == Actions::Create && entries.owner.is_some_and(is_new) {
             continue;
         }
         let change = Change { kind: &row.kind, actions: &row.actions, before: &before, after: &after };
@@ -83,7 +86,7 @@ pub(super) fn check<'m, 'd>(
 /// The identities of the resources that the plan creates.
 fn new_objects(document: &PlanDocument<'_>) -> BTreeSet<String> {
     let created = document.planned().rows.iter().filter(|row| row.actions == Actions::Create);
-    created.filter_map(|row| Some(identity(row.kind.split_once('_')?.1, "name", &row.change().after?))).collect()
+    created.filter_map(|row| Some(identity(&row.kind, "name", &row.change().after?))).collect()
 }
 
 /// Type, region and name of the object that `attribute` names.
@@ -130,25 +133,17 @@ struct Harm {
     disables: bool,
 }
 
-/// The objects of which a type is only a setting.
-fn owners(entries: &Entries) -> impl Iterator<Item = Owner> {
-    entries
-        .all
-        .iter()
-        .filter_map(|entry| if let Direction::SettingOf(owner) = entry.direction { Some(owner) } else { None })
-}
-
 fn harms(change: Change<'_>, entries: &Entries, budget: &StepBudget) -> Vec<Harm> {
     let Change { actions, before, after, .. } = change;
     let mut search = Search { entries, change, budget, found: Vec::new() };
     let whole = |direction: Direction| {
-        let entry = entries.all.iter().find(|entry| entry.direction == direction)?;
-        Some(entry.harm(change, &[], Some("removed".to_owned())))
+        let entry = entries.all.iter().find(|entry| entry.change == direction)?;
+        Harm::new(entry, change, &[], Some(Loss::new("removed".to_owned())))
     };
     match actions {
         Actions::Delete => search.found.extend(whole(Direction::Deleted)),
         // A new object loses nothing, but a new setting of an existing object can do harm.
-        Actions::Create if owners(entries).next().is_none() => {}
+        Actions::Create if entries.owner.is_none() => {}
         _ => {
             search.found.extend(whole(Direction::Created).filter(|_| *actions != Actions::Update));
             search.fields(&[], before, after);
@@ -156,17 +151,19 @@ fn harms(change: Change<'_>, entries: &Entries, budget: &StepBudget) -> Vec<Harm
     }
 
     // An unknown object may be new, so the harm is only possible.
-    if *actions == Actions::Create && owners(entries).all(|owner| *after.get(owner.attribute) == UNKNOWN) {
+    if *actions == Actions::Create && entries.owner.is_none_or(|owner| *after.get(&owner.attribute) == UNKNOWN) {
         search.found.iter_mut().for_each(|harm| harm.description = None);
     }
     search.found
 }
 
-impl Entry {
-    fn harm(&self, change: Change<'_>, path: &[&str], text: Option<String>) -> Harm {
-        let description = text.map(|loss| sentences::describe(self, change, path, &loss));
-        let disables = description.is_some() && self.is_switch_of_object() && *change.actions == Actions::Update;
-        Harm { reason: self.reason, attribute: path.first().map(|name| (*name).to_owned()), description, disables }
+impl Harm {
+    /// `None` if the rule reports nothing.
+    fn new(rule: &HarmRule, change: Change<'_>, path: &[&str], loss: Option<Loss>) -> Option<Self> {
+        let reason = rule.reason?;
+        let description = loss.map(|loss| sentences::describe(rule, change, path, &loss));
+        let disables = description.is_some() && rule.disables && *change.actions == Actions::Update;
+        Some(Self { reason, attribute: path.first().map(|name| (*name).to_owned()), description, disables })
     }
 }
 
@@ -209,14 +206,14 @@ impl Search<'_> {
             return;
         }
         let (outages, others): (Vec<_>, Vec<_>) =
-            self.entries.at(path).into_iter().partition(|one| one.reason.is_outage());
-        let entry = others.into_iter().find(|one| one.direction.reads(before, after));
+            self.entries.at(path).into_iter().partition(|one| one.reason.is_some_and(Reason::is_outage));
+        let entry = others.into_iter().find(|one| direction::reads(&one.change, before, after));
         // Whatever the provider computes is unknown in a new object. But a size that a schedule omits becomes zero.
         let is_computed = *after == UNKNOWN && *self.change.actions != Actions::Update;
-        if is_computed && entry.is_none_or(|entry| entry.direction != Direction::SetZero) {
+        if is_computed && entry.is_none_or(|entry| entry.change != Direction::SetZero) {
             return;
         }
-        if entry.is_some_and(|entry| entry.direction == Direction::Ignored) {
+        if entry.is_some_and(|entry| entry.change == Direction::Ignored) {
             return;
         }
 
@@ -225,9 +222,11 @@ impl Search<'_> {
 
         // An outage must not hide another harm at or below the same path, nor repeat it. A replacement is an outage by itself.
         let has_harm = self.found.len() > count;
-        let is_repeated = |outage: &Entry| has_harm && matches!(outage.direction, Direction::Loses(_));
+        let is_repeated = |outage: &HarmRule| has_harm && matches!(outage.change, Direction::Loses(_));
         if *self.change.actions == Actions::Update {
-            for outage in outages.into_iter().filter(|one| one.direction.reads(before, after) && !is_repeated(one)) {
+            for outage in
+                outages.into_iter().filter(|one| direction::reads(&one.change, before, after) && !is_repeated(one))
+            {
                 self.judge(outage, path, before, after);
             }
         }
@@ -242,7 +241,7 @@ impl Search<'_> {
         }
     }
 
-    /// A setting changes whose name is redacted, so it can be any of the tables.
+    /// A setting changes whose name is redacted, so it can be any of the catalog.
     fn add_redacted_setting(&mut self, path: &[&str]) {
         if *self.change.actions == Actions::Update {
             let attribute = path.first().map(|name| (*name).to_owned());
@@ -251,19 +250,23 @@ impl Search<'_> {
     }
 
     /// Returns whether the entry settles the value, so that its parts need no visit.
-    fn judge(&mut self, entry: &Entry, path: &[&str], before: &Value<'_>, after: &Value<'_>) -> bool {
-        let direction = &entry.direction;
+    fn judge(&mut self, entry: &HarmRule, path: &[&str], before: &Value<'_>, after: &Value<'_>) -> bool {
         let is_plain = |side: &Value<'_>| side.as_list().iter().all(|one| one.fields().is_empty());
-        if !direction.reads_unseen() && [before, after].into_iter().any(|side| is_plain(side) && has_unseen(side)) {
-            self.found.extend(direction.can_lose(before, after).then(|| entry.harm(self.change, path, None)));
+        if !direction::reads_unseen(&entry.change)
+            && [before, after].into_iter().any(|side| is_plain(side) && has_unseen(side))
+        {
+            let can_lose = direction::can_lose(&entry.change, before, after);
+            self.found.extend(Harm::new(entry, self.change, path, None).filter(|_| can_lose));
             return true;
         }
 
-        let text = direction.loss(self.change, path, before, after, self.budget);
+        let loss = direction::loss(entry, self.change, path, before, after, self.budget);
         // A redacted filter or status can make a rule delete more.
-        let is_harm = text.is_some()
-            || *direction == Direction::Expiry && !after.is_empty() && (has_hidden(before) || has_hidden(after));
-        self.found.extend(is_harm.then(|| entry.harm(self.change, path, text)));
+        let is_harm = loss.is_some()
+            || entry.change == Direction::Expiry && !after.is_empty() && (has_hidden(before) || has_hidden(after));
+        if is_harm {
+            self.found.extend(Harm::new(entry, self.change, path, loss));
+        }
         is_harm
     }
 

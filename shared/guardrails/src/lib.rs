@@ -69,7 +69,8 @@ pub use object_name::ObjectName;
 pub use plangate_resources::{GuardContext, Installation};
 pub use subject::{SubjectKey, subject_key};
 
-/// The version of the rules. Increase it with each change that could affect the result for any plan.
+const RULE_SET_ID: &str = "plangate.guardrails";
+/// The version of the rules. Each release has its own, so a change between two releases only changes the digest.
 const VERSION: &str = "13";
 
 /// The identity of the built-in rules. The record of a run names the rules that evaluated it (`R33`).
@@ -79,7 +80,7 @@ pub struct RuleSet {
     pub id: &'static str,
     /// The version.
     pub version: &'static str,
-    /// The digest of name, version, reason codes and tables.
+    /// The digest of name, version, reason codes, tables and catalog.
     pub digest: Digest,
 }
 
@@ -140,8 +141,8 @@ pub struct Guardrails;
 impl Guardrails {
     /// The current built-in rules.
     ///
-    /// A new digest ends the eligibility of the runs in progress, and a person decides on them. So it may only change
-    /// together with [`VERSION`]. It does not depend on the names of functions, modules and types.
+    /// A new digest ends the eligibility of the runs in progress, and a person decides on them. It does not depend on
+    /// comments, or on the names of functions, modules and types.
     #[must_use]
     pub fn rule_set() -> RuleSet {
         static RULES: LazyLock<RuleSet> = LazyLock::new(Guardrails::compute_rule_set);
@@ -149,19 +150,19 @@ impl Guardrails {
     }
 
     fn compute_rule_set() -> RuleSet {
-        const ID: &str = "plangate.guardrails";
-        let mut text = format!("{ID}\n{VERSION}\n");
+        let text = format!("{}{}", Self::rules_in_code(), plangate_catalog::digest());
+        RuleSet { id: RULE_SET_ID, version: VERSION, digest: Digest::of(text.as_bytes()) }
+    }
+
+    /// What the digest covers besides the catalog.
+    fn rules_in_code() -> String {
         let reasons = Reason::ALL.iter().map(|reason| reason.code());
         let mut access = access::digest_lines();
         access.push(reference_types::digest_line());
         let replaced = revisions::TYPES.into_iter().chain(revisions::RELEASE_TYPES).map(|(kind, _)| kind);
         let programs = plan_rules::PROGRAM_TYPES.iter().copied().chain(replaced);
-        let tables = harm::digest_lines().chain(objects::digest_lines()).chain(permissions::digest_lines());
-        for line in reasons.chain(access.iter().map(String::as_str)).chain(programs).chain(tables) {
-            text.push_str(line);
-            text.push('\n');
-        }
-        RuleSet { id: ID, version: VERSION, digest: Digest::of(text.as_bytes()) }
+        let tables = access.iter().map(String::as_str).chain(programs).chain(permissions::digest_lines());
+        [RULE_SET_ID, VERSION].into_iter().chain(reasons).chain(tables).flat_map(|line| [line, "\n"]).collect()
     }
 
     /// Evaluates a plan with the built-in rules. `document` is the result of the reader. A readable document needs its

@@ -1,7 +1,7 @@
 //! Effects on the objects of AWS that a plan does not show: that two addresses name one object, that the apply will stop halfway,
 //! and what remains of deleted data.
 //!
-//! The tables in `objects/` are the knowledge about AWS. Everything here reads values as a projection shows them, so the content of a
+//! The catalog has the knowledge about AWS. Everything here reads values as a projection shows them, so the content of a
 //! hidden value influences no finding and no sentence.
 
 mod conditions;
@@ -28,11 +28,6 @@ pub(crate) use names::arn_of_namesake;
 pub use remains::{Remains, remains};
 pub(super) use sentences::Sentences;
 pub use sentences::moved_blocks;
-
-/// The tables as lines of text, for the digest of the rule set.
-pub(super) fn digest_lines<'t>() -> impl Iterator<Item = &'t str> {
-    names::TABLE.lines().chain(failures::TABLE.lines())
-}
 
 /// Adds the findings `same-object` and `apply-may-fail`. `account` is that of the workspace's own roles.
 pub fn check(

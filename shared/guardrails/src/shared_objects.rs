@@ -11,7 +11,6 @@ use plangate_policy::Policy;
 use plangate_projection::{Excerpts, Inventory, Projection, identifiers};
 use plangate_secrets::{RedactionPolicy, SecretSearch};
 
-use crate::consequences::is_disposable_type;
 use crate::harm;
 use crate::objects::Claim;
 use crate::providers::targets_without;
@@ -34,7 +33,7 @@ pub fn taken_away(
     }
     let disabled = harm::check(document, &ResolvedPolicies::default(), policy, &mut Vec::new());
     let is_routine = |row: &Row<'_>| {
-        row.actions.replaces() && is_disposable_type(&row.kind)
+        row.actions.replaces() && plangate_catalog::is_disposable(&row.kind)
             || is_planned_revision(row)
             || is_planned_release_replacement(row)
     };

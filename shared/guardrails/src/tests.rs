@@ -533,10 +533,16 @@ fn a_record_restores_eligibility_only_if_it_is_clean_and_of_the_current_rules() 
 
 #[test]
 fn a_changed_table_changes_the_digest_of_the_rule_set() {
-    // If this test fails, the rules changed: increase their version, then write the new digest here.
+    // If this test fails, the version or a table in the code changed: write the new digest here.
+    let in_code = Guardrails::rules_in_code();
+    assert_eq!(
+        Digest::of(in_code.as_bytes()).to_string(),
+        "sha256:70d8e4e11fab764bcd71293a946b49abe34859906086af28c1cdd02b29c4d68b"
+    );
+
     let rules = Guardrails::rule_set();
     assert_eq!((rules.id, rules.version), ("plangate.guardrails", "13"));
-    assert_eq!(rules.digest.to_string(), "sha256:853cf30c12c45b16c79704331b983ad61df5c83e7c321b313cc6575d3ac7d53c");
+    assert_eq!(rules.digest, Digest::of(format!("{in_code}{}", plangate_catalog::digest()).as_bytes()));
 }
 
 /// An engine that always returns the same result.

@@ -10,7 +10,6 @@ use plangate_plan::document::{PlanDocument, Row};
 use plangate_policy::Policy;
 use plangate_projection::{Excerpt, Excerpts, Mentions, Names, Projection, Shown};
 
-use crate::consequences::is_disposable_type;
 use crate::harm;
 use crate::resolved_policies::ResolvedPolicies;
 use crate::subject::SubjectKey;
@@ -77,7 +76,8 @@ impl PlanUsage {
             let excerpt = excerpts.row(row, |_| true);
             let address = projection.addresses().displayed(&row.address).to_owned();
             usage.managed.extend(identity(&excerpt).filter(|_| !row.is_deposed()));
-            if row.actions.destroys() && !is_disposable_type(&row.kind) || disabled.contains(&row.object()) {
+            if row.actions.destroys() && !plangate_catalog::is_disposable(&row.kind) || disabled.contains(&row.object())
+            {
                 usage.names.add(usage.removed.len(), &row.kind, &excerpt.attributes);
                 usage.removed.push((address.clone(), row.object().1.map(str::to_owned), identity(&excerpt)));
             }

@@ -6,6 +6,7 @@
 use std::collections::BTreeSet;
 
 use plangate_base::digest::Digest;
+use plangate_catalog::name::Scope;
 use plangate_plan::provider_target::account_of;
 use plangate_plan::value::Value;
 
@@ -14,26 +15,19 @@ use crate::users::{Names, is_about, visit_texts};
 
 type Attributes<'a, 'v> = &'a [Attribute<Value<'v>>];
 
-/// Where a chosen name is unique.
-#[derive(Clone, Copy)]
-enum Scope {
-    Global,
-    Account,
-    Region,
-}
-
-/// The types that other resources refer to by name.
-const NAMED_TYPES: [(&str, Scope); 10] = [
-    ("aws_s3_bucket", Scope::Global),
-    ("aws_iam_instance_profile", Scope::Account),
-    ("aws_iam_role", Scope::Account),
-    ("aws_cloudwatch_log_group", Scope::Region),
-    ("aws_db_parameter_group", Scope::Region),
-    ("aws_db_subnet_group", Scope::Region),
-    ("aws_dynamodb_table", Scope::Region),
-    ("aws_eks_cluster", Scope::Region),
-    ("aws_elasticache_subnet_group", Scope::Region),
-    ("aws_lambda_function", Scope::Region),
+/// The types that other resources refer to by name. Workspaces have published digests that contain these types and their scopes
+/// in the catalog, so neither may change.
+const NAMED_TYPES: [&str; 10] = [
+    "aws_s3_bucket",
+    "aws_iam_instance_profile",
+    "aws_iam_role",
+    "aws_cloudwatch_log_group",
+    "aws_db_parameter_group",
+    "aws_db_subnet_group",
+    "aws_dynamodb_table",
+    "aws_eks_cluster",
+    "aws_elasticache_subnet_group",
+    "aws_lambda_function",
 ];
 
 /// An id without a prefix, such as that of a hosted zone, has at least this length.
@@ -49,9 +43,11 @@ pub fn of_object(kind: &str, attributes: Attributes<'_, '_>, account: &str) -> V
     names.add(0, kind, attributes);
 
     let place = Place::of(attributes, |one| one.before.as_ref(), account);
-    let identifier = |text: &str| match NAMED_TYPES.iter().find(|(named, _)| *named == kind) {
-        Some(named) if !text.starts_with("arn:") => place.digest(*named, text),
-        _ => (text.starts_with("arn:") || is_generated(text) || is_opaque(text)).then(|| Digest::of(text.as_bytes())),
+    let identifier = |text: &str| {
+        if NAMED_TYPES.contains(&kind) && !text.starts_with("arn:") {
+            return place.digest(kind, text);
+        }
+        (text.starts_with("arn:") || is_generated(text) || is_opaque(text)).then(|| Digest::of(text.as_bytes()))
     };
     names.texts().filter_map(identifier).collect()
 }
@@ -70,8 +66,8 @@ pub(super) fn add_used<'v>(
         let generated = text.split(|c: char| !c.is_ascii_alphanumeric() && c != '-').filter(|word| is_generated(word));
         used.extend(arns(text).chain(generated).chain(whole).map(|name| Digest::of(name.as_bytes())));
 
-        let named = NAMED_TYPES.into_iter().filter(|(kind, _)| is_about(key, kind) && !text.starts_with("arn:"));
-        used.extend(named.filter_map(|named| place.digest(named, text)));
+        let named = NAMED_TYPES.into_iter().filter(|kind| is_about(key, kind) && !text.starts_with("arn:"));
+        used.extend(named.filter_map(|kind| place.digest(kind, text)));
     });
 }
 
@@ -130,12 +126,30 @@ impl<'a> Place<'a> {
         Self { account: arn.and_then(account_of).unwrap_or(account), region }
     }
 
-    fn digest(&self, (kind, scope): (&str, Scope), name: &str) -> Option<Digest> {
-        let (account, region) = match scope {
+    fn digest(&self, kind: &str, name: &str) -> Option<Digest> {
+        let (account, region) = match plangate_catalog::find(kind)?.name.as_ref()?.scope {
             Scope::Global => ("", ""),
             Scope::Account => (self.account, ""),
             Scope::Region => (self.account, self.region?),
         };
         Some(Digest::of([kind, account, region, name].join("\0").as_bytes()))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_catalog_keeps_the_scopes_that_releases_have_published() {
+        let place = Place { account: "1", region: Some("r") };
+        for kind in NAMED_TYPES {
+            let published = match kind {
+                "aws_s3_bucket" => [kind, "", "", "a"],
+                "aws_iam_instance_profile" | "aws_iam_role" => [kind, "1", "", "a"],
+                _ => [kind, "1", "r", "a"],
+            };
+            assert_eq!(place.digest(kind, "a"), Some(Digest::of(published.join("\0").as_bytes())), "{kind}");
+        }
     }
 }

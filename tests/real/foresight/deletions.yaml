@@ -1,5 +1,5 @@
 # Resources that one apply creates and the next deletes. `stops` names the attribute of the expected finding, and a pattern of the engine's error.
-# `remains` is the expected text of remains.txt. `then` is a call of boto3 after the deletion, with a path into the answer and its value or an error's code.
+# `remains` is the text that the catalog gives. `then` is a call of boto3 after the deletion, with a path into the answer and its value or an error's code.
 # `@` is the id of the resource.
 
 aws_dynamodb_table.protected:

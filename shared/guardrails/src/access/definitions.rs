@@ -81,14 +81,14 @@ impl Definition {
 }
 
 /// An empty `attribute` stands for the whole resource.
-fn kind_by_table(entry: &AccessType, attribute: &str) -> Option<DefinitionKind> {
+fn kind_by_table(entry: AccessType, attribute: &str) -> Option<DefinitionKind> {
     let is_covered = |name: &str| attribute.is_empty() || attribute == name;
     if entry.shape.attributes().iter().copied().any(is_covered) {
         let is_statement = entry.shape == RowShape::LambdaPermission;
         return Some(if is_statement { DefinitionKind::Policy } else { DefinitionKind::NetworkRule });
     }
 
-    entry.rules.iter().filter(|(name, _)| is_covered(name)).find_map(|(_, rule)| match rule {
+    entry.rules().filter(|(name, _)| is_covered(name)).find_map(|(_, rule)| match rule {
         AttributeRule::Document(_) | AttributeRule::Documents => Some(DefinitionKind::Policy),
         AttributeRule::GroupRules | AttributeRule::AclRules | AttributeRule::Ranges => {
             Some(DefinitionKind::NetworkRule)

@@ -92,7 +92,7 @@ fn without_unseen_ranges<'v>(block: &Value<'v>) -> Value<'v> {
 struct Subject<'s> {
     kind: &'s str,
     is_new: bool,
-    entry: Option<&'s AccessType>,
+    entry: Option<AccessType>,
     account: Option<&'s str>,
     budget: &'s StepBudget,
 }

@@ -17,7 +17,7 @@ pub(super) type AccessFinding<'c> = (Reason, Option<&'c str>);
 
 /// Evaluates a resource with a type in the access table.
 pub(super) fn known_type<'c>(
-    access_type: &AccessType,
+    access_type: AccessType,
     diff: ResourceDiff<'c, '_>,
     budget: &StepBudget,
 ) -> Vec<AccessFinding<'c>> {
@@ -36,7 +36,7 @@ pub(super) fn known_type<'c>(
     evaluate(access_type, diff, budget)
 }
 
-fn evaluate<'c>(access_type: &AccessType, diff: ResourceDiff<'c, '_>, budget: &StepBudget) -> Vec<AccessFinding<'c>> {
+fn evaluate<'c>(access_type: AccessType, diff: ResourceDiff<'c, '_>, budget: &StepBudget) -> Vec<AccessFinding<'c>> {
     let (created, removed) = (diff.before.is_none(), diff.removed);
     let widened = vec![(Reason::AccessWidened, None)];
     match access_type.presence {
@@ -44,7 +44,7 @@ fn evaluate<'c>(access_type: &AccessType, diff: ResourceDiff<'c, '_>, budget: &S
         Presence::Limit | Presence::Either if removed => return widened,
         Presence::Grant | Presence::Either if created => return widened,
         // Nothing is known about its content, except that it is a limit.
-        Presence::Limit if created && access_type.rules.is_empty() => return Vec::new(),
+        Presence::Limit if created && access_type.rules().next().is_none() => return Vec::new(),
         _ => {}
     }
     let of_shape = row_shape::widened(access_type.shape, diff, budget).into_iter();
@@ -52,7 +52,7 @@ fn evaluate<'c>(access_type: &AccessType, diff: ResourceDiff<'c, '_>, budget: &S
     for name in diff.names() {
         let attribute = diff.attribute(name);
         if let Some(rule) = access_type.rule(name) {
-            if rule.widens(&attribute, budget) {
+            if widens(rule, &attribute, budget) {
                 found.push((Reason::AccessWidened, Some(name)));
             }
         } else if !removed && !access_type.is_target(name) && !access_type.is_harmless(name) {
@@ -83,41 +83,41 @@ fn evaluate<'c>(access_type: &AccessType, diff: ResourceDiff<'c, '_>, budget: &S
     found
 }
 
-impl AttributeRule {
-    /// Whether the change of the attribute may widen access. An unknown or sensitive value counts as widened.
-    pub(super) fn widens(self, attribute: &AttributeDiff<'_, '_>, budget: &StepBudget) -> bool {
-        let (before, after) = (attribute.before, attribute.after);
-        let is = |side: Option<&Value<'_>>, flag| side == Some(&Value::Bool(flag));
-        // In these cases the value after the change does not matter, or not all of it.
-        match self {
-            Self::Opens if is(before, true) => return false,
-            Self::Closes => return is(before, true) && (attribute.unseen || !is(after, true)),
-            Self::Limit | Self::Document(WithoutPolicy::Everything) if is_unset(before) => return false,
-            _ => {}
+/// Whether the change of the attribute may widen access. An unknown or sensitive value counts as widened.
+pub(super) fn widens(rule: AttributeRule, attribute: &AttributeDiff<'_, '_>, budget: &StepBudget) -> bool {
+    let (before, after) = (attribute.before, attribute.after);
+    let is = |side: Option<&Value<'_>>, flag| side == Some(&Value::Bool(flag));
+    // In these cases the value after the change does not matter, or not all of it.
+    match rule {
+        AttributeRule::Opens if is(before, true) => return false,
+        AttributeRule::Closes => return is(before, true) && (attribute.unseen || !is(after, true)),
+        AttributeRule::Limit | AttributeRule::Document(WithoutPolicy::Everything) if is_unset(before) => return false,
+        _ => {}
+    }
+    if attribute.is_unchanged() {
+        return false;
+    }
+    if attribute.unseen {
+        return true;
+    }
+    match rule {
+        AttributeRule::Document(without) => policy_widens(without, before, after, budget).unwrap_or(true),
+        AttributeRule::Documents => policies_widen(before, after, budget).unwrap_or(true),
+        AttributeRule::Limit | AttributeRule::Exact | AttributeRule::Closes => true,
+        AttributeRule::Grant => !is_unset(after),
+        AttributeRule::Members => !is_subset(before, after),
+        AttributeRule::Groups => is_unset(after) || !is_subset(before, after),
+        AttributeRule::Opens => !(is_unset(after) || is(after, false)),
+        AttributeRule::Closed(words) => {
+            let word = if is_unset(after) { Some("") } else { after.and_then(Value::text) };
+            !word.is_some_and(|word| words.contains(&word))
         }
-        if attribute.is_unchanged() {
-            return false;
+        AttributeRule::Ranges => ranges_widen(before, after, budget).unwrap_or(true),
+        AttributeRule::GroupRules => {
+            rules_widen(before, after, &GROUP_RULE_FIELDS, network::group_rules, budget).unwrap_or(true)
         }
-        if attribute.unseen {
-            return true;
-        }
-        match self {
-            Self::Document(without) => policy_widens(without, before, after, budget).unwrap_or(true),
-            Self::Documents => policies_widen(before, after, budget).unwrap_or(true),
-            Self::Limit | Self::Exact | Self::Closes => true,
-            Self::Grant => !is_unset(after),
-            Self::Members => !is_subset(before, after),
-            Self::Groups => is_unset(after) || !is_subset(before, after),
-            Self::Opens => !(is_unset(after) || is(after, false)),
-            Self::Closed(words) => {
-                let word = if is_unset(after) { Some("") } else { after.and_then(Value::text) };
-                !word.is_some_and(|word| words.contains(&word))
-            }
-            Self::Ranges => ranges_widen(before, after, budget).unwrap_or(true),
-            Self::GroupRules => {
-                rules_widen(before, after, &GROUP_RULE_FIELDS, network::group_rules, budget).unwrap_or(true)
-            }
-            Self::AclRules => rules_widen(before, after, &ACL_RULE_FIELDS, network::acl_rules, budget).unwrap_or(true),
+        AttributeRule::AclRules => {
+            rules_widen(before, after, &ACL_RULE_FIELDS, network::acl_rules, budget).unwrap_or(true)
         }
     }
 }

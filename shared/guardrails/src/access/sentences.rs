@@ -141,8 +141,3 @@ fn with_outsiders(
     }
     description
 }
-
-/// The tables of sentences as lines of text, for the digest of the rule set. Their grades decide who must approve.
-pub(super) fn digest_lines<'t>() -> impl Iterator<Item = &'t str> {
-    templates::TABLES.iter().flat_map(|(_, table)| table.lines())
-}

@@ -1,122 +1,119 @@
-//! The access table: which resource types and attributes affect access, and how their changes are evaluated.
+//! The access table: how the changes of a type are evaluated, by its class and its rules in the catalog.
 
-mod classes;
-mod entry;
-mod identity;
-mod network;
-mod resource;
-mod sharing;
+use plangate_catalog::ResourceType;
+use plangate_catalog::access::{AccessClass, AccessRules};
+pub(super) use plangate_catalog::access::{AttributeRule, RowShape, WithoutPolicy};
 
-use std::collections::HashMap;
-use std::sync::LazyLock;
-
-pub(super) use classes::has_provider_of;
-pub(super) use entry::{AccessType, AttributeRule, Presence, RowShape, WithoutPolicy};
-
-/// Attributes that neither grant nor limit access, in every type. If a type lists one of them as a target, the type takes
-/// precedence.
-const HARMLESS: [&str; 18] = [
-    "arn",
-    "comment",
-    "create_date",
-    "creation_timestamp",
-    "description",
-    "effective_labels",
-    "etag",
-    "fingerprint",
-    "id",
-    "labels",
-    "owner_id",
-    "policy_id",
-    "self_link",
-    "tags",
-    "tags_all",
-    "terraform_labels",
-    "timeouts",
-    "unique_id",
-];
-
-/// Attributes that identify every resource.
-const TARGETS: [&str; 1] = ["region"];
-
-/// Attributes that have the same meaning in every type, except in types that have no other purpose than access.
-pub(super) const COMMON_RULES: [(&str, AttributeRule); 19] = [
-    ("acl", AttributeRule::Closed(&["", "private"])),
-    ("allow_blob_public_access", AttributeRule::Opens),
-    ("allow_nested_items_to_be_public", AttributeRule::Opens),
-    ("assign_public_ip", AttributeRule::Opens),
-    ("associate_public_ip_address", AttributeRule::Opens),
-    ("block_public_acls", AttributeRule::Closes),
-    ("block_public_policy", AttributeRule::Closes),
-    ("container_access_type", AttributeRule::Closed(&["", "private"])),
-    ("endpoint_public_access", AttributeRule::Opens),
-    ("iam_instance_profile", AttributeRule::Grant),
-    ("ignore_public_acls", AttributeRule::Closes),
-    ("map_public_ip_on_launch", AttributeRule::Opens),
-    ("permissions_boundary", AttributeRule::Limit),
-    ("public_network_access_enabled", AttributeRule::Opens),
-    ("publicly_accessible", AttributeRule::Opens),
-    ("restrict_public_buckets", AttributeRule::Closes),
-    ("security_groups", AttributeRule::Groups),
-    ("shared_accounts", AttributeRule::Members),
-    ("vpc_security_group_ids", AttributeRule::Groups),
-];
-
-/// All types of the table.
-pub(super) fn types() -> impl Iterator<Item = &'static AccessType> {
-    identity::TYPES.iter().chain(resource::TYPES).chain(network::TYPES).chain(sharing::TYPES)
+/// How the creation or removal of a resource affects access.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Presence {
+    /// An independent object. Its removal also removes all access to it and from it.
+    Object,
+    /// A part of another object, which remains. Its attributes are compared with unset ones when it is created or
+    /// removed.
+    Part,
+    /// A grant: its creation widens access.
+    Grant,
+    /// A limit: its removal widens access.
+    Limit,
+    /// A grant or a limit, depending on data that the plan does not contain. Creation and removal both widen access.
+    Either,
 }
 
-/// How the resource type `name` is evaluated: by its own entry, or by its class. `None` if it has neither.
-pub(super) fn find(name: &str) -> Option<&'static AccessType> {
-    static TYPES: LazyLock<HashMap<&str, &AccessType>> =
-        LazyLock::new(|| classes::types().chain(types().map(|entry| (entry.name, entry))).collect());
-    TYPES.get(name).copied()
+/// How resources of one type are evaluated.
+#[derive(Clone, Copy)]
+pub(super) struct AccessType {
+    pub(super) name: &'static str,
+    pub(super) presence: Presence,
+    pub(super) shape: RowShape,
+    /// Whether the type has no other purpose than access. An attribute without a rule is then not understood.
+    pub(super) access_only: bool,
+    own: Option<&'static AccessRules>,
 }
 
-/// Whether the attribute neither grants nor limits access in any type.
+/// How the resource type `name` is evaluated. `None` if it has no class.
+pub(super) fn find(name: &str) -> Option<AccessType> {
+    AccessType::new(plangate_catalog::find(name)?)
+}
+
+/// Whether the other types of the provider that `name` belongs to have a class.
+pub(super) fn has_provider_of(name: &str) -> bool {
+    plangate_catalog::provider_of(name).is_some_and(|provider| provider.complete)
+}
+
+/// What holds for the attributes of every type.
+fn common() -> Option<&'static AccessRules> {
+    plangate_catalog::common().map(|shared| &shared.access_rules)
+}
+
+/// Whether the attribute neither grants nor limits access. A type that lists it as a target takes precedence.
 pub(super) fn is_harmless(attribute: &str) -> bool {
-    HARMLESS.contains(&attribute)
+    common().is_some_and(|rules| has(&rules.harmless, attribute))
+}
+
+/// The rule for an attribute in types that have none of their own.
+pub(super) fn common_rule(attribute: &str) -> Option<AttributeRule> {
+    common()?.attributes.get(attribute).copied()
+}
+
+fn has(attributes: &[String], attribute: &str) -> bool {
+    attributes.iter().any(|listed| listed == attribute)
 }
 
 impl AccessType {
+    fn new(entry: &'static ResourceType) -> Option<Self> {
+        let (presence, access_only) = match entry.access? {
+            AccessClass::Grant => (Presence::Grant, true),
+            AccessClass::Exposes => (Presence::Grant, false),
+            AccessClass::Limits => (Presence::Limit, true),
+            AccessClass::Either => (Presence::Either, true),
+            AccessClass::Object => (Presence::Object, true),
+            AccessClass::Part => (Presence::Part, true),
+            AccessClass::Attributes | AccessClass::None => (Presence::Object, false),
+        };
+        let own = entry.access_rules.as_ref();
+        let shape = own.map(|rules| rules.shape).unwrap_or_default();
+        Some(Self { name: entry.kind, presence, shape, access_only, own })
+    }
+
+    /// Its own rules, by attribute.
+    pub(super) fn rules(self) -> impl Iterator<Item = (&'static str, AttributeRule)> {
+        self.own.into_iter().flat_map(|own| &own.attributes).map(|(name, rule)| (name.as_str(), *rule))
+    }
+
+    /// The attributes that identify the resource or the object that it belongs to, apart from those of every type.
+    pub(super) fn targets(self) -> &'static [String] {
+        self.own.map_or(&[], |own| &own.targets)
+    }
+
     /// The rule for an attribute.
-    pub(super) fn rule(&self, attribute: &str) -> Option<AttributeRule> {
-        let own = self.rules.iter().find(|(name, _)| *name == attribute).map(|(_, rule)| *rule);
+    pub(super) fn rule(self, attribute: &str) -> Option<AttributeRule> {
+        let own = self.own.and_then(|own| own.attributes.get(attribute).copied());
         own.or_else(|| if self.access_only { None } else { common_rule(attribute) })
     }
 
     /// Whether the attribute identifies the resource or the object that it belongs to.
-    pub(super) fn is_target(&self, attribute: &str) -> bool {
-        self.targets.contains(&attribute) || TARGETS.contains(&attribute)
+    pub(super) fn is_target(self, attribute: &str) -> bool {
+        self.own.into_iter().chain(common()).any(|rules| has(&rules.targets, attribute))
     }
 
     /// Whether the attribute alone neither grants nor limits access.
-    pub(super) fn is_harmless(&self, attribute: &str) -> bool {
-        self.shape.attributes().contains(&attribute) || self.harmless.contains(&attribute) || is_harmless(attribute)
+    pub(super) fn is_harmless(self, attribute: &str) -> bool {
+        self.shape.attributes().contains(&attribute)
+            || self.own.into_iter().chain(common()).any(|rules| has(&rules.harmless, attribute))
     }
 }
 
-/// The rule for an attribute in types that are not in the table.
-pub(super) fn common_rule(attribute: &str) -> Option<AttributeRule> {
-    COMMON_RULES.iter().find(|(name, _)| *name == attribute).map(|(_, rule)| *rule)
+/// The attributes of the shapes, for the digest of the rule set.
+pub(super) fn digest_lines() -> impl Iterator<Item = &'static str> {
+    let shapes = [RowShape::LambdaPermission, RowShape::GroupRule, RowShape::SingleRule, RowShape::AclRule];
+    shapes.into_iter().flat_map(RowShape::attributes).copied()
 }
 
-/// The table as lines of text, for the digest of the rule set. The labels in the first line are fixed text, so that a
-/// renamed type or field does not change the digest.
-pub(super) fn digest_lines() -> Vec<String> {
-    let line = |entry: &AccessType| {
-        let AccessType { name, presence, shape, targets, rules, harmless, access_only } = entry;
-        format!(
-            "Kind {{ name: {name:?}, presence: {presence:?}, shape: {shape:?}, targets: {targets:?}, \
-             judged: {rules:?}, harmless: {harmless:?}, closed: {access_only:?} }} {:?}",
-            shape.attributes()
-        )
-    };
-    let mut lines: Vec<String> = types().map(line).collect();
-    lines.push(format!("{HARMLESS:?} {TARGETS:?} {COMMON_RULES:?}"));
-    lines.extend(classes::digest_lines());
-    lines
+/// The types that have rules of their own.
+#[cfg(test)]
+pub(super) fn types() -> impl Iterator<Item = AccessType> {
+    plangate_catalog::types().filter(|entry| entry.access_rules.is_some()).filter_map(AccessType::new)
 }
 
 #[cfg(test)]
@@ -125,25 +122,13 @@ mod tests {
     use crate::access::name_heuristics;
 
     #[test]
-    fn each_type_has_one_entry_and_each_attribute_one_rule() {
-        let mut names: Vec<&str> = types().map(|entry| entry.name).collect();
-        names.sort_unstable();
-        let all = names.len();
-        names.dedup();
-        assert_eq!(names.len(), all);
+    fn own_rules_leave_no_attribute_of_an_access_type_unreported() {
         for entry in types() {
-            let name = entry.name;
-            let with_rule = entry.rules.iter().map(|(name, _)| *name);
-            let mut attributes: Vec<&str> =
-                with_rule.chain(entry.targets.iter().copied()).chain(entry.harmless.iter().copied()).collect();
-            let all = attributes.len();
-            attributes.sort_unstable();
-            attributes.dedup();
-            assert_eq!(attributes.len(), all, "{name}");
+            let (name, harmless) = (entry.name, &entry.own.unwrap().harmless);
             let access_type = name_heuristics::is_access_type(name);
-            let misnamed = !entry.harmless.is_empty();
+            let misnamed = !harmless.is_empty();
             assert!(entry.access_only || !access_type || misnamed, "{name}: unknown attributes would not be reported");
-            assert!(entry.harmless.iter().all(|name| !HARMLESS.contains(name)), "{name}");
+            assert!(harmless.iter().all(|name| !is_harmless(name)), "{name}");
         }
     }
 }

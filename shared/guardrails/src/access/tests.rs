@@ -57,8 +57,9 @@ fn pair(rule: AttributeRule) -> Option<(Json, Json)> {
 
 /// Each type with each of its rules, and the common rules with a type that is not in the table.
 fn attributes() -> Vec<(&'static str, &'static str, AttributeRule)> {
-    let own = types().flat_map(|kind| kind.rules.iter().map(|(name, rule)| (kind.name, *name, *rule)));
-    let common = table::COMMON_RULES.iter().map(|(name, rule)| ("app_thing", *name, *rule));
+    let own = types().flat_map(|kind| kind.rules().map(move |(name, rule)| (kind.name, name, rule)));
+    let common = plangate_catalog::common().unwrap().access_rules.attributes.iter();
+    let common = common.map(|(name, rule)| ("app_thing", name.as_str(), *rule));
     own.chain(common).collect()
 }
 
@@ -131,14 +132,14 @@ fn creation_and_removal_are_evaluated_by_presence() {
 fn removing_a_policy_removes_its_denials() {
     let deny = json!({"Statement": {"Effect": "Deny", "Principal": "*", "Action": "*", "Resource": "*"}}).to_string();
     for kind in types() {
-        for (name, rule) in kind.rules {
+        for (name, rule) in kind.rules() {
             let AttributeRule::Document(without) = rule else { continue };
             let gone = |policy: &Json| {
-                found(kind.name, &json!({"actions": ["update"], "before": {*name: policy}, "after": {}}))
+                found(kind.name, &json!({"actions": ["update"], "before": {name: policy}, "after": {}}))
             };
             let widened = [format!("access-widened {}.x {name}", kind.name)];
             assert_eq!(gone(&deny.clone().into()), widened, "{}", kind.name);
-            let harmless = *without == WithoutPolicy::Nothing;
+            let harmless = without == WithoutPolicy::Nothing;
             assert_eq!(gone(&policy(&["s3:GetObject"])).is_empty(), harmless, "{}: what allows alone", kind.name);
         }
     }

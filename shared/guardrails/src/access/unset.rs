@@ -9,16 +9,17 @@ use plangate_plan::document::{PlanDocument, Row, RowChange};
 use plangate_plan::mask::Mask;
 use plangate_plan::value::Value;
 
-/// The table. Its lines are part of the digest of the rule set.
-pub(super) const TABLE: &str = include_str!("unset.txt");
-
-fn entries(resource_type: &str) -> Option<&'static str> {
-    TABLE.lines().find_map(|line| line.strip_prefix(resource_type)?.strip_prefix(' '))
+/// The attributes that are harmless if they are unset, each with the others that must be unset or off too.
+fn listed(resource_type: &str) -> impl Iterator<Item = (&'static str, &'static [String])> + use<> {
+    plangate_catalog::find(resource_type).into_iter().flat_map(|entry| {
+        let alone = entry.unset.iter().map(|name| (name.as_str(), [].as_slice()));
+        alone.chain(entry.unset_with.iter().map(|(name, others)| (name.as_str(), others.as_slice())))
+    })
 }
 
-/// Whether the table lists the attribute, which the provider then computes if it is unset.
+/// Whether the catalog lists the attribute, which the provider then computes if it is unset.
 pub(super) fn is_listed(resource_type: &str, attribute: &str) -> bool {
-    entries(resource_type).is_some_and(|line| line.split(' ').any(|entry| entry.split('+').next() == Some(attribute)))
+    listed(resource_type).any(|(name, _)| name == attribute)
 }
 
 /// What the configuration of a plan leaves unset.
@@ -39,11 +40,10 @@ impl<'m, 'd> Unset<'m, 'd> {
         let (after, unknown) = (change.after.as_ref()?, change.after_unknown);
         // After any other action, the default would take the place of a value that may have denied something.
         (row.actions == Actions::Create && !unknown.keys().is_empty()).then_some(())?;
-        let listed = entries(&row.kind)?;
         // Engines leave `dynamic` blocks out of the plan document, so a run needs its runner's word on them.
         let dynamic = self.document.dynamic_blocks();
         (dynamic.is_some() || !self.is_of_run).then_some(())?;
-        unknown.keys().iter().any(|(name, _)| listed.contains(name.as_ref())).then_some(())?;
+        unknown.keys().iter().any(|(name, _)| is_listed(&row.kind, name)).then_some(())?;
         let block = block_of_address(&row.address);
         let expressions = self.arguments.get_or_init(|| self.document.sources().arguments()).get(&block)?;
         let expressions = Value::of_document(expressions)?;
@@ -62,11 +62,9 @@ impl<'m, 'd> Unset<'m, 'd> {
             name.ends_with("security_group_ids")
                 && *self.opens_default_group.get_or_init(|| opens_default_group(self.document))
         };
-        let proven = listed.split(' ').filter_map(|entry| {
-            let mut names = entry.split('+');
-            names.next().filter(|name| is_unset(name) && names.all(is_off) && !is_opened(name))
-        });
-        let proven: Vec<&str> = proven.collect();
+        let proven = listed(&row.kind)
+            .filter(|(name, others)| is_unset(name) && others.iter().all(|other| is_off(other)) && !is_opened(name));
+        let proven = Vec::from_iter(proven.map(|(name, _)| name));
         let rest = unknown.keys().iter().filter(|(key, mask)| *mask != Mask::Whole || !proven.contains(&key.as_ref()));
         let rest: Vec<_> = rest.cloned().collect();
         Some(if rest.is_empty() { Mask::Clear } else { Mask::Keys(rest.into()) })

@@ -4,6 +4,7 @@ use std::cell::LazyCell;
 use std::collections::BTreeMap;
 
 use plangate_base::display::{capital, list_some};
+use plangate_catalog::deletion::Fate;
 use plangate_findings::{Severity, code};
 use plangate_plan::actions::Actions;
 use plangate_projection::{Names, ProjectionView};
@@ -18,15 +19,6 @@ use crate::revisions::{is_release_replacement, is_revision};
 use crate::sides;
 use crate::subject::subject_key;
 
-/// Types that hold no data, serve no traffic and grant nothing, and that the configuration can create again. `*` is any start.
-const DISPOSABLE_TYPES: &str = "*_dashboard *_log_metric_filter *_metric_alarm *_query_definition aws_api_gateway_deployment \
-    aws_apigatewayv2_deployment aws_autoscaling_group_tag aws_cloudwatch_composite_alarm aws_ec2_tag aws_ecs_task_definition \
-    aws_lambda_invocation aws_lambda_layer_version aws_launch_configuration github_issue_label local_file local_sensitive_file \
-    null_resource random_id random_integer random_pet random_shuffle random_string random_uuid terraform_data time_offset time_rotating \
-    time_sleep time_static";
-/// Types whose secret no import can read back.
-const STATE_ONLY_TYPES: &str =
-    "aws_iam_access_key aws_iam_user_login_profile random_bytes random_password tls_private_key";
 const RULE_PEERS: &str = "cidr_blocks cidr_ipv4 cidr_ipv6 ipv6_cidr_blocks prefix_list_id prefix_list_ids \
     referenced_security_group_id source_security_group_id";
 const MAX_NAMED_USERS: usize = 3;
@@ -120,7 +112,8 @@ fn removal(resource: &Resource<'_>, changed_users: &[&str]) -> Description {
     let is_outage = users.is_some() || resource.actions.destroys() && !is_disposable(resource);
     description.details.extend(users);
 
-    let is_lost = resource.actions == Actions::Forget && STATE_ONLY_TYPES.split(' ').any(|kind| resource.kind == kind);
+    let is_lost = resource.actions == Actions::Forget
+        && plangate_catalog::find(&resource.kind).is_some_and(|entry| entry.deletion.secret_only_in_state);
     if is_lost {
         description.text =
             format!("{OBJECT} will be removed from the state, which is the only place that has its secret");
@@ -131,13 +124,7 @@ fn removal(resource: &Resource<'_>, changed_users: &[&str]) -> Description {
 }
 
 fn is_disposable(resource: &Resource<'_>) -> bool {
-    is_disposable_type(&resource.kind) || is_release_replacement(resource)
-}
-
-pub(crate) fn is_disposable_type(kind: &str) -> bool {
-    DISPOSABLE_TYPES
-        .split(' ')
-        .any(|pattern| pattern.strip_prefix('*').map_or(kind == pattern, |end| kind.ends_with(end)))
+    plangate_catalog::is_disposable(&resource.kind) || is_release_replacement(resource)
 }
 
 /// Describes a security group rule, whose address rarely says what it is for.
@@ -185,23 +172,18 @@ fn users_sentence(resource: &Resource<'_>, changed_users: &[&str]) -> Option<Str
 
 /// Makes lost data the headline.
 fn with_data_loss(mut removal: Description, remains: Option<Remains>) -> Description {
-    let (headline, detail) = match remains {
-        None => return removal,
-        Some(Remains::Something(text)) => {
-            removal.details.push(format!("What remains: {text}"));
-            return removal.with_severity(if text.starts_with("everything") {
-                Severity::Medium
-            } else {
-                Severity::High
-            });
+    let Some(remains) = remains else { return removal };
+    let what_remains = format!("What remains: {}", remains.text());
+    let (headline, detail) = match remains.fate {
+        Fate::Recoverable | Fate::NamedSnapshot | Fate::Kept => {
+            removal.details.push(what_remains);
+            return removal.with_severity(if remains.fate == Fate::Kept { Severity::Medium } else { Severity::High });
         }
-        Some(Remains::Unknown) => {
+        Fate::Unknown => {
             (format!("Data in {OBJECT} may be lost"), "The plan does not show whether a backup exists".to_owned())
         }
-        Some(Remains::Nothing(text)) => match text.strip_prefix("nothing: ") {
-            Some(cause) => (format!("All data in {OBJECT} will be lost"), capital(cause)),
-            None => (format!("Data in {OBJECT} will be lost"), format!("What remains: {text}")),
-        },
+        Fate::PartlyLost => (format!("Data in {OBJECT} will be lost"), what_remains),
+        Fate::Lost => (format!("All data in {OBJECT} will be lost"), capital(&remains.words)),
     };
 
     let what = std::mem::replace(&mut removal.text, headline);

@@ -1,4 +1,4 @@
-//! Reads the strings that have settings of their own, and a few other odd forms, so that the tables can name paths in them.
+//! Reads the strings that have settings of their own, and a few other odd forms, so that the catalog can name paths in them.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -11,7 +11,7 @@ use crate::sides::{Change, has_hidden, has_unseen};
 
 /// Attributes with a JSON text.
 const CONTAINERS: [&str; 4] = ["container_definitions", "container_properties", "ecs_properties", "node_properties"];
-/// Stands for Vault's path `*`, which in a table is a wildcard.
+/// Stands for Vault's path `*`, which in the catalog is a wildcard.
 const ALL_PATHS: &str = "all-paths";
 
 type Fields<'v> = BTreeMap<Cow<'v, str>, Value<'v>>;

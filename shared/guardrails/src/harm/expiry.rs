@@ -8,12 +8,31 @@ use crate::access::StepBudget;
 use crate::sides::{has_unseen, is_unseen};
 
 /// The blocks of a rule that delete something.
-const ACTIONS: [(&str, &str); 2] = [("expiration", "objects"), ("noncurrent_version_expiration", "old versions")];
+const ACTIONS: [(&str, Expiring); 2] =
+    [("expiration", Expiring::Objects), ("noncurrent_version_expiration", Expiring::OldVersions)];
+
+/// What a rule deletes.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Expiring {
+    Objects,
+    OldVersions,
+    Snapshots,
+}
+
+impl Expiring {
+    pub(super) const fn noun(self) -> &'static str {
+        match self {
+            Self::Objects => "objects",
+            Self::OldVersions => "old versions",
+            Self::Snapshots => "snapshots",
+        }
+    }
+}
 
 /// One deletion by an enabled rule.
 #[derive(PartialEq)]
 struct Expiry<'v> {
-    what: &'static str,
+    what: Expiring,
     /// `None` for a date, or if it is unseen.
     days: Option<f64>,
     date: &'v Value<'v>,
@@ -28,7 +47,7 @@ pub(super) fn shortened(
     before: &Value<'_>,
     after: &Value<'_>,
     budget: &StepBudget,
-) -> Option<(&'static str, f64, Option<f64>)> {
+) -> Option<(Expiring, f64, Option<f64>)> {
     let old = expiries(before);
     expiries(after).into_iter().find_map(|new| {
         let old = if budget.spend_many(old.len()) { &old[..] } else { &[] };
@@ -78,7 +97,7 @@ fn of_google<'v>(rule: &'v Value<'v>) -> Vec<Expiry<'v>> {
     let set = others.into_iter().filter(|name| !condition.get(name).is_zero() && !has_unseen(condition.get(name)));
     let conditions: BTreeSet<String> = set.map(|name| format!("{name} {}", condition.get(name).to_json())).collect();
     let expiry = |prefix| Expiry {
-        what: if is_for_old { "old versions" } else { "objects" },
+        what: if is_for_old { Expiring::OldVersions } else { Expiring::Objects },
         days: if date.is_empty() { Some(0.0) } else { date.number() },
         date,
         kept_versions,
@@ -93,7 +112,9 @@ fn of_azure<'v>(rule: &'v Value<'v>) -> Vec<Expiry<'v>> {
     let tags = filters.get("match_blob_index_tag").elements().iter().filter(|tag| !has_unseen(tag));
     let tags: Vec<String> = tags.map(Value::to_json).collect();
     let mut all = Vec::new();
-    for (name, what) in [("base_blob", "objects"), ("version", "old versions"), ("snapshot", "snapshots")] {
+    for (name, what) in
+        [("base_blob", Expiring::Objects), ("version", Expiring::OldVersions), ("snapshot", Expiring::Snapshots)]
+    {
         for (action, date) in block(block(rule, "actions"), name).fields() {
             // The provider writes an unset action as -1.
             if !action.starts_with("delete_after") || date.is_empty() || date.number().is_some_and(|days| days < 0.0) {

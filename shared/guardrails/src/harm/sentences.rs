@@ -1,29 +1,51 @@
 //! Puts a harmful change into words, and gives it a severity.
 
+use plangate_catalog::harm::{Direction, HarmRule, Wording};
 use plangate_findings::{Reason, Severity, code};
 use plangate_plan::value::Value;
 
 use crate::description::{Description, OBJECT};
-use crate::harm::direction::Direction;
-use crate::harm::table::Entry;
+use crate::harm::direction::Loss;
 use crate::sides::Change;
 
-/// `loss` is what [`Direction::loss`] has found, such as `90 days → 7 days`.
-pub(super) fn describe(entry: &Entry, change: Change<'_>, path: &[&str], loss: &str) -> Description {
-    let subject = entry.subject;
+pub(super) fn describe(rule: &HarmRule, change: Change<'_>, path: &[&str], loss: &Loss) -> Description {
+    if rule.change == Direction::Restarts {
+        return restart(change, path, &loss.text);
+    }
+    Description { is_minor: rule.is_minor, ..Description::ungraded(sentence(rule, change, path, &loss.text)) }
+        .with_severity(severity(rule, change, loss))
+}
+
+fn severity(rule: &HarmRule, change: Change<'_>, loss: &Loss) -> Severity {
+    let is_about_logs = change.kind.split('_').any(|word| matches!(word, "log" | "logging"));
+    let is_limited = loss.spares_current_objects || change.kind.starts_with("datadog_") && names_monitors(change.after);
+    let stated = rule.severity_for_logs.filter(|_| is_about_logs).or(rule.severity).filter(|_| !is_limited);
+    stated.unwrap_or_else(|| match rule.reason {
+        Some(Reason::ServiceDisrupted) if is_without_traffic(change.after) => Severity::Medium,
+        Some(Reason::SafeguardRemoved | Reason::ServiceStopped | Reason::AccessLost | Reason::ServiceDisrupted) => {
+            Severity::High
+        }
+        _ => Severity::Medium,
+    })
+}
+
+fn sentence(rule: &HarmRule, change: Change<'_>, path: &[&str], loss: &str) -> String {
+    let subject = &rule.subject;
     let attribute = code(path.last().unwrap_or(&""));
-    let text = match entry.direction {
-        Direction::Restarts => return restart(change, path, loss),
-        Direction::Resized | Direction::Falls(_) if subject == "Instance size" => return resize(change, loss),
-        _ if entry.is_switch_of_object() => format!("{OBJECT} will be disabled"),
-        Direction::Off | Direction::OffByDefaultOn | Direction::On | Direction::Emptied if subject.contains("{}") => {
+    match rule.change {
+        Direction::Resized => resize(change, loss),
+        _ if rule.wording == Some(Wording::Resize) => resize(change, loss),
+        _ if rule.disables => format!("{OBJECT} will be disabled"),
+        Direction::TurnedOff | Direction::SetOff | Direction::TurnedOn | Direction::Emptied
+            if subject.contains("{}") =>
+        {
             format!("{} ({attribute})", subject.replace("{}", OBJECT))
         }
         Direction::Deleted | Direction::Created | Direction::Appears if subject.contains("{}") => {
             subject.replace("{}", OBJECT)
         }
         _ if subject.contains("{}") => format!("{}: {loss}", subject.replace("{}", OBJECT)),
-        Direction::Off | Direction::OffByDefaultOn | Direction::On => {
+        Direction::TurnedOff | Direction::SetOff | Direction::TurnedOn => {
             format!("{subject} will be turned off for {OBJECT}")
         }
         Direction::Deleted => format!("{subject} will end for {OBJECT}"),
@@ -36,36 +58,20 @@ pub(super) fn describe(entry: &Entry, change: Change<'_>, path: &[&str], loss: &
         Direction::Tls => format!("{subject} will be weaker for {OBJECT}: {loss}"),
         Direction::Down(_) | Direction::More => format!("{subject} will change for {OBJECT}: {loss}"),
         Direction::Fewer => match (loss.trim_end_matches(" removed"), path) {
-            (lost, [name]) if subject == "Alarms" && name.ends_with("_actions") => {
+            (lost, [name]) if name.ends_with("_actions") => {
                 format!("{OBJECT} will no longer notify {lost} ({attribute})")
             }
             (lost, _) => format!("{subject} will be reduced for {OBJECT}: {attribute} loses {lost}"),
         },
-        _ if subject == "Backups" && loss.ends_with("→ none") => {
-            format!("Backups will be turned off for {OBJECT}: {loss}")
+        _ if rule.wording == Some(Wording::OffAtZero) && loss.ends_with("→ none") => {
+            format!("{subject} will be turned off for {OBJECT}: {loss}")
         }
         // A bare number does not say what it counts.
         _ if loss.ends_with(|last: char| last.is_ascii_digit()) => {
             format!("{subject} will be reduced for {OBJECT}: {attribute} {loss}")
         }
         _ => format!("{subject} will be reduced for {OBJECT}: {loss}"),
-    };
-
-    let is_about_logs = change.kind.split('_').any(|word| matches!(word, "log" | "logging"));
-    let severity = match entry.reason {
-        _ if entry.direction == Direction::Expiry && loss.ends_with(" objects") => Severity::Critical,
-        _ if subject == "Retention" && is_about_logs => Severity::Medium,
-        Reason::ServiceDisrupted if is_without_traffic(change.after) => Severity::Medium,
-        Reason::SafeguardRemoved | Reason::ServiceStopped | Reason::AccessLost | Reason::ServiceDisrupted => {
-            Severity::High
-        }
-        _ if matches!(subject, "Audit trail" | "Detection") => Severity::High,
-        _ => Severity::Medium,
-    };
-    // The finding about lost access says who is affected.
-    let is_minor = matches!(subject, "Incoming traffic" | "Outgoing traffic" | "Routes");
-    Description { is_minor, ..Description::ungraded(text) }
-        .with_severity(entry.severity.filter(|_| !names_monitors(change.after)).unwrap_or(severity))
+    }
 }
 
 /// Whether a resource is a downtime of Datadog for chosen monitors.
@@ -104,9 +110,8 @@ fn restart(change: Change<'_>, path: &[&str], cause: &str) -> Description {
     Description::ungraded(format!("{OBJECT} restarts {when}: {cause}")).with_severity(severity)
 }
 
-fn resize(change: Change<'_>, sizes: &str) -> Description {
+fn resize(change: Change<'_>, sizes: &str) -> String {
     let [was, is] = [change.before, change.after].map(|side| *side.get("multi_az") == Value::Bool(true));
     let standby = if is && !was { ", and Multi-AZ adds a standby of that size" } else { "" };
-    Description::ungraded(format!("{OBJECT} changes its size by a factor of four or more: {sizes}{standby}"))
-        .with_severity(Severity::Medium)
+    format!("{OBJECT} changes its size by a factor of four or more: {sizes}{standby}")
 }

@@ -9,7 +9,7 @@ use crate::sides::{UNKNOWN, is_unseen};
 
 /// The change in words, if a target gets no traffic any more. The targets are the strings below one of `keys`, or all without keys.
 /// They can move between blocks, as from `target_group_arn` to `forward`.
-pub(super) fn lost(keys: &[&str], before: &Value<'_>, after: &Value<'_>) -> Option<String> {
+pub(super) fn lost(keys: &[String], before: &Value<'_>, after: &Value<'_>) -> Option<String> {
     let [mut old, new] = [before, after].map(|side| {
         let mut targets = BTreeMap::new();
         collect(keys, side, keys.is_empty(), &mut targets);
@@ -32,13 +32,13 @@ pub(super) fn lost(keys: &[&str], before: &Value<'_>, after: &Value<'_>) -> Opti
     Some(only_in(&new, &old).map_or_else(|| format!("{lost} removed"), |new| format!("{lost} → {new}")))
 }
 
-fn collect<'v>(keys: &[&str], value: &'v Value<'v>, is_target: bool, targets: &mut BTreeMap<String, &'v Value<'v>>) {
+fn collect<'v>(keys: &[String], value: &'v Value<'v>, is_target: bool, targets: &mut BTreeMap<String, &'v Value<'v>>) {
     // Beside others, a target with this weight gets nothing.
     let gets_traffic =
         |element: &&Value<'_>| value.elements().len() == 1 || element.get("weight").number() != Some(0.0);
     value.elements().iter().filter(gets_traffic).for_each(|element| collect(keys, element, is_target, targets));
     for (key, field) in value.fields() {
-        collect(keys, field, is_target || keys.contains(&key.as_ref()), targets);
+        collect(keys, field, is_target || keys.iter().any(|listed| listed == key), targets);
     }
 
     if let Some(text) = value.scalar().filter(|text| !text.is_empty() && (is_target || *value == UNKNOWN)) {

@@ -1,58 +1,31 @@
-//! The notation that the tables share: columns, and conditions such as `skip_final_snapshot=- versioning.enabled=true`.
+//! Evaluates the conditions of the catalog.
 
+use plangate_catalog::conditions::{Conditions, Expected};
 use plangate_plan::value::Value;
 
 use crate::sides::is_unseen;
 
-/// The columns of each line that is no comment.
-pub(super) fn lines(table: &str) -> impl Iterator<Item = Vec<&str>> {
-    table.lines().filter(|line| !line.is_empty() && !line.starts_with('#')).map(|line| line.split(" | ").collect())
-}
-
-/// Conditions that must all hold.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Conditions(Vec<Condition>);
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-struct Condition {
-    path: &'static str,
-    expected: &'static str,
-}
-
-impl Conditions {
-    pub(super) fn parse(column: &'static str) -> Option<Self> {
-        let condition = |text: &'static str| text.split_once('=').map(|(path, expected)| Condition { path, expected });
-        column.split(' ').filter(|text| *text != "-").map(condition).collect::<Option<_>>().map(Self)
-    }
-
-    /// The attributes that they read, in their order.
-    pub(super) fn attributes(&self) -> impl Iterator<Item = &'static str> {
-        self.0.iter().filter_map(|condition| condition.path.split('.').next())
-    }
-
-    /// Whether they hold for one side of a resource. `None` if that depends on an unknown or redacted value.
-    pub(super) fn hold(&self, resource: &Value<'_>) -> Option<bool> {
-        let mut is_seen = true;
-        for condition in &self.0 {
-            for value in values_at(resource, condition.path) {
-                if is_unseen(value) {
-                    is_seen = false;
-                } else if !condition.accepts(value) {
-                    return Some(false);
-                }
+/// Whether all conditions hold for one side of a resource, in each element of a block. `None` if that depends on an unknown or
+/// redacted value.
+pub(super) fn hold(conditions: &Conditions, resource: &Value<'_>) -> Option<bool> {
+    let mut is_seen = true;
+    for condition in &conditions.0 {
+        for value in values_at(resource, &condition.path) {
+            if is_unseen(value) {
+                is_seen = false;
+            } else if !accepts(&condition.expected, value) {
+                return Some(false);
             }
         }
-        if is_seen { Some(true) } else { None }
     }
+    if is_seen { Some(true) } else { None }
 }
 
-impl Condition {
-    fn accepts(self, value: &Value<'_>) -> bool {
-        match self.expected {
-            "-" => value.is_zero(),
-            "*" => !value.is_zero(),
-            word => scalar(value) == Some(word),
-        }
+fn accepts(expected: &Expected, value: &Value<'_>) -> bool {
+    match expected {
+        Expected::Unset => value.is_zero(),
+        Expected::Set => !value.is_zero(),
+        Expected::OneOf(words) => words.iter().any(|word| scalar(value) == Some(word)),
     }
 }
 

@@ -1,53 +1,22 @@
-//! Finds changes that the provider or AWS refuses only during the apply. `failures.txt` explains its table.
+//! Finds changes that the provider or AWS refuses only during the apply.
 
-use std::collections::HashMap;
-use std::sync::LazyLock;
-
+use plangate_catalog::access::{PolicySize, SizeUnit};
+use plangate_catalog::deletion::{DeletionFailure, Obstacle};
 use plangate_findings::{Finding, Reason};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::Row;
 use plangate_plan::value::Value;
 use plangate_projection::{Excerpt, Excerpts};
 
-use crate::objects::conditions::{Conditions, lines};
+use crate::objects::conditions::hold;
 use crate::sides;
 use crate::sides::is_unseen;
-
-pub(super) const TABLE: &str = include_str!("failures.txt");
-
-static RULES: LazyLock<HashMap<&str, Vec<Rule>>> = LazyLock::new(|| parse().unwrap_or_default());
-
-/// Why a deletion fails.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Obstacle {
-    Protection,
-    SnapshotName,
-    Contents,
-    /// The deletion succeeds, but its replacement cannot get the same `name`.
-    ReservedName,
-}
-
-/// The limit of a policy's size.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Limit {
-    pub(super) most: usize,
-    /// `characters` or `bytes`.
-    pub(super) unit: &'static str,
-    /// Whether AWS raises it on request.
-    pub(super) is_quota: bool,
-}
-
-#[derive(Clone)]
-enum Rule {
-    Deletion(Obstacle, Conditions),
-    Size(Limit, &'static str),
-}
 
 /// Why a change fails.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Cause {
     Deletion(Obstacle),
-    Size { limit: Limit, size: usize },
+    Size { limit: &'static PolicySize, size: usize },
 }
 
 /// A cause, and the attribute to change.
@@ -56,91 +25,68 @@ pub(super) struct Failure {
     pub(super) attribute: &'static str,
 }
 
-fn parse() -> Option<HashMap<&'static str, Vec<Rule>>> {
-    let mut rules: HashMap<_, Vec<_>> = HashMap::new();
-    for line in lines(TABLE) {
-        let [cause, types, last] = line[..] else { return None };
-        let rule = match Vec::from_iter(cause.split(' '))[..] {
-            ["protected"] => Rule::Deletion(Obstacle::Protection, Conditions::parse(last)?),
-            ["snapshot"] => Rule::Deletion(Obstacle::SnapshotName, Conditions::parse(last)?),
-            ["contents"] => Rule::Deletion(Obstacle::Contents, Conditions::parse(last)?),
-            ["reserved"] => Rule::Deletion(Obstacle::ReservedName, Conditions::parse(last)?),
-            [word @ ("size" | "quota"), most, unit @ ("characters" | "bytes")] => {
-                Rule::Size(Limit { most: most.parse().ok()?, unit, is_quota: word == "quota" }, last)
-            }
-            _ => return None,
-        };
-        types.split(' ').for_each(|kind| rules.entry(kind).or_default().push(rule.clone()));
+/// What can make the planned actions of a resource fail.
+struct Risks {
+    deletion: &'static [DeletionFailure],
+    size: Option<&'static PolicySize>,
+}
+
+impl Risks {
+    /// `None` if there are none.
+    fn new(kind: &str, actions: &Actions) -> Option<Self> {
+        let writes = actions.creates() || *actions == Actions::Update;
+        let entry = (writes || actions.destroys()).then(|| plangate_catalog::find(kind))??;
+        let deletion = if actions.destroys() { entry.deletion.fails.as_slice() } else { &[] };
+        let size = entry.policy_size.as_ref().filter(|_| writes);
+        (size.is_some() || !deletion.is_empty()).then_some(Self { deletion, size })
     }
-    Some(rules)
+
+    fn reads(&self, name: &str) -> bool {
+        let decides = |failure: &DeletionFailure| {
+            failure.because == Obstacle::ReservedName && matches!(name, "name" | "region")
+                || failure.conditions.attributes().any(|attribute| attribute == name)
+        };
+        self.deletion.iter().any(decides) || self.size.is_some_and(|limit| limit.attribute == name)
+    }
 }
 
 /// The findings about one row.
 pub(super) fn findings<'d>(row: &Row<'d>, excerpts: &Excerpts<'_, 'd>) -> Vec<Finding> {
-    let rules = || rules_for(&row.kind, &row.actions);
-    if rules().next().is_none() {
-        return Vec::new();
-    }
-    let excerpt = excerpts.row(row, |attribute| rules().any(|rule| rule.reads(attribute)));
+    let Some(risks) = Risks::new(&row.kind, &row.actions) else { return Vec::new() };
+    let excerpt = excerpts.row(row, |attribute| risks.reads(attribute));
     let finding = |failure: Failure| Finding::about(Reason::ApplyMayFail, row.object()).attribute(failure.attribute);
     of(&excerpt).into_iter().map(finding).collect()
 }
 
 /// The failures of a resource of a projection.
 pub(super) fn of(resource: &Excerpt<'_>) -> Vec<Failure> {
-    let rules = || rules_for(&resource.kind, &resource.actions);
-    if rules().next().is_none() {
-        return Vec::new();
-    }
+    let Some(risks) = Risks::new(&resource.kind, &resource.actions) else { return Vec::new() };
     let [before, after] = sides::of_projection(resource);
+
     let keeps_name = resource.actions == Actions::DeleteThenCreate
         && ["name", "region"].iter().all(|name| before.get(name) == after.get(name) && !is_unseen(after.get(name)));
-    let failure = |rule: &Rule| match rule {
-        Rule::Deletion(Obstacle::ReservedName, _) if !keeps_name => None,
-        Rule::Deletion(obstacle, conditions) if conditions.hold(&before) == Some(true) => {
-            Some(Failure { cause: Cause::Deletion(*obstacle), attribute: conditions.attributes().next()? })
-        }
-        Rule::Size(limit, attribute) if resource.actions.creates() || before.get(attribute) != after.get(attribute) => {
-            let size = size(after.get(attribute), *limit)?;
-            if size > limit.most {
-                Some(Failure { cause: Cause::Size { limit: *limit, size }, attribute })
-            } else {
-                None
-            }
-        }
-        Rule::Deletion(..) | Rule::Size(..) => None,
+    let applies = |one: &&DeletionFailure| {
+        (keeps_name || one.because != Obstacle::ReservedName) && hold(&one.conditions, &before) == Some(true)
     };
-    rules().filter_map(failure).collect()
-}
+    let of_deletion = risks.deletion.iter().filter(applies).filter_map(|one| {
+        Some(Failure { cause: Cause::Deletion(one.because), attribute: one.conditions.attributes().next()? })
+    });
 
-fn rules_for<'a>(kind: &str, actions: &'a Actions) -> impl Iterator<Item = &'static Rule> + use<'a> {
-    RULES.get(kind).into_iter().flatten().filter(move |rule| match rule {
-        Rule::Deletion(..) => actions.destroys(),
-        Rule::Size(..) => actions.creates() || *actions == Actions::Update,
-    })
-}
-
-impl Rule {
-    fn reads(&self, name: &str) -> bool {
-        match self {
-            Self::Deletion(Obstacle::ReservedName, _) if matches!(name, "name" | "region") => true,
-            Self::Deletion(_, conditions) => conditions.attributes().any(|attribute| attribute == name),
-            Self::Size(_, attribute) => *attribute == name,
-        }
-    }
+    let of_size = risks.size.and_then(|limit| {
+        let attribute = limit.attribute.as_str();
+        let is_written = resource.actions.creates() || before.get(attribute) != after.get(attribute);
+        let size = size(after.get(attribute), limit).filter(|size| is_written && *size > limit.max)?;
+        Some(Failure { cause: Cause::Size { limit, size }, attribute })
+    });
+    of_deletion.chain(of_size).collect()
 }
 
 /// The size of a visible policy as AWS counts it. `None` if it cannot exceed the limit.
-fn size(policy: &Value<'_>, limit: Limit) -> Option<usize> {
-    let text = policy.text().filter(|text| !is_unseen(policy) && text.len() > limit.most)?;
+fn size(policy: &Value<'_>, limit: &PolicySize) -> Option<usize> {
+    let text = policy.text().filter(|text| !is_unseen(policy) && text.len() > limit.max)?;
     let compact = Value::of_document(text)?.to_json();
-    Some(if limit.unit == "bytes" { compact.len() } else { compact.chars().filter(|one| !one.is_whitespace()).count() })
-}
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn the_table_can_be_read() {
-        assert!(super::parse().is_some_and(|rules| rules.contains_key("aws_s3_bucket")));
-    }
+    Some(match limit.unit {
+        SizeUnit::Bytes => compact.len(),
+        SizeUnit::Characters => compact.chars().filter(|one| !one.is_whitespace()).count(),
+    })
 }

@@ -1,27 +1,17 @@
-//! The name by which AWS knows the object of a resource. `names.txt` explains its table.
+//! The name by which AWS knows the object of a resource.
 
 use std::collections::HashMap;
-use std::sync::LazyLock;
 
 use plangate_base::digest::Digest;
+use plangate_catalog::conditions::Conditions;
+use plangate_catalog::name::{Collision, NameRule, Scope};
 use plangate_plan::address::{is_managed, type_of_address};
 use plangate_plan::document::{PlanDocument, Reference, Row};
 use plangate_plan::value::Value;
 use plangate_projection::{Excerpt, Excerpts, Shown};
 
-use crate::objects::conditions::{Conditions, lines, scalar};
+use crate::objects::conditions::{hold, scalar};
 use crate::objects::places::{Place, Places};
-
-pub(super) const TABLE: &str = include_str!("names.txt");
-
-/// The types that other resources often name by their `id`, which is unknown in a new one, with the attribute that it repeats.
-const ID_IS_NAME: [(&str, &str); 5] = [
-    ("aws_s3_bucket", "bucket"),
-    ("aws_iam_role", "name"),
-    ("aws_iam_user", "name"),
-    ("aws_iam_group", "name"),
-    ("aws_cloudwatch_event_rule", "name"),
-];
 
 /// The types with a `policy` of their own that is empty by default. Each has the type that sets the same policy, and the attribute by which
 /// that one names it.
@@ -31,91 +21,27 @@ const OWN_POLICY: [(&str, &str, &str); 3] = [
     ("aws_sqs_queue", "aws_sqs_queue_policy", "url"),
 ];
 
-static KINDS: LazyLock<HashMap<&str, Kind>> = LazyLock::new(|| parse().unwrap_or_default());
-
-/// A kind of object that has a name.
-#[derive(Clone)]
-struct Kind {
-    /// The first of its types.
-    family: &'static str,
-    scope: Scope,
-    parts: Vec<Part>,
-    second_creation: SecondCreation,
+/// The first type of a kind of object, and the rule for its names.
+fn named(kind: &str) -> Option<(&'static str, &'static NameRule)> {
+    let entry = plangate_catalog::find(kind)?;
+    let first = entry.same_object_as.as_deref().map_or(Some(entry), plangate_catalog::find)?;
+    Some((first.kind, first.name.as_ref()?))
 }
 
-/// Where a name is unique.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Scope {
-    Global,
-    Account,
-    Region,
+fn name_rule(kind: &str) -> Option<&'static NameRule> {
+    named(kind).map(|(_, rule)| rule)
 }
 
-/// One attribute of a name.
-#[derive(Clone, Copy)]
-struct Part {
-    attribute: &'static str,
-    ignores_case: bool,
-    /// What an empty value means. `None` if it must not be empty.
-    default: Option<&'static str>,
-}
-
-#[derive(Clone)]
-enum SecondCreation {
-    Always(Collision),
-    OverwritesIf(Conditions),
-}
-
-/// What the creation of an object does if one with its name exists.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Collision {
-    Overwrites,
-    Fails,
-    Either,
-}
-
-fn parse() -> Option<HashMap<&'static str, Kind>> {
-    let mut kinds = HashMap::new();
-    for line in lines(TABLE) {
-        let [types, scope, parts, second_creation] = line[..] else { return None };
-        let scope = match scope {
-            "global" => Scope::Global,
-            "account" => Scope::Account,
-            "region" => Scope::Region,
-            _ => return None,
-        };
-        let second_creation = match second_creation {
-            "overwrites" => SecondCreation::Always(Collision::Overwrites),
-            "fails" => SecondCreation::Always(Collision::Fails),
-            "either" => SecondCreation::Always(Collision::Either),
-            other => SecondCreation::OverwritesIf(Conditions::parse(other.strip_prefix("overwrites if ")?)?),
-        };
-        let parts = parts.split(' ').filter(|part| *part != "-").map(parse_part).collect();
-        let kind = Kind { family: types.split(' ').next()?, scope, parts, second_creation };
-        for name in types.split(' ') {
-            if kinds.insert(name, kind.clone()).is_some() {
-                return None;
-            }
-        }
-    }
-    Some(kinds)
-}
-
-fn parse_part(text: &'static str) -> Part {
-    let (name, default) = match text.split_once('=') {
-        Some((name, default)) => (name, Some(default)),
-        None => text.strip_suffix('?').map_or((text, None), |name| (name, Some(""))),
-    };
-    Part { attribute: name.trim_end_matches('~'), ignores_case: name.ends_with('~'), default }
+/// The attribute that the `id` of a type repeats. Other resources often name it by that `id`, which is unknown in a new one.
+fn id_attribute(kind: &str) -> Option<&'static str> {
+    plangate_catalog::find(kind)?.id_repeats.as_deref()
 }
 
 /// What the types of one kind of object have in common. `None` for another provider.
+///
+/// Published digests contain it. So a type without a name keeps its own spelling here, even if it is an alias.
 pub(super) fn family(kind: &str) -> Option<&str> {
-    match KINDS.get(kind) {
-        Some(known) => Some(known.family),
-        None if kind.starts_with("aws_") => Some(kind),
-        None => None,
-    }
+    kind.starts_with("aws_").then(|| named(kind).map_or(kind, |(family, _)| family))
 }
 
 /// The type that sets the `policy` of this one too.
@@ -125,29 +51,27 @@ pub(super) fn policy_type(kind: &str) -> Option<&'static str> {
 
 /// Whether a name cannot do without this attribute. If the configuration leaves it unset, the provider generates a unique value.
 pub(super) fn is_required(kind: &str, attribute: &str) -> bool {
-    KINDS
-        .get(kind)
-        .is_some_and(|kind| kind.parts.iter().any(|part| part.attribute == attribute && part.default.is_none()))
+    name_rule(kind).is_some_and(|rule| is_part(rule, attribute) && !rule.defaults.contains_key(attribute))
 }
 
 /// Whether the name of an object of this type, or the effect of its second creation, needs an attribute.
 pub(super) fn is_wanted(kind: &str, attribute: &str) -> bool {
-    wants(KINDS.get(kind), attribute)
+    wants(name_rule(kind), attribute)
 }
 
-fn wants(kind: Option<&Kind>, attribute: &str) -> bool {
-    let Some(kind) = kind else { return attribute == "id" };
-    let decides = match &kind.second_creation {
-        SecondCreation::OverwritesIf(conditions) => conditions.attributes().any(|name| name == attribute),
-        SecondCreation::Always(_) => false,
-    };
-    decides || matches!(attribute, "arn" | "region") || kind.parts.iter().any(|part| part.attribute == attribute)
+fn wants(rule: Option<&NameRule>, attribute: &str) -> bool {
+    let Some(rule) = rule else { return attribute == "id" };
+    let decides = rule.overwrites_if.iter().flat_map(Conditions::attributes).any(|name| name == attribute);
+    decides || matches!(attribute, "arn" | "region") || is_part(rule, attribute)
+}
+
+fn is_part(rule: &NameRule, attribute: &str) -> bool {
+    rule.attributes.iter().any(|part| part == attribute)
 }
 
 /// Returns the old ARN of a resource that is replaced under the same name, in the same account and region.
 pub(crate) fn arn_of_namesake<'e>(resource: &'e Excerpt<'_>, account: Option<&str>) -> Option<&'e str> {
-    let kind =
-        KINDS.get(resource.kind.as_ref()).filter(|_| resource.actions.replaces() && !resource.actions.forgets())?;
+    let kind = name_rule(&resource.kind).filter(|_| resource.actions.replaces() && !resource.actions.forgets())?;
     let stays = |name| match [Side::Before, Side::After].map(|side| shown(resource, name, side)) {
         [Some(Shown::Known(old)), Some(Shown::Known(new))] => old == new || old.is_empty() && new.is_empty(),
         [old, new] => old.is_none() && new.is_none(),
@@ -156,18 +80,15 @@ pub(crate) fn arn_of_namesake<'e>(resource: &'e Excerpt<'_>, account: Option<&st
     let arn = known(resource, "arn", Side::Before)?;
     let owner = arn.split(':').nth(4)?;
     let is_in_account = owner.is_empty() || account.is_none_or(|account| account == owner);
-    (is_in_account && kind.parts.iter().map(|part| part.attribute).chain(["region"]).all(stays)).then_some(arn)
+    (is_in_account && kind.attributes.iter().map(String::as_str).chain(["region"]).all(stays)).then_some(arn)
 }
 
 /// What the creation of a resource with these values does to an existing object.
 pub(super) fn collision(kind: &str, after: &Value<'_>) -> Collision {
-    match KINDS.get(kind).map(|kind| &kind.second_creation) {
-        Some(SecondCreation::Always(collision)) => *collision,
-        Some(SecondCreation::OverwritesIf(conditions)) => match conditions.hold(after) {
-            Some(true) => Collision::Overwrites,
-            Some(false) => Collision::Fails,
-            None => Collision::Either,
-        },
+    let Some(rule) = name_rule(kind) else { return Collision::Either };
+    match rule.overwrites_if.as_ref().map_or(Some(false), |conditions| hold(conditions, after)) {
+        Some(true) => Collision::Overwrites,
+        Some(false) => rule.second_creation,
         None => Collision::Either,
     }
 }
@@ -226,7 +147,7 @@ pub(super) enum Side {
 pub(super) struct Namer<'m, 'd> {
     excerpts: &'m Excerpts<'m, 'd>,
     places: Places<'m>,
-    /// The new resources with a type of [`ID_IS_NAME`].
+    /// The new resources whose `id` repeats an attribute.
     owners: HashMap<&'m str, &'m Row<'d>>,
 }
 
@@ -237,14 +158,14 @@ impl<'m, 'd> Namer<'m, 'd> {
         excerpts: &'m Excerpts<'m, 'd>,
         account: Option<&'m str>,
     ) -> Self {
-        let is_owner = |row: &&Row<'_>| row.actions.creates() && ID_IS_NAME.iter().any(|(kind, _)| *kind == row.kind);
+        let is_owner = |row: &&Row<'_>| row.actions.creates() && id_attribute(&row.kind).is_some();
         let owners = document.planned().rows.iter().filter(is_owner).map(|row| (row.address.as_ref(), row)).collect();
         Self { excerpts, places: Places::of(document, excerpts.secrets(), account), owners }
     }
 
     /// The attributes of a row that matter for its name.
     pub(super) fn excerpt(&self, row: &Row<'d>) -> Excerpt<'d> {
-        let kind = KINDS.get(row.kind.as_ref());
+        let kind = name_rule(&row.kind);
         self.excerpts.row(row, |attribute| wants(kind, attribute))
     }
 
@@ -285,7 +206,7 @@ impl<'m, 'd> Namer<'m, 'd> {
     fn name(&self, excerpt: &Excerpt<'_>, side: Side) -> Option<Name> {
         let mut name = Name { text: String::with_capacity(128), is_of_plan: false };
         name.push(family(&excerpt.kind)?);
-        if !KINDS.contains_key(excerpt.kind.as_ref()) {
+        if name_rule(&excerpt.kind).is_none() {
             name.push(known(excerpt, "id", side).filter(|id| is_generated(id))?);
             return Some(name);
         }
@@ -303,9 +224,9 @@ impl<'m, 'd> Namer<'m, 'd> {
         Some(name)
     }
 
-    /// The account, the region and the attributes of a name. Empty if the table does not have the type.
+    /// The account, the region and the attributes of a name. Empty if the type has no name.
     pub(super) fn segments(&self, excerpt: &Excerpt<'_>, side: Side) -> Vec<Segment> {
-        let Some(kind) = KINDS.get(excerpt.kind.as_ref()) else { return Vec::new() };
+        let Some(kind) = name_rule(&excerpt.kind) else { return Vec::new() };
         if shown(excerpt, "", side).is_some() {
             return vec![Segment::Redacted];
         }
@@ -326,15 +247,16 @@ impl<'m, 'd> Namer<'m, 'd> {
             Some(Shown::Sensitive) => Segment::Redacted,
         });
 
-        let parts = kind.parts.iter().map(|part| match shown(excerpt, part.attribute, side) {
-            None => of_text(part.default),
-            Some(Shown::Known(value)) if value.is_empty() => of_text(part.default),
+        let default = |part: &str| of_text(kind.defaults.get(part).map(String::as_str));
+        let parts = kind.attributes.iter().map(|part| match shown(excerpt, part, side) {
+            None => default(part),
+            Some(Shown::Known(value)) if value.is_empty() => default(part),
             Some(Shown::Known(value)) => {
-                scalar(value).map_or(Segment::Missing, |text| Segment::Known(part.normalized(text)))
+                scalar(value).map_or(Segment::Missing, |text| Segment::Known(normalized(kind, part, text)))
             }
             Some(Shown::Unknown) => {
-                let id = self.excerpts.reference(&excerpt.address, part.attribute).and_then(|one| self.future_id(one));
-                id.map_or(Segment::Unknown(part.attribute), |id| Segment::Known(part.normalized(&id)))
+                let id = self.excerpts.reference(&excerpt.address, part).and_then(|one| self.future_id(one));
+                id.map_or(Segment::Unknown(part), |id| Segment::Known(normalized(kind, part, &id)))
             }
             Some(Shown::Sensitive) => Segment::Redacted,
         });
@@ -344,16 +266,15 @@ impl<'m, 'd> Namer<'m, 'd> {
     /// The id of a new resource, if it will be its visible name.
     fn future_id(&self, reference: &Reference) -> Option<String> {
         let kind = type_of_address(&reference.address).filter(|_| reference.attribute == "id")?;
-        let (_, attribute) = ID_IS_NAME.iter().find(|(listed, _)| *listed == kind)?;
-        let owner = self.excerpts.row(self.owners.get(reference.address.as_str())?, |name| name == *attribute);
+        let attribute = id_attribute(kind)?;
+        let owner = self.excerpts.row(self.owners.get(reference.address.as_str())?, |name| name == attribute);
         known(&owner, attribute, Side::After).map(str::to_owned)
     }
 }
 
-impl Part {
-    fn normalized(self, value: &str) -> String {
-        if self.ignores_case { value.trim_end_matches('.').to_ascii_lowercase() } else { value.to_owned() }
-    }
+fn normalized(rule: &NameRule, part: &str, value: &str) -> String {
+    let ignores_case = rule.ignore_case.iter().any(|listed| listed == part);
+    if ignores_case { value.trim_end_matches('.').to_ascii_lowercase() } else { value.to_owned() }
 }
 
 fn shown<'e, 'd>(excerpt: &'e Excerpt<'d>, attribute: &str, side: Side) -> Option<&'e Shown<Value<'d>>> {
@@ -370,12 +291,4 @@ fn is_generated(id: &str) -> bool {
     let is_serial = |part: &str| matches!(part.len(), 8 | 12 | 17) && part.bytes().all(|byte| byte.is_ascii_hexdigit());
     let is_plain = id.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-');
     id.starts_with("arn:") || is_plain && id.rsplit_once('-').is_some_and(|(_, last)| is_serial(last))
-}
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn the_table_can_be_read_and_has_no_type_twice() {
-        assert!(super::parse().is_some_and(|kinds| kinds.contains_key("aws_s3_bucket_policy")));
-    }
 }

@@ -1,58 +1,37 @@
-//! What remains of the data of a destroyed resource. `remains.txt` explains its table.
+//! What remains of the data of a destroyed resource.
 
 use std::collections::HashMap;
-use std::sync::LazyLock;
 
 use plangate_base::parallel;
+use plangate_catalog::deletion::Fate;
 use plangate_findings::code;
 use plangate_plan::value::Value;
 use plangate_projection::{Attribute, NameSearch, Names, ResourceChange, Shown};
 
-use crate::objects::conditions::{Conditions, lines, scalar, values_at};
+use crate::objects::conditions::{hold, scalar, values_at};
 use crate::sides;
 use crate::sides::is_unseen;
 
-/// How the text about a snapshot with a chosen name begins.
-const NAMED_SNAPSHOT: &str = "final snapshot `";
-
-static CASES: LazyLock<HashMap<&str, Vec<Case>>> = LazyLock::new(|| parse().unwrap_or_default());
-
-#[derive(Clone)]
-struct Case {
-    conditions: Conditions,
-    text: &'static str,
-}
-
-/// What remains, the gravest first. The texts are safe to print.
+/// What remains of some data, the gravest first.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Remains {
-    /// The data is lost: `nothing: its automatic backups go with it`.
-    Nothing(String),
-    /// The plan does not show it.
-    Unknown,
-    /// A copy, or time to undo the deletion: `recoverable for 30 days`.
-    Something(String),
+pub struct Remains {
+    pub(crate) fate: Fate,
+    /// What remains, or for [`Fate::Lost`] why nothing does. It is safe to print.
+    pub(crate) words: String,
 }
 
 impl Remains {
+    const UNKNOWN: Self = Self { fate: Fate::Unknown, words: String::new() };
+
     /// The words that follow "remains".
     #[must_use]
-    pub fn text(&self) -> &str {
-        match self {
-            Self::Nothing(text) | Self::Something(text) => text,
-            Self::Unknown => "the plan cannot tell, so check for a backup",
+    pub fn text(&self) -> String {
+        match self.fate {
+            Fate::Lost => format!("nothing: {}", self.words),
+            Fate::Unknown => "the plan cannot tell, so check for a backup".to_owned(),
+            _ => self.words.clone(),
         }
     }
-}
-
-fn parse() -> Option<HashMap<&'static str, Vec<Case>>> {
-    let mut cases: HashMap<_, Vec<_>> = HashMap::new();
-    for line in lines(include_str!("remains.txt")) {
-        let [types, conditions, text] = line[..] else { return None };
-        let case = Case { conditions: Conditions::parse(conditions)?, text };
-        types.split(' ').for_each(|kind| cases.entry(kind).or_default().push(case.clone()));
-    }
-    Some(cases)
 }
 
 /// What remains of each resource of a projection, in their order. `None` for one that is not destroyed, or holds no data.
@@ -61,16 +40,16 @@ pub fn remains<'a>(resources: &[ResourceChange<'a, Value<'a>>]) -> Vec<Option<Re
     let mut all: Vec<Option<Remains>> = parallel::map(resources, by_itself);
     let mut counts: HashMap<(&str, Remains), usize> = HashMap::new();
     for (resource, remains) in resources.iter().zip(&all) {
-        if let Some(snapshot) = remains.as_ref().filter(|remains| remains.text().starts_with(NAMED_SNAPSHOT)) {
+        if let Some(snapshot) = remains.as_ref().filter(|remains| remains.fate == Fate::NamedSnapshot) {
             *counts.entry((&resource.kind, snapshot.clone())).or_default() += 1;
         }
     }
     let keys = DeletedKeys::of(resources);
     for (resource, remains) in resources.iter().zip(&mut all) {
-        let Some(kept @ Remains::Something(_)) = remains else { continue };
+        let Some(kept) = remains.as_mut().filter(|remains| remains.fate >= Fate::Recoverable) else { continue };
         // Only one of two snapshots with the same name can be taken.
         if counts.get(&(resource.kind.as_ref(), kept.clone())).is_some_and(|count| *count > 1) {
-            *kept = Remains::Unknown;
+            *kept = Remains::UNKNOWN;
         } else if let Some(unreadable) = keys.as_ref().and_then(|keys| keys.effect_on(resource)) {
             *kept = unreadable;
         }
@@ -100,14 +79,12 @@ impl<'r, 'a> DeletedKeys<'r, 'a> {
         }
         let used = self.search.as_ref().map(|search| search.used_in(&resource.attributes, |one| one.before.as_ref()));
         if let Some(key) = used.and_then(|used| self.keys.get(*used.first()?)) {
-            return Some(Remains::Nothing(format!(
-                "nothing that can be read once its key {} is deleted",
-                code(&key.address)
-            )));
+            let words = format!("nothing that can be read once its key {} is deleted", code(&key.address));
+            return Some(Remains { fate: Fate::PartlyLost, words });
         }
         // An alias or a hidden value can lead to any key, and a bucket has its key in another resource.
         let is_open = resource.kind.starts_with("aws_s3") || resource.attributes.iter().any(may_name_any_key);
-        if is_open { Some(Remains::Unknown) } else { None }
+        if is_open { Some(Remains::UNKNOWN) } else { None }
     }
 }
 
@@ -131,16 +108,13 @@ fn by_itself(resource: &ResourceChange<'_, Value<'_>>) -> Option<Remains> {
     if !resource.actions.destroys() {
         return None;
     }
-    let cases = CASES.get(resource.kind.as_ref())?;
+    let cases = Some(&plangate_catalog::find(&resource.kind)?.deletion.remains).filter(|cases| !cases.is_empty())?;
     // The provider deletes by the stored values, whatever the same plan sets for the next object.
     let [before, _] = sides::of_projection(resource);
-    let first = cases.iter().find(|case| case.conditions.hold(&before) != Some(false));
-    let certain = first.filter(|case| case.text != "?" && case.conditions.hold(&before) == Some(true));
-    Some(match certain.and_then(|case| filled(case.text, &before)) {
-        Some(text) if text.starts_with("nothing") => Remains::Nothing(text),
-        Some(text) => Remains::Something(text),
-        None => Remains::Unknown,
-    })
+    let first = cases.iter().find(|case| hold(&case.conditions, &before) != Some(false));
+    let certain = first.filter(|case| hold(&case.conditions, &before) == Some(true));
+    let remains = certain.and_then(|case| Some(Remains { fate: case.data, words: filled(&case.text, &before)? }));
+    Some(remains.unwrap_or(Remains::UNKNOWN))
 }
 
 /// The text with the values in place of `{attribute}`. `None` if one cannot be seen.
@@ -158,12 +132,4 @@ fn filled(template: &str, resource: &Value<'_>) -> Option<String> {
         rest = tail;
     }
     Some(text + rest)
-}
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn the_table_can_be_read() {
-        assert!(super::parse().is_some_and(|cases| cases.contains_key("aws_db_instance")));
-    }
 }

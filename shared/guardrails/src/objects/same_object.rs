@@ -2,12 +2,13 @@
 
 use std::collections::{HashMap, HashSet};
 
+use plangate_catalog::name::Collision;
 use plangate_findings::{Detail, Finding, Reason};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::Row;
 use plangate_projection::Projection;
 
-use crate::objects::names::{Collision, Name, Namer, collision, family, policy_type};
+use crate::objects::names::{Name, Namer, collision, family, policy_type};
 use crate::sides;
 
 /// What an address does with an object.

@@ -4,6 +4,9 @@ use std::cell::OnceCell;
 use std::collections::BTreeMap;
 
 use plangate_base::display::inert;
+use plangate_catalog::access::SizeUnit;
+use plangate_catalog::deletion::Obstacle;
+use plangate_catalog::name::Collision;
 use plangate_findings::{Detail, FindingRecord, Reason, code};
 use plangate_plan::actions::Actions;
 use plangate_plan::address::block_of_address;
@@ -11,8 +14,8 @@ use plangate_projection::{Excerpt, Names, ProjectionView};
 
 use crate::description::{Description, OBJECT, codes};
 use crate::objects::failures;
-use crate::objects::failures::{Cause, Obstacle};
-use crate::objects::names::{Collision, collision};
+use crate::objects::failures::Cause;
+use crate::objects::names::collision;
 use crate::sides;
 use crate::subject::{SubjectKey, in_use_by_address, subject_key};
 
@@ -137,7 +140,7 @@ impl<'v, 'a> Sentences<'v, 'a> {
 
         let (text, remedy) = match cause {
             None => (format!("Creating {OBJECT} will fail, because the old one still has the name"), RENAME.to_owned()),
-            Some(Cause::Deletion(Obstacle::Protection)) => (
+            Some(Cause::Deletion(Obstacle::Protected)) => (
                 format!("Deleting {OBJECT} will fail, because it is protected"),
                 format!("Turn off {attribute} in an earlier apply"),
             ),
@@ -154,11 +157,12 @@ impl<'v, 'a> Sentences<'v, 'a> {
                 format!("Change the name, or set {attribute} to 0 in an earlier apply"),
             ),
             Some(Cause::Size { limit, size }) => {
+                let unit = if limit.unit == SizeUnit::Bytes { "bytes" } else { "characters" };
                 let bound = if limit.is_quota { "the default quota is" } else { "AWS accepts" };
                 let remedy =
                     if limit.is_quota { "Shorten it, or request a higher quota" } else { "Shorten or split it" };
                 (
-                    format!("The apply will fail: the policy has {size} {}, and {bound} {}", limit.unit, limit.most),
+                    format!("The apply will fail: the policy has {size} {unit}, and {bound} {}", limit.max),
                     remedy.to_owned(),
                 )
             }

@@ -2,13 +2,14 @@
 
 use std::collections::{HashMap, HashSet};
 
+use plangate_catalog::name::Collision;
 use plangate_findings::{Detail, Finding, Reason};
 use plangate_plan::actions::Actions;
 use plangate_plan::address::is_managed;
 use plangate_plan::document::{PlanDocument, Row};
 use plangate_plan::references::Unproven;
 
-use crate::objects::names::{Collision, Namer, Segment, Side, collision, family, is_required};
+use crate::objects::names::{Namer, Segment, Side, collision, family, is_required};
 use crate::reference_types::is_proven_to_fit;
 use crate::sides;
 

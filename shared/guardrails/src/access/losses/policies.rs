@@ -62,20 +62,19 @@ enum Grant {
 type Policies<'r> = Ledger<'r, Holder, Grant>;
 
 pub(super) fn reads(kind: &str) -> bool {
-    let has_policy =
-        |entry: &AccessType| entry.shape == RowShape::LambdaPermission || documents(entry).next().is_some();
+    let has_policy = |entry: AccessType| entry.shape == RowShape::LambdaPermission || documents(entry).next().is_some();
     kind == USER
         || limits::exclusive_attribute(kind).is_some()
         || ATTACHMENTS.iter().any(|(listed, _)| *listed == kind)
         || table::find(kind).is_some_and(has_policy)
 }
 
-fn documents(entry: &AccessType) -> impl Iterator<Item = (&'static str, WithoutPolicy)> {
-    let document = |(name, rule): &(&'static str, AttributeRule)| match rule {
-        AttributeRule::Document(without) => Some((*name, *without)),
+fn documents(entry: AccessType) -> impl Iterator<Item = (&'static str, WithoutPolicy)> {
+    let document = |(name, rule): (&'static str, AttributeRule)| match rule {
+        AttributeRule::Document(without) => Some((name, without)),
         _ => None,
     };
-    entry.rules.iter().filter_map(document)
+    entry.rules().filter_map(document)
 }
 
 pub(super) fn compare<'r>(
@@ -208,7 +207,7 @@ fn add_inline<'r>(row: &Row<'r>, managed: &ManagedPolicies<'_, 'r>, ledger: &mut
     let resource =
         |kind: &str, name: &str| vec![Holder { kind: kind.to_owned(), name: name.to_owned(), is_resource: true }];
     let target = |side: &Value<'_>| {
-        let targets = entry.targets.iter().map(|name| side.get(name));
+        let targets = entry.targets().iter().map(|name| side.get(name));
         let names = Vec::from_iter(targets.clone().filter_map(Value::text).filter(|name| !name.is_empty()));
         let kind = if entry.shape == RowShape::LambdaPermission {
             "aws_lambda_function"
@@ -237,7 +236,7 @@ fn add_inline<'r>(row: &Row<'r>, managed: &ManagedPolicies<'_, 'r>, ledger: &mut
             if row.updates(attribute) {
                 ledger.add(row, place, |_| Some(resource(row.kind, row.address)), grant);
             }
-        } else if entry.targets.iter().any(|target| HOLDERS.iter().any(|(name, _)| name == target)) {
+        } else if entry.targets().iter().any(|target| HOLDERS.iter().any(|(name, _)| name == target)) {
             let unnamed = || vec![Holder::identity(ROLE, "")];
             ledger.add(
                 row,

@@ -1,0 +1,77 @@
+//! What the deletion of a resource does. All conditions are about the values before the change.
+
+use serde::Deserialize;
+
+use crate::conditions::Conditions;
+
+/// What the deletion of a resource does.
+#[derive(Debug, Default, PartialEq, Eq, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Deletion {
+    /// Whether it holds no data, serves no traffic and grants nothing, so that the configuration can create it again.
+    pub disposable: bool,
+    /// Whether it has a secret that no import can read back.
+    pub secret_only_in_state: bool,
+    /// When the deletion fails during the apply.
+    pub fails: Vec<DeletionFailure>,
+    /// What remains of its data, if it holds any. The first case whose conditions hold wins. If none holds, or a value is
+    /// redacted, the plan cannot tell. A case speaks of what the resource itself keeps, because a plan shows no other backup.
+    pub remains: Vec<RemainsCase>,
+}
+
+/// A cause for which a deletion fails.
+#[derive(Debug, PartialEq, Eq, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct DeletionFailure {
+    /// The cause.
+    pub because: Obstacle,
+    /// When it applies. The finding names the attribute of the first condition.
+    #[serde(rename = "if")]
+    pub conditions: Conditions,
+}
+
+/// Why a deletion fails.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Obstacle {
+    /// Deletion protection is on.
+    Protected,
+    /// The final snapshot has no name.
+    SnapshotName,
+    /// The object must be empty.
+    Contents,
+    /// The deletion succeeds, but its replacement cannot get the same `name`.
+    ReservedName,
+}
+
+/// What remains of the data under some conditions.
+#[derive(Debug, PartialEq, Eq, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct RemainsCase {
+    /// When it applies.
+    #[serde(default, rename = "if")]
+    pub conditions: Conditions,
+    /// What happens to the data. This decides the severity.
+    pub data: Fate,
+    /// What remains, or for `lost` why nothing does. `{attribute}` inserts a value.
+    #[serde(default)]
+    pub text: String,
+}
+
+/// What happens to the data of a deleted resource, the gravest first.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Fate {
+    /// Critical: all of it is lost.
+    Lost,
+    /// Critical: some of it is lost, or all of it later.
+    PartlyLost,
+    /// Critical: the plan cannot tell.
+    Unknown,
+    /// High: there is a copy, or time to undo the deletion.
+    Recoverable,
+    /// High: there is a snapshot with a chosen name, unless another deletion takes that name.
+    NamedSnapshot,
+    /// Medium: nothing is lost.
+    Kept,
+}

@@ -1,0 +1,84 @@
+//! The two kinds of content that the files have: the entry of one type, and the rules for many.
+
+use std::collections::BTreeMap;
+
+use plangate_base::pattern::Pattern;
+use serde::Deserialize;
+
+use crate::access::{AccessClass, AccessRules, PolicySize, Sentence};
+use crate::deletion::Deletion;
+use crate::harm::{HarmRule, SettingOf};
+use crate::name::{NameRule, Owner};
+
+/// Everything that is known about one resource type. Each field is optional.
+#[derive(Debug, Default, PartialEq, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct ResourceType {
+    /// The key of the entry.
+    #[serde(skip)]
+    pub kind: &'static str,
+    /// Other names under which the provider offers the same type.
+    pub aliases: Vec<String>,
+    /// Why the pinned version of the provider lacks the type.
+    pub not_in_schema: Option<Unpinned>,
+    /// The attributes of this entry that only earlier versions of the provider have.
+    pub former_attributes: Vec<String>,
+    /// What a sentence calls it, if the last words of the type do not say it.
+    pub noun: Option<String>,
+    /// The attributes that name its object. Leave it out if objects with equal names can coexist.
+    pub name: Option<NameRule>,
+    /// Another type that manages the same objects, and whose `name` applies. Workspaces publish digests that contain it.
+    pub same_object_as: Option<String>,
+    /// The attribute whose value its `id` has.
+    pub id_repeats: Option<String>,
+    /// How it affects access. Without a class, most changes to a type of a `complete` provider are not understood.
+    pub access: Option<AccessClass>,
+    /// How its single attributes affect access.
+    pub access_rules: Option<AccessRules>,
+    /// What its access findings say. The first sentence that fits is used.
+    pub access_sentences: Vec<Sentence>,
+    /// Attributes that grant nothing unless the configuration sets them, although they are unknown in a new resource.
+    pub unset: Vec<String>,
+    /// The same for attributes that are harmless only if these others are unset or off too.
+    pub unset_with: BTreeMap<String, Vec<String>>,
+    /// How large its policy can be.
+    pub policy_size: Option<PolicySize>,
+    /// The object of which it is only a setting. Its creation can then be harmful too.
+    pub setting_of: Option<SettingOf>,
+    /// Its harmful changes.
+    pub harms: Vec<HarmRule>,
+    /// A type whose harmful changes apply instead.
+    pub same_harms_as: Option<String>,
+    /// What its deletion does.
+    pub deletion: Deletion,
+}
+
+/// Why the pinned version of a provider lacks a type.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Unpinned {
+    /// Only earlier versions have it.
+    Former,
+    /// Only later versions have it.
+    Later,
+}
+
+/// The rules for many types of one provider, or of every provider.
+#[derive(Debug, Default, PartialEq, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct SharedRules {
+    /// Whether all types of one version have an access class, so that a type without one is new, and may affect access.
+    pub complete: bool,
+    /// The attributes of these rules that only earlier versions of the provider have.
+    pub former_attributes: Vec<String>,
+    /// The types that sentences call by the object that they configure.
+    pub owners: Vec<Owner>,
+    /// The types that are [`Deletion::disposable`].
+    pub disposable: Vec<Pattern>,
+    /// The attributes that have one meaning everywhere. Only `_common.yaml` has them.
+    pub access_rules: AccessRules,
+    /// Sentences for access findings.
+    pub access_sentences: Vec<Sentence>,
+    /// Harmful changes.
+    pub harms: Vec<HarmRule>,
+}

@@ -1,0 +1,75 @@
+//! Finds entries in the text that the build script has written, and parses each at most once.
+//!
+//! An entry that cannot be parsed counts as missing. The tests parse them all.
+
+use std::sync::OnceLock;
+
+use plangate_base::digest::Digest;
+
+use crate::entry::{ResourceType, SharedRules};
+
+/// A start and an end in [`TEXT`].
+type Span = (usize, usize);
+
+/// A line for each provider and each type, with its name and its JSON.
+static TEXT: &str = include_str!(concat!(env!("OUT_DIR"), "/entries.txt"));
+
+// `SHARED` has the rules of each provider, and under the empty name those of all. `TYPES` has the entries, and `NAMES`
+// their positions, also for aliases. All are sorted by name.
+include!(concat!(env!("OUT_DIR"), "/index.rs"));
+
+/// The entry of a type, or of the type that `kind` is an alias of.
+#[must_use]
+pub fn find(kind: &str) -> Option<&'static ResourceType> {
+    entry_at(position(kind)?)
+}
+
+/// The type that `kind` is an alias of, or else `kind` itself.
+#[must_use]
+pub fn canonical(kind: &str) -> &str {
+    position(kind).and_then(|position| TYPES.get(position)).map_or(kind, |(name, _)| name)
+}
+
+/// All entries. This parses the whole catalog.
+pub fn types() -> impl Iterator<Item = &'static ResourceType> {
+    (0..TYPE_COUNT).filter_map(entry_at)
+}
+
+/// The rules of the provider that a type belongs to.
+#[must_use]
+pub fn provider_of(kind: &str) -> Option<&'static SharedRules> {
+    shared_rules(kind.split_once('_').filter(|(provider, _)| !provider.is_empty())?.0)
+}
+
+/// The rules of every provider.
+#[must_use]
+pub fn common() -> Option<&'static SharedRules> {
+    shared_rules("")
+}
+
+/// The digest of all facts. Comments, layout, and the file in which an entry stands are no part of it.
+#[must_use]
+pub fn digest() -> Digest {
+    Digest::of(TEXT.as_bytes())
+}
+
+fn position(kind: &str) -> Option<usize> {
+    let found = NAMES.binary_search_by(|(name, _)| (*name).cmp(kind)).ok()?;
+    NAMES.get(found).map(|(_, position)| *position)
+}
+
+fn entry_at(position: usize) -> Option<&'static ResourceType> {
+    static PARSED: [OnceLock<Option<Box<ResourceType>>>; TYPE_COUNT] = [const { OnceLock::new() }; TYPE_COUNT];
+    let read = || {
+        let (kind, (start, end)) = *TYPES.get(position)?;
+        let entry = serde_json::from_str(TEXT.get(start..end)?).ok()?;
+        Some(Box::new(ResourceType { kind, ..entry }))
+    };
+    PARSED.get(position)?.get_or_init(read).as_deref()
+}
+
+fn shared_rules(provider: &str) -> Option<&'static SharedRules> {
+    static PARSED: [OnceLock<Option<SharedRules>>; SHARED_COUNT] = [const { OnceLock::new() }; SHARED_COUNT];
+    let ((_, (start, end)), parsed) = SHARED.iter().zip(&PARSED).find(|((name, _), _)| *name == provider)?;
+    parsed.get_or_init(|| serde_json::from_str(TEXT.get(*start..*end)?).ok()).as_ref()
+}

@@ -1,0 +1,66 @@
+//! What plangate knows about resource types. Each fact stands once, in the files of `types/`, which `README.md` explains.
+//!
+//! The build script indexes those files, and an entry is parsed when it is first asked for. This crate only holds facts.
+//! The checks that compare them with a plan are in `guardrails`.
+//!
+//! ```text
+//! find("aws_alb") ──► the entry of aws_lb ──► its name, access class, deletion, ...
+//! harms("aws_alb") ─► the rules of that entry, then those of its provider, then those of every provider
+//! ```
+
+pub mod access;
+pub mod conditions;
+pub mod deletion;
+mod entry;
+pub mod harm;
+mod index;
+pub mod name;
+mod noun;
+
+pub use entry::{ResourceType, SharedRules};
+pub use index::{canonical, common, digest, find, provider_of, types};
+pub use noun::noun;
+
+use plangate_base::pattern::Pattern;
+
+use crate::access::Sentence;
+use crate::harm::HarmRule;
+use crate::name::Owner;
+
+/// The rules about harmful changes of a type. The most specific come first.
+pub fn harms(kind: &str) -> impl Iterator<Item = &'static HarmRule> {
+    let kind = find(kind).and_then(|entry| entry.same_harms_as.as_deref()).unwrap_or(canonical(kind));
+    let own = find(kind).into_iter().flat_map(|entry| &entry.harms);
+    own.chain(shared(kind).flat_map(|rules| &rules.harms).filter(move |rule| covers(&rule.types, kind)))
+}
+
+/// The sentences for the access findings of a type. The most specific come first.
+pub fn access_sentences(kind: &str) -> impl Iterator<Item = &'static Sentence> {
+    let kind = canonical(kind);
+    let own = find(kind).into_iter().flat_map(|entry| &entry.access_sentences);
+    own.chain(shared(kind).flat_map(|rules| &rules.access_sentences).filter(move |one| covers(&one.types, kind)))
+}
+
+/// The object that a type only configures, if sentences should name that object instead.
+#[must_use]
+pub fn owner(kind: &str) -> Option<&'static Owner> {
+    shared(kind).flat_map(|rules| &rules.owners).find(|owner| covers(&owner.types, canonical(kind)))
+}
+
+/// Whether a type holds no data, serves no traffic and grants nothing, so that the configuration can create it again.
+#[must_use]
+pub fn is_disposable(kind: &str) -> bool {
+    find(kind).is_some_and(|entry| entry.deletion.disposable)
+        || shared(kind).flat_map(|rules| &rules.disposable).any(|pattern| pattern.matches(canonical(kind)))
+}
+
+fn shared(kind: &str) -> impl Iterator<Item = &'static SharedRules> + use<> {
+    provider_of(kind).into_iter().chain(common())
+}
+
+fn covers(types: &[Pattern], kind: &str) -> bool {
+    types.is_empty() || types.iter().any(|pattern| pattern.matches(kind))
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,26 @@
+//! What a sentence calls a type.
+
+use crate::index::find;
+
+/// These say too little without the word before them, as in `security_group`.
+const VAGUE_NOUNS: [&str; 9] = ["account", "acl", "cluster", "filter", "gateway", "group", "instance", "plan", "vault"];
+
+/// The `noun` of a type, or else its name without the provider and the service: `aws_cloudwatch_log_group` is a `log group`.
+/// It is safe to print.
+#[must_use]
+pub fn noun(kind: &str) -> String {
+    if let Some(noun) = find(kind).and_then(|entry| entry.noun.clone()) {
+        return noun;
+    }
+
+    let words = Vec::from_iter(kind.split(|c: char| !c.is_ascii_alphanumeric()).take(8));
+    match words.as_slice() {
+        ["github", words @ ..] if !words.is_empty() => words.join(" "),
+        ["kubernetes", words @ .., "v1" | "v2"] | ["kubernetes", words @ ..] if !words.is_empty() => words.join(" "),
+        [_, "data" | "resource"] | [_] | [] => "resource".to_owned(),
+        [_, service, next, rest @ ..] if *service != "route" && !VAGUE_NOUNS.contains(next) => {
+            [&[*next], rest].concat().join(" ")
+        }
+        [_, rest @ ..] => rest.join(" "),
+    }
+}

@@ -1,0 +1,155 @@
+//! Reads each whole file, so that an error has its file and line. `tests/real/test_catalog.py` compares them with the providers.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use plangate_findings::Reason;
+use serde::de::DeserializeOwned;
+
+use super::*;
+use crate::deletion::Fate;
+use crate::harm::Direction;
+
+fn children(directory: &Path) -> impl Iterator<Item = PathBuf> + use<> {
+    fs::read_dir(directory).unwrap().map(|child| child.unwrap().path())
+}
+
+fn read<T: DeserializeOwned>(file: &Path, text: &str) -> Result<T, String> {
+    serde_saphyr::from_str_with_options(text, serde_saphyr::options! { strict_booleans: true })
+        .map_err(|error| format!("{}:{}: {error}", file.display(), error.location().map_or(0, |at| at.line())))
+}
+
+/// The rules that the notation alone cannot enforce, each with whether it holds.
+fn rules_of_harms(rules: &[HarmRule]) -> Vec<(bool, &'static str)> {
+    let each = rules.iter().flat_map(|rule| {
+        let reports = !matches!(rule.change, Direction::Ignored | Direction::Searched);
+        let is_whole = matches!(rule.change, Direction::Deleted | Direction::Created);
+        [
+            (
+                reports == rule.reason.is_some() && reports != rule.subject.is_empty(),
+                "a harm needs a `reason` and a `subject`",
+            ),
+            (rule.reason.is_none_or(|one| one.is_harm() || one == Reason::AccessWidened), "that `reason` is no harm"),
+            (
+                is_whole == (rule.paths.is_empty() && rule.keys.is_empty()),
+                "only `deleted` and `created` have no `paths`",
+            ),
+        ]
+    });
+    each.collect()
+}
+
+fn rules_of_entry(entry: &ResourceType) -> Vec<(bool, &'static str)> {
+    let is_creation = |rule: &HarmRule| rule.change == Direction::Created;
+    let has_name = |kind: &String| entry.name.is_none() && find(kind).is_some_and(|other| other.name.is_some());
+    let names_own_parts = entry.name.iter().all(|name| {
+        name.ignore_case.iter().chain(name.defaults.keys()).all(|attribute| name.attributes.contains(attribute))
+    });
+    let listed = entry
+        .access_rules
+        .iter()
+        .flat_map(|rules| rules.attributes.keys().chain(&rules.targets).chain(&rules.harmless));
+    let listed = Vec::from_iter(listed);
+    let patterns =
+        entry.harms.iter().map(|rule| &rule.types).chain(entry.access_sentences.iter().map(|one| &one.types));
+
+    let mut rules = vec![
+        (patterns.flatten().next().is_none(), "`types` is only for shared rules"),
+        (entry.same_object_as.iter().all(has_name), "`same_object_as` replaces `name`, and needs a type that has one"),
+        (
+            entry.same_harms_as.iter().all(|kind| entry.harms.is_empty() && find(kind).is_some()),
+            "`same_harms_as` replaces `harms`, and needs a type",
+        ),
+        (names_own_parts, "`ignore_case` and `defaults` must name parts of the name"),
+        (entry.access_rules.is_none() || entry.access.is_some(), "`access_rules` needs `access`"),
+        (BTreeSet::from_iter(&listed).len() == listed.len(), "`access_rules` has an attribute twice"),
+        (entry.setting_of.is_some() || !entry.harms.iter().any(is_creation), "`created` needs `setting_of`"),
+        (entry.deletion.fails.iter().all(|one| !one.conditions.0.is_empty()), "a failure needs a condition"),
+        (
+            entry.deletion.remains.iter().all(|case| case.text.is_empty() == (case.data == Fate::Unknown)),
+            "only `unknown` has no `text`",
+        ),
+    ];
+    rules.extend(rules_of_harms(&entry.harms));
+    rules
+}
+
+fn broken(place: &str, rules: Vec<(bool, &'static str)>) -> Vec<String> {
+    rules.into_iter().filter(|(holds, _)| !holds).map(|(_, rule)| format!("{place}: {rule}")).collect()
+}
+
+fn problems_of_shared_rules(file: &Path, text: &str, indexed: Option<&SharedRules>) -> Result<Vec<String>, String> {
+    let shared: SharedRules = read(file, text)?;
+    let mut rules = rules_of_harms(&shared.harms);
+    rules.push((indexed == Some(&shared), "the index has other rules"));
+    rules.push((
+        indexed == common() || shared.access_rules == Default::default(),
+        "only _common.yaml has `access_rules`",
+    ));
+    Ok(broken(&file.display().to_string(), rules))
+}
+
+fn problems_of_entries(file: &Path, text: &str, provider: &str) -> Result<Vec<String>, String> {
+    let entries: BTreeMap<String, ResourceType> = read(file, text)?;
+    let problems = entries.into_iter().flat_map(|(kind, entry)| {
+        let line = text.lines().position(|line| line.split(':').next() == Some(&kind)).map_or(0, |index| index + 1);
+        let entry = ResourceType { kind: kind.leak(), ..entry };
+        let mut rules = rules_of_entry(&entry);
+        rules.push((entry.kind.starts_with(&format!("{provider}_")), "it belongs to another provider"));
+        rules.push((
+            find(entry.kind) == Some(&entry),
+            "the index has another entry: quote a text that reads as a number or a boolean",
+        ));
+        broken(&format!("{}:{line}: {}", file.display(), entry.kind), rules)
+    });
+    Ok(problems.collect())
+}
+
+#[test]
+fn every_file_is_valid_and_agrees_with_the_index() {
+    let mut problems = Vec::new();
+    for path in children(Path::new("types")) {
+        let provider = path.file_name().unwrap().to_str().unwrap().to_owned();
+        for file in if path.is_dir() { children(&path).collect() } else { vec![path] } {
+            let text = fs::read_to_string(&file).unwrap();
+            let found = match file.file_name().unwrap().to_str().unwrap() {
+                "_common.yaml" => problems_of_shared_rules(&file, &text, common()),
+                "_provider.yaml" => problems_of_shared_rules(&file, &text, provider_of(&format!("{provider}_x"))),
+                name if name.ends_with(".yaml") => problems_of_entries(&file, &text, &provider),
+                _ => Err(format!("{}: only `.yaml` files are read", file.display())),
+            };
+            problems.extend(found.unwrap_or_else(|error| vec![error]));
+        }
+    }
+    assert!(problems.is_empty(), "\n{}", problems.join("\n"));
+}
+
+#[test]
+fn a_mistake_is_reported_with_its_file_and_line() {
+    for (field, expected) in [
+        ("acess: none", "queue.yaml:4: "),
+        ("access: some", "queue.yaml:4: "),
+        ("harms: [{reason: service-stopped, subject: A, change: zero, path: [a]}]", "queue.yaml:4: "),
+        ("harms: [{subject: A, change: zero, paths: [a]}]", "queue.yaml:2: aws_sqs_queue: a harm needs"),
+    ] {
+        let text = format!("# A comment\naws_sqs_queue:\n  noun: queue\n  {field}\n");
+        let problems = problems_of_entries(Path::new("queue.yaml"), &text, "aws").unwrap_or_else(|error| vec![error]);
+        assert!(problems[0].starts_with(expected), "{field}: {problems:?}");
+    }
+}
+
+#[test]
+fn an_alias_has_the_entry_and_the_rules_of_its_type() {
+    assert_eq!([canonical("aws_alb"), canonical("aws_lb"), canonical("app_thing")], ["aws_lb", "aws_lb", "app_thing"]);
+    assert_eq!(find("aws_alb").unwrap().kind, "aws_lb");
+    assert!(harms("aws_alb_listener").eq(harms("aws_lb_listener")));
+    assert!(find("aws_al").is_none());
+}
+
+#[test]
+fn the_rules_of_a_type_come_before_those_of_its_provider_and_of_all() {
+    let subjects = |kind, path| Vec::from_iter(harms(kind).filter(|rule| rule.names(&[path])).map(|rule| &rule.change));
+    assert_eq!(subjects("aws_cloudwatch_log_group", "retention_in_days"), [&Direction::Sooner, &Direction::Lower]);
+    assert_eq!(subjects("app_thing", "retention_in_days"), [&Direction::Lower]);
+}

@@ -1,0 +1,2 @@
+aws_acm_certificate: {access: none}
+aws_acm_certificate_validation: {access: none}

@@ -1,0 +1,120 @@
+aws_api_gateway_account:
+  name: {scope: region, attributes: [], second_creation: overwrites}
+  access: attributes
+  harms:
+    - {reason: monitoring-reduced, subject: Logging, change: emptied, paths: [.cloudwatch_role_arn]}
+
+aws_api_gateway_api_key:
+  access: grant
+  access_sentences:
+    - {may_be: other-account, text: "Creates a key[, {name},] for callers of APIs"}
+
+aws_api_gateway_authorizer:
+  access: either
+  access_sentences:
+    - {may_be: public, text: "Lets an authorizer[ of the type {type}] decide who may call the API"}
+
+aws_api_gateway_base_path_mapping:
+  name:
+    scope: region
+    attributes: [domain_name, base_path, domain_name_id]
+    ignore_case: [domain_name]
+    defaults: {base_path: "", domain_name_id: ""}
+    second_creation: either
+  access: grant
+  access_sentences:
+    - {may_be: public, text: "Publishes a stage of an API under a domain[, {domain_name}]"}
+  harms:
+    - {reason: service-disrupted, subject: "{} will send its traffic elsewhere", change: {loses: []}, paths: [.stage_name]}
+
+aws_api_gateway_client_certificate: {access: none}
+
+aws_api_gateway_deployment:
+  access: none
+  deletion: {disposable: true}
+
+aws_api_gateway_documentation_part: {access: none}
+aws_api_gateway_documentation_version: {access: none}
+
+aws_api_gateway_domain_name:
+  access: exposes
+  access_sentences:
+    - {may_be: public, text: "Makes APIs reachable under a domain[, {domain_name}]"}
+
+aws_api_gateway_domain_name_access_association: {access: grant}
+
+aws_api_gateway_gateway_response:
+  name: {scope: region, attributes: [rest_api_id, response_type], second_creation: overwrites}
+  access: none
+
+aws_api_gateway_integration:
+  name: {scope: region, attributes: [rest_api_id, resource_id, http_method], second_creation: overwrites}
+  access: grant
+  access_sentences:
+    - {may_be: any, text: "Passes[ {http_method}] requests of an API to a backend[ of the type {type}][, {uri}]"}
+  harms:
+    - {reason: service-disrupted, subject: "{} will send its traffic elsewhere", change: {loses: []}, paths: [.uri]}
+
+aws_api_gateway_integration_response:
+  name: {scope: region, attributes: [rest_api_id, resource_id, http_method, status_code], second_creation: overwrites}
+  access: none
+
+aws_api_gateway_method:
+  name: {scope: region, attributes: [rest_api_id, resource_id, http_method], second_creation: fails}
+  access: attributes
+  access_rules: {attributes: {api_key_required: closes, authorization: exact, authorization_scopes: exact, authorizer_id: exact}}
+  access_sentences:
+    - {attribute: authorization, if: {authorization: [COGNITO_USER_POOLS, CUSTOM, AWS_IAM]}, may_be: public,
+       text: "Lets those who pass the check {authorization} call[ {http_method} of] the API"}
+    - {attribute: authorizer_id, may_be: public, text: "Lets the authorizer {authorizer_id} decide who may call it"}
+
+aws_api_gateway_method_response:
+  name: {scope: region, attributes: [rest_api_id, resource_id, http_method, status_code], second_creation: either}
+  access: none
+
+aws_api_gateway_method_settings:
+  name: {scope: region, attributes: [rest_api_id, stage_name, method_path], second_creation: overwrites}
+  access: attributes
+
+aws_api_gateway_model:
+  name: {scope: region, attributes: [rest_api_id, name], second_creation: fails}
+  access: none
+
+aws_api_gateway_request_validator: {access: none}
+
+aws_api_gateway_resource:
+  name: {scope: region, attributes: [rest_api_id, parent_id, path_part], second_creation: fails}
+  access: none
+
+aws_api_gateway_rest_api:
+  access: attributes
+  access_rules: {attributes: {body: exact, policy: {document: default}}}
+
+aws_api_gateway_rest_api_policy:
+  name: {scope: region, attributes: [rest_api_id], second_creation: overwrites}
+  access: part
+  access_rules: {targets: [rest_api_id], attributes: {policy: {document: default}}}
+
+aws_api_gateway_rest_api_put: {access: grant}
+
+aws_api_gateway_stage:
+  name: {scope: region, attributes: [rest_api_id, stage_name], second_creation: fails}
+  access: exposes
+  access_sentences:
+    - {may_be: public, text: "Publishes the methods of an API[ as the stage {stage_name}]"}
+
+aws_api_gateway_usage_plan:
+  access: grant
+  access_sentences:
+    - {may_be: other-account, text: Lets the keys of a usage plan call its stages}
+
+aws_api_gateway_usage_plan_key:
+  name: {scope: region, attributes: [usage_plan_id, key_id], second_creation: fails}
+  access: grant
+  access_sentences:
+    - {may_be: other-account, text: Lets the keys of a usage plan call its stages}
+
+aws_api_gateway_vpc_link:
+  access: grant
+  access_sentences:
+    - {may_be: public, text: Lets APIs reach backends inside a VPC}

@@ -1,0 +1,66 @@
+aws_apigatewayv2_api:
+  access: exposes
+  access_rules:
+    attributes: {body: exact, cors_configuration: exact, credentials_arn: exact, disable_execute_api_endpoint: closes, route_key: exact, target: exact}
+  access_sentences:
+    - {may_be: public, text: "Creates an API[, {name},] with an endpoint on the internet"}
+
+aws_apigatewayv2_api_mapping:
+  name: {scope: region, attributes: [domain_name, api_mapping_key], ignore_case: [domain_name], defaults: {api_mapping_key: ""}, second_creation: either}
+  access: grant
+  access_sentences:
+    - {may_be: public, text: "Publishes a stage of an API under a domain[, {domain_name}]"}
+  harms:
+    - {reason: service-disrupted, subject: "{} will send its traffic elsewhere", change: {loses: []}, paths: [.stage]}
+
+aws_apigatewayv2_authorizer:
+  access: either
+  access_sentences:
+    - {may_be: public, text: "Lets an authorizer[ of the type {authorizer_type}] decide who may call the API[, with tokens of {jwt_configuration.issuer}]"}
+
+aws_apigatewayv2_deployment:
+  access: none
+  deletion: {disposable: true}
+
+aws_apigatewayv2_domain_name:
+  name: {scope: region, attributes: [domain_name], ignore_case: [domain_name], second_creation: fails}
+  access: exposes
+  access_sentences:
+    - {may_be: public, text: "Makes APIs reachable under a domain[, {domain_name}]"}
+
+aws_apigatewayv2_integration:
+  access: grant
+  access_sentences:
+    - {may_be: any, text: "Passes requests of an API to a backend[ of the type {integration_type}][, {integration_uri}]"}
+  harms:
+    - {reason: service-disrupted, subject: "{} will send its traffic elsewhere", change: {loses: []}, paths: [.integration_uri]}
+
+aws_apigatewayv2_integration_response: {access: none}
+
+aws_apigatewayv2_model:
+  name: {scope: region, attributes: [api_id, name], second_creation: fails}
+  access: none
+
+aws_apigatewayv2_route:
+  name: {scope: region, attributes: [api_id, route_key], second_creation: fails}
+  access: attributes
+  access_rules: {attributes: {api_key_required: closes, authorization_scopes: exact, authorization_type: exact, authorizer_id: exact}}
+  access_sentences:
+    - {attribute: authorization_type, if: {authorization_type: [JWT, CUSTOM, AWS_IAM]}, may_be: public,
+       text: "Lets those who pass the check {authorization_type} call[ {route_key} of] the API"}
+    - {attribute: authorizer_id, may_be: public, text: "Lets the authorizer {authorizer_id} decide who may call it"}
+  harms:
+    - {reason: service-disrupted, subject: "{} will send its traffic elsewhere", change: {loses: []}, paths: [.target]}
+
+aws_apigatewayv2_route_response: {access: none}
+
+aws_apigatewayv2_stage:
+  name: {scope: region, attributes: [api_id, name], second_creation: fails}
+  access: exposes
+  access_sentences:
+    - {may_be: public, text: "Publishes the routes of an API[ as the stage {name}]"}
+
+aws_apigatewayv2_vpc_link:
+  access: grant
+  access_sentences:
+    - {may_be: public, text: Lets APIs reach backends inside a VPC}

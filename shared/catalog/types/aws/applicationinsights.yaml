@@ -1,0 +1,1 @@
+aws_applicationinsights_application: {access: none}

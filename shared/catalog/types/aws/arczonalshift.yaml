@@ -1,0 +1,5 @@
+aws_arczonalshift_autoshift_observer_notification_status:
+  name: {scope: region, attributes: [], second_creation: overwrites}
+
+aws_arczonalshift_zonal_autoshift_configuration:
+  name: {scope: global, attributes: [resource_arn], second_creation: either}

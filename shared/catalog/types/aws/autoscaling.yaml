@@ -1,0 +1,54 @@
+aws_autoscaling_attachment:
+  name:
+    scope: region
+    attributes: [autoscaling_group_name, elb, lb_target_group_arn]
+    defaults: {elb: "", lb_target_group_arn: ""}
+    second_creation: overwrites
+  access: grant
+  access_sentences:
+    - {may_be: public, text: "Sends traffic of a load balancer to the instances of a group[, {autoscaling_group_name}]"}
+  harms:
+    - {reason: service-stopped, subject: Traffic from a load balancer, change: deleted}
+
+aws_autoscaling_group:
+  name: {scope: region, attributes: [name], second_creation: fails}
+  access: attributes
+  unset: [service_linked_role_arn]
+  harms:
+    - {reason: safeguard-removed, subject: Redundancy, change: fewer, paths: [.vpc_zone_identifier, .availability_zones]}
+    - {reason: monitoring-reduced, subject: Health checks, change: {down: [[ELB], [EC2]]}, paths: [.health_check_type]}
+    - {reason: service-stopped, subject: Least capacity, change: {falls: 3}, paths: [min_size]}
+    - {reason: service-stopped, subject: Traffic from a load balancer, change: fewer, paths: [.load_balancers, .target_group_arns, .traffic_source]}
+    - {reason: service-stopped, subject: Suspended processes, change: more, paths: [.suspended_processes]}
+    - {reason: service-disrupted, subject: "{} will get other requests", change: {loses: []}, paths: [.target_group_arns]}
+
+aws_autoscaling_group_tag:
+  access: none
+  deletion: {disposable: true}
+
+aws_autoscaling_lifecycle_hook:
+  name: {scope: region, attributes: [autoscaling_group_name, name], second_creation: overwrites}
+  access: attributes
+
+aws_autoscaling_notification:
+  access: none
+  harms:
+    - {reason: monitoring-reduced, subject: Notifications, change: deleted}
+
+aws_autoscaling_policy:
+  name: {scope: region, attributes: [autoscaling_group_name, name], second_creation: overwrites}
+  access: none
+
+aws_autoscaling_schedule:
+  name: {scope: region, attributes: [autoscaling_group_name, scheduled_action_name], second_creation: overwrites}
+  access: none
+  setting_of: {attribute: autoscaling_group_name, type: aws_autoscaling_group}
+  harms:
+    - {reason: service-stopped, subject: Scheduled capacity, change: set-zero, paths: [desired_capacity, max_size]}
+
+aws_autoscaling_traffic_source_attachment:
+  access: grant
+  access_sentences:
+    - {may_be: public, text: "Sends traffic of a load balancer to the instances of a group[, {autoscaling_group_name}]"}
+  harms:
+    - {reason: service-stopped, subject: Traffic from a load balancer, change: deleted}

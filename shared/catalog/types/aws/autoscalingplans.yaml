@@ -1,0 +1,1 @@
+aws_autoscalingplans_scaling_plan: {access: none}

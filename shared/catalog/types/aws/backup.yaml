@@ -1,0 +1,70 @@
+aws_backup_framework:
+  name: {scope: region, attributes: [name], second_creation: fails}
+  access: none
+
+aws_backup_global_settings:
+  name: {scope: account, attributes: [], second_creation: overwrites}
+  access: either
+
+aws_backup_logically_air_gapped_vault:
+  name: {scope: region, attributes: [name], second_creation: either}
+  access: none
+  deletion:
+    remains:
+      - {data: unknown}
+
+aws_backup_plan:
+  access: attributes
+  harms:
+    - {reason: safeguard-removed, subject: Backups, wording: off-at-zero, change: sooner, unit: days, paths: [delete_after]}
+    - {reason: safeguard-removed, subject: Backups, change: fewer, paths: [.rule, copy_action, schedule]}
+    - {reason: safeguard-removed, subject: Backups, change: emptied, paths: [rule.schedule]}
+    - {reason: safeguard-removed, subject: Backups, change: deleted}
+
+aws_backup_region_settings:
+  name: {scope: region, attributes: [], second_creation: overwrites}
+  access: none
+
+aws_backup_report_plan:
+  name: {scope: region, attributes: [name], second_creation: fails}
+  access: none
+
+aws_backup_restore_testing_plan:
+  name: {scope: region, attributes: [name], second_creation: fails}
+  access: none
+
+aws_backup_restore_testing_selection: {access: attributes}
+
+aws_backup_selection:
+  access: attributes
+  harms:
+    - {reason: safeguard-removed, subject: Backups, change: fewer, paths: [.resources, .selection_tag]}
+    - {reason: safeguard-removed, subject: Backups, change: more, paths: [.not_resources]}
+    - {reason: safeguard-removed, subject: Backups, change: deleted}
+
+aws_backup_vault:
+  name: {scope: region, attributes: [name], second_creation: either}
+  access: none
+  deletion:
+    fails:
+      - {because: contents, if: {force_destroy: unset}}
+    remains:
+      - {if: {force_destroy: true}, data: lost, text: its recovery points go with it}
+      - {if: {force_destroy: unset}, data: recoverable, text: "its recovery points, because only an empty vault is deleted"}
+
+aws_backup_vault_lock_configuration:
+  name: {scope: region, attributes: [backup_vault_name], second_creation: either}
+  access: limits
+  harms:
+    - {reason: safeguard-removed, subject: Retention, change: sooner, paths: [.max_retention_days]}
+
+aws_backup_vault_notifications:
+  name: {scope: region, attributes: [backup_vault_name], second_creation: overwrites}
+  access: none
+  harms:
+    - {reason: monitoring-reduced, subject: Notifications, change: deleted}
+
+aws_backup_vault_policy:
+  name: {scope: region, attributes: [backup_vault_name], second_creation: overwrites}
+  access: part
+  access_rules: {targets: [backup_vault_name], attributes: {policy: {document: nothing}}, harmless: [backup_vault_arn]}

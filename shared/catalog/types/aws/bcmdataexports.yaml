@@ -1,0 +1,1 @@
+aws_bcmdataexports_export: {access: none}

@@ -1,0 +1,18 @@
+aws_bedrockagentcore_agent_runtime: {access: exposes}
+aws_bedrockagentcore_agent_runtime_endpoint: {access: exposes}
+aws_bedrockagentcore_api_key_credential_provider: {access: grant}
+aws_bedrockagentcore_browser: {access: attributes}
+aws_bedrockagentcore_code_interpreter: {access: attributes}
+aws_bedrockagentcore_gateway: {access: exposes}
+aws_bedrockagentcore_gateway_target: {access: grant}
+
+aws_bedrockagentcore_memory:
+  access: attributes
+  deletion:
+    remains:
+      - {data: unknown}
+
+aws_bedrockagentcore_memory_strategy: {access: attributes}
+aws_bedrockagentcore_oauth2_credential_provider: {access: grant}
+aws_bedrockagentcore_token_vault_cmk: {access: none}
+aws_bedrockagentcore_workload_identity: {access: grant}

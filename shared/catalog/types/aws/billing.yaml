@@ -1,0 +1,1 @@
+aws_billing_view: {access: none}

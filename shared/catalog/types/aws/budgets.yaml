@@ -1,0 +1,7 @@
+aws_budgets_budget:
+  name: {scope: account, attributes: [name], second_creation: fails}
+  access: none
+  harms:
+    - {reason: monitoring-reduced, subject: Alarms, change: deleted}
+
+aws_budgets_budget_action: {access: either}

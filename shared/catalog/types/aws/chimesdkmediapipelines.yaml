@@ -1,0 +1,1 @@
+aws_chimesdkmediapipelines_media_insights_pipeline_configuration: {access: attributes}

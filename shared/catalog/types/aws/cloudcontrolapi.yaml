@@ -1,0 +1,1 @@
+aws_cloudcontrolapi_resource: {access: either}

@@ -1,0 +1,23 @@
+aws_cloudtrail:
+  name: {scope: region, attributes: [name], second_creation: fails}
+  access: attributes
+  harms:
+    - {reason: monitoring-reduced, subject: Validation of log files, change: turned-off, paths: [enable_log_file_validation]}
+    - {reason: monitoring-reduced, subject: Audit trail, severity: high, change: turned-off, paths: [enable_logging]}
+    - {reason: monitoring-reduced, subject: Audit trail, severity: high, change: {down: [[All], [WriteOnly, ReadOnly]]}, paths: [read_write_type]}
+    - {reason: monitoring-reduced, subject: Audit trail, severity: high, change: emptied, paths: [.sns_topic_name]}
+    - {reason: monitoring-reduced, subject: Audit trail, severity: high, change: deleted}
+
+aws_cloudtrail_event_data_store:
+  name: {scope: region, attributes: [name], second_creation: fails}
+  access: none
+  harms:
+    - {reason: monitoring-reduced, subject: Audit trail, severity: high, change: turned-on, paths: [.suspend]}
+    - {reason: monitoring-reduced, subject: Audit trail, severity: high, change: deleted}
+  deletion:
+    fails:
+      - {because: protected, if: {termination_protection_enabled: true}}
+    remains:
+      - {data: recoverable, text: recoverable for 7 days}
+
+aws_cloudtrail_organization_delegated_admin_account: {access: grant}

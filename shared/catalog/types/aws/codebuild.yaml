@@ -1,0 +1,31 @@
+aws_codebuild_fleet:
+  name: {scope: region, attributes: [name], second_creation: fails}
+  access: attributes
+
+aws_codebuild_project:
+  name: {scope: region, attributes: [name], second_creation: fails}
+  access: attributes
+  unset: [public_project_alias]
+
+aws_codebuild_report_group:
+  name: {scope: region, attributes: [name], second_creation: fails}
+  access: none
+  deletion:
+    fails:
+      - {because: contents, if: {delete_reports: unset}}
+    remains:
+      - {if: {delete_reports: true}, data: lost, text: its reports go with it}
+      - {if: {delete_reports: unset}, data: recoverable, text: "its reports, because only an empty group is deleted"}
+
+aws_codebuild_resource_policy:
+  name: {scope: global, attributes: [resource_arn], second_creation: overwrites}
+  access: part
+  access_rules: {targets: [resource_arn], attributes: {policy: {document: nothing}}}
+
+aws_codebuild_source_credential:
+  name: {scope: region, attributes: [server_type], second_creation: overwrites}
+  access: grant
+
+aws_codebuild_webhook:
+  name: {scope: region, attributes: [project_name], second_creation: fails}
+  access: grant

@@ -1,0 +1,1 @@
+aws_codeguruprofiler_profiling_group: {access: none}

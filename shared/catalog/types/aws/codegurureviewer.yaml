@@ -1,0 +1,1 @@
+aws_codegurureviewer_repository_association: {access: none}

@@ -1,0 +1,9 @@
+aws_codepipeline:
+  name: {scope: region, attributes: [name], second_creation: fails}
+  access: attributes
+
+aws_codepipeline_custom_action_type: {access: none}
+
+aws_codepipeline_webhook:
+  name: {scope: region, attributes: [name], second_creation: either}
+  access: grant

@@ -1,0 +1,1 @@
+aws_codestarnotifications_notification_rule: {access: none}

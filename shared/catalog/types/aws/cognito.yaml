@@ -1,0 +1,78 @@
+aws_cognito_identity_pool:
+  access: attributes
+  deletion:
+    remains:
+      - {data: lost, text: its identities go with it}
+
+aws_cognito_identity_pool_provider_principal_tag:
+  name: {scope: global, attributes: [identity_pool_id, identity_provider_name], second_creation: overwrites}
+  access: either
+
+aws_cognito_identity_pool_roles_attachment:
+  name: {scope: global, attributes: [identity_pool_id], second_creation: overwrites}
+  access: either
+
+aws_cognito_identity_provider:
+  name: {scope: global, attributes: [user_pool_id, provider_name], second_creation: fails}
+  access: grant
+
+aws_cognito_log_delivery_configuration:
+  name: {scope: global, attributes: [user_pool_id], second_creation: overwrites}
+  access: none
+  harms:
+    - {reason: monitoring-reduced, subject: Logging, change: deleted}
+
+aws_cognito_managed_login_branding: {access: none}
+aws_cognito_managed_user_pool_client: {access: grant}
+
+aws_cognito_resource_server:
+  name: {scope: global, attributes: [user_pool_id, identifier], second_creation: either}
+  access: grant
+
+aws_cognito_risk_configuration:
+  name: {scope: global, attributes: [user_pool_id, client_id], defaults: {client_id: ""}, second_creation: overwrites}
+  access: limits
+
+aws_cognito_user:
+  name: {scope: global, attributes: [user_pool_id, username], second_creation: fails}
+  access: grant
+  harms:
+    - {change: ignored, paths: [.enabled, .status]}
+
+aws_cognito_user_group:
+  name: {scope: global, attributes: [user_pool_id, name], second_creation: fails}
+  access: grant
+
+aws_cognito_user_in_group:
+  name: {scope: global, attributes: [user_pool_id, group_name, username], second_creation: overwrites}
+  access: grant
+
+aws_cognito_user_pool:
+  access: exposes
+  access_sentences:
+    - {if: {admin_create_user_config.allow_admin_create_user_only: true}, may_be: public,
+       text: "Creates a user pool[, {name},] in which only administrators create users"}
+    - {may_be: public, text: "Creates a user pool[, {name},] in which everybody can sign up, unless that is switched off"}
+  harms:
+    - {reason: access-widened, subject: Multi-factor authentication, change: {down: [["ON"], [OPTIONAL], ["OFF", "-"]]}, paths: [.mfa_configuration]}
+    - {reason: safeguard-removed, subject: Threat protection, change: {down: [[ENFORCED], [AUDIT], ["OFF", "-"]]}, paths: [advanced_security_mode]}
+  deletion:
+    fails:
+      - {because: protected, if: {deletion_protection: ACTIVE}}
+    remains:
+      - {data: lost, text: its users go with it}
+
+aws_cognito_user_pool_client:
+  access: grant
+  access_sentences:
+    - {may_be: public, text: "Lets an application[, {name},] sign in the users of a pool"}
+
+aws_cognito_user_pool_domain:
+  name: {scope: region, attributes: [domain], second_creation: either}
+  access: exposes
+  access_sentences:
+    - {may_be: public, text: "Puts the sign-in page of a user pool on the internet[, as {domain}]"}
+
+aws_cognito_user_pool_ui_customization:
+  name: {scope: global, attributes: [user_pool_id, client_id], defaults: {client_id: ALL}, second_creation: overwrites}
+  access: none

@@ -1,0 +1,5 @@
+aws_docdbelastic_cluster:
+  access: attributes
+  deletion:
+    remains:
+      - {data: unknown}

@@ -1,0 +1,1 @@
+aws_drs_replication_configuration_template: {access: attributes}

@@ -1,0 +1,57 @@
+aws_dynamodb_contributor_insights:
+  name: {scope: region, attributes: [table_name, index_name], defaults: {index_name: ""}, second_creation: overwrites}
+  access: none
+  harms:
+    - {reason: monitoring-reduced, subject: Metrics, change: deleted}
+
+aws_dynamodb_global_secondary_index:
+  name: {scope: region, attributes: [table_name, index_name], second_creation: fails}
+
+aws_dynamodb_global_table:
+  name: {scope: region, attributes: [name], second_creation: fails}
+  access: none
+  deletion:
+    remains:
+      - {data: unknown}
+
+aws_dynamodb_kinesis_streaming_destination:
+  name: {scope: region, attributes: [table_name, stream_arn], second_creation: either}
+  access: none
+
+aws_dynamodb_resource_policy:
+  name: {scope: global, attributes: [resource_arn], second_creation: overwrites}
+  access: part
+  access_rules: {targets: [resource_arn], attributes: {policy: {document: nothing}}, harmless: [confirm_remove_self_resource_access, revision_id]}
+  # https://docs.aws.amazon.com/amazondynamodb/latest/APIReference/API_PutResourcePolicy.html
+  policy_size: {attribute: policy, max: 20480, unit: bytes}
+
+aws_dynamodb_table:
+  name: {scope: region, attributes: [name], second_creation: fails}
+  access: none
+  harms:
+    - {reason: safeguard-removed, subject: Keeping expired items, change: turned-on, paths: [ttl.enabled]}
+    - {reason: service-stopped, subject: Indexes, change: fewer, paths: [.global_secondary_index]}
+  deletion:
+    fails:
+      - {because: protected, if: {deletion_protection_enabled: true}}
+      - {because: protected, if: {replica.deletion_protection_enabled: true}}
+    remains:
+      - {if: {point_in_time_recovery.enabled: true}, data: recoverable, text: "a system backup, for 35 days"}
+      - {if: {point_in_time_recovery.enabled: unset}, data: lost, text: point-in-time recovery is off}
+
+aws_dynamodb_table_export: {access: exposes}
+aws_dynamodb_table_item: {access: none}
+
+aws_dynamodb_table_replica:
+  access: none
+  harms:
+    - {reason: safeguard-removed, subject: Redundancy, change: deleted}
+  deletion:
+    fails:
+      - {because: protected, if: {deletion_protection_enabled: true}}
+    remains:
+      - {data: recoverable, text: "whatever remains of its main table: it is a replica"}
+
+aws_dynamodb_tag:
+  name: {scope: global, attributes: [resource_arn, key], second_creation: overwrites}
+  access: none

@@ -1,0 +1,291 @@
+aws_ami:
+  name: {scope: region, attributes: [name], second_creation: fails}
+  access: none
+  unset: [public]
+  deletion:
+    remains:
+      - {data: unknown}
+
+aws_ami_copy:
+  name: {scope: region, attributes: [name], second_creation: fails}
+  access: none
+  unset: [public]
+  deletion:
+    remains:
+      - {data: partly-lost, text: "nothing, unless the Recycle Bin keeps it"}
+
+aws_ami_from_instance:
+  name: {scope: region, attributes: [name], second_creation: fails}
+  access: none
+  unset: [public]
+  deletion:
+    remains:
+      - {data: partly-lost, text: "nothing, unless the Recycle Bin keeps it"}
+
+aws_ami_launch_permission:
+  access: grant
+  access_rules: {targets: [account_id, group, image_id, organization_arn, organizational_unit_arn]}
+
+aws_ebs_default_kms_key:
+  name: {scope: region, attributes: [], second_creation: overwrites}
+  access: none
+  harms:
+    - {reason: safeguard-removed, subject: Encryption, change: deleted}
+
+aws_ebs_encryption_by_default:
+  name: {scope: region, attributes: [], second_creation: overwrites}
+  access: none
+  setting_of: {attribute: region}
+  harms:
+    - {reason: safeguard-removed, subject: Encryption, change: set-off, paths: [.enabled]}
+    - {reason: safeguard-removed, subject: Encryption, change: deleted}
+
+aws_ebs_fast_snapshot_restore: {access: none}
+
+aws_ebs_snapshot:
+  access: none
+  deletion:
+    remains:
+      - {data: partly-lost, text: "nothing, unless the Recycle Bin keeps it"}
+
+aws_ebs_snapshot_block_public_access:
+  name: {scope: region, attributes: [], second_creation: overwrites}
+  access: limits
+  access_rules: {attributes: {state: {closed: [block-all-sharing]}}}
+
+aws_ebs_snapshot_copy:
+  access: none
+  deletion:
+    remains:
+      - {data: partly-lost, text: "nothing, unless the Recycle Bin keeps it"}
+
+aws_ebs_snapshot_import:
+  access: attributes
+  deletion:
+    remains:
+      - {data: partly-lost, text: "nothing, unless the Recycle Bin keeps it"}
+
+aws_ebs_volume:
+  access: none
+  deletion:
+    remains:
+      - {if: {final_snapshot: true}, data: recoverable, text: a final snapshot}
+      - {if: {final_snapshot: unset}, data: lost, text: it takes no final snapshot}
+
+aws_ebs_volume_copy:
+  deletion:
+    remains:
+      - {data: unknown}
+
+aws_ec2_allowed_images_settings:
+  name: {scope: region, attributes: [], second_creation: overwrites}
+  access: limits
+  harms:
+    - {change: ignored, paths: [.state]}
+
+aws_ec2_availability_zone_group:
+  name: {scope: region, attributes: [group_name], second_creation: overwrites}
+  access: none
+
+aws_ec2_capacity_block_reservation: {access: none}
+aws_ec2_capacity_reservation: {access: none}
+aws_ec2_carrier_gateway: {access: grant}
+
+aws_ec2_client_vpn_authorization_rule:
+  name: {scope: global, attributes: [client_vpn_endpoint_id, target_network_cidr, access_group_id], defaults: {access_group_id: ""}, second_creation: either}
+  access: grant
+
+aws_ec2_client_vpn_endpoint: {access: exposes}
+aws_ec2_client_vpn_network_association: {access: grant}
+
+aws_ec2_client_vpn_route:
+  name: {scope: global, attributes: [client_vpn_endpoint_id, destination_cidr_block, target_vpc_subnet_id], second_creation: either}
+  access: grant
+
+aws_ec2_default_credit_specification:
+  name: {scope: region, attributes: [instance_family], second_creation: overwrites}
+  access: none
+
+aws_ec2_fleet: {access: none}
+aws_ec2_host: {access: none}
+
+aws_ec2_image_block_public_access:
+  name: {scope: region, attributes: [], second_creation: overwrites}
+  access: limits
+  access_rules: {attributes: {state: {closed: [block-new-sharing]}}}
+
+aws_ec2_instance_connect_endpoint: {access: exposes}
+
+aws_ec2_instance_metadata_defaults:
+  name: {scope: region, attributes: [], second_creation: overwrites}
+  access: either
+
+aws_ec2_instance_state:
+  name: {scope: global, attributes: [instance_id], second_creation: overwrites}
+  access: none
+  setting_of: {attribute: instance_id}
+
+aws_ec2_local_gateway_route: {access: grant}
+aws_ec2_local_gateway_route_table_vpc_association: {access: grant}
+
+aws_ec2_managed_prefix_list:
+  access: object
+  access_rules: {targets: [address_family], attributes: {entry: ranges}, harmless: [max_entries, name, version]}
+  unset: [entry]
+  harms:
+    - {reason: access-lost, subject: "{} loses a network", change: {loses: [cidr]}, paths: [.entry]}
+
+aws_ec2_managed_prefix_list_entry:
+  name: {scope: global, attributes: [prefix_list_id, cidr], second_creation: either}
+  access: grant
+  access_rules: {targets: [cidr, prefix_list_id]}
+
+aws_ec2_network_insights_analysis: {access: none}
+aws_ec2_network_insights_path: {access: attributes}
+
+aws_ec2_serial_console_access:
+  name: {scope: region, attributes: [], second_creation: overwrites}
+  access: either
+  harms:
+    - {change: ignored, paths: [.enabled]}
+
+aws_ec2_subnet_cidr_reservation: {access: none}
+
+aws_ec2_tag:
+  name: {scope: global, attributes: [resource_id, key], second_creation: overwrites}
+  access: none
+  deletion: {disposable: true}
+
+aws_ec2_traffic_mirror_filter: {access: none}
+aws_ec2_traffic_mirror_filter_rule: {access: grant}
+aws_ec2_traffic_mirror_session: {access: grant}
+aws_ec2_traffic_mirror_target: {access: none}
+aws_ec2_transit_gateway: {access: attributes}
+aws_ec2_transit_gateway_connect: {access: grant}
+aws_ec2_transit_gateway_connect_peer: {access: grant}
+
+aws_ec2_transit_gateway_default_route_table_association:
+  name: {scope: global, attributes: [transit_gateway_id], second_creation: overwrites}
+  access: either
+
+aws_ec2_transit_gateway_default_route_table_propagation:
+  name: {scope: global, attributes: [transit_gateway_id], second_creation: overwrites}
+  access: either
+
+aws_ec2_transit_gateway_multicast_domain: {access: attributes}
+aws_ec2_transit_gateway_multicast_domain_association: {access: grant}
+aws_ec2_transit_gateway_multicast_group_member: {access: grant}
+aws_ec2_transit_gateway_multicast_group_source: {access: grant}
+aws_ec2_transit_gateway_peering_attachment: {access: grant}
+aws_ec2_transit_gateway_peering_attachment_accepter: {access: grant}
+aws_ec2_transit_gateway_policy_table: {access: none}
+aws_ec2_transit_gateway_policy_table_association: {access: either}
+
+aws_ec2_transit_gateway_prefix_list_reference:
+  name: {scope: global, attributes: [transit_gateway_route_table_id, prefix_list_id], second_creation: either}
+  access: grant
+
+aws_ec2_transit_gateway_route:
+  name: {scope: global, attributes: [transit_gateway_route_table_id, destination_cidr_block], second_creation: either}
+  access: either
+
+aws_ec2_transit_gateway_route_table: {access: none}
+
+aws_ec2_transit_gateway_route_table_association:
+  name: {scope: global, attributes: [transit_gateway_route_table_id, transit_gateway_attachment_id], second_creation: either}
+  access: either
+
+aws_ec2_transit_gateway_route_table_propagation:
+  name: {scope: global, attributes: [transit_gateway_route_table_id, transit_gateway_attachment_id], second_creation: either}
+  access: grant
+
+aws_ec2_transit_gateway_vpc_attachment:
+  access: grant
+  access_sentences:
+    - {may_be: public, text: "Connects the VPC[ {vpc_id}] to the networks of a transit gateway[, {transit_gateway_id}]"}
+  harms:
+    - {reason: access-lost, subject: "{} loses a network", change: fewer, paths: [.subnet_ids]}
+
+aws_ec2_transit_gateway_vpc_attachment_accepter: {access: grant}
+
+aws_eip:
+  noun: Elastic IP
+  access: attributes
+  access_rules: {attributes: {instance: grant, network_interface: grant}}
+  unset: [instance, network_interface, public_ipv4_pool]
+  harms:
+    - {reason: service-disrupted, subject: "{} will send its traffic elsewhere", change: {loses: []}, paths: [.instance]}
+
+aws_eip_association:
+  access: grant
+  access_sentences:
+    - {may_be: public, text: "Gives an instance or interface[, {instance_id,network_interface_id},] a public address"}
+
+aws_eip_domain_name: {access: none}
+
+aws_instance:
+  access: attributes
+  access_sentences:
+    - {attribute: iam_instance_profile, may_be: administrative, text: "Gives the instance the role of the profile {iam_instance_profile}"}
+  unset_with: {iam_instance_profile: [launch_template], security_groups: [launch_template]}
+  harms:
+    - {reason: access-lost, subject: "{} loses a role", change: emptied, paths: [.iam_instance_profile]}
+    - {reason: service-disrupted, subject: Restart, change: restarts, paths: [.instance_type, .user_data, .user_data_base64]}
+  deletion:
+    fails:
+      - {because: protected, if: {disable_api_termination: true, force_destroy: unset}}
+      - {because: protected, if: {disable_api_stop: true, force_destroy: unset}}
+    remains:
+      - {if: {root_block_device.delete_on_termination: true, ebs_block_device.delete_on_termination: true}, data: lost, text: its volumes go with it}
+      - {if: {root_block_device.delete_on_termination: true}, data: partly-lost, text: nothing of its root volume}
+      - {if: {root_block_device.delete_on_termination: false, ebs_block_device.delete_on_termination: unset}, data: recoverable, text: its EBS volumes}
+
+aws_key_pair:
+  name: {scope: region, attributes: [key_name], second_creation: fails}
+  access: grant
+  access_sentences:
+    - {may_be: any, text: "Registers an SSH key[, {key_name},] for signing in to new instances"}
+
+aws_launch_configuration:
+  name: {scope: region, attributes: [name], second_creation: fails}
+  access: attributes
+  deletion: {disposable: true}
+
+aws_launch_template:
+  name: {scope: region, attributes: [name], second_creation: fails}
+  access: attributes
+  access_sentences:
+    - {attribute: iam_instance_profile, may_be: administrative,
+       text: "Gives the instances the role of the profile {iam_instance_profile.name,iam_instance_profile.arn}"}
+  harms:
+    - {reason: access-lost, subject: "{} loses a role", change: emptied, paths: [.iam_instance_profile]}
+
+aws_placement_group:
+  name: {scope: region, attributes: [name], second_creation: fails}
+  access: none
+
+aws_snapshot_create_volume_permission:
+  access: grant
+  access_rules: {targets: [account_id, snapshot_id]}
+
+aws_spot_datafeed_subscription:
+  name: {scope: region, attributes: [], second_creation: either}
+  access: none
+
+aws_spot_fleet_request:
+  access: attributes
+  harms:
+    - {reason: service-stopped, subject: Traffic from a load balancer, change: fewer, paths: [.load_balancers, .target_group_arns]}
+
+aws_spot_instance_request:
+  access: attributes
+  unset_with: {iam_instance_profile: [launch_template], security_groups: [launch_template]}
+  deletion:
+    remains:
+      - {if: {root_block_device.delete_on_termination: true}, data: partly-lost, text: nothing of its root volume}
+
+aws_volume_attachment:
+  name: {scope: global, attributes: [device_name, instance_id, volume_id], second_creation: either}
+  access: grant
+  access_sentences:
+    - {grade: further-actions, text: "Gives an instance[, {instance_id},] the data of a volume[, {volume_id}]"}

@@ -1,0 +1,57 @@
+aws_ecr_account_setting:
+  name: {scope: region, attributes: [name], second_creation: overwrites}
+  access: none
+
+aws_ecr_lifecycle_policy:
+  name: {scope: region, attributes: [repository], second_creation: overwrites}
+  # This policy has nothing to do with access.
+  access: attributes
+  access_rules: {harmless: [policy]}
+  setting_of: {attribute: repository, type: aws_ecr_repository}
+  harms:
+    - {reason: safeguard-removed, subject: Retention, change: images, paths: [.policy]}
+
+aws_ecr_pull_through_cache_rule:
+  name: {scope: region, attributes: [ecr_repository_prefix], second_creation: fails}
+  access: attributes
+
+aws_ecr_registry_policy:
+  name: {scope: region, attributes: [], second_creation: overwrites}
+  access: part
+  access_rules: {attributes: {policy: {document: nothing}}, harmless: [registry_id]}
+  # https://docs.aws.amazon.com/AmazonECR/latest/APIReference/API_PutRegistryPolicy.html
+  policy_size: {attribute: policy, max: 10240, unit: characters}
+
+aws_ecr_registry_scanning_configuration:
+  name: {scope: region, attributes: [], second_creation: overwrites}
+  access: none
+  harms:
+    - {reason: monitoring-reduced, subject: Detection, severity: high, change: fewer, paths: [.rule]}
+    - {reason: monitoring-reduced, subject: Detection, severity: high, change: deleted}
+
+aws_ecr_replication_configuration:
+  name: {scope: region, attributes: [], second_creation: overwrites}
+  access: grant
+  access_sentences:
+    - {may_be: other-account, text: "Copies images to further registries[ in {replication_configuration.rule.destination.region}]"}
+
+aws_ecr_repository:
+  name: {scope: region, attributes: [name], second_creation: fails}
+  access: none
+  deletion:
+    fails:
+      - {because: contents, if: {force_delete: unset}}
+    remains:
+      - {if: {force_delete: true}, data: lost, text: its images go with it}
+      - {if: {force_delete: unset}, data: recoverable, text: "its images, because only an empty repository is deleted"}
+
+aws_ecr_repository_creation_template:
+  name: {scope: region, attributes: [prefix], second_creation: fails}
+  access: attributes
+
+aws_ecr_repository_policy:
+  name: {scope: region, attributes: [repository], second_creation: overwrites}
+  access: part
+  access_rules: {targets: [repository], attributes: {policy: {document: nothing}}, harmless: [registry_id]}
+  # https://docs.aws.amazon.com/AmazonECR/latest/APIReference/API_SetRepositoryPolicy.html
+  policy_size: {attribute: policy, max: 10240, unit: characters}

@@ -1,0 +1,54 @@
+aws_ecs_account_setting_default:
+  name: {scope: region, attributes: [name], second_creation: overwrites}
+  access: none
+
+aws_ecs_capacity_provider:
+  name: {scope: region, attributes: [name], second_creation: either}
+  access: attributes
+
+aws_ecs_cluster:
+  name: {scope: region, attributes: [name], second_creation: either}
+  access: attributes
+
+aws_ecs_cluster_capacity_providers:
+  name: {scope: region, attributes: [cluster_name], second_creation: overwrites}
+  access: none
+
+aws_ecs_express_gateway_service: {access: exposes}
+
+aws_ecs_service:
+  name: {scope: region, attributes: [cluster, name], second_creation: either}
+  access: attributes
+  access_sentences:
+    - {attribute: network_configuration, if: {network_configuration.assign_public_ip: true}, grade: public, may_be: any, text: Gives the tasks public addresses}
+    - {attribute: network_configuration, may_be: public, text: "Admits to the tasks what the groups {network_configuration.security_groups} admit"}
+    - {attribute: enable_execute_command, if: {enable_execute_command: true}, may_be: administrative, text: Allows opening a shell in its containers}
+  unset: [iam_role]
+  harms:
+    - {reason: safeguard-removed, subject: Redundancy, change: fewer, paths: [network_configuration.subnets]}
+    - {reason: safeguard-removed, subject: Capacity that AWS cannot take back, change: {down: [[ON_DEMAND, FARGATE], [SPOT, FARGATE_SPOT]]},
+       paths: [capacity_provider_strategy.capacity_provider]}
+    - {reason: service-stopped, subject: Traffic from a load balancer, change: fewer, paths: [.load_balancer, .vpc_lattice_configurations]}
+    - {reason: service-stopped, subject: Service discovery, change: fewer, paths: [.service_registries, .service_connect_configuration]}
+    - {reason: service-disrupted, subject: "{} will get other requests", change: {loses: [target_group_arn]}, paths: [.load_balancer]}
+
+aws_ecs_tag:
+  name: {scope: global, attributes: [resource_arn, key], second_creation: overwrites}
+  access: none
+
+aws_ecs_task_definition:
+  access: attributes
+  access_sentences:
+    - {attribute: task_role_arn, may_be: administrative, text: "Runs the containers with the role {task_role_arn}"}
+    - {attribute: execution_role_arn, may_be: administrative, text: "Fetches images and secrets with the role {execution_role_arn}"}
+  harms:
+    - {change: ignored, keys: [environment, dockerLabels, options, secrets, secretOptions]}
+    - {reason: monitoring-reduced, subject: Logging, change: emptied, keys: [logConfiguration]}
+  deletion: {disposable: true}
+
+aws_ecs_task_set:
+  access: attributes
+  unset: [external_id]
+  harms:
+    - {reason: service-stopped, subject: Traffic from a load balancer, change: fewer, paths: [.load_balancer]}
+    - {reason: service-stopped, subject: Service discovery, change: fewer, paths: [.service_registries]}

@@ -1,0 +1,35 @@
+aws_efs_access_point:
+  access: exposes
+  access_sentences:
+    - {grade: further-actions, text: "Lets clients of a file system use a directory[, {root_directory.path},][ as the user {posix_user.uid}]"}
+
+aws_efs_backup_policy:
+  name: {scope: global, attributes: [file_system_id], second_creation: overwrites}
+  access: none
+  harms:
+    - {reason: safeguard-removed, subject: Backups, change: deleted}
+
+aws_efs_file_system:
+  name: {scope: region, attributes: [creation_token], second_creation: fails}
+  access: none
+  deletion:
+    remains:
+      - {data: unknown}
+
+aws_efs_file_system_policy:
+  name: {scope: global, attributes: [file_system_id], second_creation: overwrites}
+  # Without a policy, every client that can reach a file system may mount it.
+  access: part
+  access_rules: {targets: [file_system_id], attributes: {policy: {document: everything}}, harmless: [bypass_policy_lockout_safety_check]}
+  # https://docs.aws.amazon.com/efs/latest/ug/API_PutFileSystemPolicy.html
+  policy_size: {attribute: policy, max: 20000, unit: characters}
+
+aws_efs_mount_target:
+  name: {scope: global, attributes: [file_system_id, subnet_id], second_creation: either}
+  access: exposes
+  access_sentences:
+    - {may_be: public, text: "Makes a file system reachable in a subnet[, {subnet_id}]"}
+
+aws_efs_replication_configuration:
+  name: {scope: global, attributes: [source_file_system_id], second_creation: either}
+  access: none

@@ -1,0 +1,53 @@
+aws_eks_access_entry:
+  name: {scope: region, attributes: [cluster_name, principal_arn], second_creation: fails}
+  access: grant
+  access_sentences:
+    - {may_be: any, text: "Lets a principal[, {principal_arn},] sign in to the cluster[, in the groups {kubernetes_groups}]"}
+
+aws_eks_access_policy_association:
+  name: {scope: region, attributes: [cluster_name, principal_arn, policy_arn], second_creation: overwrites}
+  access: grant
+
+aws_eks_addon:
+  name: {scope: region, attributes: [cluster_name, addon_name], second_creation: fails}
+  access: attributes
+  harms:
+    - {reason: service-stopped, subject: Capacity, change: set-zero, keys: [replicaCount]}
+
+aws_eks_capability:
+  name: {scope: region, attributes: [cluster_name, capability_name], second_creation: fails}
+  access: attributes
+
+aws_eks_cluster:
+  name: {scope: region, attributes: [name], second_creation: fails}
+  access: attributes
+  harms:
+    - {reason: service-stopped, subject: Private endpoint, change: turned-off, paths: [endpoint_private_access]}
+    - {reason: service-disrupted, subject: Major upgrade, change: upgrade, paths: [.version]}
+  deletion:
+    fails:
+      - {because: protected, if: {deletion_protection: true}}
+    remains:
+      - {data: unknown}
+
+aws_eks_fargate_profile:
+  name: {scope: region, attributes: [cluster_name, fargate_profile_name], second_creation: fails}
+  access: attributes
+
+aws_eks_identity_provider_config: {access: grant}
+
+aws_eks_node_group:
+  name: {scope: region, attributes: [cluster_name, node_group_name], second_creation: fails}
+  access: attributes
+  access_sentences:
+    - {attribute: node_role_arn, may_be: administrative, text: "Gives the nodes the role {node_role_arn}"}
+  harms:
+    - {reason: safeguard-removed, subject: Capacity that AWS cannot take back, change: {down: [[ON_DEMAND, FARGATE], [SPOT, FARGATE_SPOT]]},
+       paths: [.capacity_type]}
+    - {reason: service-stopped, subject: Least capacity, change: {falls: 3}, paths: [min_size]}
+
+aws_eks_pod_identity_association:
+  name: {scope: region, attributes: [cluster_name, namespace, service_account], second_creation: fails}
+  access: grant
+  access_sentences:
+    - {may_be: administrative, text: "Gives the pods of a service account[, {service_account},] a role[, {role_arn}]"}

@@ -1,0 +1,2 @@
+aws_emrcontainers_job_template: {access: attributes}
+aws_emrcontainers_virtual_cluster: {access: none}

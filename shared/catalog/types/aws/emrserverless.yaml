@@ -1,0 +1,1 @@
+aws_emrserverless_application: {access: attributes}

@@ -1,0 +1,193 @@
+aws_iam_access_key:
+  access: grant
+  access_rules: {targets: [user, pgp_key], attributes: {status: {closed: [Inactive]}}}
+  access_sentences:
+    - {may_be: any, text: Creates credentials for a user}
+  deletion: {secret_only_in_state: true}
+
+aws_iam_account_alias:
+  name: {scope: account, attributes: [], second_creation: either}
+  access: none
+
+aws_iam_account_password_policy:
+  name: {scope: account, attributes: [], second_creation: overwrites}
+  access: either
+
+aws_iam_group:
+  name: {scope: account, attributes: [name], ignore_case: [name], second_creation: fails}
+  id_repeats: name
+  access: object
+  access_rules: {targets: [name, path]}
+
+aws_iam_group_membership:
+  access: either
+  access_rules: {targets: [group, name], attributes: {users: exact}}
+  access_sentences:
+    - {may_be: any, text: "Gives users[, {users},] the rights of a group[, {group}]"}
+
+aws_iam_group_policies_exclusive:
+  name: {scope: account, attributes: [group_name], ignore_case: [group_name], second_creation: overwrites}
+  access: either
+
+aws_iam_group_policy:
+  name: {scope: account, attributes: [group, name], ignore_case: [group, name], second_creation: overwrites}
+  access: part
+  access_rules: {targets: [name, name_prefix, group], attributes: {policy: {document: nothing}}}
+  # https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_iam-quotas.html
+  # The limit is for all inline policies of a group together, so smaller policies can fail too.
+  policy_size: {attribute: policy, max: 5120, unit: characters}
+
+aws_iam_group_policy_attachment:
+  name: {scope: account, attributes: [group, policy_arn], ignore_case: [group], second_creation: overwrites}
+  # The plan does not contain the attached policy, which may allow or deny.
+  access: either
+  access_rules: {targets: [group, policy_arn]}
+
+aws_iam_group_policy_attachments_exclusive:
+  name: {scope: account, attributes: [group_name], ignore_case: [group_name], second_creation: overwrites}
+  access: either
+
+aws_iam_instance_profile:
+  name: {scope: account, attributes: [name], ignore_case: [name], second_creation: fails}
+  access: object
+  access_rules: {targets: [name, name_prefix, path], attributes: {role: grant}}
+  access_sentences:
+    - {attribute: role, may_be: administrative, text: "Gives instances with this profile the role {role}"}
+  harms:
+    - {reason: access-lost, subject: "{} loses a role", change: emptied, paths: [.role]}
+
+aws_iam_openid_connect_provider:
+  name: {scope: account, attributes: [url], second_creation: fails}
+  access: grant
+  access_rules: {targets: [url], attributes: {client_id_list: members, thumbprint_list: members}}
+  access_sentences:
+    - {may_be: any, text: "Lets roles trust the tokens of an identity provider[, {url}]"}
+  harms:
+    - {reason: access-lost, subject: "{} no longer accepts the tokens of a client", change: {loses: []}, paths: [.client_id_list]}
+
+aws_iam_organizations_features:
+  name: {scope: account, attributes: [], second_creation: either}
+  access: grant
+
+aws_iam_outbound_web_identity_federation:
+  name: {scope: account, attributes: [], second_creation: either}
+
+aws_iam_policy:
+  name: {scope: account, attributes: [name], ignore_case: [name], second_creation: fails}
+  access: part
+  access_rules: {targets: [name, name_prefix, path], attributes: {policy: {document: nothing}}, harmless: [attachment_count, delay_after_policy_creation_in_ms]}
+  # https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_iam-quotas.html
+  policy_size: {attribute: policy, max: 6144, unit: characters}
+
+aws_iam_policy_attachment:
+  access: either
+  access_rules: {targets: [policy_arn, name], attributes: {groups: exact, roles: exact, users: exact}}
+
+aws_iam_role:
+  name: {scope: account, attributes: [name], ignore_case: [name], second_creation: fails}
+  id_repeats: name
+  # Policies can depend on the tags of an identity.
+  access: object
+  access_rules:
+    targets: [name, name_prefix, path]
+    attributes: {assume_role_policy: {document: nothing}, inline_policy: documents, managed_policy_arns: exact, permissions_boundary: limit, tags: exact,
+      tags_all: exact}
+    harmless: [force_detach_policies, max_session_duration, role_last_used]
+  unset: [inline_policy, managed_policy_arns]
+  # https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_iam-quotas.html
+  policy_size: {attribute: assume_role_policy, max: 2048, unit: characters, is_quota: true}
+
+aws_iam_role_policies_exclusive:
+  name: {scope: account, attributes: [role_name], ignore_case: [role_name], second_creation: overwrites}
+  access: either
+
+aws_iam_role_policy:
+  name: {scope: account, attributes: [role, name], ignore_case: [role, name], second_creation: overwrites}
+  access: part
+  access_rules: {targets: [name, name_prefix, role], attributes: {policy: {document: nothing}}}
+  # https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_iam-quotas.html
+  # The limit is for all inline policies of a role together, so smaller policies can fail too.
+  policy_size: {attribute: policy, max: 10240, unit: characters}
+
+aws_iam_role_policy_attachment:
+  name: {scope: account, attributes: [role, policy_arn], ignore_case: [role], second_creation: overwrites}
+  # The plan does not contain the attached policy, which may allow or deny.
+  access: either
+  access_rules: {targets: [role, policy_arn]}
+
+aws_iam_role_policy_attachments_exclusive:
+  name: {scope: account, attributes: [role_name], ignore_case: [role_name], second_creation: overwrites}
+  access: either
+
+aws_iam_saml_provider:
+  name: {scope: account, attributes: [name], second_creation: fails}
+  access: grant
+  access_rules: {targets: [name], attributes: {saml_metadata_document: exact}, harmless: [valid_until]}
+  access_sentences:
+    - {may_be: any, text: "Lets roles trust the sign-ins of an identity provider[, {name}]"}
+
+aws_iam_security_token_service_preferences:
+  name: {scope: account, attributes: [], second_creation: overwrites}
+  access: either
+
+aws_iam_server_certificate:
+  name: {scope: account, attributes: [name], second_creation: fails}
+  access: none
+
+aws_iam_service_linked_role:
+  name: {scope: account, attributes: [aws_service_name, custom_suffix], defaults: {custom_suffix: ""}, second_creation: fails}
+  access: grant
+  access_rules: {targets: [aws_service_name, custom_suffix], harmless: [name, path]}
+  access_sentences:
+    - {may_be: administrative, text: "Lets a service of AWS[, {aws_service_name},] act in the account"}
+
+aws_iam_service_specific_credential: {access: grant}
+aws_iam_signing_certificate: {access: grant}
+
+aws_iam_user:
+  name: {scope: account, attributes: [name], ignore_case: [name], second_creation: fails}
+  id_repeats: name
+  access: object
+  access_rules: {targets: [name, path], attributes: {permissions_boundary: limit}, harmless: [force_destroy]}
+
+aws_iam_user_group_membership:
+  access: either
+  access_rules: {targets: [user], attributes: {groups: exact}}
+  access_sentences:
+    - {may_be: any, text: "Gives a user[, {user},] the rights of groups[: {groups}]"}
+
+aws_iam_user_login_profile:
+  name: {scope: account, attributes: [user], ignore_case: [user], second_creation: fails}
+  access: grant
+  access_rules: {targets: [user, pgp_key]}
+  access_sentences:
+    - {may_be: any, text: Creates credentials for a user}
+  deletion: {secret_only_in_state: true}
+
+aws_iam_user_policies_exclusive:
+  name: {scope: account, attributes: [user_name], ignore_case: [user_name], second_creation: overwrites}
+  access: either
+
+aws_iam_user_policy:
+  name: {scope: account, attributes: [user, name], ignore_case: [user, name], second_creation: overwrites}
+  access: part
+  access_rules: {targets: [name, name_prefix, user], attributes: {policy: {document: nothing}}}
+  # https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_iam-quotas.html
+  # The limit is for all inline policies of a user together, so smaller policies can fail too.
+  policy_size: {attribute: policy, max: 2048, unit: characters}
+
+aws_iam_user_policy_attachment:
+  name: {scope: account, attributes: [user, policy_arn], ignore_case: [user], second_creation: overwrites}
+  # The plan does not contain the attached policy, which may allow or deny.
+  access: either
+  access_rules: {targets: [user, policy_arn]}
+
+aws_iam_user_policy_attachments_exclusive:
+  name: {scope: account, attributes: [user_name], ignore_case: [user_name], second_creation: overwrites}
+  access: either
+
+aws_iam_user_ssh_key:
+  access: grant
+  access_rules: {targets: [username, public_key], attributes: {status: {closed: [Inactive]}}}
+
+aws_iam_virtual_mfa_device: {access: limits}

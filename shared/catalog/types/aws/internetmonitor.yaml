@@ -1,0 +1,1 @@
+aws_internetmonitor_monitor: {access: none}

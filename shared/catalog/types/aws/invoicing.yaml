@@ -1,0 +1,1 @@
+aws_invoicing_invoice_unit: {access: none}

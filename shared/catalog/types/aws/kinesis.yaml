@@ -1,0 +1,33 @@
+aws_kinesis_analytics_application: {access: attributes}
+
+aws_kinesis_firehose_delivery_stream:
+  name: {scope: region, attributes: [name], second_creation: fails}
+  access: attributes
+  deletion:
+    remains:
+      - {data: unknown}
+
+aws_kinesis_resource_policy:
+  name: {scope: global, attributes: [resource_arn], second_creation: overwrites}
+  access: part
+  access_rules: {targets: [resource_arn], attributes: {policy: {document: nothing}}}
+
+aws_kinesis_stream:
+  name: {scope: region, attributes: [name], second_creation: fails}
+  access: none
+  harms:
+    - {reason: safeguard-removed, subject: Retention, change: lower, unit: hours, paths: [.retention_period]}
+  deletion:
+    remains:
+      - {data: lost, text: its records go with it}
+
+aws_kinesis_stream_consumer:
+  name: {scope: global, attributes: [stream_arn, name], second_creation: fails}
+  access: none
+
+aws_kinesis_video_stream:
+  name: {scope: region, attributes: [name], second_creation: fails}
+  access: none
+  deletion:
+    remains:
+      - {data: lost, text: its records go with it}

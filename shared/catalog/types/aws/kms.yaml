@@ -1,0 +1,64 @@
+aws_kms_alias:
+  name: {scope: region, attributes: [name], second_creation: fails}
+  access: none
+
+aws_kms_ciphertext: {access: none}
+aws_kms_custom_key_store: {access: attributes}
+
+aws_kms_external_key:
+  access: attributes
+  access_rules: {attributes: {policy: {document: default}}}
+  unset: [policy]
+  # https://docs.aws.amazon.com/kms/latest/developerguide/resource-limits.html
+  policy_size: {attribute: policy, max: 32768, unit: bytes}
+  deletion:
+    remains:
+      - {if: {deletion_window_in_days: set}, data: recoverable, text: "recoverable for {deletion_window_in_days} days"}
+      - {if: {deletion_window_in_days: unset}, data: recoverable, text: recoverable for 30 days}
+
+aws_kms_grant:
+  access: grant
+  access_rules:
+    targets: [constraints, grantee_principal, key_id, operations, retiring_principal]
+    harmless: [grant_creation_tokens, grant_id, grant_token, name, retire_on_delete]
+
+aws_kms_key:
+  noun: KMS key
+  access: attributes
+  access_rules: {attributes: {policy: {document: default}}}
+  unset: [policy]
+  # https://docs.aws.amazon.com/kms/latest/developerguide/resource-limits.html
+  policy_size: {attribute: policy, max: 32768, unit: bytes}
+  deletion:
+    remains:
+      - {if: {deletion_window_in_days: set}, data: recoverable, text: "recoverable for {deletion_window_in_days} days"}
+      - {if: {deletion_window_in_days: unset}, data: recoverable, text: recoverable for 30 days}
+
+aws_kms_key_policy:
+  name: {scope: global, attributes: [key_id], second_creation: overwrites}
+  access: part
+  access_rules: {targets: [key_id], attributes: {policy: {document: default}}, harmless: [bypass_policy_lockout_safety_check]}
+  # https://docs.aws.amazon.com/kms/latest/developerguide/resource-limits.html
+  policy_size: {attribute: policy, max: 32768, unit: bytes}
+
+aws_kms_replica_external_key:
+  access: attributes
+  access_rules: {attributes: {policy: {document: default}}}
+  unset: [policy]
+  # https://docs.aws.amazon.com/kms/latest/developerguide/resource-limits.html
+  policy_size: {attribute: policy, max: 32768, unit: bytes}
+  deletion:
+    remains:
+      - {if: {deletion_window_in_days: set}, data: recoverable, text: "recoverable for {deletion_window_in_days} days"}
+      - {if: {deletion_window_in_days: unset}, data: recoverable, text: recoverable for 30 days}
+
+aws_kms_replica_key:
+  access: attributes
+  access_rules: {attributes: {policy: {document: default}}}
+  unset: [policy]
+  # https://docs.aws.amazon.com/kms/latest/developerguide/resource-limits.html
+  policy_size: {attribute: policy, max: 32768, unit: bytes}
+  deletion:
+    remains:
+      - {if: {deletion_window_in_days: set}, data: recoverable, text: "recoverable for {deletion_window_in_days} days"}
+      - {if: {deletion_window_in_days: unset}, data: recoverable, text: recoverable for 30 days}

@@ -1,0 +1,31 @@
+aws_networkfirewall_firewall:
+  name: {scope: region, attributes: [name], second_creation: fails}
+  access: limits
+  deletion:
+    fails:
+      - {because: protected, if: {delete_protection: true}}
+
+aws_networkfirewall_firewall_policy:
+  name: {scope: region, attributes: [name], second_creation: fails}
+  access: either
+
+aws_networkfirewall_firewall_transit_gateway_attachment_accepter: {access: grant}
+
+aws_networkfirewall_logging_configuration:
+  name: {scope: global, attributes: [firewall_arn], second_creation: either}
+  access: attributes
+
+aws_networkfirewall_resource_policy:
+  name: {scope: global, attributes: [resource_arn], second_creation: overwrites}
+  access: part
+  access_rules: {targets: [resource_arn], attributes: {policy: {document: nothing}}}
+
+aws_networkfirewall_rule_group:
+  name: {scope: region, attributes: [name, type], second_creation: fails}
+  access: either
+
+aws_networkfirewall_tls_inspection_configuration:
+  name: {scope: region, attributes: [name], second_creation: fails}
+  access: either
+
+aws_networkfirewall_vpc_endpoint_association: {access: grant}

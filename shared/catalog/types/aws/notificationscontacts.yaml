@@ -1,0 +1,1 @@
+aws_notificationscontacts_email_contact: {access: none}

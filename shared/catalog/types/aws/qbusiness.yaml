@@ -1,0 +1,1 @@
+aws_qbusiness_application: {access: attributes}

@@ -1,0 +1,4 @@
+aws_rbin_rule:
+  access: none
+  harms:
+    - {reason: safeguard-removed, subject: Backups, change: deleted}

@@ -1,0 +1,1 @@
+aws_redshiftdata_statement: {access: either}

@@ -1,0 +1,2 @@
+aws_rolesanywhere_profile: {access: grant}
+aws_rolesanywhere_trust_anchor: {access: grant}

@@ -1,0 +1,1 @@
+aws_s3outposts_endpoint: {access: grant}

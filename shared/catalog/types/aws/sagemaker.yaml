@@ -1,0 +1,106 @@
+aws_sagemaker_algorithm:
+  name: {scope: region, attributes: [algorithm_name], second_creation: fails}
+
+aws_sagemaker_app: {access: none}
+aws_sagemaker_app_image_config: {access: none}
+aws_sagemaker_code_repository: {access: none}
+aws_sagemaker_data_quality_job_definition: {access: attributes}
+aws_sagemaker_device: {access: none}
+aws_sagemaker_device_fleet: {access: attributes}
+
+aws_sagemaker_domain:
+  access: attributes
+  deletion:
+    remains:
+      - {data: unknown}
+
+aws_sagemaker_endpoint:
+  name: {scope: region, attributes: [name], second_creation: fails}
+  access: none
+
+aws_sagemaker_endpoint_configuration:
+  name: {scope: region, attributes: [name], second_creation: fails}
+  access: attributes
+
+aws_sagemaker_feature_group:
+  name: {scope: region, attributes: [feature_group_name], second_creation: fails}
+  access: attributes
+  deletion:
+    remains:
+      - {data: unknown}
+
+aws_sagemaker_flow_definition: {access: attributes}
+aws_sagemaker_hub: {access: none}
+aws_sagemaker_human_task_ui: {access: none}
+
+aws_sagemaker_hyper_parameter_tuning_job:
+  name: {scope: region, attributes: [name], second_creation: either}
+
+aws_sagemaker_image:
+  name: {scope: region, attributes: [image_name], second_creation: fails}
+  access: attributes
+
+aws_sagemaker_image_version: {access: none}
+
+aws_sagemaker_mlflow_tracking_server:
+  access: attributes
+  deletion:
+    remains:
+      - {data: unknown}
+
+aws_sagemaker_model:
+  name: {scope: region, attributes: [name], second_creation: fails}
+  access: attributes
+
+aws_sagemaker_model_package_group:
+  name: {scope: region, attributes: [model_package_group_name], second_creation: fails}
+  access: none
+
+aws_sagemaker_model_package_group_policy:
+  name: {scope: region, attributes: [model_package_group_name], second_creation: overwrites}
+  access: part
+  access_rules: {targets: [model_package_group_name], attributes: {resource_policy: {document: nothing}}}
+
+aws_sagemaker_monitoring_schedule: {access: none}
+
+aws_sagemaker_notebook_instance:
+  name: {scope: region, attributes: [name], second_creation: fails}
+  access: attributes
+  deletion:
+    remains:
+      - {data: unknown}
+
+aws_sagemaker_notebook_instance_lifecycle_configuration:
+  name: {scope: region, attributes: [name], second_creation: fails}
+  access: none
+
+aws_sagemaker_pipeline:
+  name: {scope: region, attributes: [pipeline_name], second_creation: fails}
+  access: attributes
+
+aws_sagemaker_project:
+  name: {scope: region, attributes: [project_name], second_creation: fails}
+  access: none
+
+aws_sagemaker_servicecatalog_portfolio_status:
+  name: {scope: region, attributes: [], second_creation: overwrites}
+  access: none
+
+aws_sagemaker_space:
+  name: {scope: global, attributes: [domain_id, space_name], second_creation: fails}
+  access: attributes
+  deletion:
+    remains:
+      - {data: unknown}
+
+aws_sagemaker_studio_lifecycle_config: {access: none}
+
+aws_sagemaker_training_job:
+  name: {scope: region, attributes: [training_job_name], second_creation: either}
+
+aws_sagemaker_user_profile:
+  name: {scope: global, attributes: [domain_id, user_profile_name], second_creation: fails}
+  access: attributes
+
+aws_sagemaker_workforce: {access: either}
+aws_sagemaker_workteam: {access: grant}

@@ -1,0 +1,36 @@
+aws_secretsmanager_secret:
+  name: {scope: region, attributes: [name], second_creation: fails}
+  access: attributes
+  access_rules: {attributes: {policy: {document: nothing}}}
+  unset: [policy]
+  # https://docs.aws.amazon.com/secretsmanager/latest/apireference/API_PutResourcePolicy.html
+  policy_size: {attribute: policy, max: 20480, unit: characters}
+  deletion:
+    fails:
+      # https://docs.aws.amazon.com/secretsmanager/latest/apireference/API_CreateSecret.html
+      - {because: reserved-name, if: {recovery_window_in_days: set}}
+    remains:
+      - {if: {recovery_window_in_days: set}, data: recoverable, text: "recoverable for {recovery_window_in_days} days"}
+      - {if: {recovery_window_in_days: unset}, data: lost, text: it has no recovery window}
+
+aws_secretsmanager_secret_policy:
+  name: {scope: global, attributes: [secret_arn], second_creation: overwrites}
+  access: part
+  access_rules: {targets: [secret_arn], attributes: {block_public_policy: closes, policy: {document: nothing}}}
+  # https://docs.aws.amazon.com/secretsmanager/latest/apireference/API_PutResourcePolicy.html
+  policy_size: {attribute: policy, max: 20480, unit: characters}
+
+aws_secretsmanager_secret_rotation:
+  name: {scope: region, attributes: [secret_id], second_creation: overwrites}
+  access: none
+  harms:
+    - {reason: safeguard-removed, subject: Rotation, change: deleted}
+
+aws_secretsmanager_secret_version:
+  access: none
+  deletion:
+    remains:
+      - {data: unknown}
+
+aws_secretsmanager_tag:
+  name: {scope: region, attributes: [secret_id, key], second_creation: overwrites}

@@ -1,0 +1,1 @@
+aws_serverlessapplicationrepository_cloudformation_stack: {access: either}

@@ -1,0 +1,13 @@
+aws_servicecatalog_budget_resource_association: {access: none}
+aws_servicecatalog_constraint: {access: either}
+aws_servicecatalog_organizations_access: {access: grant}
+aws_servicecatalog_portfolio: {access: none}
+aws_servicecatalog_portfolio_share: {access: grant}
+aws_servicecatalog_principal_portfolio_association: {access: grant}
+aws_servicecatalog_product: {access: none}
+aws_servicecatalog_product_portfolio_association: {access: grant}
+aws_servicecatalog_provisioned_product: {access: either}
+aws_servicecatalog_provisioning_artifact: {access: none}
+aws_servicecatalog_service_action: {access: attributes}
+aws_servicecatalog_tag_option: {access: none}
+aws_servicecatalog_tag_option_resource_association: {access: none}

@@ -1,0 +1,1 @@
+aws_ssmquicksetup_configuration_manager: {access: either}

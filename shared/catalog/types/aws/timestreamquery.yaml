@@ -1,0 +1,1 @@
+aws_timestreamquery_scheduled_query: {access: attributes}

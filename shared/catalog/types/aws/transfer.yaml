@@ -1,0 +1,23 @@
+aws_transfer_access:
+  name: {scope: global, attributes: [server_id, external_id], second_creation: fails}
+  access: grant
+
+aws_transfer_agreement: {access: grant}
+aws_transfer_certificate: {access: none}
+aws_transfer_connector: {access: attributes}
+aws_transfer_host_key: {access: none}
+aws_transfer_profile: {access: none}
+aws_transfer_server: {access: exposes}
+aws_transfer_ssh_key: {access: grant}
+
+aws_transfer_tag:
+  name: {scope: global, attributes: [resource_arn, key], second_creation: overwrites}
+  access: none
+
+aws_transfer_user:
+  name: {scope: global, attributes: [server_id, user_name], second_creation: fails}
+  access: grant
+
+aws_transfer_web_app: {access: exposes}
+aws_transfer_web_app_customization: {access: none}
+aws_transfer_workflow: {access: none}

@@ -1,0 +1,2 @@
+aws_uxc_account_customizations:
+  name: {scope: account, attributes: [], second_creation: overwrites}

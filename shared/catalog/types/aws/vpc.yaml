@@ -1,0 +1,295 @@
+aws_customer_gateway: {access: none}
+
+aws_default_network_acl:
+  name: {scope: global, attributes: [default_network_acl_id], second_creation: overwrites}
+  access: object
+  access_rules: {targets: [default_network_acl_id], attributes: {egress: acl-rules, ingress: acl-rules, subnet_ids: exact}, harmless: [vpc_id]}
+
+aws_default_route_table:
+  name: {scope: global, attributes: [default_route_table_id], second_creation: overwrites}
+  access: attributes
+  access_rules: {attributes: {propagating_vgws: members, route: members}}
+  access_sentences:
+    - {attribute: route, may_be: public,
+       text: "Has routes for {route.cidr_block}, at least one through {route.gateway_id,route.transit_gateway_id,route.vpc_peering_connection_id,route.nat_gateway_id}"}
+  unset: [route]
+  setting_of: {attribute: default_route_table_id}
+  harms:
+    - {reason: service-stopped, subject: Rules that the configuration lacks, change: created}
+
+aws_default_security_group:
+  name: {scope: global, attributes: [vpc_id], second_creation: overwrites}
+  access: object
+  access_rules: {targets: [vpc_id], attributes: {egress: group-rules, ingress: group-rules}, harmless: [name, name_prefix, revoke_rules_on_delete]}
+  unset: [egress, ingress]
+  setting_of: {attribute: vpc_id}
+  harms:
+    - {reason: service-stopped, subject: Rules that the configuration lacks, change: created}
+
+aws_default_subnet:
+  name: {scope: region, attributes: [availability_zone], second_creation: overwrites}
+  access: attributes
+
+aws_default_vpc:
+  name: {scope: region, attributes: [], second_creation: overwrites}
+  access: none
+
+aws_default_vpc_dhcp_options:
+  name: {scope: region, attributes: [], second_creation: overwrites}
+  access: none
+
+aws_egress_only_internet_gateway:
+  access: grant
+  access_sentences:
+    - {grade: further-actions, text: "Allows outgoing IPv6 traffic from the VPC[ {vpc_id}] to the internet"}
+
+aws_flow_log:
+  noun: flow log
+  access: attributes
+  harms:
+    - {reason: monitoring-reduced, subject: Logging, change: {down: [[ALL], [ACCEPT, REJECT]]}, paths: [.traffic_type]}
+    - {reason: monitoring-reduced, subject: Logging, change: deleted}
+
+aws_internet_gateway:
+  access: grant
+  access_sentences:
+    - {may_be: public, text: "Connects the VPC[ {vpc_id}] to the internet, for subnets with a route to the gateway"}
+
+aws_internet_gateway_attachment:
+  name: {scope: global, attributes: [internet_gateway_id, vpc_id], second_creation: either}
+  access: grant
+  access_sentences:
+    - {may_be: public, text: "Connects the VPC[ {vpc_id}] to the internet, for subnets with a route to the gateway"}
+
+aws_main_route_table_association:
+  name: {scope: global, attributes: [vpc_id], second_creation: overwrites}
+  access: either
+  access_sentences:
+    - {may_be: public, text: "Gives all subnets without their own table the routes of another one[, {route_table_id}]"}
+
+aws_nat_gateway:
+  noun: NAT gateway
+  access: grant
+  access_sentences:
+    - {if: {connectivity_type: private}, grade: further-actions, text: Allows outgoing traffic to other private networks through a NAT gateway}
+    - {grade: further-actions, text: "Allows outgoing traffic to the internet through a NAT gateway[ in {subnet_id}]"}
+
+aws_nat_gateway_eip_association: {access: grant}
+
+aws_network_acl:
+  # A subnet without an own ACL uses the default ACL, which may allow all traffic.
+  access: limits
+  access_rules: {targets: [vpc_id], attributes: {egress: acl-rules, ingress: acl-rules, subnet_ids: exact}}
+  unset: [egress, ingress, subnet_ids]
+
+aws_network_acl_association:
+  name: {scope: global, attributes: [subnet_id], second_creation: overwrites}
+  access: either
+  access_rules: {targets: [network_acl_id, subnet_id]}
+  access_sentences:
+    - {may_be: public, text: "Gives a subnet[, {subnet_id},] the rules of another network ACL[, {network_acl_id}]"}
+
+aws_network_acl_rule:
+  name: {scope: global, attributes: [network_acl_id, rule_number, egress], defaults: {egress: "false"}, second_creation: either}
+  access: part
+  access_rules: {shape: acl-rule, targets: [egress, network_acl_id, rule_number]}
+
+aws_network_interface: {access: attributes}
+aws_network_interface_attachment: {access: grant}
+aws_network_interface_permission: {access: grant}
+
+aws_network_interface_sg_attachment:
+  name: {scope: global, attributes: [network_interface_id, security_group_id], second_creation: either}
+  access: grant
+  access_rules: {targets: [network_interface_id, security_group_id]}
+
+aws_route:
+  name:
+    scope: global
+    attributes: [route_table_id, destination_cidr_block, destination_ipv6_cidr_block, destination_prefix_list_id]
+    defaults: {destination_cidr_block: "", destination_ipv6_cidr_block: "", destination_prefix_list_id: ""}
+    second_creation: either
+  access: grant
+  access_sentences:
+    - {if: {gateway_id: set}, may_be: public,
+       text: "Routes traffic[ for {destination_cidr_block,destination_ipv6_cidr_block,destination_prefix_list_id}] through an internet or VPN gateway[, {gateway_id}]"}
+    - {if: {transit_gateway_id: set}, may_be: public,
+       text: "Routes traffic[ for {destination_cidr_block,destination_ipv6_cidr_block,destination_prefix_list_id}] through a transit gateway[, {transit_gateway_id}]"}
+    - {if: {vpc_peering_connection_id: set}, may_be: other-account,
+       text: "Routes traffic[ for {destination_cidr_block,destination_ipv6_cidr_block,destination_prefix_list_id}] to a peered VPC[, by {vpc_peering_connection_id}]"}
+    - {if: {nat_gateway_id: set}, grade: further-actions,
+       text: "Routes outgoing traffic[ for {destination_cidr_block,destination_ipv6_cidr_block,destination_prefix_list_id}] through a NAT gateway[, {nat_gateway_id}]"}
+    - {if: {egress_only_gateway_id: set}, grade: further-actions, text: "Routes outgoing traffic[ for {destination_ipv6_cidr_block}] to the internet"}
+    - {may_be: public,
+       text: "Routes traffic for {destination_cidr_block,destination_ipv6_cidr_block,destination_prefix_list_id}[ to {vpc_endpoint_id,network_interface_id,core_network_arn,carrier_gateway_id,local_gateway_id}]"}
+
+aws_route_table:
+  access: attributes
+  access_rules: {attributes: {propagating_vgws: members, route: members}}
+  access_sentences:
+    - {attribute: route, may_be: public,
+       text: "Has routes for {route.cidr_block}, at least one through {route.gateway_id,route.transit_gateway_id,route.vpc_peering_connection_id,route.nat_gateway_id}"}
+  unset: [propagating_vgws, route]
+
+aws_route_table_association:
+  name: {scope: global, attributes: [subnet_id, gateway_id], defaults: {subnet_id: "", gateway_id: ""}, second_creation: either}
+  access: either
+  access_sentences:
+    - {may_be: public, text: "Gives a subnet or gateway[, {subnet_id,gateway_id},] the routes of a table[, {route_table_id}]"}
+
+aws_security_group:
+  name: {scope: global, attributes: [name, vpc_id], ignore_case: [name], second_creation: fails}
+  access: object
+  access_rules: {targets: [vpc_id], attributes: {egress: group-rules, ingress: group-rules}, harmless: [name, name_prefix, revoke_rules_on_delete]}
+  unset: [egress, ingress]
+  harms:
+    - {reason: service-stopped, subject: Incoming traffic, is_minor: true, change: emptied, paths: [.ingress]}
+    - {reason: service-stopped, subject: Outgoing traffic, is_minor: true, change: emptied, paths: [.egress]}
+
+aws_security_group_rule:
+  access: object
+  access_rules: {shape: group-rule, targets: [security_group_id, type], harmless: [security_group_rule_id]}
+  unset: [source_security_group_id]
+
+aws_subnet: {access: attributes}
+aws_vpc: {access: none}
+aws_vpc_block_public_access_exclusion: {access: grant}
+
+aws_vpc_block_public_access_options:
+  name: {scope: region, attributes: [], second_creation: overwrites}
+  access: either
+
+aws_vpc_dhcp_options: {access: none}
+
+aws_vpc_dhcp_options_association:
+  name: {scope: global, attributes: [vpc_id], second_creation: overwrites}
+  access: none
+  harms:
+    - {reason: service-disrupted, subject: "{} will point elsewhere", change: {loses: []}, paths: [.dhcp_options_id]}
+
+aws_vpc_encryption_control:
+  name: {scope: global, attributes: [vpc_id], second_creation: either}
+  access: limits
+
+aws_vpc_endpoint:
+  access: attributes
+  access_rules: {attributes: {policy: {document: everything}, security_group_ids: groups}, harmless: [cidr_blocks]}
+  access_sentences:
+    - {attribute: security_group_ids, may_be: public, text: "Admits to the endpoint what the groups {security_group_ids} admit"}
+  harms:
+    - {reason: access-lost, subject: "{} loses a network", change: {loses: []}, paths: [.route_table_ids]}
+
+aws_vpc_endpoint_connection_accepter: {access: grant}
+aws_vpc_endpoint_connection_notification: {access: none}
+
+aws_vpc_endpoint_policy:
+  name: {scope: global, attributes: [vpc_endpoint_id], second_creation: overwrites}
+  access: part
+  access_rules: {targets: [vpc_endpoint_id], attributes: {policy: {document: everything}}}
+
+aws_vpc_endpoint_private_dns:
+  name: {scope: global, attributes: [vpc_endpoint_id], second_creation: overwrites}
+  access: none
+
+aws_vpc_endpoint_route_table_association:
+  name: {scope: global, attributes: [vpc_endpoint_id, route_table_id], second_creation: either}
+  access: grant
+  access_sentences:
+    - {grade: further-actions, text: "Routes traffic for a service of AWS through an endpoint[, {vpc_endpoint_id}]"}
+
+aws_vpc_endpoint_security_group_association:
+  name: {scope: global, attributes: [vpc_endpoint_id, security_group_id], second_creation: either}
+  access: either
+
+aws_vpc_endpoint_service:
+  access: attributes
+  access_rules: {attributes: {acceptance_required: closes, allowed_principals: members}}
+  unset: [allowed_principals]
+
+aws_vpc_endpoint_service_allowed_principal:
+  name: {scope: global, attributes: [vpc_endpoint_service_id, principal_arn], second_creation: either}
+  access: grant
+  access_rules: {targets: [principal_arn, vpc_endpoint_service_id]}
+
+aws_vpc_endpoint_service_private_dns_verification: {access: none}
+
+aws_vpc_endpoint_subnet_association:
+  name: {scope: global, attributes: [vpc_endpoint_id, subnet_id], second_creation: either}
+  access: grant
+  access_sentences:
+    - {grade: further-actions, text: "Makes an endpoint[, {vpc_endpoint_id},] reachable in a subnet[, {subnet_id}]"}
+
+aws_vpc_ipam:
+  access: none
+  unset: [public_default_scope_id]
+
+aws_vpc_ipam_organization_admin_account: {access: grant}
+aws_vpc_ipam_pool: {access: attributes}
+aws_vpc_ipam_pool_cidr: {access: attributes}
+aws_vpc_ipam_pool_cidr_allocation: {access: attributes}
+aws_vpc_ipam_preview_next_cidr: {access: attributes}
+aws_vpc_ipam_resource_discovery: {access: none}
+aws_vpc_ipam_resource_discovery_association: {access: none}
+aws_vpc_ipam_scope: {access: none}
+aws_vpc_ipv4_cidr_block_association: {access: none}
+aws_vpc_ipv6_cidr_block_association: {access: none}
+aws_vpc_network_performance_metric_subscription: {access: none}
+
+aws_vpc_peering_connection:
+  access: grant
+  access_sentences:
+    - {may_be: other-account, text: "Connects the VPC to another one[, {peer_vpc_id}][, of the account {peer_owner_id}]"}
+
+aws_vpc_peering_connection_accepter:
+  access: grant
+  access_sentences:
+    - {may_be: other-account, text: "Accepts a connection from another VPC[, {vpc_peering_connection_id}]"}
+
+aws_vpc_peering_connection_options: {access: either}
+aws_vpc_route_server: {access: none}
+aws_vpc_route_server_endpoint: {access: none}
+aws_vpc_route_server_peer: {access: grant}
+aws_vpc_route_server_propagation: {access: grant}
+aws_vpc_route_server_vpc_association: {access: grant}
+
+aws_vpc_security_group_egress_rule:
+  access: object
+  access_rules: {shape: single-rule, targets: [security_group_id], harmless: [security_group_rule_id]}
+
+aws_vpc_security_group_ingress_rule:
+  access: object
+  access_rules: {shape: single-rule, targets: [security_group_id], harmless: [security_group_rule_id]}
+
+aws_vpc_security_group_rules_exclusive:
+  name: {scope: global, attributes: [security_group_id], second_creation: overwrites}
+
+aws_vpc_security_group_vpc_association:
+  name: {scope: global, attributes: [security_group_id, vpc_id], second_creation: either}
+  access: grant
+  access_rules: {targets: [security_group_id, vpc_id], harmless: [state]}
+
+aws_vpn_concentrator: {access: none}
+
+aws_vpn_connection:
+  access: grant
+  access_sentences:
+    - {may_be: other-account, text: "Connects an outside network by VPN[, at {customer_gateway_id}]"}
+
+aws_vpn_connection_route:
+  name: {scope: global, attributes: [vpn_connection_id, destination_cidr_block], second_creation: either}
+  access: grant
+
+aws_vpn_gateway:
+  access: grant
+  access_sentences:
+    - {may_be: other-account, text: "Lets VPN connections reach the VPC[ {vpc_id}]"}
+
+aws_vpn_gateway_attachment:
+  name: {scope: global, attributes: [vpc_id, vpn_gateway_id], second_creation: either}
+  access: grant
+  access_sentences:
+    - {may_be: other-account, text: "Lets VPN connections reach the VPC[ {vpc_id}]"}
+
+aws_vpn_gateway_route_propagation:
+  name: {scope: global, attributes: [route_table_id, vpn_gateway_id], second_creation: overwrites}
+  access: grant

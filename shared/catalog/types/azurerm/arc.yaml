@@ -1,0 +1,9 @@
+azurerm_arc_kubernetes_cluster: {access: attributes}
+azurerm_arc_kubernetes_cluster_extension: {access: none}
+azurerm_arc_kubernetes_flux_configuration: {access: either}
+azurerm_arc_kubernetes_provisioned_cluster: {access: attributes}
+azurerm_arc_machine: {access: none}
+azurerm_arc_machine_automanage_configuration_assignment: {access: none}
+azurerm_arc_machine_extension: {access: either}
+azurerm_arc_private_link_scope: {access: attributes}
+azurerm_arc_resource_bridge_appliance: {access: attributes}

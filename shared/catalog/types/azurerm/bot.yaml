@@ -1,0 +1,14 @@
+azurerm_bot_channel_alexa: {access: grant}
+azurerm_bot_channel_direct_line_speech: {access: grant}
+azurerm_bot_channel_directline: {access: grant}
+azurerm_bot_channel_email: {access: grant}
+azurerm_bot_channel_facebook: {access: grant}
+azurerm_bot_channel_line: {access: grant}
+azurerm_bot_channel_ms_teams: {access: grant}
+azurerm_bot_channel_slack: {access: grant}
+azurerm_bot_channel_sms: {access: grant}
+azurerm_bot_channel_web_chat: {access: grant}
+azurerm_bot_channels_registration: {access: attributes}
+azurerm_bot_connection: {access: grant}
+azurerm_bot_service_azure_bot: {access: attributes}
+azurerm_bot_web_app: {access: none}

@@ -1,0 +1,15 @@
+azurerm_cdn_endpoint: {access: exposes}
+azurerm_cdn_endpoint_custom_domain: {access: exposes}
+azurerm_cdn_frontdoor_custom_domain: {access: exposes}
+azurerm_cdn_frontdoor_custom_domain_association: {access: grant}
+azurerm_cdn_frontdoor_endpoint: {access: exposes}
+azurerm_cdn_frontdoor_firewall_policy: {access: limits}
+azurerm_cdn_frontdoor_origin: {access: grant}
+azurerm_cdn_frontdoor_origin_group: {access: none}
+azurerm_cdn_frontdoor_profile: {access: attributes}
+azurerm_cdn_frontdoor_route: {access: grant}
+azurerm_cdn_frontdoor_rule: {access: none}
+azurerm_cdn_frontdoor_rule_set: {access: none}
+azurerm_cdn_frontdoor_secret: {access: none}
+azurerm_cdn_frontdoor_security_policy: {access: limits}
+azurerm_cdn_profile: {access: none}

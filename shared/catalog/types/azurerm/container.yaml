@@ -1,0 +1,30 @@
+azurerm_container_app: {access: attributes}
+azurerm_container_app_custom_domain: {access: exposes}
+azurerm_container_app_environment: {access: attributes}
+azurerm_container_app_environment_certificate: {access: none}
+azurerm_container_app_environment_custom_domain: {access: exposes}
+azurerm_container_app_environment_dapr_component: {access: none}
+azurerm_container_app_environment_managed_certificate: {access: none}
+azurerm_container_app_environment_storage: {access: attributes}
+azurerm_container_app_job: {access: attributes}
+azurerm_container_connected_registry: {access: none}
+azurerm_container_group: {access: exposes}
+
+azurerm_container_registry:
+  access: attributes
+  access_sentences:
+    - {attribute: admin_enabled, if: {admin_enabled: true}, grade: administrative, may_be: any, text: Switches on the registry's shared administrator}
+    - {attribute: anonymous_pull_enabled, if: {anonymous_pull_enabled: true}, grade: public, may_be: any, text: Lets everybody pull its images}
+  deletion:
+    remains:
+      - {data: unknown}
+
+azurerm_container_registry_agent_pool: {access: none}
+azurerm_container_registry_cache_rule: {access: none}
+azurerm_container_registry_credential_set: {access: attributes}
+azurerm_container_registry_scope_map: {access: grant}
+azurerm_container_registry_task: {access: attributes}
+azurerm_container_registry_task_schedule_run_now: {access: none}
+azurerm_container_registry_token: {access: grant}
+azurerm_container_registry_token_password: {access: grant}
+azurerm_container_registry_webhook: {access: exposes}

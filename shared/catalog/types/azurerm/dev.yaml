@@ -1,0 +1,17 @@
+azurerm_dev_center: {access: attributes}
+azurerm_dev_center_attached_network: {access: grant}
+azurerm_dev_center_catalog: {access: none}
+azurerm_dev_center_dev_box_definition: {access: none}
+azurerm_dev_center_environment_type: {access: none}
+azurerm_dev_center_gallery: {access: attributes}
+azurerm_dev_center_network_connection: {access: grant}
+azurerm_dev_center_project: {access: attributes}
+azurerm_dev_center_project_environment_type: {access: attributes}
+azurerm_dev_center_project_pool: {access: none}
+azurerm_dev_test_global_vm_shutdown_schedule: {access: none}
+azurerm_dev_test_lab: {access: none}
+azurerm_dev_test_linux_virtual_machine: {access: attributes}
+azurerm_dev_test_policy: {access: none}
+azurerm_dev_test_schedule: {access: none}
+azurerm_dev_test_virtual_network: {access: attributes}
+azurerm_dev_test_windows_virtual_machine: {access: attributes}

@@ -1,0 +1,11 @@
+azurerm_eventgrid_domain: {access: attributes}
+azurerm_eventgrid_domain_topic: {access: none}
+azurerm_eventgrid_event_subscription: {access: exposes}
+azurerm_eventgrid_namespace: {access: attributes}
+azurerm_eventgrid_namespace_topic: {access: none}
+azurerm_eventgrid_partner_configuration: {access: grant}
+azurerm_eventgrid_partner_namespace: {access: attributes}
+azurerm_eventgrid_partner_registration: {access: none}
+azurerm_eventgrid_system_topic: {access: attributes}
+azurerm_eventgrid_system_topic_event_subscription: {access: exposes}
+azurerm_eventgrid_topic: {access: attributes}

@@ -1,0 +1,14 @@
+azurerm_eventhub:
+  access: attributes
+  deletion:
+    remains:
+      - {data: unknown}
+
+azurerm_eventhub_authorization_rule: {access: grant}
+azurerm_eventhub_cluster: {access: none}
+azurerm_eventhub_consumer_group: {access: none}
+azurerm_eventhub_namespace: {access: attributes}
+azurerm_eventhub_namespace_authorization_rule: {access: grant}
+azurerm_eventhub_namespace_customer_managed_key: {access: none}
+azurerm_eventhub_namespace_disaster_recovery_config: {access: none}
+azurerm_eventhub_namespace_schema_group: {access: none}

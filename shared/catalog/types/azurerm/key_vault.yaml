@@ -1,0 +1,36 @@
+azurerm_key_vault:
+  access: attributes
+  deletion:
+    remains:
+      - {data: unknown}
+
+azurerm_key_vault_access_policy:
+  access: either
+  access_sentences:
+    - {may_be: any, text: "Gives a principal[, {object_id},] rights in the vault[; secrets: {secret_permissions}][; keys: {key_permissions}]"}
+
+azurerm_key_vault_certificate: {access: none}
+azurerm_key_vault_certificate_contacts: {access: none}
+azurerm_key_vault_certificate_issuer: {access: none}
+
+azurerm_key_vault_key:
+  access: attributes
+  harms:
+    - {reason: safeguard-removed, subject: Rotation, change: emptied, paths: [.rotation_policy]}
+  deletion:
+    remains:
+      - {data: unknown}
+
+azurerm_key_vault_managed_hardware_security_module: {access: attributes}
+azurerm_key_vault_managed_hardware_security_module_key: {access: none}
+azurerm_key_vault_managed_hardware_security_module_key_rotation_policy: {access: none}
+azurerm_key_vault_managed_hardware_security_module_role_assignment: {access: grant}
+azurerm_key_vault_managed_hardware_security_module_role_definition: {access: either}
+azurerm_key_vault_managed_storage_account: {access: none}
+azurerm_key_vault_managed_storage_account_sas_token_definition: {access: grant}
+
+azurerm_key_vault_secret:
+  access: none
+  deletion:
+    remains:
+      - {data: unknown}

@@ -1,0 +1,12 @@
+azurerm_kusto_attached_database_configuration: {access: grant}
+azurerm_kusto_cluster: {access: attributes}
+azurerm_kusto_cluster_customer_managed_key: {access: none}
+azurerm_kusto_cluster_managed_private_endpoint: {access: grant}
+azurerm_kusto_cluster_principal_assignment: {access: grant}
+azurerm_kusto_cosmosdb_data_connection: {access: grant}
+azurerm_kusto_database: {access: none}
+azurerm_kusto_database_principal_assignment: {access: grant}
+azurerm_kusto_eventgrid_data_connection: {access: grant}
+azurerm_kusto_eventhub_data_connection: {access: grant}
+azurerm_kusto_iothub_data_connection: {access: grant}
+azurerm_kusto_script: {access: grant}

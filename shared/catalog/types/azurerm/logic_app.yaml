@@ -1,0 +1,16 @@
+azurerm_logic_app_action_custom: {access: none}
+azurerm_logic_app_action_http: {access: none}
+azurerm_logic_app_integration_account: {access: none}
+azurerm_logic_app_integration_account_agreement: {access: none}
+azurerm_logic_app_integration_account_assembly: {access: none}
+azurerm_logic_app_integration_account_batch_configuration: {access: none}
+azurerm_logic_app_integration_account_certificate: {access: attributes}
+azurerm_logic_app_integration_account_map: {access: none}
+azurerm_logic_app_integration_account_partner: {access: none}
+azurerm_logic_app_integration_account_schema: {access: none}
+azurerm_logic_app_integration_account_session: {access: none}
+azurerm_logic_app_standard: {access: exposes}
+azurerm_logic_app_trigger_custom: {access: none}
+azurerm_logic_app_trigger_http_request: {access: exposes}
+azurerm_logic_app_trigger_recurrence: {access: none}
+azurerm_logic_app_workflow: {access: attributes}

@@ -1,0 +1,11 @@
+azurerm_machine_learning_compute_cluster: {access: attributes}
+azurerm_machine_learning_compute_instance: {access: attributes}
+azurerm_machine_learning_datastore_blobstorage: {access: attributes}
+azurerm_machine_learning_datastore_datalake_gen2: {access: none}
+azurerm_machine_learning_datastore_fileshare: {access: attributes}
+azurerm_machine_learning_inference_cluster: {access: attributes}
+azurerm_machine_learning_synapse_spark: {access: attributes}
+azurerm_machine_learning_workspace: {access: attributes}
+azurerm_machine_learning_workspace_network_outbound_rule_fqdn: {access: grant}
+azurerm_machine_learning_workspace_network_outbound_rule_private_endpoint: {access: grant}
+azurerm_machine_learning_workspace_network_outbound_rule_service_tag: {access: grant}

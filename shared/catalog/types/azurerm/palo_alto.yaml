@@ -1,0 +1,14 @@
+azurerm_palo_alto_local_rulestack: {access: either}
+azurerm_palo_alto_local_rulestack_certificate: {access: either}
+azurerm_palo_alto_local_rulestack_fqdn_list: {access: either}
+azurerm_palo_alto_local_rulestack_outbound_trust_certificate_association: {access: either}
+azurerm_palo_alto_local_rulestack_outbound_untrust_certificate_association: {access: either}
+azurerm_palo_alto_local_rulestack_prefix_list: {access: either}
+azurerm_palo_alto_local_rulestack_rule: {access: either}
+azurerm_palo_alto_next_generation_firewall_virtual_hub_local_rulestack: {access: either}
+azurerm_palo_alto_next_generation_firewall_virtual_hub_panorama: {access: either}
+azurerm_palo_alto_next_generation_firewall_virtual_hub_strata_cloud_manager: {access: either}
+azurerm_palo_alto_next_generation_firewall_virtual_network_local_rulestack: {access: either}
+azurerm_palo_alto_next_generation_firewall_virtual_network_panorama: {access: either}
+azurerm_palo_alto_next_generation_firewall_virtual_network_strata_cloud_manager: {access: either}
+azurerm_palo_alto_virtual_network_appliance: {access: either}

@@ -1,0 +1,14 @@
+azurerm_site_recovery_fabric: {access: none}
+azurerm_site_recovery_hyperv_network_mapping: {access: none}
+azurerm_site_recovery_hyperv_replication_policy: {access: none}
+azurerm_site_recovery_hyperv_replication_policy_association: {access: attributes}
+azurerm_site_recovery_network_mapping: {access: none}
+azurerm_site_recovery_protection_container: {access: none}
+azurerm_site_recovery_protection_container_mapping: {access: attributes}
+azurerm_site_recovery_replicated_vm: {access: none}
+azurerm_site_recovery_replication_policy: {access: none}
+azurerm_site_recovery_replication_recovery_plan: {access: none}
+azurerm_site_recovery_services_vault_hyperv_site: {access: none}
+azurerm_site_recovery_vmware_replicated_vm: {access: none}
+azurerm_site_recovery_vmware_replication_policy: {access: none}
+azurerm_site_recovery_vmware_replication_policy_association: {access: attributes}

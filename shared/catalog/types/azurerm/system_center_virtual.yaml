@@ -1,0 +1,7 @@
+azurerm_system_center_virtual_machine_manager_availability_set: {access: none}
+azurerm_system_center_virtual_machine_manager_cloud: {access: none}
+azurerm_system_center_virtual_machine_manager_server: {access: none}
+azurerm_system_center_virtual_machine_manager_virtual_machine_instance: {access: attributes}
+azurerm_system_center_virtual_machine_manager_virtual_machine_instance_guest_agent: {access: none}
+azurerm_system_center_virtual_machine_manager_virtual_machine_template: {access: none}
+azurerm_system_center_virtual_machine_manager_virtual_network: {access: none}

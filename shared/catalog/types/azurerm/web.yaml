@@ -1,0 +1,10 @@
+azurerm_web_app_active_slot: {access: none}
+azurerm_web_app_hybrid_connection: {access: grant}
+azurerm_web_application_firewall_policy: {access: limits}
+azurerm_web_pubsub: {access: exposes}
+azurerm_web_pubsub_custom_certificate: {access: none}
+azurerm_web_pubsub_custom_domain: {access: exposes}
+azurerm_web_pubsub_hub: {access: exposes}
+azurerm_web_pubsub_network_acl: {access: either}
+azurerm_web_pubsub_shared_private_link_resource: {access: grant}
+azurerm_web_pubsub_socketio: {access: attributes}

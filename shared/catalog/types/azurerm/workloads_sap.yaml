@@ -1,0 +1,3 @@
+azurerm_workloads_sap_discovery_virtual_instance: {access: attributes}
+azurerm_workloads_sap_single_node_virtual_instance: {access: attributes}
+azurerm_workloads_sap_three_tier_virtual_instance: {access: attributes}

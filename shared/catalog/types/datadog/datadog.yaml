@@ -1,0 +1,34 @@
+# Model-labelled from the documentation of DataDog/datadog 3.
+
+datadog_downtime:
+  setting_of: {attribute: scope}
+  harms:
+    - {reason: monitoring-reduced, subject: "{} mutes monitors in every scope", severity: high, change: {gains: ["*"]}, paths: [.scope]}
+
+datadog_downtime_schedule:
+  setting_of: {attribute: scope}
+  harms:
+    - {reason: monitoring-reduced, subject: "{} mutes monitors in every scope", severity: high, change: {gains: ["*"]}, paths: [.scope]}
+
+datadog_logs_index:
+  harms:
+    - {reason: monitoring-reduced, subject: Exclusions, change: more, paths: [.exclusion_filter]}
+    - {reason: service-stopped, subject: Volume of logs, change: {steep: 10}, paths: [.daily_limit]}
+  deletion:
+    remains:
+      - {data: unknown}
+
+datadog_monitor:
+  harms:
+    - {reason: monitoring-reduced, subject: "{} no longer notifies anybody", severity: high, change: emptied, keys: [.message.recipients]}
+    - {reason: monitoring-reduced, subject: "{} no longer notifies anybody", severity: high, change: {down: [[published, "-"], [draft]]},
+       paths: [.draft_status]}
+    - {reason: monitoring-reduced, subject: Alarms, change: turned-off, paths: [.notify_no_data]}
+
+datadog_security_monitoring_rule:
+  harms:
+    - {reason: monitoring-reduced, subject: Detection, severity: high, change: turned-off, paths: [.enabled]}
+
+datadog_synthetics_test:
+  harms:
+    - {reason: monitoring-reduced, subject: Alarms, change: {down: [[live], [paused]]}, paths: [.status]}

@@ -1,0 +1,14 @@
+google_clouddeploy_automation: {access: attributes}
+google_clouddeploy_custom_target_type: {access: none}
+google_clouddeploy_custom_target_type_iam_binding: {access: grant}
+google_clouddeploy_custom_target_type_iam_member: {access: grant}
+google_clouddeploy_custom_target_type_iam_policy: {access: either}
+google_clouddeploy_delivery_pipeline: {access: none}
+google_clouddeploy_delivery_pipeline_iam_binding: {access: grant}
+google_clouddeploy_delivery_pipeline_iam_member: {access: grant}
+google_clouddeploy_delivery_pipeline_iam_policy: {access: either}
+google_clouddeploy_deploy_policy: {access: limits}
+google_clouddeploy_target: {access: attributes}
+google_clouddeploy_target_iam_binding: {access: grant}
+google_clouddeploy_target_iam_member: {access: grant}
+google_clouddeploy_target_iam_policy: {access: either}

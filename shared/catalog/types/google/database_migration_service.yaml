@@ -1,0 +1,3 @@
+google_database_migration_service_connection_profile: {access: attributes}
+google_database_migration_service_migration_job: {access: grant}
+google_database_migration_service_private_connection: {access: grant}

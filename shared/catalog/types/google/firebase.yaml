@@ -1,0 +1,13 @@
+google_firebase_app_check_app_attest_config: {access: limits}
+google_firebase_app_check_debug_token: {access: grant}
+google_firebase_app_check_device_check_config: {access: limits}
+google_firebase_app_check_play_integrity_config: {access: limits}
+google_firebase_app_check_recaptcha_enterprise_config: {access: limits}
+google_firebase_app_check_recaptcha_v3_config: {access: limits}
+google_firebase_app_check_service_config: {access: limits}
+google_firebase_app_hosting_backend: {access: exposes}
+google_firebase_app_hosting_build: {access: exposes}
+google_firebase_app_hosting_default_domain: {access: exposes}
+google_firebase_app_hosting_domain: {access: exposes}
+google_firebase_app_hosting_traffic: {access: exposes}
+google_firebase_data_connect_service: {access: none}

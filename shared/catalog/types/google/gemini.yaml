@@ -1,0 +1,15 @@
+google_gemini_code_repository_index: {access: none}
+google_gemini_code_tools_setting: {access: none}
+google_gemini_code_tools_setting_binding: {access: none}
+google_gemini_data_sharing_with_google_setting: {access: attributes}
+google_gemini_data_sharing_with_google_setting_binding: {access: attributes}
+google_gemini_gemini_gcp_enablement_setting: {access: attributes}
+google_gemini_gemini_gcp_enablement_setting_binding: {access: none}
+google_gemini_logging_setting: {access: none}
+google_gemini_logging_setting_binding: {access: none}
+google_gemini_release_channel_setting: {access: none}
+google_gemini_release_channel_setting_binding: {access: none}
+google_gemini_repository_group: {access: none}
+google_gemini_repository_group_iam_binding: {access: grant}
+google_gemini_repository_group_iam_member: {access: grant}
+google_gemini_repository_group_iam_policy: {access: either}

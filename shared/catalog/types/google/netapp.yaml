@@ -1,0 +1,10 @@
+google_netapp_active_directory: {access: attributes}
+google_netapp_backup: {access: none}
+google_netapp_backup_policy: {access: none}
+google_netapp_backup_vault: {access: none}
+google_netapp_kmsconfig: {access: none}
+google_netapp_storage_pool: {access: none}
+google_netapp_volume: {access: attributes}
+google_netapp_volume_quota_rule: {access: none}
+google_netapp_volume_replication: {access: none}
+google_netapp_volume_snapshot: {access: none}

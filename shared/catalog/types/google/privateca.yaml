@@ -1,0 +1,10 @@
+google_privateca_ca_pool: {access: attributes}
+google_privateca_ca_pool_iam_binding: {access: grant}
+google_privateca_ca_pool_iam_member: {access: grant}
+google_privateca_ca_pool_iam_policy: {access: either}
+google_privateca_certificate: {access: grant}
+google_privateca_certificate_authority: {access: attributes}
+google_privateca_certificate_template: {access: attributes}
+google_privateca_certificate_template_iam_binding: {access: grant}
+google_privateca_certificate_template_iam_member: {access: grant}
+google_privateca_certificate_template_iam_policy: {access: either}

@@ -1,0 +1,9 @@
+google_secure_source_manager_branch_rule: {access: limits}
+google_secure_source_manager_instance: {access: none}
+google_secure_source_manager_instance_iam_binding: {access: grant}
+google_secure_source_manager_instance_iam_member: {access: grant}
+google_secure_source_manager_instance_iam_policy: {access: either}
+google_secure_source_manager_repository: {access: none}
+google_secure_source_manager_repository_iam_binding: {access: grant}
+google_secure_source_manager_repository_iam_member: {access: grant}
+google_secure_source_manager_repository_iam_policy: {access: either}

@@ -1,0 +1,10 @@
+google_tags_location_tag_binding: {access: grant}
+google_tags_tag_binding: {access: grant}
+google_tags_tag_key: {access: none}
+google_tags_tag_key_iam_binding: {access: grant}
+google_tags_tag_key_iam_member: {access: grant}
+google_tags_tag_key_iam_policy: {access: either}
+google_tags_tag_value: {access: none}
+google_tags_tag_value_iam_binding: {access: grant}
+google_tags_tag_value_iam_member: {access: grant}
+google_tags_tag_value_iam_policy: {access: either}

@@ -1,0 +1,16 @@
+google_vertex_ai_dataset: {access: none}
+google_vertex_ai_deployment_resource_pool: {access: none}
+google_vertex_ai_endpoint: {access: attributes}
+google_vertex_ai_endpoint_with_model_garden_deployment: {access: attributes}
+google_vertex_ai_feature_group: {access: none}
+google_vertex_ai_feature_group_feature: {access: none}
+google_vertex_ai_feature_online_store: {access: attributes}
+google_vertex_ai_feature_online_store_featureview: {access: none}
+google_vertex_ai_featurestore: {access: none}
+google_vertex_ai_featurestore_entitytype: {access: none}
+google_vertex_ai_featurestore_entitytype_feature: {access: none}
+google_vertex_ai_index: {access: none}
+google_vertex_ai_index_endpoint: {access: exposes}
+google_vertex_ai_index_endpoint_deployed_index: {access: attributes}
+google_vertex_ai_rag_engine_config: {access: none}
+google_vertex_ai_tensorboard: {access: none}

@@ -1,0 +1,2 @@
+null_resource:
+  deletion: {disposable: true}

@@ -1,0 +1,2 @@
+terraform_data:
+  deletion: {disposable: true}

@@ -1,0 +1,2 @@
+tls_private_key:
+  deletion: {secret_only_in_state: true}
