@@ -192,14 +192,15 @@ fn ends_with_first_apply(reason: &str, run: &Run) -> bool {
 /// Returns `None` if the rules give no verdict. A run would then need manual approval.
 fn approves(sets: &[NamedSet], run: &Run, plan: &VerifiedProjection) -> Option<bool> {
     let view = plan.view().ok()?;
-    let input = rules::input(
+    let programs = rules::programs_with_input(
+        &ReviewRules::new(sets, &BTreeMap::new()),
         plan.bytes(),
         Circumstances { policy: "", account: common_account(&run.providers, run.account()) },
     )
     .ok()?;
 
     let mut accepted = Vec::new();
-    for program in ReviewRules::new(sets, &BTreeMap::new()).programs() {
+    for (program, input) in programs {
         accepted
             .extend(Sandbox::of_this_program().explain_review(&program, Some(&input)).unwrap_or_default().accepted?);
     }

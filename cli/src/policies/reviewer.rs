@@ -89,10 +89,11 @@ pub(crate) fn try_rules(console: &Console, args: &Try) -> Result<Exit, CliError>
     let view = projection::view(projected.bytes())?;
     let account = args.account.clone().or_else(|| own_account::from_plan(&document, &view)).unwrap_or_default();
     let circumstances = Circumstances { policy: &args.review_policy, account: &account };
-    let input = rules::input(projected.bytes(), circumstances).map_err(|cause| invalid(&args.file, cause))?;
+    let programs = rules::programs_with_input(&ReviewRules::new(&args.sets, &own), projected.bytes(), circumstances)
+        .map_err(|cause| invalid(&args.file, cause))?;
     let mut accepted = Vec::new();
     let mut notes = Vec::new();
-    for program in ReviewRules::new(&args.sets, &own).programs() {
+    for (program, input) in programs {
         let explained = Sandbox::of_this_program().explain_review(&program, Some(&input)).unwrap_or_default();
         notes.extend(doubts(&explained));
         match explained.accepted {

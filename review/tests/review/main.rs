@@ -3,6 +3,7 @@
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, reason = "test helpers")]
 
 mod acceptance;
+mod catalog;
 mod custom_rules;
 mod drift;
 mod evidence;

@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use plangate_base::display::list_some;
 use plangate_guardrails::policy_documents::PolicyDocuments;
 use plangate_plan::canonical::write_string;
+use plangate_policy::CustomRules;
 use plangate_projection::ProjectionView;
 use plangate_records::review::Cause;
 use plangate_records::review::verdict::{Judgement, LONGEST_NOTE, MOST_FINDINGS, Remark, Severity};
@@ -29,12 +30,38 @@ pub struct Circumstances<'a> {
     pub account: &'a str,
 }
 
-/// The input of the rules: what a model would get, without outlines, and the account.
+/// The input of own rules: what a model would get, without outlines, and the account.
 ///
 /// # Errors
 /// The projection cannot be read.
 pub fn input(projection: &[u8], circumstances: Circumstances<'_>) -> Result<Vec<u8>, Cause> {
     let view = ProjectionView::parse(projection).map_err(|_| Cause::SubmissionMalformed)?;
+    Ok(write_input(view, circumstances))
+}
+
+/// Each program of the rules, with its input. The built-in sets get an alias such as `aws_alb` under the name of its type. Own
+/// modules get the names of the plan, which they may rely on.
+///
+/// # Errors
+/// The projection cannot be read.
+pub fn programs_with_input(
+    rules: &ReviewRules,
+    projection: &[u8],
+    circumstances: Circumstances<'_>,
+) -> Result<Vec<(CustomRules, Vec<u8>)>, Cause> {
+    let with_input = |program: CustomRules| {
+        let mut view = ProjectionView::parse(projection).map_err(|_| Cause::SubmissionMalformed)?;
+        if !rules.is_own(&program) {
+            for resource in &mut view.resources {
+                resource.kind = plangate_catalog::canonical(&resource.kind).to_owned().into();
+            }
+        }
+        Ok((program, write_input(view, circumstances)))
+    };
+    rules.programs().into_iter().map(with_input).collect()
+}
+
+fn write_input(view: ProjectionView<'_>, circumstances: Circumstances<'_>) -> Vec<u8> {
     let mut input = b"{".to_vec();
     if !circumstances.account.is_empty() {
         input.extend_from_slice(br#""account":"#);
@@ -46,7 +73,7 @@ pub fn input(projection: &[u8], circumstances: Circumstances<'_>) -> Result<Vec<
     input.extend_from_slice(br#","projection":"#);
     input.extend(view.without_outlines());
     input.push(b'}');
-    Ok(input)
+    input
 }
 
 /// Reviews a projection, and returns the text of a verdict.
@@ -73,9 +100,8 @@ pub fn evaluate(
     projection: &[u8],
     circumstances: Circumstances<'_>,
 ) -> Result<Vec<Acceptance>, Cause> {
-    let input = input(projection, circumstances)?;
     let mut accepted = Vec::new();
-    for program in rules.programs() {
+    for (program, input) in programs_with_input(rules, projection, circumstances)? {
         accepted.extend(engine.accepted(&program, &input).ok_or(Cause::RulesFailed)?);
     }
     Ok(accepted)

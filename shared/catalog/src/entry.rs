@@ -31,6 +31,8 @@ pub struct ResourceType {
     pub same_object_as: Option<String>,
     /// The attribute whose value its `id` has.
     pub id_repeats: Option<String>,
+    /// Whether its `arn` is an argument, which can be any text.
+    pub arn_is_argument: bool,
     /// How it affects access. Without a class, most changes to a type of a `complete` provider are not understood.
     pub access: Option<AccessClass>,
     /// How its single attributes affect access.

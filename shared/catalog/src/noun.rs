@@ -1,6 +1,6 @@
 //! What a sentence calls a type.
 
-use crate::index::find;
+use crate::index::{canonical, find};
 
 /// These say too little without the word before them, as in `security_group`.
 const VAGUE_NOUNS: [&str; 9] = ["account", "acl", "cluster", "filter", "gateway", "group", "instance", "plan", "vault"];
@@ -13,7 +13,7 @@ pub fn noun(kind: &str) -> String {
         return noun;
     }
 
-    let words = Vec::from_iter(kind.split(|c: char| !c.is_ascii_alphanumeric()).take(8));
+    let words = Vec::from_iter(canonical(kind).split(|c: char| !c.is_ascii_alphanumeric()).take(8));
     match words.as_slice() {
         ["github", words @ ..] if !words.is_empty() => words.join(" "),
         ["kubernetes", words @ .., "v1" | "v2"] | ["kubernetes", words @ ..] if !words.is_empty() => words.join(" "),

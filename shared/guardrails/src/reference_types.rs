@@ -2,6 +2,7 @@
 //!
 //! Many types repeat a configured text in their `id`. So `policy_arn = aws_cloudwatch_composite_alarm.a.id` can be any policy.
 
+use plangate_catalog::{canonical, find};
 use plangate_plan::address::{is_managed, type_of_address};
 use plangate_plan::document::{PlanDocument, Reference, Referred, Row};
 
@@ -31,35 +32,15 @@ const EXPECTED_TYPES: [(&str, &str); 21] = [
 ];
 /// Attributes with these last words take no ARN of another type. Most others, such as `source_arn`, take many.
 const ONE_KIND_OF_ARN: [&str; 4] = ["permissions_boundary", "policy", "role", "security_group"];
-const ID_IS_ARN: [&str; 10] = [
-    "aws_acm_certificate",
-    "aws_ecs_cluster",
-    "aws_iam_policy",
-    "aws_kinesis_stream",
-    "aws_lb",
-    "aws_lb_listener",
-    "aws_lb_target_group",
-    "aws_secretsmanager_secret",
-    "aws_sfn_state_machine",
-    "aws_sns_topic",
-];
-/// The `arn` of these types is a required argument in hashicorp/aws 6.46.0, so it can be any text.
-const ARN_IS_ARGUMENT: [&str; 5] = [
-    "aws_cloudwatch_event_target",
-    "aws_lakeformation_resource",
-    "aws_notifications_channel_association",
-    "aws_sns_topic_data_protection_policy",
-    "aws_sns_topic_policy",
-];
 
 /// The tables as a line of text, for the digest of the rule set.
 pub(crate) fn digest_line() -> String {
-    format!("{EXPECTED_TYPES:?} {ONE_KIND_OF_ARN:?} {ID_IS_ARN:?} {ARN_IS_ARGUMENT:?}")
+    format!("{EXPECTED_TYPES:?} {ONE_KIND_OF_ARN:?}")
 }
 
 /// Whether the `arn` of a resource of this type is assigned by AWS.
 pub(crate) fn has_own_arn(kind: &str) -> bool {
-    kind.starts_with("aws_") && !ARN_IS_ARGUMENT.contains(&kind)
+    kind.starts_with("aws_") && !find(kind).is_some_and(|entry| entry.arn_is_argument)
 }
 
 /// Whether the unknown value at `path` is proven to be nothing but references that fit.
@@ -75,6 +56,7 @@ pub(crate) fn fits(user: &str, path: &str, reference: &Reference) -> bool {
     let Some(kind) = type_of_address(&reference.address).filter(|_| is_managed(&reference.address)) else {
         return false;
     };
+    let (kind, user) = (canonical(kind), canonical(user));
     let (provider, object) = kind.split_once('_').unwrap_or_default();
     let attribute = reference.attribute.as_str();
     let expected = expected_object(path);
@@ -84,9 +66,10 @@ pub(crate) fn fits(user: &str, path: &str, reference: &Reference) -> bool {
         return ends_with_words(expected, expected_object(default));
     }
 
+    let id_is_arn = find(kind).is_some_and(|entry| entry.id_repeats.as_deref() == Some("arn"));
     // An Azure id is a path with the resource's type, like an ARN.
     let is_arn = matches!(attribute, "arn" | "qualified_arn") && has_own_arn(kind)
-        || attribute == "id" && (ID_IS_ARN.contains(&kind) || provider == "azurerm");
+        || attribute == "id" && (id_is_arn || provider == "azurerm");
     if is_arn && !ONE_KIND_OF_ARN.iter().any(|words| ends_with_words(expected, words)) {
         return true;
     }
@@ -139,6 +122,7 @@ mod tests {
             "aws_route53_record zone_id aws_route53_zone.a.zone_id aws_route53_record.a.zone_id",
             "aws_s3_bucket_versioning bucket aws_s3_bucket.a.bucket aws_s3_bucket_policy.a.id",
             "aws_cloudwatch_metric_alarm ok_actions aws_sns_topic.a.id terraform_data.a.output",
+            "aws_alb_listener load_balancer_arn aws_alb.a.id aws_alb.a.name",
             "azurerm_role_assignment scope azurerm_key_vault.a.id azurerm_key_vault.a.name",
             "google_compute_firewall network google_compute_network.a.id docker_network.a.id",
         ] {

@@ -537,7 +537,7 @@ fn a_changed_table_changes_the_digest_of_the_rule_set() {
     let in_code = Guardrails::rules_in_code();
     assert_eq!(
         Digest::of(in_code.as_bytes()).to_string(),
-        "sha256:70d8e4e11fab764bcd71293a946b49abe34859906086af28c1cdd02b29c4d68b"
+        "sha256:2b1e18b34880e5d0f1817a510ddebe303ed9c98c1162e24a7978ad7532414d24"
     );
 
     let rules = Guardrails::rule_set();

@@ -90,6 +90,12 @@ impl ReviewRules {
         programs.into_iter().filter(|program| !program.modules.is_empty()).collect()
     }
 
+    /// Whether one of the [`programs`](Self::programs) is that of the workspace's own modules.
+    #[must_use]
+    pub fn is_own(&self, program: &CustomRules) -> bool {
+        program.modules == self.own
+    }
+
     /// The digest that the record of a review names.
     #[must_use]
     pub fn digest(&self) -> Digest {

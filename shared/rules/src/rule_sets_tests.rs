@@ -115,6 +115,25 @@ fn passes(sets: &[NamedSet], changes: &[Change]) -> bool {
 }
 
 #[test]
+fn the_sets_get_an_alias_as_its_type_and_own_modules_as_it_is_planned() {
+    let changed = |kind| [Change::updated(kind, "idle_timeout", json!(60), json!(120))];
+    assert!(passes(&[Everyday], &changed("aws_alb")) && !passes(&[Everyday], &changed("aws_elb")));
+
+    let own_rule_passes = |wanted: &str| {
+        let module = format!(
+            r#"package main
+            accept contains {{"rule": "own", "address": resource.address, "path": "idle_timeout"}} if {{
+                some resource in input.projection.resources
+                resource.type == "{wanted}"
+            }}"#
+        );
+        let rules = ReviewRules::new(&[Basic], &BTreeMap::from([("own.rego".to_owned(), module)]));
+        approves(&rules, &plan(&changed("aws_alb")), "111122223333")
+    };
+    assert!(own_rule_passes("aws_alb") && !own_rule_passes("aws_lb"));
+}
+
+#[test]
 fn each_set_names_only_fields_that_exist_and_works_as_a_module_of_a_workspace() {
     for sets in [&[Basic][..], &[Everyday], &[Releases], ALL] {
         let [program] = ReviewRules::new(sets, &BTreeMap::new()).programs().try_into().unwrap();

@@ -8,6 +8,7 @@ aws_ecs_capacity_provider:
 
 aws_ecs_cluster:
   name: {scope: region, attributes: [name], second_creation: either}
+  id_repeats: arn
   access: attributes
 
 aws_ecs_cluster_capacity_providers:

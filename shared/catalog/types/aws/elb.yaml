@@ -23,6 +23,7 @@ aws_lb:
   aliases: [aws_alb]
   noun: load balancer
   name: {scope: region, attributes: [name], second_creation: either}
+  id_repeats: arn
   access: exposes
   access_sentences:
     - {if: {internal: false}, grade: public, text: Puts a load balancer on the internet}
@@ -39,6 +40,7 @@ aws_lb_cookie_stickiness_policy: {access: none}
 aws_lb_listener:
   aliases: [aws_alb_listener]
   name: {scope: global, attributes: [load_balancer_arn, port], second_creation: either}
+  id_repeats: arn
   access: grant
   access_sentences:
     - {if: {default_action.type: redirect}, may_be: public, text: "Listens[ on port {port}], and redirects requests[ to port {default_action.redirect.port}]"}
@@ -70,6 +72,7 @@ aws_lb_ssl_negotiation_policy: {access: none}
 aws_lb_target_group:
   aliases: [aws_alb_target_group]
   name: {scope: region, attributes: [name], second_creation: fails}
+  id_repeats: arn
   access: none
   harms:
     - {reason: service-disrupted, subject: "{} checks its targets in another way", change: changes, paths: [health_check.port, health_check.protocol]}

@@ -44,6 +44,7 @@ aws_cloudwatch_event_rule:
 
 aws_cloudwatch_event_target:
   name: {scope: region, attributes: [rule, target_id, event_bus_name], defaults: {event_bus_name: default}, second_creation: overwrites}
+  arn_is_argument: true
   access: attributes
   harms:
     - {reason: service-disrupted, subject: "{} will send its traffic elsewhere", change: {loses: []}, paths: [.arn]}

@@ -74,6 +74,7 @@ aws_iam_outbound_web_identity_federation:
 
 aws_iam_policy:
   name: {scope: account, attributes: [name], ignore_case: [name], second_creation: fails}
+  id_repeats: arn
   access: part
   access_rules: {targets: [name, name_prefix, path], attributes: {policy: {document: nothing}}, harmless: [attachment_count, delay_after_policy_creation_in_ms]}
   # https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_iam-quotas.html

@@ -14,6 +14,7 @@ aws_kinesis_resource_policy:
 
 aws_kinesis_stream:
   name: {scope: region, attributes: [name], second_creation: fails}
+  id_repeats: arn
   access: none
   harms:
     - {reason: safeguard-removed, subject: Retention, change: lower, unit: hours, paths: [.retention_period]}

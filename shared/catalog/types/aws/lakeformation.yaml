@@ -18,6 +18,7 @@ aws_lakeformation_permissions: {access: grant}
 
 aws_lakeformation_resource:
   name: {scope: region, attributes: [arn], second_creation: either}
+  arn_is_argument: true
   access: grant
 
 aws_lakeformation_resource_lf_tag: {access: either}

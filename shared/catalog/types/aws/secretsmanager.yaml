@@ -1,5 +1,6 @@
 aws_secretsmanager_secret:
   name: {scope: region, attributes: [name], second_creation: fails}
+  id_repeats: arn
   access: attributes
   access_rules: {attributes: {policy: {document: nothing}}}
   unset: [policy]

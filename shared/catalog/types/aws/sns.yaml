@@ -8,6 +8,7 @@ aws_sns_sms_preferences:
 
 aws_sns_topic:
   name: {scope: region, attributes: [name], second_creation: either}
+  id_repeats: arn
   access: attributes
   access_rules: {attributes: {policy: {document: default}}}
   unset: [policy]
@@ -16,10 +17,12 @@ aws_sns_topic:
 
 aws_sns_topic_data_protection_policy:
   name: {scope: global, attributes: [arn], second_creation: overwrites}
+  arn_is_argument: true
   access: limits
 
 aws_sns_topic_policy:
   name: {scope: global, attributes: [arn], second_creation: overwrites}
+  arn_is_argument: true
   access: part
   access_rules: {targets: [arn], attributes: {policy: {document: default}}, harmless: [owner]}
 

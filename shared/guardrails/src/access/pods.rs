@@ -8,12 +8,14 @@ use plangate_plan::value::Value;
 use crate::description::Description;
 use crate::sides::{is_hidden, is_unseen};
 
-const TYPES: [&str; 8] =
-    ["cron_job", "daemon_set", "daemonset", "deployment", "job", "pod", "replication_controller", "stateful_set"];
+const TYPES: [&str; 7] =
+    ["cron_job", "daemon_set", "deployment", "job", "pod", "replication_controller", "stateful_set"];
 
 /// Each change of a manifest is a finding anyway.
 pub(super) fn has_type(kind: &str) -> bool {
-    kind.strip_prefix("kubernetes_").is_some_and(|kind| TYPES.contains(&kind.trim_end_matches("_v1")))
+    plangate_catalog::canonical(kind)
+        .strip_prefix("kubernetes_")
+        .is_some_and(|kind| TYPES.contains(&kind.trim_end_matches("_v1")))
 }
 
 pub(super) fn gains_privileges(before: &Value<'_>, after: &Value<'_>) -> bool {

@@ -11,8 +11,8 @@ use crate::description::Description;
 use crate::sides::{Change, UNKNOWN, has_unseen, is_unseen, without_unseen};
 
 /// Types whose purpose is to take requests from the internet.
-const ENTRY_POINTS: [&str; 6] =
-    ["aws_alb", "aws_api_gateway_method", "aws_apigatewayv2_route", "aws_ecs_service", "aws_elb", "aws_lb"];
+const ENTRY_POINTS: [&str; 5] =
+    ["aws_api_gateway_method", "aws_apigatewayv2_route", "aws_ecs_service", "aws_elb", "aws_lb"];
 /// Attributes that name the object to which a new rule or route is added.
 const OWNERS: [&str; 3] = ["api_id", "rest_api_id", "security_group_id"];
 
@@ -30,7 +30,10 @@ pub(crate) fn with_context(
     let mut found = [visible, exposures::describe(change, path)].into_iter().flatten().fold(found, lead_with);
     let is_new = *change.actions == Actions::Create;
     let loses_authentication = !is_new && path.is_some_and(|name| name.starts_with("authorization"));
-    if ENTRY_POINTS.contains(&change.kind) && found.grades.contains(&Grade::Public) && !loses_authentication {
+    if ENTRY_POINTS.contains(&plangate_catalog::canonical(change.kind))
+        && found.grades.contains(&Grade::Public)
+        && !loses_authentication
+    {
         found = found.into_website();
     }
 

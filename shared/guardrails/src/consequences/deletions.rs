@@ -4,6 +4,7 @@ use std::cell::LazyCell;
 use std::collections::BTreeMap;
 
 use plangate_base::display::{capital, list_some};
+use plangate_catalog::canonical;
 use plangate_catalog::deletion::Fate;
 use plangate_findings::{Severity, code};
 use plangate_plan::actions::Actions;
@@ -74,7 +75,8 @@ impl<'v> Dependencies<'v> {
         for (index, user) in resources.iter().enumerate().filter(|(_, one)| one.details.deposed.is_none()) {
             for target in search.used_in(&user.attributes, |attribute| attribute.before.as_ref()) {
                 let Some(used) = resources.get(target).filter(|used| used.address != user.address) else { continue };
-                let is_setting = user.kind.strip_prefix(used.kind.as_ref()).is_some_and(|rest| rest.starts_with('_'));
+                let is_setting =
+                    canonical(&user.kind).strip_prefix(canonical(&used.kind)).is_some_and(|rest| rest.starts_with('_'));
                 if is_setting && (user.actions == used.actions || user.actions.replaces() && used.actions.replaces()) {
                     found.owners.insert(index, &used.address);
                 } else if user.actions != Actions::Delete && used.actions == Actions::DeleteThenCreate {

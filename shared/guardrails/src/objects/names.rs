@@ -32,9 +32,9 @@ fn name_rule(kind: &str) -> Option<&'static NameRule> {
     named(kind).map(|(_, rule)| rule)
 }
 
-/// The attribute that the `id` of a type repeats. Other resources often name it by that `id`, which is unknown in a new one.
+/// The argument that the `id` of a type repeats. Other resources often name it by that `id`, which is unknown in a new one.
 fn id_attribute(kind: &str) -> Option<&'static str> {
-    plangate_catalog::find(kind)?.id_repeats.as_deref()
+    plangate_catalog::find(kind)?.id_repeats.as_deref().filter(|attribute| *attribute != "arn")
 }
 
 /// What the types of one kind of object have in common. `None` for another provider.

@@ -58,13 +58,14 @@ pub(super) fn of_row(document: &PlanDocument<'_>, row: &Row<'_>) -> Vec<String> 
     if !row.kind.starts_with("aws_") || !(is_update || row.actions.creates() || row.actions.destroys()) {
         return Vec::new();
     }
+    let kind = plangate_catalog::canonical(&row.kind);
     let change = row.change();
     let [before, after] = [&change.before, &change.after].map(|side| side.as_ref().unwrap_or(&Value::Null));
     if makes_other_calls(before) || makes_other_calls(after) {
         return Vec::new();
     }
 
-    let (create, delete) = match TABLE.get(row.kind.as_ref()).map(Vec::as_slice) {
+    let (create, delete) = match TABLE.get(kind).map(Vec::as_slice) {
         Some([create, delete]) => (*create, *delete),
         _ => (NOT_CHECKED, NOT_CHECKED),
     };
@@ -72,11 +73,11 @@ pub(super) fn of_row(document: &PlanDocument<'_>, row: &Row<'_>) -> Vec<String> 
     let mut calls = Vec::from_iter(row.actions.creates().then_some(create));
     calls.extend(deletes.then_some(delete));
     if is_update {
-        calls.extend(update_calls(&row.kind, before, after));
+        calls.extend(update_calls(kind, before, after));
     }
     calls.extend(passes_role(document, row, before, after).then_some("iam:PassRole"));
 
-    let need = |call: &str| if call == NOT_CHECKED { any_write(&row.kind) } else { Some(call.to_owned()) };
+    let need = |call: &str| if call == NOT_CHECKED { any_write(kind) } else { Some(call.to_owned()) };
     calls.into_iter().filter_map(need).collect()
 }
 

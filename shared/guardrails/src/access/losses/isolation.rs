@@ -7,7 +7,7 @@ use crate::access::losses::row::{Objects, Row};
 use crate::description::{Description, OBJECT};
 
 pub(super) fn reads(kind: &str) -> bool {
-    kind.trim_end_matches("_v1") == "kubernetes_network_policy"
+    plangate_catalog::canonical(kind) == "kubernetes_network_policy_v1"
 }
 
 pub(super) fn compare<'r>(row: &Row<'r>, objects: &Objects<'_>) -> Option<Comparison<'r>> {

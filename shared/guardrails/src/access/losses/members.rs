@@ -29,9 +29,9 @@ pub(super) const TABLE: &str = "\
     github_repository_collaborator github_team_repository | repository | repository | team_id username people
     github_repository_collaborators | repository | repository | team.team_id user.username people
     github_team_members github_team_membership | team | team_id | members.username username people
-    kubernetes_cluster_role_binding kubernetes_cluster_role_binding_v1 | cluster role | role_ref.name | subject.name
-    kubernetes_config_map kubernetes_config_map_v1 kubernetes_config_map_v1_data | the cluster | - | data.mapRoles.rolearn data.mapUsers.userarn
-    kubernetes_role_binding kubernetes_role_binding_v1 | role | role_ref.name | subject.name
+    kubernetes_cluster_role_binding_v1 | cluster role | role_ref.name | subject.name
+    kubernetes_config_map_v1 kubernetes_config_map_v1_data | the cluster | - | data.mapRoles.rolearn data.mapUsers.userarn
+    kubernetes_role_binding_v1 | role | role_ref.name | subject.name
     postgresql_grant | database | database schema object_type | role
     postgresql_grant_role | role | grant_role | role";
 
@@ -45,6 +45,7 @@ struct Member {
 }
 
 fn line(kind: &str) -> Option<[&'static str; 3]> {
+    let kind = plangate_catalog::canonical(kind);
     let line = TABLE.contains(kind).then(|| TABLE.lines().find(|line| types(line).any(|listed| listed == kind)))??;
     Vec::from_iter(line.split(" | ").skip(1)).try_into().ok()
 }

@@ -1,0 +1,39 @@
+//! What the catalog says about a resource type reaches the review.
+
+use serde_json::Value;
+
+use crate::project::{Project, plan, row};
+
+/// Reviews one change. `null` as a side makes it a creation or a deletion.
+fn review(kind: &str, before: &str, after: &str) -> Value {
+    let [before, after] = [before, after].map(|side| serde_json::from_str(side).unwrap());
+    let action = match (&before, &after) {
+        (Value::Null, _) => "create",
+        (_, Value::Null) => "delete",
+        _ => "update",
+    };
+    let plan = plan([row(&format!("{kind}.a"), action, &before, &after)]);
+    Project::with_plan(&plan).json("-")["plans"][0].take()
+}
+
+/// The severity and the reasons of each finding, or without any the verdict.
+fn summary(review: &Value) -> String {
+    let findings = review["findings"].as_array().unwrap().iter().map(|finding| {
+        let words = std::iter::once(&finding["severity"]).chain(finding["reasons"].as_array().unwrap());
+        Vec::from_iter(words.filter_map(Value::as_str)).join(" ")
+    });
+    let findings = Vec::from_iter(findings).join(", ");
+    if findings.is_empty() { review["verdict"].as_str().unwrap().to_owned() } else { findings }
+}
+
+#[test]
+fn each_case_has_its_result() {
+    let lines = include_str!("catalog.txt").lines().zip(1..);
+    let wrong = lines.filter(|(line, _)| !line.is_empty() && !line.starts_with('#')).filter_map(|(line, number)| {
+        let [kind, before, after, expected] = Vec::from_iter(line.split(" | ")).try_into().unwrap();
+        let found = summary(&review(kind, before, after));
+        (found != expected).then(|| format!("catalog.txt:{number}: the result is `{found}`"))
+    });
+    let wrong = Vec::from_iter(wrong);
+    assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
+}
