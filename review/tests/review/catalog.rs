@@ -1,6 +1,6 @@
 //! What the catalog says about a resource type reaches the review.
 
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::project::{Project, plan, row};
 
@@ -36,4 +36,25 @@ fn each_case_has_its_result() {
     });
     let wrong = Vec::from_iter(wrong);
     assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
+}
+
+#[test]
+fn only_a_visible_skip_destroy_says_that_the_object_stays() {
+    let headline = |kind: &str, actions: &[&str], is_sensitive: bool| {
+        let values = json!({ "name": "a", "skip_destroy": true });
+        let after = if actions == ["delete"] { &Value::Null } else { &values };
+        let mut change = row(&format!("{kind}.a"), "delete", &values, after);
+        change["change"]["actions"] = json!(actions);
+        change["change"]["before_sensitive"] = json!({ "skip_destroy": is_sensitive });
+        let review = Project::with_plan(&plan([change])).json("-");
+        assert_eq!(review["verdict"], "needs-review");
+        review["findings"][0]["headline"].as_str().unwrap().to_owned()
+    };
+
+    for kind in ["aws_lambda_function", "aws_cloudwatch_log_group"] {
+        assert!(headline(kind, &["delete"], false).ends_with("removed from the state, but not destroyed"), "{kind}");
+        assert!(headline(kind, &["delete", "create"], false).ends_with("the old one stays behind unmanaged"), "{kind}");
+    }
+    assert!(headline("aws_lambda_function", &["delete"], true).ends_with("will be destroyed"));
+    assert!(headline("aws_cloudwatch_log_group", &["delete"], true).ends_with("may be lost"));
 }

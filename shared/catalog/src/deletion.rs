@@ -8,6 +8,8 @@ use crate::conditions::Conditions;
 #[derive(Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Deletion {
+    /// The flag with which the object only leaves the state. `fails` and `remains` then do not apply.
+    pub skipped_by: Option<String>,
     /// Whether it holds no data, serves no traffic and grants nothing, so that the configuration can create it again.
     pub disposable: bool,
     /// Whether it has a secret that no import can read back.

@@ -24,6 +24,7 @@ use plangate_secrets::{RedactionPolicy, SecretSearch};
 
 use crate::objects::names::Namer;
 
+pub(crate) use conditions::is_deletion_skipped;
 pub(crate) use names::arn_of_namesake;
 pub use remains::{Remains, remains};
 pub(super) use sentences::Sentences;

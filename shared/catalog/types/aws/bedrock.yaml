@@ -8,7 +8,10 @@ aws_bedrock_guardrail:
   name: {scope: region, attributes: [name], second_creation: fails}
   access: attributes
 
-aws_bedrock_guardrail_version: {access: none}
+aws_bedrock_guardrail_version:
+  access: none
+  deletion: {skipped_by: skip_destroy}
+
 aws_bedrock_inference_profile: {access: none}
 
 aws_bedrock_model_invocation_logging_configuration:

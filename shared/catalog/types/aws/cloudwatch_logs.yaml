@@ -40,11 +40,11 @@ aws_cloudwatch_log_group:
   harms:
     - {reason: safeguard-removed, subject: Retention, severity: medium, change: sooner, paths: [.retention_in_days]}
   deletion:
+    skipped_by: skip_destroy
     fails:
-      - {because: protected, if: {deletion_protection_enabled: true, skip_destroy: unset}}
+      - {because: protected, if: {deletion_protection_enabled: true}}
     remains:
-      - {if: {skip_destroy: true}, data: kept, text: "everything: it only leaves the state"}
-      - {if: {skip_destroy: unset}, data: lost, text: its events go with it}
+      - {data: lost, text: its events go with it}
 
 aws_cloudwatch_log_index_policy:
   name: {scope: region, attributes: [log_group_name], second_creation: overwrites}

@@ -1,5 +1,9 @@
 aws_dx_bgp_peer: {access: grant}
-aws_dx_connection: {access: none}
+
+aws_dx_connection:
+  access: none
+  deletion: {skipped_by: skip_destroy}
+
 aws_dx_connection_association: {access: none}
 aws_dx_connection_confirmation: {access: grant}
 aws_dx_gateway: {access: none}

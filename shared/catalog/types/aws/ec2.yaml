@@ -289,3 +289,4 @@ aws_volume_attachment:
   access: grant
   access_sentences:
     - {grade: further-actions, text: "Gives an instance[, {instance_id},] the data of a volume[, {volume_id}]"}
+  deletion: {skipped_by: skip_destroy}

@@ -45,7 +45,7 @@ aws_ecs_task_definition:
   harms:
     - {change: ignored, keys: [environment, dockerLabels, options, secrets, secretOptions]}
     - {reason: monitoring-reduced, subject: Logging, change: emptied, keys: [logConfiguration]}
-  deletion: {disposable: true}
+  deletion: {skipped_by: skip_destroy, disposable: true}
 
 aws_ecs_task_set:
   access: attributes

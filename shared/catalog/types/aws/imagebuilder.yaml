@@ -1,4 +1,6 @@
-aws_imagebuilder_component: {access: none}
+aws_imagebuilder_component:
+  access: none
+  deletion: {skipped_by: skip_destroy}
 
 aws_imagebuilder_container_recipe:
   name: {scope: region, attributes: [name, version], second_creation: fails}

@@ -19,6 +19,7 @@ aws_lambda_function:
     - {reason: service-stopped, subject: Memory, change: {falls: 10}, paths: [.memory_size]}
     - {reason: service-stopped, subject: Time limit, change: {falls: 10}, paths: [.timeout]}
     - {reason: service-stopped, subject: Connection to the VPC, change: emptied, paths: [.vpc_config, vpc_config.subnet_ids]}
+  deletion: {skipped_by: skip_destroy}
 
 aws_lambda_function_event_invoke_config:
   name: {scope: region, attributes: [function_name, qualifier], defaults: {qualifier: ""}, second_creation: overwrites}
@@ -44,7 +45,7 @@ aws_lambda_invocation:
 
 aws_lambda_layer_version:
   access: none
-  deletion: {disposable: true}
+  deletion: {skipped_by: skip_destroy, disposable: true}
 
 aws_lambda_layer_version_permission:
   name: {scope: region, attributes: [layer_name, version_number, statement_id], second_creation: fails}
@@ -53,6 +54,7 @@ aws_lambda_layer_version_permission:
     targets: [layer_name, organization_id, principal, version_number]
     attributes: {action: exact}
     harmless: [policy, revision_id, skip_destroy, statement_id]
+  deletion: {skipped_by: skip_destroy}
 
 aws_lambda_permission:
   name: {scope: region, attributes: [function_name, statement_id, qualifier], defaults: {qualifier: ""}, second_creation: fails}
@@ -62,6 +64,7 @@ aws_lambda_permission:
 aws_lambda_provisioned_concurrency_config:
   name: {scope: region, attributes: [function_name, qualifier], second_creation: overwrites}
   access: none
+  deletion: {skipped_by: skip_destroy}
 
 aws_lambda_runtime_management_config:
   name: {scope: region, attributes: [function_name, qualifier], defaults: {qualifier: ""}, second_creation: overwrites}

@@ -12,3 +12,4 @@ aws_mq_broker:
 aws_mq_configuration:
   access: attributes
   unset: [authentication_strategy]
+  deletion: {skipped_by: skip_destroy}

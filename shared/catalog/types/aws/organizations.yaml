@@ -26,11 +26,13 @@ aws_organizations_policy:
   # A policy of an organization is a limit. But the policies of one level apply together, so another one can widen it.
   access: part
   access_rules: {targets: [type], attributes: {content: {document: nothing}}, harmless: [name, skip_destroy]}
+  deletion: {skipped_by: skip_destroy}
 
 aws_organizations_policy_attachment:
   name: {scope: global, attributes: [policy_id, target_id], second_creation: either}
   access: either
   access_rules: {targets: [policy_id, target_id], harmless: [skip_destroy]}
+  deletion: {skipped_by: skip_destroy}
 
 aws_organizations_resource_policy:
   name: {scope: account, attributes: [], second_creation: overwrites}

@@ -57,10 +57,12 @@ aws_db_instance_role_association:
 aws_db_option_group:
   name: {scope: region, attributes: [name], ignore_case: [name], second_creation: fails}
   access: attributes
+  deletion: {skipped_by: skip_destroy}
 
 aws_db_parameter_group:
   name: {scope: region, attributes: [name], ignore_case: [name], second_creation: fails}
   access: none
+  deletion: {skipped_by: skip_destroy}
 
 aws_db_proxy:
   name: {scope: region, attributes: [name], ignore_case: [name], second_creation: fails}

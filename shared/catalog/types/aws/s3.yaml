@@ -130,6 +130,7 @@ aws_s3_bucket_public_access_block:
     targets: [bucket]
     attributes: {block_public_acls: closes, block_public_policy: closes, ignore_public_acls: closes, restrict_public_buckets: closes}
     harmless: [skip_destroy]
+  deletion: {skipped_by: skip_destroy}
 
 aws_s3_bucket_replication_configuration:
   name: {scope: global, attributes: [bucket], second_creation: overwrites}

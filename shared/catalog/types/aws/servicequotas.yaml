@@ -6,4 +6,7 @@ aws_servicequotas_service_quota:
   access: none
 
 aws_servicequotas_template: {access: none}
-aws_servicequotas_template_association: {access: none}
+
+aws_servicequotas_template_association:
+  access: none
+  deletion: {skipped_by: skip_destroy}

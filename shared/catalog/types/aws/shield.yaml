@@ -23,4 +23,7 @@ aws_shield_protection_group:
   access: none
 
 aws_shield_protection_health_check_association: {access: none}
-aws_shield_subscription: {access: none}
+
+aws_shield_subscription:
+  access: none
+  deletion: {skipped_by: skip_destroy}

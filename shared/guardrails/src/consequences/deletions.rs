@@ -14,7 +14,7 @@ use super::consequence::{Consequence, ConsequenceKind};
 use crate::access::losses::{Losses, gives_access};
 use crate::description::{Description, OBJECT, codes};
 use crate::object_name::ObjectName;
-use crate::objects::{Remains, remains};
+use crate::objects::{Remains, is_deletion_skipped, remains};
 use crate::policy_documents::Resource;
 use crate::revisions::{is_release_replacement, is_revision};
 use crate::sides;
@@ -90,12 +90,13 @@ impl<'v> Dependencies<'v> {
 
 fn removal(resource: &Resource<'_>, changed_users: &[&str]) -> Description {
     let details = &resource.details;
+    let is_destroyed = is_destroyed(resource);
     let what = match resource.actions {
+        Actions::Delete | Actions::Forget if !is_destroyed => "will be removed from the state, but not destroyed",
+        _ if !is_destroyed => "will be replaced, and the old one stays behind unmanaged",
         Actions::Delete => "will be destroyed",
         Actions::DeleteThenCreate => "is destroyed before its replacement exists",
-        Actions::CreateThenDelete => "will be replaced",
-        Actions::Forget => "will be removed from the state, but not destroyed",
-        _ => "will be replaced, and the old one stays behind unmanaged",
+        _ => "will be replaced",
     };
     let leftover = if details.deposed.is_some() { "is deposed (left over), and " } else { "" };
     let mut description = Description::graded(format!("{OBJECT} {leftover}{what}"), []);
@@ -111,7 +112,7 @@ fn removal(resource: &Resource<'_>, changed_users: &[&str]) -> Description {
     }
 
     let users = users_sentence(resource, changed_users);
-    let is_outage = users.is_some() || resource.actions.destroys() && !is_disposable(resource);
+    let is_outage = users.is_some() || is_destroyed && !is_disposable(resource);
     description.details.extend(users);
 
     let is_lost = resource.actions == Actions::Forget
@@ -123,6 +124,17 @@ fn removal(resource: &Resource<'_>, changed_users: &[&str]) -> Description {
             Some("Move its state entry instead (docs/guides/drift.md#move-keys-and-passwords)".to_owned());
     }
     description.with_severity(if is_outage || is_lost { Severity::High } else { Severity::Medium })
+}
+
+/// A redacted `skip_destroy` can be off.
+fn is_destroyed(resource: &Resource<'_>) -> bool {
+    let can_be_skipped =
+        plangate_catalog::find(&resource.kind).is_some_and(|entry| entry.deletion.skipped_by.is_some());
+    let is_skipped = || {
+        let [before, _] = sides::of_projection(resource);
+        is_deletion_skipped(&resource.kind, &before) == Some(true)
+    };
+    resource.actions.destroys() && !(can_be_skipped && is_skipped())
 }
 
 fn is_disposable(resource: &Resource<'_>) -> bool {

@@ -21,6 +21,13 @@ pub(super) fn hold(conditions: &Conditions, resource: &Value<'_>) -> Option<bool
     if is_seen { Some(true) } else { None }
 }
 
+/// Whether a resource with these stored values only leaves the state when it is destroyed. `None` if its flag is redacted.
+pub(crate) fn is_deletion_skipped(kind: &str, before: &Value<'_>) -> Option<bool> {
+    let flag = plangate_catalog::find(kind).and_then(|entry| entry.deletion.skipped_by.as_deref());
+    let Some(value) = flag.and_then(|flag| values_at(before, flag).pop()) else { return Some(false) };
+    (!is_unseen(value)).then(|| *value == Value::Bool(true))
+}
+
 fn accepts(expected: &Expected, value: &Value<'_>) -> bool {
     match expected {
         Expected::Unset => value.is_zero(),

@@ -8,7 +8,7 @@ use plangate_plan::document::Row;
 use plangate_plan::value::Value;
 use plangate_projection::{Excerpt, Excerpts};
 
-use crate::objects::conditions::hold;
+use crate::objects::conditions::{hold, is_deletion_skipped};
 use crate::sides;
 use crate::sides::is_unseen;
 
@@ -28,6 +28,7 @@ pub(super) struct Failure {
 /// What can make the planned actions of a resource fail.
 struct Risks {
     deletion: &'static [DeletionFailure],
+    skipped_by: Option<&'static str>,
     size: Option<&'static PolicySize>,
 }
 
@@ -38,7 +39,11 @@ impl Risks {
         let entry = (writes || actions.destroys()).then(|| plangate_catalog::find(kind))??;
         let deletion = if actions.destroys() { entry.deletion.fails.as_slice() } else { &[] };
         let size = entry.policy_size.as_ref().filter(|_| writes);
-        (size.is_some() || !deletion.is_empty()).then_some(Self { deletion, size })
+        (size.is_some() || !deletion.is_empty()).then_some(Self {
+            deletion,
+            skipped_by: entry.deletion.skipped_by.as_deref(),
+            size,
+        })
     }
 
     fn reads(&self, name: &str) -> bool {
@@ -46,7 +51,9 @@ impl Risks {
             failure.because == Obstacle::ReservedName && matches!(name, "name" | "region")
                 || failure.conditions.attributes().any(|attribute| attribute == name)
         };
-        self.deletion.iter().any(decides) || self.size.is_some_and(|limit| limit.attribute == name)
+        self.deletion.iter().any(decides)
+            || self.skipped_by == Some(name)
+            || self.size.is_some_and(|limit| limit.attribute == name)
     }
 }
 
@@ -65,8 +72,11 @@ pub(super) fn of(resource: &Excerpt<'_>) -> Vec<Failure> {
 
     let keeps_name = resource.actions == Actions::DeleteThenCreate
         && ["name", "region"].iter().all(|name| before.get(name) == after.get(name) && !is_unseen(after.get(name)));
+    let is_deleted = is_deletion_skipped(&resource.kind, &before) == Some(false);
     let applies = |one: &&DeletionFailure| {
-        (keeps_name || one.because != Obstacle::ReservedName) && hold(&one.conditions, &before) == Some(true)
+        is_deleted
+            && (keeps_name || one.because != Obstacle::ReservedName)
+            && hold(&one.conditions, &before) == Some(true)
     };
     let of_deletion = risks.deletion.iter().filter(applies).filter_map(|one| {
         Some(Failure { cause: Cause::Deletion(one.because), attribute: one.conditions.attributes().next()? })

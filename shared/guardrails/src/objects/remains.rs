@@ -8,7 +8,7 @@ use plangate_findings::code;
 use plangate_plan::value::Value;
 use plangate_projection::{Attribute, NameSearch, Names, ResourceChange, Shown};
 
-use crate::objects::conditions::{hold, scalar, values_at};
+use crate::objects::conditions::{hold, is_deletion_skipped, scalar, values_at};
 use crate::sides;
 use crate::sides::is_unseen;
 
@@ -111,6 +111,14 @@ fn by_itself(resource: &ResourceChange<'_, Value<'_>>) -> Option<Remains> {
     let cases = Some(&plangate_catalog::find(&resource.kind)?.deletion.remains).filter(|cases| !cases.is_empty())?;
     // The provider deletes by the stored values, whatever the same plan sets for the next object.
     let [before, _] = sides::of_projection(resource);
+    match is_deletion_skipped(&resource.kind, &before) {
+        Some(true) => {
+            return Some(Remains { fate: Fate::Kept, words: "everything: it only leaves the state".to_owned() });
+        }
+        Some(false) => {}
+        None => return Some(Remains::UNKNOWN),
+    }
+
     let first = cases.iter().find(|case| hold(&case.conditions, &before) != Some(false));
     let certain = first.filter(|case| hold(&case.conditions, &before) == Some(true));
     let remains = certain.and_then(|case| Some(Remains { fate: case.data, words: filled(&case.text, &before)? }));

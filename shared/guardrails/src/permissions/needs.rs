@@ -8,6 +8,8 @@ use plangate_plan::document::{PlanDocument, Row};
 use plangate_plan::path;
 use plangate_plan::value::Value;
 
+use crate::objects::is_deletion_skipped;
+
 const ACTIONS: &str = include_str!("actions.txt");
 const UPDATES: &str = include_str!("updates.txt");
 const ROLES: &str = include_str!("roles.txt");
@@ -69,7 +71,7 @@ pub(super) fn of_row(document: &PlanDocument<'_>, row: &Row<'_>) -> Vec<String> 
         Some([create, delete]) => (*create, *delete),
         _ => (NOT_CHECKED, NOT_CHECKED),
     };
-    let deletes = row.actions.destroys() && *before.get("skip_destroy") != Value::Bool(true);
+    let deletes = row.actions.destroys() && is_deletion_skipped(kind, before) != Some(true);
     let mut calls = Vec::from_iter(row.actions.creates().then_some(create));
     calls.extend(deletes.then_some(delete));
     if is_update {
