@@ -35,6 +35,8 @@ pub struct ResourceType {
     pub arn_is_argument: bool,
     /// How it affects access. Without a class, most changes to a type of a `complete` provider are not understood.
     pub access: Option<AccessClass>,
+    /// Whether the class only adds findings to those of a type without one, so that an upgrade lets nothing more through.
+    pub keeps_manual_approval: bool,
     /// How its single attributes affect access.
     pub access_rules: Option<AccessRules>,
     /// What its access findings say. The first sentence that fits is used.

@@ -62,7 +62,7 @@ fn rules_of_entry(entry: &ResourceType) -> Vec<(bool, &'static str)> {
             "`same_harms_as` replaces `harms`, and needs a type",
         ),
         (names_own_parts, "`ignore_case` and `defaults` must name parts of the name"),
-        (entry.access_rules.is_none() || entry.access.is_some(), "`access_rules` needs `access`"),
+        (entry.access.is_some() || entry.access_rules.is_none() && !entry.keeps_manual_approval, "it needs `access`"),
         (BTreeSet::from_iter(&listed).len() == listed.len(), "`access_rules` has an attribute twice"),
         (entry.setting_of.is_some() || !entry.harms.iter().any(is_creation), "`created` needs `setting_of`"),
         (entry.deletion.fails.iter().all(|one| !one.conditions.0.is_empty()), "a failure needs a condition"),

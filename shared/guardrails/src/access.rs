@@ -117,10 +117,14 @@ pub(super) fn check<'d>(
 }
 
 fn evaluate_type<'c>(kind: &str, diff: ResourceDiff<'c, '_>, budget: &StepBudget) -> Vec<AccessFinding<'c>> {
-    match table::find(kind) {
-        Some(access_type) => evaluate::known_type(access_type, diff, budget),
-        None => unknown_type(kind, diff, budget),
+    if let Some(access_type) = table::find(kind) {
+        return evaluate::known_type(access_type, diff, budget);
     }
+    let mut found = unknown_type(kind, diff, budget);
+    let by_class = table::find_additional(kind).into_iter().flat_map(|class| evaluate::known_type(class, diff, budget));
+    let widened = Vec::from_iter(by_class.filter(|one| one.0 == Reason::AccessWidened && !found.contains(one)));
+    found.extend(widened);
+    found
 }
 
 /// Describes how a change without unknown or redacted values widens access.

@@ -1,5 +1,5 @@
 # Rules for many types of this provider. A type's own rules come first.
-# All files in this directory are model-labelled from the schema and the identity schemas of hashicorp/aws 6.46.0. The access classes are from version 6.25.0.
+# All files in this directory are model-labelled from the schema and the identity schemas of hashicorp/aws 6.46.0.
 
 complete: true
 

@@ -53,6 +53,7 @@ aws_apigatewayv2_route:
     - {reason: service-disrupted, subject: "{} will send its traffic elsewhere", change: {loses: []}, paths: [.target]}
 
 aws_apigatewayv2_route_response: {access: none}
+aws_apigatewayv2_routing_rule: {access: grant, keeps_manual_approval: true}
 
 aws_apigatewayv2_stage:
   name: {scope: region, attributes: [api_id, name], second_creation: fails}

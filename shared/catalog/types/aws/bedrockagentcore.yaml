@@ -5,6 +5,7 @@ aws_bedrockagentcore_browser: {access: attributes}
 aws_bedrockagentcore_code_interpreter: {access: attributes}
 aws_bedrockagentcore_gateway: {access: exposes}
 aws_bedrockagentcore_gateway_target: {access: grant}
+aws_bedrockagentcore_harness: {access: attributes, keeps_manual_approval: true}
 
 aws_bedrockagentcore_memory:
   access: attributes

@@ -1,7 +1,11 @@
+aws_cloudfront_anycast_ip_list: {access: none, keeps_manual_approval: true}
+
 aws_cloudfront_cache_policy:
   name: {scope: account, attributes: [name], second_creation: fails}
   access: none
 
+aws_cloudfront_connection_function: {access: either, keeps_manual_approval: true}
+aws_cloudfront_connection_group: {access: exposes, keeps_manual_approval: true}
 aws_cloudfront_continuous_deployment_policy: {access: none}
 
 aws_cloudfront_distribution:
@@ -16,6 +20,7 @@ aws_cloudfront_distribution:
     - {reason: service-disrupted, subject: "{} will send its traffic elsewhere", change: {loses: []}, paths: [target_origin_id]}
     - {reason: service-disrupted, subject: "{} will get other requests", change: {loses: []}, paths: [.aliases]}
 
+aws_cloudfront_distribution_tenant: {access: exposes, keeps_manual_approval: true}
 aws_cloudfront_field_level_encryption_config: {access: none}
 
 aws_cloudfront_field_level_encryption_profile:
@@ -40,6 +45,8 @@ aws_cloudfront_key_value_store:
 aws_cloudfront_monitoring_subscription:
   name: {scope: global, attributes: [distribution_id], second_creation: either}
   access: none
+
+aws_cloudfront_multitenant_distribution: {access: exposes, keeps_manual_approval: true}
 
 aws_cloudfront_origin_access_control:
   name: {scope: account, attributes: [name], second_creation: fails}
@@ -66,4 +73,5 @@ aws_cloudfront_response_headers_policy:
   name: {scope: account, attributes: [name], second_creation: fails}
   access: attributes
 
+aws_cloudfront_trust_store: {access: either, keeps_manual_approval: true}
 aws_cloudfront_vpc_origin: {access: grant}

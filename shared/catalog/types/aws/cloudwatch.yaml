@@ -1,5 +1,7 @@
 aws_cloudwatch_alarm_mute_rule:
   name: {scope: region, attributes: [name], second_creation: overwrites}
+  access: none
+  keeps_manual_approval: true
 
 aws_cloudwatch_composite_alarm:
   name: {scope: region, attributes: [alarm_name], second_creation: overwrites}
@@ -28,3 +30,5 @@ aws_cloudwatch_metric_stream:
 
 aws_cloudwatch_otel_enrichment:
   name: {scope: region, attributes: [], second_creation: either}
+  access: none
+  keeps_manual_approval: true

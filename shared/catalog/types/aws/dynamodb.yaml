@@ -6,6 +6,8 @@ aws_dynamodb_contributor_insights:
 
 aws_dynamodb_global_secondary_index:
   name: {scope: region, attributes: [table_name, index_name], second_creation: fails}
+  access: none
+  keeps_manual_approval: true
 
 aws_dynamodb_global_table:
   name: {scope: region, attributes: [name], second_creation: fails}

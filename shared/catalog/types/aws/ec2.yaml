@@ -73,6 +73,8 @@ aws_ebs_volume:
       - {if: {final_snapshot: unset}, data: lost, text: it takes no final snapshot}
 
 aws_ebs_volume_copy:
+  access: none
+  keeps_manual_approval: true
   deletion:
     remains:
       - {data: unknown}
@@ -140,8 +142,11 @@ aws_ec2_managed_prefix_list_entry:
   access: grant
   access_rules: {targets: [cidr, prefix_list_id]}
 
+aws_ec2_network_insights_access_scope: {access: none, keeps_manual_approval: true}
 aws_ec2_network_insights_analysis: {access: none}
 aws_ec2_network_insights_path: {access: attributes}
+aws_ec2_secondary_network: {access: none, keeps_manual_approval: true}
+aws_ec2_secondary_subnet: {access: none, keeps_manual_approval: true}
 
 aws_ec2_serial_console_access:
   name: {scope: region, attributes: [], second_creation: overwrites}
@@ -172,6 +177,8 @@ aws_ec2_transit_gateway_default_route_table_propagation:
   name: {scope: global, attributes: [transit_gateway_id], second_creation: overwrites}
   access: either
 
+aws_ec2_transit_gateway_metering_policy: {access: none, keeps_manual_approval: true}
+aws_ec2_transit_gateway_metering_policy_entry: {access: none, keeps_manual_approval: true}
 aws_ec2_transit_gateway_multicast_domain: {access: attributes}
 aws_ec2_transit_gateway_multicast_domain_association: {access: grant}
 aws_ec2_transit_gateway_multicast_group_member: {access: grant}

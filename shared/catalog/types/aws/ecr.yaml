@@ -15,6 +15,8 @@ aws_ecr_pull_through_cache_rule:
   name: {scope: region, attributes: [ecr_repository_prefix], second_creation: fails}
   access: attributes
 
+aws_ecr_pull_time_update_exclusion: {access: none, keeps_manual_approval: true}
+
 aws_ecr_registry_policy:
   name: {scope: region, attributes: [], second_creation: overwrites}
   access: part

@@ -1,5 +1,7 @@
 aws_glue_catalog:
   name: {scope: region, attributes: [name], second_creation: either}
+  access: attributes
+  keeps_manual_approval: true
 
 aws_glue_catalog_database:
   name: {scope: region, attributes: [name], ignore_case: [name], second_creation: fails}

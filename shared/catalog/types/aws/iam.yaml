@@ -71,6 +71,8 @@ aws_iam_organizations_features:
 
 aws_iam_outbound_web_identity_federation:
   name: {scope: account, attributes: [], second_creation: either}
+  access: grant
+  keeps_manual_approval: true
 
 aws_iam_policy:
   name: {scope: account, attributes: [name], ignore_case: [name], second_creation: fails}

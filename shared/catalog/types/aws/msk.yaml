@@ -32,6 +32,8 @@ aws_msk_single_scram_secret_association:
 
 aws_msk_topic:
   name: {scope: global, attributes: [cluster_arn, name], second_creation: fails}
+  access: none
+  keeps_manual_approval: true
   deletion:
     remains:
       - {data: unknown}

@@ -1,4 +1,5 @@
 aws_networkmanager_attachment_accepter: {access: grant}
+aws_networkmanager_attachment_routing_policy_label: {access: either, keeps_manual_approval: true}
 aws_networkmanager_connect_attachment: {access: grant}
 aws_networkmanager_connect_peer: {access: grant}
 aws_networkmanager_connection: {access: grant}
@@ -17,6 +18,8 @@ aws_networkmanager_link_association: {access: grant}
 
 aws_networkmanager_prefix_list_association:
   name: {scope: global, attributes: [core_network_id, prefix_list_arn], second_creation: either}
+  access: either
+  keeps_manual_approval: true
 
 aws_networkmanager_site: {access: none}
 aws_networkmanager_site_to_site_vpn_attachment: {access: grant}

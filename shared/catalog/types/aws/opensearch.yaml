@@ -1,3 +1,4 @@
+aws_opensearch_application: {access: exposes, keeps_manual_approval: true}
 aws_opensearch_authorize_vpc_endpoint_access: {access: grant}
 
 aws_opensearch_domain:

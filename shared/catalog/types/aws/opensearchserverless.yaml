@@ -9,6 +9,8 @@ aws_opensearchserverless_collection:
     remains:
       - {data: unknown}
 
+aws_opensearchserverless_collection_group: {access: none, keeps_manual_approval: true}
+
 aws_opensearchserverless_lifecycle_policy:
   name: {scope: region, attributes: [name, type], second_creation: fails}
   # This policy has nothing to do with access.

@@ -7,6 +7,8 @@ aws_organizations_account:
 
 aws_organizations_aws_service_access:
   name: {scope: account, attributes: [service_principal], second_creation: overwrites}
+  access: grant
+  keeps_manual_approval: true
 
 aws_organizations_delegated_administrator:
   name: {scope: global, attributes: [account_id, service_principal], second_creation: either}
@@ -41,3 +43,5 @@ aws_organizations_resource_policy:
 
 aws_organizations_tag:
   name: {scope: global, attributes: [resource_id, key], second_creation: overwrites}
+  access: either
+  keeps_manual_approval: true

@@ -1,3 +1,5 @@
+aws_ram_permission: {access: either, keeps_manual_approval: true}
+
 aws_ram_principal_association:
   name: {scope: global, attributes: [resource_share_arn, principal], second_creation: either}
   access: grant
@@ -16,5 +18,7 @@ aws_ram_resource_share_accepter: {access: grant}
 
 aws_ram_resource_share_associations_exclusive:
   name: {scope: global, attributes: [resource_share_arn], second_creation: overwrites}
+  access: grant
+  keeps_manual_approval: true
 
 aws_ram_sharing_with_organization: {access: grant}

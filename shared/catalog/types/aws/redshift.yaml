@@ -35,6 +35,7 @@ aws_redshift_event_subscription:
 
 aws_redshift_hsm_client_certificate: {access: none}
 aws_redshift_hsm_configuration: {access: attributes}
+aws_redshift_idc_application: {access: grant, keeps_manual_approval: true}
 aws_redshift_integration: {access: grant}
 
 aws_redshift_logging:
@@ -47,6 +48,8 @@ aws_redshift_namespace_registration:
     attributes: [consumer_identifier, namespace_type, provisioned_cluster_identifier, serverless_namespace_identifier, serverless_workgroup_identifier]
     defaults: {provisioned_cluster_identifier: "", serverless_namespace_identifier: "", serverless_workgroup_identifier: ""}
     second_creation: either
+  access: grant
+  keeps_manual_approval: true
 
 aws_redshift_parameter_group:
   name: {scope: region, attributes: [name], ignore_case: [name], second_creation: fails}

@@ -1,5 +1,7 @@
 aws_sagemaker_algorithm:
   name: {scope: region, attributes: [algorithm_name], second_creation: fails}
+  access: attributes
+  keeps_manual_approval: true
 
 aws_sagemaker_app: {access: none}
 aws_sagemaker_app_image_config: {access: none}
@@ -35,12 +37,16 @@ aws_sagemaker_human_task_ui: {access: none}
 
 aws_sagemaker_hyper_parameter_tuning_job:
   name: {scope: region, attributes: [name], second_creation: either}
+  access: attributes
+  keeps_manual_approval: true
 
 aws_sagemaker_image:
   name: {scope: region, attributes: [image_name], second_creation: fails}
   access: attributes
 
 aws_sagemaker_image_version: {access: none}
+aws_sagemaker_labeling_job: {access: attributes, keeps_manual_approval: true}
+aws_sagemaker_mlflow_app: {access: attributes, keeps_manual_approval: true}
 
 aws_sagemaker_mlflow_tracking_server:
   access: attributes
@@ -51,6 +57,9 @@ aws_sagemaker_mlflow_tracking_server:
 aws_sagemaker_model:
   name: {scope: region, attributes: [name], second_creation: fails}
   access: attributes
+
+aws_sagemaker_model_card: {access: none, keeps_manual_approval: true}
+aws_sagemaker_model_card_export_job: {access: none, keeps_manual_approval: true}
 
 aws_sagemaker_model_package_group:
   name: {scope: region, attributes: [model_package_group_name], second_creation: fails}
@@ -97,6 +106,8 @@ aws_sagemaker_studio_lifecycle_config: {access: none}
 
 aws_sagemaker_training_job:
   name: {scope: region, attributes: [training_job_name], second_creation: either}
+  access: attributes
+  keeps_manual_approval: true
 
 aws_sagemaker_user_profile:
   name: {scope: global, attributes: [domain_id, user_profile_name], second_creation: fails}

@@ -35,3 +35,5 @@ aws_secretsmanager_secret_version:
 
 aws_secretsmanager_tag:
   name: {scope: region, attributes: [secret_id, key], second_creation: overwrites}
+  access: either
+  keeps_manual_approval: true

@@ -4,17 +4,23 @@ aws_securityhub_account:
 
 aws_securityhub_account_v2:
   name: {scope: region, attributes: [], second_creation: either}
+  access: none
+  keeps_manual_approval: true
 
 aws_securityhub_action_target:
   name: {scope: region, attributes: [identifier], second_creation: either}
   access: none
 
+aws_securityhub_aggregator_v2: {access: none, keeps_manual_approval: true}
 aws_securityhub_automation_rule: {access: none}
+aws_securityhub_automation_rule_v2: {access: none, keeps_manual_approval: true}
 aws_securityhub_configuration_policy: {access: attributes}
 
 aws_securityhub_configuration_policy_association:
   name: {scope: region, attributes: [target_id], second_creation: overwrites}
   access: attributes
+
+aws_securityhub_connector_v2: {access: grant, keeps_manual_approval: true}
 
 aws_securityhub_finding_aggregator:
   name: {scope: region, attributes: [], second_creation: either}

@@ -1,5 +1,7 @@
 aws_servicequotas_auto_management:
   name: {scope: region, attributes: [], second_creation: either}
+  access: none
+  keeps_manual_approval: true
 
 aws_servicequotas_service_quota:
   name: {scope: region, attributes: [service_code, quota_code], second_creation: either}

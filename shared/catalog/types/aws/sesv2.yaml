@@ -42,3 +42,6 @@ aws_sesv2_email_identity_policy:
   name: {scope: region, attributes: [email_identity, policy_name], second_creation: fails}
   access: part
   access_rules: {targets: [email_identity, policy_name], attributes: {policy: {document: nothing}}}
+
+aws_sesv2_tenant: {access: none, keeps_manual_approval: true}
+aws_sesv2_tenant_resource_association: {access: grant, keeps_manual_approval: true}

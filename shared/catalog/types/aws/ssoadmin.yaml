@@ -21,6 +21,8 @@ aws_ssoadmin_customer_managed_policy_attachment: {access: either}
 
 aws_ssoadmin_customer_managed_policy_attachments_exclusive:
   name: {scope: global, attributes: [permission_set_arn], second_creation: overwrites}
+  access: either
+  keeps_manual_approval: true
 
 aws_ssoadmin_instance_access_control_attributes:
   name: {scope: global, attributes: [instance_arn], second_creation: either}
@@ -33,6 +35,8 @@ aws_ssoadmin_managed_policy_attachment:
 
 aws_ssoadmin_managed_policy_attachments_exclusive:
   name: {scope: global, attributes: [permission_set_arn], second_creation: overwrites}
+  access: either
+  keeps_manual_approval: true
 
 aws_ssoadmin_permission_set:
   name: {scope: global, attributes: [instance_arn, name], second_creation: fails}

@@ -262,6 +262,8 @@ aws_vpc_security_group_ingress_rule:
 
 aws_vpc_security_group_rules_exclusive:
   name: {scope: global, attributes: [security_group_id], second_creation: overwrites}
+  access: either
+  keeps_manual_approval: true
 
 aws_vpc_security_group_vpc_association:
   name: {scope: global, attributes: [security_group_id, vpc_id], second_creation: either}

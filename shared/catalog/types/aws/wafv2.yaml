@@ -31,6 +31,8 @@ aws_wafv2_web_acl_logging_configuration:
 
 aws_wafv2_web_acl_rule:
   name: {scope: global, attributes: [web_acl_arn, name], second_creation: either}
+  access: either
+  keeps_manual_approval: true
 
 aws_wafv2_web_acl_rule_group_association:
   name: {scope: global, attributes: [web_acl_arn, rule_name], second_creation: either}

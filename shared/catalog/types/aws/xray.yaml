@@ -10,6 +10,8 @@ aws_xray_group:
 
 aws_xray_indexing_rule:
   name: {scope: region, attributes: [name], second_creation: overwrites}
+  access: none
+  keeps_manual_approval: true
 
 aws_xray_resource_policy:
   name: {scope: region, attributes: [policy_name], second_creation: overwrites}
@@ -29,3 +31,5 @@ aws_xray_sampling_rule:
 
 aws_xray_trace_segment_destination:
   name: {scope: region, attributes: [], second_creation: either}
+  access: none
+  keeps_manual_approval: true

@@ -31,9 +31,14 @@ pub(super) struct AccessType {
     own: Option<&'static AccessRules>,
 }
 
-/// How the resource type `name` is evaluated. `None` if it has no class.
+/// How the resource type `name` is evaluated. `None` if it has no class, or one that only adds findings.
 pub(super) fn find(name: &str) -> Option<AccessType> {
-    AccessType::new(plangate_catalog::find(name)?)
+    AccessType::new(plangate_catalog::find(name).filter(|entry| !entry.keeps_manual_approval)?)
+}
+
+/// The evaluation of a class that only adds findings.
+pub(super) fn find_additional(name: &str) -> Option<AccessType> {
+    AccessType::new(plangate_catalog::find(name).filter(|entry| entry.keeps_manual_approval)?)
 }
 
 /// Whether the other types of the provider that `name` belongs to have a class.

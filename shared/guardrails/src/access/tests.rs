@@ -155,6 +155,23 @@ fn an_unlisted_attribute_is_not_understood_in_an_access_only_type() {
 }
 
 #[test]
+fn a_class_that_keeps_manual_approval_only_adds_findings() {
+    let changes = [
+        json!({"actions": ["create"], "before": null, "after": {"a": 1}}),
+        json!({"actions": ["update"], "before": {"a": 1}, "after": {"a": 2}}),
+        json!({"actions": ["delete"], "before": {"a": 1}, "after": null}),
+    ];
+    for kind in plangate_catalog::types().filter(|entry| entry.keeps_manual_approval).map(|entry| entry.kind) {
+        for change in &changes {
+            assert!(found(kind, change).contains(&format!("access-not-understood {kind}.x")), "{kind} {change}");
+        }
+    }
+
+    let widens = |kind: &str| found(kind, &changes[0]).contains(&format!("access-widened {kind}.x"));
+    assert!(widens("aws_organizations_aws_service_access") && !widens("aws_msk_topic"));
+}
+
+#[test]
 fn the_table_contains_every_kind_of_access_in_aws() {
     for (what, names) in [
         ("identity policies", "aws_iam_policy aws_iam_role_policy aws_iam_user_policy aws_iam_group_policy"),

@@ -1,0 +1,1 @@
+aws_arcregionswitch_plan: {access: attributes, keeps_manual_approval: true}
