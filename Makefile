@@ -163,6 +163,7 @@ test-real: setup build real-tools descriptions ## run the tests that need OpenTo
 	@$(if $(PLANGATE_TERRAGRUNT),,$(if $(call selected,terragrunt review),$(PYTHON) -m local.tools terragrunt))
 	@$(if $(PLANGATE_TERRAFORM),,$(if $(call selected,engines review),$(PYTHON) -m local.tools terraform))
 	@$(if $(PLANGATE_CONFTEST),,$(if $(call selected,policies),$(PYTHON) -m local.tools conftest))
+	@$(if $(call selected,policies),$(PYTHON) -m local.tools catalog)
 	@$(if $(call selected,engines),$(PYTHON) -m local.tools kubernetes)
 	@$(call for_groups,real,USUAL_ENGINE="$(USUAL_ENGINE)" $(REAL) $(PYTHON) -m pytest -n $(REAL_WORKERS) --dist loadfile)
 ifneq ($(call selected,engines),)
@@ -182,6 +183,13 @@ test-model: setup ## test the automated reviewer with a small real model through
 test-access-analyzer: prerequisites ## compare the access rules with AWS's samples for IAM Access Analyzer; POLICY_SAMPLES is a clone of them (docs/guides/findings.md)
 	@test -d "$(POLICY_SAMPLES)" || { echo "error: POLICY_SAMPLES must name a clone of AWS's samples: see docs/guides/findings.md" >&2; exit 2; }
 	@POLICY_SAMPLES="$(abspath $(POLICY_SAMPLES))" cargo test --locked --workspace --test guardrails -- --ignored access_analyzer_finds_new_access
+
+.PHONY: test-catalog
+test-catalog: real-tools ## check the catalog of resource types against its notation and the providers' schemas, which it installs, and run its cases
+	@cargo test --locked --package plangate-catalog
+	@$(PYTHON) -m local.tools catalog
+	@$(REAL) $(PYTHON) -m pytest tests/real/test_catalog.py
+	@cargo test --locked --package plangate-review --test review catalog::
 
 .PHONY: corpus
 corpus: setup command-line ## check labelled plans of real providers against the example policy and the rule sets, and fail if the results miss the targets

@@ -2,6 +2,7 @@
 
     python3 -m local.tools engine       OpenTofu, as target/tools/bin/tofu
     python3 -m local.tools providers    the providers of `make test-real`, as the mirror target/tools/mirror
+    python3 -m local.tools catalog      the further providers of `make test-catalog`, as the mirror target/tools/catalog
     python3 -m local.tools terragrunt   Terragrunt, as target/tools/terragrunt/terragrunt
     python3 -m local.tools terraform    a current Terraform, as target/tools/terraform/terraform
     python3 -m local.tools conftest     Conftest, as target/tools/conftest/conftest
@@ -37,6 +38,7 @@ TERRAFORM = FOLDER / "terraform/terraform"
 SHELLCHECK = FOLDER / "shellcheck/shellcheck"
 CONFTEST = FOLDER / "conftest/conftest"
 KUBERNETES = FOLDER / "kubernetes"
+CATALOG_MIRROR = FOLDER / "catalog"
 MDBOOK, MERMAID = FOLDER / "mdbook/mdbook", FOLDER / "mermaid"
 
 VERSION = "1.11.5"
@@ -63,6 +65,13 @@ RESULT_PROVIDERS = {
     "kubernetes": ("3.1.0", "h520bb56_0", "ae3f0cb5c4b59b5c801a6da072f0533fe6a6fa2bc5b7dfadb0e354d912647d12"),
     "null": ("3.3.0", "h520bb56_0", "5a6fcbd71eeb942b8f9ee418a8118553990e1017fd8ea664fcbe63de2e82d4da"),
     "template": ("2.2.0", "h520bb56_2", "c325ceb754e0498a96ec9295318c41a2077e91df67e408b5fc8b615cc4ba8182"),
+}
+# The same for the further providers whose schemas judge the catalog.
+CATALOG_PROVIDERS = {name: RESULT_PROVIDERS[name] for name in ("helm", "kubernetes", "null")} | {
+    "azurerm": ("4.74.0", "h520bb56_0", "d142915217813117a78feecc5b403e69b50980e20541da63f0c425ef6dbb4c91"),
+    "google": ("7.33.0", "h520bb56_0", "9ac2f1e22e4d5cf112cd2179dd7d2fe92ac073593f966a061aa19262a16ca58a"),
+    "postgresql": ("1.26.0", "h520bb56_1", "073f0aa90c65956c09857acd4f54d509790f6a619b11ed228a7bb8d49a97abc9"),
+    "vault": ("5.9.0", "h520bb56_0", "3cb12f4e0cac1259bd0b79c669f2ad61a65ee1972ac4e6c53cb667a7672b2ecb"),
 }
 # The programs of a Kubernetes API, each with its package and its SHA-256.
 CLUSTER_PROGRAMS = {
@@ -116,17 +125,31 @@ def install_engine() -> None:
 
 def install_providers() -> None:
     """Fills MIRROR for the engine PLANGATE_ENGINE, or else for ENGINE, unless that is done."""
+    _install_mirror(MIRROR, PROVIDERS)
+
+
+def install_catalog_providers() -> None:
+    """The same for CATALOG_MIRROR."""
+    _install_mirror(CATALOG_MIRROR, CATALOG_PROVIDERS)
+
+
+def source_of(provider: str) -> str:
+    """The namespace and the name of a provider in the registries."""
+    return f"{'cyrilgdn' if provider == 'postgresql' else 'hashicorp'}/{provider}"
+
+
+def _install_mirror(mirror: pathlib.Path, providers: dict[str, tuple[str, str, str]]) -> None:
     engine = os.environ.get("PLANGATE_ENGINE") or str(ENGINE)
-    pins = json.dumps([engine, PROVIDERS])
-    if _has(MIRROR, pins):
+    pins = json.dumps([engine, providers])
+    if _has(mirror, pins):
         return
-    print(f"installing the providers {', '.join(PROVIDERS)} into {MIRROR}", file=sys.stderr)
-    with _replacing(MIRROR, pins) as (work, new):
+    print(f"installing the providers {', '.join(providers)} into {mirror}", file=sys.stderr)
+    with _replacing(mirror, pins) as (work, new):
         if _has_conda_forge():
-            _fill_mirror(work, new, PROVIDERS)
+            _fill_mirror(work, new, providers)
         else:
             # The engine verifies the signatures of its registry.
-            required = {name: {"source": f"hashicorp/{name}", "version": version} for name, (version, _, _) in PROVIDERS.items()}
+            required = {name: {"source": source_of(name), "version": version} for name, (version, _, _) in providers.items()}
             (work / "main.tf.json").write_text(json.dumps({"terraform": {"required_providers": required}}))
             subprocess.run([engine, f"-chdir={work}", "providers", "mirror", new], check=True)
 
@@ -134,8 +157,10 @@ def install_providers() -> None:
 def _fill_mirror(work: pathlib.Path, mirror: pathlib.Path, providers: dict[str, tuple[str, str, str]]) -> None:
     prefix = _from_conda_forge(work, [f"terraform-provider-{name}={version}={build}" for name, (version, build, _) in providers.items()])
     for name, (version, _, digest) in providers.items():
-        path = f"hashicorp/{name}/{version}/linux_amd64/terraform-provider-{name}_v{version}"
-        program = _verified(prefix / "plugins/registry.terraform.io" / path, digest)
+        file = f"{name}/{version}/linux_amd64/terraform-provider-{name}_v{version}"
+        # conda-forge puts every provider below hashicorp.
+        program = _verified(prefix / "plugins/registry.terraform.io/hashicorp" / file, digest)
+        path = pathlib.PurePath(source_of(name)).parent / file
         for registry in ("registry.opentofu.org", "registry.terraform.io"):
             (mirror / registry / path).parent.mkdir(parents=True)
             (mirror / registry / path).hardlink_to(program)
@@ -283,6 +308,7 @@ def main() -> None:
     commands = {
         "engine": (install_engine, "Install one yourself (https://opentofu.org/docs/intro/install), and set PLANGATE_ENGINE to its path"),
         "providers": (install_providers, "Fill a mirror yourself, and set PLANGATE_PROVIDER_MIRROR to it (CONTRIBUTING.md)"),
+        "catalog": (install_catalog_providers, "Install micromamba"),
         "kubernetes": (install_kubernetes, "Install micromamba"),
         "terragrunt": (install_terragrunt, "Install it yourself (https://terragrunt.gruntwork.io), and set PLANGATE_TERRAGRUNT to its path"),
         "terraform": (install_terraform, "Install Terraform 1.15 yourself, and set PLANGATE_TERRAFORM to its path"),

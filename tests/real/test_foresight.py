@@ -18,7 +18,6 @@ import pytest
 import yaml
 
 from local.stack import REGION
-from tests import catalog
 from tests.corpus.estate import Estate, emulated
 
 ROOT = pathlib.Path(__file__).parents[2]
@@ -30,12 +29,6 @@ FAILING = [case for case in TWICE if "read" not in TWICE[case]]
 OVERWRITING = [case for case in TWICE if "read" in TWICE[case]]
 # The emulator limits the size of no other policy in the catalog.
 TABLE_POLICY_BYTES = 20480
-PROTECTION = re.compile(r"(delet|terminat)[a-z]*_protect|disable_api_(termination|stop)")
-NO_PROTECTION = {
-    "aws_ecs_capacity_provider": "protects the instances of a group when it scales in",
-    "aws_launch_template": "protects the instances that are launched from it",
-    "aws_quicksight_account_settings": "protects the subscription, and its own deletion calls nothing",
-    "aws_spot_instance_request": "a Spot Instance cannot be protected"}
 
 Json = dict[str, Any]
 
@@ -167,9 +160,7 @@ def name_twice() -> Json:
         (estate.folder / "terraform.tfstate").write_text(state)
         early = {name: arguments | {"lifecycle": {"create_before_destroy": True}} for name, arguments in first.items()}
         steps["replaced"] = read(account.apply(base | early, "-refresh=false", *(f"-replace={name}" for name in first)))
-
-        provider, = json.loads(estate.run(estate.engine, "providers", "schema", "-json"))["provider_schemas"].values()
-        return steps | {"schemas": provider["resource_schemas"]}
+        return steps
 
 
 def fill(account: Account, ids: dict[str, str]) -> None:
@@ -283,44 +274,6 @@ def test_a_policy_fails_one_byte_above_its_limit(named: Json) -> None:
     assert {name for name in step.failed if name.startswith(kind)} == {f"{kind}.too_large"}
     assert [(one["reason"], one["address"], one["path"]) for one in step.findings if one["address"].startswith(kind)] == [
         ("apply-may-fail", f"{kind}.too_large", "policy")]
-
-
-def attributes(block: Json, prefix: str = "") -> Iterator[tuple[str, Json]]:
-    """The attributes of a type and of the blocks directly in it."""
-    yield from ((prefix + name, attribute) for name, attribute in block.get("attributes", {}).items())
-    if not prefix:
-        for name, nested in block.get("block_types", {}).items():
-            yield from attributes(nested["block"], f"{name}.")
-
-
-def test_names_and_deletions_read_only_visible_attributes(named: Json) -> None:
-    for kind, entry in catalog.read().types.items():
-        name, deletion = entry.get("name", {}), entry.get("deletion", {})
-        cases = deletion.get("fails", []) + deletion.get("remains", [])
-        read = [*name.get("attributes", []), *name.get("overwrites_if", {}), *(path for case in cases for path in case.get("if", {}))]
-        read += [path for case in cases for path in re.findall("{(.*?)}", case.get("text", ""))]
-        read += [entry["policy_size"]["attribute"]] if "policy_size" in entry else []
-        if read and kind.startswith("aws_"):
-            # A sensitive value is redacted, so a condition that needs one would never hold.
-            assert set(read) <= {path for path, attribute in attributes(named["schemas"][kind]["block"]) if not attribute.get("sensitive")}, kind
-
-
-def test_a_configuration_sets_each_name(named: Json) -> None:
-    types = catalog.read().types
-    for kind, entry in types.items():
-        for name in types[entry.get("same_object_as", kind)].get("name", {}).get("attributes", []):
-            attribute = named["schemas"][kind]["block"]["attributes"][name]
-            assert attribute["type"] in ("string", "number", "bool") and (attribute.get("required") or attribute.get("optional")), (kind, name)
-
-
-def test_the_catalog_has_each_protection_of_the_provider(named: Json) -> None:
-    listed = {
-        (name, next(iter(failure["if"]))) for kind, entry in catalog.read().types.items() for name in (kind, *entry.get("aliases", []))
-        for failure in entry.get("deletion", {}).get("fails", []) if failure["because"] == "protected"}
-    found = {
-        (kind, name) for kind, schema in named["schemas"].items() for name, attribute in attributes(schema["block"])
-        if PROTECTION.search(name) and (attribute.get("optional") or attribute.get("required"))}
-    assert {kind for kind, _ in found - listed} == set(NO_PROTECTION)
 
 
 @pytest.mark.parametrize("name", [name for name, case in DELETIONS.items() if "stops" in case])

@@ -75,6 +75,8 @@ pub struct SharedRules {
     pub complete: bool,
     /// The attributes of these rules that only earlier versions of the provider have.
     pub former_attributes: Vec<String>,
+    /// The attributes of these rules that only providers without a pinned schema have.
+    pub foreign_attributes: Vec<String>,
     /// The types that sentences call by the object that they configure.
     pub owners: Vec<Owner>,
     /// The types that are [`Deletion::disposable`].

@@ -1,5 +1,10 @@
 # Rules for the usual names of attributes, in every provider. The provider's own rules come first. Model-labelled.
 
+former_attributes: [allow_blob_public_access]
+
+# The pinned providers have the last two only in nested blocks.
+foreign_attributes: [backups, deletion_protection*.enabled, assign_public_ip, endpoint_public_access]
+
 disposable: ["*_dashboard", "*_log_metric_filter", "*_metric_alarm", "*_query_definition"]
 
 # `attributes` have the same meaning in every type, except in types that have no other purpose than access.

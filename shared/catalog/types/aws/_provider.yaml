@@ -3,6 +3,8 @@
 
 complete: true
 
+former_attributes: [snapshot_copy, "*audit*.enabled"]
+
 owners:
   - {types: [aws_iam_role_*], attribute: role, noun: role}
   - {types: [aws_iam_user_*], attribute: user, noun: user}

@@ -87,6 +87,7 @@ aws_iam_policy_attachment:
   access_rules: {targets: [policy_arn, name], attributes: {groups: exact, roles: exact, users: exact}}
 
 aws_iam_role:
+  former_attributes: [role_last_used]
   name: {scope: account, attributes: [name], ignore_case: [name], second_creation: fails}
   id_repeats: name
   # Policies can depend on the tags of an identity.

@@ -1,4 +1,5 @@
 azurerm_subnet:
+  former_attributes: [enforce_private_link_endpoint_network_policies, enforce_private_link_service_network_policies]
   access: attributes
   access_rules:
     attributes: {enforce_private_link_endpoint_network_policies: limit, enforce_private_link_service_network_policies: limit,

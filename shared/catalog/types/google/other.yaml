@@ -45,7 +45,7 @@ google_securityposture_posture: {access: either}
 google_securityposture_posture_deployment: {access: either}
 google_site_verification_owner: {access: grant}
 google_site_verification_web_resource: {access: none}
-google_tpu_node: {access: none}
+google_tpu_node: {not_in_schema: former, access: none}
 google_transcoder_job: {access: none}
 google_transcoder_job_template: {access: none}
 google_vpc_access_connector: {access: grant}

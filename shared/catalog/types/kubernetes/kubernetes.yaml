@@ -133,8 +133,8 @@ kubernetes_persistent_volume_v1:
 
 kubernetes_pod_disruption_budget: {access: none}
 kubernetes_pod_disruption_budget_v1: {access: none}
-kubernetes_pod_security_policy: {access: either}
-kubernetes_pod_security_policy_v1beta1: {access: either}
+kubernetes_pod_security_policy: {not_in_schema: former, access: either}
+kubernetes_pod_security_policy_v1beta1: {not_in_schema: former, access: either}
 
 kubernetes_pod_v1:
   aliases: [kubernetes_pod]
