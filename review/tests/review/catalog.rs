@@ -32,7 +32,8 @@ fn each_case_has_its_result() {
     let wrong = lines.filter(|(line, _)| !line.is_empty() && !line.starts_with('#')).filter_map(|(line, number)| {
         let [kind, before, after, expected] = Vec::from_iter(line.split(" | ")).try_into().unwrap();
         let found = summary(&review(kind, before, after));
-        (found != expected).then(|| format!("catalog.txt:{number}: the result is `{found}`"))
+        (found != expected)
+            .then(|| format!("review/tests/review/catalog.txt:{number}: `{found}`, and not `{expected}`"))
     });
     let wrong = Vec::from_iter(wrong);
     assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
