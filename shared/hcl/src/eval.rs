@@ -21,6 +21,7 @@ mod tests;
 mod value;
 
 pub use conversion::widen;
+pub(crate) use functions::call_function;
 pub use functions::{Concatenation, unknown_result};
 pub use number::Decimal;
 pub use origin::{OriginSet, ValueOrigin};

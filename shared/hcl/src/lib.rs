@@ -3,7 +3,8 @@
 //! ```text
 //! .tf, .hcl ── parse ────────────────────┐
 //! .tf.json ─── JsonNode ── json_to_body ─┴─ Body ─┐
-//! template ─── parse_template ────────────────────┴─ Expression ── eval::EvalScope ── eval::AbstractValue
+//! template ─── parse_template ────────────────────┴─ Expression ─┬─ eval::EvalScope ─── all that it can be
+//!                                                                └─ exact::ExactScope ─ the one value, or unknown
 //! ```
 //!
 //! The crate does no I/O. A configuration can contain secrets, so neither a [`SyntaxError`] nor the `Debug` output of
@@ -23,6 +24,7 @@
 //! ```
 
 pub mod eval;
+pub mod exact;
 mod json;
 mod json_syntax;
 mod parser;

@@ -15,6 +15,11 @@ pub(super) struct CallResult {
     pub(super) can_fail: bool,
 }
 
+/// Like [`call`], for an evaluator that only takes a result which is fully known.
+pub(crate) fn call_function(name: &str, arguments: &[AbstractValue], concatenation: Concatenation) -> AbstractValue {
+    call(name, arguments, concatenation).value
+}
+
 pub(super) fn call(name: &str, arguments: &[AbstractValue], concatenation: Concatenation) -> CallResult {
     if let Some(value) = strings::call(name, arguments, concatenation).or_else(|| documents::call(name, arguments)) {
         return CallResult { value, can_fail: false };

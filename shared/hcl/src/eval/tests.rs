@@ -1,5 +1,6 @@
 //! Differential tests: the engine's result for each generated expression must be one of the evaluator's alternatives.
 
+mod exact;
 mod generator;
 
 use std::cell::Cell;

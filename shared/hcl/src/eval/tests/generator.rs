@@ -72,7 +72,7 @@ const GRAMMARS: [TypeGrammar; 5] = [
             "format(«T», «T»)", r#"format("%s%s", «L»...)"#, "join(«T», «L»)", "tostring(«A»)", "coalesce(«T», «A», «T»)",
             "md5(«T»)", "sha1(«T»)", "sha256(«T»)", r#"base64decode("YQ==")"#, r#"textdecodebase64("YQ==", "UTF-8")"#,
             "element(«L», «N»)", "one(«L»)", "(«L»)[«N»]", "(«L»)[«t»]", "(«L»).0", "(«O»).a", "(«O»)[«K»]", "lookup(«O», «K», «A»)",
-            "lookup(«O», «K»)",
+            "lookup(«O», «K»)", "jsonencode(«A»)", r#"replace(«T», "_a_", «t»)"#,
         ],
     },
     TypeGrammar {
@@ -81,7 +81,7 @@ const GRAMMARS: [TypeGrammar; 5] = [
             "0", "0", "1", "1", "2", "-1", "007", "1.50", "1e3", "12e-3", "1000000", "123456789012345678901234567890", "local.number",
             "var.number",
         ],
-        forms: &["(«N» + «N»)", "(«N» * 2 - 1)", "(-«N»)", "length(«L»)"],
+        forms: &["(«N» + «N»)", "(«N» * 2 - 1)", "(-«N»)", "length(«L»)", "tonumber(«T»)"],
     },
     TypeGrammar {
         letter: 'B',
@@ -89,7 +89,8 @@ const GRAMMARS: [TypeGrammar; 5] = [
         forms: &[
             "(«A» == «A»)", "(«T» == «T»)", "(«T» != «t»)", "(«N» == «N»)", "(«A» == null)", "(«A» != 1)", r#"(«A» == "1")"#, "(!«B»)",
             "(«B» && «B»)", "(«B» || «B»)", "(«B» || «B» && «T» == «t»)", "(«N» < «N» == «B»)", "can(«A»)", "contains(«L», «T»)",
-            "(«N» >= «N»)", "(«N» <= «N»)", "(length(«L») > 1)",
+            "(«N» >= «N»)", "(«N» <= «N»)", "(length(«L») > 1)", "(length(«T») > 1)", "startswith(«T», «t»)",
+            "strcontains(«T», «t»)", "anytrue([«B», «B»])", "alltrue(«L»)", "tobool(«T»)",
         ],
     },
     TypeGrammar {
@@ -106,6 +107,7 @@ const GRAMMARS: [TypeGrammar; 5] = [
             "concat([«L», «L»]...)", "concat([for v in «L» : [v]]...)", "tolist(«L»)", "toset(«L»)", "sort(«L»)", "distinct(«L»)",
             "compact(«L»)", "reverse(«L»)", "slice(«L», 0, 1)", "flatten([«L», «A»])", "keys(«O»)", "values(«O»)",
             "coalescelist(«L», «L»)", "setunion(«L», «L»)", "setintersection(«L», «L»)", "setsubtract(«L», «L»)",
+            r#"formatlist("%s/%s", «L», «A»)"#,
         ],
     },
     TypeGrammar {

@@ -1,0 +1,107 @@
+//! The functions of strings and documents. Only those that move their arguments accept a hole.
+
+use super::scope::ExactScope;
+use super::value::ExactValue::{Failed, Null};
+use super::value::{ExactValue, Form, ScalarKind, has_hole, hole_number};
+use crate::eval::{AbstractValue, Concatenation, call_function};
+
+const CONCATENATION: Concatenation = Concatenation { max_bytes: 256 * 1024, keeps_alternatives: false };
+
+impl ExactScope<'_> {
+    pub(super) fn concatenate<'v>(&self, parts: impl IntoIterator<Item = &'v ExactValue>) -> Option<ExactValue> {
+        let (mut text, mut is_loose) = (String::new(), false);
+        for part in parts {
+            if matches!(part, Null) {
+                return Some(Failed);
+            }
+            self.context.budget().spend(part.size())?;
+            text.push_str(&part.scalar()?.text);
+            is_loose |= part.scalar()?.is_document();
+        }
+        Some(ExactValue::with_holes(text, is_loose))
+    }
+
+    pub(super) fn call_for_strings(&self, name: &str, arguments: &[ExactValue]) -> Option<ExactValue> {
+        match (name, arguments) {
+            ("jsonencode", [value]) => value.to_json().map(|(text, is_loose)| ExactValue::with_holes(text, is_loose)),
+            ("jsondecode", [text]) => {
+                let json = serde_json::from_str(&text.scalar().filter(|text| !text.is_document())?.text).ok()?;
+                // An escape could spell a hole.
+                let is_plain = !text.scalar()?.text.to_ascii_lowercase().contains("\\udb");
+                is_plain.then(|| {
+                    ExactValue::from_json(&json, Form::List, |text| ExactValue::with_holes(text.to_owned(), false))
+                })
+            }
+            ("join", [separator @ ExactValue::Scalar(_), list]) => {
+                let items = list.as_list()?.ordered()?;
+                if items.is_empty() {
+                    self.doubt();
+                }
+                self.concatenate(items.iter().flat_map(|item| [separator, item]).skip(1))
+            }
+            ("format", [format, ..]) if format.plain().is_some() => moved(name, arguments),
+            ("formatlist", [format, values @ ..]) if format.plain().is_some() => self.format_list(format, values),
+            ("trimspace" | "chomp", [_]) => moved(name, arguments),
+            ("replace", [text, from, to]) if can_replace(text, from.plain()?, to) => moved(name, arguments),
+            ("startswith" | "endswith" | "strcontains", [text, part]) => {
+                let (text, part) = text.plain().zip(part.plain())?;
+                Some(ExactValue::from_bool(match name {
+                    "startswith" => text.starts_with(part),
+                    "endswith" => text.ends_with(part),
+                    _ => text.contains(part),
+                }))
+            }
+            ("lower" | "upper" | "trimprefix" | "trimsuffix" | "split" | "basename" | "dirname", _) => {
+                arguments.iter().all(|argument| argument.plain().is_some()).then(|| moved(name, arguments))?
+            }
+            _ => None,
+        }
+    }
+
+    fn format_list(&self, format: &ExactValue, values: &[ExactValue]) -> Option<ExactValue> {
+        let lists = Vec::from_iter(values.iter().filter_map(ExactValue::as_list));
+        let length = lists.first()?.items.len();
+        let is_ordered = lists.iter().all(|list| list.is_ordered);
+        if lists.iter().any(|list| list.items.len() != length) || lists.len() > 1 && !is_ordered {
+            return None;
+        }
+
+        self.doubt();
+        let item = |position: usize| {
+            let pick =
+                |value: &ExactValue| value.as_list().map_or(Some(value), |list| list.items.get(position)).cloned();
+            let arguments = Option::<Vec<_>>::from_iter(std::iter::once(format).chain(values).map(pick))?;
+            self.charged(moved("format", &arguments)?)
+        };
+        Some(ExactValue::list(Option::from_iter((0..length).map(item))?, Form::List, is_ordered))
+    }
+}
+
+/// Calls the other evaluator's function, to which a hole is a character like any other.
+fn moved(name: &str, arguments: &[ExactValue]) -> Option<ExactValue> {
+    let scalars = Option::<Vec<_>>::from_iter(arguments.iter().map(ExactValue::scalar))?;
+    let values = Vec::from_iter(scalars.iter().map(|scalar| match scalar.kind {
+        ScalarKind::Number => AbstractValue::from_digits(&scalar.text),
+        ScalarKind::Bool | ScalarKind::String => AbstractValue::from_string(&*scalar.text),
+    }));
+    let result = call_function(name, &values, CONCATENATION);
+    match result.to_exact_string() {
+        Some(text) => Some(ExactValue::with_holes(text, scalars.iter().any(|scalar| scalar.is_document()))),
+        None => Some(ExactValue::tuple(result.to_exact_strings()?.iter().map(|text| ExactValue::from_text(text)))),
+    }
+}
+
+/// Modules fill placeholders such as `_S3_BUCKET_ARN_` into a finished policy. No hole has a `_`, and no layout of JSON.
+fn can_replace(text: &ExactValue, from: &str, to: &ExactValue) -> bool {
+    let (Some(scalar), Some(to)) = (text.scalar(), to.scalar()) else { return false };
+    if text.plain().is_some() {
+        return true;
+    }
+
+    let is_placeholder = from.starts_with('_') && from.chars().all(|one| one == '_' || one.is_ascii_alphanumeric());
+    let mut before_holes = scalar.text.split(|one| hole_number(one).is_some()).rev().skip(1);
+    let can_end_in_hole = has_hole(&scalar.text)
+        && before_holes
+            .any(|known| (1..from.len()).filter_map(|end| from.get(..end)).any(|start| known.ends_with(start)));
+    is_placeholder && !can_end_in_hole && !to.text.contains(['"', '\\'])
+}
