@@ -1,0 +1,1 @@
+{"StartAt": "File", "States": {"File": {"Type": "Task", "Resource": "${function}", "Retry": ${retry}, "End": true}}}

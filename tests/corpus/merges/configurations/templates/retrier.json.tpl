@@ -1,0 +1,5 @@
+{"Version": "2012-10-17", "Statement": [
+  {"Effect": "Allow", "Action": "sqs:SendMessage", "Resource": "${queue}"},
+  {"Effect": "Allow", "Action": ["dynamodb:PutItem", "dynamodb:Query"], "Resource": ["${table}"]},
+  {"Effect": "Allow", "Action": ["logs:CreateLogStream", "logs:PutLogEvents"], "Resource": "arn:aws:logs:eu-central-1:${account}:log-group:/aws/lambda/${name}:*"}
+]}
