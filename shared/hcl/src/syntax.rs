@@ -63,7 +63,7 @@ pub enum Expression {
     For(Box<ForExpression>),
 }
 
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Operator {
     Or,
     And,

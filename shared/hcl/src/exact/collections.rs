@@ -12,9 +12,9 @@ impl ExactScope<'_> {
     pub(super) fn call_for_collections(&self, name: &str, arguments: &[ExactValue]) -> Option<ExactValue> {
         let lists = || Option::<Vec<&List>>::from_iter(arguments.iter().map(ExactValue::as_list));
         Some(match (name, arguments) {
-            ("tostring" | "tonumber" | "tobool" | "tolist" | "toset" | "tomap", [Null]) => {
+            ("tostring" | "tonumber" | "tobool" | "tolist" | "toset" | "tomap", [Null { .. }]) => {
                 self.doubt();
-                Null
+                ExactValue::NULL
             }
             ("tostring" | "tonumber" | "tobool", [value]) => to_scalar(value, name.strip_prefix("to")?)?,
             ("tomap", [map]) => {
@@ -30,7 +30,7 @@ impl ExactScope<'_> {
             ("lookup", [map @ ExactValue::Map(_), key]) => self.index(map, key)?,
             ("merge", [_, ..]) => {
                 let maps = Option::<Vec<_>>::from_iter(
-                    arguments.iter().filter(|one| !matches!(one, Null)).map(ExactValue::as_map),
+                    arguments.iter().filter(|one| !matches!(one, Null { .. })).map(ExactValue::as_map),
                 )?;
                 // Nulls alone can give null, and a null can have a type that is no map.
                 if maps.len() < arguments.len() {
@@ -73,7 +73,7 @@ impl ExactScope<'_> {
             if list.items.is_empty() {
                 self.doubt();
             }
-            let present = list.items.iter().filter(|item| name != "compact" || !matches!(item, Null));
+            let present = list.items.iter().filter(|item| name != "compact" || !matches!(item, Null { .. }));
             Option::<Vec<_>>::from_iter(present.map(|item| to_scalar(item, "string")))
         };
         let text = |item: &ExactValue| item.scalar().map(|scalar| scalar.text.clone());
@@ -82,7 +82,7 @@ impl ExactScope<'_> {
             ("tolist", []) => same_order(self.unify_items(&list.items)),
             ("toset", []) => to_set(self.unify_items(&list.items)),
             ("length", []) if list.is_ordered || are_distinct(&list.items) => ExactValue::from_count(list.items.len()),
-            ("contains", [wanted]) if !matches!(wanted, Null) => {
+            ("contains", [wanted]) if !matches!(wanted, Null { .. }) => {
                 let results = Option::<Vec<_>>::from_iter(list.items.iter().map(|item| are_equal(item, wanted)))?;
                 ExactValue::from_bool(results.contains(&true))
             }
@@ -112,7 +112,7 @@ impl ExactScope<'_> {
                 ExactValue::list(items, Form::List, is_ordered)
             }
             ("one", []) => match list.items.as_slice() {
-                [] => Null,
+                [] => ExactValue::NULL,
                 [only] => only.clone(),
                 _ => return list.is_ordered.then_some(Failed),
             },
@@ -153,7 +153,7 @@ impl ExactScope<'_> {
     }
 
     fn coalesce(&self, arguments: &[ExactValue]) -> Option<ExactValue> {
-        let is_blank = |one: &&ExactValue| matches!(one, Null) || one.plain() == Some("");
+        let is_blank = |one: &&ExactValue| matches!(one, Null { .. }) || one.plain() == Some("");
         let Some(first) = arguments.iter().find(|one| !is_blank(one)) else { return Some(Failed) };
         if matches!(first, Unknown) {
             return None;
@@ -178,7 +178,7 @@ fn flatten(list: &List, items: &mut Vec<ExactValue>, is_ordered: &mut bool) -> O
     *is_ordered &= list.is_ordered;
     for item in &list.items {
         match item {
-            Unknown | Null => return None,
+            Unknown | Null { .. } => return None,
             ExactValue::List(inner) => flatten(inner, items, is_ordered)?,
             _ => items.push(item.clone()),
         }

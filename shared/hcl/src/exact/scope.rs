@@ -65,13 +65,15 @@ pub struct ExactScope<'c> {
     bindings: Rc<BTreeMap<String, ExactValue>>,
     /// A template file sees only its bindings.
     is_template: bool,
-    /// Set by each step at which the engine may fail although this evaluator does not. Only `try` and `can` would notice.
+    /// Whether a `try` or a `can` would catch an error.
+    is_guarded: bool,
+    /// Set by each step at which the engine may fail although this evaluator does not.
     can_fail: Rc<Cell<bool>>,
 }
 
 impl<'c> ExactScope<'c> {
     pub fn new(context: &'c dyn ExactContext) -> Self {
-        Self { context, bindings: Rc::default(), is_template: false, can_fail: Rc::default() }
+        Self { context, bindings: Rc::default(), is_template: false, is_guarded: false, can_fail: Rc::default() }
     }
 
     /// Returns a child scope with additional variables.
@@ -95,7 +97,7 @@ impl<'c> ExactScope<'c> {
     }
 
     fn attempt(&self, expression: &Expression) -> ExactValue {
-        let inner = Self { can_fail: Rc::default(), ..self.clone() };
+        let inner = Self { is_guarded: true, can_fail: Rc::default(), ..self.clone() };
         match inner.evaluate(expression) {
             Failed => Failed,
             _ if inner.can_fail.get() => Unknown,
@@ -110,7 +112,7 @@ impl<'c> ExactScope<'c> {
 
     fn evaluate_node(&self, expression: &Expression) -> Option<ExactValue> {
         Some(match expression {
-            Expression::Null => Null,
+            Expression::Null => ExactValue::NULL,
             Expression::Bool(flag) => ExactValue::from_bool(*flag),
             Expression::Number(digits) => ExactValue::from_digits(digits),
             Expression::String(text) => self.charged(ExactValue::from_text(text))?,
@@ -145,7 +147,7 @@ impl<'c> ExactScope<'c> {
 
     fn evaluate_conditional(&self, [condition, then, otherwise]: &[Expression; 3]) -> Option<ExactValue> {
         let condition = self.evaluate(condition);
-        if matches!(condition, Failed | Null) {
+        if matches!(condition, Failed | Null { .. }) {
             return Some(Failed);
         }
         let [chosen, other] = if condition.to_bool()? { [then, otherwise] } else { [otherwise, then] };
@@ -154,9 +156,12 @@ impl<'c> ExactScope<'c> {
         if *other == Expression::Null || *chosen == Expression::Null {
             return Some(value);
         }
-        // No conversion changes a string. The other branch stays unread, and so cannot make the result a secret.
+        // No conversion changes a string. If the other branch stays unread, it cannot make the result a secret.
         if value.is_string() {
-            if !matches!(other, Expression::String(_)) && !is_template(other) {
+            // A reference that fails has no type, and fits any.
+            let fits =
+                |value: ExactValue| value.is_string() || matches!((value, other), (Failed, Expression::Traversal(..)));
+            if self.is_guarded && !fits(self.attempt(other)) {
                 self.doubt();
             }
             return Some(value);
@@ -254,7 +259,7 @@ impl<'c> ExactScope<'c> {
     /// Evaluates `collection[key]`.
     pub fn index(&self, collection: &ExactValue, key: &ExactValue) -> Option<ExactValue> {
         match collection {
-            Failed | Null | ExactValue::Scalar(_) => Some(Failed),
+            Failed | Null { .. } | ExactValue::Scalar(_) => Some(Failed),
             ExactValue::Map(map) => Some(map.fields.get(key.plain()?).cloned().unwrap_or(Failed)),
             ExactValue::Lazy { id, is_loose } => {
                 let value = self.context.attribute(*id, key.plain()?);
@@ -279,7 +284,7 @@ impl<'c> ExactScope<'c> {
         let (items, is_ordered) = match collection {
             Failed => return Some(Failed),
             // A null of a list type is an error, and any other null is an empty list.
-            Null => {
+            Null { .. } => {
                 self.doubt();
                 (&[][..], true)
             }
@@ -303,9 +308,9 @@ impl<'c> ExactScope<'c> {
     fn evaluate_call(&self, call: &FunctionCall) -> Option<ExactValue> {
         match (call.name.as_str(), call.arguments.as_slice()) {
             ("try" | "can", _) if call.expands => return None,
-            ("try", arguments) => {
-                let mut results = arguments.iter().map(|argument| self.attempt(argument));
-                return Some(results.find(|result| !matches!(result, Failed)).unwrap_or(Failed));
+            ("try", [attempts @ .., last]) => {
+                let mut results = attempts.iter().map(|argument| self.attempt(argument));
+                return Some(results.find(|result| !matches!(result, Failed)).unwrap_or_else(|| self.evaluate(last)));
             }
             ("can", [argument]) => {
                 let result = self.attempt(argument);
@@ -349,15 +354,11 @@ impl<'c> ExactScope<'c> {
     }
 }
 
-fn is_template(expression: &Expression) -> bool {
-    matches!(expression, Expression::Template(parts) if parts.len() > 1)
-}
-
 /// Evaluates `==`. `1 == "1"` is false, and so is the comparison of a list with a tuple.
 pub(super) fn are_equal(one: &ExactValue, other: &ExactValue) -> Option<bool> {
     match (one, other) {
         (Unknown | Failed, _) | (_, Unknown | Failed) => None,
-        (Null, _) | (_, Null) => Some(matches!((one, other), (Null, Null))),
+        (Null { .. }, _) | (_, Null { .. }) => Some(matches!((one, other), (Null { .. }, Null { .. }))),
         (ExactValue::Scalar(first), ExactValue::Scalar(second)) => {
             let (Some(text), Some(other_text)) = (one.plain(), other.plain()) else {
                 return (first.text.is_empty() != second.text.is_empty()).then_some(false);

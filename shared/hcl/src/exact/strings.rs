@@ -11,7 +11,7 @@ impl ExactScope<'_> {
     pub(super) fn concatenate<'v>(&self, parts: impl IntoIterator<Item = &'v ExactValue>) -> Option<ExactValue> {
         let (mut text, mut is_loose) = (String::new(), false);
         for part in parts {
-            if matches!(part, Null) {
+            if matches!(part, Null { .. }) {
                 return Some(Failed);
             }
             self.context.budget().spend(part.size())?;
@@ -42,7 +42,22 @@ impl ExactScope<'_> {
             ("format", [format, ..]) if format.plain().is_some() => moved(name, arguments),
             ("formatlist", [format, values @ ..]) if format.plain().is_some() => self.format_list(format, values),
             ("trimspace" | "chomp", [_]) => moved(name, arguments),
+            ("replace", [text, from, to]) if from.plain()?.starts_with("/[") => {
+                let (text, class) =
+                    text.plain().zip(CharacterClass::parse(from.plain()?)).filter(|_| to.plain() == Some(""))?;
+                Some(ExactValue::from_text(&text.replace(|one| class.contains(one), "")))
+            }
             ("replace", [text, from, to]) if can_replace(text, from.plain()?, to) => moved(name, arguments),
+            ("title", [text]) => {
+                let text = text.plain().filter(|text| text.is_ascii())?;
+                let starts =
+                    std::iter::once(true).chain(text.chars().map(|one| !one.is_ascii_alphanumeric() && one != '_'));
+                let letters = text
+                    .chars()
+                    .zip(starts)
+                    .map(|(one, is_start)| if is_start { one.to_ascii_uppercase() } else { one });
+                Some(ExactValue::from_text(&letters.collect::<String>()))
+            }
             ("startswith" | "endswith" | "strcontains", [text, part]) => {
                 let (text, part) = text.plain().zip(part.plain())?;
                 Some(ExactValue::from_bool(match name {
@@ -74,6 +89,38 @@ impl ExactScope<'_> {
             self.charged(moved("format", &arguments)?)
         };
         Some(ExactValue::list(Option::from_iter((0..length).map(item))?, Form::List, is_ordered))
+    }
+}
+
+/// The one kind of regular expression that is evaluated: `/[^0-9A-Za-z-]*/`, with which modules remove characters from a name.
+struct CharacterClass {
+    ranges: Vec<(char, char)>,
+    is_negated: bool,
+}
+
+impl CharacterClass {
+    fn parse(pattern: &str) -> Option<Self> {
+        let (class, repetition) = pattern.strip_prefix("/[")?.strip_suffix('/')?.split_once(']')?;
+        let is_negated = class.starts_with('^');
+        let class = Vec::from_iter(class.chars().skip(is_negated.into()));
+        let is_simple =
+            !class.is_empty() && class.iter().all(|one| one.is_ascii_alphanumeric() || "-_. ".contains(*one));
+
+        let mut ranges = Vec::new();
+        let mut rest = class.as_slice();
+        while let Some((first, after)) = rest.split_first() {
+            let (last, after) = if let ['-', last, after @ ..] = after { (last, after) } else { (first, after) };
+            // The engine rejects a range that is reversed, and a `-` in the middle that is no range.
+            (first <= last && (*first != '-' || first == last && (ranges.is_empty() || after.is_empty())))
+                .then_some(())?;
+            ranges.push((*first, *last));
+            rest = after;
+        }
+        (is_simple && ["", "*", "+"].contains(&repetition)).then_some(Self { ranges, is_negated })
+    }
+
+    fn contains(&self, character: char) -> bool {
+        self.ranges.iter().any(|(first, last)| (*first..=*last).contains(&character)) != self.is_negated
     }
 }
 

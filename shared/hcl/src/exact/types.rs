@@ -13,6 +13,11 @@ impl ExactScope<'_> {
             return Some(value.clone());
         }
 
+        let fits_string = |other: &ExactValue| other.is_string() || matches!(other, Null { is_scalar: true });
+        if value.is_string() && others.iter().all(fits_string) {
+            return Some(value.clone());
+        }
+
         // Some types have nothing in common.
         self.doubt();
         let is_list = |one: &ExactValue| one.as_list().is_some_and(|list| list.form == Form::List);
@@ -45,7 +50,10 @@ impl ExactScope<'_> {
             Expression::Call(call) => (call.name.as_str(), call.arguments.first()?),
             _ => return None,
         };
-        if name == "any" || matches!(value, Unknown | Failed | Null) {
+        if matches!(value, Null { .. }) && name != "any" {
+            return Some(Null { is_scalar: matches!(name, "string" | "number" | "bool") });
+        }
+        if name == "any" || matches!(value, Unknown | Failed) {
             return Some(value.clone());
         }
 
@@ -86,8 +94,8 @@ impl ExactScope<'_> {
         if optional.name != "optional" {
             return Some(self.convert(given, constraint));
         }
-        let default = || optional.arguments.get(1).map_or(Null, |default| self.evaluate(default));
-        let value = if matches!(given, Failed | Null) { default() } else { given.clone() };
+        let default = || optional.arguments.get(1).map_or(ExactValue::NULL, |default| self.evaluate(default));
+        let value = if matches!(given, Failed | Null { .. }) { default() } else { given.clone() };
         Some(self.convert(&value, optional.arguments.first()?))
     }
 }

@@ -21,7 +21,10 @@ pub enum ExactValue {
     Unknown,
     /// The engine is certain to report an error.
     Failed,
-    Null,
+    Null {
+        /// Whether its type is known to convert to a string.
+        is_scalar: bool,
+    },
     Scalar(Scalar),
     List(Rc<List>),
     Map(Rc<Map>),
@@ -74,7 +77,7 @@ struct Extent {
     levels: usize,
 }
 
-/// The character that stands for the hole with this number. A hole is not empty, and has only letters, digits and `-./:`.
+/// The character that stands for the hole with this number. A hole is not empty, and has only letters, digits and `-.:`.
 pub fn hole(number: usize) -> Option<char> {
     char::from_u32(u32::from(*HOLES.start()).checked_add(number.try_into().ok()?)?).filter(|one| HOLES.contains(one))
 }
@@ -89,6 +92,9 @@ pub(super) fn has_hole(text: &str) -> bool {
 }
 
 impl ExactValue {
+    /// A null of any type.
+    pub const NULL: Self = Self::Null { is_scalar: false };
+
     /// A string from a configuration or a plan.
     pub fn from_text(text: &str) -> Self {
         if has_hole(text) { Self::Unknown } else { Self::with_holes(text.to_owned(), false) }
@@ -120,7 +126,7 @@ impl ExactValue {
     pub fn from_json(json: &Json, form: Form, string: fn(&str) -> Self) -> Self {
         let part = |part| Self::from_json(part, form, string);
         match json {
-            Json::Null => Self::Null,
+            Json::Null => Self::NULL,
             Json::Bool(flag) => Self::from_bool(*flag),
             // A fraction may have lost digits.
             Json::Number(number) if number.is_f64() => Self::Unknown,
@@ -223,6 +229,7 @@ impl ExactValue {
             Self::List(list) => Self::list(list.loose_items(), Form::Either, list.is_ordered && list.is_sorted()),
             Self::Map(map) => Self::map(map.fields.iter().map(|(key, field)| (key.clone(), field.loosen()))),
             Self::Lazy { id, .. } => Self::Lazy { id: *id, is_loose: true },
+            Self::Null { .. } => Self::NULL,
             other => other.clone(),
         }
     }
@@ -236,7 +243,7 @@ impl ExactValue {
     fn write_json(&self, out: &mut String, is_loose: &mut bool) -> Option<()> {
         match self {
             Self::Unknown | Self::Failed | Self::Lazy { .. } => return None,
-            Self::Null => out.push_str("null"),
+            Self::Null { .. } => out.push_str("null"),
             Self::Scalar(scalar) => {
                 *is_loose |= scalar.is_loose;
                 match scalar.kind {

@@ -54,7 +54,7 @@ fn filled(text: &str, filling: &str) -> String {
 /// `known` counts the scalars that were compared.
 fn agrees(value: &ExactValue, actual: &Json, known: &Cell<usize>) -> bool {
     match (value, actual) {
-        (ExactValue::Unknown, _) | (ExactValue::Null, Json::Null) => true,
+        (ExactValue::Unknown, _) | (ExactValue::Null { .. }, Json::Null) => true,
         (ExactValue::Scalar(scalar), Json::String(_)) if scalar.is_loose && scalar.kind == ScalarKind::String => true,
         (ExactValue::Scalar(scalar), Json::String(_) | Json::Number(_) | Json::Bool(_)) => {
             known.set(known.get() + 1);

@@ -72,7 +72,8 @@ const GRAMMARS: [TypeGrammar; 5] = [
             "format(«T», «T»)", r#"format("%s%s", «L»...)"#, "join(«T», «L»)", "tostring(«A»)", "coalesce(«T», «A», «T»)",
             "md5(«T»)", "sha1(«T»)", "sha256(«T»)", r#"base64decode("YQ==")"#, r#"textdecodebase64("YQ==", "UTF-8")"#,
             "element(«L», «N»)", "one(«L»)", "(«L»)[«N»]", "(«L»)[«t»]", "(«L»).0", "(«O»).a", "(«O»)[«K»]", "lookup(«O», «K», «A»)",
-            "lookup(«O», «K»)", "jsonencode(«A»)", r#"replace(«T», "_a_", «t»)"#,
+            "lookup(«O», «K»)", "jsonencode(«A»)", "title(«T»)", r#"replace(«T», "/[^0-9A-Za-z-]*/", "")"#,
+            r#"replace(«T», "/[-a-b.]/", "")"#, r#"replace(«T», "_a_", «t»)"#,
         ],
     },
     TypeGrammar {
