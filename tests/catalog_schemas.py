@@ -12,6 +12,8 @@ from tests.catalog import Catalog, Json, Word
 Schemas = dict[str, Json]
 # The engine prints no schema for these unless the configuration has one.
 BUILT_IN_TYPES = {"terraform_data"}
+# What a template of `results` inserts besides attributes.
+PLACEHOLDERS = {"account", "dns_suffix", "generated", "partition", "region"}
 
 
 def paths_of_type(kind: Any, path: str) -> Iterator[str]:
@@ -58,6 +60,9 @@ def paths_of_entry(entry: Json) -> Iterator[tuple[Word, str]]:
     yield from from_top([*access.get("targets", []), *access.get("attributes", {}), *access.get("harmless", [])])
     yield from from_top([word for attribute, others in entry.get("unset_with", {}).items() for word in (attribute, *others)])
     yield from from_top([word for word in (entry.get("id_repeats"), deletion.get("skipped_by")) if word])
+    yield from from_top([*entry.get("results", {}), *entry.get("results_if", {}), *([deletion["revision_of"]] if "revision_of" in deletion else [])])
+    for template in entry.get("results", {}).values():
+        yield from ((template, f".{name}") for name in re.findall(r"(\w+)\??}", template) if name not in PLACEHOLDERS)
     rules = [*entry.get("harms", []), *entry.get("access_sentences", []), *deletion.get("fails", []), *deletion.get("remains", [])]
     for rule in [*rules, entry.get("policy_size", {}), entry.get("setting_of", {})]:
         yield from paths_of_rule(rule)

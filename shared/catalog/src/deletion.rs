@@ -12,6 +12,9 @@ pub struct Deletion {
     pub skipped_by: Option<String>,
     /// Whether it holds no data, serves no traffic and grants nothing, so that the configuration can create it again.
     pub disposable: bool,
+    /// The attribute that names the series of which it is one revision. A replacement that keeps it loses nothing, because the
+    /// service keeps the former revision.
+    pub revision_of: Option<String>,
     /// Whether it has a secret that no import can read back.
     pub secret_only_in_state: bool,
     /// When the deletion fails during the apply.

@@ -6,6 +6,7 @@ use plangate_base::pattern::Pattern;
 use serde::Deserialize;
 
 use crate::access::{AccessClass, AccessRules, PolicySize, Sentence};
+use crate::conditions::Conditions;
 use crate::deletion::Deletion;
 use crate::harm::{HarmRule, SettingOf};
 use crate::name::{NameRule, Owner};
@@ -31,6 +32,13 @@ pub struct ResourceType {
     pub same_object_as: Option<String>,
     /// The attribute whose value its `id` has.
     pub id_repeats: Option<String>,
+    /// What the attributes of a new resource will be that the configuration leaves to the provider. `{attribute}` inserts another
+    /// one, `{attribute?}` one that can be unset, and `{https://url}` one without that start.
+    /// `{account}`, `{region}`, `{partition}` and `{dns_suffix}` are the provider's.
+    /// `{generated}` is a part that is not empty, that nobody can choose, and that has only letters, digits and `-.:`.
+    pub results: BTreeMap<String, String>,
+    /// When the `results` hold.
+    pub results_if: Conditions,
     /// Whether its `arn` is an argument, which can be any text.
     pub arn_is_argument: bool,
     /// How it affects access. Without a class, most changes to a type of a `complete` provider are not understood.

@@ -33,8 +33,8 @@ aws_api_gateway_deployment:
   access: none
   deletion: {disposable: true}
 
-aws_api_gateway_documentation_part: {access: none}
-aws_api_gateway_documentation_version: {access: none}
+aws_api_gateway_documentation_part: {access: none, deletion: {disposable: true}}
+aws_api_gateway_documentation_version: {access: none, deletion: {disposable: true}}
 
 aws_api_gateway_domain_name:
   access: exposes
@@ -87,6 +87,10 @@ aws_api_gateway_resource:
   access: none
 
 aws_api_gateway_rest_api:
+  results:
+    id: "{generated}"
+    arn: "arn:{partition}:apigateway:{region}::/restapis/{id}"
+    execution_arn: "arn:{partition}:execute-api:{region}:{account}:{id}"
   access: attributes
   access_rules: {attributes: {body: exact, policy: {document: default}}}
 

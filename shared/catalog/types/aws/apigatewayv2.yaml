@@ -1,4 +1,8 @@
 aws_apigatewayv2_api:
+  results:
+    id: "{generated}"
+    arn: "arn:{partition}:apigateway:{region}::/apis/{id}"
+    execution_arn: "arn:{partition}:execute-api:{region}:{account}:{id}"
   access: exposes
   access_rules:
     attributes: {body: exact, cors_configuration: exact, credentials_arn: exact, disable_execute_api_endpoint: closes, route_key: exact, target: exact}

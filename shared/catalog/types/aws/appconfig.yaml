@@ -1,4 +1,6 @@
-aws_appconfig_application: {access: none}
+aws_appconfig_application:
+  results: {id: "{generated}", arn: "arn:{partition}:appconfig:{region}:{account}:application/{id}"}
+  access: none
 aws_appconfig_configuration_profile: {access: attributes}
 aws_appconfig_deployment: {access: none}
 aws_appconfig_deployment_strategy: {access: none}

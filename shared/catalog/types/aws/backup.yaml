@@ -44,6 +44,7 @@ aws_backup_selection:
 
 aws_backup_vault:
   name: {scope: region, attributes: [name], second_creation: either}
+  results: {id: "{name}", arn: "arn:{partition}:backup:{region}:{account}:backup-vault:{name}"}
   access: none
   deletion:
     fails:

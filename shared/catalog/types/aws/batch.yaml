@@ -11,6 +11,7 @@ aws_batch_job_definition:
 
 aws_batch_job_queue:
   name: {scope: region, attributes: [name], second_creation: either}
+  results: {arn: "arn:{partition}:batch:{region}:{account}:job-queue/{name}"}
   access: none
 
 aws_batch_scheduling_policy:

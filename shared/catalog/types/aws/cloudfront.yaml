@@ -9,6 +9,7 @@ aws_cloudfront_connection_group: {access: exposes, keeps_manual_approval: true}
 aws_cloudfront_continuous_deployment_policy: {access: none}
 
 aws_cloudfront_distribution:
+  results: {id: "{generated}", arn: "arn:{partition}:cloudfront::{account}:distribution/{id}", domain_name: "{generated}.cloudfront.net"}
   access: exposes
   access_sentences:
     - {may_be: public, text: "Serves[ {origin.domain_name}] on the internet through CloudFront[, as {aliases}]"}
@@ -55,6 +56,7 @@ aws_cloudfront_origin_access_control:
     - {grade: further-actions, text: "Lets CloudFront sign its requests to origins[ of the type {origin_access_control_origin_type}]"}
 
 aws_cloudfront_origin_access_identity:
+  results: {id: "{generated}", iam_arn: "arn:{partition}:iam::cloudfront:user/CloudFront Origin Access Identity {id}"}
   access: grant
   access_sentences:
     - {grade: further-actions, text: Creates an identity of CloudFront that bucket policies can admit}

@@ -1,5 +1,6 @@
 aws_cloudtrail:
   name: {scope: region, attributes: [name], second_creation: fails}
+  results: {arn: "arn:{partition}:cloudtrail:{region}:{account}:trail/{name}"}
   access: attributes
   harms:
     - {reason: monitoring-reduced, subject: Validation of log files, change: turned-off, paths: [enable_log_file_validation]}

@@ -11,6 +11,7 @@ aws_cloudwatch_composite_alarm:
 aws_cloudwatch_contributor_insight_rule:
   name: {scope: region, attributes: [rule_name], second_creation: overwrites}
   access: none
+  deletion: {disposable: true}
 
 aws_cloudwatch_contributor_managed_insight_rule: {access: none}
 
@@ -20,6 +21,7 @@ aws_cloudwatch_dashboard:
 
 aws_cloudwatch_metric_alarm:
   name: {scope: region, attributes: [alarm_name], second_creation: overwrites}
+  results: {arn: "arn:{partition}:cloudwatch:{region}:{account}:alarm:{alarm_name}"}
   access: none
 
 aws_cloudwatch_metric_stream:

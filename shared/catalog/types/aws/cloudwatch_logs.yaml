@@ -2,7 +2,7 @@ aws_cloudwatch_log_account_policy:
   name: {scope: region, attributes: [policy_name, policy_type], second_creation: overwrites}
   access: either
 
-aws_cloudwatch_log_anomaly_detector: {access: none}
+aws_cloudwatch_log_anomaly_detector: {access: none, deletion: {disposable: true}}
 
 aws_cloudwatch_log_data_protection_policy:
   name: {scope: region, attributes: [log_group_name], second_creation: overwrites}
@@ -36,6 +36,7 @@ aws_cloudwatch_log_destination_policy:
 
 aws_cloudwatch_log_group:
   name: {scope: region, attributes: [name], second_creation: fails}
+  results: {name: "{name_prefix?}{generated}", id: "{name}", arn: "arn:{partition}:logs:{region}:{account}:log-group:{name}"}
   access: none
   harms:
     - {reason: safeguard-removed, subject: Retention, severity: medium, change: sooner, paths: [.retention_in_days]}
@@ -63,6 +64,7 @@ aws_cloudwatch_log_resource_policy:
 
 aws_cloudwatch_log_stream:
   name: {scope: region, attributes: [log_group_name, name], second_creation: fails}
+  results: {arn: "arn:{partition}:logs:{region}:{account}:log-group:{log_group_name}:log-stream:{name}"}
   access: none
   deletion:
     remains:

@@ -1,5 +1,6 @@
 aws_codeartifact_domain:
   name: {scope: region, attributes: [domain], second_creation: fails}
+  results: {arn: "arn:{partition}:codeartifact:{region}:{account}:domain/{domain}"}
   access: none
   deletion:
     remains:

@@ -4,6 +4,7 @@ aws_codebuild_fleet:
 
 aws_codebuild_project:
   name: {scope: region, attributes: [name], second_creation: fails}
+  results: {arn: "arn:{partition}:codebuild:{region}:{account}:project/{name}", id: "{arn}"}
   access: attributes
   unset: [public_project_alias]
 

@@ -48,6 +48,7 @@ aws_cognito_user_in_group:
   access: grant
 
 aws_cognito_user_pool:
+  results: {id: "{region}_{generated}", arn: "arn:{partition}:cognito-idp:{region}:{account}:userpool/{id}"}
   access: exposes
   access_sentences:
     - {if: {admin_create_user_config.allow_admin_create_user_only: true}, may_be: public,
@@ -63,6 +64,7 @@ aws_cognito_user_pool:
       - {data: lost, text: its users go with it}
 
 aws_cognito_user_pool_client:
+  results: {id: "{generated}"}
   access: grant
   access_sentences:
     - {may_be: public, text: "Lets an application[, {name},] sign in the users of a pool"}

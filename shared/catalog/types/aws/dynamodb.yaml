@@ -29,6 +29,11 @@ aws_dynamodb_resource_policy:
 
 aws_dynamodb_table:
   name: {scope: region, attributes: [name], second_creation: fails}
+  results:
+    id: "{name}"
+    arn: "arn:{partition}:dynamodb:{region}:{account}:table/{name}"
+    stream_label: "{generated}"
+    stream_arn: "{arn}/stream/{stream_label}"
   access: none
   harms:
     - {reason: safeguard-removed, subject: Keeping expired items, change: turned-on, paths: [ttl.enabled]}

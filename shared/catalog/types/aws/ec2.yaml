@@ -216,6 +216,8 @@ aws_ec2_transit_gateway_vpc_attachment:
 aws_ec2_transit_gateway_vpc_attachment_accepter: {access: grant}
 
 aws_eip:
+  results: {public_ip: "{generated}"}
+  results_if: {address: unset}
   noun: Elastic IP
   access: attributes
   access_rules: {attributes: {instance: grant, network_interface: grant}}
@@ -231,6 +233,7 @@ aws_eip_association:
 aws_eip_domain_name: {access: none}
 
 aws_instance:
+  results: {id: "i-{generated}", arn: "arn:{partition}:ec2:{region}:{account}:instance/{id}"}
   access: attributes
   access_sentences:
     - {attribute: iam_instance_profile, may_be: administrative, text: "Gives the instance the role of the profile {iam_instance_profile}"}
@@ -260,6 +263,7 @@ aws_launch_configuration:
 
 aws_launch_template:
   name: {scope: region, attributes: [name], second_creation: fails}
+  results: {id: "lt-{generated}", arn: "arn:{partition}:ec2:{region}:{account}:launch-template/{id}"}
   access: attributes
   access_sentences:
     - {attribute: iam_instance_profile, may_be: administrative,

@@ -39,6 +39,11 @@ aws_ecr_replication_configuration:
 
 aws_ecr_repository:
   name: {scope: region, attributes: [name], second_creation: fails}
+  results:
+    id: "{name}"
+    arn: "arn:{partition}:ecr:{region}:{account}:repository/{name}"
+    registry_id: "{account}"
+    repository_url: "{account}.dkr.ecr.{region}.{dns_suffix}/{name}"
   access: none
   deletion:
     fails:

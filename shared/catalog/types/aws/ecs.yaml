@@ -9,6 +9,7 @@ aws_ecs_capacity_provider:
 aws_ecs_cluster:
   name: {scope: region, attributes: [name], second_creation: either}
   id_repeats: arn
+  results: {arn: "arn:{partition}:ecs:{region}:{account}:cluster/{name}"}
   access: attributes
 
 aws_ecs_cluster_capacity_providers:
@@ -38,6 +39,10 @@ aws_ecs_tag:
   access: none
 
 aws_ecs_task_definition:
+  results:
+    id: "{family}"
+    arn_without_revision: "arn:{partition}:ecs:{region}:{account}:task-definition/{family}"
+    arn: "{arn_without_revision}:{generated}"
   access: attributes
   access_sentences:
     - {attribute: task_role_arn, may_be: administrative, text: "Runs the containers with the role {task_role_arn}"}

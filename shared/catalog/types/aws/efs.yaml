@@ -1,4 +1,5 @@
 aws_efs_access_point:
+  results: {id: "fsap-{generated}", arn: "arn:{partition}:elasticfilesystem:{region}:{account}:access-point/{id}"}
   access: exposes
   access_sentences:
     - {grade: further-actions, text: "Lets clients of a file system use a directory[, {root_directory.path},][ as the user {posix_user.uid}]"}
@@ -11,6 +12,7 @@ aws_efs_backup_policy:
 
 aws_efs_file_system:
   name: {scope: region, attributes: [creation_token], second_creation: fails}
+  results: {id: "fs-{generated}", arn: "arn:{partition}:elasticfilesystem:{region}:{account}:file-system/{id}"}
   access: none
   deletion:
     remains:

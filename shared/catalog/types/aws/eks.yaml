@@ -20,6 +20,7 @@ aws_eks_capability:
 
 aws_eks_cluster:
   name: {scope: region, attributes: [name], second_creation: fails}
+  results: {id: "{name}", arn: "arn:{partition}:eks:{region}:{account}:cluster/{name}"}
   access: attributes
   harms:
     - {reason: service-stopped, subject: Private endpoint, change: turned-off, paths: [endpoint_private_access]}

@@ -21,6 +21,7 @@ aws_elasticache_parameter_group:
 
 aws_elasticache_replication_group:
   name: {scope: region, attributes: [replication_group_id], ignore_case: [replication_group_id], second_creation: fails}
+  results: {primary_endpoint_address: "{generated}", reader_endpoint_address: "{generated}"}
   access: attributes
   unset: [security_group_names]
   unset_with: {security_group_ids: [global_replication_group_id, snapshot_arns, snapshot_name]}

@@ -1,5 +1,6 @@
 aws_elasticsearch_domain:
   name: {scope: region, attributes: [domain_name], second_creation: either}
+  results: {arn: "arn:{partition}:es:{region}:{account}:domain/{domain_name}", endpoint: "{generated}"}
   access: attributes
   access_rules: {attributes: {access_policies: {document: default}}}
   unset: [access_policies]

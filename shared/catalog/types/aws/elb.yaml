@@ -24,6 +24,7 @@ aws_lb:
   noun: load balancer
   name: {scope: region, attributes: [name], second_creation: either}
   id_repeats: arn
+  results: {dns_name: "{generated}"}
   access: exposes
   access_sentences:
     - {if: {internal: false}, grade: public, text: Puts a load balancer on the internet}

@@ -13,6 +13,7 @@ aws_cloudwatch_event_archive:
 
 aws_cloudwatch_event_bus:
   name: {scope: region, attributes: [name], second_creation: fails}
+  results: {id: "{name}", arn: "arn:{partition}:events:{region}:{account}:event-bus/{name}"}
   access: none
 
 aws_cloudwatch_event_bus_policy:
@@ -38,6 +39,8 @@ aws_cloudwatch_event_permission:
 aws_cloudwatch_event_rule:
   name: {scope: region, attributes: [name, event_bus_name], defaults: {event_bus_name: default}, second_creation: overwrites}
   id_repeats: name
+  results: {name: "{name_prefix?}{generated}", arn: "arn:{partition}:events:{region}:{account}:rule/{name}"}
+  results_if: {event_bus_name: default}
   access: attributes
   harms:
     - {reason: service-stopped, subject: Service, disables: true, change: set-off, paths: [.state, .is_enabled]}

@@ -5,6 +5,7 @@ aws_glue_catalog:
 
 aws_glue_catalog_database:
   name: {scope: region, attributes: [name], ignore_case: [name], second_creation: fails}
+  results: {arn: "arn:{partition}:glue:{region}:{account}:database/{name}"}
   access: attributes
   unset: [create_table_default_permission]
   deletion:
@@ -13,6 +14,7 @@ aws_glue_catalog_database:
 
 aws_glue_catalog_table:
   name: {scope: region, attributes: [database_name, name], ignore_case: [database_name, name], second_creation: fails}
+  results: {arn: "arn:{partition}:glue:{region}:{account}:table/{database_name}/{name}"}
   access: none
   deletion:
     remains:
@@ -43,6 +45,7 @@ aws_glue_dev_endpoint: {access: exposes}
 
 aws_glue_job:
   name: {scope: region, attributes: [name], second_creation: either}
+  results: {id: "{name}", arn: "arn:{partition}:glue:{region}:{account}:job/{name}"}
   access: attributes
 
 aws_glue_ml_transform: {access: attributes}

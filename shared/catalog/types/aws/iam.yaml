@@ -16,6 +16,7 @@ aws_iam_account_password_policy:
 aws_iam_group:
   name: {scope: account, attributes: [name], ignore_case: [name], second_creation: fails}
   id_repeats: name
+  results: {arn: "arn:{partition}:iam::{account}:group{path}{name}"}
   access: object
   access_rules: {targets: [name, path]}
 
@@ -49,6 +50,7 @@ aws_iam_group_policy_attachments_exclusive:
 
 aws_iam_instance_profile:
   name: {scope: account, attributes: [name], ignore_case: [name], second_creation: fails}
+  results: {name: "{name_prefix?}{generated}", id: "{name}", arn: "arn:{partition}:iam::{account}:instance-profile{path}{name}"}
   access: object
   access_rules: {targets: [name, name_prefix, path], attributes: {role: grant}}
   access_sentences:
@@ -58,6 +60,7 @@ aws_iam_instance_profile:
 
 aws_iam_openid_connect_provider:
   name: {scope: account, attributes: [url], second_creation: fails}
+  results: {arn: "arn:{partition}:iam::{account}:oidc-provider/{https://url}"}
   access: grant
   access_rules: {targets: [url], attributes: {client_id_list: members, thumbprint_list: members}}
   access_sentences:
@@ -77,6 +80,7 @@ aws_iam_outbound_web_identity_federation:
 aws_iam_policy:
   name: {scope: account, attributes: [name], ignore_case: [name], second_creation: fails}
   id_repeats: arn
+  results: {name: "{name_prefix?}{generated}", arn: "arn:{partition}:iam::{account}:policy{path}{name}"}
   access: part
   access_rules: {targets: [name, name_prefix, path], attributes: {policy: {document: nothing}}, harmless: [attachment_count, delay_after_policy_creation_in_ms]}
   # https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_iam-quotas.html
@@ -91,6 +95,7 @@ aws_iam_role:
   name: {scope: account, attributes: [name], ignore_case: [name], second_creation: fails}
   id_repeats: name
   # Policies can depend on the tags of an identity.
+  results: {name: "{name_prefix?}{generated}", arn: "arn:{partition}:iam::{account}:role{path}{name}", unique_id: "{generated}"}
   access: object
   access_rules:
     targets: [name, name_prefix, path]
@@ -125,6 +130,7 @@ aws_iam_role_policy_attachments_exclusive:
 
 aws_iam_saml_provider:
   name: {scope: account, attributes: [name], second_creation: fails}
+  results: {arn: "arn:{partition}:iam::{account}:saml-provider/{name}"}
   access: grant
   access_rules: {targets: [name], attributes: {saml_metadata_document: exact}, harmless: [valid_until]}
   access_sentences:
@@ -151,6 +157,7 @@ aws_iam_signing_certificate: {access: grant}
 aws_iam_user:
   name: {scope: account, attributes: [name], ignore_case: [name], second_creation: fails}
   id_repeats: name
+  results: {arn: "arn:{partition}:iam::{account}:user{path}{name}", unique_id: "{generated}"}
   access: object
   access_rules: {targets: [name, path], attributes: {permissions_boundary: limit}, harmless: [force_destroy]}
 

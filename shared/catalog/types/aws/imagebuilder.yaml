@@ -1,10 +1,11 @@
 aws_imagebuilder_component:
   access: none
-  deletion: {skipped_by: skip_destroy}
+  deletion: {disposable: true, skipped_by: skip_destroy}
 
 aws_imagebuilder_container_recipe:
   name: {scope: region, attributes: [name, version], second_creation: fails}
   access: none
+  deletion: {disposable: true}
 
 aws_imagebuilder_distribution_configuration:
   name: {scope: region, attributes: [name], second_creation: fails}
@@ -21,6 +22,7 @@ aws_imagebuilder_image_pipeline:
 aws_imagebuilder_image_recipe:
   name: {scope: region, attributes: [name, version], second_creation: fails}
   access: none
+  deletion: {disposable: true}
 
 aws_imagebuilder_infrastructure_configuration:
   name: {scope: region, attributes: [name], second_creation: fails}

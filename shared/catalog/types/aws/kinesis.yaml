@@ -2,6 +2,7 @@ aws_kinesis_analytics_application: {access: attributes}
 
 aws_kinesis_firehose_delivery_stream:
   name: {scope: region, attributes: [name], second_creation: fails}
+  results: {arn: "arn:{partition}:firehose:{region}:{account}:deliverystream/{name}", id: "{arn}"}
   access: attributes
   deletion:
     remains:
@@ -15,6 +16,7 @@ aws_kinesis_resource_policy:
 aws_kinesis_stream:
   name: {scope: region, attributes: [name], second_creation: fails}
   id_repeats: arn
+  results: {arn: "arn:{partition}:kinesis:{region}:{account}:stream/{name}"}
   access: none
   harms:
     - {reason: safeguard-removed, subject: Retention, change: lower, unit: hours, paths: [.retention_period]}

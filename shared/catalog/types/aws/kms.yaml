@@ -1,11 +1,13 @@
 aws_kms_alias:
   name: {scope: region, attributes: [name], second_creation: fails}
+  results: {id: "{name}", arn: "arn:{partition}:kms:{region}:{account}:{name}"}
   access: none
 
 aws_kms_ciphertext: {access: none}
 aws_kms_custom_key_store: {access: attributes}
 
 aws_kms_external_key:
+  results: {id: "{generated}", arn: "arn:{partition}:kms:{region}:{account}:key/{id}"}
   access: attributes
   access_rules: {attributes: {policy: {document: default}}}
   unset: [policy]
@@ -24,6 +26,7 @@ aws_kms_grant:
 
 aws_kms_key:
   noun: KMS key
+  results: {key_id: "{generated}", id: "{key_id}", arn: "arn:{partition}:kms:{region}:{account}:key/{key_id}"}
   access: attributes
   access_rules: {attributes: {policy: {document: default}}}
   unset: [policy]
@@ -53,6 +56,7 @@ aws_kms_replica_external_key:
       - {if: {deletion_window_in_days: unset}, data: recoverable, text: recoverable for 30 days}
 
 aws_kms_replica_key:
+  results: {key_id: "{generated}", id: "{key_id}", arn: "arn:{partition}:kms:{region}:{account}:key/{key_id}"}
   access: attributes
   access_rules: {attributes: {policy: {document: default}}}
   unset: [policy]

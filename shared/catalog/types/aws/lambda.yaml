@@ -11,6 +11,10 @@ aws_lambda_event_source_mapping: {access: attributes}
 
 aws_lambda_function:
   name: {scope: region, attributes: [function_name], second_creation: fails}
+  results:
+    id: "{function_name}"
+    arn: "arn:{partition}:lambda:{region}:{account}:function:{function_name}"
+    invoke_arn: "arn:{partition}:apigateway:{region}:lambda:path/2015-03-31/functions/{arn}/invocations"
   access: attributes
   access_sentences:
     - {attribute: role, may_be: administrative, text: "Runs the function with the role {role}"}
@@ -44,6 +48,7 @@ aws_lambda_invocation:
   deletion: {disposable: true}
 
 aws_lambda_layer_version:
+  results: {layer_arn: "arn:{partition}:lambda:{region}:{account}:layer:{layer_name}", version: "{generated}", arn: "{layer_arn}:{version}"}
   access: none
   deletion: {skipped_by: skip_destroy, disposable: true}
 

@@ -3,6 +3,7 @@ aws_opensearch_authorize_vpc_endpoint_access: {access: grant}
 
 aws_opensearch_domain:
   same_object_as: aws_elasticsearch_domain
+  results: {arn: "arn:{partition}:es:{region}:{account}:domain/{domain_name}", endpoint: "{generated}"}
   access: attributes
   access_rules: {attributes: {access_policies: {document: default}}}
   unset: [access_policies]

@@ -13,6 +13,7 @@ aws_db_event_subscription:
 aws_db_instance:
   noun: database
   name: {scope: region, attributes: [identifier], ignore_case: [identifier], second_creation: fails}
+  results: {resource_id: "db-{generated}", id: "{resource_id}", address: "{generated}", endpoint: "{generated}"}
   access: attributes
   access_sentences:
     - {attribute: vpc_security_group_ids, may_be: public, text: "Admits to the database what the groups {vpc_security_group_ids} admit"}
@@ -103,6 +104,7 @@ aws_rds_certificate:
 
 aws_rds_cluster:
   name: {scope: region, attributes: [cluster_identifier], ignore_case: [cluster_identifier], second_creation: fails}
+  results: {cluster_resource_id: "cluster-{generated}", endpoint: "{generated}", reader_endpoint: "{generated}"}
   access: attributes
   access_sentences:
     - {attribute: vpc_security_group_ids, may_be: public, text: "Admits to the database what the groups {vpc_security_group_ids} admit"}

@@ -92,6 +92,7 @@ aws_route53_vpc_association_authorization:
 
 aws_route53_zone:
   noun: DNS zone
+  results: {zone_id: "{generated}", id: "{zone_id}", arn: "arn:{partition}:route53:::hostedzone/{zone_id}"}
   access: none
   harms:
     - {reason: access-lost, subject: "{} loses a network", change: {loses: [vpc_id]}, paths: [.vpc]}

@@ -1,5 +1,6 @@
 aws_s3_access_point:
   name: {scope: region, attributes: [name], second_creation: fails}
+  results: {arn: "arn:{partition}:s3:{region}:{account}:accesspoint/{name}"}
   access: exposes
 
 aws_s3_account_public_access_block:
@@ -12,6 +13,7 @@ aws_s3_account_public_access_block:
 aws_s3_bucket:
   name: {scope: global, attributes: [bucket], second_creation: fails}
   id_repeats: bucket
+  results: {bucket: "{bucket_prefix?}{generated}", arn: "arn:{partition}:s3:::{bucket}"}
   access: attributes
   access_rules: {attributes: {grant: members, logging: grant, policy: {document: nothing}, replication_configuration: grant, website: grant}}
   access_sentences:

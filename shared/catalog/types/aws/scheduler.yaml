@@ -8,4 +8,5 @@ aws_scheduler_schedule:
 
 aws_scheduler_schedule_group:
   name: {scope: region, attributes: [name], second_creation: fails}
+  results: {name: "{name_prefix?}{generated}", arn: "arn:{partition}:scheduler:{region}:{account}:schedule-group/{name}"}
   access: none

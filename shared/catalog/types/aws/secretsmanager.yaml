@@ -1,6 +1,7 @@
 aws_secretsmanager_secret:
   name: {scope: region, attributes: [name], second_creation: fails}
   id_repeats: arn
+  results: {name: "{name_prefix?}{generated}", arn: "arn:{partition}:secretsmanager:{region}:{account}:secret:{name}-{generated}"}
   access: attributes
   access_rules: {attributes: {policy: {document: nothing}}}
   unset: [policy]
@@ -30,6 +31,7 @@ aws_secretsmanager_secret_rotation:
 aws_secretsmanager_secret_version:
   access: none
   deletion:
+    revision_of: secret_id
     remains:
       - {data: unknown}
 

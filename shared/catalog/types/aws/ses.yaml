@@ -12,6 +12,7 @@ aws_ses_domain_dkim:
 
 aws_ses_domain_identity:
   name: {scope: region, attributes: [domain], ignore_case: [domain], second_creation: overwrites}
+  results: {arn: "arn:{partition}:ses:{region}:{account}:identity/{domain}"}
   access: none
 
 aws_ses_domain_identity_verification: {access: none}
@@ -22,6 +23,7 @@ aws_ses_domain_mail_from:
 
 aws_ses_email_identity:
   name: {scope: region, attributes: [email], second_creation: overwrites}
+  results: {arn: "arn:{partition}:ses:{region}:{account}:identity/{email}"}
   access: none
 
 aws_ses_event_destination:

@@ -28,6 +28,7 @@ aws_sesv2_dedicated_ip_pool:
 
 aws_sesv2_email_identity:
   name: {scope: region, attributes: [email_identity], second_creation: fails}
+  results: {arn: "arn:{partition}:ses:{region}:{account}:identity/{email_identity}"}
   access: none
 
 aws_sesv2_email_identity_feedback_attributes:

@@ -9,6 +9,7 @@ aws_sns_sms_preferences:
 aws_sns_topic:
   name: {scope: region, attributes: [name], second_creation: either}
   id_repeats: arn
+  results: {name: "{name_prefix?}{generated}", arn: "arn:{partition}:sns:{region}:{account}:{name}"}
   access: attributes
   access_rules: {attributes: {policy: {document: default}}}
   unset: [policy]

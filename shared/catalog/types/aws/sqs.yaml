@@ -1,5 +1,10 @@
 aws_sqs_queue:
   name: {scope: region, attributes: [name], second_creation: either}
+  results:
+    name: "{name_prefix?}{generated}"
+    arn: "arn:{partition}:sqs:{region}:{account}:{name}"
+    url: "https://sqs.{region}.{dns_suffix}/{account}/{name}"
+    id: "{url}"
   access: attributes
   access_rules: {attributes: {policy: {document: nothing}}}
   unset: [policy, redrive_allow_policy]

@@ -7,6 +7,8 @@ aws_ssm_default_patch_baseline:
 
 aws_ssm_document:
   name: {scope: region, attributes: [name], second_creation: fails}
+  results: {arn: "arn:{partition}:ssm:{region}:{account}:document/{name}"}
+  results_if: {document_type: Command}
   access: attributes
   access_rules: {attributes: {permissions: grant}}
 
@@ -19,6 +21,7 @@ aws_ssm_maintenance_window_task:
 
 aws_ssm_parameter:
   name: {scope: region, attributes: [name], second_creation: fails, overwrites_if: {overwrite: true}}
+  results: {id: "{name}", arn: "arn:{partition}:ssm:{region}:{account}:parameter/{/name}"}
   access: attributes
   unset: [insecure_value]
   harms:

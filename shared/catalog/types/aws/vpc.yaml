@@ -139,6 +139,7 @@ aws_route_table_association:
 
 aws_security_group:
   name: {scope: global, attributes: [name, vpc_id], ignore_case: [name], second_creation: fails}
+  results: {id: "sg-{generated}", arn: "arn:{partition}:ec2:{region}:{account}:security-group/{id}"}
   access: object
   access_rules: {targets: [vpc_id], attributes: {egress: group-rules, ingress: group-rules}, harmless: [name, name_prefix, revoke_rules_on_delete]}
   unset: [egress, ingress]
@@ -151,8 +152,12 @@ aws_security_group_rule:
   access_rules: {shape: group-rule, targets: [security_group_id, type], harmless: [security_group_rule_id]}
   unset: [source_security_group_id]
 
-aws_subnet: {access: attributes}
-aws_vpc: {access: none}
+aws_subnet:
+  results: {id: "subnet-{generated}", arn: "arn:{partition}:ec2:{region}:{account}:subnet/{id}"}
+  access: attributes
+aws_vpc:
+  results: {id: "vpc-{generated}", arn: "arn:{partition}:ec2:{region}:{account}:vpc/{id}"}
+  access: none
 aws_vpc_block_public_access_exclusion: {access: grant}
 
 aws_vpc_block_public_access_options:
@@ -172,6 +177,7 @@ aws_vpc_encryption_control:
   access: limits
 
 aws_vpc_endpoint:
+  results: {id: "vpce-{generated}", arn: "arn:{partition}:ec2:{region}:{account}:vpc-endpoint/{id}"}
   access: attributes
   access_rules: {attributes: {policy: {document: everything}, security_group_ids: groups}, harmless: [cidr_blocks]}
   access_sentences:

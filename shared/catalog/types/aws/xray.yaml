@@ -7,6 +7,7 @@ aws_xray_encryption_config:
 aws_xray_group:
   name: {scope: region, attributes: [group_name], second_creation: fails}
   access: none
+  deletion: {disposable: true}
 
 aws_xray_indexing_rule:
   name: {scope: region, attributes: [name], second_creation: overwrites}
@@ -28,6 +29,7 @@ aws_xray_sampling_rule:
   access: none
   harms:
     - {reason: monitoring-reduced, subject: Tracing, change: zero, paths: [.fixed_rate]}
+  deletion: {disposable: true}
 
 aws_xray_trace_segment_destination:
   name: {scope: region, attributes: [], second_creation: either}

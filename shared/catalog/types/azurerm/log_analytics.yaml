@@ -6,8 +6,8 @@ azurerm_log_analytics_datasource_windows_performance_counter: {access: none}
 azurerm_log_analytics_linked_service: {access: attributes}
 azurerm_log_analytics_linked_storage_account: {access: none}
 azurerm_log_analytics_query_pack: {access: none}
-azurerm_log_analytics_query_pack_query: {access: none}
-azurerm_log_analytics_saved_search: {access: none}
+azurerm_log_analytics_query_pack_query: {access: none, deletion: {disposable: true}}
+azurerm_log_analytics_saved_search: {access: none, deletion: {disposable: true}}
 azurerm_log_analytics_solution: {access: none}
 azurerm_log_analytics_storage_insights: {access: none}
 

@@ -25,6 +25,7 @@ google_logging_metric:
   harms:
     - {reason: monitoring-reduced, subject: Alarms, change: deleted}
     - {reason: monitoring-reduced, subject: Logging, change: turned-on, paths: [.disabled]}
+  deletion: {disposable: true}
 
 google_logging_organization_bucket_config: {access: none}
 
