@@ -4,7 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::str::FromStr;
 
 use plangate_base::digest::Digest;
-use plangate_overview::{Finding, FindingId, PlanSummary};
+use plangate_findings::{code, quote};
+use plangate_overview::{Fact, FactKind, FindingId, PlanSummary, Subject, Weight};
 use plangate_policy::UNNAMED_RULE;
 use serde::Deserialize;
 use serde_json::json;
@@ -55,18 +56,29 @@ struct RedactedResource {
 /// An id changes with anything that the review shows of the finding's resources, and with nothing else: it has no wording, and no secret.
 /// A finding without a resource depends on the whole plan. `review_name` tells apart the reviews of a pipeline whose plans have equal names.
 pub(crate) fn identify(summary: &mut PlanSummary<'_>, plan: &JudgedPlan, review_name: &str) -> FormerIds {
-    let JudgedPlan { projection, checks, .. } = plan;
+    let JudgedPlan { projection, checks, completion, fingerprints, .. } = plan;
     let mut former = FormerIds::new();
-    if summary.findings().next().is_none() {
+    if summary.findings().next().is_none() && summary.unreviewable.is_empty() {
         return former;
     }
     let path = names::in_repository(&plan.path, plan.number);
 
     let RedactedPlan { resources, drift } = serde_json::from_slice(projection).unwrap_or_default();
+    let expected = serde_json::from_str::<RedactedPlan<'_>>(&completion.expected).unwrap_or_default().resources;
     let mut changes = BTreeMap::<String, Vec<Digest>>::new();
-    for change in resources.into_iter().chain(drift).map(RawValue::get) {
+    for change in resources.into_iter().chain(drift).chain(expected).map(RawValue::get) {
         let Ok(RedactedResource { address }) = serde_json::from_str(change) else { continue };
         changes.entry(address).or_default().push(Digest::of(change.as_bytes()));
+    }
+
+    for (address, change) in &mut summary.unreviewable {
+        let Some(sources) = fingerprints.get(address).filter(|_| !completion.hides_access_of(address)) else {
+            continue;
+        };
+        let digests = changes.entry(address.clone()).or_default();
+        digests.extend(sources);
+        let name = path.as_deref().unwrap_or(summary.name.trim_start_matches("./"));
+        change.id = Some(to_id(&json!([review_name, name, address, Vec::from_iter(digests.iter().map(Digest::hex))])));
     }
 
     let (plan, whole) = (summary.name.clone(), vec![Digest::of(projection)]);
@@ -82,10 +94,8 @@ pub(crate) fn identify(summary: &mut PlanSummary<'_>, plan: &JudgedPlan, review_
         let rule = finding.custom_rule.iter().filter(|rule| subjects.is_empty() && *rule != UNNAMED_RULE);
         let reasons = BTreeSet::from_iter(finding.reasons.iter().chain(rule));
         let messages = Vec::from_iter(subjects.iter().filter_map(|(address, _)| Some(&checks.get(*address)?.messages)));
-        let id_for = |name: &str| -> String {
-            let identity = json!([review_name, name, finding.severity, reasons, subjects, digests, messages]);
-            Digest::of(identity.to_string().as_bytes()).hex().chars().take(ID_DIGITS).collect()
-        };
+        let id_for =
+            |name: &str| to_id(&json!([review_name, name, finding.severity, reasons, subjects, digests, messages]));
         let by_name = id_for(plan.trim_start_matches("./"));
         let id = path.as_deref().map_or_else(|| by_name.clone(), id_for);
         former.insert(by_name, id.clone());
@@ -94,19 +104,33 @@ pub(crate) fn identify(summary: &mut PlanSummary<'_>, plan: &JudgedPlan, review_
     former
 }
 
-/// Marks the accepted findings. Returns a note for each id without an effect.
-pub(crate) fn accept(summaries: &mut [PlanSummary<'_>], accepted: &[AcceptedId], former: &FormerIds) -> Vec<String> {
+fn to_id(identity: &serde_json::Value) -> String {
+    Digest::of(identity.to_string().as_bytes()).hex().chars().take(ID_DIGITS).collect()
+}
+
+/// Marks what is accepted. Returns a note for each id without an effect.
+pub(crate) fn accept(
+    summaries: &mut [PlanSummary<'_>],
+    plans: &[JudgedPlan],
+    accepted: &[AcceptedId],
+    former: &FormerIds,
+) -> Vec<String> {
     let mut reasons =
         BTreeMap::from_iter(accepted.iter().map(|one| (former.get(&one.id).unwrap_or(&one.id), &one.reason)));
     let mut notes = Vec::new();
 
-    for summary in summaries {
-        let unreviewable = summary.unreviewable_addresses();
+    for (summary, plan) in summaries.iter_mut().zip(plans) {
+        let mut unreviewable = std::mem::take(&mut summary.unreviewable);
         for finding in summary.findings_mut() {
             let Some((id, reason)) = finding.ids.first().and_then(|own| reasons.remove_entry(&own.id)) else {
                 continue;
             };
-            if is_unreviewable(finding, &unreviewable) {
+            // The id would stay the same while the value changes.
+            let is_uncovered = |one: &Subject| {
+                plan.completion.hides_access_of(&one.address)
+                    || unreviewable.get(&one.address).is_some_and(|change| change.id.is_none())
+            };
+            if finding.subjects.iter().any(is_uncovered) {
                 notes.push(format!("{id} is not accepted"));
                 finding
                     .details
@@ -115,15 +139,26 @@ pub(crate) fn accept(summaries: &mut [PlanSummary<'_>], accepted: &[AcceptedId],
                 finding.acceptance = Some(reason.clone());
             }
         }
+
+        for (address, change) in &mut unreviewable {
+            change.acceptance = change.id.as_ref().and_then(|id| reasons.remove(id)).cloned();
+            let text = match (&change.id, change.acceptance.as_deref()) {
+                (Some(id), None) => format!("{} has the id {id}, for `--accept`", code(address)),
+                (Some(_), Some("")) => format!("{} is accepted, without a reason", code(address)),
+                (Some(_), Some(reason)) => format!("{} is accepted: {}", code(address), quote(reason)),
+                (None, _) => continue,
+            };
+            let position =
+                summary.facts.iter().rposition(|fact| fact.kind == FactKind::Unreviewable).map_or(0, |last| last + 1);
+            summary
+                .facts
+                .insert(position, Fact::new("to accept", text, Weight::Plain).with_kind(FactKind::Unreviewable));
+        }
+        summary.unreviewable = unreviewable;
     }
 
     notes.extend(
         reasons.keys().map(|id| format!("no finding has the id {id}; an id changes with the resource's change")),
     );
     notes
-}
-
-/// The id would stay the same while the value changes.
-fn is_unreviewable(finding: &Finding, addresses: &BTreeSet<String>) -> bool {
-    finding.subjects.iter().any(|subject| addresses.contains(&subject.address))
 }

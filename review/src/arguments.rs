@@ -47,7 +47,7 @@ pub struct ReviewArguments {
     /// With `--fail-on`: fail on an access change that cannot be reviewed only if its severity reaches the threshold
     #[arg(long)]
     pub(crate) allow_unknown: bool,
-    /// Take the finding with this id out of `--fail-on`, and show it with the reason. Can be repeated
+    /// Take the finding or the unreviewable change with this id out of `--fail-on`, and show it with the reason. Can be repeated
     #[arg(long = "accept", value_name = "ID[:REASON]")]
     pub(crate) accepted: Vec<AcceptedId>,
     /// File with the output of `plan -json`, to show its warnings and errors. After an error, only the plans of other Terragrunt units are read

@@ -86,7 +86,7 @@ fn review(arguments: &ReviewArguments, wants_json: bool) -> Result<ReviewExit, F
     }
     let forbidden = Vec::from_iter(plans.iter().flat_map(|plan| &plan.forbid).filter(|entry| entry.is_blocking()));
     if errors.is_empty() && forbidden.is_empty() {
-        acceptance::accept(&mut summaries, &arguments.accepted, &former_ids)
+        acceptance::accept(&mut summaries, &plans, &arguments.accepted, &former_ids)
             .iter()
             .for_each(|text| note(&format!("note: {text}")));
     } else if !arguments.accepted.is_empty() {
@@ -183,6 +183,7 @@ fn summarize<'a>(judge: &Judge, plan: &'a JudgedPlan, view: &'a ProjectionView<'
         account: plan.account.as_deref(),
         gaps: Some(&plan.gaps),
         hidden: Some(&plan.hidden),
+        completion: Some(&plan.completion),
     };
 
     let rules = || if plan.has_ignored_files { Vec::new() } else { judge.accepted(plan) };

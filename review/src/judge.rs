@@ -8,6 +8,7 @@ use plangate_auto_approval::rules::{Acceptance, Circumstances};
 use plangate_bundle::WorkingDirectory;
 use plangate_files::FileError;
 use plangate_findings::{Detail, Finding, FindingRecord, ForbidMatch, Reason, filter_path};
+use plangate_guardrails::completion::{Completion, EvaluatedPlan};
 use plangate_guardrails::unset_values::ConfigurationGaps;
 use plangate_guardrails::users::PlanUsage;
 use plangate_guardrails::{GuardContext, Guardrails, HiddenValues, providers};
@@ -21,13 +22,14 @@ use plangate_rules::{ExplainingEngine, Explanation, Sandbox};
 use plangate_secrets::{CheckMessages, PlanOutline, RedactionNote, RedactionPolicy};
 
 use crate::checks::FailedCheck;
+use crate::fingerprints::Fingerprints;
 use crate::overwrites::PlanObjects;
 use crate::plan_json::PlanJson;
 use crate::redaction::{ConfigurationGap, Redaction};
 use crate::shared_outputs::SharedOutputs;
 use crate::source_map::SourceMap;
 use crate::unguessed::UnguessedResult;
-use crate::{checks, configuration, redaction};
+use crate::{checks, configuration, fingerprints, redaction};
 
 const MAX_REDACTION_NOTES: usize = 50;
 
@@ -61,6 +63,9 @@ pub(crate) struct JudgedPlan {
     pub(crate) has_ignored_files: bool,
     pub(crate) gaps: ConfigurationGaps,
     pub(crate) hidden: HiddenValues,
+    pub(crate) completion: Completion,
+    /// For the unreviewable values whose sources are known, by their addresses and attributes.
+    pub(crate) fingerprints: Fingerprints,
     pub(crate) facts: Vec<Fact>,
     pub(crate) objects: PlanObjects,
     pub(crate) usage: PlanUsage,
@@ -150,12 +155,14 @@ impl Judge {
             None
         };
 
-        let mut gaps = ConfigurationGaps::new(&plan, &projection);
-        if let Some(files) = directory.as_ref().filter(|_| !is_outdated) {
-            let retain_empty =
-                |arguments: &mut _| files.retain_empty(&plan, &self.redactions.secret_variables, arguments);
-            gaps.prove_empty(&plan, &projection, outcome.findings(), retain_empty);
-        }
+        let gaps = ConfigurationGaps::new(&plan, &projection);
+        let (document, findings, policy) = (&plan, outcome.findings(), &self.policy);
+        let evaluated =
+            EvaluatedPlan { document, projection: &projection, findings, policy, context: &context, gaps: Some(&gaps) };
+        let completion = Completion::new(evaluated);
+        let files = directory.as_ref().filter(|_| redaction.has_all_files);
+        let fingerprints =
+            files.map(|files| fingerprints::of_unknown_values(evaluated, &completion, files, &self.redactions));
 
         let usage =
             self.has_several_plans.then(|| PlanUsage::new(&plan, &projection, &self.policy, account.as_deref()));
@@ -175,6 +182,8 @@ impl Judge {
             rules_account: plan.account().or_else(|| own_account::from_plan(&plan, &projection.view().ok()?)),
             has_ignored_files: why_ignored.is_some(),
             gaps,
+            completion,
+            fingerprints: fingerprints.unwrap_or_default(),
             hidden: HiddenValues::new(&plan, &projection, &self.redactions, outcome.findings(), account.as_deref()),
             redactions: redaction_notes(&projection, &plan, &self.redactions, note_count),
             projection: projection.into_bytes(),
@@ -239,7 +248,10 @@ impl Judge {
         let gaps = Some(&ConfigurationGaps::new(&plan, &projection));
         let account = context.account.as_deref();
         let hidden = Some(&HiddenValues::new(&plan, &projection, &self.redactions, outcome.findings(), account));
-        let judged = Judged { change: Some(&view?), account, gaps, hidden, ..Judged::default() };
+        let (document, projection, findings) = (&plan, &projection, outcome.findings());
+        let completion =
+            Some(&Completion::new(EvaluatedPlan { document, projection, findings, policy: &policy, context, gaps }));
+        let judged = Judged { change: Some(&view?), account, gaps, hidden, completion, ..Judged::default() };
         Ok(UnguessedResult::new(&records, outcome.forbid(), objects.unwrap_or_default(), &judged, &displayed?))
     }
 

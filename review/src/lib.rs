@@ -24,6 +24,7 @@ mod diagnostics;
 mod documents;
 mod engine;
 mod engine_log;
+mod fingerprints;
 mod inputs;
 mod judge;
 mod names;

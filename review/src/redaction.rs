@@ -1,6 +1,7 @@
 //! Adds to a plan what a runner learns from the configuration, and finds its secrets.
 
 use plangate_bundle::WorkingDirectory;
+use plangate_completion::{Sources, predict};
 use plangate_plan::document::PlanDocument;
 use plangate_secrets::{
     Configuration, FoundSecrets, PlanOutline, RedactionPolicy, RemoteOutputRule, SecretInputs, SecretSearch,
@@ -34,6 +35,7 @@ pub(crate) fn with_files(
 
     if let Some(directory) = directory {
         plan.set_proofs(directory.proofs(plan, &policy.secret_variables));
+        add_predictions(plan, policy, directory, &secrets.search);
     }
     secrets.search
 }
@@ -79,7 +81,20 @@ pub(crate) fn like_a_run(
         plan.set_proofs(directory.proofs(plan, &policy.secret_variables));
         plan.add_programs(directory.programs());
     }
+    if let Some(directory) = current {
+        add_predictions(plan, policy, directory, &secrets.search);
+    }
     Redaction { secrets, gap, has_all_files: has_all_modules && current.is_some() }
+}
+
+fn add_predictions(
+    plan: &mut PlanDocument<'_>,
+    policy: &RedactionPolicy,
+    directory: &WorkingDirectory,
+    secrets: &SecretSearch,
+) {
+    let (modules, files) = (directory.definitions(), directory.to_configuration(policy.secret_variables.clone()));
+    plan.set_predictions(predict(Sources { plan, modules: &modules, files: &files, secrets }));
 }
 
 fn find(

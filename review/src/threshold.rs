@@ -22,7 +22,7 @@ impl Threshold {
         };
         // A record without a sentence counts as medium, although people see it as "not checked".
         let findings = review.plans.iter().flat_map(|plan| plan.all_findings().map(move |finding| (plan, finding)));
-        let reaching = findings.filter(|(_, one)| one.severity <= level && one.acceptance.is_none());
+        let reaching = findings.filter(|(plan, one)| one.severity <= level && !plan.is_accepted(one));
         let gravest = reaching.min_by_key(|(_, one)| (one.severity, one.is_vague));
 
         let first =
@@ -55,10 +55,15 @@ fn describe(finding: &Finding) -> String {
 }
 
 fn unreviewable(plan: &PlanSummary<'_>) -> Option<String> {
-    let (address, path) = *plan.unreviewable_access().first()?;
+    let mut changes =
+        plan.unreviewable_access().into_iter().filter_map(|place| Some((place, plan.unreviewable.get(place.0)?)));
+    let ((address, path), change) = changes.find(|(_, change)| change.acceptance.is_none())?;
+    let remedy =
+        change.id.as_ref().map(|id| format!("; once somebody has read its configuration, `--accept {id}` accepts it"));
     Some(format!(
-        "{} is an access change that cannot be reviewed; `--allow-unknown` accepts that",
-        place(address, Some(path))
+        "{} is an access change that cannot be reviewed{}",
+        place(address, Some(path)),
+        remedy.unwrap_or_default()
     ))
 }
 

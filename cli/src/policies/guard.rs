@@ -7,6 +7,7 @@ use plangate_files::policy_file::read_policy;
 use plangate_findings::{
     Finding, FindingRecord, Grade, GuardrailRecord, Reason, RequiredApproval, Severity, SeverityCounts,
 };
+use plangate_guardrails::completion::{Completion, EvaluatedPlan};
 use plangate_guardrails::objects::moved_blocks;
 use plangate_guardrails::unset_values::ConfigurationGaps;
 use plangate_guardrails::{Described, GuardContext, Guardrails, HiddenValues, describe, providers};
@@ -72,6 +73,10 @@ pub(crate) fn guard(console: &Console, args: &Guard) -> Result<Exit, CliError> {
         .ok()
         .zip(projection)
         .map(|(plan, made)| HiddenValues::new(plan, made, &redactions, outcome.findings(), account));
+    let completion = document.ok().zip(projection).map(|(document, projection)| {
+        let (findings, gaps) = (outcome.findings(), gaps.as_ref());
+        Completion::new(EvaluatedPlan { document, projection, findings, policy: &policy, context: &context, gaps })
+    });
     let judged = Judged {
         limits: Some(policy.limits()),
         change: view.as_ref(),
@@ -79,6 +84,7 @@ pub(crate) fn guard(console: &Console, args: &Guard) -> Result<Exit, CliError> {
         account,
         gaps: gaps.as_ref(),
         hidden: hidden.as_ref(),
+        completion: completion.as_ref(),
     };
     let warning = view.as_ref().and_then(UnreviewableWarning::from_plan);
     let notes = record.forbid.iter().map(ToString::to_string).chain(warning.map(|warning| warning.to_note()));

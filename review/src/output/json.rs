@@ -3,6 +3,7 @@
 use plangate_files::FileError;
 use plangate_findings::{FindingRecord, ForbidMatch};
 use plangate_overview::{Finding, PlanSummary, ReviewSummary, SeverityCounts, SharedFinding};
+use plangate_projection::Shown;
 use serde::Serialize;
 use serde_json::value::RawValue;
 use serde_json::{Value, json};
@@ -46,10 +47,14 @@ struct JsonPlan<'a> {
     verdict: Verdict,
     changes: Value,
     unreviewable: bool,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    unreviewable_changes: Vec<Value>,
     notes: Vec<&'a str>,
     severities: SeverityCounts,
     findings: Vec<Value>,
     unchecked: Vec<Value>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    expected: Vec<Value>,
     #[serde(skip_serializing_if = "<[_]>::is_empty")]
     forbid: &'a [ForbidMatch],
     records: &'a [FindingRecord],
@@ -101,7 +106,10 @@ fn to_plan<'a>(summary: &'a PlanSummary<'_>, plan: &'a JudgedPlan) -> JsonPlan<'
             false => Verdict::NeedsReview,
         },
         changes: json!({ "add": counts.add, "change": counts.change, "destroy": counts.destroy }),
-        unreviewable: !summary.unreviewable_access().is_empty(),
+        unreviewable: !summary.unreviewable.is_empty(),
+        unreviewable_changes: Vec::from_iter(summary.unreviewable.iter().map(|(address, change)| {
+            json!({ "address": address, "id": change.id, "accepted": to_accepted(change.acceptance.as_deref()) })
+        })),
         notes: summary.facts.iter().filter(|fact| fact.needs_attention()).map(|fact| fact.text.as_str()).collect(),
         severities: summary.severities(),
         findings: summary.findings().map(to_finding).collect(),
@@ -111,15 +119,30 @@ fn to_plan<'a>(summary: &'a PlanSummary<'_>, plan: &'a JudgedPlan) -> JsonPlan<'
             .iter()
             .map(|one| json!({ "address": one.address, "path": one.path }))
             .collect(),
+        expected: to_expected(summary),
         forbid: &plan.forbid,
         records: &plan.records,
         projection: serde_json::from_slice(&plan.projection).ok(),
     }
 }
 
+/// A prediction that is redacted is left out.
+fn to_expected(summary: &PlanSummary<'_>) -> Vec<Value> {
+    let all = summary.plan.resources.iter().flat_map(|one| one.attributes.iter().map(move |part| (&one.address, part)));
+    let expected = all.filter(|(_, part)| part.is_expected()).filter_map(|(address, part)| {
+        let Some(Shown::Known(value)) = &part.after else { return None };
+        Some(json!({ "address": address, "path": part.path, "value": serde_json::from_str::<Value>(&value.to_json()).ok()? }))
+    });
+    expected.collect()
+}
+
 fn to_shared_finding(shared: &SharedFinding, review: &ReviewSummary<'_>) -> Value {
     let plans = shared.runs.iter().filter_map(|position| Some(&review.plans.get(*position)?.name));
     json!({ "severity": shared.finding.severity, "headline": shared.finding.headline, "plans": Vec::from_iter(plans) })
+}
+
+fn to_accepted(reason: Option<&str>) -> Option<Value> {
+    reason.map(|reason| json!({ "reason": reason }))
 }
 
 fn to_finding(finding: &Finding) -> Value {
@@ -129,7 +152,7 @@ fn to_finding(finding: &Finding) -> Value {
     });
     json!({
         "id": finding.ids.first().map(|one| &one.id),
-        "accepted": finding.acceptance.as_ref().map(|reason| json!({ "reason": reason })),
+        "accepted": to_accepted(finding.acceptance.as_deref()),
         "severity": finding.severity,
         "headline": finding.headline,
         "details": finding.details,

@@ -31,17 +31,17 @@ fn neither_many_findings_nor_a_long_address_hides_a_critical_one() {
 
 #[test]
 fn access_that_cannot_be_reviewed_fails_every_level_unless_it_is_allowed() {
-    for (address, after, mask, attribute) in [
-        ("aws_iam_policy.a", json!({}), "after_unknown", "policy"),
-        ("aws_iam_role_policy_attachment.a", json!({ "role": "a" }), "after_unknown", "policy_arn"),
-        ("aws_iam_policy.a", json!({ "policy": SECRET }), "after_sensitive", "policy"),
+    for (address, after, mask, attribute, at_high) in [
+        ("aws_iam_policy.a", json!({}), "after_unknown", "policy", 0),
+        ("aws_iam_role_policy_attachment.a", json!({ "role": "a" }), "after_unknown", "policy_arn", 0),
+        ("aws_iam_policy.a", json!({ "policy": SECRET }), "after_sensitive", "policy", 3),
     ] {
         let mut change = create(address, &after);
         change["change"][mask] = json!({ attribute: true });
         let plan = plan([change]);
 
         assert_eq!(codes(&plan, ""), [0, 3, 3, 3, 3], "{address} {mask}");
-        assert_eq!(codes(&plan, "--allow-unknown"), [0, 0, 0, 3, 3], "{address} {mask}");
+        assert_eq!(codes(&plan, "--allow-unknown"), [0, 0, at_high, 3, 3], "{address} {mask}");
     }
 }
 

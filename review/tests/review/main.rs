@@ -4,11 +4,13 @@
 
 mod acceptance;
 mod catalog;
+mod completion;
 mod custom_rules;
 mod drift;
 mod evidence;
 mod exit_codes;
 mod formats;
+mod hidden_values;
 mod inputs;
 mod messages;
 mod project;

@@ -143,13 +143,6 @@ fn a_value_that_only_a_guess_redacts_decides_the_severity_and_is_not_shown() {
 }
 
 #[test]
-fn a_known_secret_decides_no_severity() {
-    let mut plan = opening_a_database(plan_with(SECRET), "aws_security_group.db", "0.0.0.0/0");
-    plan["resource_changes"][0]["change"]["after_sensitive"] = json!({ "ingress": true });
-    assert_eq!(review_critical(&Project::with_plan(&plan)).0, 0);
-}
-
-#[test]
 fn an_output_of_another_state_is_redacted_with_a_reason_and_still_decides_the_severity() {
     let policy =
         json!({ "Statement": [{ "Effect": "Allow", "Action": "*", "Resource": "*", "Sid": SECRET }] }).to_string();

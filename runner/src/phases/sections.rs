@@ -2,9 +2,10 @@
 
 use plangate_base::types::Phase;
 use plangate_bundle::Dialect;
+use plangate_completion::{Sources, predict};
 use plangate_plan::document::{
-    FORMER_SECTION, NEW_ATTRIBUTES_SECTION, NewAttributes, ORIGIN_SECTION, PERMISSIONS_SECTION, PROGRAMS_SECTION,
-    PROOFS_SECTION, PROVIDERS_SECTION, PlanDocument, PlanOrigin, REFERENCES_SECTION, is_aws_provider,
+    FORMER_SECTION, NEW_ATTRIBUTES_SECTION, NewAttributes, ORIGIN_SECTION, PERMISSIONS_SECTION, PREDICTIONS_SECTION,
+    PROGRAMS_SECTION, PROOFS_SECTION, PROVIDERS_SECTION, PlanDocument, PlanOrigin, REFERENCES_SECTION, is_aws_provider,
 };
 use plangate_plan::setup::{PlanSetup, SETUP_SECTION};
 use plangate_records::failure::FailureReason;
@@ -103,11 +104,18 @@ pub(crate) fn add(
         formerly_computed: Some(&former.computed),
         ..SecretInputs::default()
     };
-    drop(find_secrets(&RedactionPolicy::default(), inputs));
+    let secrets = find_secrets(&RedactionPolicy::default(), inputs).search;
 
     origin.copies.extend(plan.secret_texts().iter().cloned());
     let mut of_plan = section(REFERENCES_SECTION, &configuration.references_by_rules_4(&plan))?;
-    of_plan.extend(section(PROOFS_SECTION, &configuration.proofs(&plan, &prepared.modules.secret_variables))?);
+    let proofs = configuration.proofs(&plan, &prepared.modules.secret_variables);
+    of_plan.extend(section(PROOFS_SECTION, &proofs)?);
+    if order.phase == Phase::Plan {
+        plan.set_proofs(proofs);
+        let sources =
+            Sources { plan: &plan, modules: configuration.definitions(), files: &prepared.modules, secrets: &secrets };
+        of_plan.extend(section(PREDICTIONS_SECTION, &predict(sources))?);
+    }
     // While plangate only observes, its apply role is denied everything.
     if order.phase == Phase::Plan && order.beside.is_none() {
         of_plan.extend(section(PERMISSIONS_SECTION, &preflight::read_roles(context, &plan))?);

@@ -15,7 +15,6 @@ pub(crate) mod programs;
 pub(crate) mod provider_blocks;
 mod provider_names;
 pub(crate) mod references;
-pub(crate) mod sole_references;
 pub(crate) mod unit;
 pub(crate) mod values;
 pub(crate) mod versions;

@@ -11,7 +11,7 @@ use crate::access::{Origins, StepBudget};
 use crate::description::{Description, OBJECT};
 use crate::object_name::ObjectName;
 use crate::objects::Sentences;
-use crate::revisions::is_revision;
+use crate::revisions::reads_as_revision;
 use crate::subject::by_subject;
 use crate::{access, harm, permissions, sides};
 
@@ -123,7 +123,7 @@ pub fn describe<'f>(
     let described = |finding: &'f FindingRecord| {
         let resource = resource_of(finding);
         let is_replaced = finding.reason == Reason::ProtectedReplaced.code() && finding.path.is_none();
-        let description = if is_replaced && resource.is_some_and(is_revision) {
+        let description = if is_replaced && resource.is_some_and(reads_as_revision) {
             let text = format!("A new revision of {OBJECT} requires manual approval");
             Some(Description::graded(text, []).with_severity(Severity::Low))
         } else {

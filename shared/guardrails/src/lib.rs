@@ -9,6 +9,7 @@
 mod access;
 mod approvals;
 mod change_limits;
+pub mod completion;
 pub mod consequences;
 mod custom_rules;
 mod default_region;

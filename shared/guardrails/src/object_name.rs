@@ -42,7 +42,8 @@ impl ObjectName {
     }
 
     /// Names the object that a setting applies to after the change: for a bucket policy, the bucket.
-    pub(crate) fn from_target(resource: &Resource<'_>) -> Self {
+    #[must_use]
+    pub fn from_target(resource: &Resource<'_>) -> Self {
         let find = |path: &str| resource.attributes.iter().find(|attribute| attribute.path == path);
         let Some(owner) = plangate_catalog::owner(&resource.kind) else {
             let name = name_attributes(&resource.kind).find_map(|path| latest_text(find(path)?));

@@ -3,8 +3,6 @@
 //! Such a policy is made from the arguments of the read, if they are all known and visible, and if the attribute is that reference alone.
 //! Everything here comes from the projection, so a hidden argument cannot show.
 
-mod render;
-
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,11 +15,9 @@ use plangate_projection::{Attribute, Origin, ProjectionView, Proof, ResourceChan
 
 use crate::subject::in_use_by_address;
 
-pub use render::render;
+pub use plangate_completion::policy_document::{KIND, render};
 
-/// The type of the data source.
-pub(crate) const KIND: &str = "aws_iam_policy_document";
-/// Its attributes with the policy.
+/// The attributes of the data source with the policy.
 const RESULTS: [&str; 2] = ["json", "minified_json"];
 /// The longest chain of documents in which each is a source of the next.
 const MAX_DEPTH: usize = 8;

@@ -38,6 +38,14 @@ pub fn is_revision(resource: &ResourceChange<'_, Value<'_>>) -> bool {
     is_shown_in(&TYPES, resource)
 }
 
+/// Whether people read a change as a new revision. Unlike [`is_revision`], this exempts nothing from `protect`.
+#[must_use]
+pub fn reads_as_revision(resource: &ResourceChange<'_, Value<'_>>) -> bool {
+    let entry = plangate_catalog::find(&resource.kind);
+    let series = entry.and_then(|entry| Some((entry.kind, entry.deletion.revision_of.as_deref()?)));
+    is_revision(resource) || is_shown_in(series.as_slice(), resource)
+}
+
 /// Whether a change of a projection is a replacement that `allow_release_replacements` covers.
 #[must_use]
 pub fn is_release_replacement(resource: &ResourceChange<'_, Value<'_>>) -> bool {

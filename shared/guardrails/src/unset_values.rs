@@ -2,10 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use plangate_findings::Finding;
 use plangate_plan::address::block_of_address;
 use plangate_plan::document::{PlanDocument, Reference};
-use plangate_plan::mask::Mask;
 use plangate_plan::value::Value;
 use plangate_projection::{Attribute, Projection, Shown};
 
@@ -22,8 +20,6 @@ pub struct ConfigurationGaps {
     without_arguments: BTreeSet<String>,
     /// Plan JSON leaves `dynamic` blocks out, and only the files show them.
     lacks_dynamic_blocks: bool,
-    /// The displayed addresses and the names of arguments that are written, but proven to be empty.
-    empty_arguments: BTreeSet<(String, String)>,
 }
 
 impl ConfigurationGaps {
@@ -36,42 +32,7 @@ impl ConfigurationGaps {
         Self {
             without_arguments: missing.map(|row| projection.addresses().displayed(&row.address).to_owned()).collect(),
             lacks_dynamic_blocks: plan.dynamic_blocks().is_none(),
-            empty_arguments: BTreeSet::new(),
         }
-    }
-
-    /// Lets `retain_empty` choose among the unknown attributes that have a finding. A provider treats an empty one as unset.
-    pub fn prove_empty(
-        &mut self,
-        plan: &PlanDocument<'_>,
-        projection: &Projection,
-        findings: &[Finding],
-        retain_empty: impl FnOnce(&mut Vec<(String, String)>),
-    ) {
-        let found =
-            findings.iter().filter_map(|one| Some((one.address.as_deref()?, one.detail.as_ref()?.attribute()?)));
-        let found = BTreeSet::from_iter(found);
-        let addresses = BTreeSet::from_iter(found.iter().map(|(address, _)| *address));
-        let displayed = |address: &str| projection.addresses().displayed(address).to_owned();
-
-        let mut arguments = Vec::new();
-        for row in plan.planned().rows.iter().filter(|row| row.actions.creates()) {
-            let address = displayed(&row.address);
-            if addresses.contains(address.as_str()) {
-                let unknown = row.change().after_unknown.keys().iter().filter(|(_, mask)| *mask == Mask::Whole);
-                let names =
-                    unknown.map(|(name, _)| name.as_ref()).filter(|name| found.contains(&(address.as_str(), *name)));
-                arguments.extend(names.map(|name| (row.address.to_string(), name.to_owned())));
-            }
-        }
-        retain_empty(&mut arguments);
-        self.empty_arguments = arguments.into_iter().map(|(address, name)| (displayed(&address), name)).collect();
-    }
-
-    /// Whether the argument at `path` is proven to be empty.
-    #[must_use]
-    pub fn is_empty(&self, address: &str, path: &str) -> bool {
-        !self.empty_arguments.is_empty() && self.empty_arguments.contains(&(address.to_owned(), path.to_owned()))
     }
 }
 
@@ -109,6 +70,7 @@ pub fn risk_of_default(resource: &Resource<'_>, name: &str, gaps: Option<&Config
         (kind, "associate_public_ip_address") if kind.contains("_instance") => {
             "gets a public IP address if its subnet assigns one"
         }
+        ("aws_vpc_endpoint", "security_group_ids") if !has_interfaces(resource) => return None,
         (_, "vpc_security_group_ids" | "security_group_ids") if !has_groups => {
             "joins the default security group of its VPC"
         }
@@ -117,6 +79,12 @@ pub fn risk_of_default(resource: &Resource<'_>, name: &str, gaps: Option<&Config
     };
     let object = plangate_base::display::capital(&ObjectName::from_resource(resource).to_string());
     Some(format!("{object} does not set `{name}`, so it {risk}"))
+}
+
+/// A gateway endpoint, which is the default, is only a target of routes.
+fn has_interfaces(endpoint: &Resource<'_>) -> bool {
+    let is_gateway = |part: &Attribute<Value<'_>>| matches!(&part.after, Some(Shown::Known(kind)) if kind.text().is_none_or(|kind| kind.starts_with("Gateway")));
+    !parts(endpoint, Some("vpc_endpoint_type")).all(is_gateway)
 }
 
 /// Whether the configuration leaves a whole attribute to the provider.
@@ -142,7 +110,8 @@ fn is_unset(resource: &Resource<'_>, part: &Attribute<Value<'_>>, gaps: Option<&
     let is_in_gap = |gaps: &ConfigurationGaps| {
         gaps.without_arguments.contains(resource.address.as_ref()) || gaps.lacks_dynamic_blocks && may_be_block()
     };
-    let has_no_expression = part.origin.is_none() && !gaps.is_some_and(is_in_gap);
-    let is_proven_empty = gaps.is_some_and(|gaps| gaps.is_empty(&resource.address, &part.path));
-    resource.actions.creates() && part.after == Some(Shown::Unknown) && (has_no_expression || is_proven_empty)
+    resource.actions.creates()
+        && part.after == Some(Shown::Unknown)
+        && part.origin.is_none()
+        && !gaps.is_some_and(is_in_gap)
 }

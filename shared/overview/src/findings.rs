@@ -4,6 +4,7 @@
 //! one cause. This module then merges equal findings of different resources.
 
 mod causes;
+mod grades;
 mod headlines;
 mod model;
 
@@ -39,17 +40,24 @@ pub(crate) struct Explanation {
 /// Returns the findings that people see, the most severe first.
 #[must_use]
 pub fn explain(records: &[FindingRecord], judged: &Judged<'_>) -> Vec<Finding> {
-    Explanation::new(records, judged, &[]).effects.into_iter().filter(Finding::is_recorded).collect()
+    Explanation::completed(records, judged).effects.into_iter().filter(Finding::is_recorded).collect()
 }
 
 /// Like [`explain`], followed by the records that people only see as "not checked".
 #[must_use]
 pub fn explain_all(records: &[FindingRecord], judged: &Judged<'_>) -> Vec<Finding> {
-    let Explanation { effects, vague } = Explanation::new(records, judged, &[]);
+    let Explanation { effects, vague } = Explanation::completed(records, judged);
     effects.into_iter().filter(Finding::is_recorded).chain(vague).collect()
 }
 
 impl Explanation {
+    fn completed(records: &[FindingRecord], judged: &Judged<'_>) -> Self {
+        let Some((plan, records)) = judged.change.map(|plan| judged.complete(plan, records)) else {
+            return Self::new(records, judged, &[]);
+        };
+        Self::new(&records, &Judged { change: Some(&plan), ..*judged }, &[])
+    }
+
     /// No finding is less severe than what is `known` about one of its subjects.
     pub(crate) fn new(records: &[FindingRecord], judged: &Judged<'_>, known: &[KnownSeverity]) -> Self {
         let mut by_subject = BTreeMap::<_, Vec<_>>::new();
@@ -66,7 +74,7 @@ impl Explanation {
             let severity = own.iter().filter_map(|one| one.severity).chain(of_drift).min();
             if let Some(severity) = severity.filter(|severity| finding.is_vague || *severity < finding.severity) {
                 (finding.severity, finding.is_vague) = (severity, false);
-                finding.details.push("plangate checked the redacted value, which decides this severity".to_owned());
+                finding.details.push(grades::DECIDED_BY_HIDDEN_VALUE.to_owned());
             }
         }
         findings.sort_by_key(|finding| finding.severity);

@@ -17,6 +17,7 @@ use plangate_auto_approval::rules::Acceptance;
 use plangate_base::digest::Digest;
 use plangate_base::display::inert;
 use plangate_findings::{ChangeVerdicts, FindingRecord, SeverityCounts};
+use plangate_guardrails::completion::{Completion, MAX_EXPECTED_BYTES};
 use plangate_guardrails::subject_key;
 use plangate_plan::actions::Actions;
 use plangate_plan::address::is_data_source;
@@ -30,10 +31,10 @@ use crate::model::Overview;
 use crate::plan_facts::PlanWarnings;
 use crate::unchecked::UncheckedChange;
 use crate::verdict_line::VerdictLine;
-use crate::verdicts::{PlanVerdicts, Verdict};
+use crate::verdicts::{PlanVerdicts, Verdict, is_policy_document};
 
-/// The most bytes of a stored judgement.
-pub const MAX_JUDGEMENT_BYTES: u64 = 1024 * 1024;
+/// The most bytes of a stored judgement. Quoting can double those of the expected values.
+pub const MAX_JUDGEMENT_BYTES: u64 = 1024 * 1024 + 2 * MAX_EXPECTED_BYTES as u64;
 
 /// About as many as a stored one has room for.
 const MAX_UNCHECKED_CHANGES: usize = 1_000;
@@ -44,6 +45,9 @@ const MAX_UNCHECKED_CHANGES: usize = 1_000;
 pub struct Judgement {
     /// The digest of the redacted plan, in a stored one.
     pub projection: Option<Digest>,
+    /// The predicted values, for [`ProjectionView::with_expected`]. They are redacted, but not escaped.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub(crate) expected: String,
     /// The counts.
     pub verdict: VerdictLine,
     /// The findings, and the deletions that the policy allows. The most severe comes first.
@@ -74,9 +78,12 @@ impl Judgement {
         judged: Judged<'_>,
         rules: impl FnOnce() -> Vec<Acceptance>,
     ) -> (Self, ChangeVerdicts) {
-        let explanation = Explanation::new(records, &Judged { change: Some(plan), ..judged }, &[]);
-        let verdicts = PlanVerdicts::from_explanation(plan, records, &explanation, rules);
-        (Self::from_verdicts(plan, records, &explanation, &verdicts), verdicts.summary().into_record())
+        let (plan, records) = judged.complete(plan, records);
+        let explanation = Explanation::new(&records, &Judged { change: Some(&plan), ..judged }, &[]);
+        let verdicts = PlanVerdicts::from_explanation(&plan, &records, &explanation, rules);
+        let expected = judged.completion.map(|completion| completion.expected.clone()).unwrap_or_default();
+        let judgement = Self::from_verdicts(&plan, &records, &explanation, &verdicts, judged.completion);
+        (Self { expected, ..judgement }, verdicts.summary().into_record())
     }
 
     pub(crate) fn from_verdicts(
@@ -84,6 +91,7 @@ impl Judgement {
         records: &[FindingRecord],
         explanation: &Explanation,
         verdicts: &PlanVerdicts,
+        completion: Option<&Completion>,
     ) -> Self {
         let mut changes = verdicts.summary();
         changes.unchecked.truncate(MAX_UNCHECKED_CHANGES);
@@ -91,7 +99,7 @@ impl Judgement {
         let overview = Overview::of_some(plan, records, |one| {
             listed.contains(&*one.address) || one.actions.counted().is_none() || one.actions.forgets()
         });
-        Self::from_overview(plan, explanation, verdicts, &changes, &overview)
+        Self::from_overview(plan, explanation, verdicts, &changes, &overview.with_grades(completion))
     }
 
     /// `overview` has at least the resources that `changes` lists, and those that the engine does not count.
@@ -124,7 +132,11 @@ impl Judgement {
         let subjects = self.findings().flat_map(|finding| &finding.subjects);
         let subjects = HashSet::<_>::from_iter(subjects.map(|one| (one.address.as_str(), one.deposed.as_deref())));
 
-        let resources = Vec::from_iter(plan.resources.iter().map(|one| {
+        let counted = plan
+            .resources
+            .iter()
+            .filter(|one| !is_policy_document(&one.address) || by_address.contains_key(&*one.address));
+        let resources = Vec::from_iter(counted.map(|one| {
             let others = by_address.get(&*one.address).into_iter().flatten().filter(|own| **own != Verdict::Finding);
             match subject_key(one).1 {
                 deposed if subjects.contains(&(&*one.address, deposed)) => (one, Verdict::Finding),

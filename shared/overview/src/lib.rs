@@ -79,7 +79,7 @@ pub use judgement::{Judgement, MAX_JUDGEMENT_BYTES};
 pub use model::{
     Content, Effect, Folded, Group, InstanceRefresh, Invocation, Line, Mark, Member, Overview, Row, Unreadable,
 };
-pub use plan_summary::PlanSummary;
+pub use plan_summary::{PlanSummary, UnreviewableChange};
 pub use plangate_findings::{Severity, SeverityCounts};
 pub use plangate_guardrails::revisions::is_revision;
 pub use redaction_notes::redaction_notes;

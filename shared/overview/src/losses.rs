@@ -2,6 +2,7 @@
 
 use plangate_base::display::{and_more, inert};
 use plangate_guardrails::objects::{Remains, remains};
+use plangate_guardrails::revisions::reads_as_revision;
 use plangate_plan::value::Value;
 use plangate_projection::{ResourceChange, Users};
 
@@ -9,7 +10,8 @@ use crate::model::{Line, Loss, Mark};
 
 /// For each resource, `None` if there is nothing to add about it.
 pub(super) fn of<'a>(resources: &[ResourceChange<'a, Value<'a>>]) -> Vec<Option<Loss>> {
-    resources.iter().zip(remains(resources)).map(|(resource, remains)| loss(resource, remains)).collect()
+    let all = resources.iter().zip(remains(resources));
+    all.map(|(resource, remains)| loss(resource, remains.filter(|_| !reads_as_revision(resource)))).collect()
 }
 
 fn loss(resource: &ResourceChange<'_, Value<'_>>, remains: Option<Remains>) -> Option<Loss> {

@@ -1,11 +1,11 @@
 //! What a reader sees of a plan that belongs to no run.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 use plangate_auto_approval::rules::Acceptance;
 use plangate_base::display::inert;
 use plangate_findings::{ChangeVerdicts, FindingRecord, SeverityCounts};
-use plangate_projection::ProjectionView;
+use plangate_projection::{CompletedView, ProjectionView};
 use plangate_secrets::RedactionNote;
 
 use crate::counts::Tense;
@@ -31,9 +31,21 @@ pub struct PlanSummary<'a> {
     pub is_routine: bool,
     /// The findings and the verdict. No list is cut.
     pub judgement: Judgement,
+    /// The resources with an access change that cannot be reviewed, by their addresses.
+    pub unreviewable: BTreeMap<String, UnreviewableChange>,
     vague: Vec<Finding>,
-    pub(crate) records: &'a [FindingRecord],
-    pub(crate) plan: &'a ProjectionView<'a>,
+    pub(crate) records: Vec<FindingRecord>,
+    /// The redacted plan, with its expected values.
+    pub plan: CompletedView<'a>,
+}
+
+/// What `--accept` knows of a resource with an access change that cannot be reviewed.
+#[derive(Debug, Clone, Default)]
+pub struct UnreviewableChange {
+    /// Its id, if one can cover all that decides the value.
+    pub id: Option<String>,
+    /// Why it is accepted, as the user has written it.
+    pub acceptance: Option<String>,
 }
 
 impl<'a> PlanSummary<'a> {
@@ -44,14 +56,15 @@ impl<'a> PlanSummary<'a> {
         plan: &'a ProjectionView<'a>,
         records: &'a [FindingRecord],
         redactions: &[RedactionNote],
-        judged: Judged<'_>,
+        judged: Judged<'a>,
         known: &[KnownSeverity],
         rules: impl FnOnce() -> Vec<Acceptance>,
     ) -> Self {
-        let mut overview = Overview::with_findings(plan, records).with_redaction_notes(redactions);
-        if let Some(gaps) = judged.gaps {
-            overview.unknown.unreviewable.retain(|one| !gaps.is_empty(&one.location.address, &one.location.path));
-        }
+        let (completed, shown) = judged.complete(plan, records);
+        let (plan, records) = (&*completed, &*shown);
+        let overview =
+            Overview::with_findings(plan, records).with_redaction_notes(redactions).with_grades(judged.completion);
+
         let explanation = Explanation::new(records, &Judged { change: Some(plan), ..judged }, known);
         let all = PlanVerdicts::from_explanation(plan, records, &explanation, rules);
         let (verdicts, is_routine) = (all.summary(), all.is_routine);
@@ -61,13 +74,29 @@ impl<'a> PlanSummary<'a> {
         facts.extend(judgement.warnings.instance_refresh());
         facts.extend(plan_facts::changes(&overview, Tense::Planned));
         let vague = explanation.vague;
-        Self { name: inert(name), overview, judgement, facts, verdicts, is_routine, vague, records, plan }
+        let unreviewable = BTreeMap::new();
+        let mut summary = Self {
+            name: inert(name),
+            unreviewable,
+            overview,
+            judgement,
+            facts,
+            verdicts,
+            is_routine,
+            vague,
+            records: shown.into_owned(),
+            plan: completed,
+        };
+        let addresses =
+            summary.unreviewable_access().into_iter().map(|(address, _)| (address.to_owned(), Default::default()));
+        summary.unreviewable = addresses.collect();
+        summary
     }
 
     /// Gives the findings their files and lines, as [`Judgement::locate`] and [`Judgement::link`] do. The files begin at the repository's root.
     pub fn locate(&mut self, locate: impl Fn(&str, Option<&str>) -> Option<SourceLine>, files_url: Option<&str>) {
         self.judgement.root_at("");
-        self.judgement.locate(self.plan, &locate);
+        self.judgement.locate(&self.plan, &locate);
         self.judgement.link(files_url);
         for subject in self.vague.iter_mut().flat_map(|finding| &mut finding.subjects) {
             subject.source = locate(&subject.address, subject.path.as_deref());
@@ -102,10 +131,13 @@ impl<'a> PlanSummary<'a> {
         plan_facts::unreviewable_definitions(&self.overview).chain(subjects).collect()
     }
 
-    /// Lists the resources with an access change that cannot be reviewed.
+    /// Whether `--accept` covers a finding, or a record that is only shown as "not checked".
     #[must_use]
-    pub fn unreviewable_addresses(&self) -> BTreeSet<String> {
-        self.unreviewable_access().into_iter().map(|(address, _)| address.to_owned()).collect()
+    pub fn is_accepted(&self, finding: &Finding) -> bool {
+        let is_accepted = |address: &String| self.unreviewable.get(address).is_some_and(|one| one.acceptance.is_some());
+        let mut subjects = finding.subjects.iter();
+        finding.acceptance.is_some()
+            || finding.is_vague && subjects.all(|one| one.is_unreviewable && is_accepted(&one.address))
     }
 
     /// Counts the changes as the engine does: `2 to add, 1 to destroy`.

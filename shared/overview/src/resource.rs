@@ -1,13 +1,13 @@
 //! The change of one resource.
 
 use std::borrow::Cow;
-use std::collections::{BTreeMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 use plangate_base::display::inert;
 use plangate_base::parallel;
 use plangate_findings::FindingRecord;
 use plangate_guardrails::policy_preview::PolicyPreview;
-use plangate_guardrails::revisions::is_revision;
+use plangate_guardrails::revisions::reads_as_revision;
 use plangate_plan::actions::Actions;
 use plangate_plan::display::inline;
 use plangate_plan::value::Value;
@@ -84,7 +84,7 @@ fn with_values(resource: &ResourceChange<'_, Value<'_>>, found: &Found<'_>) -> R
     one.lines = replacement::cause_first(&one.lines, causes);
     let old_id = old_id(&one);
     one.heading.folded = fold::take_side_effects(resource, found, &mut one.lines);
-    if is_revision(resource) {
+    if reads_as_revision(resource) {
         one.heading = as_revision(one.heading, resource);
     } else {
         one.member.identity.extend(old_id.filter(|id| one.heading.folded.unknown.contains(&id.path)));
@@ -134,6 +134,7 @@ fn read(
         if resource.actions.is_no_op() { 0 } else { comparison(&with_policy_previews(attributes), &mut lines) };
     drop_repeated_tags(&mut lines);
     name_origins(attributes, &mut lines);
+    mark_expected(attributes, &mut lines);
     let mut identity = unchanged_identity(resource);
     if matches!(effect, Effect::Destroy | Effect::Forget) {
         let identifies = |line: &Line| IDENTIFYING.contains(&line.path.as_str()) && !line.is_empty();
@@ -185,6 +186,25 @@ fn name_origins(attributes: &[Attribute<Value<'_>>], lines: &mut [Line]) {
         if !names.is_empty() {
             let how = if origin.proof == Proof::Alone { "" } else { "made from " };
             line.remark = Some(format!("{how}{}", inert(&names.join(", "))));
+        }
+    }
+}
+
+/// Tells predictions from planned values. One that changes nothing gets a line too, because the plan does not promise that.
+fn mark_expected(attributes: &[Attribute<Value<'_>>], lines: &mut Vec<Line>) {
+    let names = BTreeSet::from_iter(attributes.iter().filter(|one| one.is_expected()).map(|one| inert(one.name())));
+    for name in names {
+        let mut own = lines.iter_mut().filter(|line| top(&line.path) == name).peekable();
+        if own.peek().is_none() {
+            lines.push(Line {
+                remark: Some("expected to stay the same".to_owned()),
+                ..Line::value(Mark::Change, &name, UNKNOWN)
+            });
+            continue;
+        }
+        for line in own {
+            line.remark =
+                Some(line.remark.take().map_or_else(|| "expected".to_owned(), |remark| format!("expected, {remark}")));
         }
     }
 }

@@ -60,7 +60,8 @@ impl Judgement {
         judgement
     }
 
-    /// A signature must not depend on the control plane's words, so the stored findings only add to those from the plan.
+    /// A signature must not depend on the control plane's words, so the stored findings only add to those from the plan, and
+    /// the stored predictions are left out.
     fn verified(&self, run: &Run, plan: &ProjectionView<'_>, context: RunContext<'_>) -> Self {
         let mut own = Self::derived(run, &[self.late_records(run), self.records.clone()].concat(), plan, context);
         let is_about_same = |one: &Finding, other: &Finding| {
@@ -116,7 +117,7 @@ impl Judgement {
             }
         }
 
-        let mut judgement = Self::from_verdicts(plan, records, &explanation, &verdicts);
+        let mut judgement = Self::from_verdicts(plan, records, &explanation, &verdicts, None);
         judgement.locate(plan, |address, _| run.source_lines.locate(address).cloned());
         judgement
     }

@@ -36,8 +36,8 @@ impl<'a> RunSummary<'a> {
     /// Summarizes a run. Without its `plan`, it has no diff.
     #[must_use]
     pub fn new(run: &'a Run, plan: Option<&'a ProjectionView<'a>>, context: RunContext<'_>) -> Self {
-        let overview = plan.map(|plan| Overview::from_run(plan, run));
         let judgement = Judgement::of_run(run, plan, context);
+        let overview = plan.map(|plan| Overview::from_run(&plan.with_expected(&judgement.expected), run));
         let facts = facts(run, overview.as_ref(), &judgement, context.waiting);
 
         let findings = judgement.findings().cloned().collect();

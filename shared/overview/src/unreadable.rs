@@ -4,6 +4,7 @@ use std::collections::HashMap;
 
 use foldhash::fast::RandomState;
 use plangate_base::display::inert;
+use plangate_guardrails::completion::Completion;
 use plangate_guardrails::is_about_access;
 use plangate_projection::RedactedChanges;
 
@@ -45,6 +46,17 @@ pub(super) fn rank(changes: &[RedactedChanges]) -> impl Iterator<Item = Unreadab
 }
 
 impl Overview {
+    /// A hidden value that the checks have judged is no longer one that nobody can review.
+    pub(crate) fn with_grades(mut self, completion: Option<&Completion>) -> Self {
+        let Some(completion) = completion else { return self };
+        self.unknown.unreviewable.retain(|one| !completion.is_graded(&one.location.address, &one.location.path));
+        for one in self.unreadable.iter_mut().filter(|one| one.is_access) {
+            one.is_access = !completion.is_graded(one.address.as_deref().unwrap_or_default(), &one.path);
+        }
+        self.unreadable.sort_by_key(|one| !one.is_access);
+        self
+    }
+
     /// `2 changes are redacted: a.b (c), output d`, if there are any.
     #[must_use]
     pub fn unreadable_changes(&self) -> Option<String> {

@@ -6,6 +6,8 @@ use plangate_auto_approval::changes::{self, Change, Subject};
 use plangate_auto_approval::rules::Acceptance;
 use plangate_findings::{ChangePlace, ChangeVerdicts, FindingRecord, Reason};
 use plangate_guardrails::SubjectKey;
+use plangate_guardrails::policy_documents;
+use plangate_plan::address::{is_data_source, type_of_address};
 use plangate_projection::ProjectionView;
 use serde::{Deserialize, Serialize};
 
@@ -39,8 +41,11 @@ impl PlanVerdicts {
     /// Judges the plan in `judged`. `rules` is only called if its result can matter, and returns nothing if the rules fail.
     #[must_use]
     pub fn new(records: &[FindingRecord], judged: &Judged<'_>, rules: impl FnOnce() -> Vec<Acceptance>) -> Self {
-        let explanation = Explanation::new(records, judged, &[]);
-        judged.change.map(|plan| Self::from_explanation(plan, records, &explanation, rules)).unwrap_or_default()
+        let Some((plan, records)) = judged.change.map(|plan| judged.complete(plan, records)) else {
+            return Self::default();
+        };
+        let explanation = Explanation::new(&records, &Judged { change: Some(&plan), ..*judged }, &[]);
+        Self::from_explanation(&plan, &records, &explanation, rules)
     }
 
     pub(crate) fn from_explanation(
@@ -51,10 +56,13 @@ impl PlanVerdicts {
     ) -> Self {
         let records_at = RecordIndex::new(records, explanation);
         let (mut all, mut is_approved) = changes::list(plan, &[]);
+        let has_changes = !all.is_empty();
         if all.iter().any(|change| records_at.decide(change).is_none()) {
             (all, is_approved) = changes::list(plan, &rules());
         }
 
+        // Its effect is that of the policies which are made of it.
+        all.retain(|change| !is_policy_document(&change.address) || records_at.decide(change).is_some());
         all.sort_by_key(|change| !matches!(change.subject, Subject::Attribute(_)));
         let mut changes = Vec::from_iter(all.iter().map(|change| {
             let path = if let Subject::Attribute(path) = change.subject { Some(path.to_owned()) } else { None };
@@ -64,7 +72,7 @@ impl PlanVerdicts {
         changes.extend(records_at.without_change(&all).into_iter().map(|place| (place, Verdict::NotChecked)));
         let deposed =
             all.iter().enumerate().filter_map(|(position, change)| change.deposed.map(|_| position)).collect();
-        Self { changes, is_routine: records.is_empty() && (all.is_empty() || is_approved), deposed }
+        Self { changes, is_routine: records.is_empty() && (!has_changes || is_approved), deposed }
     }
 
     /// Iterates over the changes, without those of deposed objects.
@@ -90,6 +98,10 @@ impl PlanVerdicts {
         }));
         ChangeVerdicts { routine: routine.len() as u64, unchecked_total: unchecked.len() as u64, unchecked }
     }
+}
+
+pub(crate) fn is_policy_document(address: &str) -> bool {
+    is_data_source(address) && type_of_address(address) == Some(policy_documents::KIND)
 }
 
 /// What the records say about one resource or output.

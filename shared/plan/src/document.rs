@@ -14,6 +14,7 @@ mod marking;
 mod new_attributes;
 mod origin;
 mod permissions;
+mod predictions;
 mod providers;
 mod references;
 mod rows;
@@ -42,6 +43,9 @@ pub use new_attributes::{NEW_ATTRIBUTES_SECTION, NewAttributes};
 pub use origin::{ORIGIN_SECTION, PlanOrigin};
 pub use origin::{ReadOrigin, Variable};
 pub use permissions::{PERMISSIONS_SECTION, RolePolicies, WORKSPACE_ROLE};
+pub use predictions::{
+    CompletedObjects, HOLE_BRACKETS, OWN_ACCOUNT_HOLE, PREDICTIONS_SECTION, Prediction, REGION_HOLE,
+};
 pub use providers::{CREDENTIAL_ARGUMENTS, OWN_CREDENTIALS, PROVIDERS_SECTION, ROLE_BLOCKS, is_aws_provider};
 pub use references::{PROOFS_SECTION, Proofs, REFERENCES_SECTION, Reference, Referred, SoleReferences};
 pub use rows::{OutputRow, PlannedChanges, Row, RowChange};
@@ -119,6 +123,7 @@ pub enum PlanOutcome {
 }
 
 /// A plan document. It borrows from the bytes that it was read from.
+#[derive(Clone)]
 pub struct PlanDocument<'a> {
     json: &'a [u8],
     added_marks: AddedMarks<'a>,
@@ -131,6 +136,7 @@ pub struct PlanDocument<'a> {
     /// Absent unless the files of the configuration were read.
     sole_references: Option<SoleReferences>,
     proofs: Option<Proofs>,
+    predictions: Vec<Prediction>,
     /// Absent unless a runner of release 0.4 or later made the plan.
     new_attributes: Option<NewAttributes>,
     /// Absent unless a command has read the files of the configuration. A runner records them in its setup.
@@ -161,6 +167,7 @@ impl<'a> PlanDocument<'a> {
         let mut former_secrets = None;
         let mut sole_references = None;
         let mut proofs = None;
+        let mut predictions = Vec::new();
         let mut new_attributes = None;
         let mut sources = Sources::default();
         let mut facts = GuardFacts::default();
@@ -204,6 +211,10 @@ impl<'a> PlanDocument<'a> {
                     proofs = Some(r.typed("a list of reference proofs in an unknown format")?);
                     Ok(())
                 }
+                PREDICTIONS_SECTION => {
+                    predictions = serde_json::from_str(r.source_of(Reader::skip)?).unwrap_or_default();
+                    Ok(())
+                }
                 NEW_ATTRIBUTES_SECTION => {
                     new_attributes = Some(r.typed("a list of new attributes in an unknown format")?);
                     Ok(())
@@ -240,6 +251,7 @@ impl<'a> PlanDocument<'a> {
             former_secrets,
             sole_references,
             proofs,
+            predictions,
             new_attributes,
             dynamic_blocks: None,
             facts,

@@ -185,7 +185,7 @@ impl<'a> Mask<'a> {
     }
 
     /// Whether the mask marks the field `key` or a part of it.
-    pub(crate) fn marks_field(&self, key: &str) -> bool {
+    pub fn marks_field(&self, key: &str) -> bool {
         match self {
             Self::Clear => false,
             Self::Keys(_) => !self.field(key).is_clear(),

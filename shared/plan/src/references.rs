@@ -20,7 +20,7 @@ use crate::value::Value;
 
 pub use listed::ListedReferences;
 pub use placement::Term;
-pub use settled::SettledValues;
+pub use settled::{NAMING_ATTRIBUTES, SettledValues, is_renamed};
 
 /// The instances that exist after the apply.
 struct Instances<'m, 'd>(BTreeMap<&'m str, &'m Row<'d>>);

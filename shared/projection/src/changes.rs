@@ -55,6 +55,8 @@ pub enum Proof {
     Missing,
     /// The plan belongs to no run, so its configuration was not read.
     NotSought,
+    /// The value is a prediction. Only [`crate::ProjectionView::with_expected`] has this, and no projection.
+    Expected,
 }
 
 impl<V> Attribute<V> {

@@ -36,6 +36,7 @@ mod difference;
 mod drift;
 mod engine_form;
 mod excerpts;
+mod expected;
 pub mod identifiers;
 mod inventory;
 mod origins;
@@ -69,6 +70,7 @@ pub use changes::{
 };
 pub use difference::PlanDifference;
 pub use excerpts::{Excerpt, Excerpts};
+pub use expected::CompletedView;
 pub use inventory::Inventory;
 pub use plan_json::plan_json;
 pub use plangate_secrets::change::outline::Outline;

@@ -217,7 +217,7 @@ fn origin_for_rules(out: &mut Vec<u8>, origin: &Origin) {
         write_string(out, &reference.address);
         match origin.proof {
             Proof::Alone => out.extend_from_slice(br#","alone":true"#),
-            Proof::Missing | Proof::NotSought => out.extend_from_slice(br#","alone":false"#),
+            Proof::Missing | Proof::NotSought | Proof::Expected => out.extend_from_slice(br#","alone":false"#),
         }
         text(out, "attribute", Some(&reference.attribute));
         out.push(b'}');

@@ -6,6 +6,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use plangate_base::types::VariableSource;
+use plangate_completion::{Definitions, Modules};
 use plangate_plan::document::{PlanDocument, Program, Proofs, SoleReferences, is_aws_provider};
 use plangate_plan::setup::{PlanSetup, ProviderVersion, RepositoryFiles};
 use plangate_records::config::aws_roles::AwsRole;
@@ -23,7 +24,6 @@ use crate::configuration::programs::{LocalExec, is_of_encryption};
 use crate::configuration::programs::{ProviderCommand, provider_commands};
 use crate::configuration::provider_blocks::ProviderBlocks;
 use crate::configuration::references::{References, variables_of_providers};
-use crate::configuration::sole_references::{self, Definitions, Modules};
 use crate::configuration::{dynamic_blocks, ephemeral_blocks, values};
 use crate::content::names::MODULES;
 use crate::content::tree::Tree;
@@ -87,13 +87,19 @@ impl CheckedConfiguration {
     /// Proves which unknown values of its plan are a single reference, or unset. Workspace secrets set `secret_variables`.
     #[must_use]
     pub fn proofs(&self, document: &PlanDocument<'_>, secret_variables: &[String]) -> Proofs {
-        sole_references::prove(&self.definitions, document, secret_variables)
+        plangate_completion::prove(&self.definitions, document, secret_variables)
+    }
+
+    /// Its modules, for predictions.
+    #[must_use]
+    pub const fn definitions(&self) -> &Modules {
+        &self.definitions
     }
 
     /// Proves the references that a projection by rules 4 has.
     #[must_use]
     pub fn references_by_rules_4(&self, document: &PlanDocument<'_>) -> SoleReferences {
-        sole_references::prove_by_rules_4(&self.definitions, document)
+        plangate_completion::prove_by_rules_4(&self.definitions, document)
     }
 
     /// Whether `init` can need variables to know the sources of modules.

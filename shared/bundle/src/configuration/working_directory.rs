@@ -5,6 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use plangate_completion::{Definitions, Modules, prove};
 use plangate_hcl::{Body, parse_template};
 use plangate_plan::document::{PlanDocument, Program, Proofs};
 use plangate_secrets::{Configuration, ModuleFiles, TemplateReader};
@@ -13,7 +14,6 @@ use crate::Limits;
 use crate::configuration::config::{Dialect, read_facts};
 use crate::configuration::dynamic_blocks;
 use crate::configuration::manifest::EngineManifest;
-use crate::configuration::sole_references::{Definitions, Modules, prove, retain_empty};
 
 /// The parsed configuration in a directory. Modules and files that cannot be read are left out.
 pub struct WorkingDirectory {
@@ -134,19 +134,9 @@ impl WorkingDirectory {
         prove(&self.definitions(), plan, secret_variables)
     }
 
-    /// Keeps those `arguments` of `plan`, each an address and a name, that are an empty list or have no blocks.
-    pub fn retain_empty(
-        &self,
-        plan: &PlanDocument<'_>,
-        secret_variables: &[String],
-        arguments: &mut Vec<(String, String)>,
-    ) {
-        if !arguments.is_empty() {
-            retain_empty(&self.definitions(), plan, secret_variables, arguments);
-        }
-    }
-
-    fn definitions(&self) -> Modules {
+    /// Returns its modules, for predictions.
+    #[must_use]
+    pub fn definitions(&self) -> Modules {
         let modules = self.modules.iter().filter(|_| self.modules.len() <= Limits::default().module_calls);
         modules.filter_map(|(key, module)| Some((key.clone(), module.definitions.clone()?))).collect()
     }

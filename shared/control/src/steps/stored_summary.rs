@@ -3,7 +3,8 @@
 use plangate_auto_approval::rules::{self, AcceptanceEngine, Circumstances};
 use plangate_base::record_format::Feature;
 use plangate_findings::{ChangeVerdicts, FindingRecord, GuardrailRecord, SeverityCounts};
-use plangate_guardrails::{HiddenValues, Outcome};
+use plangate_guardrails::completion::{Completion, EvaluatedPlan};
+use plangate_guardrails::{GuardContext, HiddenValues, Outcome};
 use plangate_overview::{Judged, Judgement};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
@@ -38,7 +39,7 @@ pub(super) struct JudgedPlan<'p, 'd> {
     pub(super) projection: &'p Projection,
     pub(super) outcome: &'p Outcome,
     pub(super) record: &'p GuardrailRecord,
-    pub(super) account: &'p str,
+    pub(super) context: &'p GuardContext,
     pub(super) policy: &'p Policy,
 }
 
@@ -99,20 +100,24 @@ impl JudgedPlan<'_, '_> {
         view: &ProjectionView<'_>,
     ) -> (Judgement, ChangeVerdicts) {
         let sets = run.pinned.as_ref().map_or(&[][..], |pinned| pinned.spec.reviewer.sets());
-        let circumstances = Circumstances { policy: "", account: self.account };
+        let account = self.context.account.as_deref();
+        let circumstances = Circumstances { policy: "", account: account.unwrap_or_default() };
         let rules = || match self.is_small() {
             true => rules::evaluate(engine, &ReviewRules::for_routine(sets), self.projection.bytes(), circumstances)
                 .unwrap_or_default(),
             false => Vec::new(),
         };
 
-        let (findings, account) = (self.outcome.findings(), Some(self.account));
+        let findings = self.outcome.findings();
+        let Self { document, projection, policy, context, .. } = *self;
+        let completion = Completion::new(EvaluatedPlan { document, projection, findings, policy, context, gaps: None });
         let withhold = self.policy.withhold().unwrap_or_default();
         let judged = Judged {
             limits: Some(self.policy.limits()),
             bytes: Some(self.projection.bytes().len() as u64),
             account,
             hidden: Some(&HiddenValues::new(self.document, self.projection, &withhold, findings, account)),
+            completion: Some(&completion),
             ..Judged::default()
         };
         // These are all findings, also those that do not fit into the record.

@@ -16,7 +16,7 @@ use crate::description::{Description, OBJECT, codes};
 use crate::object_name::ObjectName;
 use crate::objects::{Remains, is_deletion_skipped, remains};
 use crate::policy_documents::Resource;
-use crate::revisions::{is_release_replacement, is_revision};
+use crate::revisions::{is_release_replacement, reads_as_revision};
 use crate::sides;
 use crate::subject::subject_key;
 
@@ -29,7 +29,8 @@ pub(super) fn describe<'v>(plan: &'v ProjectionView<'_>) -> Vec<Consequence<'v>>
     let losses = LazyCell::new(|| Losses::from_view(plan));
     let Dependencies { users, owners } = Dependencies::new(resources);
     let all = resources.iter().zip(remains(resources)).enumerate();
-    let removed = all.filter(|(_, (one, _))| (one.actions.destroys() || one.actions.forgets()) && !is_revision(one));
+    let removed =
+        all.filter(|(_, (one, _))| (one.actions.destroys() || one.actions.forgets()) && !reads_as_revision(one));
 
     let consequences = removed.map(|(index, (resource, remains))| {
         let object = ObjectName::from_resource(resource);

@@ -11,6 +11,7 @@ use plangate_plan::actions::Actions;
 use plangate_plan::value::Value;
 use plangate_projection::ResourceChange;
 
+use super::grades;
 use super::headlines;
 use super::model::{Finding, Judged, Subject, distinct};
 use crate::group::split;
@@ -194,6 +195,10 @@ impl<'a> PlanIndex<'a> {
             let risk = risk_of_default(resource, name, judged.gaps);
             finding.is_vague = risk.is_none();
             finding.headline = risk.unwrap_or(finding.headline);
+        }
+
+        if let Some(resource) = resource {
+            grades::apply(&mut finding, record, resource, judged);
         }
 
         let actions = resource.map(|resource| &resource.actions);

@@ -1,15 +1,18 @@
 //! A finding as people read it.
 
+use std::borrow::Cow;
 use std::collections::{BTreeSet, HashSet};
 use std::hash::Hash;
 
 use plangate_base::display::{capital, inert, list_some};
+use plangate_findings::FindingRecord;
 use plangate_findings::{Grade, Severity, quote};
+use plangate_guardrails::completion::Completion;
 use plangate_guardrails::unset_values::ConfigurationGaps;
 use plangate_guardrails::{HiddenValues, ObjectName};
 pub use plangate_plan::source_lines::SourceLine;
 use plangate_policy::Limits;
-use plangate_projection::ProjectionView;
+use plangate_projection::{CompletedView, ProjectionView};
 use serde::{Deserialize, Serialize};
 
 use crate::fact::{Fact, FactKind, NOT_CHECKED, Weight};
@@ -36,6 +39,25 @@ pub struct Judged<'a> {
     pub gaps: Option<&'a ConfigurationGaps>,
     /// What the values say that the redacted plan does not show.
     pub hidden: Option<&'a HiddenValues>,
+    /// What the checks say with the predicted and the hidden values. Without it, no redacted change has a grade.
+    pub completion: Option<&'a Completion>,
+}
+
+impl<'a> Judged<'a> {
+    /// Returns a plan and its records as people see them.
+    pub(crate) fn complete<'p>(
+        &self,
+        plan: &'p ProjectionView<'p>,
+        records: &'p [FindingRecord],
+    ) -> (CompletedView<'p>, Cow<'p, [FindingRecord]>)
+    where
+        'a: 'p,
+    {
+        match self.completion {
+            Some(completion) => (plan.with_expected(&completion.expected), Cow::Owned(completion.records(records))),
+            None => (CompletedView::Planned(plan), Cow::Borrowed(records)),
+        }
+    }
 }
 
 /// What will happen, and how much it matters. All text is safe to print, has names in backticks, and no final period.

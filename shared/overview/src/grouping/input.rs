@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 
 use plangate_findings::FindingRecord;
-use plangate_projection::ProjectionView;
+use plangate_projection::CompletedView;
 
 use crate::fact::Fact;
 use crate::group::split;
@@ -14,7 +14,7 @@ use crate::run_summary::RunSummary;
 
 pub(super) struct GroupInput<'a> {
     pub(super) workspace: &'a str,
-    pub(super) plan: Option<&'a ProjectionView<'a>>,
+    pub(super) plan: Option<CompletedView<'a>>,
     pub(super) overview: Option<&'a Overview>,
     pub(super) records: &'a [FindingRecord],
     pub(super) judgement: &'a Judgement,
@@ -24,18 +24,27 @@ pub(super) struct GroupInput<'a> {
 impl<'a> GroupInput<'a> {
     pub(super) fn from_run(summary: &'a RunSummary<'a>) -> Self {
         let RunSummary { run, workspace, overview, facts, judgement, plan, .. } = summary;
-        Self { workspace, plan: *plan, overview: overview.as_ref(), records: run.findings(), judgement, facts }
+        let plan = plan.map(|plan| plan.with_expected(&judgement.expected));
+        Self { workspace, plan, overview: overview.as_ref(), records: run.findings(), judgement, facts }
     }
 
     pub(super) fn from_plan(summary: &'a PlanSummary<'a>) -> Self {
         let PlanSummary { name, overview, facts, judgement, records, plan, .. } = summary;
-        Self { workspace: name, plan: Some(plan), overview: Some(overview), records, judgement, facts }
+        Self {
+            workspace: name,
+            plan: Some(CompletedView::Planned(plan)),
+            overview: Some(overview),
+            records,
+            judgement,
+            facts,
+        }
     }
 }
 
 /// Groups the positions of the plans that share an address, also through others. Only these are worth comparing.
 pub(super) fn related(runs: &[GroupInput<'_>]) -> Vec<Vec<usize>> {
-    let plans = Vec::from_iter(runs.iter().enumerate().filter_map(|(position, run)| Some((position, run.plan?))));
+    let plans =
+        Vec::from_iter(runs.iter().enumerate().filter_map(|(position, run)| Some((position, run.plan.as_deref()?))));
     let mut first_with = HashMap::<&str, usize>::new();
     // A union-find, in which each position leads to a smaller one of its group.
     let mut parents = HashMap::<usize, usize>::new();

@@ -37,7 +37,7 @@ pub(super) fn collect(runs: &[GroupInput<'_>], positions: &[usize]) -> Vec<Share
     let mut by_shape = HashMap::<Item, usize, RandomState>::default();
 
     for (workspace, run) in positions.iter().filter_map(|at| Some((*at, runs.get(*at)?))) {
-        let Some((plan, overview)) = run.plan.zip(run.overview) else { continue };
+        let Some((plan, overview)) = run.plan.as_deref().zip(run.overview) else { continue };
         for original in items::from_plan(plan, overview, run.records) {
             let mut shape = original.clone().without_identity();
             let values = Vec::from_iter(shape.lines_mut().into_iter().map(take_value));

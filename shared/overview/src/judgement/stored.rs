@@ -67,9 +67,9 @@ impl Judgement {
     /// The input is not JSON.
     pub fn read_untrusted<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Box<Self>>, D::Error> {
         let mut json = Value::deserialize(deserializer)?;
-        // The records are compared with those of the run, and are escaped when they are shown.
+        // These are compared with the run and its plan, and are escaped when they are shown.
         let fields = json.as_object_mut().into_iter().flatten();
-        fields.filter(|(name, _)| *name != "records").for_each(|(_, field)| escape(field));
+        fields.filter(|(name, _)| *name != "records" && *name != "expected").for_each(|(_, field)| escape(field));
         Ok(serde_json::from_value(json).ok())
     }
 }

@@ -6,7 +6,7 @@ use crate::mask::Mask;
 use crate::value::Value;
 
 /// The additions to a plan.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct AddedMarks<'a> {
     /// The new masks by their field names, for each JSON object that has one, in document order.
     pub(super) masks: BTreeMap<(usize, &'a str), BTreeMap<&'static str, Mask<'a>>>,

@@ -11,7 +11,7 @@ use crate::mask::{CLEAR, Mask, RecentMasks};
 use crate::value::Value;
 
 /// The sections of a plan document that only format 2 of a projection shows.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct Additions<'a> {
     /// `resource_drift`: objects that were changed outside the configuration.
     pub drift: Vec<Row<'a>>,
@@ -24,7 +24,7 @@ pub struct Additions<'a> {
 }
 
 /// A provider's action that the apply runs.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct Invocation<'a> {
     pub address: Option<Cow<'a, str>>,
     /// The address of the resource that triggers the action by its change.
@@ -52,6 +52,7 @@ impl<'a> Invocation<'a> {
 }
 
 /// A change or an action that the apply leaves out.
+#[derive(Clone)]
 pub struct Deferred<'a> {
     pub address: Cow<'a, str>,
     pub reason: Option<Cow<'a, str>>,

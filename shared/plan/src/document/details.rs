@@ -13,7 +13,7 @@ use crate::value::Value;
 const MAX_KEYWORD_BYTES: usize = 64;
 
 /// The additional fields of an entry of `resource_changes`.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct RowDetails<'a> {
     /// Whether the entry has a `previous_address`.
     pub moved: bool,
@@ -32,7 +32,7 @@ pub struct RowDetails<'a> {
 }
 
 /// How an import names the existing object. Both fields are `None` if the engine does not report it.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct Import<'a> {
     pub id: Option<Value<'a>>,
     pub identity: Option<Value<'a>>,

@@ -16,7 +16,7 @@ use crate::setup::{PlanSetup, SETUP_SECTION};
 pub const PROGRAMS_SECTION: &str = "plangate_programs";
 
 /// Facts about the whole plan.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub struct GuardFacts<'a> {
     /// One element for each entry of `resource_changes`, in the same order.
     pub rows: Vec<RowFacts<'a>>,
@@ -47,7 +47,7 @@ pub struct GuardFacts<'a> {
 }
 
 /// Facts about one entry of `resource_changes`.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub struct RowFacts<'a> {
     /// `provider_name`.
     pub provider: Option<Cow<'a, str>>,

@@ -28,7 +28,7 @@ pub struct PlanOrigin {
 }
 
 /// The section as it is read: values stay as they are in the document.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct ReadOrigin<'a> {
     pub projection: u32,
     pub options: PlanOptions,
@@ -37,6 +37,7 @@ pub struct ReadOrigin<'a> {
 }
 
 /// A variable that got a value.
+#[derive(Clone)]
 pub struct Variable<'a> {
     pub name: Cow<'a, str>,
     pub source: VariableSource,

@@ -28,7 +28,7 @@ pub fn is_aws_provider(address: &str) -> bool {
 }
 
 /// The configurations of AWS providers, each with its role and its region.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub struct AwsProviders {
     pub configured: BTreeMap<String, (Setting, Setting)>,
     pub default_region: Option<Setting>,

@@ -10,7 +10,7 @@ use crate::mask::{Mask, RecentMasks};
 use crate::value::{RawValue, Value};
 
 /// The planned changes, in document order.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct PlannedChanges<'a> {
     /// `resource_changes[]`.
     pub rows: Vec<Row<'a>>,
@@ -19,6 +19,7 @@ pub struct PlannedChanges<'a> {
 }
 
 /// One entry of `resource_changes` or `resource_drift`.
+#[derive(Clone)]
 pub struct Row<'a> {
     pub address: Cow<'a, str>,
     /// `type`.
@@ -36,7 +37,7 @@ pub struct Row<'a> {
 }
 
 /// The masks of a change.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct Masks<'a> {
     pub(super) before_sensitive: Mask<'a>,
     pub(super) after_sensitive: Mask<'a>,
@@ -165,6 +166,15 @@ impl<'a> Row<'a> {
         }
     }
 
+    /// Replaces the object after the change with `json`, in which the attributes with these `names` are known.
+    pub(super) fn set_after(&mut self, json: &'a str, names: &[&str]) {
+        let Ok(after) = RawValue::read(&mut Reader::of(json), None) else { return };
+        self.sides.after = after;
+        let unknown = &mut self.masks.get_or_insert_default().after_unknown;
+        let rest = Vec::from_iter(unknown.keys().iter().filter(|(name, _)| !names.contains(&name.as_ref())).cloned());
+        *unknown = if rest.is_empty() { Mask::Clear } else { Mask::Keys(rest.into()) };
+    }
+
     /// The parts that are unknown until the apply.
     pub fn unknown(&self) -> &Mask<'a> {
         &self.masks().after_unknown
@@ -192,6 +202,7 @@ pub struct RowChange<'r, 'a> {
 }
 
 /// One entry of `output_changes`. Only format 2 of a projection has the previous value.
+#[derive(Clone)]
 pub struct OutputRow<'a> {
     pub name: Cow<'a, str>,
     pub actions: Actions,

@@ -13,7 +13,7 @@ use crate::mask::{CLEAR, Mask, RecentMasks};
 use crate::value::Value;
 
 /// The text of each section. It is empty if the section is missing.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct Sources<'a> {
     pub(super) variables: &'a str,
     pub(super) configuration: &'a str,
@@ -27,6 +27,7 @@ pub struct Sources<'a> {
 }
 
 /// An object in the state before the plan.
+#[derive(Clone)]
 pub struct StoredObject<'a> {
     pub address: Cow<'a, str>,
     pub kind: Cow<'a, str>,

@@ -11,7 +11,7 @@ use crate::document::{PlanDocument, Row};
 use crate::mask::Mask;
 
 /// The attributes that name an object.
-const NAMES: [&str; 7] = ["arn", "bucket", "function_name", "id", "key_id", "name", "url"];
+pub const NAMING_ATTRIBUTES: [&str; 7] = ["arn", "bucket", "function_name", "id", "key_id", "name", "url"];
 
 /// The instances that the apply changes or reads, by the address of their block.
 pub struct SettledValues<'m, 'd>(BTreeMap<String, Vec<&'m Row<'d>>>);
@@ -39,11 +39,14 @@ impl<'m, 'd> SettledValues<'m, 'd> {
 
 /// Whether `attribute` is a name of an object that an update does not rename.
 fn keeps_name(row: &Row<'_>, attribute: &str) -> bool {
-    if row.actions != Actions::Update || !NAMES.contains(&attribute) {
-        return false;
-    }
+    let has_value = || row.change().before.is_some_and(|before| !before.get(attribute).is_empty());
+    row.actions == Actions::Update && NAMING_ATTRIBUTES.contains(&attribute) && !is_renamed(row) && has_value()
+}
+
+/// Whether a change may give its object another name.
+#[must_use]
+pub fn is_renamed(row: &Row<'_>) -> bool {
     let change = row.change();
-    let (Some(before), Some(after)) = (&change.before, &change.after) else { return false };
-    let is_renamed = before.differing(after).iter().any(|name| NAMES.contains(name) || *name == "path");
-    !is_renamed && !before.get(attribute).is_empty()
+    let (Some(before), Some(after)) = (&change.before, &change.after) else { return true };
+    before.differing(after).iter().any(|name| NAMING_ATTRIBUTES.contains(name) || *name == "path")
 }

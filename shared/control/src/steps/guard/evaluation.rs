@@ -151,7 +151,6 @@ pub(super) async fn evaluate(
     };
     let outcome = Guardrails::evaluate_with(engine, parsed.as_ref(), projection.as_ref(), &policy, &judged);
     let record = outcome.record(pinned.policy, policy.own_rules.as_ref().map(CustomRules::digest));
-    let account = judged.account.as_deref().unwrap_or_default();
     let plan = parsed.as_ref().ok().zip(projection.as_ref());
     let plan = plan.map(|(document, projection)| JudgedPlan {
         document,
@@ -159,7 +158,7 @@ pub(super) async fn evaluate(
         outcome: &outcome,
         record: &record,
         policy: &policy,
-        account,
+        context: &judged,
     });
     let summary = StoredSummary::new(context, engine, run, applied.as_ref(), plan);
     let view = projection.as_ref().filter(|_| run.on_merge.is_some()).and_then(|projection| projection.view().ok());

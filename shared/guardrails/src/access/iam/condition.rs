@@ -1,10 +1,10 @@
 //! Conditions of a statement: whether one condition holds in every request in which another one holds.
 
-use plangate_plan::provider_target::account_of;
 use plangate_plan::value::Value;
 
 use crate::access::iam::glob::Glob;
 use crate::access::iam::name_set::{NamePattern as _, Unclear, strings};
+use crate::access::iam::principal::account_of;
 use crate::access::iam::resource::Resource;
 use crate::access::network::AddressRange;
 use crate::access::step_budget::StepBudget;

@@ -9,6 +9,7 @@ use crate::access::iam::policy::{IamPolicy, Statement};
 use crate::access::iam::principal::Principal;
 use crate::access::iam::sentences::{actions, grant_sentence, lifted_denial_sentence};
 use crate::access::step_budget::StepBudget;
+use crate::completion::OWN_ACCOUNT;
 use crate::description::Description;
 
 /// Stands for a redacted value in a policy. It is no evidence of another account.
@@ -92,7 +93,8 @@ pub(in crate::access) fn gains(
     let allowed = before.with_effect(true);
     // If the own account is not known, those count as others that the policy has not admitted so far.
     let admitted = allowed.iter().flat_map(Statement::named).filter_map(Principal::account);
-    let own: Vec<&str> = account.map_or_else(|| admitted.collect(), |own| vec![own]);
+    let mut own: Vec<&str> = account.map_or_else(|| admitted.collect(), |own| vec![own]);
+    own.push(OWN_ACCOUNT);
     let grants = new_grants(before, after, budget).into_iter().map(|grant| {
         let reach = grant.reach(&own);
         let grades: Vec<Grade> =
@@ -104,8 +106,9 @@ pub(in crate::access) fn gains(
         let mut description =
             Description { is_unlimited: grant.is_unlimited(), severity, ..Description::graded(text, grades) };
 
-        let is_own_root =
-            |one: &Principal| one.name.ends_with(":root") && account.is_some() && one.account() == account;
+        let is_own_root = |one: &Principal| {
+            one.name.ends_with(":root") && one.account().is_some_and(|own| own == OWN_ACCOUNT || Some(own) == account)
+        };
         if matches!(grant.named(), [only] if is_own_root(only)) {
             description.details.push("That is this account, so its IAM policies decide who has access".to_owned());
             description.severity = Some(Severity::Medium);

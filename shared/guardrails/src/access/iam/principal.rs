@@ -1,9 +1,9 @@
 //! Principals: the callers that a statement applies to.
 
-use plangate_plan::provider_target::account_of;
 use plangate_plan::value::Value;
 
 use crate::access::iam::name_set::{NameSet, Unclear, strings};
+use crate::completion::OWN_ACCOUNT;
 
 /// The kinds of principals in the policy language.
 const KINDS: [&str; 4] = ["AWS", "Service", "Federated", "CanonicalUser"];
@@ -24,7 +24,7 @@ impl Principal {
 
     /// A principal of the kind `AWS`: `*`, an ARN or an account id.
     pub(super) fn aws(name: &str) -> Self {
-        let is_account = name.len() == 12 && name.bytes().all(|byte| byte.is_ascii_digit());
+        let is_account = name == OWN_ACCOUNT || name.len() == 12 && name.bytes().all(|byte| byte.is_ascii_digit());
         let name = if is_account { format!("arn:aws:iam::{name}:root") } else { name.to_owned() };
         Self { kind: "AWS", name }
     }
@@ -60,6 +60,11 @@ impl Principal {
     fn covers(&self, other: &Self) -> bool {
         self == other || other.kind == "AWS" && self.name == "*" && matches!(self.kind, "*" | "AWS")
     }
+}
+
+/// The account in an ARN, which can be a predicted one.
+pub(super) fn account_of(arn: &str) -> Option<&str> {
+    plangate_plan::provider_target::account_of(arn).or(arn.split(':').nth(4).filter(|account| *account == OWN_ACCOUNT))
 }
 
 impl NameSet<Principal> {

@@ -27,7 +27,15 @@ fn neither_words_nor_grades_tell_what_is_withheld() {
     for [kind, before, after, ..] in table::<5>(include_str!("grades.txt")) {
         let policy = json!({ "withhold": [{ "types": ["*"], "paths": ["*"] }] });
         let (text, groups) = graded(row(kind, parsed(before), parsed(after)), policy);
-        assert_eq!(text, "An unknown or redacted value may widen access", "{after}");
+        // Without the values, the words depend only on the type and on which attributes change.
+        assert!(text.starts_with("A redacted change to ") && text.contains("` may widen access. "), "{after}: {text}");
+        assert!(
+            text.split('`')
+                .skip(1)
+                .step_by(2)
+                .all(|name| name.ends_with(".x") || after.contains(&format!("\"{name}\":"))),
+            "{text}"
+        );
         assert_eq!(groups, "administrative other-account public");
     }
 }

@@ -8,12 +8,9 @@ use plangate_plan::actions::Actions;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::references::{ListedReferences, Term};
 
-use super::modules::Modules;
-use super::steadiness::{IsSettled, Steadiness};
 use super::variables::public_root_values;
-
-/// The calls that lead to a module instance, each with its instance key as an address has it, or an empty text.
-pub(super) type Calls = Vec<(String, String)>;
+use crate::modules::{Calls, Modules};
+use crate::steadiness::{IsSettled, Steadiness};
 
 /// What a symbol stands for.
 #[derive(Clone)]
@@ -50,7 +47,6 @@ pub(super) struct Prover<'m> {
 
 impl<'m> Prover<'m> {
     /// Without `secret_variables`, it proves by rules 4, which read no variable.
-    #[allow(clippy::disallowed_methods, reason = "it reads only addresses and the names of attributes")]
     pub(super) fn new(
         modules: &'m Modules,
         document: &'m PlanDocument<'_>,

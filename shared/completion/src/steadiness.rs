@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_hcl::Expression;
 
-use crate::configuration::sole_references::modules::{Definition, Modules, names_of};
+use crate::modules::{Definition, Modules, names_of};
 
 /// The functions whose results depend on their arguments only.
 const PURE_FUNCTIONS: &str = "abs alltrue anytrue base64decode base64encode base64sha256 basename can ceil chomp chunklist \
@@ -24,22 +24,22 @@ const INSTANCES: &str = "instances of ";
 type Thing = (String, String);
 
 /// Whether an attribute of the block with an address stays as it is planned. `None` means whole objects.
-pub(super) type IsSettled<'m> = &'m dyn Fn(&str, Option<&str>) -> bool;
+pub(crate) type IsSettled<'m> = &'m dyn Fn(&str, Option<&str>) -> bool;
 
 /// The search, with the results so far.
-pub(super) struct Steadiness<'m> {
+pub(crate) struct Steadiness<'m> {
     modules: &'m Modules,
     is_settled: IsSettled<'m>,
     known: BTreeMap<Thing, bool>,
 }
 
 impl<'m> Steadiness<'m> {
-    pub(super) const fn of(modules: &'m Modules, is_settled: IsSettled<'m>) -> Self {
+    pub(crate) const fn of(modules: &'m Modules, is_settled: IsSettled<'m>) -> Self {
         Self { modules, is_settled, known: BTreeMap::new() }
     }
 
     /// Whether nothing that can reach the thing `name` of a module reads a file, the environment or a value that the apply can change.
-    pub(super) fn is_steady(&mut self, module: &str, name: &str) -> bool {
+    pub(crate) fn is_steady(&mut self, module: &str, name: &str) -> bool {
         let start = (module.to_owned(), name.to_owned());
         let mut open = vec![start.clone()];
         let mut seen = BTreeSet::new();
@@ -58,7 +58,7 @@ impl<'m> Steadiness<'m> {
     }
 
     /// Whether a resource or a module call has the same instances in the apply.
-    pub(super) fn has_steady_instances(&mut self, module: &str, block: &str) -> bool {
+    pub(crate) fn has_steady_instances(&mut self, module: &str, block: &str) -> bool {
         self.is_steady(module, &format!("{INSTANCES}{block}"))
     }
 
@@ -173,12 +173,12 @@ impl<'m> Steadiness<'m> {
     }
 }
 
-pub(super) fn is_pure(function: &str) -> bool {
+pub(crate) fn is_pure(function: &str) -> bool {
     PURE_FUNCTIONS.split(' ').any(|name| name == function)
 }
 
 /// Whether a part of a file in JSON may hide an expression: a template that could not be parsed, or a value that the tree leaves out.
-pub(super) fn is_unread(part: &Expression) -> bool {
+pub(crate) fn is_unread(part: &Expression) -> bool {
     match part {
         Expression::String(text) => text.contains("${") || text.contains("%{"),
         Expression::Operation(_, operands) => operands.is_empty(),

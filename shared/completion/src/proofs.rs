@@ -7,41 +7,25 @@
 //! and does not compare them with the plan.
 
 mod module_instance;
-mod modules;
 mod prover;
 mod rules_4;
-mod steadiness;
 mod terms;
 mod variables;
 
 use plangate_plan::document::{PlanDocument, Proofs, SoleReferences};
 use plangate_plan::references::{self, SettledValues, Term};
 
-use crate::configuration::sole_references::prover::Prover;
-
-pub(crate) use modules::{Definitions, Modules};
+use crate::modules::Modules;
+use crate::proofs::prover::Prover;
 
 /// Proves what it can about the unknown values of `document`. Workspace secrets set the root variables `secret_variables`.
-pub(crate) fn prove(modules: &Modules, document: &PlanDocument<'_>, secret_variables: &[String]) -> Proofs {
+pub fn prove(modules: &Modules, document: &PlanDocument<'_>, secret_variables: &[String]) -> Proofs {
     prove_with(modules, document, Some(secret_variables))
 }
 
 /// Proves only what release 0.4 did, so that the apply of one of its plans arrives at the approved projection.
-pub(crate) fn prove_by_rules_4(modules: &Modules, document: &PlanDocument<'_>) -> SoleReferences {
+pub fn prove_by_rules_4(modules: &Modules, document: &PlanDocument<'_>) -> SoleReferences {
     prove_with(modules, document, None).references
-}
-
-/// Keeps those `arguments`, each an address and a name, that are proven to be empty.
-pub(crate) fn retain_empty(
-    modules: &Modules,
-    document: &PlanDocument<'_>,
-    secret_variables: &[String],
-    arguments: &mut Vec<(String, String)>,
-) {
-    let settled = SettledValues::of(document);
-    let is_settled = |block: &str, attribute: Option<&str>| settled.is_settled(block, attribute);
-    let prover = Prover::new(modules, document, &is_settled, Some(secret_variables));
-    arguments.retain(|(address, name)| prover.is_empty(address, name) == Some(true));
 }
 
 fn prove_with(modules: &Modules, document: &PlanDocument<'_>, secret_variables: Option<&[String]>) -> Proofs {

@@ -7,10 +7,9 @@ use plangate_hcl::eval::{AbstractValue, EvalScope};
 use plangate_plan::document::PlanDocument;
 
 use super::module_instance::ModuleInstance;
-use super::modules::Definition;
+use crate::modules::Definition;
 
 /// Returns the root variables that are no secrets. The plan file fixes them for the apply.
-#[allow(clippy::disallowed_methods, reason = "these values decide conditions, and no proof contains them")]
 pub(super) fn public_root_values(document: &PlanDocument<'_>, secrets: &[String]) -> BTreeMap<String, AbstractValue> {
     let sources = document.sources();
     let mut secret = sources.variables_of_sensitive_inputs();

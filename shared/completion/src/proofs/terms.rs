@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_hcl::eval::{AbstractValue, Symbol, ValueShape};
 use plangate_hcl::{Body, Expression};
-use plangate_plan::address::steps_of_address;
 use plangate_plan::references::Term;
 
 use super::module_instance::ModuleInstance;
 use super::prover::{Meaning, Prover};
+use crate::modules::split_address;
 
 /// The most parts of a term. Locals can double a list at each step.
 const MAX_PARTS: usize = 2000;
@@ -25,38 +25,10 @@ impl<'d> Prover<'d> {
         }
     }
 
-    /// Whether the argument `name` is an empty list or map, or has only `dynamic` blocks for such.
-    pub(super) fn is_empty(&self, address: &str, name: &str) -> Option<bool> {
-        let is_empty = |term: Term| match term {
-            Term::List(items) => items.is_empty(),
-            Term::Object(fields) => fields.is_empty(),
-            _ => false,
-        };
-        if is_empty(self.argument(address, name)?) {
-            return Some(true);
-        }
-
-        let (module, block) = self.instance(address)?;
-        let body = module.definition(&block)?.body_with(name)?;
-        let mut dynamic = body.blocks_of("dynamic").filter(|block| block.label() == Some(name)).peekable();
-        let has_only_dynamic =
-            dynamic.peek().is_some() && body.value(name).is_none() && body.blocks_of(name).next().is_none();
-        let collections =
-            dynamic.map(|block| Some(self.to_term(&module.evaluate(block.body.value("for_each")?, None))));
-        Some(has_only_dynamic && collections.into_iter().all(|term| term.is_some_and(is_empty)))
-    }
-
     /// Returns the scope of the instance at `address`, and the name of its block.
     fn instance(&self, address: &str) -> Option<(ModuleInstance<'_, 'd>, String)> {
-        let steps = steps_of_address(address);
-        let mut rest = steps.as_slice();
-        let mut calls = Vec::new();
-        while let [("module", ""), (call, key), after @ ..] = rest {
-            calls.push(((*call).to_owned(), (*key).to_owned()));
-            rest = after;
-        }
-        let block = Vec::from_iter(rest.iter().map(|(name, _)| *name)).join(".");
-        Some((ModuleInstance::new(self, calls).in_block(&block, rest.last()?.1), block))
+        let (calls, block, key) = split_address(address)?;
+        Some((ModuleInstance::new(self, calls).in_block(&block, key), block))
     }
 
     /// Returns the blocks `kind` in `body`.

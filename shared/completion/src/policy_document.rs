@@ -6,6 +6,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use plangate_plan::value::Value;
 use serde_json::{Map, Value as Json, json};
 
+/// The type of the data source.
+pub const KIND: &str = "aws_iam_policy_document";
 /// The longest policy, in bytes. AWS stores none of half this size.
 const MAX_BYTES: usize = 64 * 1024;
 const WITH_VARIABLES: &str = "2012-10-17";

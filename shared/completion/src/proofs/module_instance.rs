@@ -13,10 +13,10 @@ use plangate_plan::address::type_of_address;
 use plangate_plan::document::Reference;
 use plangate_plan::references::Term;
 
-use super::modules::{Definition, names_of};
-use super::prover::{Calls, Meaning, Prover, taint, unprovable};
+use super::prover::{Meaning, Prover, taint, unprovable};
 use super::rules_4;
-use super::steadiness::{is_pure, is_unread};
+use crate::modules::{Calls, Definition, names_of};
+use crate::steadiness::{is_pure, is_unread};
 
 /// Where an expression is evaluated.
 #[derive(Clone)]

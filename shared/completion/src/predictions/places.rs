@@ -1,0 +1,75 @@
+//! The account, the region and the partition in which a provider creates a resource.
+
+use plangate_hcl::exact::ExactValue;
+use plangate_plan::address::block_of_address;
+use plangate_plan::document::{OWN_ACCOUNT_HOLE, REGION_HOLE};
+use plangate_plan::provider_target::{Setting, account_of};
+
+use super::holes::Hole;
+use super::predictor::Predictor;
+
+/// The beginnings of regions, each with its partition and its DNS suffix. The isolated partitions are not predicted.
+const PARTITIONS: [(&str, &str, &str); 2] =
+    [("cn-", "aws-cn", "amazonaws.com.cn"), ("us-gov-", "aws-us-gov", "amazonaws.com")];
+
+impl Predictor<'_> {
+    pub(super) fn account(&self, address: &str) -> Option<ExactValue> {
+        let plan = self.sources.plan;
+        let (provider, role, is_common) = self.setting(address, |(role, _)| role)?;
+        let known = match role {
+            Setting::Known(role) => account_of(role).map(str::to_owned),
+            Setting::Workspace => plan.setup().and_then(|setup| setup.account.clone()),
+            Setting::Unknown => None,
+        };
+        Some(match known.or_else(|| self.common_account.get_or_init(|| plan.account()).clone().filter(|_| is_common)) {
+            Some(account) => self.text_of_plan(&account),
+            None if is_common => self.place_hole(OWN_ACCOUNT_HOLE, ""),
+            None => self.place_hole("other-account", provider),
+        })
+    }
+
+    pub(super) fn region(&self, address: &str) -> Option<ExactValue> {
+        let own = self.objects.get(address)?.values(|name| name == "region").0;
+        if own.get("region").text().is_some() {
+            return self.planned_value(address, &["region".to_owned()]);
+        }
+        // With an argument that is unknown, the region is not that of the provider.
+        self.is_unset(address, "region").then_some(())?;
+
+        let (provider, region, is_common) = self.setting(address, |(_, region)| region)?;
+        let default = self.sources.plan.facts().aws.default_region.as_ref().filter(|_| *region == Setting::Workspace);
+        Some(match default.unwrap_or(region) {
+            Setting::Known(region) => self.text_of_plan(region),
+            _ => self.place_hole(REGION_HOLE, if is_common { "" } else { provider }),
+        })
+    }
+
+    /// The partition and its DNS suffix. An unknown region counts as an ordinary one.
+    pub(super) fn partition(&self, address: &str) -> Option<(&'static str, &'static str)> {
+        let region = self.region(address)?;
+        let region = region.plain().unwrap_or_default();
+        let other = PARTITIONS.iter().find(|(start, ..)| region.starts_with(start));
+        let is_isolated = region.contains("-iso") || region.starts_with("eusc-");
+        (!is_isolated).then(|| other.map_or(("aws", "amazonaws.com"), |(_, partition, suffix)| (*partition, *suffix)))
+    }
+
+    /// The provider of a resource, its setting, and whether all providers have that. A plan does not say it for a data source.
+    fn setting(&self, address: &str, pick: fn(&(Setting, Setting)) -> &Setting) -> Option<(&str, &Setting, bool)> {
+        let aws = &self.sources.plan.facts().aws;
+        let Some(first) = aws.configured.values().next().map(pick) else {
+            return Some(("", &Setting::Workspace, true));
+        };
+        let are_equal = aws.configured.values().all(|one| pick(one) == first);
+        if are_equal && (*first != Setting::Unknown || aws.configured.len() == 1 && !self.has_repeated_provider) {
+            return Some(("", first, true));
+        }
+
+        let provider = aws.of_blocks.get(&block_of_address(address))?;
+        let setting = pick(aws.configured.get(provider)?);
+        (*setting != Setting::Unknown || !self.has_repeated_provider).then_some((provider.as_str(), setting, false))
+    }
+
+    fn place_hole(&self, name: &str, provider: &str) -> ExactValue {
+        self.holes.value(Hole::Generated { name: name.to_owned(), owner: provider.to_owned() })
+    }
+}

@@ -1,0 +1,190 @@
+//! The attributes of resources and data sources, as the apply will read them.
+
+use plangate_catalog::conditions::{Conditions, Expected};
+use plangate_hcl::exact::{ExactValue, Form};
+use plangate_plan::actions::Actions;
+use plangate_plan::address::AddressParts;
+use plangate_plan::document::Row;
+use plangate_plan::mask::Mask;
+use plangate_plan::references::{NAMING_ATTRIBUTES, is_renamed};
+use plangate_plan::value::Value;
+use serde_json::Value as Json;
+
+use super::holes::Hole;
+use super::predictor::{Lazy, Predictor, from_plan};
+use super::site::{Site, argument_names};
+use crate::policy_document;
+
+const META_ARGUMENTS: [&str; 5] = ["count", "depends_on", "for_each", "lifecycle", "provider"];
+
+impl Predictor<'_> {
+    pub(super) fn attribute(&self, address: &str, name: &str) -> ExactValue {
+        self.memoized(format!("{address} {name}"), || match self.objects.get(address)?.change() {
+            None => self.planned_value(address, &[name.to_owned()]),
+            Some(row) if row.actions == Actions::Read => self.deferred_result(row, name),
+            Some(row)
+                if (row.kind.as_ref(), name) == ("aws_iam_policy", "policy") && row.actions == Actions::Create =>
+            {
+                Some(ExactValue::with_holes(self.name_or_result(row, name)?.scalar()?.text.to_string(), true))
+            }
+            // An engine lets a provider return another value than it has planned, such as `""` for null. A name stays.
+            Some(row) => is_naming(&row.kind, name).then(|| self.name_or_result(row, name))?,
+        })
+    }
+
+    /// A value that the plan has. Of an object with a secret somewhere, only the fields that are used count.
+    pub(super) fn planned_value(&self, address: &str, path: &[String]) -> Option<ExactValue> {
+        let (object, name) = (self.objects.get(address)?, path.first()?);
+        let (values, mut marks) = object.values(|key| key == name);
+        let mut value = &values;
+        for key in path {
+            marks = if marks.hides(Some(value)) { &Mask::Whole } else { marks.field(key) };
+            value = value.field(key)?;
+        }
+
+        // The control plane knows which paths the policy withholds.
+        let is_scalar = path.len() == 1 && value.children().next().is_none();
+        self.record_read(object.kind(), if is_scalar { name } else { "" });
+        if !marks.is_clear() || self.sources.secrets.is_in_value(value) {
+            if matches!(value, Value::Object(_)) {
+                return Some(self.lazy(Lazy::Object(address.to_owned(), path.to_vec())));
+            }
+            self.record_secret();
+        }
+        from_plan(value, Form::Either).filter(|value| self.budget.spend(value.size()).is_some())
+    }
+
+    /// Whether the configuration is certain to leave an argument out, or to make it null.
+    pub(super) fn is_unset(&self, address: &str, name: &str) -> bool {
+        matches!(self.configured(address, name), Some(ExactValue::Null { .. }))
+    }
+
+    fn configured(&self, address: &str, name: &str) -> Option<ExactValue> {
+        let site = Site::of_instance(self, address)?;
+        let argument = site.own_definition()?.argument(name)?;
+        Some(argument.map_or(ExactValue::NULL, |expression| site.evaluate(expression)))
+    }
+
+    /// A string attribute of a resource that changes: as planned, as configured, or as the catalog composes it.
+    fn name_or_result(&self, row: &Row<'_>, name: &str) -> Option<ExactValue> {
+        let is_text = |value: &ExactValue| value.scalar().is_some_and(|scalar| !scalar.text.is_empty());
+        if row.unknown().field(name).is_clear() {
+            // After a new name, the ARN and the id of the plan can be the old ones.
+            let is_stale = row.actions == Actions::Update && is_renamed(row);
+            return self.planned_value(&row.address, &[name.to_owned()]).filter(|value| is_text(value) && !is_stale);
+        }
+
+        self.record_read(&row.kind, name);
+        if row.excerpt(|_| false).after_sensitive.marks_field(name) {
+            self.record_secret();
+        }
+        let configured = self.configured(&row.address, name)?;
+        if !matches!(configured, ExactValue::Null { .. }) {
+            let is_ignored = Site::of_instance(self, &row.address)?.own_definition()?.ignores_changes_of(name);
+            return Some(configured).filter(|value| is_text(value) && (row.actions == Actions::Create || !is_ignored));
+        }
+
+        let entry = plangate_catalog::find(&row.kind)?;
+        match (entry.results.get(name), &entry.id_repeats) {
+            (Some(template), _) if holds(&entry.results_if, row) => self.compose(row, name, template),
+            (None, Some(other)) if name == "id" => Some(self.part(row, other)),
+            _ => None,
+        }
+    }
+
+    /// Like [`Self::attribute`], for an attribute that the catalog vouches for.
+    fn part(&self, row: &Row<'_>, name: &str) -> ExactValue {
+        self.memoized(format!("{} part {name}", row.address), || self.name_or_result(row, name))
+    }
+
+    /// Fills in a template of [`plangate_catalog::ResourceType::results`].
+    fn compose(&self, row: &Row<'_>, name: &str, template: &str) -> Option<ExactValue> {
+        let address = row.address.as_ref();
+        let (mut text, mut rest) = (String::new(), template);
+        while let Some((before, after)) = rest.split_once('{') {
+            let (token, after) = after.split_once('}')?;
+            let (start, token) = token.split_at(token.rfind('/').map_or(0, |slash| slash + 1));
+            let value = match token {
+                "account" => self.account(address)?,
+                "region" => self.region(address)?,
+                "partition" => ExactValue::from_text(self.partition(address)?.0),
+                "dns_suffix" => ExactValue::from_text(self.partition(address)?.1),
+                "generated" => {
+                    let parts = AddressParts::of(address)?;
+                    let name = format!("{}.{}.{name}", parts.kind, parts.name);
+                    self.holes.value(Hole::Generated { name, owner: address.to_owned() })
+                }
+                _ => match token.strip_suffix('?') {
+                    Some(optional) if self.is_unset(address, optional) => ExactValue::from_text(""),
+                    optional => self.part(row, optional.unwrap_or(token)),
+                },
+            };
+            let value = &value.scalar().filter(|scalar| !scalar.is_loose)?.text;
+            text.extend([before, value.strip_prefix(start).unwrap_or(value)]);
+            rest = after;
+        }
+        Some(ExactValue::with_holes(text + rest, false))
+    }
+
+    /// The result of a data source that the apply reads. Its planned arguments are no promise, so they are evaluated again.
+    fn deferred_result(&self, row: &Row<'_>, name: &str) -> Option<ExactValue> {
+        let address = row.address.as_ref();
+        self.record_read(&row.kind, "");
+        if row.is_masked() {
+            self.record_secret();
+        }
+        let site = Site::of_instance(self, address)?;
+        let [body] = site.own_definition()?.0.as_slice() else { return None };
+        let names = Vec::from_iter(argument_names(body).filter(|name| !META_ARGUMENTS.contains(name)));
+
+        match (row.kind.as_ref(), name) {
+            (policy_document::KIND, "json" | "minified_json") => {
+                let argument = |name: &str| {
+                    let value = site.argument(body, name)?;
+                    // The last of these documents wins.
+                    let needs_order = name == "override_policy_documents";
+                    Some((name.to_owned(), to_strings(&value)?))
+                        .filter(|_| !needs_order || value.as_list().is_none_or(|list| list.is_ordered))
+                };
+                let arguments = Json::Object(names.into_iter().map(argument).collect::<Option<_>>()?).to_string();
+                Some(ExactValue::with_holes(policy_document::render(&Value::of_document(&arguments)?)?, true))
+            }
+            _ if !names.iter().all(|name| self.is_unset(address, name)) => None,
+            ("aws_caller_identity", "account_id" | "id") => self.account(address),
+            ("aws_region", "id" | "name" | "region") => self.region(address),
+            ("aws_partition", "id" | "partition") => Some(ExactValue::from_text(self.partition(address)?.0)),
+            ("aws_partition", "dns_suffix") => Some(ExactValue::from_text(self.partition(address)?.1)),
+            _ => None,
+        }
+    }
+}
+
+fn is_naming(kind: &str, name: &str) -> bool {
+    let entry = plangate_catalog::find(kind);
+    NAMING_ATTRIBUTES.contains(&name)
+        || entry.is_some_and(|entry| entry.results.contains_key(name))
+        || entry.and_then(|entry| entry.name.as_ref()).is_some_and(|rule| rule.attributes.iter().any(|one| one == name))
+}
+
+fn holds(conditions: &Conditions, row: &Row<'_>) -> bool {
+    let after = row.excerpt(|name| conditions.attributes().any(|own| own == name)).after.unwrap_or(Value::Null);
+    conditions.0.iter().all(|condition| {
+        let value = after.get(&condition.path);
+        row.unknown().field(&condition.path).is_clear()
+            && match &condition.expected {
+                Expected::Unset => value.is_zero(),
+                Expected::Set => !value.is_zero(),
+                Expected::OneOf(words) => words.iter().any(|word| value.scalar() == Some(word)),
+            }
+    })
+}
+
+/// Every argument of a policy document is made of strings, to which the engine converts numbers and booleans.
+fn to_strings(value: &ExactValue) -> Option<Json> {
+    match value {
+        ExactValue::Null { .. } => Some(Json::Null),
+        ExactValue::Scalar(scalar) => Some(Json::from(&*scalar.text)),
+        ExactValue::List(list) => list.items.iter().map(to_strings).collect(),
+        _ => value.as_map()?.iter().map(|(key, field)| Some((key.clone(), to_strings(field)?))).collect(),
+    }
+}

@@ -1,0 +1,353 @@
+//! Judges a plan again with what its redacted form lacks: the predicted values, and then the hidden ones.
+//!
+//! ```text
+//! plan ── predictions ── redaction ── checks ── expected values, and the records that people see
+//!   └──── all predictions, no redaction ── checks ── a code and a severity for each hidden change
+//! ```
+//!
+//! This only changes what people read. Eligibility, `approvals` and `forbid` follow from the plan as the engine has made it.
+
+mod holes;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use plangate_findings::{Finding, FindingRecord, Reason, Severity, filter_path};
+use plangate_plan::address::type_of_address;
+use plangate_plan::document::{PlanDocument, Prediction};
+use plangate_plan::path::is_name;
+use plangate_policy::Policy;
+use plangate_projection::{FORMAT, Projection, ProjectionView, Shown};
+use plangate_secrets::{RedactionPolicy, SecretSearch, is_withheld};
+
+use crate::access::definitions::{Definition, DefinitionKind};
+use crate::policy_documents::Resource;
+use crate::subject::in_use_by_address;
+use crate::unknown_values::UnknownValues;
+use crate::unset_values::{ConfigurationGaps, has_unreviewable_part};
+use crate::{GuardContext, Guardrails, describe, is_about_access};
+
+pub(crate) use holes::OWN_ACCOUNT;
+
+/// The most bytes of the expected values, with those before the change.
+pub const MAX_EXPECTED_BYTES: usize = 768 * 1024;
+
+/// An address as it is displayed, and a top-level attribute. An empty one stands for the whole resource.
+type Place = (String, String);
+
+/// A plan that the guardrails have evaluated.
+#[derive(Clone, Copy)]
+pub struct EvaluatedPlan<'e> {
+    pub document: &'e PlanDocument<'e>,
+    pub projection: &'e Projection,
+    pub findings: &'e [Finding],
+    pub policy: &'e Policy,
+    pub context: &'e GuardContext,
+    pub gaps: Option<&'e ConfigurationGaps>,
+}
+
+/// What the checks say about a record, once they have the values behind it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Reassessment {
+    /// They would not have made it.
+    Unfounded,
+    /// It is about a hidden value.
+    Graded {
+        /// `None` if they can say nothing specific about that value either.
+        severity: Option<Severity>,
+        /// Whether a part is still unknown, too large to compare, or a policy that they cannot read.
+        is_unreviewable: bool,
+    },
+}
+
+/// The result. It contains no secret.
+#[derive(Debug, Clone, Default)]
+pub struct Completion {
+    /// For [`ProjectionView::with_expected`]. Empty if nothing is predicted.
+    pub expected: String,
+    /// The records that only these values lead to.
+    added: BTreeSet<FindingRecord>,
+    reassessed: BTreeMap<FindingRecord, Reassessment>,
+    /// The hidden attributes, each with whether the checks have seen all of it.
+    hidden: BTreeMap<Place, bool>,
+}
+
+impl Completion {
+    /// Completes a plan with its [`PlanDocument::predictions`]. An ordinary plan costs no further evaluation.
+    #[must_use]
+    pub fn new(plan: EvaluatedPlan<'_>) -> Self {
+        let records =
+            Vec::from_iter(plan.findings.iter().map(FindingRecord::with_whole_address).filter(is_about_values));
+        let predicted =
+            plan.document.predictions().iter().map(|one| plan.projection.addresses().displayed(&one.address));
+        let changes = plan.projection.redacted_changes().iter();
+        let redacted = changes.filter(|one| one.paths.iter().any(|path| is_about_access(&one.kind, path)));
+        let wanted = BTreeSet::from_iter(
+            predicted
+                .chain(redacted.filter_map(|one| one.address.as_deref()))
+                .chain(records.iter().filter_map(|one| one.address.as_deref())),
+        );
+
+        let mut completion = Self::default();
+        let view = (!wanted.is_empty())
+            .then(|| plan.projection.partial_view(|one| wanted.contains(&*one.address).then_some(one)));
+        let (Some(Ok(view)), Ok(redactions)) = (view, plan.policy.withhold()) else { return completion };
+        let (secret, public): (Vec<_>, Vec<_>) =
+            useful_predictions(plan, &view, &records).into_iter().partition(|one| is_secret(one, &redactions));
+
+        let public =
+            if completion.add_expected(plan, &redactions, &public, &records).is_some() { public } else { Vec::new() };
+        let records = completion.records(&records);
+        let expected = completion.expected.clone();
+        let mut hidden = hidden_places(&view.with_expected(&expected), &records);
+        hidden.extend(secret.iter().map(|one| place(plan.projection, one)));
+        if !hidden.is_empty() {
+            completion.add_grades(plan, &[public, secret].concat(), &hidden, &records);
+        }
+        completion
+    }
+
+    /// Returns the records that people see: those of the plan, and those that only these values lead to.
+    #[must_use]
+    pub fn records(&self, records: &[FindingRecord]) -> Vec<FindingRecord> {
+        let place = |record: &FindingRecord| (record.address.clone(), record.attribute());
+        let replaced = BTreeSet::from_iter(self.added.iter().map(place));
+        let is_replaced = |record: &FindingRecord| {
+            self.reassess(record) == Some(Reassessment::Unfounded) && replaced.contains(&place(record))
+        };
+        let known = BTreeSet::from_iter(records);
+        records
+            .iter()
+            .filter(|record| !is_replaced(record))
+            .chain(self.added.iter().filter(|one| !known.contains(one)))
+            .cloned()
+            .collect()
+    }
+
+    /// Returns `None` for a record that the completed plan describes by itself.
+    #[must_use]
+    pub fn reassess(&self, record: &FindingRecord) -> Option<Reassessment> {
+        self.reassessed.get(record).copied()
+    }
+
+    /// Whether the value at `path` is hidden, and the checks have judged all of it.
+    #[must_use]
+    pub fn is_graded(&self, address: &str, path: &str) -> bool {
+        let name = path.split(['.', '[']).next().unwrap_or_default();
+        [name, ""].iter().find_map(|name| self.hidden.get(&(address.to_owned(), (*name).to_owned()))) == Some(&true)
+    }
+
+    /// Whether a hidden value of the resource at `address` decides about access.
+    #[must_use]
+    pub fn hides_access_of(&self, address: &str) -> bool {
+        let kind = type_of_address(address).unwrap_or_default();
+        let hidden =
+            self.hidden.range((address.to_owned(), String::new())..).take_while(|((own, _), _)| own == address);
+        let has_record = |name: &str| {
+            self.reassessed
+                .keys()
+                .any(|one| one.address.as_deref() == Some(address) && one.attribute().as_deref() == Some(name))
+        };
+        hidden.map(|((_, name), _)| name).any(|name| is_about_access(kind, name) || has_record(name))
+    }
+
+    fn add_expected(
+        &mut self,
+        plan: EvaluatedPlan<'_>,
+        redactions: &RedactionPolicy,
+        predictions: &[&Prediction],
+        records: &[FindingRecord],
+    ) -> Option<()> {
+        predictions.first()?;
+        let objects = plan.document.complete_objects(predictions.iter().copied());
+        let document = plan.document.completed(&objects);
+        // A predicted value can have a credential that no other has.
+        let search = SecretSearch::from_plan(&document, redactions)
+            .with_newest(plan.projection.secrets(plan.document, redactions));
+        let projection = Projection::new(&search, FORMAT, &document, redactions);
+        (projection.addresses() == plan.projection.addresses()).then_some(())?;
+
+        let places = BTreeSet::from_iter(predictions.iter().map(|one| place(plan.projection, one)));
+        let expected = projection.excerpt(|address, name| places.contains(&(address.to_owned(), name.to_owned())))?;
+        self.expected = Some(expected).filter(|expected| expected.len() <= MAX_EXPECTED_BYTES)?;
+
+        let findings = evaluate(plan, &document, &projection, plan.policy.clone());
+        self.compare(records, &BTreeSet::from_iter(findings.iter().map(FindingRecord::with_whole_address)), &places);
+        Some(())
+    }
+
+    fn add_grades(
+        &mut self,
+        plan: EvaluatedPlan<'_>,
+        predictions: &[&Prediction],
+        places: &BTreeSet<Place>,
+        records: &[FindingRecord],
+    ) -> Option<()> {
+        self.hidden = places.iter().map(|place| (place.clone(), false)).collect();
+        let objects = plan.document.complete_objects(predictions.iter().copied());
+        let mut document = plan.document.completed(&objects);
+        document.remove_marks();
+
+        // This one has every secret. Only codes, names of attributes and severities may come out of it.
+        let unredacted = Projection::new(&SecretSearch::default(), FORMAT, &document, &RedactionPolicy::default());
+        let displayed = |address: &str| plan.projection.addresses().displayed(address).to_owned();
+        let addresses = BTreeSet::from_iter(places.iter().map(|(address, _)| address));
+        let findings = evaluate(plan, &document, &unredacted, Policy { withhold: Vec::new(), ..plan.policy.clone() });
+        let real = findings.iter().map(FindingRecord::with_whole_address).filter(is_about_values);
+        let real = Vec::from_iter(
+            real.filter(|one| one.address.as_deref().is_some_and(|own| addresses.contains(&displayed(own)))),
+        );
+        let view = unredacted.view().ok()?;
+        let resources = in_use_by_address(&view);
+
+        let mut grades = BTreeMap::new();
+        for one in describe(&real, Some(&view), plan.context.account.as_deref()) {
+            let (record, attribute) = (one.finding, one.finding.attribute());
+            let address = record.address.as_deref()?;
+            let is_unknown = resources.get(address).is_some_and(|resource| {
+                one.description.as_ref().is_none_or(|description| description.has_unseen_part)
+                    && has_unreviewable_part(resource, attribute.as_deref(), plan.gaps)
+            });
+            let is_specific = one.description.as_ref().is_some_and(|description| !description.is_vague);
+            let shown = FindingRecord { address: Some(displayed(address)), ..record.clone() };
+            let shown = if attribute.as_deref().is_none_or(is_name) {
+                shown
+            } else {
+                FindingRecord { path: filter_path(record.path.as_deref(), |_| false), ..shown }
+            };
+            // A person could still read a visible policy that the checks do not understand.
+            let definition = type_of_address(address)
+                .zip(attribute.as_deref())
+                .and_then(|(kind, name)| Definition::from_path(kind, name));
+            let is_unread_policy = !is_specific && definition.is_some_and(|one| one.kind == DefinitionKind::Policy);
+            let is_unreviewable = is_unknown || is_unread_policy || one.is_over_budget;
+            grades
+                .insert(shown, Reassessment::Graded { severity: is_specific.then(|| one.severity()), is_unreviewable });
+        }
+        grades.retain(|record, _| is_at(record, places));
+
+        self.hidden.values_mut().for_each(|is_graded| *is_graded = true);
+        let unknown = UnknownValues::from_plan(&view)
+            .unreviewable
+            .into_iter()
+            .map(|one| (displayed(&one.location.address), one.location.path));
+        let open =
+            grades.iter().filter(|(_, grade)| matches!(grade, Reassessment::Graded { is_unreviewable: true, .. }));
+        for (address, path) in
+            unknown.chain(open.filter_map(|(one, _)| Some((one.address.clone()?, one.attribute().unwrap_or_default()))))
+        {
+            let name = path.split(['.', '[']).next().unwrap_or_default();
+            let of_resource =
+                self.hidden.range_mut((address.clone(), String::new())..).take_while(|((own, _), _)| *own == address);
+            of_resource
+                .filter(|((_, own), _)| own == name || own.is_empty() || name.is_empty())
+                .for_each(|(_, is_graded)| *is_graded = false);
+        }
+
+        self.compare(records, &grades.keys().cloned().collect(), places);
+        self.reassessed.extend(grades);
+        Some(())
+    }
+
+    /// Notes how the records at `places` differ once the checks have more values.
+    fn compare(&mut self, former: &[FindingRecord], found: &BTreeSet<FindingRecord>, places: &BTreeSet<Place>) {
+        let former = BTreeSet::from_iter(former.iter().filter(|record| is_at(record, places)));
+        let addresses = BTreeSet::from_iter(former.iter().map(|record| &record.address));
+        // A policy that allows the change has asked for no finding, and a run without one can be auto-approved.
+        let new = found
+            .iter()
+            .filter(|record| is_about_values(record) && is_at(record, places) && addresses.contains(&record.address));
+        self.added.extend(new.filter(|record| !former.contains(record)).cloned());
+        let unfounded = former.into_iter().filter(|record| !found.contains(record));
+        self.reassessed.extend(unfounded.map(|record| (record.clone(), Reassessment::Unfounded)));
+    }
+}
+
+/// Custom rules do not run, because they must get nothing but the redacted plan.
+fn evaluate(
+    plan: EvaluatedPlan<'_>,
+    document: &PlanDocument<'_>,
+    projection: &Projection,
+    policy: Policy,
+) -> Vec<Finding> {
+    let policy = Policy { own_rules: None, approvals: Vec::new(), forbid: Vec::new(), ..policy };
+    let context = GuardContext { provider_findings: Vec::new(), history_findings: Vec::new(), ..plan.context.clone() };
+    Guardrails::evaluate(Ok(document), Some(projection), &policy, &context).findings().to_vec()
+}
+
+fn is_about_values(record: &FindingRecord) -> bool {
+    record.to_real_finding().is_some_and(|finding| {
+        (matches!(finding.reason, Reason::AccessWidened | Reason::AccessNotUnderstood) || finding.reason.is_harm())
+            && !finding.detail.is_some_and(|detail| detail.is_about_users())
+    })
+}
+
+/// A record without an attribute is about all of them.
+fn is_at(record: &FindingRecord, places: &BTreeSet<Place>) -> bool {
+    let (Some(address), attribute) = (&record.address, record.attribute()) else { return false };
+    let mut names = places.range((address.clone(), String::new())..).take_while(|(own, _)| own == address);
+    names.any(|(_, name)| name.is_empty() || attribute.as_ref().is_none_or(|attribute| attribute == name))
+}
+
+fn place(projection: &Projection, prediction: &Prediction) -> Place {
+    (projection.addresses().displayed(&prediction.address).to_owned(), prediction.attribute.clone())
+}
+
+fn is_secret(prediction: &Prediction, redactions: &RedactionPolicy) -> bool {
+    let is_read = |(kind, attribute): &(String, String)| {
+        let paths = redactions.paths_for(kind);
+        if attribute.is_empty() { !paths.is_empty() } else { is_withheld(&paths, attribute) }
+    };
+    prediction.is_secret || prediction.reads.iter().any(is_read)
+}
+
+/// The predictions of documents, and of what a record finds unreviewable, if the checks can judge them.
+fn useful_predictions<'e>(
+    plan: EvaluatedPlan<'e>,
+    view: &ProjectionView<'_>,
+    records: &[FindingRecord],
+) -> Vec<&'e Prediction> {
+    let resources = in_use_by_address(view);
+    let recorded =
+        BTreeSet::from_iter(records.iter().filter_map(|one| Some((one.address.as_deref()?, one.attribute()))));
+    let rows = plan.document.planned().rows.iter().filter(|row| !row.is_deposed() && !row.unknown().is_clear());
+    let rows = BTreeMap::from_iter(rows.map(|row| (row.address.as_ref(), row)));
+
+    let is_useful = |prediction: &Prediction| {
+        let (address, name) = place(plan.projection, prediction);
+        let resource = resources.get(address.as_str())?;
+        let mut parts = resource.attributes.iter().filter(|part| {
+            part.name() == name && part.after.as_ref().is_some_and(|after| !matches!(after, Shown::Known(_)))
+        });
+        let kind =
+            parts.find_map(|part| Definition::from_path(&resource.kind, &part.path)).map(|definition| definition.kind);
+        let has_record =
+            [None, Some(name.clone())].into_iter().any(|attribute| recorded.contains(&(address.as_str(), attribute)));
+        let is_wanted = kind.is_some_and(|kind| kind != DefinitionKind::NetworkRule)
+            || (kind.is_some() || has_record) && has_unreviewable_part(resource, Some(&name), plan.gaps);
+        let before = rows.get(prediction.address.as_str())?.excerpt(|key| key == name).before;
+        Some(is_wanted && holes::can_judge(&prediction.value, before.as_ref().map(|before| before.get(&name)), kind))
+    };
+    plan.document.predictions().iter().filter(|prediction| is_useful(prediction) == Some(true)).collect()
+}
+
+/// The redacted attributes that a record is about, or that change access.
+fn hidden_places(view: &ProjectionView<'_>, records: &[FindingRecord]) -> BTreeSet<Place> {
+    let recorded =
+        BTreeSet::from_iter(records.iter().filter_map(|one| Some((one.address.as_deref()?, one.attribute()))));
+    let of_resource = |resource: &Resource<'_>| {
+        let has_record =
+            |name: &str| recorded.contains(&(&*resource.address, (!name.is_empty()).then(|| name.to_owned())));
+        let redacted = resource
+            .attributes
+            .iter()
+            .filter(|part| part.before.iter().chain(&part.after).any(|side| *side == Shown::Sensitive));
+        let wanted = redacted.filter(|part| {
+            has_record("")
+                || has_record(part.name())
+                || part.name().is_empty()
+                || !part.stays() && is_about_access(&resource.kind, &part.path)
+        });
+        Vec::from_iter(wanted.map(|part| (resource.address.to_string(), part.name().to_owned())))
+    };
+    view.resources.iter().flat_map(of_resource).collect()
+}

@@ -1,0 +1,80 @@
+//! Where a hole may stand. The checks read it as ordinary text, which is only right where its content cannot decide anything.
+
+use plangate_plan::document::{HOLE_BRACKETS, OWN_ACCOUNT_HOLE, REGION_HOLE};
+use plangate_plan::provider_target::is_account;
+use plangate_plan::value::Value;
+use serde_json::Value as Json;
+
+use crate::access::definitions::DefinitionKind;
+
+/// The account of the plan's own resources, as a predicted value has it if the plan does not reveal it.
+pub(crate) const OWN_ACCOUNT: &str = "⟨account⟩";
+
+/// Whether the checks come to the same result about `value` as about the one that the apply will set.
+pub(super) fn can_judge(value: &Json, before: Option<&Value<'_>>, kind: Option<DefinitionKind>) -> bool {
+    let text = value.to_string();
+    let names = Vec::from_iter(holes(&text).map(str::to_lowercase));
+    let former = before.map(Value::to_json).unwrap_or_default().to_lowercase();
+    if names.is_empty() {
+        return true;
+    }
+    if former.contains(HOLE_BRACKETS) || former.contains("\\u27e") {
+        return false;
+    }
+
+    // A pattern must cover a hole only with a `*`, and not because of its name or its length.
+    let inspects = |text: &str| {
+        text.contains('?')
+            || text.split('*').any(|piece| !piece.is_empty() && names.iter().any(|name| name.contains(piece)))
+    };
+    match kind {
+        Some(DefinitionKind::ContainerDefinition) => true,
+        Some(DefinitionKind::Policy) if inspects(&text.to_lowercase()) || inspects(&former) => false,
+        _ => are_placed(value, "", kind.is_some()),
+    }
+}
+
+fn holes(text: &str) -> impl Iterator<Item = &str> {
+    let [open, close] = HOLE_BRACKETS;
+    text.split(open).skip(1).filter_map(move |rest| Some(rest.split_once(close)?.0))
+}
+
+fn is_generated(hole: &str) -> bool {
+    hole != OWN_ACCOUNT_HOLE && hole.split('#').next() != Some(REGION_HOLE)
+}
+
+/// `key` is the nearest one above `value`.
+fn are_placed(value: &Json, key: &str, is_definition: bool) -> bool {
+    match value {
+        Json::Array(items) => items.iter().all(|item| are_placed(item, key, is_definition)),
+        Json::Object(fields) => {
+            fields.iter().all(|(key, field)| !key.contains(HOLE_BRACKETS) && are_placed(field, key, is_definition))
+        }
+        Json::String(text) if !text.contains(HOLE_BRACKETS) => true,
+        Json::String(text) if text.trim_start().starts_with(['{', '[']) => {
+            serde_json::from_str(text).is_ok_and(|document| are_placed(&document, "", true))
+        }
+        Json::String(text) => is_placed(text, key, is_definition),
+        _ => true,
+    }
+}
+
+fn is_placed(text: &str, key: &str, is_definition: bool) -> bool {
+    if ["action", "effect", "id", "notaction", "sid", "version"].contains(&key.to_lowercase().as_str()) {
+        return false;
+    }
+    if let ["arn", partition, service, region, account, _] = Vec::from_iter(text.splitn(6, ':'))[..] {
+        // Whose resource it is decides nothing. Whose principal or policy it is does.
+        let is_owned = is_account(account) || ["", "cloudfront", OWN_ACCOUNT].contains(&account);
+        let is_known = |part: &str| !holes(part).any(is_generated);
+        return [partition, service, region].into_iter().all(is_known)
+            && (is_owned || matches!(key, "Resource" | "NotResource"));
+    }
+
+    // The digits of an account or of an address range decide who is admitted. One address is one, whichever it is.
+    let [open, close] = HOLE_BRACKETS;
+    let is_one_address = text.starts_with(open) && text.split_once(close).is_some_and(|(_, rest)| rest == "/32");
+    let can_be_number = text.starts_with(|first: char| first.is_ascii_digit() || first == ':')
+        || text.contains('/') && !text.ends_with('*');
+    is_one_address || !can_be_number || !is_definition && !text.ends_with(|last: char| last.is_ascii_digit())
+}

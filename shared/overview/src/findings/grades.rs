@@ -1,0 +1,74 @@
+//! Gives a finding about a predicted or a hidden value the severity of that value.
+
+use plangate_base::display::capital;
+use plangate_findings::{FindingRecord, Reason, Severity, code};
+use plangate_guardrails::ObjectName;
+use plangate_guardrails::completion::Reassessment;
+use plangate_plan::value::Value;
+use plangate_projection::{ResourceChange, Shown};
+
+use super::{Finding, Judged};
+
+pub(super) const DECIDED_BY_HIDDEN_VALUE: &str = "plangate checked the redacted value, which decides this severity";
+
+/// `finding` is what the redacted plan says about `record`, and has that as its one subject.
+pub(super) fn apply(
+    finding: &mut Finding,
+    record: &FindingRecord,
+    resource: &ResourceChange<'_, Value<'_>>,
+    judged: &Judged<'_>,
+) {
+    let Some(subject) = finding.subjects.first_mut() else { return };
+    let attribute = record.attribute();
+    let reassessed = judged.completion.and_then(|completion| completion.reassess(record));
+    let grade = match reassessed {
+        Some(Reassessment::Unfounded) => {
+            (subject.is_unreviewable, finding.is_vague, finding.severity) = (false, true, Severity::Medium);
+            return;
+        }
+        Some(Reassessment::Graded { severity, is_unreviewable }) => {
+            subject.is_unreviewable &= is_unreviewable;
+            severity
+        }
+        None => None,
+    };
+
+    let parts = resource
+        .attributes
+        .iter()
+        .filter(|part| attribute.as_deref().is_none_or(|name| [name, ""].contains(&part.name())));
+    let is_redacted = reassessed.is_some()
+        || parts.flat_map(|part| part.before.iter().chain(&part.after)).any(|side| *side == Shown::Sensitive);
+    let ungraded = (subject.is_unreviewable && is_redacted).then_some(Severity::High);
+    let Some(severity) =
+        grade.into_iter().chain(ungraded).min().filter(|one| finding.is_vague || *one < finding.severity)
+    else {
+        return;
+    };
+
+    let is_graded = grade == Some(severity);
+    if finding.is_vague {
+        let object = ObjectName::from_target(resource);
+        let place = attribute.map_or_else(|| object.to_string(), |name| format!("{} of {object}", code(&name)));
+        let reason = record.to_real_finding().map(|real| real.reason).filter(|_| is_graded);
+        finding.headline = capital(&format!("a redacted change to {place} {}", effect(reason)));
+        (finding.details, finding.objects) = (Vec::new(), vec![object]);
+    }
+    (finding.severity, finding.is_vague) = (severity, false);
+    finding
+        .details
+        .push(if is_graded { DECIDED_BY_HIDDEN_VALUE } else { "plangate cannot check the redacted value" }.to_owned());
+}
+
+/// Says no more than the code does.
+const fn effect(reason: Option<Reason>) -> &'static str {
+    match reason {
+        Some(Reason::AccessWidened) => "widens access",
+        Some(Reason::AccessLost) => "takes access away",
+        Some(Reason::SafeguardRemoved) => "removes a safeguard",
+        Some(Reason::ServiceStopped) => "stops a service",
+        Some(Reason::ServiceDisrupted) => "disrupts a service",
+        Some(Reason::MonitoringReduced) => "reduces monitoring",
+        _ => "may widen access",
+    }
+}
