@@ -59,3 +59,29 @@ fn only_a_visible_skip_destroy_says_that_the_object_stays() {
     assert!(headline("aws_lambda_function", &["delete"], true).ends_with("will be destroyed"));
     assert!(headline("aws_cloudwatch_log_group", &["delete"], true).ends_with("may be lost"));
 }
+
+#[test]
+fn a_new_value_of_a_secret_is_a_revision_and_a_move_to_another_secret_is_not() {
+    for (secret, expected) in
+        [("mail", "low protected-resource-replaced"), ("other", "critical protected-resource-replaced")]
+    {
+        let [before, after] = ["mail", secret].map(|id| json!({ "secret_id": id }));
+        let mut change = row("aws_secretsmanager_secret_version.a", "delete", &before, &after);
+        change["change"]["actions"] = json!(["delete", "create"]);
+        let review = Project::with_plan(&plan([change])).json("-")["plans"][0].take();
+        assert_eq!((summary(&review).as_str(), &review["verdict"]), (expected, &json!("needs-review")));
+    }
+}
+
+#[test]
+fn only_an_interface_endpoint_joins_the_default_security_group() {
+    for (kind, findings) in [("Gateway", 0), ("Interface", 1)] {
+        let mut change = row("aws_vpc_endpoint.a", "create", &Value::Null, &json!({ "vpc_endpoint_type": kind }));
+        change["change"]["after_unknown"] = json!({ "security_group_ids": true });
+        let block = json!({ "address": "aws_vpc_endpoint.a", "mode": "managed", "type": "aws_vpc_endpoint", "name": "a", "expressions": {} });
+        let mut plan = plan([change]);
+        plan["configuration"] = json!({ "root_module": { "resources": [block] } });
+        let shown = Project::with_plan(&plan).review("-").out;
+        assert_eq!(shown.matches("default security group").count(), findings, "{shown}");
+    }
+}

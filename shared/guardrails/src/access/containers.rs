@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_findings::{Grade, code};
 use plangate_plan::value::Value;
+use serde_json::{Map, Value as Json};
 
 use crate::description::{Description, codes};
 use crate::sides::{Change, has_unseen, is_unseen};
@@ -54,6 +55,19 @@ pub(super) fn privileges(change: Change<'_>, name: &str) -> Vec<Description> {
         all.extend(lost.next().map(|loss| graded(format!("{loss}{}", place(container)))));
     }
     all
+}
+
+/// Returns an object with only the attribute `name` of `resource`. If that is JSON, it lacks the harmless settings of its containers.
+pub(super) fn without_harmless<'v>(name: &str, resource: &Value<'v>) -> Value<'v> {
+    let containers =
+        resource.get(name).text().and_then(|text| serde_json::from_str::<Vec<Map<String, Json>>>(text).ok());
+    let reduced = containers.map(|mut containers| {
+        containers
+            .iter_mut()
+            .for_each(|one| one.retain(|key, _| !HARMLESS.split(' ').any(|word| word.eq_ignore_ascii_case(key))));
+        Value::String(Json::from(containers).to_string().into())
+    });
+    Value::Object([(name.to_owned().into(), reduced.unwrap_or_else(|| resource.get(name).clone()))].into())
 }
 
 #[derive(Default)]

@@ -6,6 +6,7 @@ mod condition;
 mod gains;
 mod glob;
 mod losses;
+mod metadata;
 mod name_set;
 mod policy;
 mod principal;

@@ -209,10 +209,7 @@ impl<'v, 'a> Origins<'v, 'a> {
                 possible: if groups.iter().all(|group| self.is_new(group)) { &[] } else { &[Grade::OtherAccount] },
                 ..further(format!("{OBJECT} joins {}", codes(groups.iter().map(|group| &group.address))))
             },
-            None => Description {
-                possible: Grade::ALL,
-                ..further(format!("{OBJECT} joins a security group {}", made_from(attribute)))
-            },
+            None => unproven(format!("{OBJECT} joins a security group {}", made_from(attribute))),
         }
     }
 
@@ -231,10 +228,7 @@ impl<'v, 'a> Origins<'v, 'a> {
                 possible: if self.is_new(only) { &[] } else { &[Grade::Administrative] },
                 ..further(format!("{OBJECT} {verb} {}", code(&only.address)))
             },
-            _ => Description {
-                possible: Grade::ALL,
-                ..further(format!("{OBJECT} {verb} a role {}", made_from(attribute)))
-            },
+            _ => unproven(format!("{OBJECT} {verb} a role {}", made_from(attribute))),
         }
     }
 
@@ -251,6 +245,11 @@ impl<'v, 'a> Origins<'v, 'a> {
 
 fn further(text: String) -> Description {
     Description::graded(text, [Grade::FurtherActions])
+}
+
+/// A sentence that cannot say which group or role it is about.
+fn unproven(text: String) -> Description {
+    Description { possible: Grade::ALL, is_vague: true, ..further(text) }
 }
 
 /// Whether an attribute names the role with which a resource acts. In the types of IAM, `role` receives a right instead.

@@ -36,8 +36,15 @@ pub(crate) fn describe(
     if is_unseen(change.before) || is_unseen(change.after) {
         return Description::unseen("widen access");
     }
-    let description = of_containers(change, path)
-        .or_else(|| of_grants(change, path))
+    if let Some((description, name)) = of_containers(change, path).zip(path) {
+        // A URL in an environment variable still counts for the grade, but is no reason for a higher severity.
+        let [before, after] = [change.before, change.after].map(|side| containers::without_harmless(name, side));
+        let weighed =
+            with_outsiders(description.clone(), Change { before: &before, after: &after, ..change }, path, account);
+        return with_outsiders(description, change, path, account)
+            .with_severity(weighed.severity().unwrap_or(Severity::Medium));
+    }
+    let description = of_grants(change, path)
         .or_else(|| templates::describe(change, path))
         .or_else(|| destinations::describe(change, path?, account))
         .or_else(|| by_rules::describe(change, path, account, budget));

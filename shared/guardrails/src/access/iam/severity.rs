@@ -1,26 +1,19 @@
 //! How much a new statement matters, where that differs from what its grades suggest.
 
-use std::collections::HashMap;
-use std::sync::LazyLock;
-
 use plangate_findings::{Grade, Severity};
 
 use crate::access::iam::gains::GIVE_RIGHTS;
+use crate::access::iam::metadata::{is_account_wide, reveals_only_metadata};
 use crate::access::iam::name_set::{NamePattern as _, NameSet};
 use crate::access::iam::policy::Statement;
 use crate::access::step_budget::StepBudget;
+use crate::completion::OWN_ACCOUNT;
 
 /// Stands for the account of the plan's own resources, if the plan does not reveal it.
 pub(in crate::access) const UNKNOWN_ACCOUNT: &str = "000000000000";
 /// Services in which full access to one resource is a way to other rights.
 const IDENTITY_SERVICES: [&str; 8] =
     ["account", "cloudformation", "eks", "iam", "identitystore", "organizations", "sso", "sts"];
-
-/// For each service, the actions of the table. One that ends in `*` is a prefix.
-static ACCOUNT_WIDE_ACTIONS: LazyLock<HashMap<&str, &str>> = LazyLock::new(|| {
-    let lines = include_str!("account_wide_actions.txt").lines().filter(|line| !line.starts_with('#'));
-    lines.filter_map(|line| line.split_once(' ')).collect()
-});
 
 impl Statement {
     /// Returns `None` if the grades decide. `own` are the accounts that count as the plan's, and `account` is the known one.
@@ -56,7 +49,9 @@ impl Statement {
             }
             other => *other != NameSet::Unnamed,
         };
-        self.principals == NameSet::Unnamed && is_everything && !self.takes_no_resource()
+        let is_harmless =
+            matches!(self.actions, NameSet::In(_)) && self.action_names.iter().all(|name| reveals_only_metadata(name));
+        self.principals == NameSet::Unnamed && is_everything && !is_harmless
     }
 
     /// As `s3:*` on one bucket does. A resource policy only covers its own resource.
@@ -84,16 +79,6 @@ impl Statement {
     }
 }
 
-fn is_account_wide(action: &str) -> bool {
-    let Some((service, name)) = action.split_once(':') else { return false };
-    let mut listed =
-        ACCOUNT_WIDE_ACTIONS.get(service.to_lowercase().as_str()).into_iter().flat_map(|all| all.split(' '));
-    listed.any(|entry| match entry.strip_suffix('*') {
-        Some(prefix) => name.get(..prefix.len()).is_some_and(|start| start.eq_ignore_ascii_case(prefix)),
-        None => entry.eq_ignore_ascii_case(name),
-    })
-}
-
 /// As `arn:aws:kms:*:*:key/*` does. Log groups are left out, because that is how every workload gets to write its logs.
 fn names_all_of_a_kind(arn: &str) -> bool {
     let ["arn", _, service, _, _, resource] = Vec::from_iter(arn.splitn(6, ':'))[..] else { return false };
@@ -111,6 +96,7 @@ fn names_one_resource(arn: &str, account: Option<&str>) -> bool {
         _ => resource.to_owned(),
     };
 
-    let is_own = owner.is_empty() || owner == UNKNOWN_ACCOUNT || account.is_none_or(|own| own == owner);
+    let is_own =
+        owner.is_empty() || [UNKNOWN_ACCOUNT, OWN_ACCOUNT].contains(&owner) || account.is_none_or(|own| own == owner);
     is_own && [service, owner, &name].iter().all(|part| !part.contains(['*', '?', '$'])) && !name.is_empty()
 }

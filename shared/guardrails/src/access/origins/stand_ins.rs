@@ -1,6 +1,6 @@
 //! Names that stand in for unknown values while the ordinary rules describe a change. The sentence then gets the addresses back.
 
-use plangate_findings::{Grade, code};
+use plangate_findings::{Grade, Severity, code};
 use plangate_plan::address::{is_managed, type_of_address};
 use plangate_plan::document::{Reference, Referred};
 use plangate_plan::value::Value;
@@ -75,6 +75,9 @@ impl<'s> StandIns<'s> {
             description.replace(name, words);
         }
         if self.has_unproven_group {
+            description.is_vague |= self.words.len() == 1
+                && description.details.is_empty()
+                && description.severity().is_none_or(|one| one >= Severity::Medium);
             description.possible = if description.possible.is_empty() { &[Grade::OtherAccount] } else { Grade::ALL };
         }
         description

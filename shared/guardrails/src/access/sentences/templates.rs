@@ -27,11 +27,14 @@ pub(super) fn describe(change: Change<'_>, path: Option<&str>) -> Option<Descrip
         if !is_new && one.conditions.is_none() && filled(&one.text, change.before).as_ref() == Some(&text) {
             return None;
         }
+        // Without a grade or a value, a sentence only says what the type is for.
+        let says_nothing =
+            one.conditions.is_none() && one.grade.is_none() && one.text.contains('{') && !text.contains('`');
         // A former value can have limited access in any way.
         let possible = if is_new { one.possible_grades() } else { Grade::ALL };
         let description = Description::graded(text, one.grade).possibly(possible);
         let only_loses = one.conditions.is_none() && path.is_some_and(|name| only_loses_values(change, name));
-        Some(if only_loses { description.into_vague() } else { description })
+        Some(if only_loses || says_nothing { description.into_vague() } else { description })
     })
 }
 
