@@ -118,6 +118,35 @@ fn a_default_tag_that_is_computed_from_a_secret_is_redacted() {
     }
 }
 
+#[test]
+fn an_arn_that_is_computed_from_a_secret_is_redacted_after_a_policy_document() {
+    for (source, is_shown) in [("upper(var.token)", false), ("var.token", true)] {
+        let arn = "arn:aws:s3:::a/DERIVED-PART";
+        let policy =
+            json!({ "Statement": [{ "Effect": "Allow", "Action": "s3:GetObject", "Resource": arn }] }).to_string();
+        let document = json!({
+            "address": "data.aws_iam_policy_document.a", "type": "aws_iam_policy_document",
+            "values": { "json": policy, "statement": [{ "resources": [arn] }] }, "sensitive_values": { "statement": [{ "resources": true }] },
+        });
+        let mut plan = plan([create("aws_iam_policy.a", &json!({ "policy": policy }))]);
+        plan["prior_state"] = json!({ "values": { "root_module": { "resources": [document] } } });
+
+        let project = Project::with_plan(&plan);
+        let files = format!(
+            "variable token {{ sensitive = true }}\nresource aws_iam_policy a {{ policy = data.aws_iam_policy_document.a.json }}\n\
+             data aws_iam_policy_document a {{\n statement {{ resources = [{source}] }}\n}}"
+        );
+        project.write("main.tf", files);
+        for format in FORMATS {
+            assert_eq!(
+                project.review(&format!("- --configuration . {format}")).out.contains("DERIVED"),
+                is_shown,
+                "{source} {format}"
+            );
+        }
+    }
+}
+
 /// Adds a security group that opens port 5432 in a `dynamic` block, which plan JSON does not list.
 fn opening_a_database(mut plan: Value, address: &str, source: &str) -> Value {
     let rule = json!({ "from_port": 5432, "to_port": 5432, "protocol": "tcp", "cidr_blocks": [source] });

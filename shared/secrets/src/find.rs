@@ -17,7 +17,7 @@ use crate::rules::RulesVersion;
 use crate::search::{SecretSearch, SensitiveText};
 use crate::set::SecretCause;
 use crate::set::documents::DocumentValues;
-use crate::set::exceptions::is_exempt;
+use crate::set::exceptions::{is_arn, is_exempt};
 use crate::set::parts::is_word;
 use crate::sources::remote_state::RemoteOutputRule;
 use crate::sources::{CollectedSecrets, SecretSources};
@@ -95,8 +95,9 @@ pub fn find_secrets(policy: &RedactionPolicy, mut inputs: SecretInputs<'_, '_, '
             ..inputs.to_sources(policy)
         };
         let found = sources.collect();
-        if configuration.is_some() {
+        if let Some(configuration) = configuration {
             add_taint_sources(&sources, &found, &mut taint_sources);
+            add_unsearched_results(&sources, configuration, &found, &mut taint_sources);
         }
 
         let previous = std::mem::replace(&mut analysis, analyze(&taint_sources));
@@ -303,6 +304,37 @@ fn add_taint_sources(sources: &SecretSources<'_>, found: &CollectedSecrets<'_>, 
             {
                 taint_sources.add(address, &attributes.unwrap_or(Value::Null), mask, found);
             }
+        }
+    }
+}
+
+/// A data source drops the marks of its arguments, and the search leaves out one that looks public. That is wrong for
+/// `"arn:aws:s3:::${upper(var.token)}"` in a policy document, so a result that repeats such a computed argument is computed too.
+fn add_unsearched_results(
+    sources: &SecretSources<'_>,
+    configuration: &Configuration,
+    found: &CollectedSecrets<'_>,
+    taint_sources: &mut TaintSources,
+) {
+    let mut places = None;
+    let masked = sources.plan.into_iter().flat_map(|plan| plan.sources().masked_objects());
+    for object in masked.filter(|object| is_data_source(&object.address)) {
+        let marked = object.marked_values().unwrap_or_default();
+        let unsearched = Vec::from_iter(
+            marked.iter().flat_map(Value::texts).filter(|text| is_arn(text) && !found.search.is_in(text)),
+        );
+        if unsearched.is_empty() {
+            continue;
+        }
+
+        let attributes = object.change(|_| true).before.unwrap_or(Value::Null);
+        let places = places.get_or_insert_with(|| TaintAnalysis::run(configuration, taint_sources, true).places);
+        let results = attributes.fields().iter().filter(|(name, value)| {
+            object.sensitive.field(name).is_clear()
+                && value.texts().any(|text| unsearched.iter().any(|arn| text.contains(arn)))
+        });
+        if places.is_in(&object.address, &attributes) {
+            results.for_each(|(name, _)| taint_sources.add_computed(&object.address, name));
         }
     }
 }

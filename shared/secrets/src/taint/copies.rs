@@ -74,6 +74,11 @@ impl TaintSources {
             .map(|(one, taint)| (one.clone(), taint.clone()))
     }
 
+    /// Adds one attribute of the object at `address`.
+    pub(crate) fn add_computed(&mut self, address: &str, name: &str) {
+        insert(&mut self.unmarked, address, Taint::whole(TaintKind::Computed).below_key(name));
+    }
+
     /// Adds all attributes of the object at `address`.
     pub(crate) fn add_whole(&mut self, address: &str) {
         insert(&mut self.unmarked, address, Taint::whole(TaintKind::Computed));
