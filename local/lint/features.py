@@ -13,7 +13,7 @@ SHIPPED_BUILDS = {
     **{f"`cargo install` of {name}": ["--package", name] for name in ("plangate", "plangate-runner", "plangate-functions")},
 }
 # Accepted differences, as "crate/feature": why the tests still prove the shipped binary.
-EXCEPTIONS = dict.fromkeys(["bstr/default", "bstr/unicode"], "a test server enables it, and it only adds API that globset does not use")
+EXCEPTIONS: dict[str, str] = {}
 # `plangate-review` has to build quickly, so it does without shared/features and its HTTP and TLS crates.
 REVIEW_BUILD = {"`cargo install` of plangate-review": ["--package", "plangate-review"]}
 REVIEW_EXCEPTIONS = dict.fromkeys([
