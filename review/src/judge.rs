@@ -12,7 +12,7 @@ use plangate_guardrails::completion::{Completion, EvaluatedPlan};
 use plangate_guardrails::unset_values::ConfigurationGaps;
 use plangate_guardrails::users::PlanUsage;
 use plangate_guardrails::{GuardContext, Guardrails, HiddenValues, providers};
-use plangate_overview::{Fact, FactKind, Judged, KnownSeverity, Weight, redaction_notes};
+use plangate_overview::{Fact, FactKind, Judged, KnownSeverity, UnreviewableWarning, Weight, redaction_notes};
 use plangate_plan::document::PlanDocument;
 use plangate_plan::provider_target::{ProviderTarget, Setting};
 use plangate_policy::{MaxChanges, Policy};
@@ -142,6 +142,10 @@ impl Judge {
         let has_files = self.has_configuration_flag || json.configuration.as_deref().is_some_and(configuration::is_in);
         let mut facts =
             limitations(why_ignored.as_deref(), plan.is_bare() && has_files && directory.is_none(), &redaction);
+        if is_outdated && projection.view().is_ok_and(|view| UnreviewableWarning::from_plan(&view).is_some()) {
+            let text = "The configuration files are newer than the plan, so nothing is predicted. If they are the files that were planned, pass `--configuration DIRECTORY`";
+            facts.push(Fact::new("note", text, Weight::Notice).with_kind(FactKind::Limitation));
+        }
         facts.extend(Fact::from_rule_warnings(outcome.rule_warnings()));
         facts.extend(self.target_facts(&targets));
 

@@ -63,7 +63,7 @@ fn unreviewable(plan: &PlanSummary<'_>) -> Option<String> {
     Some(format!(
         "{} is an access change that cannot be reviewed{}",
         place(address, Some(path)),
-        remedy.unwrap_or_default()
+        remedy.as_deref().unwrap_or(", and has no id for `--accept`")
     ))
 }
 

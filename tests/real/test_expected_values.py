@@ -21,7 +21,7 @@ from tests.corpus.emulator import account
 PLANGATE = pathlib.Path(__file__).parents[2] / "target/debug/plangate"
 CASES = pathlib.Path(__file__).with_name("expected")
 # For each configuration, the least numbers of unknown documents and of predicted ones.
-LEAST = {"ordinary": (70, 60), "hostile": (15, 0), "rewritten": (1, 0)}
+LEAST = {"ordinary": (100, 90), "hostile": (15, 0), "rewritten": (1, 0)}
 SECRET = "planted-passphrase"
 HOLE = re.compile("⟨[^⟩]*⟩")
 EMPTY = (None, "", [], {})

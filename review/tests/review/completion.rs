@@ -175,6 +175,10 @@ fn a_hole_that_could_decide_the_result_leaves_the_policy_unreviewable() {
             "Allow",
             r#"Resource = "*", Condition = { StringEquals = { "aws:PrincipalAccount" = "44445555666${random_id.new.dec}" } }"#,
         ),
+        format!(
+            "{public}, {}",
+            statement("Allow", r#"Resource = "*", Condition = { IpAddress = { "aws:SourceIp" = random_id.new.hex } }"#)
+        ),
         statement("Allow", r#"Resource = "*", Sid = random_id.new.hex"#),
         statement("Allow", r#"Resource = replace(aws_kms_key.new.arn, "/key.*/", "*")"#),
     ] {
@@ -184,6 +188,20 @@ fn a_hole_that_could_decide_the_result_leaves_the_policy_unreviewable() {
             ("", true, 3),
             "{statements}"
         );
+    }
+}
+
+#[test]
+fn a_hole_among_address_ranges_hides_no_open_port() {
+    let rule = create(
+        "aws_security_group_rule.new",
+        &json!({ "type": "ingress", "protocol": "tcp", "from_port": 22, "to_port": 22 }),
+    );
+    let ranges =
+        |first: &str| result(&planned(rule.clone(), "cidr_blocks", &format!(r#"[{first}, "0.0.0.0/0"]"#), "", |_| {}));
+    assert_eq!(ranges(r#"aws_s3_bucket.new.id == "" ? "" : "10.0.0.0/8""#), ("critical".to_owned(), false, 3));
+    for first in ["random_id.new.hex", r#""${random_id.new.hex}/32""#, r#""sg-${random_id.new.hex}""#] {
+        assert_eq!((ranges(first).1, ranges(first).2), (true, 3), "{first}");
     }
 }
 

@@ -151,6 +151,10 @@ pub(super) fn widenings(change: Change<'_>, account: Option<&str>, budget: &Step
     found.collect()
 }
 
+pub(super) fn is_readable_policy(text: &str) -> bool {
+    IamPolicy::of_attribute(&Value::String(text.into())).is_some()
+}
+
 /// The actions of ordinary use that the policy `after` newly denies to everybody.
 pub(super) fn locked_out(before: &Value<'_>, after: &Value<'_>, budget: &StepBudget) -> Option<String> {
     iam::lockout(&IamPolicy::of_attribute(before)?, &IamPolicy::of_attribute(after)?, budget)

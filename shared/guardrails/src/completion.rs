@@ -325,7 +325,10 @@ fn useful_predictions<'e>(
         let is_wanted = kind.is_some_and(|kind| kind != DefinitionKind::NetworkRule)
             || (kind.is_some() || has_record) && has_unreviewable_part(resource, Some(&name), plan.gaps);
         let before = rows.get(prediction.address.as_str())?.excerpt(|key| key == name).before;
-        Some(is_wanted && holes::can_judge(&prediction.value, before.as_ref().map(|before| before.get(&name)), kind))
+        Some(
+            is_wanted
+                && holes::can_judge(&name, &prediction.value, before.as_ref().map(|before| before.get(&name)), kind),
+        )
     };
     plan.document.predictions().iter().filter(|prediction| is_useful(prediction) == Some(true)).collect()
 }

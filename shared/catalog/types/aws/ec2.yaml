@@ -216,8 +216,6 @@ aws_ec2_transit_gateway_vpc_attachment:
 aws_ec2_transit_gateway_vpc_attachment_accepter: {access: grant}
 
 aws_eip:
-  results: {public_ip: "{generated}"}
-  results_if: {address: unset}
   noun: Elastic IP
   access: attributes
   access_rules: {attributes: {instance: grant, network_interface: grant}}

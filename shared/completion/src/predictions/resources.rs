@@ -111,8 +111,9 @@ impl Predictor<'_> {
                 "dns_suffix" => ExactValue::from_text(self.partition(address)?.1),
                 "generated" => {
                     let parts = AddressParts::of(address)?;
-                    let name = format!("{}.{}.{name}", parts.kind, parts.name);
-                    self.holes.value(Hole::Generated { name, owner: address.to_owned() })
+                    let part = if template.starts_with("{generated}") || name == "id" { name } else { "suffix" };
+                    let owner = format!("{address} {name}");
+                    self.holes.value(Hole::Generated { name: format!("{}.{}.{part}", parts.kind, parts.name), owner })
                 }
                 _ => match token.strip_suffix('?') {
                     Some(optional) if self.is_unset(address, optional) => ExactValue::from_text(""),

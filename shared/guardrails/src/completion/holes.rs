@@ -6,12 +6,13 @@ use plangate_plan::value::Value;
 use serde_json::Value as Json;
 
 use crate::access::definitions::DefinitionKind;
+use crate::access::is_readable_policy;
 
 /// The account of the plan's own resources, as a predicted value has it if the plan does not reveal it.
 pub(crate) const OWN_ACCOUNT: &str = "⟨account⟩";
 
-/// Whether the checks come to the same result about `value` as about the one that the apply will set.
-pub(super) fn can_judge(value: &Json, before: Option<&Value<'_>>, kind: Option<DefinitionKind>) -> bool {
+/// Whether the checks come to the same result about the `value` of the attribute `name` as about the one that the apply will set.
+pub(super) fn can_judge(name: &str, value: &Json, before: Option<&Value<'_>>, kind: Option<DefinitionKind>) -> bool {
     let text = value.to_string();
     let names = Vec::from_iter(holes(&text).map(str::to_lowercase));
     let former = before.map(Value::to_json).unwrap_or_default().to_lowercase();
@@ -25,12 +26,12 @@ pub(super) fn can_judge(value: &Json, before: Option<&Value<'_>>, kind: Option<D
     // A pattern must cover a hole only with a `*`, and not because of its name or its length.
     let inspects = |text: &str| {
         text.contains('?')
-            || text.split('*').any(|piece| !piece.is_empty() && names.iter().any(|name| name.contains(piece)))
+            || text.split('*').any(|piece| !piece.is_empty() && names.iter().any(|hole| hole.contains(piece)))
     };
     match kind {
         Some(DefinitionKind::ContainerDefinition) => true,
         Some(DefinitionKind::Policy) if inspects(&text.to_lowercase()) || inspects(&former) => false,
-        _ => are_placed(value, "", kind.is_some()),
+        _ => are_placed(value, name, kind),
     }
 }
 
@@ -44,22 +45,23 @@ fn is_generated(hole: &str) -> bool {
 }
 
 /// `key` is the nearest one above `value`.
-fn are_placed(value: &Json, key: &str, is_definition: bool) -> bool {
+fn are_placed(value: &Json, key: &str, kind: Option<DefinitionKind>) -> bool {
     match value {
-        Json::Array(items) => items.iter().all(|item| are_placed(item, key, is_definition)),
+        Json::Array(items) => items.iter().all(|item| are_placed(item, key, kind)),
         Json::Object(fields) => {
-            fields.iter().all(|(key, field)| !key.contains(HOLE_BRACKETS) && are_placed(field, key, is_definition))
+            fields.iter().all(|(key, field)| !key.contains(HOLE_BRACKETS) && are_placed(field, key, kind))
         }
         Json::String(text) if !text.contains(HOLE_BRACKETS) => true,
         Json::String(text) if text.trim_start().starts_with(['{', '[']) => {
-            serde_json::from_str(text).is_ok_and(|document| are_placed(&document, "", true))
+            // A hole must not keep the checks from reading the other statements.
+            is_readable_policy(text) && serde_json::from_str(text).is_ok_and(|document| are_placed(&document, "", None))
         }
-        Json::String(text) => is_placed(text, key, is_definition),
+        Json::String(text) => is_placed(text, key, kind),
         _ => true,
     }
 }
 
-fn is_placed(text: &str, key: &str, is_definition: bool) -> bool {
+fn is_placed(text: &str, key: &str, kind: Option<DefinitionKind>) -> bool {
     if ["action", "effect", "id", "notaction", "sid", "version"].contains(&key.to_lowercase().as_str()) {
         return false;
     }
@@ -71,10 +73,10 @@ fn is_placed(text: &str, key: &str, is_definition: bool) -> bool {
             && (is_owned || matches!(key, "Resource" | "NotResource"));
     }
 
-    // The digits of an account or of an address range decide who is admitted. One address is one, whichever it is.
-    let [open, close] = HOLE_BRACKETS;
-    let is_one_address = text.starts_with(open) && text.split_once(close).is_some_and(|(_, rest)| rest == "/32");
-    let can_be_number = text.starts_with(|first: char| first.is_ascii_digit() || first == ':')
-        || text.contains('/') && !text.ends_with('*');
-    is_one_address || !can_be_number || !is_definition && !text.ends_with(|last: char| last.is_ascii_digit())
+    // The digits of an account or of an address range decide who is admitted, and a rule with any other address is not read at all.
+    if kind == Some(DefinitionKind::NetworkRule) {
+        return text.starts_with("sg-") && key.contains("group");
+    }
+    let is_path = text.starts_with("https://") || text.ends_with('*');
+    !text.starts_with(|first: char| first.is_ascii_digit() || first == ':') && (is_path || !text.contains('/'))
 }

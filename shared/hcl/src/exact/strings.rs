@@ -48,6 +48,21 @@ impl ExactScope<'_> {
                 Some(ExactValue::from_text(&text.replace(|one| class.contains(one), "")))
             }
             ("replace", [text, from, to]) if can_replace(text, from.plain()?, to) => moved(name, arguments),
+            // Configurations trim `:*` from the ARN of a log group. No hole has a `*`.
+            ("trimsuffix", [text, suffix]) if suffix.plain() == Some(":*") => {
+                let known_end = text
+                    .scalar()
+                    .filter(|text| !text.is_document())?
+                    .text
+                    .rsplit(|one| hole_number(one).is_some())
+                    .next()?;
+                (known_end != "*" || text.plain().is_some()).then(|| moved(name, arguments))?
+            }
+            ("substr", [text, start, length]) => {
+                let rest =
+                    text.plain().filter(|text| text.is_ascii() && !text.contains('\r'))?.get(start.to_count()?..)?;
+                Some(ExactValue::from_text(rest.get(..length.to_count()?).unwrap_or(rest)))
+            }
             ("title", [text]) => {
                 let text = text.plain().filter(|text| text.is_ascii())?;
                 let starts =
