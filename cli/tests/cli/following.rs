@@ -85,13 +85,15 @@ Plan: 1 to add, 0 to change, 0 to destroy.
   expires        2026-11-30 06:00:00 UTC
 
   unknown        an access setting cannot be reviewed, because it is unknown until apply or redacted: terraform_data.greeting (input)
-  NOT CHECKED    terraform_data.greeting will be created
+  HIGH           A redacted change to `input` of resource `terraform_data.greeting` may widen access
+                 terraform_data.greeting (input)
+                 plangate cannot check the redacted value.
 
 To decide (usually not the proposer):
   plangate approve {run} --projection {digest}
   plangate reject {run} --reason TEXT
 
-No findings. Of 1 resource, 1 was not checked.
+1 high finding. Of 1 resource, 1 has findings.
 "
         )
     );

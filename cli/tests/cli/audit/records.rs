@@ -96,7 +96,7 @@ Changes
 
 Plan: 1 to add, 0 to change, 0 to destroy.
 
-No findings. Of 1 resource, 1 was not checked.
+1 high finding. Of 1 resource, 1 has findings.
 ",
         of("bundle"),
         of("artifact"),

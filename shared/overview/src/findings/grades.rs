@@ -1,6 +1,5 @@
 //! Gives a finding about a predicted or a hidden value the severity of that value.
 
-use plangate_base::display::capital;
 use plangate_findings::{FindingRecord, Reason, Severity, code};
 use plangate_guardrails::ObjectName;
 use plangate_guardrails::completion::Reassessment;
@@ -47,17 +46,23 @@ pub(super) fn apply(
     };
 
     let is_graded = grade == Some(severity);
-    if finding.is_vague {
-        let object = ObjectName::from_target(resource);
-        let place = attribute.map_or_else(|| object.to_string(), |name| format!("{} of {object}", code(&name)));
-        let reason = record.to_real_finding().map(|real| real.reason).filter(|_| is_graded);
-        finding.headline = capital(&format!("a redacted change to {place} {}", effect(reason)));
-        (finding.details, finding.objects) = (Vec::new(), vec![object]);
+    // Its headline already says what cannot be checked.
+    if !is_graded && !finding.is_vague {
+        finding.severity = severity;
+        return;
     }
-    (finding.severity, finding.is_vague) = (severity, false);
-    finding
-        .details
-        .push(if is_graded { DECIDED_BY_HIDDEN_VALUE } else { "plangate cannot check the redacted value" }.to_owned());
+    let object = ObjectName::from_target(resource);
+    let place = attribute.map_or_else(|| object.to_string(), |name| format!("{} of {object}", code(&name)));
+    let reason = record.to_real_finding().map(|real| real.reason).filter(|_| is_graded);
+    // What can be seen is not the cause of this severity, so it becomes a detail.
+    let visible = std::mem::replace(&mut finding.headline, format!("A redacted change to {place} {}", effect(reason)));
+    finding.details.insert(0, visible);
+    finding.details.retain(|_| !finding.is_vague);
+    finding.details.insert(
+        0,
+        if is_graded { DECIDED_BY_HIDDEN_VALUE } else { "plangate cannot check the redacted value" }.to_owned(),
+    );
+    (finding.severity, finding.is_vague, finding.objects) = (severity, false, vec![object]);
 }
 
 /// Says no more than the code does.
