@@ -203,6 +203,7 @@ corpus-record: real-tools ## record the plans of `make corpus` again, on the AWS
 	@$(PYTHON) -m tests.corpus.everyday.other_providers
 	@$(REAL) $(PYTHON) -m tests.corpus.everyday.record_others
 	@$(PYTHON) -m tests.corpus.outages.record
+	@$(REAL) $(PYTHON) -m tests.corpus.merges.record
 
 PUBLISHED := $(notdir $(wildcard releases/[0-9]*))
 
