@@ -164,6 +164,7 @@ test-real: setup build real-tools descriptions ## run the tests that need OpenTo
 	@$(if $(PLANGATE_TERRAFORM),,$(if $(call selected,engines review),$(PYTHON) -m local.tools terraform))
 	@$(if $(PLANGATE_CONFTEST),,$(if $(call selected,policies),$(PYTHON) -m local.tools conftest))
 	@$(if $(call selected,policies),$(PYTHON) -m local.tools catalog)
+	@$(if $(call selected,api installer pull-requests review),$(PYTHON) -m local.tools judges)
 	@$(if $(call selected,engines),$(PYTHON) -m local.tools kubernetes)
 	@$(call for_groups,real,USUAL_ENGINE="$(USUAL_ENGINE)" $(REAL) $(PYTHON) -m pytest -n $(REAL_WORKERS) --dist loadfile)
 ifneq ($(call selected,engines),)

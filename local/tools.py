@@ -6,6 +6,7 @@
     python3 -m local.tools terragrunt   Terragrunt, as target/tools/terragrunt/terragrunt
     python3 -m local.tools terraform    a current Terraform, as target/tools/terraform/terraform
     python3 -m local.tools conftest     Conftest, as target/tools/conftest/conftest
+    python3 -m local.tools judges       gitlab-ci-local, zizmor, openapi-python-client and Helm, in target/tools/judges/bin
     python3 -m local.tools descriptions GitHub's descriptions of its API and webhooks, and the SARIF schema, in target/tools/github
     python3 -m local.tools mdbook       mdBook, as target/tools/mdbook/mdbook
     python3 -m local.tools shellcheck   ShellCheck, as target/tools/shellcheck/shellcheck
@@ -39,6 +40,7 @@ SHELLCHECK = FOLDER / "shellcheck/shellcheck"
 CONFTEST = FOLDER / "conftest/conftest"
 KUBERNETES = FOLDER / "kubernetes"
 CATALOG_MIRROR = FOLDER / "catalog"
+JUDGES = FOLDER / "judges"
 MDBOOK, MERMAID = FOLDER / "mdbook/mdbook", FOLDER / "mermaid"
 
 VERSION = "1.11.5"
@@ -96,6 +98,10 @@ OCTOKIT = {
 SARIF = ("1.0.0-beta.0", "748e2c3d1a842e7bb258416685c7ea3a0da40005b72267b2052c2856d48ad102", "lib/schemas/sarif-2.1.0-rtm.5.json")
 # The version of @mermaid-js/tiny, and the SHA-256 of its archive.
 MERMAID_PACKAGE = ("11.17.2", "28302a2f6bd556bfd223acff76a1fd511bcc9e6f1cac1bad91b904469aeca102")
+# The same for gitlab-ci-local.
+GITLAB_CI_LOCAL = ("4.75.1", "fb1165eafff80c2a9eaf05a3e392f2558b5db7daa747b61d83450e18fb549bb8")
+# gitlab-ci-local needs Node.js 22 and rsync. Helm renders templates with the same Go libraries as Atlantis, of which there is no package.
+JUDGE_PACKAGES = ["nodejs=22.22.3", "rsync=3.4.4", "kubernetes-helm=4.2.0"]
 
 
 class ToolError(Exception):
@@ -196,6 +202,30 @@ def install_conftest() -> None:
     _install_program(CONFTEST, *CONFTEST_BUILD)
 
 
+def install_judges() -> None:
+    """Fills JUDGES with the programs that judge our pipelines and the description of our API, unless that is done."""
+    requirements = pathlib.Path(__file__).with_name("judges.txt")
+    pins = json.dumps([str(JUDGES), sys.version, GITLAB_CI_LOCAL, JUDGE_PACKAGES, requirements.read_text()])
+    if _has(JUDGES, pins):
+        return
+    print(f"installing gitlab-ci-local, zizmor, openapi-python-client and Helm into {JUDGES}", file=sys.stderr)
+    # In place, because neither kind of environment can be moved.
+    shutil.rmtree(JUDGES, ignore_errors=True)
+    subprocess.run([sys.executable, "-m", "venv", JUDGES], check=True)
+    options = ["--quiet", "--no-compile", "--disable-pip-version-check", "--require-hashes", "--only-binary", ":all:"]
+    subprocess.run([JUDGES / "bin/pip", "install", *options, "-r", requirements], check=True)
+    prefix = _from_conda_forge(JUDGES, JUDGE_PACKAGES)
+    for name in ("node", "rsync", "helm"):
+        (JUDGES / "bin" / name).symlink_to(prefix / "bin" / name)
+
+    version, digest = GITLAB_CI_LOCAL
+    script = JUDGES / "gitlab-ci-local.mjs"
+    script.write_bytes(_member(_verified(_from_npm(JUDGES, "", "gitlab-ci-local", version), digest), "dist/index.js"))
+    script.chmod(0o755)
+    (JUDGES / "bin/gitlab-ci-local").symlink_to(script)
+    (JUDGES / ".pins").write_text(pins)
+
+
 def install_mdbook() -> None:
     """Installs MDBOOK, unless it is there."""
     _install_program(MDBOOK, *MDBOOK_BUILD)
@@ -256,11 +286,12 @@ def _member(package: pathlib.Path, member: str) -> bytes:
 
 
 def _from_npm(work: pathlib.Path, scope: str, name: str, version: str) -> pathlib.Path:
-    archive = work / f"{scope}-{name}-{version}.tgz"
+    package = f"@{scope}/{name}" if scope else name
+    archive = work / f"{scope}-{name}-{version}.tgz".lstrip("-")
     if shutil.which("npm"):
-        subprocess.run(["npm", "pack", "--loglevel=error", f"@{scope}/{name}@{version}"], cwd=work, stdout=subprocess.DEVNULL, check=True)
+        subprocess.run(["npm", "pack", "--loglevel=error", f"{package}@{version}"], cwd=work, stdout=subprocess.DEVNULL, check=True)
     else:
-        with urllib.request.urlopen(f"{NPM}/@{scope}/{name}/-/{name}-{version}.tgz", timeout=60) as answer:
+        with urllib.request.urlopen(f"{NPM}/{package}/-/{name}-{version}.tgz", timeout=60) as answer:
             archive.write_bytes(answer.read())
     return archive
 
@@ -309,6 +340,7 @@ def main() -> None:
         "engine": (install_engine, "Install one yourself (https://opentofu.org/docs/intro/install), and set PLANGATE_ENGINE to its path"),
         "providers": (install_providers, "Fill a mirror yourself, and set PLANGATE_PROVIDER_MIRROR to it (CONTRIBUTING.md)"),
         "catalog": (install_catalog_providers, "Install micromamba"),
+        "judges": (install_judges, "It needs Python 3.11 or later, and micromamba or conda"),
         "kubernetes": (install_kubernetes, "Install micromamba"),
         "terragrunt": (install_terragrunt, "Install it yourself (https://terragrunt.gruntwork.io), and set PLANGATE_TERRAGRUNT to its path"),
         "terraform": (install_terraform, "Install Terraform 1.15 yourself, and set PLANGATE_TERRAFORM to its path"),

@@ -2,7 +2,7 @@
 
     python3 -m tests.groups                  the names of the groups
     python3 -m tests.groups local GROUP...   pytest's arguments for the tests that need only the local sandbox
-    python3 -m tests.groups real GROUP...    the same for those that need real providers, Terraform or Terragrunt
+    python3 -m tests.groups real GROUP...    the same for those that need real providers, or other programs of local/tools.py
     python3 -m tests.groups rust GROUP...    cargo's filters for the slow Rust tests of these groups
 """
 
@@ -91,7 +91,9 @@ SLOW_RUST_TESTS = {
 NEEDS_REAL_TOOLS = (
     "tests/e2e/engines/test_both_engines.py", "tests/e2e/engines/test_helm.py", "tests/e2e/engines/test_providers.py",
     "tests/e2e/engines/test_target_account_module.py", "tests/e2e/engines/test_terraform.py", "tests/e2e/terragrunt/",
-    "tests/e2e/pull-requests/test_real_provider.py", "tests/manual/test_terragrunt_guide.py", "tests/real/")
+    "tests/e2e/pull-requests/test_real_provider.py", "tests/manual/test_terragrunt_guide.py", "tests/real/",
+    "tests/e2e/pull-requests/test_gitlab_jobs.py", "tests/e2e/api/test_generated_client.py", "deploy/tests/test_connect_repository.py",
+    "deploy/tests/test_pipelines_judged.py")
 
 
 def find_test_files() -> list[str]:

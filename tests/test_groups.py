@@ -68,7 +68,7 @@ def run_ci(tmp_path):
 @pytest.mark.parametrize(("parts", "expected"), [
     ([], {"check", "test", "test-rare TEST_GROUPS=safety", "test-real TEST_GROUPS=safety"}),
     (["all"], EVERYTHING),
-    (["runs", "installer"], {"test-local TEST_GROUPS=installer runs"}),
+    (["runs", "audit"], {"test-local TEST_GROUPS=audit runs"}),
     (["pull-requests"], {"test-local TEST_GROUPS=pull-requests", "test-real TEST_GROUPS=pull-requests"}),
     (["docs"], {"test-local TEST_GROUPS=docs", "test-docs"}),
     *(([target], {target}) for target in sorted(EVERYTHING)),
