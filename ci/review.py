@@ -13,6 +13,7 @@ PLANGATE_CLI and PLANGATE_COMMENT* are as in propose.py. The exit code is that o
 """
 
 import contextlib
+import functools
 import glob
 import hashlib
 import json
@@ -23,6 +24,7 @@ import secrets
 import shutil
 import subprocess
 import sys
+import tempfile
 import time
 import urllib.parse
 from collections.abc import Iterator
@@ -34,6 +36,10 @@ FLAGS = {"PLANGATE_FAIL_ON": "--fail-on", "PLANGATE_POLICY": "--policy", "PLANGA
 NO_REVIEW = "### plangate review: failed\n\nNothing was reviewed. The job's log has the error.\n"
 NO_PLAN = "### plangate review: planning failed\n\nNothing was reviewed. The job's log has the error.\n"
 INCOMPLETE = 1
+# The flag of each format, and the file that the binary writes it to.
+FORMATS = {"json": (["--json"], "review.json"), "sarif": (["--sarif"], "review.sarif"), "text": ([], "review.txt")}
+# Nobody expects a comment after these events.
+EVENTS_WITHOUT_REQUEST = ("", "push", "schedule", "merge_group")
 VERDICTS = ("routine", "needs-review", "forbidden")
 SEVERITIES = ("critical", "high", "medium", "low")
 ACCEPTANCE = re.compile(r" {0,3}(?:[-*+] +)?`?/?plangate\s+accept\s+(?:id\s+)?`?([0-9a-f]{12})`?\s*[:\u2013-]\s*([^\s`].*)", re.IGNORECASE)
@@ -73,12 +79,41 @@ def find_command() -> list[str]:
     return command + (["--allow-unknown"] if setting("PLANGATE_ALLOW_UNKNOWN").lower() == "true" else [])
 
 
-def review(command: list[str], plans: list[str], *flags: str) -> subprocess.CompletedProcess[str]:
-    # The engine starts the providers that the pull request has chosen.
-    environment = {name: value for name, value in os.environ.items() if name not in propose.OWN_TOKENS}
-    # An older binary ignores this variable, and would refuse a flag.
-    environment["PLANGATE_REVIEW_NAME"] = marker()
-    return subprocess.run([*command, *flags, "--", *plans], env=environment, stdin=subprocess.DEVNULL, capture_output=True, encoding="utf-8", check=False)
+class Review:
+    """One review in all formats. Reading a plan file starts its providers, which costs far more than the review."""
+
+    def __init__(self, command: list[str], plans: list[str]) -> None:
+        self.command, self.plans = command, plans
+        with tempfile.TemporaryDirectory(prefix="plangate-") as folder:
+            done = self._run(["--markdown"], folder)
+            self.files = {path.name: path.read_text(encoding="utf-8") for path in pathlib.Path(folder).iterdir()}
+        self.code, self.markdown, self.errors = done.returncode, done.stdout, done.stderr
+
+    def _run(self, flags: list[str], folder: str = "") -> subprocess.CompletedProcess[str]:
+        # The engine starts the providers that the pull request has chosen.
+        environment = {name: value for name, value in os.environ.items() if name not in propose.OWN_TOKENS}
+        # An older binary ignores these variables, and would refuse flags.
+        environment |= {"PLANGATE_REVIEW_NAME": marker(), "PLANGATE_REVIEW_FILES": folder}
+        command = [*self.command, *flags, "--", *self.plans]
+        return subprocess.run(command, env=environment, stdin=subprocess.DEVNULL, capture_output=True, encoding="utf-8", check=False)
+
+    def as_format(self, name: str) -> str:
+        """A binary before 0.7 writes no files, and has to review again."""
+        flags, file = FORMATS[name]
+        return self.files.get(file, "") if self.files else self._run(flags).stdout
+
+    @functools.cached_property
+    def report(self) -> dict[str, Any]:
+        """The output of `--json`, or nothing if the review did not start."""
+        try:
+            return dict(json.loads(self.as_format("json")))
+        except (ValueError, TypeError):
+            return {}
+
+    def is_empty(self) -> bool:
+        """Whether it has neither changes, errors nor findings."""
+        plans = self.report.get("plans")
+        return not self.code and bool(plans) and all(plan.get("has_changes") is False and plan["verdict"] == "routine" for plan in plans or [])
 
 
 @contextlib.contextmanager
@@ -120,20 +155,67 @@ def code_span(text: str) -> str:
     return f"`{text[:MAX_LABEL_CHARS]}{'…' if len(text) > MAX_LABEL_CHARS else ''}`"
 
 
-def commit() -> str:
-    """The head of the request, which its author knows, and not the merge that the job has checked out."""
-    head = setting("CI_MERGE_REQUEST_SOURCE_BRANCH_SHA") or setting("CI_COMMIT_SHA")
-    if not os.environ.get("GITLAB_CI"):
-        event = json.loads(pathlib.Path(os.environ["GITHUB_EVENT_PATH"]).read_bytes())
-        head = ((event.get("pull_request") or {}).get("head") or {}).get("sha") or setting("GITHUB_SHA")
-    return head[:12] if re.fullmatch(r"[0-9a-f]{7,64}", head) else ""
+def event() -> dict[str, Any]:
+    """What has started a job of GitHub Actions."""
+    return {} if os.environ.get("GITLAB_CI") else dict(json.loads(pathlib.Path(os.environ["GITHUB_EVENT_PATH"]).read_bytes()))
 
 
-def heading(head: str) -> str:
+def find_job() -> Any:
+    """The job, with the request to comment on."""
+    if os.environ.get("GITLAB_CI"):
+        return propose.GitLab()
+    job, issue = propose.GitHub(), event().get("issue") or {}
+    if job.request is None and issue.get("pull_request") and isinstance(issue.get("number"), int):
+        job.request = issue["number"]
+    if job.request is None and setting("GITHUB_EVENT_NAME") not in EVENTS_WITHOUT_REQUEST and setting("PLANGATE_COMMENT") != "false":
+        job.warn(f"no comment is posted, because the event {setting('GITHUB_EVENT_NAME')} names no pull request. The review is in the job's summary")
+    return job
+
+
+def pull_request(job: Any) -> Any:
+    """The pull request on GitHub, as it is now."""
+    return propose.ask("GET", f"{job.api}/repos/{job.repository}/pulls/{job.request}", {"Authorization": f"Bearer {job.token}"})
+
+
+def head_of(job: Any) -> str:
+    """The last commit of the request, if that is known."""
+    if isinstance(job, propose.GitLab):
+        return setting("CI_MERGE_REQUEST_SOURCE_BRANCH_SHA") or setting("CI_COMMIT_SHA")
+    with contextlib.suppress(propose.Failure, *propose.ODD):
+        return str((event().get("pull_request") or pull_request(job))["head"]["sha"]) if job.request is not None else ""
+    return ""
+
+
+def checked_out() -> list[str]:
+    """The commit that was planned, and its parents. Without a checkout, nothing."""
+    def git(*arguments: str) -> str:
+        return subprocess.check_output(["git", *arguments], cwd=setting("PLANGATE_FOLDER") or ".", stderr=subprocess.DEVNULL, text=True, errors="replace")
+
+    try:
+        # A shallow clone hides the parents from other commands.
+        headers = git("cat-file", "commit", "HEAD").partition("\n\n")[0]
+        return [git("rev-parse", "HEAD").strip(), *re.findall(r"^parent (\w+)$", headers, re.MULTILINE)]
+    except (OSError, subprocess.CalledProcessError):
+        return []
+
+
+def commit(job: Any) -> str:
+    """Names what was planned. For the merge of a request that is its head, which the author knows."""
+    head, planned = head_of(job), checked_out()
+    if not planned:
+        # After a comment, the job's own commit is that of the default branch, whatever it has planned.
+        planned = ["" if "issue" in event() else head or setting("GITHUB_SHA")]
+    named = head if head in planned[2:] else planned[0]
+    if not re.fullmatch(r"[0-9a-f]{7,64}", named):
+        return ""
+    return f"commit {named[:12]}" + (", **not the last one of this request**" if head and named != head else "")
+
+
+def heading(planned: str) -> str:
     """Says what the review is of."""
     job = setting("PLANGATE_NAME") or setting("GITHUB_JOB") or setting("CI_JOB_NAME")
     parts = [f"**{code_span(name)}**" for name in (job, leg()) if name]
-    parts += [f"directory {code_span(setting('PLANGATE_FOLDER') or '.')}", *([f"commit {head}"] if head else [])]
+    parts += [f"directory {code_span(setting('PLANGATE_FOLDER') or '.')}", *([planned] if planned else [])]
     return " · ".join(parts) + "\n\n"
 
 
@@ -151,40 +233,33 @@ def description_of(job: Any) -> str:
         if isinstance(job, propose.GitLab):
             url = f"{job.api}/projects/{urllib.parse.quote(job.project, safe='')}/merge_requests/{job.request}"
             return str(propose.ask("GET", url, {"PRIVATE-TOKEN": job.token})["description"] or "")
-        return str(propose.ask("GET", f"{job.api}/repos/{job.repository}/pulls/{job.request}", {"Authorization": f"Bearer {job.token}"})["body"] or "")
+        return str(pull_request(job)["body"] or "")
     except (propose.Failure, *propose.ODD) as error:
         job.warn(f"no finding is accepted, because the description cannot be read: {error}")
         return ""
 
 
-def put_up(job: Any, text: str) -> None:
+def put_up(job: Any, text: str, anew: bool) -> None:
     """Replaces the comment of this leg. Without one, it takes over the comment that all legs shared up to release 0.5."""
     if job.comment(text, marker(), anew=False):
         return
     # Two legs can take it at once. The one whose text is gone then writes its own.
     if job.comment(text, marker_of(), anew=False) and (leg() or setting("PLANGATE_NAME")):
         time.sleep(TAKEOVER_SECONDS)
-    job.comment(text, marker())
+    if anew:
+        job.comment(text, marker())
 
 
-def publish(job: Any, markdown: str) -> None:
-    """Writes the job summary and the comment. The review counts without a comment too."""
+def publish(job: Any, markdown: str, anew: bool = True) -> None:
+    """Writes the job summary and the comment. Without `anew`, it only replaces a comment. The review counts without a comment too."""
     if summary := os.environ.get("GITHUB_STEP_SUMMARY"):
         with open(summary, "a", encoding="utf-8") as file:
             file.write(markdown)
     if job.token and propose.comments(job):
         try:
-            put_up(job, f"{marker()}\n{markdown}")
+            put_up(job, f"{marker()}\n{markdown}", anew)
         except (propose.Failure, *propose.ODD) as error:
             job.warn(f"the comment was not posted: {error}. The token needs the permission to write comments")
-
-
-def parse(result: subprocess.CompletedProcess[str]) -> dict[str, Any]:
-    """The output of `--json`, or nothing if the review did not start."""
-    try:
-        return dict(json.loads(result.stdout))
-    except (ValueError, TypeError):
-        return {}
 
 
 def write_outputs(report: dict[str, Any]) -> None:
@@ -199,10 +274,11 @@ def write_outputs(report: dict[str, Any]) -> None:
 def report_failed_plan(job: Any, command: list[str], title: str) -> int:
     """Shows the errors of the log, and the Terragrunt units that were planned. If the step was skipped, even the log is from an earlier run."""
     plans = expand_paths(setting("PLANGATE_PLANS")) if setting("PLANGATE_PLAN_OUTCOME") == "failure" else ["-"]
-    report = parse(review(command, plans, "--json")) if setting("PLANGATE_LOG") else {}
+    review = Review(command, plans) if setting("PLANGATE_LOG") else None
+    report = review.report if review else {}
     # An older binary does not know the outcome, and would review a plan file that an earlier run has left.
     is_explained = report.get("failed_units") or any(diagnostic["severity"] == "error" for diagnostic in report.get("diagnostics", []))
-    markdown = review(command, plans, "--markdown").stdout if is_explained else NO_PLAN
+    markdown = review.markdown if review and is_explained else NO_PLAN
     with without_workflow_commands():
         print(markdown, end="")
     publish(job, title + markdown)
@@ -211,8 +287,8 @@ def report_failed_plan(job: Any, command: list[str], title: str) -> int:
 
 
 def run() -> int:
-    job = propose.GitLab() if os.environ.get("GITLAB_CI") else propose.GitHub()
-    command, title = find_command(), heading(commit())
+    job = find_job()
+    command, title = find_command(), heading(commit(job))
     if sarif := setting("PLANGATE_SARIF"):
         pathlib.Path(setting("PLANGATE_FOLDER"), sarif).unlink(missing_ok=True)
 
@@ -226,20 +302,18 @@ def run() -> int:
 
     if setting("PLANGATE_ACCEPT_FROM_DESCRIPTION").lower() == "true" and job.request is not None:
         command += acceptances(description_of(job))
-    plans = expand_paths(propose.need("PLANGATE_PLANS"))
-    result = review(command, plans, "--markdown")
+    review = Review(command, expand_paths(propose.need("PLANGATE_PLANS")))
     with without_workflow_commands():
-        if not os.environ.get("GITHUB_STEP_SUMMARY") or "left out to fit a comment" in result.stdout:
-            print(review(command, plans).stdout, end="")
-        print(result.stderr, end="")
+        if not os.environ.get("GITHUB_STEP_SUMMARY") or "left out to fit a comment" in review.markdown:
+            print(review.as_format("text"), end="")
+        print(review.errors, end="")
 
-    publish(job, title + (result.stdout or NO_REVIEW))
-    if os.environ.get("GITHUB_OUTPUT"):
-        # The output must not say `routine` beside a comment that says the review has failed.
-        write_outputs(parse(review(command, plans, "--json")) | ({"verdict": None} if result.returncode == INCOMPLETE else {}))
-    if sarif and result.stdout:
-        pathlib.Path(sarif).write_text(review(command, plans, "--sarif").stdout, encoding="utf-8")
-    return result.returncode
+    publish(job, title + (review.markdown or NO_REVIEW), anew=not review.is_empty())
+    # The output must not say `routine` beside a comment that says the review has failed.
+    write_outputs(review.report | ({"verdict": None} if review.code == INCOMPLETE else {}))
+    if sarif and review.markdown:
+        pathlib.Path(sarif).write_text(review.as_format("sarif"), encoding="utf-8")
+    return review.code
 
 
 if __name__ == "__main__":

@@ -19,7 +19,7 @@ use crate::arguments::ReviewArguments;
 use crate::batch::{Batch, LoadedInput};
 use crate::inputs::PlanInput;
 use crate::judge::{Judge, JudgedPlan, default_policy};
-use crate::output::{json, sarif, text};
+use crate::output::{files, json, sarif, text};
 use crate::shared_outputs::SharedOutputs;
 use crate::{acceptance, diagnostics, names, overwrites, rule_messages, source_map};
 
@@ -42,6 +42,7 @@ pub fn run(arguments: &ReviewArguments, wants_json: bool) -> ReviewExit {
 
     review(arguments, wants_json).unwrap_or_else(|error| {
         note(&format!("error: {error}"));
+        drop(files::write(files::JSON, || json::write_error(&error)));
         if wants_json {
             drop(print(&json::write_error(&error)));
         }
@@ -98,20 +99,17 @@ fn review(arguments: &ReviewArguments, wants_json: bool) -> Result<ReviewExit, F
     let failure = arguments.fail_on.and_then(|threshold| threshold.why_failed(&review, arguments.allow_unknown));
     failure.iter().for_each(|why| review.add_failure(why));
 
+    let as_json =
+        || inert_json(&json::write(&review, &plans, &errors, &diagnostics, &failed_units, failure.as_deref()));
+    let as_sarif = || inert_json(&sarif::write(&review, &plans));
+    files::write(files::JSON, as_json)?;
+    files::write(files::SARIF, as_sarif)?;
+    files::write(files::TEXT, || text::write(&review))?;
     match &arguments.html {
         Some(file) => write_page(file, &plangate_page::review_page(&review))?,
         None if arguments.markdown => print(&plangate_comment::of_review(&review))?,
-        None if arguments.sarif => print(&inert_json(&sarif::write(&review, &plans)))?,
-        None if wants_json => {
-            print(&inert_json(&json::write(
-                &review,
-                &plans,
-                &errors,
-                &diagnostics,
-                &failed_units,
-                failure.as_deref(),
-            )))?;
-        }
+        None if arguments.sarif => print(&as_sarif())?,
+        None if wants_json => print(&as_json())?,
         None => print(&text::write(&review))?,
     }
 

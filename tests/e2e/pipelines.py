@@ -33,6 +33,7 @@ class Forge:
         self.request_token, self.comment_token = secrets.token_hex(20), secrets.token_hex(20)
         self._next, self.audiences, self.refusals = 100, [], []
         self.head, self.description, self.protection_rules = "2" * 40, None, None
+        self.source = {"full_name": "acme/shop"}
         forge = self
 
         class Handler(http.server.BaseHTTPRequestHandler):
@@ -86,7 +87,7 @@ class Forge:
         if path == "/user":
             return 200, {"id": 7}
         if path == "/repos/acme/shop/pulls/12":
-            return 200, {"body": self.description}
+            return 200, {"body": self.description, "head": {"sha": self.head, "repo": self.source}}
         if path == "/projects/34/merge_requests/12":
             return 200, {"description": self.description}
         if path == "/repos/acme/shop/environments/reviewed" and self.protection_rules is not None:

@@ -56,7 +56,7 @@ def new_runner(request, tmp_path, forge):
     """The recipes say `tofu`, which is each engine in turn."""
     mirror = os.environ.get("PLANGATE_PROVIDER_MIRROR") or pytest.skip("PLANGATE_PROVIDER_MIRROR is not set: use `make test-real`")
     write_program(tmp_path / "bin/plangate-review", f'#!/bin/sh\nexec {binary("plangate", "dev")} review "$@"\n'.encode())
-    for name, variable in [("tofu", request.param), ("terraform1.15", request.param), ("terragrunt", "TERRAGRUNT")]:
+    for name, variable in [("tofu", request.param), ("terragrunt", "TERRAGRUNT")]:
         (tmp_path / "bin" / name).symlink_to(os.environ[f"PLANGATE_{variable}"])
     (tmp_path / "repo").mkdir()
     (tmp_path / "repo/review-policy.yaml").write_text(recipes("Apply routine plans without waiting")[0])
@@ -91,6 +91,26 @@ def test_three_environments_of_which_one_fails_keep_three_right_comments(new_run
             assert re.search(r"Deprecated.*main\.tf:9", comment, re.IGNORECASE)
             assert (f"three nodes, not {nodes}." in comment) == (env not in ("dev", broken))
         assert len(forge.comments) == 3
+
+
+def test_a_plan_takes_no_lock_and_is_read_once_and_a_leg_without_changes_only_updates_its_comment(new_runner, forge, tmp_path):
+    engine = (tmp_path / "bin/tofu").resolve()
+    (tmp_path / "bin/tofu").unlink()
+    write_program(tmp_path / "bin/tofu", f'#!/bin/sh\necho "$*" >>{tmp_path}/calls\nexec {engine} "$@"\n'.encode())
+    job = recipe("GitHub Actions")["jobs"]["review"]
+    job["steps"][3]["with"]["sarif"] = "out.sarif"
+
+    seen = []
+    for text in ("locals {}", 'output "a" { value = 1 }', "locals {}"):
+        (tmp_path / "repo/main.tf").write_text(text)
+        (tmp_path / "calls").write_text("")
+        runner = new_runner()
+        assert runner.job(job).code == 0 and runner.summary.read_text(), runner.log
+        calls = (tmp_path / "calls").read_text()
+        assert (len(re.findall(r"\bshow\b", calls)), calls.count("-lock=false")) == (1, 1)
+        assert json.loads((tmp_path / "repo/out.sarif").read_text())["runs"]
+        seen.append([comment["body"] for comment in forge.comments])
+    assert [len(each) for each in seen] == [0, 1, 1] and seen[1] != seen[2]
 
 
 def test_every_unit_of_terragrunt_is_reviewed_under_its_name(new_runner, forge, tmp_path):
@@ -198,7 +218,7 @@ def test_only_a_routine_plan_skips_the_reviewers_and_only_the_reviewed_file_is_a
 
 
 def test_the_policy_check_of_atlantis_passes_only_a_routine_plan(new_runner, tmp_path):
-    runner = new_runner(ATLANTIS_TERRAFORM_VERSION="1.15", PLANFILE="default.tfplan")
+    runner = new_runner(SHOWFILE=str(tmp_path / "repo/default.json"))
     step, = yaml.safe_load(recipes("An Atlantis policy check")[0])["workflows"]["default"]["policy_check"]["steps"]
 
     def passes():
@@ -211,5 +231,5 @@ def test_the_policy_check_of_atlantis_passes_only_a_routine_plan(new_runner, tmp
     assert not passes()
     for text, is_routine in [('variable "token" {}', True), (MODULE, False)]:
         (tmp_path / "repo/main.tf").write_text(text)
-        assert shell(runner, "tofu init && tofu plan -out default.tfplan").returncode == 0
+        assert shell(runner, "tofu init && tofu plan -out default.tfplan && tofu show -json default.tfplan >default.json").returncode == 0
         assert passes() == is_routine

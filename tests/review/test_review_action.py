@@ -5,6 +5,7 @@ import json
 import os
 import re
 import shutil
+import subprocess
 import sys
 
 import pytest
@@ -110,6 +111,60 @@ def test_text_of_a_description_and_a_matrix_stays_text(new_runner, forge):
     assert body.count("@all") == 2 and "\x1b" not in body and not list(runner.workspace.rglob("owned"))
     assert not re.search(r"@all|<img", re.sub(r"`[^`\n]*`", "", body))
     assert not re.search(r"^::error", runner.log, re.MULTILINE)
+
+
+def commit(runner, *parents):
+    """Checks out a new commit."""
+    def git(*arguments):
+        return subprocess.check_output(["git", "-c", "user.name=a", "-c", "user.email=a@example.com", *arguments], cwd=runner.workspace, text=True).strip()
+
+    git("init", "--quiet")
+    made = git("commit-tree", git("write-tree"), "-m", f"{len(list(runner.workspace.glob('.git/objects/*/*')))}", *(f"-p{each}" for each in parents))
+    git("update-ref", "HEAD", made)
+    return made
+
+
+def test_a_comment_on_a_pull_request_gets_its_review_with_the_commit_that_is_checked_out(new_runner, forge):
+    runner = new_runner(GITHUB_EVENT_NAME="issue_comment")
+    runner.event.write_text(json.dumps({"issue": {"number": 12, "pull_request": {"url": "a"}}}))
+
+    def heading():
+        assert runner.action({"plans": "my app"}).code == 0
+        comment, = forge.comments
+        return re.findall(r"commit (\w+)(,?)", comment["body"].split("\n")[1])
+
+    assert heading() == [], "the commit of the job is that of the default branch"
+    main = commit(runner)
+    assert heading() == [(main[:12], ",")], "it is marked as another one"
+    forge.head = commit(runner, main)
+    assert heading() == [(forge.head[:12], "")]
+    commit(runner, main, forge.head)
+    assert heading() == [(forge.head[:12], "")]
+
+
+@pytest.mark.parametrize(("name", "event", "warns"), [("workflow_dispatch", {}, True), ("issue_comment", {"issue": {"number": 12}}, True), ("push", {}, False)])
+def test_an_event_without_a_pull_request_gets_no_comment(new_runner, forge, name, event, warns):
+    runner = new_runner(GITHUB_EVENT_NAME=name)
+    runner.event.write_text(json.dumps(event))
+    assert runner.action({"plans": "my app"}).code == 0
+    assert (forge.comments, "::warning" in runner.log) == ([], warns) and runner.summary.read_text()
+
+
+def test_the_recipe_for_comments_checks_out_no_fork(new_runner, forge):
+    job = recipe("Review on a comment")["jobs"]["review"] | {"outputs": {"ref": "${{ steps.head.outputs.commit }}"}}
+    assert job["steps"][1]["with"]["ref"] == job["outputs"]["ref"]
+    for source, expected in [({"full_name": "acme/shop"}, forge.head), ({"full_name": "eve/shop"}, ""), (None, "")]:
+        forge.source = source
+        result = new_runner().job(job, {"github.event.issue.number": 12})
+        assert (result.code == 0, result.outputs["ref"]) == (bool(expected), expected)
+
+
+def test_a_binary_that_writes_no_further_formats_still_gives_all_results(new_runner, tmp_path):
+    (tmp_path / "old").write_text('#!/bin/sh\nunset PLANGATE_REVIEW_FILES\nexec plangate "$@"\n')
+    (tmp_path / "old").chmod(0o755)
+    runner = new_runner()
+    assert runner.action({"plans": "my app", "sarif": "out.sarif", "cli": str(tmp_path / "old")}).outputs["severity"] == "high"
+    assert json.loads((runner.workspace / "out.sarif").read_text())["runs"][0]["results"]
 
 
 def test_code_scanning_gets_a_deletion_at_the_configuration_although_the_job_fails(new_runner):

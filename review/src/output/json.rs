@@ -46,6 +46,8 @@ struct JsonPlan<'a> {
     file: String,
     verdict: Verdict,
     changes: Value,
+    /// Also true for what `changes` does not count, such as outputs, moves and imports.
+    has_changes: bool,
     unreviewable: bool,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     unreviewable_changes: Vec<Value>,
@@ -96,7 +98,7 @@ fn to_error(error: &FileError) -> Value {
 }
 
 fn to_plan<'a>(summary: &'a PlanSummary<'_>, plan: &'a JudgedPlan) -> JsonPlan<'a> {
-    let counts = summary.overview.counts;
+    let (counts, line) = (summary.overview.counts, summary.judgement.verdict);
     JsonPlan {
         name: &summary.name,
         file: plan.path.to_string_lossy().into_owned(),
@@ -106,6 +108,7 @@ fn to_plan<'a>(summary: &'a PlanSummary<'_>, plan: &'a JudgedPlan) -> JsonPlan<'
             false => Verdict::NeedsReview,
         },
         changes: json!({ "add": counts.add, "change": counts.change, "destroy": counts.destroy }),
+        has_changes: line.resources.is_none_or(|resources| (resources + line.outputs + line.others).total() > 0),
         unreviewable: !summary.unreviewable.is_empty(),
         unreviewable_changes: Vec::from_iter(summary.unreviewable.iter().map(|(address, change)| {
             json!({ "address": address, "id": change.id, "accepted": to_accepted(change.acceptance.as_deref()) })
