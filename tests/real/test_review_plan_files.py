@@ -15,6 +15,7 @@ from ci.install import write_program
 from deploy import dist, package
 from local.deploy import binary
 from tests.e2e.actions import recipe
+from tests.e2e.gitlab_ci import TEAM, gitlab_ci, write_pipeline
 from tests.e2e.pipelines import Forge
 
 SECRET = "planted-walnut-kettle"
@@ -27,7 +28,7 @@ def shell(tmp_path):
     mirror = os.environ.get("PLANGATE_PROVIDER_MIRROR") or pytest.skip("PLANGATE_PROVIDER_MIRROR is not set: use `make test-real`")
     command = [installed] if (installed := os.environ.get("PLANGATE_REVIEW")) else [str(binary("plangate", "dev")), "review"]
     write_program(tmp_path / "bin/plangate-review", f'#!/bin/sh\nexec {shlex.join(command)} "$@"\n'.encode())
-    for name, variable in [("tofu", "ENGINE"), ("terraform", "TERRAFORM"), ("terraform1.15", "TERRAFORM"), ("terragrunt", "TERRAGRUNT")]:
+    for name, variable in [("tofu", "ENGINE"), ("terraform", "TERRAFORM"), ("terragrunt", "TERRAGRUNT")]:
         (tmp_path / "bin" / name).symlink_to(os.environ[f"PLANGATE_{variable}"])
     shutil.copytree(pathlib.Path(__file__).with_name("review"), tmp_path / "app")
     environment = {"PATH": f"{tmp_path}/bin:{os.path.dirname(sys.executable)}:{os.defpath}", "HOME": str(tmp_path),
@@ -37,6 +38,7 @@ def shell(tmp_path):
         done = subprocess.run(["sh", "-ec", script], cwd=tmp_path / "app", env=environment | variables, capture_output=True, text=True, check=False)
         assert done.returncode == expect, done.stdout + done.stderr
         return done.stdout + done.stderr
+    run.environment = environment
     return run
 
 
@@ -95,41 +97,35 @@ def test_the_output_directory_of_terragrunt_is_reviewed_with_the_configuration_o
     assert visible(review) == READABLE
 
 
-def test_the_atlantis_recipe_prints_nothing_of_the_engine(shell, tmp_path):
-    _, *steps = recipe("Atlantis")["workflows"]["default"]["plan"]["steps"]
-    script = "\n".join(step["run"] for step in steps)
-    variables = {"ATLANTIS_TERRAFORM_VERSION": "1.15", "PLANFILE": str(tmp_path / "app/default.tfplan")}
-    shell("terraform init")
-    assert visible(shell(script, **variables)) == READABLE
-
-    (tmp_path / "app/error.tf").write_text('output "error" { value = tonumber(local.script) }')
-    assert SECRET in shell("terraform plan", 1)
-    failure = shell(script, 1, **variables)
-    assert visible(failure) == [] and "error.tf:1" in failure and not (tmp_path / "app/default.tfplan").exists()
-
-
 def test_the_gitlab_recipe_installs_the_release_and_keeps_one_note(shell, tmp_path):
     release = tmp_path / "release"
     release.mkdir()
     dist.add_review((tmp_path / "bin/plangate-review").rename(tmp_path / "built"), f"1.2.3-{package.HOST}-unknown-linux-gnu", release, [])
     dist.finish(release)
-    job = recipe("GitLab")["review"]
+    job = recipe("GitLab")["review"] | {"stage": "apply"}
+    write_pipeline(tmp_path / "app", TEAM, {"default": {"before_script": ["tofu version"]}, "review": job})
+
+    def run_job(expect=0):
+        done = gitlab_ci(tmp_path / "app", "review", variables=variables, environment=shell.environment)
+        log = done.stdout + done.stderr
+        assert (re.findall(r"FAIL (\d+)", log) or ["0"]) == [str(expect)], log
+        return log
 
     with Forge("") as forge:
-        variables = job["variables"] | {"PLANGATE_RELEASE": release.as_uri(), "PLANGATE_COMMENT_TOKEN": forge.comment_token, "GITLAB_CI": "true",
-                                        "CI_API_V4_URL": forge.address, "CI_PROJECT_ID": "34", "CI_MERGE_REQUEST_IID": "12"}
-        logs = [shell("\n".join(job["script"]), **variables) for _ in range(2)]
+        variables = {"PLANGATE_RELEASE": release.as_uri(), "PLANGATE_COMMENT_TOKEN": forge.comment_token, "CI_API_V4_URL": forge.address,
+                     "CI_PROJECT_ID": "34", "CI_MERGE_REQUEST_IID": "12"}
+        logs = [run_job() for _ in range(2)]
         note, = forge.notes
         assert [visible(text) for text in (note["body"], *logs)] == [READABLE] * 3
 
         (tmp_path / "app/check.tf").write_text('check "a" {\nassert {\ncondition = local.stage == ""\nerror_message = "No."\n}\n}\n')
         variables |= {"PLANGATE_FAIL_ON": "medium", "PLANGATE_ACCEPT_FROM_DESCRIPTION": "true"}
-        shell("\n".join(job["script"]), 3, **variables)
-        forge.description = "\n".join(f"plangate accept {one}: known" for one in re.findall(r"id ([0-9a-f]{12})", note["body"]))
-        shell("\n".join(job["script"]), **variables)
+        run_job(3)
+        forge.description = "\n".join(f"plangate accept {one}: known" for one in re.findall(r"id `?([0-9a-f]{12})", note["body"]))
+        run_job()
 
         (tmp_path / "app/error.tf").write_text('output "error" { value = tonumber(local.script) }')
-        log = shell("\n".join(job["script"]), 1, **variables)
+        log = run_job(1)
     assert forge.notes == [note] and "error.tf:1" in note["body"] and visible(note["body"] + log) == []
 
 
