@@ -24,10 +24,10 @@ jobs:
       PART: ${{ matrix.part }}
       PLANGATE_COMPILER_CACHE: "off" # the job restores all of target/
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@11d5960a326750d5838078e36cf38b85af677262    # v4.4.0
         with:
           persist-credentials: false
-      - uses: hashicorp/setup-terraform@v3
+      - uses: hashicorp/setup-terraform@b9cd54a3c349d3f38e8881555d616ced269862dd    # v3.1.2
         with:
           terraform_version: 1.11.4
           terraform_wrapper: false # the tests start the engine itself
@@ -38,7 +38,7 @@ jobs:
           rustup toolchain install "$version" --profile minimal --component rustfmt,clippy
           rustup default "$version"
           echo "version=$(rustc --version | cut -d ' ' -f 2)" >>"$GITHUB_OUTPUT"
-      - uses: actions/cache@v4
+      - uses: actions/cache@0057852bfaa89a56745cba8c7296529d2fc39830    # v4.3.0
         with:
           path: |
             ~/.cargo/registry

@@ -16,7 +16,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@11d5960a326750d5838078e36cf38b85af677262    # v4.4.0
         with:
           persist-credentials: false
       - name: Choose the compiler
@@ -40,12 +40,12 @@ jobs:
     env:
       TARGET: ${{ matrix.target }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@11d5960a326750d5838078e36cf38b85af677262    # v4.4.0
         with:
           persist-credentials: false
       - name: The tag names the version
         run: grep -Fx "version = \"${GITHUB_REF_NAME#v}\"" Cargo.toml
-      - uses: actions/setup-python@v5
+      - uses: actions/setup-python@a26af69be951a213d495a4c3e4e4022e16d87065    # v5.6.0
         with:
           python-version: "3.12"
       - run: rustup update stable && rustup target add "$TARGET"
@@ -55,7 +55,7 @@ jobs:
       - name: Rules have a time limit, which is their only limit on macOS
         if: runner.os == 'macOS'
         run: cargo test --locked --package plangate-rules --test rules -- --ignored ends_at_the_time_limit
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02    # v4.6.2
         with:
           name: ${{ matrix.target }}
           path: target/dist/*.tar.gz
@@ -70,17 +70,17 @@ jobs:
       contents: write
       id-token: write
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@11d5960a326750d5838078e36cf38b85af677262    # v4.4.0
         with:
           persist-credentials: false
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093    # v4.3.0
         with:
           path: target/dist
           merge-multiple: true
       - name: Add the site, the installer and the checksums
         run: make dist CHECKSUMS=1
       # GitHub attests the files of a private repository only on Enterprise Cloud.
-      - uses: actions/attest-build-provenance@v3
+      - uses: actions/attest-build-provenance@977bb373ede98d70efdf65b84cb5f73e068dcc2a    # v3.0.0
         if: ${{ !github.event.repository.private }}
         with:
           subject-path: target/dist/*
