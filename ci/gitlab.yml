@@ -2,8 +2,10 @@
 #
 #   plangate:
 #     extends: .plangate
-#     variables: {PLANGATE_API: ..., PLANGATE_ROLE: ..., AWS_REGION: ..., GIT_DEPTH: "0"}
+#     stage: ...    # the last one of your pipeline, so that no job waits for it
+#     variables: {PLANGATE_API: ..., PLANGATE_ROLE: ..., PLANGATE_REGION: ..., GIT_DEPTH: "0"}
 #
+# Of your defaults, the job takes only `image` and `tags`. Without PLANGATE_REGION, plangate's region is AWS_REGION.
 # plangate.yaml assigns the directories of the repository to workspaces. To plan one directory, set PLANGATE_WORKSPACE and PLANGATE_FOLDER instead.
 # With PLANGATE_RELEASE, the URL of a release, the job installs plangate, and OpenTofu or Terraform (PLANGATE_ENGINE_VERSION).
 # Its image needs python3, git, curl and gpgv.
@@ -13,7 +15,8 @@
 # PLANGATE_MODULE_ENV lists variables that are passed only to the download of modules, such as CI_JOB_TOKEN for a git credential helper.
 # PLANGATE_PLAN_JSON is a directory to write each workspace's redacted plan to, for scanners (docs/guides/review.md#run-scanners-and-cost-tools).
 .plangate:
-  stage: test
+  needs: []
+  inherit: {default: [image, tags]}
   id_tokens:
     PLANGATE_ID_TOKEN:
       aud: sts.amazonaws.com
@@ -24,6 +27,7 @@
     PLANGATE_SCRIPT: ci/propose.py
   script:
   - |
+    export AWS_REGION="${PLANGATE_REGION:-${AWS_REGION:-}}"
     if [ -z "${PLANGATE_RELEASE:-}" ]; then
       python3 "$PLANGATE_SCRIPT"
     else

@@ -56,7 +56,7 @@ def test_the_action_follows_the_metadata_syntax():
 def test_the_job_of_gitlab_asks_for_its_identity_and_holds_no_secret():
     (name, job), = yaml.safe_load((ROOT / "ci/gitlab.yml").read_text()).items()
     assert name.startswith("."), "a template is no job by itself"
-    assert set(job) == {"stage", "id_tokens", "variables", "script", "artifacts", "rules"}
+    assert set(job) == {"needs", "inherit", "id_tokens", "variables", "script", "artifacts", "rules"}
     assert job["id_tokens"] == {"PLANGATE_ID_TOKEN": {"aud": "sts.amazonaws.com"}}
     assert all(isinstance(value, str) for value in job["variables"].values())
     assert not any("TOKEN" in variable for variable in job["variables"])

@@ -69,14 +69,21 @@ def audiences(account: Account, issuer: str) -> list[str] | None:
         return None
 
 
-def provide_issuer(account: Account, settings: Settings, issuer: str) -> None:
-    """An account has one OIDC provider for each issuer, which others share. So it has no tag of plangate, and is never deleted."""
+def provide_issuer(account: Account, settings: Settings, issuer: str) -> bool:
+    """Returns False if AWS cannot reach the issuer.
+
+    An account has one OIDC provider for each issuer, which others share. So it has no tag of plangate, and is never deleted.
+    """
     iam, known = account.client("iam"), audiences(account, issuer)
     if known is None:
         tags = [{"Key": key, "Value": value} for key, value in settings.tags.items()]
-        iam.create_open_id_connect_provider(Url=f"https://{issuer}", ClientIDList=[AUDIENCE], **({"Tags": tags} if tags else {}))
+        try:
+            iam.create_open_id_connect_provider(Url=f"https://{issuer}", ClientIDList=[AUDIENCE], **({"Tags": tags} if tags else {}))
+        except iam.exceptions.OpenIdIdpCommunicationErrorException:
+            return False
     elif AUDIENCE not in known:
         iam.add_client_id_to_open_id_connect_provider(OpenIDConnectProviderArn=_provider(account, issuer), ClientID=AUDIENCE)
+    return True
 
 
 def provide(account: Account, settings: Settings, administrator: Administrator, job: Job, trust: str, api: str) -> bool:

@@ -2,10 +2,12 @@
 
 import dataclasses
 import http.client
+import ipaddress
 import json
 import os
 import re
 import shutil
+import socket
 import ssl
 import subprocess
 import urllib.error
@@ -52,6 +54,16 @@ class Forge:
         if self.host == "github.com":
             return "token.actions.githubusercontent.com"
         return f"token.actions.{self.host}" if self.host.endswith(".ghe.com") else f"{self.host}/_services/token"
+
+    def is_private(self) -> bool:
+        """Whether its issuer has only addresses of a private network here. AWS may still see a public one. A loopback address is a sandbox."""
+        if self.host in ("github.com", "gitlab.com") or self.host.endswith(".ghe.com"):
+            return False
+        try:
+            addresses = [ipaddress.ip_address(entry[4][0]) for entry in socket.getaddrinfo(urllib.parse.urlsplit(self.web).hostname, None)]
+        except OSError:
+            return False
+        return not any(address.is_global or address.is_loopback for address in addresses)
 
     @property
     def token_variable(self) -> str:

@@ -22,6 +22,7 @@ from .workspaces import Workspace
 JOURNAL_PREFIX, TOOLS_ENTRY, ROLES_ENTRY = "repository/", "ci-release", "ci-branch-roles"
 # Older record formats cannot store the permissions `plan-pull-request` and `report-push`.
 BRANCH_ROLES_FORMAT = 7
+OWN_RUNNERS = "Its jobs then need runners with IAM roles of their own (docs/guides/pull-requests.md#use-a-server-that-aws-cannot-reach)"
 
 
 def workspaces_of(name: str, workspaces: list[Workspace]) -> list[Workspace]:
@@ -51,10 +52,14 @@ def show(account: Account, settings: Settings, journal: Journal, workspaces: lis
         before, wanted = connection(journal, name), _wanted(settings, journal, name, workspaces, record_format)
         if wanted == before:
             continue
-        issuer, own, sign = forges.of_repository(settings, name).issuer, workspaces_of(name, workspaces), "~" if before else "+"
+        forge = forges.of_repository(settings, name)
+        issuer, own, sign = forge.issuer, workspaces_of(name, workspaces), "~" if before else "+"
         lines.append(f"repository {name}:")
         if not before and AUDIENCE not in (audiences := ci_roles.audiences(account, issuer) or []):
             lines.append(f"  + the audience {AUDIENCE} in the OIDC provider {issuer}" if audiences else f"  + the OIDC provider {issuer}")
+            if not audiences and forge.is_private():
+                lines.append(f"  ! {forge.host} has a private address. Unless AWS can reach it, no CI job can sign in with OIDC, and these roles are left out. "
+                             f"{OWN_RUNNERS}")
         trusted = f" ({wanted['subject']})" if "subject" in wanted else ""
         lines.append(f"  {sign} the IAM role {Job(name).role(settings)}, which only this repository's CI jobs can assume{trusted}")
         allowed = "plan pull requests" if "branch_roles" in wanted else "propose"
@@ -110,10 +115,14 @@ class Connector:
             return True
 
         step(f"IAM roles for the CI jobs of {name}, which trust {wanted['subject']}")
+        if not ci_roles.provide_issuer(account, settings, forge.issuer):
+            say(f"  {name}: AWS cannot reach {forge.issuer}, so there are no roles and no job. Is the server private? {OWN_RUNNERS}")
+            # For a public server, another attempt can succeed.
+            return forge.is_private()
+
         # First, so that a removal from the settings finds whatever an interruption leaves.
         all_roles = before.get("branch_roles", {}) | wanted.get("branch_roles", {})
         journal.write({JOURNAL_PREFIX + name: {field: value for field, value in wanted.items() if field != "workspaces"} | {"branch_roles": all_roles}})
-        ci_roles.provide_issuer(account, settings, forge.issuer)
         done = [ci_roles.remove(account, settings, self.administrator, Job(name, branch)) for branch in all_roles if branch not in wanted["branches"]]
         if not (self._write_roles(forge, name, wanted) and all(done)):
             return False

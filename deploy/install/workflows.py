@@ -16,12 +16,12 @@ from ..account import Account, say
 from ..journal import Journal
 from ..release import Release
 from ..settings import Settings
-from . import checkout, ci_roles, forges, repositories
+from . import checkout, ci_roles, forges, gitlab_pipeline, repositories
 from .progress import step
 from .to_do import ToDo
 from .workspaces import Workspace
 
-GITHUB_FILE, GITLAB_FILE, GITLAB_MAIN_FILE = ".github/workflows/plangate.yml", ".gitlab/plangate.yml", ".gitlab-ci.yml"
+GITHUB_FILE, GITLAB_FILE, GITLAB_MAIN_FILE = ".github/workflows/plangate.yml", ".gitlab/plangate.yml", gitlab_pipeline.MAIN_FILE
 
 # A job that people have written themselves can take the URL and the role from variables.
 RUNS_PLANGATE = re.compile(r"PLANGATE_|plangate repo |(uses|local|remote|project):.*plangate")
@@ -48,10 +48,11 @@ jobs:
     timeout-minutes: 60
     concurrency: plangate-${{ github.event.pull_request.number || github.sha }}
     steps:
-    - uses: actions/checkout@v4
+    - uses: actions/checkout@11d5960a326750d5838078e36cf38b85af677262    # v4.4.0
       with:
         fetch-depth: 0
         lfs: true
+        persist-credentials: false
     - id: plan
       shell: bash
       env:
@@ -69,6 +70,10 @@ jobs:
 GITLAB = """\
 # Plans each merge request and each merge with plangate (docs/guides/pull-requests.md#the-ci-job).
 plangate-plan:
+  # It starts at once, no other job waits for it, and it runs none of your default scripts.
+  stage: %stage
+  needs: []
+  inherit: {default: [tags]}
   image: python:3.12-bookworm
   id_tokens:
     PLANGATE_ID_TOKEN: {aud: sts.amazonaws.com}
@@ -77,19 +82,22 @@ plangate-plan:
     PLANGATE_ROLE: %role
     PLANGATE_ENGINE_VERSION: %engine
     PLANGATE_COMMENT: "false"
-    AWS_REGION: %region
+    GIT_STRATEGY: fetch
     GIT_DEPTH: "0"
   rules:
   - if: $CI_PIPELINE_SOURCE == "merge_request_event"
 %{rules}  script:
   - |
+    # A variable of the project would win over one of the job.
+    export AWS_REGION=%region
     command -v aws > /dev/null || { apt-get update -q && apt-get install -qy awscli gpgv; }
     tools=$(mktemp -d)
     printf %%s "$PLANGATE_ID_TOKEN" > "$tools/token"
 %{download}"""
 DOWNLOAD = """\
-# The CLI comes from the installation, so it always has the same version.
-AWS_ROLE_ARN="$PLANGATE_ROLE" AWS_WEB_IDENTITY_TOKEN_FILE="$tools/token" aws s3api get-object \\
+# The CLI comes from the installation, so it always has the same version. Any other AWS credentials would win over the job's role.
+env -u AWS_ACCESS_KEY_ID -u AWS_SECRET_ACCESS_KEY -u AWS_PROFILE -u AWS_DEFAULT_PROFILE AWS_CONFIG_FILE=/dev/null \\
+  AWS_ROLE_ARN="$PLANGATE_ROLE" AWS_WEB_IDENTITY_TOKEN_FILE="$tools/token" aws s3api get-object --region "$AWS_REGION" \\
   --bucket %bucket --expected-bucket-owner %account --key %key "$tools/plangate.tar.gz" > /dev/null
 rm "$tools/token"
 tar -xzf "$tools/plangate.tar.gz" -C "$tools" --strip-components 1
@@ -132,7 +140,13 @@ def write(account: Account, settings: Settings, journal: Journal, release: Relea
         role = ci_roles.Job(name).arn(account, settings)
         values = {"api": stack["ApiUrl"], "role": role, "region": account.region, "engine": "{name} {version}".format(**own[0].told["engine"])}
         download = Text(DOWNLOAD).substitute(bucket=journal.bucket, account=account.number, key=ci_roles.TOOLS_KEY)
-        files = _files(forges.of_repository(settings, name).kind, values, branches, download, release.manifest["architecture"])
+        kind = forges.of_repository(settings, name).kind
+        if kind == "gitlab":
+            pipeline = gitlab_pipeline.read(here.top, GITLAB_FILE)
+            values["stage"] = pipeline.stage
+            for note in pipeline.notes(GITLAB_FILE):
+                say(f"note: {note}")
+        files = job_files(kind, values, branches, download, release.manifest["architecture"])
         for file, text in files.items():
             needed = [GITLAB_FILE] if file == GITLAB_MAIN_FILE else [values["api"], role]
             if not update(here.top, file, text) and (missing := [each for each in needed if each not in _read(here.top / file)]):
@@ -189,7 +203,8 @@ def _read(path: pathlib.Path) -> str:
     return path.read_text(errors="replace") if path.is_file() else ""
 
 
-def _files(kind: str, values: dict[str, str], branches: list[str], download: str, architecture: str) -> dict[str, str]:
+def job_files(kind: str, values: dict[str, str], branches: list[str], download: str, architecture: str) -> dict[str, str]:
+    """The text of each file, by its path."""
     quoted = {name: json.dumps(value) for name, value in values.items()}
     if kind == "github":
         runner = "ubuntu-24.04-arm" if architecture == "arm64" else "ubuntu-latest"

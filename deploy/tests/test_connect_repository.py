@@ -18,6 +18,7 @@ from local.github import GitHub
 from local.gitlab import GitLab
 from local.stack import REGION, Stack
 from pipelines import Forge, identity_token
+from tests.e2e.gitlab_ci import TEAM, TEAM_VARIABLES, gitlab_ci
 from tests.manual.pages import blocks
 
 pytestmark = [pytest.mark.stack, pytest.mark.skipif(not shutil.which("gpg"), reason="needs gpg")]
@@ -44,13 +45,12 @@ def check_out(clone, repository):
     return f"{program} --pause 0.2", address
 
 
-def run_job(clone, job, script, variables):
-    """Without AWS credentials, and with only what a hosted runner has."""
+def hosted_runner(clone, job):
+    """Its environment, which has no AWS credentials."""
     (job.checkout.parent / "outputs").touch()
-    environment = {"PATH": f"{os.path.dirname(sys.executable)}:{os.defpath}", "HOME": str(job.checkout.parent), "AWS_ENDPOINT_URL": clone.stack.endpoint,
-                   "GITHUB_OUTPUT": str(job.checkout.parent / "outputs"), **job.variables, **variables,
-                   **{name: clone.variables[name] for name in ("PLANGATE_ENGINE_MIRROR", "PLANGATE_ENGINE_SIGNER", "AWS_EC2_METADATA_DISABLED")}}
-    return subprocess.run(["bash", "-e", "-o", "pipefail", "-c", script], cwd=job.checkout, env=environment, capture_output=True, text=True, timeout=200)
+    return {"PATH": f"{os.path.dirname(sys.executable)}:{os.defpath}", "HOME": str(job.checkout.parent), "AWS_ENDPOINT_URL": clone.stack.endpoint,
+            "GITHUB_OUTPUT": str(job.checkout.parent / "outputs"),
+            **{name: clone.variables[name] for name in ("PLANGATE_ENGINE_MIRROR", "PLANGATE_ENGINE_SIGNER", "AWS_EC2_METADATA_DISABLED")}}
 
 
 def run_on_github(clone, pull, subject, folder):
@@ -58,7 +58,9 @@ def run_on_github(clone, pull, subject, folder):
     step = yaml.safe_load((job.checkout / ".github/workflows/plangate.yml").read_text())["jobs"]["plangate-plan"]["steps"][1]
     with Forge(subject) as actions:
         tokens = {"ACTIONS_ID_TOKEN_REQUEST_URL": f"{actions.address}/identity?v=1", "ACTIONS_ID_TOKEN_REQUEST_TOKEN": actions.request_token}
-        return run_job(clone, job, step["run"], {**step["env"], **tokens, "GITHUB_API_URL": actions.address})
+        environment = {**hosted_runner(clone, job), **job.variables, **step["env"], **tokens, "GITHUB_API_URL": actions.address}
+        command = ["bash", "-e", "-o", "pipefail", "-c", step["run"]]
+        return subprocess.run(command, cwd=job.checkout, env=environment, capture_output=True, text=True, timeout=200)
 
 
 def comment_with(forge, pull, text):
@@ -168,7 +170,7 @@ def test_five_commands_lead_to_a_plan_comment_on_github(clone, tmp_path):
 
 def test_gitlab_and_single_sign_on_are_connected_across_an_interruption(clone, tmp_path):
     with GitLab(tmp_path / "gitlab") as gitlab:
-        own_pipeline = "test:\n  script: [make]\n"
+        own_pipeline = yaml.safe_dump(TEAM)
         project = gitlab.create("acme/infrastructure", {"app/main.tf": 'terraform {\n  backend "local" {}\n}\n', ".gitlab-ci.yml": own_pipeline})
         ids = [gitlab.account(login).id for login in ("alice", "bob")]
         program, address = check_out(clone, project)
@@ -190,16 +192,16 @@ def test_gitlab_and_single_sign_on_are_connected_across_an_interruption(clone, t
         assert "plangate people link CODE bob\n" in screen
 
         clone.types(" && ".join(re.findall(r"^ +(git .+)$", screen, re.M)))
+        clone.types("echo 'include: [{local: .gitlab/plangate.yml}]' >>.gitlab-ci.yml && git commit -qam 'Include the job'")
         assert clone.types("git branch --show-current").strip() != "main", "it is protected"
         clone.types("git push -q origin HEAD:main")  # stands for the merge
         request = gitlab.open(project, "bob", "larger", {"app/size.tf": RESOURCE % "large"})
 
         def run(path, folder, branch="larger"):
             job = forge_jobs.on_gitlab(request, tmp_path / folder)
-            told = yaml.safe_load((job.checkout / ".gitlab/plangate.yml").read_text())["plangate-plan"]
             token = identity_token(f"project_path:{path}:ref_type:branch:ref:{branch}", gitlab.url.partition("://")[2])
-            return run_job(clone, job, "\n".join(told["script"]), {**told["variables"], "PLANGATE_ID_TOKEN": token, "CI_API_V4_URL": f"{gitlab.url}/api/v4",
-                                                                   "CI_PROJECT_ID": str(project.id)})
+            variables = {**job.variables, **TEAM_VARIABLES, "PLANGATE_ID_TOKEN": token, "CI_API_V4_URL": f"{gitlab.url}/api/v4", "CI_PROJECT_ID": project.id}
+            return gitlab_ci(job.checkout, "plangate-plan", variables=variables, environment=hosted_runner(clone, job))
 
         assert "AssumeRoleWithWebIdentity" in run("acme/infrastructure-2", "stranger").stderr
         done = run("acme/infrastructure", "job")

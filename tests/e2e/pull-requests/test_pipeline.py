@@ -1,4 +1,4 @@
-"""Pipelines: the GitHub Action and the GitLab job propose under the job's own identity, and show the projection where a change is talked about."""
+"""Pipelines: the GitHub Action proposes under the job's own identity, and shows the projection where a change is talked about."""
 
 import json
 import os
@@ -7,7 +7,7 @@ import subprocess
 
 import pytest
 import yaml
-from pipelines import BOT, ISSUER, STRANGER, Forge, identity_token
+from pipelines import BOT, ISSUER, STRANGER, Forge
 
 from local import deploy
 from local.stack import ACCOUNT, REGION, ROOT
@@ -21,7 +21,7 @@ ACTION = yaml.safe_load((ROOT / "action.yml").read_text())
 def role(world):
     """A role that trusts the identity tokens of one repository's pull requests, as docs/guides/pull-requests.md#the-ci-job says, and may call the API."""
     iam = world.stack.client("iam")
-    # The tests of this file are in two groups, so a process can come back to it with the same stack.
+    # This fixture is shared with test_gitlab_jobs.py, so a process can come back to it with the same stack.
     for known in iam.list_roles()["Roles"]:
         if known["RoleName"] == "pipeline":
             return known["Arn"]
@@ -78,19 +78,6 @@ class Job:
                 "ACTIONS_ID_TOKEN_REQUEST_URL": f"{self.forge.address}/identity?v=1", "ACTIONS_ID_TOKEN_REQUEST_TOKEN": self.forge.request_token, **environment})
         told = {f"steps.{step['id']}.outputs.{name}": value for name, value in (line.split("=", 1) for line in outputs.read_text().splitlines())}
         return code, said, {name: evaluated(each["value"], told) for name, each in ACTION["outputs"].items()}
-
-    def gitlab(self, **variables):
-        """Runs the script of ci/gitlab.yml as GitLab does; gives (exit code, what was said, the dotenv report)."""
-        job = yaml.safe_load((ROOT / "ci/gitlab.yml").read_text())[".plangate"]
-        (audience,) = [each["aud"] for each in job["id_tokens"].values()]
-        code, said = self._run(["bash", "-e", "-o", "pipefail", "-c", "\n".join(job["script"])], {
-            "GITLAB_CI": "true", "CI_API_V4_URL": self.forge.address, "CI_PROJECT_ID": "34", "CI_MERGE_REQUEST_IID": "12", "CI_PIPELINE_ID": "5",
-            "CI_PROJECT_DIR": variables["PLANGATE_FOLDER"], "CI_PROJECT_URL": "https://gitlab.com/acme/shop", "CI_COMMIT_SHA": HEAD,
-            "CI_MERGE_REQUEST_PROJECT_URL": "https://gitlab.com/acme/shop", "CI_MERGE_REQUEST_TITLE": "Open the shop",
-            **{name: identity_token(self.forge.subject, audience=audience) for name in job["id_tokens"]},
-            **job["variables"], "PLANGATE_SCRIPT": str(ROOT / job["variables"]["PLANGATE_SCRIPT"]), **variables})
-        report = self.folder / job["artifacts"]["reports"]["dotenv"]
-        return code, said, dict(line.split("=", 1) for line in report.read_text().splitlines()) if report.exists() else {}
 
 
 def evaluated(text, values):
@@ -158,23 +145,6 @@ def test_an_action_shows_its_plan_on_the_pull_request_and_the_next_one_in_its_pl
         code, said, outputs = job.github(**inputs, comment="false")
         assert (code, outputs["status"]) == (4, "failed"), said
         assert json.dumps(forge.comments) == comments
-
-
-@pytest.mark.story
-def test_a_gitlab_job_does_the_same_with_a_note(world, workspace, role, tmp_path):
-    shop = workspace(grants={"pipeline": ("read", "propose")})
-    with Forge(SUBJECT) as forge:
-        job = Job(world, forge, tmp_path / "job", {})
-        settings = {"PLANGATE_API": world.gate.api, "PLANGATE_WORKSPACE": shop.id, "PLANGATE_FOLDER": str(shop.folder), "PLANGATE_ROLE": role,
-                    "AWS_REGION": REGION, "PLANGATE_ON_BEHALF_OF": "carol", "PLANGATE_COMMENT_TOKEN": forge.comment_token}
-        forge.write(forge.notes, BOT, f"<!-- plangate {shop.id} -->\nof the run before")
-        code, said, report = job.gitlab(**settings, PLANGATE_PLAN_JSON="plans")
-        assert (code, report["PLANGATE_STATUS"]) == (0, "planned"), said
-        assert "terraform_data.banner" in exported(world, job.folder / "plans" / f"{shop.id}.json")
-        assert len(forge.notes) == 1 and report["PLANGATE_RUN"] in forge.notes[0]["body"]
-        assert world.item(f"RUN#{report['PLANGATE_RUN']}", "RUN")[0]["purpose"] == {
-            "message": "Open the shop", "repository": "gitlab.com/acme/shop", "commit": HEAD,
-            "pull_request": "https://gitlab.com/acme/shop/-/merge_requests/12"}
 
 
 def alive(markdown):

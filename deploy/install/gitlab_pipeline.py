@@ -1,0 +1,96 @@
+"""Reads a team's `.gitlab-ci.yml`, so that plangate's job fits into it."""
+
+import dataclasses
+import pathlib
+from typing import Any
+
+import yaml
+
+MAIN_FILE = ".gitlab-ci.yml"
+# GitLab's own limit.
+MAX_INCLUDES = 150
+
+
+@dataclasses.dataclass
+class Pipeline:
+    """What the main file and its local includes say. `is_whole` is false if a part is elsewhere, or cannot be read."""
+
+    stages: list[str] | None = None
+    rules: list[dict[str, Any]] | None = None
+    is_whole: bool = True
+
+    @property
+    def stage(self) -> str:
+        """The last stage, because the jobs of later ones would wait for plangate, and not run after its failure.
+
+        `.post` will not do: GitLab starts no pipeline with only that stage. An unknown pipeline most likely has `test`.
+        """
+        own = [stage for stage in self.stages or [] if stage not in (".pre", ".post")]
+        return own[-1] if own else "deploy" if self.is_whole else "test"
+
+    def runs_for_merge_requests(self) -> bool:
+        """A guess for a note. Conditions are not evaluated."""
+        for rule in self.rules or []:
+            condition = str(rule.get("if", "merge_request")).lower().replace("open_merge_requests", "")
+            admits = rule.get("when") != "never"
+            # A rule that refuses only some of them, such as drafts, decides nothing.
+            if "merge_request" in condition and (admits or not any(sign in condition for sign in ("&&", "!=", "=~"))):
+                return admits
+        return self.rules is None
+
+    def notes(self, job_file: str) -> list[str]:
+        """What the team has to check."""
+        notes = []
+        if self.stages is None and not self.is_whole:
+            notes.append(f"a part of your pipeline cannot be read here. If it has no stage `{self.stage}`, name its last stage in {job_file}")
+        if not self.runs_for_merge_requests():
+            notes.append(f"the `workflow` rules of {MAIN_FILE} seem to start no pipeline for merge requests, so those get no plan. Before you change them, "
+                         "give your own jobs rules, or they run there too (docs/guides/pull-requests.md#gitlab)")
+        return notes
+
+
+def read(top: pathlib.Path, job_file: str) -> Pipeline:
+    """A later include wins over an earlier one, and a file over its includes."""
+    pipeline, seen = Pipeline(), {top / job_file}
+
+    def visit(path: pathlib.Path) -> None:
+        if path in seen:
+            return
+        seen.add(path)
+        settings = _load(path) if len(seen) <= MAX_INCLUDES else None
+        if settings is None:
+            pipeline.is_whole = False
+            return
+        includes = settings.get("include") or []
+        for include in includes if isinstance(includes, list) else [includes]:
+            local = include.get("local") if isinstance(include, dict) else include
+            if isinstance(local, str) and local.lstrip("/") == job_file:
+                continue
+            files = _find(top, local) if isinstance(local, str) else []
+            pipeline.is_whole &= bool(files)
+            for file in files:
+                visit(file)
+        if isinstance(stages := settings.get("stages"), list):
+            pipeline.stages = [name for stage in stages for name in (stage if isinstance(stage, list) else [stage]) if isinstance(name, str)]
+        if isinstance(workflow := settings.get("workflow"), dict) and isinstance(workflow.get("rules"), list):
+            pipeline.rules = [rule if isinstance(rule, dict) else {} for rule in workflow["rules"]]
+
+    if (top / MAIN_FILE).exists():
+        visit(top / MAIN_FILE)
+    return pipeline
+
+
+def _find(top: pathlib.Path, pattern: str) -> list[pathlib.Path]:
+    try:
+        return sorted(path for path in top.glob(pattern.lstrip("/").replace("**.", "**/*.")) if path.is_file())
+    except ValueError:
+        return []
+
+
+def _load(path: pathlib.Path) -> dict[str, Any] | None:
+    """The last document, after a header with `spec`. This loader ignores tags such as `!reference`."""
+    try:
+        documents = [each for each in yaml.load_all(path.read_bytes(), yaml.BaseLoader) if each]
+    except (OSError, yaml.YAMLError):
+        return None
+    return documents[-1] if documents and isinstance(documents[-1], dict) else {}

@@ -1,0 +1,65 @@
+"""What the installer says about a team's pipeline, and about a server that AWS cannot reach."""
+
+import socket
+import types
+
+import boto3
+import pytest
+from botocore.stub import Stubber
+
+from deploy.install import gitlab_pipeline, repositories
+
+MERGE_REQUESTS, MAIN = 'if: $CI_PIPELINE_SOURCE == "merge_request_event"', 'if: $CI_COMMIT_BRANCH == "main"'
+NAME = "gitlab.acme.example/acme/infrastructure"
+
+
+def read(folder, text):
+    (folder / ".gitlab-ci.yml").write_bytes(text.encode())
+    return gitlab_pipeline.read(folder, ".gitlab/plangate.yml")
+
+
+@pytest.mark.parametrize(("text", "stage", "notes"), [
+    ("", "deploy", 0),
+    ("\ufeffstages:\r\n  - check\r\n  - 1\r\n", "1", 0),
+    ("spec: {inputs: {}}\n---\nstages: [a, b]", "b", 0),
+    ("include: .gitlab-ci.yml\nstages: [a]", "a", 0),
+    ("include: [{project: acme/ci, file: a.yml}]\nstages: [a]", "a", 0),
+    ("include: [{project: acme/ci, file: a.yml}]", "test", 1),
+    ("include: https://example.com/a.yml", "test", 1),
+    ("stages: [a", "test", 1)])
+def test_a_stage_that_is_a_guess_has_a_note(tmp_path, text, stage, notes):
+    pipeline = read(tmp_path, text)
+    assert (pipeline.stage, len(pipeline.notes("job.yml"))) == (stage, notes)
+
+
+@pytest.mark.parametrize(("rules", "runs"), [
+    ([MAIN], False),
+    ([MAIN, MERGE_REQUESTS], True),
+    (["if: $CI_MERGE_REQUEST_IID"], True),
+    (["if: $CI_COMMIT_BRANCH && $CI_OPEN_MERGE_REQUESTS"], False),
+    ([f"{MERGE_REQUESTS}\n    when: never", "when: always"], False),
+    (["if: $CI_MERGE_REQUEST_TITLE =~ /^Draft/\n    when: never", "when: always"], True)])
+def test_workflow_rules_without_merge_requests_are_noticed(tmp_path, rules, runs):
+    assert read(tmp_path, "workflow:\n  rules:\n" + "".join(f"  - {rule}\n" for rule in rules)).runs_for_merge_requests() == runs
+
+
+@pytest.mark.parametrize(("address", "is_private"), [("10.1.2.3", True), ("fd00::1", True), ("100.64.0.1", True), ("93.184.216.34", False)])
+def test_a_private_server_is_named_before_anything_is_created_and_gets_no_roles(monkeypatch, address, is_private):
+    monkeypatch.setattr(socket, "getaddrinfo", lambda *_: [(0, 0, 0, "", (address, 0))])
+    iam = boto3.client("iam", region_name="eu-central-1", aws_access_key_id="a", aws_secret_access_key="b", endpoint_url="http://127.0.0.1:1")
+    account = types.SimpleNamespace(client=lambda _: iam, partition="aws", number="111122223333")
+    settings = types.SimpleNamespace(stack="plangate", tags={}, parameters={"GitLabUrl": "https://gitlab.acme.example"},
+                                     repositories={NAME: {"subject": "project_path:acme/infrastructure", "branch": "main"}})
+    # Neither it nor the missing administrator can be written to.
+    journal = types.SimpleNamespace(entries={})
+
+    with Stubber(iam) as stub:
+        stub.add_client_error("get_open_id_connect_provider", "NoSuchEntity")
+        lines = repositories.show(account, settings, journal, [], 7)
+        assert any(repositories.OWN_RUNNERS in line for line in lines) == is_private
+
+        stub.add_client_error("get_open_id_connect_provider", "NoSuchEntity")
+        stub.add_client_error("create_open_id_connect_provider", "OpenIdIdpCommunicationError")
+        is_complete = repositories.Connector(account, settings, None, journal, None, "api", 7, []).connect(NAME)
+        assert is_complete == is_private, "a public server is tried again"
+        stub.assert_no_pending_responses()
