@@ -8,7 +8,7 @@ import subprocess
 import sys
 
 from deploy.template import read
-from generate import code_pages, deploy_schema, examples, fields, json_text, template_pages
+from generate import code_pages, deploy_schema, examples, fields, json_text, self_contained, template_pages
 from generate.markdown import MARK
 from infra.render import render
 
@@ -23,11 +23,12 @@ def generated() -> dict[str, str]:
     code = json.loads(subprocess.run([PROGRAM, "generate-reference"], stdout=subprocess.PIPE, check=True).stdout)
     schemas, gate = code["files"], render()
     api = schemas.pop("openapi.json")
+    by_hand = {pathlib.PurePath(name).name: json.loads((ROOT / name).read_text()) for name in BY_HAND}
     templates = {"gate.yaml": read(gate)} | {name: read((ROOT / "infra" / name).read_text()) for name in template_pages.TITLES if name != "gate.yaml"}
     return {f"docs/schemas/{name}": json_text.dumps(schema) for name, schema in schemas.items()} | {
         "docs/schemas/deploy.v1.json": json_text.dumps(deploy_schema.schema(schemas)),
         "infra/gate.yaml": gate,
-        "docs/openapi.json": json_text.dumps(api),
+        "docs/openapi.json": json_text.dumps(self_contained.with_copies(api, schemas | by_hand)),
         "docs/metrics.json": json_text.dumps(code["metrics"]),
         "docs/reference/commands.md": code_pages.commands(code["command"]),
         "docs/reference/fields.md": fields.fields(schemas),

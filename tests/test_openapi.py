@@ -52,7 +52,14 @@ def test_every_refusal_belongs_to_a_route():
 def test_what_is_asked_for_is_closed_and_what_is_answered_is_open():
     for name, schema in API["components"]["schemas"].items():
         closed = schema.get("additionalProperties") is False
-        assert closed == name.endswith(("Request", "Put")), name
+        assert "x-source" in schema or closed == name.endswith(("Request", "Put")), name
+
+
+def test_it_refers_to_no_other_file_and_declares_the_release_on_each_route_of_iam():
+    assert re.findall(r'"\$ref": "([^#].*?)"', json.dumps(API)) == []
+    assert API["components"]["parameters"]["Release"]["name"] == "plangate-release"
+    with_header = {path for path, item in API["paths"].items() if {"$ref": "#/components/parameters/Release"} in item.get("parameters", [])}
+    assert with_header == {path for path in API["paths"] if path.startswith("/v1/")}
 
 
 def test_a_workspace_can_leave_its_profile():

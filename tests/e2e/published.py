@@ -194,7 +194,9 @@ def answers():
     documents = {f"{BASE}{name}": close(schema) for name, schema in schemas().items()}
     # A run's fields are a part of two structures, each closed by itself.
     del documents[f"{BASE}run.v1.json"]["$defs"]["fields"]["unevaluatedProperties"]
-    return jsonschema_rs.Registry([*documents.items(), (OPENAPI, close(API))], draft=jsonschema_rs.Draft202012)
+    api = close(API)
+    del api["components"]["schemas"]["RunV1Fields"]["unevaluatedProperties"]
+    return jsonschema_rs.Registry([*documents.items(), (OPENAPI, api)], draft=jsonschema_rs.Draft202012)
 
 
 @functools.cache

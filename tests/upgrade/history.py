@@ -90,7 +90,9 @@ def published(name: str) -> dict[str, str]:
     def lines(entries: dict[str, object]) -> str:
         return "{\n" + ",\n".join(f"  {json.dumps(key)}: {json.dumps(value)}" for key, value in entries.items()) + "\n}"
 
-    return {**files, "openapi.json": f'{{"paths": {lines(paths)}, "components": {{"schemas": {lines(api["components"]["schemas"])}}}}}\n'}
+    # Fitting treats the structures of the API and those of records differently, so a copy leads back to its file.
+    schemas = {name: {"$ref": schema["x-source"]} if "x-source" in schema else schema for name, schema in api["components"]["schemas"].items()}
+    return {**files, "openapi.json": f'{{"paths": {lines(paths)}, "components": {{"schemas": {lines(schemas)}}}}}\n'}
 
 
 if __name__ == "__main__":

@@ -9,6 +9,7 @@ use plangate_records::config::DocumentKind;
 use serde_json::{Map, Value, json};
 
 use crate::reason::{ApiError, Reason};
+use crate::release::{RELEASE_HEADER, Release};
 use crate::routes::operation::{Body, JSON, LazySchema, Operation, Parameter, id_of, of, with_kind};
 use crate::routes::{BODY_LIMIT, Route};
 
@@ -48,6 +49,12 @@ pub(super) fn document(paths: &Paths, schemas: Option<&Value>) -> Value {
     });
     let throttled =
         json!({ "description": THROTTLED, "content": { JSON: { "schema": component("schemas/GatewayRefusal") } } });
+    let release = Release::CURRENT.to_string();
+    // Generated clients send a header only if it is required or has a default.
+    let release = json!({
+        "name": RELEASE_HEADER, "in": "header", "required": true, "schema": { "type": "string", "enum": [release], "default": release },
+        "description": "The release that this file describes. A request without the header is not refused, but gets the responses of an older release.",
+    });
     json!({
         "openapi": "3.1.0",
         "info": {
@@ -73,6 +80,7 @@ pub(super) fn document(paths: &Paths, schemas: Option<&Value>) -> Value {
         "paths": paths,
         "components": {
             "schemas": schemas,
+            "parameters": { "Release": release },
             "responses": { "TooManyRequests": throttled, "LimitReached": refusal(429, &[Reason::LimitReached].into()) },
             "securitySchemes": schemes,
         },
@@ -97,11 +105,12 @@ pub(super) fn paths(catalog: &mut Catalog) -> Paths {
                 (None, _) => continue,
             };
             let mut writer = Writer { catalog, kind };
-            let in_path: Vec<_> =
+            let mut shared: Vec<_> =
                 path.split('/').filter_map(|segment| writer.path_parameter(segment, &operation)).collect();
+            shared.extend(operation.scheme.is_none().then(|| component("parameters/Release")));
             let item = paths.entry(path).or_default();
-            if !in_path.is_empty() {
-                item.insert("parameters".to_owned(), in_path.into());
+            if !shared.is_empty() {
+                item.insert("parameters".to_owned(), shared.into());
             }
             item.insert(method.to_lowercase(), writer.operation(*route, &operation));
         }
