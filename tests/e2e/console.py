@@ -81,5 +81,6 @@ def provider_of(world):
         print(json.dumps(client), file=process.stdin, flush=True)
         assert "ready\n" in process.stdout, "the provider has not started"
         world.stack.client("ssm").put_parameter(Name=SECRET_PARAMETER, Value=secret, Type="SecureString", KeyId=world.outputs["GateKeyArn"])
-        world.gate.update(ConsoleIssuer=issuer, ConsoleClientId="plangate", ConsoleClientSecretParameter=SECRET_PARAMETER)
+        world.gate.update(ConsoleIssuer=issuer, ConsoleClientId="plangate", ConsoleClientSecretParameter=SECRET_PARAMETER,
+                          ConsoleReaderGroup="engineering")
         yield issuer, secret

@@ -7,11 +7,12 @@ use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use openidconnect::core::{
     CoreAuthenticationFlow, CoreClient, CoreClientAuthMethod, CoreIdToken, CoreIdTokenClaims, CoreJwsSigningAlgorithm,
-    CoreProviderMetadata,
+    CoreProviderMetadata, CoreUserInfoClaims,
 };
 use openidconnect::{
-    AuthType, AuthorizationCode, ClaimsVerificationError, ClientId, ClientSecret, CsrfToken, DiscoveryError, IssuerUrl,
-    Nonce, PkceCodeChallenge, PkceCodeVerifier, RedirectUrl, RequestTokenError, Scope, TokenResponse as _,
+    AuthType, AuthorizationCode, ClaimsVerificationError, ClientId, ClientSecret, CsrfToken, DiscoveryError,
+    EndUserEmail, IssuerUrl, Nonce, OAuth2TokenResponse as _, PkceCodeChallenge, PkceCodeVerifier, RedirectUrl,
+    RequestTokenError, Scope, TokenResponse as _,
 };
 use plangate_base::time::Timestamp;
 use plangate_control::ports::parameters::Parameters;
@@ -24,7 +25,7 @@ use serde_json::Value;
 use crate::runtime::{Cached, Clients, optional_env};
 use crate::secret::Secret;
 
-/// How long a request to the provider may take. A sign-in makes up to three.
+/// How long a request to the provider may take. A sign-in usually makes up to four.
 const PATIENCE: Duration = Duration::from_secs(8);
 /// The most bytes of an answer.
 const ANSWER_LIMIT: u64 = 1_000_000;
@@ -99,8 +100,8 @@ pub(super) trait Provider: Sync {
     /// The group whose members can read without a principal, if there is one.
     fn reader_group(&self) -> Option<&str>;
 
-    /// The address at which the person signs in.
-    async fn address(&self, attempt: &Attempt) -> Result<String, ProviderError>;
+    /// The address at which the person signs in, after the provider has refused the scopes of so many earlier ones.
+    async fn address(&self, attempt: &Attempt, refusals: u8) -> Result<String, ProviderError>;
 
     /// The token for which the provider has made `code` in this attempt.
     async fn token(&self, attempt: &Attempt, code: &str, now: Timestamp) -> Result<VerifiedToken, ProviderError>;
@@ -144,6 +145,28 @@ impl OpenIdProvider<'_> {
         self.metadata.get_or_read(KEPT, read).await
     }
 
+    async fn verify<'t>(
+        &self,
+        token: &'t CoreIdToken,
+        attempt: &Attempt,
+        now: Timestamp,
+    ) -> Result<&'t CoreIdTokenClaims, ProviderError> {
+        let now = UNIX_EPOCH + Duration::from_secs(now.unix_seconds().unsigned_abs());
+        let with_keys_of = |metadata| {
+            let client = CoreClient::from_provider_metadata(metadata, ClientId::new(self.client_id.clone()), None);
+            let verifier = client.id_token_verifier().set_allowed_algs(ALGORITHMS).set_time_fn(move || now.into());
+            token.claims(&verifier, &Nonce::new(attempt.nonce.clone()))
+        };
+
+        let mut claims = with_keys_of(self.discover().await?);
+        // The provider may have a new key. The token came from the provider itself, so no stranger can cause this reading.
+        if matches!(claims, Err(ClaimsVerificationError::SignatureVerification(_))) {
+            self.metadata.forget();
+            claims = with_keys_of(self.discover().await?);
+        }
+        claims.map_err(|error| ProviderError::new(format!("the ID token has {}", fault(&error))))
+    }
+
     async fn secret(&self) -> Result<Option<ClientSecret>, ProviderError> {
         if self.secret_parameter.is_empty() {
             return Ok(None);
@@ -165,12 +188,11 @@ impl Provider for OpenIdProvider<'_> {
         self.reader_group.as_deref()
     }
 
-    async fn address(&self, attempt: &Attempt) -> Result<String, ProviderError> {
+    async fn address(&self, attempt: &Attempt, refusals: u8) -> Result<String, ProviderError> {
         let metadata = self.discover().await?;
-        // Some providers name groups only for this scope, and others refuse it.
-        let groups = Some(Scope::new("groups".to_owned())).filter(|scope| {
-            self.reader_group.is_some() && metadata.scopes_supported().is_some_and(|scopes| scopes.contains(scope))
-        });
+        let scopes = optional_scopes(&metadata, self.reader_group.is_some()).into_iter().nth(refusals.into());
+        let scopes = scopes
+            .ok_or_else(|| ProviderError::new("the identity provider refuses the scope `openid` or `profile`"))?;
 
         let client = CoreClient::from_provider_metadata(metadata, ClientId::new(self.client_id.clone()), None)
             .set_redirect_uri(attempt.callback()?);
@@ -180,7 +202,7 @@ impl Provider for OpenIdProvider<'_> {
             .authorize_url(CoreAuthenticationFlow::AuthorizationCode, || state, || nonce)
             // Google requires a second scope.
             .add_scope(Scope::new("profile".to_owned()))
-            .add_scopes(groups)
+            .add_scopes(scopes)
             .set_pkce_challenge(challenge)
             .url();
         Ok(address.into())
@@ -207,31 +229,47 @@ impl Provider for OpenIdProvider<'_> {
         })?;
         let token =
             tokens.id_token().ok_or_else(|| ProviderError::new("the identity provider's response has no ID token"))?;
-        let now = UNIX_EPOCH + Duration::from_secs(now.unix_seconds().unsigned_abs());
-        let verifier = client.id_token_verifier().set_allowed_algs(ALGORITHMS).set_time_fn(move || now.into());
-        match token.claims(&verifier, &Nonce::new(attempt.nonce.clone())) {
-            Ok(claims) => {
-                Ok(VerifiedToken { user: user(&self.issuer, claims), groups: groups(token).unwrap_or_default() })
-            }
-            Err(error) => {
-                // The provider may have a new key.
-                self.metadata.forget();
-                Err(ProviderError::new(format!("the ID token has {}", fault(&error))))
-            }
+        let claims = self.verify(token, attempt, now).await?;
+
+        let mut user = user(&self.issuer, claims);
+        // The standard lets a provider keep the address out of the token. Signing in works without it.
+        if claims.email().is_none()
+            && let Ok(request) = client.user_info(tokens.access_token().clone(), Some(claims.subject().clone()))
+        {
+            let answer: Result<CoreUserInfoClaims, _> = request.request(&send);
+            user.email = answer.ok().and_then(|claims| verified_email(claims.email(), claims.email_verified()));
         }
+        Ok(VerifiedToken { user, groups: groups(token).unwrap_or_default() })
     }
+}
+
+/// The scopes to ask for beside `openid` and `profile`, in the order of the tries. A provider can list a scope, and refuse it to
+/// this client without saying which.
+fn optional_scopes(metadata: &CoreProviderMetadata, has_reader_group: bool) -> Vec<Vec<Scope>> {
+    let wanted = ["email"].into_iter().chain(has_reader_group.then_some("groups"));
+    let listed = wanted
+        .map(|name| Scope::new(name.to_owned()))
+        .filter(|scope| metadata.scopes_supported().is_some_and(|scopes| scopes.contains(scope)));
+    listed.fold(vec![Vec::new()], |without, scope| {
+        let with = without.iter().map(|others| [others.as_slice(), std::slice::from_ref(&scope)].concat());
+        Vec::from_iter(with.chain(without.iter().cloned()))
+    })
+}
+
+fn verified_email(email: Option<&EndUserEmail>, is_verified: Option<bool>) -> Option<String> {
+    // A cut address could be that of somebody else.
+    let email = email.filter(|email| is_verified == Some(true) && email.len() <= MAX_NAME_CHARACTERS)?;
+    Some(email.as_str().to_owned())
 }
 
 fn user(issuer: &str, claims: &CoreIdTokenClaims) -> SignedInUser {
     let shortened = |text: &str| text.chars().take(MAX_NAME_CHARACTERS).collect();
-    let email = claims.email().filter(|_| claims.email_verified() == Some(true));
     let user_name = claims.preferred_username().map(|name| name.as_str());
     let name = user_name.or_else(|| Some(claims.name()?.get(None)?.as_str()));
 
     SignedInUser {
         identity: OidcMatch { issuer: issuer.to_owned(), subject: claims.subject().to_string() },
-        // A cut address could be that of somebody else.
-        email: email.filter(|email| email.len() <= MAX_NAME_CHARACTERS).map(|email| email.as_str().to_owned()),
+        email: verified_email(claims.email(), claims.email_verified()),
         name: name.map(shortened),
     }
 }

@@ -12,14 +12,14 @@ use plangate_http::address::encoded;
 use plangate_wire::SignedInUser;
 
 use super::answers::{Answer, Area, Page};
-use super::provider::{Attempt, ProviderError, VerifiedToken};
+use super::provider::{Attempt, Provider, ProviderError, VerifiedToken};
 use super::visit::Console;
 use crate::events::api_gateway::HttpRequest;
 use crate::secret::Secret;
 
 /// With this prefix, a browser takes the cookie from no other host.
 pub(super) const SESSION_COOKIE: &str = "__Host-plangate-session";
-/// The cookie of a sign-in at the provider: its secret, and the page to return to.
+/// The cookie of a sign-in at the provider: its secret, the page to return to, and how often its scopes were refused.
 const ATTEMPT_COOKIE: &str = "__Host-plangate-sign-in";
 /// The page to return to after a sign-in with `plangate console`.
 const RETURN_COOKIE: &str = "__Host-plangate-return";
@@ -27,6 +27,19 @@ const RETURN_COOKIE: &str = "__Host-plangate-return";
 const ATTEMPT_SECONDS: u32 = 900;
 /// The most bytes of the page to return to. A cookie has 4096.
 const PLACE_LIMIT: usize = 2000;
+/// The first segments of the pages in `routes`.
+const AREAS: [&str; 10] = [
+    "decisions",
+    "decisions.csv",
+    "dependencies",
+    "people",
+    "policies",
+    "pull-request",
+    "resource",
+    "runs",
+    "search",
+    "workspaces",
+];
 
 #[derive(Template)]
 #[template(path = "sign_in.html")]
@@ -118,8 +131,7 @@ fn is_page(place: &str) -> bool {
     let is_plain = place.len() <= PLACE_LIMIT && place.bytes().all(|byte| byte.is_ascii_graphic());
     let has_parent = path.split(['/', '\\']).any(|segment| segment == "..");
     let area = path.strip_prefix('/').and_then(|path| path.split('/').next());
-    let is_known =
-        path == "/" || matches!(area, Some("runs" | "workspaces" | "dependencies" | "pull-request" | "decisions"));
+    let is_known = path == "/" || area.is_some_and(|area| AREAS.contains(&area));
     is_plain && is_known && !has_parent
 }
 
@@ -168,29 +180,42 @@ pub(super) async fn go_to_provider(console: &Console<'_>, request: &HttpRequest)
     let Some(provider) = console.provider else { return SignIn::new(console, None, "/").answer(404) };
     let query = request.query_fields();
     let place = Some(query.get("to")).filter(|place| place.len() <= PLACE_LIMIT).unwrap_or("/");
+    begin_attempt(console, provider, place, 0).await
+}
+
+async fn begin_attempt(
+    console: &Console<'_>,
+    provider: &dyn Provider,
+    place: &str,
+    refusals: u8,
+) -> Result<Answer, Error> {
     let secret = Secret::random()?;
-    match provider.address(&Attempt::of(&secret, console.api.console)).await {
+    match provider.address(&Attempt::of(&secret, console.api.console), refusals).await {
         Ok(address) => {
-            let value = format!("{}.{}", secret.reveal(), URL_SAFE_NO_PAD.encode(place));
+            let value = format!("{}.{}.{refusals}", secret.reveal(), URL_SAFE_NO_PAD.encode(place));
             Ok(Answer::Redirect { address, cookies: vec![cookie(ATTEMPT_COOKIE, &value, ATTEMPT_SECONDS)] })
         }
         Err(error) => failed(console, &error, place),
     }
 }
 
-fn attempt_of(request: &HttpRequest) -> Option<(Secret, String)> {
-    let (secret, place) = request.cookie(ATTEMPT_COOKIE)?.split_once('.')?;
-    Some((Secret::parse(secret)?, decode_place(place)?))
+fn attempt_of(request: &HttpRequest) -> Option<(Secret, String, u8)> {
+    let mut parts = request.cookie(ATTEMPT_COOKIE)?.split('.');
+    Some((Secret::parse(parts.next()?)?, decode_place(parts.next()?)?, parts.next().unwrap_or("0").parse().ok()?))
 }
 
 /// `GET /sign-in/callback?code=CODE&state=STATE`.
 pub(super) async fn return_from_provider(console: &Console<'_>, request: &HttpRequest) -> Result<Answer, Error> {
     let (api, query) = (&console.api, request.query_fields());
-    let begun = attempt_of(request).filter(|(secret, _)| Attempt::is_state_of(secret, query.get("state")));
-    let (Some(provider), Some((secret, place))) = (console.provider, begun) else {
+    let begun = attempt_of(request).filter(|(secret, ..)| Attempt::is_state_of(secret, query.get("state")));
+    let (Some(provider), Some((secret, place, refusals))) = (console.provider, begun) else {
         return SignIn::new(console, Some("This sign-in took too long, or was started in another browser."), "/")
             .answer(401);
     };
+    // Cognito has the code in the description.
+    if [query.get("error"), query.get("error_description")].contains(&"invalid_scope") {
+        return begin_attempt(console, provider, &place, refusals.saturating_add(1)).await;
+    }
     if query.get("code").is_empty() {
         let problem =
             format!("The identity provider did not sign you in: {}.", ProviderError::code(query.get("error")));

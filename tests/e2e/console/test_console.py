@@ -153,7 +153,8 @@ def test_a_person_without_a_terminal_signs_in_at_the_provider_and_only_a_fresh_o
         grant = {"person": "dana", "workspaces": [shop.id], "actions": ["read", "approve"]}
         etag = world.document("grant", "dana", grant)["document"]["etag"]
         world.admin.cli(*link, "dana", expect=2)  # nobody can be asked
-        assert world.admin.cli(*link, "dana", "--yes").json["document"]["spec"]["oidc"] == [{"issuer": issuer, "subject": "id-of-dana"}]
+        linked = world.admin.cli(*link, "dana", "--yes")
+        assert linked.json["document"]["spec"]["oidc"] == [{"issuer": issuer, "subject": "id-of-dana"}] and "id-of-dana@example.com" in linked.err
         assert world.admin.cli(*link, "bob", "--yes", expect=None).json["error"]["reason"] == "not-found"
         browser.click("a.primary")
         assert browser.evaluate("location.href") == f"{console}/runs/{run.id}" and shop.name in text(browser)

@@ -10,7 +10,14 @@ console.log(issuer);
 
 const input = createInterface({ input: process.stdin });
 input.once('line', client => {
-  const provider = new Provider(issuer, { clients: [JSON.parse(client)], pkce: { required: () => true }, claims: { openid: ['sub'], profile: ['name'] } });
+  const provider = new Provider(issuer, {
+    // As in Keycloak, the provider lists a scope that the client may not ask for.
+    clients: [{ ...JSON.parse(client), scope: 'openid profile email' }],
+    scopes: ['openid', 'profile', 'email', 'groups'],
+    pkce: { required: () => true },
+    claims: { openid: ['sub'], profile: ['name'], email: ['email', 'email_verified'] },
+    findAccount: (_, sub) => ({ accountId: sub, claims: () => ({ sub, email: `${sub}@example.com`, email_verified: true }) }),
+  });
   server.on('request', provider.callback());
   console.log('ready');
 });

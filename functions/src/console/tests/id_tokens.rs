@@ -1,5 +1,6 @@
 //! Signing in at a provider that makes the tokens which a real one would not.
 
+use std::sync::atomic::{AtomicU8, Ordering};
 use std::sync::{Arc, Mutex};
 
 use base64::Engine as _;
@@ -34,22 +35,27 @@ pub(super) struct Login {
     pub(super) world: World,
     pub(super) server: Server,
     id_token: Arc<Mutex<String>>,
+    /// The number of the key that the provider publishes.
+    key: Arc<AtomicU8>,
+    user_info: Arc<Mutex<Value>>,
 }
 
 impl Login {
     pub(super) async fn new() -> Self {
         let id_token = Arc::new(Mutex::new(String::new()));
-        let given = Arc::clone(&id_token);
+        let (number, user_info) = (Arc::new(AtomicU8::new(1)), Arc::new(Mutex::new(Value::Null)));
+        let (given, published, told) = (Arc::clone(&id_token), Arc::clone(&number), Arc::clone(&user_info));
         let server = Server::answering(move |request, own| {
             let body = match request.path() {
                 "/keys" => {
-                    json!({ "keys": [{ "kty": "OKP", "crv": "Ed25519", "x": URL_SAFE_NO_PAD.encode(key(1).public_key()) }] })
+                    json!({ "keys": [{ "kty": "OKP", "crv": "Ed25519", "x": URL_SAFE_NO_PAD.encode(key(published.load(Ordering::SeqCst)).public_key()) }] })
                 }
                 "/token" => json!({ "access_token": "a", "token_type": "Bearer", "id_token": *given.lock().unwrap() }),
+                "/me" => told.lock().unwrap().clone(),
                 _ => json!({
                     "issuer": own, "authorization_endpoint": format!("{own}/auth"), "token_endpoint": format!("{own}/token"),
                     "jwks_uri": format!("{own}/keys"), "response_types_supported": ["code"], "subject_types_supported": ["public"],
-                    "scopes_supported": ["openid", "profile", "groups"],
+                    "scopes_supported": ["openid", "profile", "email", "groups"], "userinfo_endpoint": format!("{own}/me"),
                     "id_token_signing_alg_values_supported": ["EdDSA", "HS256", "none"],
                 }),
             };
@@ -61,7 +67,7 @@ impl Login {
         world.put(DocumentKind::Principal, "dan", json!({ "person": "dan", "oidc": oidc })).await;
         let grant = json!({ "person": "dan", "workspaces": [workspace()], "actions": ["read", "approve"] });
         world.put(DocumentKind::Grant, "dan", grant).await;
-        Self { world, server, id_token }
+        Self { world, server, id_token, key: number, user_info }
     }
 
     pub(super) fn provider(issuer: String, reader_group: Option<&str>) -> Box<dyn Provider> {
@@ -175,6 +181,63 @@ async fn a_sign_in_returns_to_the_console_alone() {
     for to in ["https://other.example/", "//other.example", ".other.example", "@other.example", "/%0d%0aset-cookie:a"] {
         let location = login.with(to, |claims| signed(&claims)).await.headers["location"].clone();
         assert!(location.starts_with("https://console.example/") && !location.contains('\n'), "{location}");
+    }
+}
+
+#[tokio::test]
+async fn a_sign_in_returns_to_each_kind_of_page() {
+    let login = Login::new().await;
+    let routes = include_str!("../routes.rs").split("(\"GET\", [\"").skip(1).filter_map(|rest| rest.split('"').next());
+    let pages = Vec::from_iter(routes.filter(|area| *area != "sign-in").map(|area| format!("/{area}?q=a.b")));
+    assert!(pages.contains(&"/resource?q=a.b".to_owned()));
+    for page in pages {
+        let answer = login.with(&plangate_http::address::encoded(&page), |claims| signed(&claims)).await;
+        assert_eq!(answer.headers["location"], format!("{ORIGIN}{page}"));
+    }
+}
+
+#[tokio::test]
+async fn refused_scopes_are_left_out_until_none_is_optional() {
+    for refusal in ["error=invalid_scope", "error=invalid_request&error_description=invalid_scope"] {
+        let mut login = Login::new().await;
+        login.world.provider = Some(Login::provider(login.server.address(), Some("engineering")));
+        let (mut attempt, mut asked) = login.begin("/runs").await;
+        let mut scopes = Vec::new();
+        let last = loop {
+            scopes.push(asked.get("scope").replace("openid profile", ""));
+            let callback = format!("/sign-in/callback?{refusal}&state={}", asked.get("state"));
+            let answer = login.world.send(Request::get(&attempt, &callback)).await;
+            let Some(location) = answer.headers.get("location").filter(|_| scopes.len() < 9) else { break answer };
+            asked = Fields::parse(location.split_once('?').unwrap().1.as_bytes());
+            attempt = cookie(&answer, "__Host-plangate-sign-in").unwrap();
+        };
+        assert_eq!(scopes, [" email groups", " groups", " email", ""]);
+        assert_eq!(last.status_code, 502);
+    }
+}
+
+#[tokio::test]
+async fn the_first_sign_in_with_a_new_key_works_and_the_old_key_no_longer_does() {
+    let login = Login::new().await;
+    let mut sessions = Vec::new();
+    for (published, used) in [(1, 1), (2, 2), (2, 1)] {
+        login.key.store(published, Ordering::SeqCst);
+        let answer =
+            login.with("/", |claims| token("EdDSA", &claims, |bytes| key(used).sign(bytes).as_ref().to_vec())).await;
+        sessions.push(cookie(&answer, SESSION_COOKIE).is_some());
+    }
+    assert_eq!(sessions, [true, true, false]);
+}
+
+#[tokio::test]
+async fn an_address_outside_of_the_token_counts_if_it_is_verified_for_the_same_subject() {
+    for (subject, is_verified, counts) in [("id-eve", true, true), ("id-eve", false, false), ("id-dan", true, false)] {
+        let login = Login::new().await;
+        *login.user_info.lock().unwrap() =
+            json!({ "sub": subject, "email": "eve@example.com", "email_verified": is_verified });
+        assert_eq!(login.with("/", edited("sub", json!("id-eve"))).await.status_code, 403);
+        let is_stored = format!("{:?}", login.world.store).contains("eve@example.com");
+        assert_eq!(is_stored, counts, "{subject} {is_verified}");
     }
 }
 
