@@ -74,9 +74,11 @@ struct Written {
 
 impl GitHub {
     pub(super) async fn read_comments(&self, number: u64, since: Timestamp) -> Result<Vec<Comment>, CallError> {
+        // An ETag holds for one URL, so that must not move with the clock.
+        let path = format!("/issues/{number}/comments?since={}T00:00:00Z", since.day());
+        let mut comments = self.list(&path, |page: Vec<IssueComment>| page).await?;
         // GitHub also returns older comments that were changed since then.
-        let path = format!("/issues/{number}/comments?since={since}");
-        let comments = self.list(&path, |page: Vec<IssueComment>| page).await?;
+        comments.retain(|comment| comment.created_at.timestamp() >= since);
         let is_command = |comment: &&IssueComment| {
             comment.created_at == comment.updated_at && comment.body.as_deref().and_then(command_line).is_some()
         };
@@ -87,12 +89,11 @@ impl GitHub {
             .filter_map(|comment| {
                 let is_touched = is_command(&&comment) && !untouched.contains(&comment.node_id);
                 let author = comment.user.filter(|user| !user.is_bot())?;
-                let at = comment.created_at.timestamp();
-                (at >= since).then(|| Comment {
+                Some(Comment {
                     id: comment.id,
                     author: author.into(),
                     text: comment.body.unwrap_or_default(),
-                    at,
+                    at: comment.created_at.timestamp(),
                     is_edited: is_touched || comment.updated_at != comment.created_at,
                 })
             })

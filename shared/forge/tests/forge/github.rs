@@ -205,7 +205,7 @@ async fn comments_of_people_are_read_page_by_page() {
         let (created, updated) = (time(created), time(updated));
         json!({ "id": id, "node_id": format!("IC_{id}"), "user": by, "body": "/plangate plan", "created_at": created, "updated_at": updated })
     };
-    let path = "GET /repos/acme/shop/issues/42/comments?since=2026-11-30T05:00:00Z&per_page=100&page=";
+    let path = "GET /repos/acme/shop/issues/42/comments?since=2026-11-30T00:00:00Z&per_page=100&page=";
     let next = r#"<https://api.github.com/repositories/1296269/issues/42/comments?page=2>; rel="next""#;
     let first = json!([
         comment(3, user(1, "ana"), "05:03:00", "05:03:00"),
