@@ -20,7 +20,7 @@ def switches(has_slack: bool, given: dict[str, str]) -> dict[str, str]:
     """The parameters of a new stack whose settings do not name them. `given` are those of the settings."""
     has_links = has_slack and given.get("Console", "ENABLED") == "ENABLED"
     return {"Console": "ENABLED", "ConsoleErrors": "ENABLED", "ConsoleLogs": "ENABLED", REVIEW_LINKS: "ENABLED" if has_links else "DISABLED",
-            "CondenseWidePullRequests": "ENABLED", "SharedRolePaths": "DISABLED"}
+            "CondenseWidePullRequests": "ALWAYS", "SharedRolePaths": "DISABLED"}
 
 
 def answered(trial: bool, place: str) -> dict[str, str]:

@@ -126,7 +126,7 @@ def test_onboarding_ends_normally_if_somebody_else_has_to_write_the_new_roles(
 
 
 @pytest.mark.parametrize(("before", "expected"), [
-    (None, "ENABLED"), (stack(Console="ENABLED"), "DISABLED"), (stack(CondenseWidePullRequests="ENABLED"), "ENABLED")])
+    (None, "ALWAYS"), (stack(Console="ENABLED"), "DISABLED"), (stack(CondenseWidePullRequests="ENABLED"), "ENABLED")])
 def test_only_a_new_installation_condenses_wide_pull_requests_unasked(monkeypatch, before, expected):
     monkeypatch.setattr(Release, "prefix", "releases/1")
     parameters = deployment({}).parameters(before, set())

@@ -307,10 +307,11 @@ GitLabUrl:
 CondenseWidePullRequests:
   Type: String
   Default: DISABLED
-  AllowedValues: [ENABLED, DISABLED]
+  AllowedValues: [ALWAYS, ENABLED, DISABLED]
   Description: >-
-    Whether a pull request that affects more than 20 workspaces gets only the status `plangate`, and shows progress every five minutes. Workspaces with
-    `always_status` set to true keep their status. `plangate-install` enables this for a new installation.
+    Which pull requests get only the status `plangate`. With ALWAYS all do, and with ENABLED those that affect more than 20 workspaces. With either, those
+    wide ones show progress every five minutes. Workspaces with `always_status` set to true keep their status. `plangate-install` sets ALWAYS for a new
+    installation.
 PullRequestDecisions:
   Type: String
   Default: DISABLED

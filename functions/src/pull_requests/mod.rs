@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use plangate_base::time::Timestamp;
 use plangate_control::console_urls::ConsoleUrls;
 use plangate_control::runs::page_links::PageLinks;
-use plangate_reconciler::{RepositoryWorkspaces, Worker};
+use plangate_reconciler::{Condensing, LastReadings, RepositoryWorkspaces, Worker};
 
 use crate::events::dynamodb_stream::{StreamAnswer, StreamEvent};
 use crate::runtime::{Clients, FunctionError, decision_settings, optional_env, random, run_on_events};
@@ -30,6 +30,7 @@ const PAUSES: [Duration; 2] = [Duration::from_secs(1), Duration::from_secs(3)];
 
 static FORGES: OnceLock<ConfiguredForges> = OnceLock::new();
 static WORKSPACES: RepositoryWorkspaces = RepositoryWorkspaces::new();
+static READINGS: LastReadings = LastReadings::new();
 static PROCESS: OnceLock<String> = OnceLock::new();
 
 /// Runs the function.
@@ -62,11 +63,16 @@ async fn handle(clients: &'static Clients, event: StreamEvent, now: Timestamp) -
         bucket: objects.bucket(),
         forges,
         workspaces: &WORKSPACES,
+        readings: &READINGS,
         pages: (!pages.is_empty()).then_some(PageLinks { key: &key, api: &pages }),
         console: ConsoleUrls::new(&console),
         format: *format,
         decisions: decision_settings(*format, &issuer),
-        condenses: optional_env("PLANGATE_CONDENSE_PULL_REQUESTS") == "ENABLED",
+        condensing: match optional_env("PLANGATE_CONDENSE_PULL_REQUESTS").as_str() {
+            "ALWAYS" => Condensing::Always,
+            "ENABLED" => Condensing::Wide,
+            _ => Condensing::Never,
+        },
         by: PROCESS.get_or_init(|| process),
         pauses: &PAUSES,
     };

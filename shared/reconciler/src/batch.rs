@@ -14,6 +14,7 @@ use plangate_records::audit::measure::Measurement;
 use plangate_records::pull_request::PullRequestId;
 use tracing::Instrument as _;
 
+use crate::progress::Occasion;
 use crate::reconciler::Worker;
 use crate::survey::ReconcileError;
 use crate::{changes, wakes};
@@ -34,7 +35,7 @@ impl Worker<'_> {
         let (urgent, others) = self.split_urgent(due, now).await;
         let is_in_time = || Instant::now() < deadline;
         for (_, id) in urgent.iter().take_while(|_| is_in_time()) {
-            self.try_reconcile(id, true, clock()).await;
+            self.try_reconcile(id, Occasion::Due, clock()).await;
         }
 
         let mut others = Vec::from_iter(others.into_iter().map(|(_, id)| id));
@@ -50,7 +51,7 @@ impl Worker<'_> {
             }
         }
         for id in others.iter().take_while(|_| is_in_time()) {
-            self.try_reconcile(id, true, clock()).await;
+            self.try_reconcile(id, Occasion::Due, clock()).await;
         }
         Ok(())
     }
@@ -106,11 +107,12 @@ impl Worker<'_> {
             self.workspaces.forget();
         }
 
-        let concerned = wakes::concerned(self.store, self.format, changed.iter().copied()).await?;
+        let (concerned, progressed) = wakes::concerned(self.store, self.format, changed.iter().copied()).await?;
         let (urgent, others) = self.split_urgent(concerned, now).await;
         let mut left = Vec::new();
         for (position, id) in urgent.into_iter().chain(others) {
-            if Instant::now() >= deadline || !self.try_reconcile(&id, false, clock()).await {
+            let occasion = if progressed.contains(&id) { Occasion::Progress } else { Occasion::Event };
+            if Instant::now() >= deadline || !self.try_reconcile(&id, occasion, clock()).await {
                 left.push(position);
             }
         }
@@ -118,9 +120,9 @@ impl Worker<'_> {
     }
 
     /// Returns false if a retry could get further.
-    async fn try_reconcile(&self, id: &PullRequestId, is_due: bool, now: Timestamp) -> bool {
+    async fn try_reconcile(&self, id: &PullRequestId, occasion: Occasion, now: Timestamp) -> bool {
         let span = tracing::info_span!("pull_request", pull_request = %id);
-        let result = self.reconcile(id, is_due, now).instrument(span.clone()).await;
+        let result = self.reconcile(id, occasion, now).instrument(span.clone()).await;
 
         span.in_scope(|| match result {
             Ok(()) => true,

@@ -108,6 +108,8 @@ pub(crate) struct PullRequestView<'a> {
     has_waited: bool,
     /// Whether it is wide, and the installation condenses those.
     is_condensed: bool,
+    /// Whether only the workspaces that insist on it get a status.
+    has_few_statuses: bool,
 }
 
 /// A status with the run whose page it leads to.
@@ -118,12 +120,20 @@ pub(crate) struct WantedStatus<'a> {
     pub(crate) is_optional: bool,
 }
 
+/// Which pull requests get only the overall status. Unless it is `Never`, wide ones also show their progress less often.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Condensing {
+    Never,
+    Wide,
+    Always,
+}
+
 /// What the installation lets people do in pull requests.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct EnabledFeatures {
     pub(crate) commands: bool,
     pub(crate) decisions: bool,
-    pub(crate) condensing: bool,
+    pub(crate) condensing: Condensing,
 }
 
 impl<'a> PullRequestView<'a> {
@@ -226,6 +236,7 @@ impl<'a> PullRequestView<'a> {
         let corrects_rows = mismatch.is_some();
         // Before the report, each workspace seems affected.
         let affected = rows.iter().filter(|row| row.is_affected() && (has_rows || row.outcome_is_known())).count();
+        let is_condensed = allowed.condensing != Condensing::Never && affected > MAX_NARROW_WORKSPACES;
         Self {
             commit,
             stage,
@@ -239,7 +250,8 @@ impl<'a> PullRequestView<'a> {
             corrects_rows,
             is_from_fork,
             has_waited,
-            is_condensed: allowed.condensing && affected > MAX_NARROW_WORKSPACES,
+            is_condensed,
+            has_few_statuses: is_condensed || allowed.condensing == Condensing::Always,
         }
     }
 
@@ -256,7 +268,7 @@ impl<'a> PullRequestView<'a> {
         let of_each = rows.into_iter().map(|row| WantedStatus {
             is_optional: !row.is_affected() && !row.always_status
                 || self.corrects_rows && row.run().is_none()
-                || self.is_condensed && !row.insists_on_status,
+                || self.has_few_statuses && !row.insists_on_status,
             ..wanted(format!("{OVERALL}/{}", row.name), &row.status(), row.is_affected() && !row.is_beside, row.run())
         });
         std::iter::once(wanted(

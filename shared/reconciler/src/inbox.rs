@@ -50,6 +50,14 @@ impl Inbox {
         let retries = if has_console { retries::list(store, id).await? } else { Vec::new() };
         Ok(Self { comments, retries, presses: presses(store, id).await? })
     }
+
+    /// Whether it may have a command that nobody has answered.
+    pub(crate) fn has_news(&self, record: &PullRequestRecord) -> bool {
+        let is_new = |comment: &Comment| comment.id > record.seen_comment && command_line(&comment.text).is_some();
+        let mut pressed =
+            self.presses.iter().map(|press| &press.delivery).chain(self.retries.iter().map(|retry| &retry.id));
+        self.comments.iter().flatten().any(is_new) || pressed.any(|id| !record.seen_presses.contains(id))
+    }
 }
 
 /// The command in a comment, if it has one.

@@ -8,6 +8,7 @@
 //! 1. `wakes` maps changed items of the table to pull requests, and `reconciler` leases the record of each.
 //! 2. `survey` reads GitHub or GitLab, the pipeline's report and the runs into a `Situation`. For an apply, it also records
 //!    how each commit came to the branch: the rule for auto-approval in `plangate_control::conditions` makes no network call.
+//!    `progress` says when the responses of the last reconciliation will do.
 //! 3. `requirements`, `obstacles`, `order` and `commands` decide from that alone what is allowed. `merge_effect` and
 //!    `expected_approval` tell what a merge will lead to.
 //! 4. `executor` proposes, cancels and decides runs, through `plangate-control`. `withdrawal` cancels a commit and its merge, and `pauses` resumes workspaces.
@@ -51,6 +52,7 @@ mod on_merge;
 mod order;
 mod pauses;
 mod planned_uses;
+mod progress;
 mod publish;
 mod reconciler;
 mod repository_workspaces;
@@ -70,6 +72,8 @@ mod uploads;
 mod wakes;
 mod withdrawal;
 
+pub use display::Condensing;
 pub use forges::Forges;
+pub use progress::LastReadings;
 pub use reconciler::Worker;
 pub use repository_workspaces::RepositoryWorkspaces;

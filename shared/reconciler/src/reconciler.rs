@@ -43,7 +43,7 @@ use plangate_wire::{DecisionSettings, RateLimited};
 
 use crate::approval_places::ApprovalPlaces;
 use crate::commands::{CommandInterpreter, CommandMessage, CommandResponse};
-use crate::display::{EnabledFeatures, PullRequestView, is_report_due};
+use crate::display::{Condensing, EnabledFeatures, PullRequestView, is_report_due};
 use crate::executor::CommandExecutor;
 use crate::forges::Forges;
 use crate::held_back::{self, MERGE_COMMAND};
@@ -52,6 +52,7 @@ use crate::next_steps::follow_renewals;
 use crate::on_merge::UnmergedRunKeeper;
 use crate::pauses::resume_workspaces;
 use crate::planned_uses::adopt_planned_uses;
+use crate::progress::{LastReadings, Occasion, Reading};
 use crate::publish::{Publisher, renew};
 use crate::repository_workspaces::RepositoryWorkspaces;
 use crate::requeue::requeue_at;
@@ -95,6 +96,7 @@ pub struct Worker<'a> {
     pub bucket: &'a str,
     pub forges: &'a dyn Forges,
     pub workspaces: &'a RepositoryWorkspaces,
+    pub readings: &'a LastReadings,
     /// Makes links to pages, unless this installation has none.
     pub pages: Option<PageLinks<'a>>,
     pub console: Option<ConsoleUrls<'a>>,
@@ -102,8 +104,7 @@ pub struct Worker<'a> {
     pub format: RecordFormat,
     /// Where people may approve.
     pub decisions: DecisionSettings<'a>,
-    /// Whether a wide pull request gets only the overall status, and shows progress less often.
-    pub condenses: bool,
+    pub condensing: Condensing,
     /// A name that is unique for each process.
     pub by: &'a str,
     /// The pauses before a call of the forge is repeated that has failed for a moment.
@@ -112,13 +113,17 @@ pub struct Worker<'a> {
 
 impl Worker<'_> {
     /// Reconciles a pull request, unless another process does it. If its forge does not answer, the record says when to look again.
-    /// `is_due` is whether the record asks for the reconciliation.
     ///
     /// # Errors
     /// AWS does not answer, or a record is corrupt.
-    pub(crate) async fn reconcile(&self, id: &PullRequestId, is_due: bool, now: Timestamp) -> Result<(), Error> {
+    pub(crate) async fn reconcile(
+        &self,
+        id: &PullRequestId,
+        mut occasion: Occasion,
+        now: Timestamp,
+    ) -> Result<(), Error> {
         let workspaces = self.workspaces.load(self.store, &id.repository).await?;
-        if workspaces.is_empty() && !is_due {
+        if workspaces.is_empty() && occasion != Occasion::Due {
             // A GitHub App or the webhook of a group can send events of many other repositories.
             return Ok(());
         }
@@ -128,7 +133,7 @@ impl Worker<'_> {
             let paused = pause.seconds_left(Instant::now());
             let looked = match paused {
                 Some(left) => Err(CallError::Later { code: "paused".to_owned(), after: Some(left) }.into()),
-                None => self.repeat(&mut leased, &workspaces, now).await,
+                None => self.repeat(&mut leased, &workspaces, occasion, now).await,
             };
             let record = &mut leased.record;
             let failed = match looked {
@@ -164,6 +169,8 @@ impl Worker<'_> {
             if !released? {
                 break;
             }
+            // Another process has left its occasion to this one.
+            occasion = Occasion::Event;
         }
         Ok(())
     }
@@ -202,10 +209,11 @@ impl Worker<'_> {
         &self,
         leased: &mut LeasedPullRequest,
         workspaces: &BTreeMap<WorkspaceId, WorkspaceSpec>,
+        occasion: Occasion,
         now: Timestamp,
     ) -> Result<(), ReconcileError> {
         for pause in self.pauses {
-            match Box::pin(self.once(leased, workspaces, now)).await {
+            match Box::pin(self.once(leased, workspaces, occasion, now)).await {
                 Err(ReconcileError::Forge(CallError::Later { after, code }))
                     if after.is_none_or(|after| after <= MAX_INLINE_BACKOFF_SECONDS) =>
                 {
@@ -216,16 +224,18 @@ impl Worker<'_> {
                 looked => return looked,
             }
         }
-        Box::pin(self.once(leased, workspaces, now)).await
+        Box::pin(self.once(leased, workspaces, occasion, now)).await
     }
 
     async fn once(
         &self,
         leased: &mut LeasedPullRequest,
         workspaces: &BTreeMap<WorkspaceId, WorkspaceSpec>,
+        occasion: Occasion,
         now: Timestamp,
     ) -> Result<(), ReconcileError> {
         let id = leased.record.id.clone();
+        let last = self.readings.take(&id).filter(|_| occasion == Occasion::Progress);
         let forge = if workspaces.is_empty() { None } else { self.forges.client(&id.repository).await? };
         let found = match &forge {
             Some(forge) => {
@@ -248,11 +258,18 @@ impl Worker<'_> {
         let context =
             StepContext { store: self.store, objects: self.objects, workflow: self.workflow, format: self.format, now };
         let situation = self.read(&leased.record, facts, workspaces.clone(), now).await?;
+        let (mut surveyor, mut reused_from) = (Surveyor::new(&context, forge.as_ref(), &id, &situation), None);
+        if let Some(last) = last
+            && last.suffices(self.store, leased, &inbox, &situation).await?
+        {
+            (surveyor, reused_from) = (surveyor.reusing(last.responses), Some(last.at));
+        }
         let mut reconciler = Reconciler {
             worker: self,
             context,
             forge: forge.as_ref(),
-            surveyor: Surveyor::new(&context, forge.as_ref(), &id, &situation),
+            surveyor,
+            is_reusing: reused_from.is_some(),
             situation,
             kept_plans: leased.record.shown_plans.clone(),
             leased,
@@ -282,6 +299,9 @@ impl Worker<'_> {
         if published.as_ref().err().is_none_or(ReconcileError::only_delays_writes) {
             Box::pin(reconciler.record_what_is_left()).await?;
         }
+        let Reconciler { surveyor, situation, leased, .. } = reconciler;
+        let (lease, at, responses) = (leased.number(), reused_from.unwrap_or(now), surveyor.into_responses());
+        self.readings.keep(Reading { id, lease, facts: situation.facts, at, responses });
         published
     }
 
@@ -338,6 +358,8 @@ struct Reconciler<'a> {
     context: StepContext<'a>,
     forge: &'a dyn Forge,
     surveyor: Surveyor<'a>,
+    /// Whether the surveyor has the responses of an earlier reconciliation.
+    is_reusing: bool,
     situation: Situation,
     leased: &'a mut LeasedPullRequest,
     id: &'a PullRequestId,
@@ -422,7 +444,8 @@ impl<'a> Reconciler<'a> {
     async fn release_applies(&mut self, allowed: Vec<RunId>) -> Result<(), ReconcileError> {
         let mut withdrawals = UnreadWithdrawals::default();
         for run in allowed.iter().filter_map(|run| self.situation.runs.get(run)) {
-            if withdrawals.hold(&self.context, self.forge, self.id, run).await? {
+            // A run can be approved during a reconciliation. That is an event of its own, which reads everything.
+            if self.is_reusing || withdrawals.hold(&self.context, self.forge, self.id, run).await? {
                 self.look_again_at = Some(self.context.now);
             } else {
                 verify(&self.context, &run.id, self.situation.stage() == Stage::Merged).await?;
@@ -772,7 +795,7 @@ impl<'a> Reconciler<'a> {
         let allowed = EnabledFeatures {
             commands: self.worker.format.allows(Feature::PullRequestCommands),
             decisions: self.worker.decisions.pull_requests,
-            condensing: self.worker.condenses,
+            condensing: self.worker.condensing,
         };
         let display = PullRequestView::new(&self.situation, &record, allowed);
         let some_lack_credentials = decisions.issuer.is_empty()

@@ -10,6 +10,7 @@ mod mergers;
 mod on_merge;
 mod outdated_previews;
 mod people;
+mod responses;
 mod review_targets;
 mod reviewed_plans;
 mod reviews;
@@ -43,6 +44,7 @@ use plangate_records::run::lock::LockState;
 
 use self::cache::{AccountCache, CountedReviews, HistoryCache, unless_refused};
 use self::kept_history::KeptHistory;
+pub(crate) use self::responses::Responses;
 use self::update_scope::UpdateScope;
 use crate::requirements::ReviewState;
 use crate::situation::{Situation, reported_runs};
@@ -72,6 +74,7 @@ pub(crate) struct Surveyor<'a> {
     format: RecordFormat,
     forge: &'a dyn Forge,
     id: &'a PullRequestId,
+    default_branch: Option<String>,
     ancestors: BTreeMap<(CommitId, CommitId), bool>,
     others: BTreeMap<u64, Option<PullRequestFacts>>,
     readiness: BTreeMap<u64, Result<Readiness, CallError>>,
@@ -101,6 +104,7 @@ impl<'a> Surveyor<'a> {
             format: context.format,
             forge,
             id,
+            default_branch: None,
             ancestors: BTreeMap::new(),
             others: BTreeMap::new(),
             readiness: BTreeMap::new(),
@@ -265,7 +269,7 @@ impl<'a> Surveyor<'a> {
         workspace: &WorkspaceId,
     ) -> Result<bool, CallError> {
         let named = situation.rules(workspace).and_then(|rules| rules.branch.as_ref()).map(|branch| branch.as_str());
-        Ok(match named.or(situation.survey.default_branch.as_deref()) {
+        Ok(match named.or(self.default_branch.as_deref()) {
             Some(branch) => branch == situation.facts.target_branch,
             None => self.forge.default_branch().await? == situation.facts.target_branch,
         })

@@ -20,6 +20,7 @@ use plangate_records::run::lifecycle::Status;
 
 /// The pull requests that need a reconciliation, each with the position of its first record. Runs lead to them by their purpose. The end of an
 /// apply concerns the pull requests that can be applied in its workspace, and the job of a push those that were merged with it.
+/// The set has those of them whose own runs have changed, without news from the forge.
 ///
 /// # Errors
 /// The table does not answer.
@@ -27,7 +28,7 @@ pub(crate) async fn concerned<'a>(
     store: &dyn Store,
     format: RecordFormat,
     written: impl Iterator<Item = (usize, &'a str)>,
-) -> Result<Vec<(usize, PullRequestId)>, Error> {
+) -> Result<(Vec<(usize, PullRequestId)>, BTreeSet<PullRequestId>), Error> {
     let mut found: BTreeMap<PullRequestId, usize> = BTreeMap::new();
     let mut runs: BTreeMap<RunId, usize> = BTreeMap::new();
     let (mut commits, mut applied, mut planned) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
@@ -44,6 +45,10 @@ pub(crate) async fn concerned<'a>(
             found.entry(id).or_insert(position);
         }
     }
+    // A push or a check can concern any pull request.
+    let has_only_runs = commits.is_empty() && checked.is_empty();
+    let with_events = BTreeSet::from_iter(found.keys().cloned().map(to_lowercase));
+    let mut progressed = BTreeSet::new();
     let runs: Vec<(RunId, usize)> = runs.into_iter().collect();
     let mut planned_commits = BTreeSet::new();
     let mut planned_workspaces = BTreeSet::new();
@@ -69,6 +74,7 @@ pub(crate) async fn concerned<'a>(
                         may_resume.entry(run.workspace.clone()).or_insert(*position);
                     }
                     if let Some(id) = run.pull_request_id().map(to_lowercase) {
+                        progressed.extend((has_only_runs && !with_events.contains(&id)).then(|| id.clone()));
                         let first = found.entry(id).or_insert(*position);
                         *first = (*first).min(*position);
                     }
@@ -121,7 +127,7 @@ pub(crate) async fn concerned<'a>(
     }
     let mut found: Vec<_> = found.into_iter().map(|(id, position)| (position, id)).collect();
     found.sort();
-    Ok(found)
+    Ok((found, progressed))
 }
 
 /// The id as the keys of the table have it.

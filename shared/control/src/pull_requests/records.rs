@@ -200,6 +200,14 @@ pub struct LeasedPullRequest {
     seconds: u32,
 }
 
+impl LeasedPullRequest {
+    /// How often the record has been leased, including this time.
+    #[must_use]
+    pub const fn number(&self) -> u64 {
+        self.number
+    }
+}
+
 /// Leases the record of a pull request for `seconds`. `by` is different for each process. `None` if another process has it; that process
 /// looks again at its end.
 ///

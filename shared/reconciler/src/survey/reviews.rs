@@ -22,7 +22,10 @@ impl Surveyor<'_> {
         if situation.survey.default_branch.is_some() {
             return Ok(());
         }
-        situation.survey.default_branch = Some(self.forge.default_branch().await?);
+        if self.default_branch.is_none() {
+            self.default_branch = Some(self.forge.default_branch().await?);
+        }
+        situation.survey.default_branch.clone_from(&self.default_branch);
         if situation.facts.merged_as.is_some() {
             situation.survey.counting_all_checks = self.counting_all_checks(situation).await?.clone();
         }

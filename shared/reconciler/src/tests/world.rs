@@ -21,6 +21,8 @@ use serde_json::{Value, json};
 
 use super::fake_forge::FakeForge;
 use super::fuse::FusedStore;
+use crate::display::Condensing;
+use crate::progress::{LastReadings, Occasion};
 use crate::reconciler::Worker;
 use crate::repository_workspaces::RepositoryWorkspaces;
 use plangate_control::memory::fixture::{ADMINISTRATOR, Fixture, edit_run, workspace_spec};
@@ -39,7 +41,9 @@ pub(super) struct World {
     pub(super) fixture: Fixture<FusedStore>,
     pub(super) forge: FakeForge,
     pub(super) decisions: DecisionSettings<'static>,
-    pub(super) condenses: bool,
+    pub(super) condensing: Condensing,
+    /// All workers share them, as the calls of a warm function do.
+    pub(super) readings: LastReadings,
     processes: Cell<u32>,
     proposals: Cell<u32>,
 }
@@ -86,7 +90,8 @@ impl World {
             forge: FakeForge::new(fixture.store.fuse.clone()),
             fixture,
             decisions: DecisionSettings { pull_requests: true, ..DecisionSettings::default() },
-            condenses: false,
+            condensing: Condensing::Never,
+            readings: LastReadings::new(),
             processes: Cell::new(0),
             proposals: Cell::new(0),
         };
@@ -215,7 +220,8 @@ impl World {
     }
 
     async fn look_at(&self, is_due: bool) -> Result<(), Error> {
-        self.with_worker(async |worker| worker.reconcile(&id(), is_due, self.now()).await).await
+        let occasion = if is_due { Occasion::Due } else { Occasion::Event };
+        self.with_worker(async |worker| worker.reconcile(&id(), occasion, self.now()).await).await
     }
 
     pub(super) async fn with_worker<T>(&self, work: impl AsyncFnOnce(&Worker<'_>) -> T) -> T {
@@ -232,7 +238,8 @@ impl World {
             console: ConsoleUrls::new("https://console.example"),
             format: self.format,
             decisions: self.decisions,
-            condenses: self.condenses,
+            condensing: self.condensing,
+            readings: &self.readings,
             by: &by,
             pauses: &[],
         };

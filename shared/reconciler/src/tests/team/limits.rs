@@ -7,7 +7,7 @@ use plangate_base::types::Kind;
 use plangate_control::actions::decide::decide;
 use plangate_control::advice::statuses;
 use plangate_control::ports::store::Store as _;
-use plangate_control::pull_requests::records::find;
+use plangate_control::pull_requests::records::{find, lease, release};
 use plangate_control::pull_requests::reports::put_report;
 use plangate_forge::{RateLimit, State};
 use plangate_records::pull_request::PullRequestId;
@@ -18,6 +18,7 @@ use serde_json::{Value, json};
 
 use super::gate::Team;
 use super::repository::{Method, Resources};
+use crate::Condensing;
 use crate::tests::world::{ANA, BOB, CLEO, id, workspace};
 
 /// What one reading of a reviewed pull request costs with a new token, as counted on the sandbox's GitHub.
@@ -31,7 +32,7 @@ impl Team {
     /// A team whose pull requests affect so many further workspaces.
     async fn wide(count: u8) -> Self {
         let mut team = Self::new(on_merge()).await;
-        team.world.condenses = true;
+        team.world.condensing = Condensing::Wide;
         for number in 3..count + 3 {
             team.world.assign(number, on_merge()).await;
             team.further.insert(workspace(number), Resources::new());
@@ -292,11 +293,16 @@ async fn progress_of_a_wide_pull_request_is_shown_every_five_minutes() {
 
 #[tokio::test]
 async fn a_workspace_keeps_its_status_unless_the_installation_condenses_a_wide_pull_request() {
-    for (count, condenses, insists, expected) in
-        [(20, true, false, 21), (21, false, false, 22), (21, true, false, 1), (21, true, true, 2)]
-    {
+    for (count, condensing, insists, expected) in [
+        (20, Condensing::Wide, false, 21),
+        (21, Condensing::Never, false, 22),
+        (21, Condensing::Wide, false, 1),
+        (21, Condensing::Wide, true, 2),
+        (2, Condensing::Always, false, 1),
+        (2, Condensing::Always, true, 2),
+    ] {
         let mut team = Team::wide(count).await;
-        team.world.condenses = condenses;
+        team.world.condensing = condensing;
         if insists {
             team.configures(
                 3,
@@ -305,8 +311,58 @@ async fn a_workspace_keeps_its_status_unless_the_installation_condenses_a_wide_p
             .await;
         }
         let number = team.opens_wide().await;
-        assert_eq!(team.statuses_of(number).len(), expected, "{count} {condenses} {insists}");
+        assert_eq!(team.statuses_of(number).len(), expected, "{count} {condensing:?} {insists}");
     }
+}
+
+impl Team {
+    /// A reviewed merge whose three runs wait for their approvals.
+    async fn with_waiting_merge() -> (Self, u64) {
+        let mut team = Self::wide(3).await;
+        let number = team.opens_wide().await;
+        team.reviews(number, BOB).await;
+        team.merges_wide(number).await;
+        team.host.get().review_requests = 0;
+        (team, number)
+    }
+}
+
+#[tokio::test]
+async fn an_apply_reads_the_reviews_once_for_its_check() {
+    let (mut team, _) = Team::with_waiting_merge().await;
+    for applies in 1..=3 {
+        assert_eq!(team.approves_many(1).await, 1);
+        assert_eq!(team.host.get().review_requests, applies);
+    }
+    assert!(team.further.values().all(|estate| estate.len() == 2), "all are applied");
+}
+
+#[tokio::test]
+async fn the_check_before_an_apply_sees_a_dismissal_without_a_webhook() {
+    let (mut team, number) = Team::with_waiting_merge().await;
+    team.approves_many(1).await;
+    team.host.get().pull(number).approval = None;
+    team.approves_many(1).await;
+    assert_eq!(team.further.values().filter(|estate| !estate.is_empty()).count(), 1);
+}
+
+#[tokio::test]
+async fn progress_reads_the_reviews_after_a_while_or_after_another_process() {
+    let (team, number) = Team::with_waiting_merge().await;
+    let id = PullRequestId { number, ..id() };
+    let run = format!("RUN#{}", team.open.first().unwrap());
+    let requests_after_progress = async || {
+        team.deliver(std::slice::from_ref(&run)).await;
+        team.host.get().review_requests
+    };
+    assert_eq!(requests_after_progress().await, 0);
+
+    team.world.wait(15 * 60);
+    assert_eq!(requests_after_progress().await, 1);
+
+    let (store, now) = (&team.world.store, team.world.now());
+    release(store, lease(store, &id, "other", now, 60).await.unwrap().unwrap(), now).await.unwrap();
+    assert_eq!(requests_after_progress().await, 2);
 }
 
 #[tokio::test]

@@ -598,7 +598,9 @@ async fn a_crash_during_the_merge_loses_nothing_and_proposes_nothing_twice() {
         team.world.store.fuse.arm(call / 2 + 1, true);
         let pull_request = PullRequestId { number, ..id() };
         let look = async |worker: &Worker<'_>| {
-            Worker { forges: &team.host, ..*worker }.reconcile(&pull_request, true, team.world.now()).await
+            Worker { forges: &team.host, ..*worker }
+                .reconcile(&pull_request, crate::progress::Occasion::Due, team.world.now())
+                .await
         };
         Box::pin(team.world.with_worker(look)).await.ok();
         let has_died = team.world.store.fuse.renew();

@@ -117,6 +117,7 @@ pub(super) struct Repository {
     /// Those that create content, those about the history, and those with which the reading of a pull request begins.
     pub(super) writes: usize,
     pub(super) history_requests: usize,
+    pub(super) review_requests: usize,
     pub(super) readings: Vec<u64>,
     /// When each pull request was last changed, by plangate's clock.
     pub(super) updated: BTreeMap<u64, Timestamp>,
@@ -402,6 +403,7 @@ impl Forge for Host {
     }
 
     async fn readiness(&self, facts: &PullRequestFacts) -> Result<Readiness, CallError> {
+        self.get().review_requests += 1;
         let repository = self.request();
         let pull = &repository.pulls[&facts.number];
         let approvers = pull.approval.iter().filter(|(_, commit)| *commit == facts.head).map(|(by, _)| account(*by));
