@@ -29,6 +29,16 @@ EVALUATED = [
     f"deny contains m if some m in data.teams[_].violation---package teams.sqs\nviolation contains r.address if {SLOW}",
     'import data.caps\ndeny contains "slow" if input.resource_changes[_].change.after.delay_seconds > caps.delay---package caps\ndelay := LIMIT',
     'deny contains concat(".", path) if { walk(input.resource_changes[0].change.after, [path, value]); is_number(value); value > LIMIT }',
+    'slow(r) if r.change.after.delay_seconds > LIMIT\ndeny contains sprintf("%s waits %d s", [r.address, r.change.after.delay_seconds]) if '
+    "{ some r in input.resource_changes; slow(r) }",
+    'quick if { every r in input.resource_changes { r.change.after.delay_seconds <= LIMIT } }\ndeny contains "slow" if not quick',
+    'deny contains r.name if { some r in input.resource_changes; regex.match(`^aws_sqs_`, r.type); "update" in r.change.actions; '
+    'object.get(r, ["change", "after", "delay_seconds"], 0) > LIMIT }',
+    'total := sum([r.change.after.delay_seconds | some r in input.resource_changes])\nwarn contains sprintf("%v in all", [total]) if total > LIMIT',
+    'default limit := 1000\nlimit := LIMIT if input.resource_changes[_].change.after.tags.team == "shop"\n'
+    f"deny contains r.address if {SLOW.replace('LIMIT', 'limit')}",
+    'needed := {"team"} | {"owner" | input.resource_changes[_].change.after.delay_seconds > LIMIT}\n'
+    "deny contains tag if { some r in input.resource_changes; some tag in needed - object.keys(r.change.after.tags) }",
 ]
 REFUSED = {
     "walk": 'deny contains "slow" if { some r in input.resource_changes; [_, value] := walk(r); value.delay_seconds > 60 }',
