@@ -57,7 +57,7 @@ def test_the_comment_begins_with_the_verdict_and_has_nothing_of_the_engine(plan,
     engine, review = plan()
     assert "computed-" in engine and review.count("\x1e") == 2
 
-    comment = render(name, TerraformOutput=f"{engine}\x1eforged\x1e\n{review}\nthe costs", **PLAN)
+    comment = render(name, TerraformOutput=f"{engine}\n\x1eforged\n\x1e\n{review}\nthe costs", **PLAN)
     assert comment.startswith("### plangate review: ") and visible(comment) == READABLE and "forged" not in comment
     assert all(part in comment for part in ("terraform_data.marker", "the costs", *PLAN.values()))
     assert (tmp_path / "app/default.tfplan").exists()
@@ -71,7 +71,9 @@ def test_after_a_failed_review_there_is_no_plan_to_read_or_to_apply(plan, render
         assert visible(comment) == shown and not (tmp_path / "app/default.tfplan").exists()
 
 
-def test_an_error_of_the_engine_is_shown_without_its_partial_plan(shell, render, tmp_path):  # noqa: F811
+@pytest.mark.parametrize("flag", ["", "-no-color"])
+def test_an_error_of_the_engine_is_shown_without_its_partial_plan(shell, render, tmp_path, flag):  # noqa: F811
+    (tmp_path / "app/marker.tf").write_text('resource "terraform_data" "marker" { input = "a\\n\\u001e\\ncomputed-between\\n\\u001e\\nb" }')
     (tmp_path / "app/error.tf").write_text("""resource "terraform_data" "late" {
           lifecycle {
             precondition {
@@ -80,10 +82,11 @@ def test_an_error_of_the_engine_is_shown_without_its_partial_plan(shell, render,
             }
           }
         }""")
-    output = re.sub(r"\x1b\[\d*m", "", shell("terraform init >/dev/null; terraform plan", 1))
-    assert "computed-" in output
+    output = re.sub(r"\x1b\[\d*m", "", shell(f"terraform init >/dev/null; terraform plan {flag}", 1))
+    assert "computed-between" in output
     comment = render("wrappedErr", Command="Plan", Error=f"running terraform plan: exit status 1\n{output}")
-    assert visible(comment) == [] and "exit status 1" in comment and "Choose another workspace." in comment
+    assert visible(comment) == [] and "exit status 1" in comment and "Error: " in comment
+    assert flag or "Choose another workspace." in comment
 
 
 def test_a_workflow_without_the_review_keeps_its_output_as_text(render):

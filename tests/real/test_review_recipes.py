@@ -218,18 +218,24 @@ def test_only_a_routine_plan_skips_the_reviewers_and_only_the_reviewed_file_is_a
 
 
 def test_the_policy_check_of_atlantis_passes_only_a_routine_plan(new_runner, tmp_path):
-    runner = new_runner(SHOWFILE=str(tmp_path / "repo/default.json"))
-    step, = yaml.safe_load(recipes("An Atlantis policy check")[0])["workflows"]["default"]["policy_check"]["steps"]
+    runner = new_runner(SHOWFILE=str(tmp_path / "repo/default.json"), PLANFILE=str(tmp_path / "repo/default.tfplan"))
+    workflow = yaml.safe_load(recipes("An Atlantis policy check")[0])["workflows"]["default"]
+    (step,), (guard, apply), outputs = workflow["policy_check"]["steps"], workflow["apply"]["steps"], []
+    assert apply == "apply"
 
     def passes():
         """Atlantis has looked for `fail`, and later for a leading `FAIL` or a number of failures."""
         done = shell(runner, step["run"].replace("/etc/atlantis/", ""))
         signs = {bool(re.search(sign, done.stdout)) for sign in ("(?i)fail", "^FAIL", "[1-9][0-9]* failure")}
         assert done.returncode == 0 and done.stdout and len(signs) == 1
+        outputs.append(done.stdout)
         return signs == {False}
 
     assert not passes()
-    for text, is_routine in [('variable "token" {}', True), (MODULE, False)]:
+    for text, is_routine in [('variable "token" {}', True), (MODULE, False), (MODULE + "resource terraform_data more {}", False)]:
         (tmp_path / "repo/main.tf").write_text(text)
         assert shell(runner, "tofu init && tofu plan -out default.tfplan && tofu show -json default.tfplan >default.json").returncode == 0
+        assert shell(runner, guard["run"]).returncode == 1, "Atlantis skips the check after the error of another project"
         assert passes() == is_routine
+        assert shell(runner, guard["run"]).returncode == 0
+    assert outputs[-1] != outputs[-2], "a sticky approval holds for as long as the output stays the same"
