@@ -81,6 +81,8 @@ fn needs_decision(run: &Run, situation: &Situation) -> bool {
         // After the merge, a plan leads to the proposal of its apply.
         _ if run.is_preview() => situation.stage() != Stage::Open,
         _ if run.awaits_merge() => true,
+        // Its approvals can be reviews.
+        Status::AwaitingApproval if run.on_merge.is_some() => true,
         Status::Proposed | Status::Queued | Status::Planning | Status::AwaitingApproval => false,
         Status::Approved => run.awaits_forge(situation.now),
         _ => true,
