@@ -2,6 +2,7 @@
 
 import dataclasses
 import pathlib
+import re
 from typing import Any
 
 import yaml
@@ -28,14 +29,18 @@ class Pipeline:
         own = [stage for stage in self.stages or [] if stage not in (".pre", ".post")]
         return own[-1] if own else "deploy" if self.is_whole else "test"
 
-    def runs_for_merge_requests(self) -> bool:
-        """A guess for a note. Conditions are not evaluated."""
+    def runs_for(self, merge_requests: bool) -> bool:
+        """Whether the rules seem to start pipelines for merge requests, or else for pushes. It is a guess for a note, and evaluates no condition."""
         for rule in self.rules or []:
-            condition = str(rule.get("if", "merge_request")).lower().replace("open_merge_requests", "")
-            admits = rule.get("when") != "never"
-            # A rule that refuses only some of them, such as drafts, decides nothing.
-            if "merge_request" in condition and (admits or not any(sign in condition for sign in ("&&", "!=", "=~"))):
-                return admits
+            condition = str(rule.get("if", "")).lower().replace("open_merge_requests", "")
+            is_for_requests = "merge_request" in condition and not re.search(r"!= *.merge_request_event", condition)
+            if condition and is_for_requests != merge_requests:
+                continue
+            if rule.get("when") != "never":
+                return True
+            # A rule that refuses only some pipelines, such as those of drafts, decides nothing.
+            if merge_requests and not re.search("&&|=~", condition):
+                return False
         return self.rules is None
 
     def notes(self, job_file: str) -> list[str]:
@@ -43,9 +48,9 @@ class Pipeline:
         notes = []
         if self.stages is None and not self.is_whole:
             notes.append(f"a part of your pipeline cannot be read here. If it has no stage `{self.stage}`, name its last stage in {job_file}")
-        if not self.runs_for_merge_requests():
-            notes.append(f"the `workflow` rules of {MAIN_FILE} seem to start no pipeline for merge requests, so those get no plan. Before you change them, "
-                         "give your own jobs rules, or they run there too (docs/guides/pull-requests.md#gitlab)")
+        if missing := [name for name, is_request in (("merge requests", True), ("pushes", False)) if not self.runs_for(is_request)]:
+            notes.append(f"the `workflow` rules of {MAIN_FILE} seem to start no pipeline for {' or '.join(missing)}, which plangate needs. "
+                         "Before you change them, give your own jobs rules, or they run there too (docs/guides/pull-requests.md#gitlab)")
         return notes
 
 
@@ -66,7 +71,8 @@ def read(top: pathlib.Path, job_file: str) -> Pipeline:
             local = include.get("local") if isinstance(include, dict) else include
             if isinstance(local, str) and local.lstrip("/") == job_file:
                 continue
-            files = _find(top, local) if isinstance(local, str) else []
+            # With `rules`, most pipelines may lack the file's stages.
+            files = _find(top, local) if isinstance(local, str) and not (isinstance(include, dict) and "rules" in include) else []
             pipeline.is_whole &= bool(files)
             for file in files:
                 visit(file)

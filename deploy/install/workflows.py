@@ -96,7 +96,7 @@ plangate-plan:
 %{download}"""
 DOWNLOAD = """\
 # The CLI comes from the installation, so it always has the same version. Any other AWS credentials would win over the job's role.
-env -u AWS_ACCESS_KEY_ID -u AWS_SECRET_ACCESS_KEY -u AWS_PROFILE -u AWS_DEFAULT_PROFILE AWS_CONFIG_FILE=/dev/null \\
+env -u AWS_ACCESS_KEY_ID -u AWS_SECRET_ACCESS_KEY -u AWS_PROFILE -u AWS_DEFAULT_PROFILE AWS_CONFIG_FILE=/dev/null AWS_SHARED_CREDENTIALS_FILE=/dev/null \\
   AWS_ROLE_ARN="$PLANGATE_ROLE" AWS_WEB_IDENTITY_TOKEN_FILE="$tools/token" aws s3api get-object --region "$AWS_REGION" \\
   --bucket %bucket --expected-bucket-owner %account --key %key "$tools/plangate.tar.gz" > /dev/null
 rm "$tools/token"

@@ -32,15 +32,24 @@ def test_a_stage_that_is_a_guess_has_a_note(tmp_path, text, stage, notes):
     assert (pipeline.stage, len(pipeline.notes("job.yml"))) == (stage, notes)
 
 
-@pytest.mark.parametrize(("rules", "runs"), [
-    ([MAIN], False),
-    ([MAIN, MERGE_REQUESTS], True),
-    (["if: $CI_MERGE_REQUEST_IID"], True),
-    (["if: $CI_COMMIT_BRANCH && $CI_OPEN_MERGE_REQUESTS"], False),
-    ([f"{MERGE_REQUESTS}\n    when: never", "when: always"], False),
-    (["if: $CI_MERGE_REQUEST_TITLE =~ /^Draft/\n    when: never", "when: always"], True)])
-def test_workflow_rules_without_merge_requests_are_noticed(tmp_path, rules, runs):
-    assert read(tmp_path, "workflow:\n  rules:\n" + "".join(f"  - {rule}\n" for rule in rules)).runs_for_merge_requests() == runs
+@pytest.mark.parametrize(("rules", "merge_requests", "pushes"), [
+    ([MAIN], False, True),
+    ([MAIN, MERGE_REQUESTS], True, True),
+    (["if: $CI_MERGE_REQUEST_IID"], True, False),
+    ([MERGE_REQUESTS.replace("==", "!=")], False, True),
+    (["if: $CI_COMMIT_BRANCH && $CI_OPEN_MERGE_REQUESTS"], False, True),
+    ([f"{MERGE_REQUESTS}\n    when: never", "when: always"], False, True),
+    (["if: $CI_MERGE_REQUEST_TITLE =~ /^Draft/\n    when: never", "when: always"], True, True)])
+def test_workflow_rules_that_leave_out_a_needed_pipeline_are_noticed(tmp_path, rules, merge_requests, pushes):
+    pipeline = read(tmp_path, "workflow:\n  rules:\n" + "".join(f"  - {rule}\n" for rule in rules))
+    assert (pipeline.runs_for(True), pipeline.runs_for(False)) == (merge_requests, pushes)
+    assert len(pipeline.notes("job.yml")) == (not merge_requests or not pushes)
+
+
+def test_a_file_that_is_included_only_sometimes_gives_no_stage(tmp_path):
+    (tmp_path / "a.yml").write_text("stages: [plan, apply]")
+    (tmp_path / "b.yml").write_text("stages: [plan, drift]")
+    assert read(tmp_path, "include: [a.yml, {local: b.yml, rules: [{if: $NIGHTLY}]}]").stage == "apply"
 
 
 @pytest.mark.parametrize(("address", "is_private"), [("10.1.2.3", True), ("fd00::1", True), ("100.64.0.1", True), ("93.184.216.34", False)])

@@ -17,7 +17,8 @@ TEAM = {
     "apply": {"stage": "apply", "script": ["terraform-of-the-team apply"], "rules": [{"if": "$CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH"}]},
 }
 # The variables of the project, which win over those of a job.
-TEAM_VARIABLES = {"AWS_ACCESS_KEY_ID": "AKIAOFTHETEAM0000000", "AWS_SECRET_ACCESS_KEY": "of-the-team", "AWS_REGION": "us-west-2", "AWS_PROFILE": "team"}
+TEAM_VARIABLES = {"AWS_ACCESS_KEY_ID": "AKIAOFTHETEAM0000000", "AWS_SECRET_ACCESS_KEY": "of-the-team", "AWS_REGION": "us-west-2", "AWS_PROFILE": "team",
+                  "AWS_SHARED_CREDENTIALS_FILE": "/credentials-of-the-team"}
 
 
 def gitlab_ci(checkout, *arguments, variables=None, environment=None):

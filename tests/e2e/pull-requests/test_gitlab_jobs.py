@@ -60,10 +60,10 @@ def test_a_runner_with_a_role_of_its_own_plans_without_oidc(tmp_path):
 
         # The runner's own credentials come after the variables in the order of the SDK, as those of an instance do.
         own = world.stranger(PIPELINE).session.get_credentials().get_frozen_credentials()
-        (tmp_path / "credentials").write_text(
+        (tmp_path / "home/.aws").mkdir(parents=True)
+        (tmp_path / "home/.aws/credentials").write_text(
             f"[default]\naws_access_key_id={own.access_key}\naws_secret_access_key={own.secret_key}\naws_session_token={own.token}\n")
-        runner = {"PATH": PATH, "AWS_ENDPOINT_URL": world.stack.endpoint, "AWS_SHARED_CREDENTIALS_FILE": str(tmp_path / "credentials"),
-                  "AWS_EC2_METADATA_DISABLED": "true"}
+        runner = {"PATH": PATH, "AWS_ENDPOINT_URL": world.stack.endpoint, "HOME": str(tmp_path / "home"), "AWS_EC2_METADATA_DISABLED": "true"}
         started = on_gitlab(change, tmp_path / "job")
         done = gitlab_ci(started.checkout, "plangate-plan", variables=started.variables | TEAM_VARIABLES, environment=runner)
         assert done.returncode == 0, done.stdout + done.stderr
