@@ -78,9 +78,9 @@ impl Judgement {
         judged: Judged<'_>,
         rules: impl FnOnce() -> Vec<Acceptance>,
     ) -> (Self, ChangeVerdicts) {
-        let (plan, records) = judged.complete(plan, records);
+        let (planned, (plan, records)) = (plan, judged.complete(plan, records));
         let explanation = Explanation::new(&records, &Judged { change: Some(&plan), ..judged }, &[]);
-        let verdicts = PlanVerdicts::from_explanation(&plan, &records, &explanation, rules);
+        let verdicts = PlanVerdicts::from_explanation(planned, &records, &explanation, rules);
         let expected = judged.completion.map(|completion| completion.expected.clone()).unwrap_or_default();
         let judgement = Self::from_verdicts(&plan, &records, &explanation, &verdicts, judged.completion);
         (Self { expected, ..judgement }, verdicts.summary().into_record())

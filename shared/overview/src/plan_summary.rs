@@ -61,12 +61,12 @@ impl<'a> PlanSummary<'a> {
         rules: impl FnOnce() -> Vec<Acceptance>,
     ) -> Self {
         let (completed, shown) = judged.complete(plan, records);
-        let (plan, records) = (&*completed, &*shown);
+        let (planned, plan, records) = (plan, &*completed, &*shown);
         let overview =
             Overview::with_findings(plan, records).with_redaction_notes(redactions).with_grades(judged.completion);
 
         let explanation = Explanation::new(records, &Judged { change: Some(plan), ..judged }, known);
-        let all = PlanVerdicts::from_explanation(plan, records, &explanation, rules);
+        let all = PlanVerdicts::from_explanation(planned, records, &explanation, rules);
         let (verdicts, is_routine) = (all.summary(), all.is_routine);
         let judgement = Judgement::from_overview(plan, &explanation, &all, &verdicts, &overview);
 

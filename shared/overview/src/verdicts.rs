@@ -41,13 +41,13 @@ impl PlanVerdicts {
     /// Judges the plan in `judged`. `rules` is only called if its result can matter, and returns nothing if the rules fail.
     #[must_use]
     pub fn new(records: &[FindingRecord], judged: &Judged<'_>, rules: impl FnOnce() -> Vec<Acceptance>) -> Self {
-        let Some((plan, records)) = judged.change.map(|plan| judged.complete(plan, records)) else {
-            return Self::default();
-        };
+        let Some(planned) = judged.change else { return Self::default() };
+        let (plan, records) = judged.complete(planned, records);
         let explanation = Explanation::new(&records, &Judged { change: Some(&plan), ..*judged }, &[]);
-        Self::from_explanation(&plan, &records, &explanation, rules)
+        Self::from_explanation(planned, &records, &explanation, rules)
     }
 
+    /// `plan` is without predictions, as the rules see it. A prediction makes a change neither routine nor unchecked.
     pub(crate) fn from_explanation(
         plan: &ProjectionView<'_>,
         records: &[FindingRecord],
