@@ -1,11 +1,6 @@
 //! Predicts the unknown attributes of a plan from the arguments of their resources.
 
-mod holes;
-mod places;
 mod predictor;
-mod resources;
-mod site;
-mod templates;
 
 use plangate_hcl::exact::ExactValue;
 use plangate_plan::actions::Actions;
@@ -13,17 +8,15 @@ use plangate_plan::address::is_managed;
 use plangate_plan::document::{PlanDocument, Prediction, Referred, Row};
 use plangate_plan::mask::Mask;
 use plangate_plan::value::Value;
-use plangate_secrets::{Configuration, SecretSearch};
 use serde_json::Value as Json;
 
-use self::predictor::Predictor;
-use self::site::Site;
-use crate::modules::Modules;
+use self::predictor::site::Site;
+use self::predictor::{MAX_STEPS_PER_VALUE, Predictor};
 
+pub use self::predictor::Sources;
 pub(crate) use self::predictor::{read_file, root_values};
 
 const MAX_STEPS: usize = 20_000_000;
-const MAX_STEPS_PER_VALUE: usize = 1_000_000;
 /// Of all predictions, as JSON.
 const MAX_BYTES: usize = 256 * 1024;
 /// AWS takes no policy or task definition of more than 64 KiB. Other values that are long, such as scripts, are not about access.
@@ -31,16 +24,6 @@ const MAX_DOCUMENT_BYTES: usize = 64 * 1024;
 const MAX_OTHER_BYTES: usize = 2 * 1024;
 /// The most blocks of one type that are paired, because each is compared with each.
 const MAX_BLOCKS: usize = 100;
-
-/// A plan, and what it was made from.
-#[derive(Clone, Copy)]
-pub struct Sources<'s> {
-    /// The plan, with its proofs and with the marks of computed secrets.
-    pub plan: &'s PlanDocument<'s>,
-    pub modules: &'s Modules,
-    pub files: &'s Configuration,
-    pub secrets: &'s SecretSearch,
-}
 
 /// Returns the attributes that the configuration determines, holes aside. One that is proven to be a mere reference is left out.
 #[must_use]

@@ -6,11 +6,7 @@
 //! data source that depends on a file or the environment gets no proof, because the apply evaluates its arguments again
 //! and does not compare them with the plan.
 
-mod module_instance;
 mod prover;
-mod rules_4;
-mod terms;
-mod variables;
 
 use plangate_plan::document::{PlanDocument, Proofs, SoleReferences};
 use plangate_plan::references::{self, SettledValues, Term};

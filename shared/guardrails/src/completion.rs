@@ -26,8 +26,6 @@ use crate::unknown_values::UnknownValues;
 use crate::unset_values::{ConfigurationGaps, has_unreviewable_part};
 use crate::{GuardContext, Guardrails, describe, is_about_access};
 
-pub(crate) use holes::OWN_ACCOUNT;
-
 /// The most bytes of the expected values, with those before the change.
 pub const MAX_EXPECTED_BYTES: usize = 768 * 1024;
 

@@ -6,6 +6,7 @@
 
 mod added_marks;
 mod additions;
+mod completing;
 mod configuration;
 mod details;
 mod facts;
@@ -44,7 +45,7 @@ pub use origin::{ORIGIN_SECTION, PlanOrigin};
 pub use origin::{ReadOrigin, Variable};
 pub use permissions::{PERMISSIONS_SECTION, RolePolicies, WORKSPACE_ROLE};
 pub use predictions::{
-    CompletedObjects, HOLE_BRACKETS, OWN_ACCOUNT_HOLE, PREDICTIONS_SECTION, Prediction, REGION_HOLE,
+    CompletedObjects, HOLE_BRACKETS, OWN_ACCOUNT, OWN_ACCOUNT_HOLE, PREDICTIONS_SECTION, Prediction, REGION_HOLE,
 };
 pub use providers::{CREDENTIAL_ARGUMENTS, OWN_CREDENTIALS, PROVIDERS_SECTION, ROLE_BLOCKS, is_aws_provider};
 pub use references::{PROOFS_SECTION, Proofs, REFERENCES_SECTION, Reference, Referred, SoleReferences};

@@ -18,7 +18,7 @@ use plangate_records::run::lifecycle::Status;
 
 use crate::inbox::Inbox;
 use crate::situation::Situation;
-use crate::survey::Responses;
+use crate::survey::responses::Responses;
 
 /// How many pull requests a process remembers.
 const MAX_PULL_REQUESTS: usize = 16;

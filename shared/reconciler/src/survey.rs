@@ -10,7 +10,7 @@ mod mergers;
 mod on_merge;
 mod outdated_previews;
 mod people;
-mod responses;
+pub(crate) mod responses;
 mod review_targets;
 mod reviewed_plans;
 mod reviews;
@@ -44,7 +44,6 @@ use plangate_records::run::lock::LockState;
 
 use self::cache::{AccountCache, CountedReviews, HistoryCache, unless_refused};
 use self::kept_history::KeptHistory;
-pub(crate) use self::responses::Responses;
 use self::update_scope::UpdateScope;
 use crate::requirements::ReviewState;
 use crate::situation::{Situation, reported_runs};

@@ -1,21 +1,40 @@
 //! What all predictions about one plan share.
 
+mod holes;
+mod places;
+mod resources;
+pub(super) mod site;
+mod templates;
+
 use std::cell::{OnceCell, RefCell};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::rc::Rc;
 
 use plangate_hcl::Expression;
 use plangate_hcl::exact::{Budget, ExactScope, ExactValue, Form};
+use plangate_plan::document::PlanDocument;
 use plangate_plan::references::SettledValues;
 use plangate_plan::value::Value;
+use plangate_secrets::{Configuration, SecretSearch};
 
-use super::Sources;
-use super::holes::Holes;
-use super::site::Site;
-use super::templates::{read_steady, written_files};
-use crate::modules::Calls;
+use self::holes::Holes;
+use self::site::Site;
+use self::templates::{read_steady, written_files};
+use crate::modules::{Calls, Modules};
 use crate::objects::Objects;
 use crate::steadiness::{IsSettled, Steadiness};
+
+pub(super) const MAX_STEPS_PER_VALUE: usize = 1_000_000;
+
+/// A plan, and what it was made from.
+#[derive(Clone, Copy)]
+pub struct Sources<'s> {
+    /// The plan, with its proofs and with the marks of computed secrets.
+    pub plan: &'s PlanDocument<'s>,
+    pub modules: &'s Modules,
+    pub files: &'s Configuration,
+    pub secrets: &'s SecretSearch,
+}
 
 /// What an evaluation has read. It covers every branch that was looked at, so a condition cannot leak a secret.
 #[derive(Clone, Default)]
@@ -151,7 +170,7 @@ pub(crate) fn read_file(sources: Sources<'_>, module: &str, path: &Expression) -
     let settled = SettledValues::of(sources.plan);
     let is_settled = |block: &str, attribute: Option<&str>| settled.is_settled(block, attribute);
     let predictor = Predictor::new(sources, &is_settled);
-    predictor.budget.steps.set(super::MAX_STEPS_PER_VALUE);
+    predictor.budget.steps.set(MAX_STEPS_PER_VALUE);
     let site =
         Site::new(&predictor, module.split_terminator('.').map(|call| (call.to_owned(), String::new())).collect());
     predictor.template(&ExactScope::new(&site).evaluate(path).scalar()?.text)

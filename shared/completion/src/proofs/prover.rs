@@ -1,5 +1,10 @@
 //! What all proofs about one plan share.
 
+mod module_instance;
+mod rules_4;
+mod terms;
+mod variables;
+
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,7 +13,7 @@ use plangate_plan::actions::Actions;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::references::{ListedReferences, Term};
 
-use super::variables::public_root_values;
+use self::variables::public_root_values;
 use crate::modules::{Calls, Modules};
 use crate::steadiness::{IsSettled, Steadiness};
 

@@ -1,15 +1,12 @@
 //! Where a hole may stand. The checks read it as ordinary text, which is only right where its content cannot decide anything.
 
-use plangate_plan::document::{HOLE_BRACKETS, OWN_ACCOUNT_HOLE, REGION_HOLE};
+use plangate_plan::document::{HOLE_BRACKETS, OWN_ACCOUNT, OWN_ACCOUNT_HOLE, REGION_HOLE};
 use plangate_plan::provider_target::is_account;
 use plangate_plan::value::Value;
 use serde_json::Value as Json;
 
 use crate::access::definitions::DefinitionKind;
 use crate::access::is_readable_policy;
-
-/// The account of the plan's own resources, as a predicted value has it if the plan does not reveal it.
-pub(crate) const OWN_ACCOUNT: &str = "⟨account⟩";
 
 /// Whether the checks come to the same result about the `value` of the attribute `name` as about the one that the apply will set.
 pub(super) fn can_judge(name: &str, value: &Json, before: Option<&Value<'_>>, kind: Option<DefinitionKind>) -> bool {

@@ -6,7 +6,7 @@ use plangate_guardrails::completion::Reassessment;
 use plangate_plan::value::Value;
 use plangate_projection::{ResourceChange, Shown};
 
-use super::{Finding, Judged};
+use super::model::{Finding, Judged};
 
 pub(super) const DECIDED_BY_HIDDEN_VALUE: &str = "plangate checked the redacted value, which decides this severity";
 

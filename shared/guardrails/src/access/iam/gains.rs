@@ -1,6 +1,7 @@
 //! Says what a policy newly permits, and to whom.
 
 use plangate_findings::{Grade, Severity};
+use plangate_plan::document::OWN_ACCOUNT;
 
 use crate::access::iam::compare::is_covered;
 use crate::access::iam::glob::Glob;
@@ -9,7 +10,6 @@ use crate::access::iam::policy::{IamPolicy, Statement};
 use crate::access::iam::principal::Principal;
 use crate::access::iam::sentences::{actions, grant_sentence, lifted_denial_sentence};
 use crate::access::step_budget::StepBudget;
-use crate::completion::OWN_ACCOUNT;
 use crate::description::Description;
 
 /// Stands for a redacted value in a policy. It is no evidence of another account.

@@ -1,9 +1,9 @@
 //! Principals: the callers that a statement applies to.
 
+use plangate_plan::document::OWN_ACCOUNT;
 use plangate_plan::value::Value;
 
 use crate::access::iam::name_set::{NameSet, Unclear, strings};
-use crate::completion::OWN_ACCOUNT;
 
 /// The kinds of principals in the policy language.
 const KINDS: [&str; 4] = ["AWS", "Service", "Federated", "CanonicalUser"];

@@ -1,13 +1,13 @@
 //! How much a new statement matters, where that differs from what its grades suggest.
 
 use plangate_findings::{Grade, Severity};
+use plangate_plan::document::OWN_ACCOUNT;
 
 use crate::access::iam::gains::GIVE_RIGHTS;
 use crate::access::iam::metadata::{is_account_wide, reveals_only_metadata};
 use crate::access::iam::name_set::{NamePattern as _, NameSet};
 use crate::access::iam::policy::Statement;
 use crate::access::step_budget::StepBudget;
-use crate::completion::OWN_ACCOUNT;
 
 /// Stands for the account of the plan's own resources, if the plan does not reveal it.
 pub(in crate::access) const UNKNOWN_ACCOUNT: &str = "000000000000";

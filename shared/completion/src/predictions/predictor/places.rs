@@ -5,15 +5,15 @@ use plangate_plan::address::block_of_address;
 use plangate_plan::document::{OWN_ACCOUNT_HOLE, REGION_HOLE};
 use plangate_plan::provider_target::{Setting, account_of};
 
+use super::Predictor;
 use super::holes::Hole;
-use super::predictor::Predictor;
 
 /// The beginnings of regions, each with its partition and its DNS suffix. The isolated partitions are not predicted.
 const PARTITIONS: [(&str, &str, &str); 2] =
     [("cn-", "aws-cn", "amazonaws.com.cn"), ("us-gov-", "aws-us-gov", "amazonaws.com")];
 
 impl Predictor<'_> {
-    pub(super) fn account(&self, address: &str) -> Option<ExactValue> {
+    pub(in crate::predictions) fn account(&self, address: &str) -> Option<ExactValue> {
         let plan = self.sources.plan;
         let (provider, role, is_common) = self.setting(address, |(role, _)| role)?;
         let known = match role {
@@ -28,7 +28,7 @@ impl Predictor<'_> {
         })
     }
 
-    pub(super) fn region(&self, address: &str) -> Option<ExactValue> {
+    pub(in crate::predictions) fn region(&self, address: &str) -> Option<ExactValue> {
         let own = self.objects.get(address)?.values(|name| name == "region").0;
         if own.get("region").text().is_some() {
             return self.planned_value(address, &["region".to_owned()]);
@@ -45,7 +45,7 @@ impl Predictor<'_> {
     }
 
     /// The partition and its DNS suffix. An unknown region counts as an ordinary one.
-    pub(super) fn partition(&self, address: &str) -> Option<(&'static str, &'static str)> {
+    pub(in crate::predictions) fn partition(&self, address: &str) -> Option<(&'static str, &'static str)> {
         let region = self.region(address)?;
         let region = region.plain().unwrap_or_default();
         let other = PARTITIONS.iter().find(|(start, ..)| region.starts_with(start));

@@ -7,10 +7,10 @@ use plangate_hcl::exact::{Budget, ExactContext, ExactScope, ExactValue, Form};
 use plangate_hcl::{Block, Body, Expression};
 
 use super::holes::Hole;
-use super::predictor::{Lazy, Predictor};
+use super::{Lazy, Predictor};
 use crate::modules::{Calls, Definition, split_address};
 
-pub(super) struct Site<'s, 'p> {
+pub(in crate::predictions) struct Site<'s, 'p> {
     predictor: &'s Predictor<'p>,
     calls: Calls,
     /// Empty for a local or an output.
@@ -20,11 +20,11 @@ pub(super) struct Site<'s, 'p> {
 }
 
 impl<'s, 'p> Site<'s, 'p> {
-    pub(super) const fn new(predictor: &'s Predictor<'p>, calls: Calls) -> Self {
+    pub(in crate::predictions) const fn new(predictor: &'s Predictor<'p>, calls: Calls) -> Self {
         Self { predictor, calls, block: String::new(), key: String::new() }
     }
 
-    pub(super) fn of_instance(predictor: &'s Predictor<'p>, address: &str) -> Option<Self> {
+    pub(in crate::predictions) fn of_instance(predictor: &'s Predictor<'p>, address: &str) -> Option<Self> {
         let (calls, block, key) = split_address(address)?;
         Some(Self { predictor, calls, block, key: key.to_owned() })
     }
@@ -46,16 +46,16 @@ impl<'s, 'p> Site<'s, 'p> {
         self.predictor.sources.modules.get(&self.module_key()).filter(|module| !module.has_json)?.get(name)
     }
 
-    pub(super) fn own_definition(&self) -> Option<&'p Definition> {
+    pub(in crate::predictions) fn own_definition(&self) -> Option<&'p Definition> {
         self.definition(&self.block)
     }
 
-    pub(super) fn evaluate(&self, expression: &Expression) -> ExactValue {
+    pub(in crate::predictions) fn evaluate(&self, expression: &Expression) -> ExactValue {
         ExactScope::new(self).evaluate(expression)
     }
 
     /// Evaluates the attribute `name` of `body`, or its blocks of this type.
-    pub(super) fn argument(&self, body: &Body, name: &str) -> Option<ExactValue> {
+    pub(in crate::predictions) fn argument(&self, body: &Body, name: &str) -> Option<ExactValue> {
         self.argument_in(&ExactScope::new(self), body, name)
     }
 
@@ -86,7 +86,7 @@ impl<'s, 'p> Site<'s, 'p> {
             .descend(|| Option::<Vec<_>>::from_iter(argument_names(body).map(field)).map(ExactValue::map))
     }
 
-    pub(super) fn output(&self, name: &str) -> ExactValue {
+    pub(in crate::predictions) fn output(&self, name: &str) -> ExactValue {
         self.named_value(&format!("output.{name}"))
     }
 
@@ -259,7 +259,7 @@ fn type_of(block: &Block) -> &str {
 }
 
 /// The attributes of a body and the types of its blocks, each once.
-pub(super) fn argument_names(body: &Body) -> impl Iterator<Item = &str> {
+pub(in crate::predictions) fn argument_names(body: &Body) -> impl Iterator<Item = &str> {
     let names = body.attributes.iter().map(|attribute| attribute.key.as_str()).chain(body.blocks.iter().map(type_of));
     BTreeSet::from_iter(names).into_iter()
 }

@@ -7,7 +7,7 @@ use plangate_hcl::exact::{ExactValue, hole, hole_number};
 use plangate_plan::document::HOLE_BRACKETS;
 
 #[derive(Clone, PartialEq, Eq, Hash)]
-pub(super) enum Hole {
+pub(in crate::predictions) enum Hole {
     /// A part that AWS or a provider chooses. People read its `name`, and its `owner` tells equal names apart.
     Generated { name: String, owner: String },
     /// `path.module` or `path.root`. The engine spells it in its own way, so it only serves to find a template.
@@ -15,7 +15,7 @@ pub(super) enum Hole {
 }
 
 #[derive(Default)]
-pub(super) struct Holes {
+pub(in crate::predictions) struct Holes {
     all: RefCell<Vec<Hole>>,
     numbers: RefCell<HashMap<Hole, usize>>,
     /// For each name, the holes that have it and that a prediction has shown.
@@ -23,7 +23,7 @@ pub(super) struct Holes {
 }
 
 impl Holes {
-    pub(super) fn value(&self, wanted: Hole) -> ExactValue {
+    pub(in crate::predictions) fn value(&self, wanted: Hole) -> ExactValue {
         let number = *self.numbers.borrow_mut().entry(wanted).or_insert_with_key(|new| {
             self.all.borrow_mut().push(new.clone());
             self.all.borrow().len() - 1
@@ -32,7 +32,7 @@ impl Holes {
     }
 
     /// Writes each hole as `⟨name⟩`. `None` if another part of the text could be taken for a hole.
-    pub(super) fn to_text(&self, text: &str) -> Option<String> {
+    pub(in crate::predictions) fn to_text(&self, text: &str) -> Option<String> {
         if text.contains(HOLE_BRACKETS) || text.to_ascii_lowercase().contains("\\u27e") {
             return None;
         }
@@ -51,7 +51,7 @@ impl Holes {
         })
     }
 
-    pub(super) fn to_path(&self, text: &str) -> Option<String> {
+    pub(in crate::predictions) fn to_path(&self, text: &str) -> Option<String> {
         // Only at the start do both spellings of a directory lead to the same file.
         let is_at_start = text.chars().skip(1).all(|character| hole_number(character).is_none());
         self.replace(text, |_, hole| if let Hole::Directory(path) = hole { Some(path.clone()) } else { None })

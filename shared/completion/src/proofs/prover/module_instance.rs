@@ -13,8 +13,8 @@ use plangate_plan::address::type_of_address;
 use plangate_plan::document::Reference;
 use plangate_plan::references::Term;
 
-use super::prover::{Meaning, Prover, taint, unprovable};
 use super::rules_4;
+use super::{Meaning, Prover, taint, unprovable};
 use crate::modules::{Calls, Definition, names_of};
 use crate::steadiness::{is_pure, is_unread};
 

@@ -11,8 +11,8 @@ use plangate_plan::value::Value;
 use serde_json::Value as Json;
 
 use super::holes::Hole;
-use super::predictor::{Lazy, Predictor, from_plan};
 use super::site::{Site, argument_names};
+use super::{Lazy, Predictor, from_plan};
 use crate::policy_document;
 
 const META_ARGUMENTS: [&str; 5] = ["count", "depends_on", "for_each", "lifecycle", "provider"];

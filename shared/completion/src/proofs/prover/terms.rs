@@ -7,7 +7,7 @@ use plangate_hcl::{Body, Expression};
 use plangate_plan::references::Term;
 
 use super::module_instance::ModuleInstance;
-use super::prover::{Meaning, Prover};
+use super::{Meaning, Prover};
 use crate::modules::split_address;
 
 /// The most parts of a term. Locals can double a list at each step.
@@ -15,7 +15,7 @@ const MAX_PARTS: usize = 2000;
 
 impl<'d> Prover<'d> {
     /// Returns the argument `name` of the instance at `address`.
-    pub(super) fn argument(&self, address: &str, name: &str) -> Option<Term> {
+    pub(in crate::proofs) fn argument(&self, address: &str, name: &str) -> Option<Term> {
         let (module, block) = self.instance(address)?;
         let body = module.definition(&block).filter(|resource| !resource.ignores_changes_of(name))?.body_with(name)?;
         match body.value(name) {
@@ -53,7 +53,7 @@ impl<'d> Prover<'d> {
         Term::List(blocks)
     }
 
-    pub(super) fn to_term(&self, value: &AbstractValue) -> Term {
+    pub(in crate::proofs) fn to_term(&self, value: &AbstractValue) -> Term {
         self.term_within(value, &mut { MAX_PARTS }).unwrap_or(Term::Other)
     }
 
@@ -84,7 +84,7 @@ impl<'d> Prover<'d> {
     }
 
     /// Keeps what survives any type conversion: a symbol, or the members of a flat list. No condition can read the result.
-    pub(super) fn references_only(&self, value: &AbstractValue) -> AbstractValue {
+    pub(in crate::proofs) fn references_only(&self, value: &AbstractValue) -> AbstractValue {
         let kept = match (value.symbol(), self.to_term(value)) {
             (Some(symbol), _) => AbstractValue::from_symbol(Symbol { is_intact: false, ..symbol }),
             (None, Term::List(items)) if !items.iter().any(|item| matches!(item, Term::List(_) | Term::Object(_))) => {
