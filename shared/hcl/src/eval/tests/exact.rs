@@ -64,7 +64,7 @@ fn agrees(value: &ExactValue, actual: &Json, known: &Cell<usize>) -> bool {
                     // The engine composes an accent with the letter before it, which a hole does not show.
                     Json::String(text) => crate::eval::normalize_nfc(filled(&scalar.text, "a")) == *text,
                     Json::Number(number) => scalar.text.parse().ok() == number.as_f64(),
-                    flag => *scalar.text == flag.to_string(),
+                    flag => scalar.text.parse().ok().map(Json::Bool).as_ref() == Some(flag),
                 }
         }
         (ExactValue::List(list), Json::Array(items)) if list.is_ordered => {
