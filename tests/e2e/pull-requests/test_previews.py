@@ -99,6 +99,8 @@ def merged(shop: TeamRepository, pull: Any) -> Plans:
 
 def apply(shop: TeamRepository, branch: str, files: Files) -> None:
     pull = shop.forge.open(shop.repository, AUTHOR, branch, files)
+    # A function can miss a new workspace for five seconds, and drops its events then. The job's report ends that.
+    plans(shop, pull)
     merged(shop, pull)
     shop.comment(pull, "To apply")
     shop.forge.comment(pull, AUTHOR, "/plangate apply")
