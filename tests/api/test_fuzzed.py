@@ -173,6 +173,12 @@ def with_real_ones(estate, draw, case):
                        ("digest", [estate.change["digest"]])):
         if name in body and among([True, True, False]):
             body[name] = among(real)
+    if case.operation.path == "/v1/runs/{run}/decision" and among([True, False]):
+        # Chance seldom draws the waiting run together with its own digest.
+        for run in (estate.people["operator"].ask("GET", f"/v1/runs/{each}")["run"] for each in estate.runs):
+            if run["status"] == "awaiting_approval":
+                parameters["run"], body["projection"] = run["id"], run["whole_projection"]["digest"]
+                body.pop("signed", None)
     for name in {"derived_from", "on_behalf_of"} & set(body):
         body[name] = None
     if "corrects" in body and among([True, True, False]):
