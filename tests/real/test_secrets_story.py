@@ -140,7 +140,8 @@ def test_a_rotation_says_what_cannot_be_read(story):
     shown = story.apply("rotate")
     story.learn_generated_secrets()
     assert "changes are redacted" in shown and "everything" not in shown
-    assert "an access change is redacted and cannot be reviewed: aws_iam_role.vendor (assume_role_policy)" in shown[:600]
+    # The checks grade the hidden trust policy, so it is named as redacted, and no longer as unreviewable.
+    assert "aws_iam_role.vendor (assume_role_policy)" in shown and "is redacted and cannot be reviewed: aws_iam_role.vendor" not in shown
 
 
 def test_a_secret_leaves_the_configuration(story):
