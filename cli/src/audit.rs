@@ -149,10 +149,10 @@ fn description(event: &EventKind, moment: fn(Timestamp) -> String) -> String {
             let effect = if is_forbidden { "; the policy forbids the change" } else { " for a person to review" };
             format!("policy checks: {}{effect}", count(outcome.findings_total, "finding"))
         }
-        EventKind::Agreed { decision, missing } if missing.is_empty() => {
+        EventKind::Agreed { decision, missing, .. } if missing.is_empty() => {
             format!("approved{} before the merge, redacted plan {}", key(decision), decision.projection)
         }
-        EventKind::Agreed { decision, missing } => {
+        EventKind::Agreed { decision, missing, .. } => {
             format!("approved{}, still needs approval by {}", key(decision), in_words(missing))
         }
         EventKind::Reviewed { review } => {
@@ -163,7 +163,7 @@ fn description(event: &EventKind, moment: fn(Timestamp) -> String) -> String {
             format!("reviewed: {}{cause}{}", review.decision.as_str(), plan.or(doubt).unwrap_or_default())
         }
         EventKind::ApprovalRequested { expires_at, .. } => format!("approval requested until {}", moment(*expires_at)),
-        EventKind::Decided { decision } => {
+        EventKind::Decided { decision, .. } => {
             format!("{}{}, redacted plan {}", past_tense(decision.choice), key(decision), decision.projection)
         }
         EventKind::DecisionWithoutEffect { decision, reason } => {

@@ -158,7 +158,7 @@ pub(super) fn effective(events: &[AuditEvent]) -> Vec<&DecisionRecord> {
                 reviews = standing;
             }
             EventKind::ApprovalsCounted { approvals } => all = approvals.iter().collect(),
-            EventKind::Decided { decision } => {
+            EventKind::Decided { decision, .. } => {
                 // Auto-approval rests on nobody's approval.
                 all.retain(|one| *one != decision && decision.by != Actor::Automatic);
                 all.push(decision);
@@ -173,7 +173,7 @@ impl Decision {
     /// The decision about a run, if there is one. Decisions without effect do not count.
     fn of(run: &RunId, events: &[AuditEvent], ledgers: &Ledgers) -> Option<Self> {
         let decided = events.iter().rev().find_map(|event| match &event.what {
-            EventKind::Decided { decision } => Some(decision),
+            EventKind::Decided { decision, .. } => Some(decision),
             _ => None,
         })?;
         let mut agreed = BTreeSet::from_iter(effective(events).into_iter().map(|one| actor(&one.by)));

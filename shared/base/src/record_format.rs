@@ -89,6 +89,7 @@ pub enum Feature {
     RuleWarnings,
     PreviewCaveats,
     OnMerge,
+    ShownFindings,
 }
 
 impl Feature {
@@ -156,6 +157,7 @@ impl Feature {
             Self::RuleWarnings => (RecordFormat::V7, "recording the warnings of custom rules"),
             Self::PreviewCaveats => (RecordFormat::V7, "recording how a preview can differ from the merge"),
             Self::OnMerge => (RecordFormat::V7, "a plan that the merge of its pull request applies"),
+            Self::ShownFindings => (RecordFormat::V7, "recording the findings that an approver was shown"),
             Self::OldStates => (RecordFormat::V7, "recording which workspace an old state belongs to"),
             Self::BypassFindings => (RecordFormat::V7, "the finding `pull-request-bypassed`"),
             Self::DiscountedReviews => (RecordFormat::V7, "recording why the review of a merge does not count"),

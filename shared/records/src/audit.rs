@@ -8,8 +8,10 @@ mod event;
 pub mod history;
 pub mod measure;
 mod seal;
+mod shown;
 pub mod witness;
 
 pub use chain::{Chain, ChainHead, ChainNameError};
 pub use event::{AuditEvent, ChangedDocument, EVENT_LIMIT, EventKind, EventSchema, GuardrailStatus};
 pub use seal::{ChainError, SealedEvent, verify};
+pub use shown::{ShownFinding, ShownFindings};

@@ -62,7 +62,7 @@ fn words<'e>(event: &'e AuditEvent, run: &Run, is_merged: bool) -> Option<(Strin
             plain("No approval from before the merge counts")
         }
         EventKind::ApprovalsCounted { approvals } => (format!("Approvals counted: {}", names(approvals)), None),
-        EventKind::Decided { decision } if decision.by.person().is_some() && event.actor.person().is_none() => {
+        EventKind::Decided { decision, .. } if decision.by.person().is_some() && event.actor.person().is_none() => {
             plain("Approved with the approvals from before the merge")
         }
         EventKind::RunQueued { .. } => plain("Queued"),
@@ -76,7 +76,7 @@ fn words<'e>(event: &'e AuditEvent, run: &Run, is_merged: bool) -> Option<(Strin
         }
         EventKind::Reviewed { .. } => plain("The automated reviewer required manual approval"),
         EventKind::ApprovalRequested { .. } => plain("Approval requested"),
-        EventKind::Agreed { decision, .. } | EventKind::Decided { decision } => {
+        EventKind::Agreed { decision, .. } | EventKind::Decided { decision, .. } => {
             (decided(decision), decision.reason.as_ref())
         }
         EventKind::DecisionWithoutEffect { decision, reason } => {

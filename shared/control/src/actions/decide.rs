@@ -7,7 +7,7 @@ use plangate_base::display::list_some;
 use plangate_base::ids::{DocumentId, RunId};
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
-use plangate_records::audit::{ChainHead, EventKind};
+use plangate_records::audit::{ChainHead, EventKind, ShownFindings};
 use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::Action;
 use plangate_records::protocol::approvers::SignedApproval;
@@ -19,13 +19,13 @@ use plangate_wire::{DecisionRequest, Reason};
 
 use crate::access::{Caller, hide_missing_run};
 use crate::approvals::agreements::Count;
-use crate::approvals::{agreements, candidates, signed_approvals};
+use crate::approvals::{agreements, candidates, shown_findings, signed_approvals};
 use crate::context::StepContext;
 use crate::documents::workspace_and_check;
 use crate::error::{Error, Refusal};
 use crate::ports::store::{Item, Store, Write};
 use crate::runs::terminate::{Termination, terminate};
-use crate::table::keys::{config_key, decision_key, global_freeze_key, lock_key};
+use crate::table::keys::{config_key, decision_key, global_freeze_key, lock_key, shown_findings_key};
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows;
@@ -103,7 +103,8 @@ pub(crate) async fn decide_with(
             return Ok(Attempt::Done(Taken::Decided(row.run, token)));
         }
         let workspace = row.run.workspace.clone();
-        store.prefetch(&[lock_key(&workspace), config_key(DocumentKind::Workspace, workspace.as_str())]).await?;
+        let settings = config_key(DocumentKind::Workspace, workspace.as_str());
+        store.prefetch(&[lock_key(&workspace), settings, shown_findings_key(run)]).await?;
         let (_, spec, unchanged) = workspace_and_check(&store, &workspace).await?;
         let rights = ApprovalRights::of(&row.run, Some(&spec));
         let unseen = || unseen_refusal(&row.run, caller, &decision, unseen_findings);
@@ -111,10 +112,11 @@ pub(crate) async fn decide_with(
             record_without_effect(&store, &row.run, &decision, refusal.reason, now).await?;
             return Err(with_approvers(&store, caller, &row.run, refusal).await?.into());
         }
+        let shown = shown_findings::load(&store, &row.run, unseen_findings).await?;
         if decision.choice == Choice::Reject {
             row.run.decision = Some(decision.clone());
             let mut termination = Termination::new(Status::Rejected, decision.by.clone());
-            termination.events.push(EventKind::Decided { decision: decision.clone() });
+            termination.events.push(EventKind::Decided { decision: decision.clone(), shown });
             termination.writes.extend([put_decision(run, &decision)?, unchanged]);
             return Ok(terminate(&store, row, termination, context)
                 .await?
@@ -142,13 +144,13 @@ pub(crate) async fn decide_with(
         if row.run.counts_approvals() || row.run.awaits_merge() {
             let count = Count::of(&store, &row.run, &decision, rights).await?;
             if !count.missing.is_empty() || row.run.awaits_merge() {
-                let agreed = count.record(&store, row, signature, now).await?;
+                let agreed = count.record(&store, row, signature, shown, now).await?;
                 return Ok(agreed.map(|(run, missing)| Taken::Agreed { run, missing }));
             }
             row.run.agreements = count.earlier;
         }
         let approval =
-            Approval { decision: &decision, signature, reviewed: None, unchanged: [unchanged, lock.check()] };
+            Approval { decision: &decision, signature, shown, reviewed: None, unchanged: [unchanged, lock.check()] };
         Ok(approve(&store, row, approval, now).await?.map(|run| Taken::Decided(run, token)))
     })
     .await
@@ -266,7 +268,7 @@ pub(crate) async fn approve_automatically(
     if !is_auto_approved(&after) {
         return Err(invalid("it does not meet the conditions for auto-approval"));
     }
-    let approval = Approval { decision: &decision, signature: None, reviewed: Some(reviewed), unchanged };
+    let approval = Approval { decision: &decision, signature: None, shown: None, reviewed: Some(reviewed), unchanged };
     approve(store, row, approval, now).await
 }
 
@@ -279,6 +281,7 @@ struct Approval<'a> {
     decision: &'a DecisionRecord,
     /// The write of the signed approval, if the run needs one.
     signature: Option<Write>,
+    shown: Option<ShownFindings>,
     /// The event of the review, if the approval is automatic.
     reviewed: Option<EventKind>,
     /// The conditions that the workspace's configuration and lock have not changed.
@@ -292,14 +295,14 @@ async fn approve(
     approval: Approval<'_>,
     now: Timestamp,
 ) -> Result<Attempt<Run>, Error> {
-    let Approval { decision, signature, reviewed, unchanged } = approval;
+    let Approval { decision, signature, shown, reviewed, unchanged } = approval;
     row.run.decision = Some(decision.clone());
     row.run.step(Status::Approved, now)?;
     let mut chain = ChainRow::of_run(store, &row.run.id).await?;
     if let Some(event) = reviewed {
         chain.append(now, &Actor::gate("review"), event)?;
     }
-    chain.append(now, &decision.by, EventKind::Decided { decision: decision.clone() })?;
+    chain.append(now, &decision.by, EventKind::Decided { decision: decision.clone(), shown })?;
     chain.list(&row.run);
     let mut writes = vec![row.put()?, put_decision(&row.run.id, decision)?];
     writes.extend(signature);

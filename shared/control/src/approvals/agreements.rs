@@ -7,7 +7,7 @@
 use plangate_auto_approval::is_auto_approved;
 use plangate_base::ids::{DocumentId, Person};
 use plangate_base::time::Timestamp;
-use plangate_records::audit::EventKind;
+use plangate_records::audit::{EventKind, ShownFindings};
 use plangate_records::config::grant::Action;
 use plangate_records::run::approval_rights::{ApprovalRights, Approver};
 use plangate_records::run::approvers::{MissingApproval, in_words};
@@ -58,6 +58,7 @@ impl Count {
         store: &dyn Store,
         mut row: RunRow,
         signature: Option<Write>,
+        shown: Option<ShownFindings>,
         now: Timestamp,
     ) -> Result<Attempt<(Run, Vec<MissingApproval>)>, Error> {
         let Self { mut earlier, mut approval, missing } = self;
@@ -85,7 +86,7 @@ impl Count {
             writes.push(Write::Put(Item::new(key, rows::write("an approval", &decision)?)));
             writes.extend(signature);
         }
-        let event = EventKind::Agreed { decision, missing: missing.clone() };
+        let event = EventKind::Agreed { decision, missing: missing.clone(), shown };
         writes.extend(row.put_with_event(store, now, &actor, event).await?);
         Ok(Attempt::Write(writes, (row.run, missing)))
     }

@@ -9,15 +9,20 @@ use plangate_records::protocol::keys::{judgement_key, projection_key};
 use plangate_records::run::Run;
 use plangate_wire::RunView;
 
-use crate::ports::objects::Objects;
+use crate::ports::objects::{Objects, PutOutcome};
 
 const MAX_CONCURRENT_READS: usize = 25;
 
-/// Stores a judgement, unless an earlier attempt has stored one.
-pub(crate) async fn put(objects: &dyn Objects, run: &Run, judgement: &Judgement) {
+/// Stores a judgement, unless an earlier attempt has stored one. Returns the digest of the stored one.
+pub(crate) async fn put(objects: &dyn Objects, run: &Run, judgement: &Judgement) -> Option<Digest> {
+    let key = judgement_key(&run.workspace, &run.id);
     let bytes = serde_json::to_vec(judgement).unwrap_or_default();
-    if let Err(error) = objects.put_new(&judgement_key(&run.workspace, &run.id), bytes).await {
-        tracing::warn!(run = %run.id, %error, "the judgement was not stored");
+    let digest = Digest::of(&bytes);
+
+    let outcome = objects.put_new(&key, bytes).await;
+    match outcome.inspect_err(|error| tracing::warn!(run = %run.id, %error, "the judgement was not stored")).ok()? {
+        PutOutcome::Written { .. } => Some(digest),
+        PutOutcome::Exists => Some(Digest::of(&objects.get(&key, None, MAX_JUDGEMENT_BYTES).await.ok()??.bytes)),
     }
 }
 

@@ -17,6 +17,7 @@ use plangate_records::run::{Actor, Run};
 use serde::Serialize;
 
 use self::evaluation::{Evaluation, evaluate, refusal};
+use crate::approvals::shown_findings;
 use crate::context::StepContext;
 use crate::error::Error;
 use crate::runs::task_ahead::TaskAhead;
@@ -175,6 +176,10 @@ pub async fn guard(
             let termination = Termination { events, ..Termination::failed(failure, actor.clone()) };
             let ended = terminate(&store, row, termination, context).await?;
             return Ok(ended.with(beside).map(|ended| Guarded::by(Route::Planned, &ended.run, now)));
+        }
+        if context.format.allows(Feature::ShownFindings) {
+            let findings = summary.findings.clone().unwrap_or_else(|| shown_findings::from_records(&outcome.findings));
+            beside.push(shown_findings::put(run, &findings)?);
         }
         let mut route = Route::Ask;
         if row.run.is_to_be_reviewed(row.run.kind, &outcome) {

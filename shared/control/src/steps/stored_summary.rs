@@ -9,11 +9,13 @@ use plangate_overview::{Judged, Judgement};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
 use plangate_projection::{Projection, ProjectionView};
+use plangate_records::audit::ShownFindings;
 use plangate_records::rule_sets::ReviewRules;
 use plangate_records::run::Run;
 use plangate_records::run::apply_warnings::ApplyWarnings;
 use plangate_records::run::upstream_comparison::UpstreamComparison;
 
+use crate::approvals::shown_findings;
 use crate::context::StepContext;
 use crate::error::Error;
 use crate::runs::judgements;
@@ -27,6 +29,7 @@ const MAX_PLAN_BYTES: usize = 16 * 1024 * 1024;
 #[derive(Default)]
 pub(super) struct StoredSummary {
     pub(super) severities: Option<SeverityCounts>,
+    pub(super) findings: Option<ShownFindings>,
     pub(super) verdicts: Option<ChangeVerdicts>,
     pub(super) kept_replacements: Option<u64>,
     pub(super) upstream: Vec<UpstreamComparison>,
@@ -66,7 +69,7 @@ impl StoredSummary {
         let records =
             plan.record.findings.iter().cloned().chain(plan.outcome.findings().iter().map(FindingRecord::from));
         let judgement = judgement.into_stored(plan.projection.digest(), records);
-        judgements::put(context.objects, run, &judgement).await;
+        let digest = judgements::put(context.objects, run, &judgement).await;
 
         if !context.format.allows(Feature::Summaries) {
             return Ok(Self::default());
@@ -74,6 +77,7 @@ impl StoredSummary {
         let kept = plangate_guardrails::kept_replacements(plan.document);
         Ok(Self {
             severities: (!plan.record.findings.is_empty()).then_some(judgement.verdict.severities),
+            findings: Some(shown_findings::from_judgement(&judgement, digest)),
             verdicts: context.format.allows(Feature::Verdicts).then_some(verdicts),
             kept_replacements: (kept > 0).then_some(kept),
             upstream: match plan.is_small() {

@@ -205,6 +205,11 @@ pub(crate) fn shown_reasons_key(run: &RunId) -> Key {
     Key::new(format!("CHAIN#{}", Chain::Run(run.clone())), "SHOWN")
 }
 
+/// The key of the findings that each decision on a run records.
+pub(crate) fn shown_findings_key(run: &RunId) -> Key {
+    Key::new(format!("CHAIN#{}", Chain::Run(run.clone())), "FINDINGS")
+}
+
 /// The key of the drift that was found in a workspace.
 pub(crate) fn drift_key(workspace: &WorkspaceId) -> Key {
     Key::new(workspace_partition(workspace), "DRIFT")

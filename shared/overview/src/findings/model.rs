@@ -83,6 +83,9 @@ pub struct Finding {
     pub settings: Vec<String>,
     /// The addresses and attributes behind it, the main one first.
     pub subjects: Vec<Subject>,
+    /// Whether a stored judgement had no room for all `subjects`.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub has_more_subjects: bool,
     /// Whether plangate cannot say what happens. People then see a change that was not checked, and no finding.
     pub is_vague: bool,
     /// Whether the comparisons ran out of steps, so that the severity can be too low.
@@ -157,6 +160,7 @@ impl Finding {
             grades: BTreeSet::new(),
             settings: Vec::new(),
             subjects: Vec::new(),
+            has_more_subjects: false,
             is_vague: false,
             is_over_budget: false,
             ids: Vec::new(),

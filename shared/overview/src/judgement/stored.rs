@@ -96,7 +96,7 @@ fn shorten(finding: &mut Finding) {
     if let more @ 1.. = cut(&mut finding.resources, MAX_INNER_LIST_BYTES) {
         finding.details.push(format!("It is also about {more} further resources"));
     }
-    cut(&mut finding.subjects, MAX_INNER_LIST_BYTES);
+    finding.has_more_subjects = cut(&mut finding.subjects, MAX_INNER_LIST_BYTES) > 0;
     // The sentences count the objects, so a part of them would no longer match.
     if cut(&mut finding.objects, MAX_INNER_LIST_BYTES) > 0 {
         finding.objects.clear();

@@ -142,7 +142,7 @@ impl<'a> Announcer<'a> {
             }
             EventKind::GuardrailsEvaluated { outcome, .. } if self.is_to_be_reviewed(outcome) => Status::Reviewing,
             EventKind::ApprovalRequested { .. } => Status::AwaitingApproval,
-            EventKind::Decided { decision } if decision.choice == Choice::Approve => Status::Approved,
+            EventKind::Decided { decision, .. } if decision.choice == Choice::Approve => Status::Approved,
             EventKind::ApplyOrdered { .. } => Status::Applying,
             EventKind::RunEnded { status, failure: why, .. } => {
                 failure = why.as_ref().map(|why| why.reason);

@@ -12,6 +12,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::audit::chain::{Chain, ChainHead};
+use crate::audit::shown::ShownFindings;
 use crate::config::DocumentKind;
 use crate::config::effect::Effect;
 use crate::config::source::Source;
@@ -178,11 +179,18 @@ pub enum EventKind {
         decision: DecisionRecord,
         /// The approvals that were still missing afterward.
         missing: Vec<MissingApproval>,
+        /// The findings that the person was shown. Absent if the plan was checked before record format 7.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        shown: Option<ShownFindings>,
     },
     /// The run was approved or rejected.
     Decided {
         /// The decision.
         decision: DecisionRecord,
+        /// The findings that the person was shown. Absent for an auto-approval, and if the plan was checked before record
+        /// format 7.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        shown: Option<ShownFindings>,
     },
     /// An approval or rejection came too late or was refused, and had no effect.
     DecisionWithoutEffect {

@@ -16,7 +16,7 @@ use plangate_records::run::on_merge::{MAX_LOCKED_SECONDS, Outdated, ReviewGap};
 use plangate_records::run::{Actor, Run};
 
 use super::evaluation::{Evaluation, evaluate, refusal};
-use crate::approvals::agreements;
+use crate::approvals::{agreements, shown_findings};
 use crate::conditions::shown::ShownReasons;
 use crate::context::StepContext;
 use crate::documents::{pinned_policy, stored_policy, workspace};
@@ -210,5 +210,6 @@ async fn take_approvals(
     if let Some(on_merge) = &mut run.on_merge {
         on_merge.evaluated_at = Some(context.now);
     }
-    Ok(run.decision.clone().map(|decision| EventKind::Decided { decision }))
+    let Some(decision) = run.decision.clone() else { return Ok(None) };
+    Ok(Some(EventKind::Decided { decision, shown: shown_findings::load(context.store, run, 0).await? }))
 }

@@ -88,7 +88,7 @@ async fn a_run_is_approved_with_a_signature_and_the_runner_gets_it_before_the_or
     let fingerprint = decision.signed_with.clone().unwrap();
     assert!(record.status == Status::Approved && fingerprint.starts_with("SHA256:"), "{fingerprint}");
     let events = world.chain(Chain::Run(run.clone())).await;
-    assert!(events.contains(&EventKind::Decided { decision }));
+    assert!(events.iter().any(|what| matches!(what, EventKind::Decided { decision: told, .. } if *told == decision)));
 
     let (approvals, order) = (approvals_key(&world.workspace, &run), order_key(&world.workspace, &run, Phase::Apply));
     // The first write is the transaction, the second one the approvals.

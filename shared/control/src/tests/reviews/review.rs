@@ -123,7 +123,7 @@ async fn a_clean_approval_of_an_eligible_run_is_a_decision_like_any_other() {
     assert!(world.store.get(&decision_key(&run, &of_people)).await.unwrap().is_none());
     let chain = world.chain(Chain::Run(run.clone())).await;
     assert!(
-        matches!(&chain[chain.len() - 2..], [EventKind::Reviewed { .. }, EventKind::Decided { decision: told }] if *told == decision)
+        matches!(&chain[chain.len() - 2..], [EventKind::Reviewed { .. }, EventKind::Decided { decision: told, .. }] if *told == decision)
     );
 
     world.authorize(&run, at(7)).await.unwrap();

@@ -50,7 +50,7 @@ pub fn measured(event: &AuditEvent, run: Option<&Run>) -> Vec<Measurement> {
             let took = took.map(|took| of(M::TimeInPhase, took, Phase::Review.code()));
             [counted].into_iter().chain(took).collect()
         }
-        EventKind::Decided { decision } => {
+        EventKind::Decided { decision, .. } => {
             let asked = asked_at(run).filter(|_| decision.by != Actor::Automatic);
             let waited = asked.map(|asked| of(M::TimeWaiting, seconds(asked, decision.at), DECISION));
             [of(M::Decisions, 1.0, choice(decision.choice))].into_iter().chain(waited).collect()
