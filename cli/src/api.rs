@@ -4,6 +4,7 @@ pub(crate) mod address;
 pub(crate) mod configuration;
 pub(crate) mod credentials;
 mod http_client;
+pub(crate) mod objects;
 pub(crate) mod parallel;
 pub(crate) mod parameters;
 pub(crate) mod random_ids;
@@ -63,6 +64,11 @@ impl<'a> Api<'a> {
     pub(crate) fn new(base: BaseAddress, console: &'a Console) -> Result<Self, CliError> {
         let signer = Signer::from_chain("execute-api", base.region())?;
         Ok(Self { base, client: HttpClient::default(), signer, console, unread: Mutex::default() })
+    }
+
+    /// The region in the API's host name, if AWS assigned the name.
+    pub(crate) fn region(&self) -> Option<&str> {
+        self.base.region()
     }
 
     /// Sends a `GET` request.

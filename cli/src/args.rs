@@ -4,7 +4,7 @@ pub(crate) mod approvers;
 pub(crate) mod audit;
 pub(crate) mod break_glass;
 pub(crate) mod config;
-mod control_plane;
+pub(crate) mod control_plane;
 pub(crate) mod decision;
 pub(crate) mod documents;
 mod examples;
@@ -128,7 +128,7 @@ pub(crate) enum Command {
     /// Reject a run, so that its plan is not applied
     #[command(after_help = examples::REJECT)]
     Reject(Reject),
-    /// Cancel a run, or interrupt its apply
+    /// Cancel a run and revoke its approvals, or interrupt its apply
     #[command(after_help = examples::CANCEL)]
     Cancel(Cancel),
     /// Plan an expired run again. You do not become a proposer of the new run, so you can still approve it

@@ -166,6 +166,13 @@ fn description(event: &EventKind, moment: fn(Timestamp) -> String) -> String {
         EventKind::Decided { decision, .. } => {
             format!("{}{}, redacted plan {}", past_tense(decision.choice), key(decision), decision.projection)
         }
+        EventKind::ApprovalRevoked { approvals, note } => {
+            let why = note.as_ref().map_or(String::new(), |note| format!(": {}", inert(note)));
+            format!(
+                "revoked the approval by {}{why}",
+                Vec::from_iter(approvals.iter().map(|one| one.by.name())).join(", ")
+            )
+        }
         EventKind::DecisionWithoutEffect { decision, reason } => {
             format!("{} without effect: {}", past_tense(decision.choice), inert(reason))
         }

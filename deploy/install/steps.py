@@ -27,6 +27,7 @@ from . import (
     repositories,
     sign_in,
     slack,
+    signer_roles,
     summary,
     workflows,
     workspaces,
@@ -230,4 +231,6 @@ def _conclude(one: Installation, is_new: bool) -> dict[str, Any]:
         notes.insert(0, f"these workspaces differ from their workspace profile, and get its current values the next time that they are saved: "
                         f"{', '.join(behind)}")
     warnings = [*ci_warnings.about_branches(settings, protected), *ci_warnings.about_grants(caller, settings, one.journal, one.workspaces)]
-    return summary.report(summary.Summary.read(one, stack, is_new), notes, list(dict.fromkeys(warnings)))
+    result = summary.Summary.read(one, stack, is_new)
+    one.to_do += signer_roles.provide(account, settings, result.access)
+    return summary.report(result, notes, list(dict.fromkeys(warnings)))

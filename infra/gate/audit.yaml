@@ -37,7 +37,7 @@ AuditorPolicy:
       - Sid: ReadProjectionsSignedApprovalsAndReceipts
         Effect: Allow
         Action: s3:GetObject
-        Resource: [!Sub "${ExchangeBucket.Arn}/projections/*", !Sub "${ExchangeBucket.Arn}/orders/*/*/apply.approvals.json", !Sub "${ExchangeBucket.Arn}/receipts/*"]
+        Resource: [!Sub "${ExchangeBucket.Arn}/projections/*", !Sub "${ExchangeBucket.Arn}/orders/*/*/apply.approvals.json", !Sub "${ExchangeBucket.Arn}/orders/*/*/apply.revocation.json", !Sub "${ExchangeBucket.Arn}/receipts/*"]
       - Sid: ReadListsOfApprovers # with the public keys that verify signed approvals and receipts; the secrets of workspaces stay unreadable
         Effect: Allow
         Action: ssm:GetParameters

@@ -470,7 +470,7 @@ def test_a_workspace_keeps_the_rule(rule):
 
 def test_what_others_rely_on_is_given():
     assert sorted(of_type(GATE, "AWS::Lambda::Function")) == [f"{name}Function" for name in FUNCTIONS]
-    expected = {"ApiUrl", "ApiId", "ConsoleUrl", "DashboardName", "Table", "AuditTable", "ExchangeBucket", "ArchiveBucket", "AuditorPolicyArn", "AlarmTopicArn", "DocumentKeyArn", "OrderKeyArn", "OtherOrderKeyArn", "Cluster", "TaskDefinition", "GateKeyArn", "PageKeyArn", "GitHubKeyArn", "OtherGitHubKeyArn",
+    expected = {"ApiUrl", "ApiId", "ConsoleUrl", "DashboardName", "Table", "AuditTable", "ExchangeBucket", "ArchiveBucket", "AuditorPolicyArn", "SignerPolicyArn", "AlarmTopicArn", "DocumentKeyArn", "OrderKeyArn", "OtherOrderKeyArn", "Cluster", "TaskDefinition", "GateKeyArn", "PageKeyArn", "GitHubKeyArn", "OtherGitHubKeyArn",
                 "MachinePlanOnlyArn", "MachineApplicableArn", "RunnerVpcId", "LogGroup", *(f"{name}{part}Arn" for name in FUNCTIONS for part in ("Function", "Role"))}
     assert set(GATE["Outputs"]) == expected
     assert set(WORKSPACE["Outputs"]) == {"StateBucket", "StateKey", "SealedKeyArn", "PlanRoleArn", "ApplyRoleArn", "PlanReceiptKeyArn", "ApplyReceiptKeyArn", "SecretPrefix", "ApplySecretPrefix", "ReviewerKeyPrefix"}

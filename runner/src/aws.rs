@@ -23,7 +23,7 @@ use base64::Engine as _;
 use plangate_aws::{CallError, Iam, KMS, PARAMETERS_AT_ONCE, Service, get_parameters};
 use plangate_base::digest::Digest;
 use plangate_plan::document::RolePolicies;
-use plangate_records::protocol::keys::{NO_TASK_TOKEN, TASK_TOKEN};
+use plangate_records::protocol::keys::{CHECKS_REVOCATIONS, NO_TASK_TOKEN, TASK_TOKEN};
 use plangate_records::protocol::order::Sealed;
 use plangate_records::protocol::receipt_keys::RECEIPT_SIGNATURE;
 use tokio::runtime::{Builder, Handle};
@@ -419,7 +419,7 @@ impl Cloud for Aws {
         let token = if resumes { self.task_token.as_deref() } else { Some(NO_TASK_TOKEN) };
         let token = token.map(|token| (TASK_TOKEN, token));
         let signature = signature.map(|signature| (RECEIPT_SIGNATURE, signature));
-        let metadata: Vec<_> = token.into_iter().chain(signature).collect();
+        let metadata: Vec<_> = token.into_iter().chain(signature).chain([(CHECKS_REVOCATIONS, "true")]).collect();
         self.put(place, bytes, Protection::Bucket, &metadata, ATTEMPT_TIMEOUT)
     }
 

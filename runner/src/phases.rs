@@ -24,6 +24,7 @@ mod publish;
 pub(crate) mod reads;
 pub(crate) mod redaction;
 mod remote_states;
+mod revocation;
 pub(crate) mod secrets;
 pub(crate) mod sections;
 mod show;

@@ -112,10 +112,13 @@ pub fn run(task: Task<'_>) -> Result<Option<Receipt>> {
     }
     let failure = result.failure.as_ref().map(|error| {
         let mut failure = error.for_receipt();
-        // Functions of release 0.1 do not know these reasons.
-        if !invocation.record_format.allows(Feature::SignedApprovals)
-            && matches!(failure.reason, FailureReason::ApproversInvalid | FailureReason::ApprovalNotSigned)
-        {
+        // The functions of older releases do not know these reasons.
+        let feature = match failure.reason {
+            FailureReason::ApproversInvalid | FailureReason::ApprovalNotSigned => Some(Feature::SignedApprovals),
+            FailureReason::ApprovalRevoked => Some(Feature::Revocations),
+            _ => None,
+        };
+        if feature.is_some_and(|feature| !invocation.record_format.allows(feature)) {
             failure.reason = FailureReason::ApplyNotStarted;
         }
         failure.detail = log.masker().mask(&failure.detail).chars().take(500).collect();

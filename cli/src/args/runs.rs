@@ -52,6 +52,13 @@ pub(crate) struct Cancel {
     /// (docs/operate/recovery.md#interrupt-an-apply)
     #[arg(long, requires = "reason")]
     pub(crate) interrupt: bool,
+    /// SSH key that signs the revocation, if approvals are signed. Defaults to your key on the approver list [env: PLANGATE_SSH_KEY]
+    #[arg(long, value_name = "FILE")]
+    pub(crate) key: Option<std::path::PathBuf>,
+    /// ID of the run's workspace, to revoke a signed approval without relying on the API
+    /// (docs/guides/administration.md#revoke-a-signed-approval)
+    #[arg(long, value_name = "ID", requires = "run")]
+    pub(crate) workspace: Option<plangate_base::ids::WorkspaceId>,
 }
 
 /// `renew`

@@ -1,7 +1,6 @@
 //! The commands about existing runs, each in the file of its name.
 
 pub(crate) mod annotate;
-pub(crate) mod cancel;
 pub(crate) mod dismiss;
 pub(crate) mod log;
 pub(crate) mod purge_bundle;

@@ -4,6 +4,7 @@ use std::ffi::OsString;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use plangate_approval::Approvers;
 use plangate_base::digest::Digest;
 use plangate_base::types::StoredObject;
 use plangate_plan::document::PlanDocument;
@@ -30,7 +31,7 @@ use crate::phases::prepare::{Prepared, variable_argument};
 use crate::phases::publish::Publisher;
 use crate::phases::show::GivenPlan;
 use crate::phases::{
-    approvers, hidden_places, new_attributes, partial, redaction, secrets, sections, show, written_files,
+    approvers, hidden_places, new_attributes, partial, redaction, revocation, secrets, sections, show, written_files,
 };
 use crate::schemas::Schemas;
 use crate::{order, state};
@@ -64,6 +65,7 @@ struct Ready {
     before: StateIdentity,
     copies: Copies,
     publisher: Publisher,
+    signers: Option<Approvers>,
 }
 
 /// Everything before the claim. A failure here ends the run without any change.
@@ -74,7 +76,8 @@ fn ready(context: &mut PhaseContext<'_>) -> Result<Ready> {
             "the work order for the apply does not specify an approved plan",
         ));
     };
-    let is_signed = approvers::check_signed(context, &approved)?;
+    let signers = approvers::check_signed(context, &approved)?;
+    let is_signed = signers.is_some();
     let secrets = secrets::resolve(context.cloud, &context.order.secrets, context.log)?;
     let mut prepared = Prepared::unpack(context, &secrets)?;
     let artifact = fetch_artifact(context, &approved)?;
@@ -134,7 +137,7 @@ fn ready(context: &mut PhaseContext<'_>) -> Result<Ready> {
     context.check_stop()?;
     Interruption::of(context).check()?;
     let publisher = Publisher { document, redactions: withhold };
-    Ok(Ready { prepared, plan: plan.path, variables, before, copies, publisher })
+    Ok(Ready { prepared, plan: plan.path, variables, before, copies, publisher, signers })
 }
 
 /// The identity of the state, if it is still that of the plan (`R12`).
@@ -195,9 +198,12 @@ pub(super) fn check_projection(document: &[u8], approved: &ApprovedPlan, is_sign
 
 /// Writes the claim and applies.
 fn start(context: &mut PhaseContext<'_>, order_digest: Digest, ready: Ready) -> Outcome {
-    let Ready { ref prepared, plan, variables, before, copies, publisher } = ready;
+    let Ready { ref prepared, plan, variables, before, copies, publisher, signers } = ready;
     if let Err(error) = claim(context) {
         return Outcome { applied: None, failure: Some(error) };
+    }
+    if let Some(Err(error)) = signers.map(|signers| revocation::check(context, &signers)) {
+        return with_unchanged_state(context, order_digest, before, Some(error));
     }
     publisher.announce(context, &prepared.folder);
     remember_providers(context, prepared);
@@ -402,7 +408,22 @@ fn retry<T>(
     attempt(context)
 }
 
-pub(super) fn store_result(context: &PhaseContext<'_>, order: Digest, applied: &Applied) -> Result<()> {
+/// Ends a claimed apply that has not started the engine. A claim without a result would quarantine the workspace.
+pub(super) fn with_unchanged_state(
+    context: &mut PhaseContext<'_>,
+    order: Digest,
+    state: StateIdentity,
+    failure: Option<RunnerError>,
+) -> Outcome {
+    let exit_code = i32::from(failure.is_some());
+    let applied = Applied { exit_code, state_before: state.clone(), state_after: state, errored_state: None };
+    if let Err(error) = store_result(context, order, &applied) {
+        context.log.text(&format!("plangate: the result of the apply was not stored: {error}"));
+    }
+    Outcome { applied: Some(applied), failure }
+}
+
+fn store_result(context: &PhaseContext<'_>, order: Digest, applied: &Applied) -> Result<()> {
     let result = ApplyResult {
         schema: ResultSchema::V1,
         run: context.order.run.clone(),

@@ -10,6 +10,7 @@ use plangate_records::protocol::order::ApprovedPlan;
 use crate::cloud::Place;
 use crate::error::{Result, RunnerError};
 use crate::phase_context::PhaseContext;
+use crate::phases::revocation;
 
 /// How many parameters are read at once: as many as one request can name.
 const AT_ONCE: usize = 10;
@@ -42,14 +43,17 @@ pub(crate) fn read(context: &mut PhaseContext<'_>) -> Result<Option<Approvers>> 
     Ok(list.filter(|approvers| approvers.required() > 0))
 }
 
-/// Checks that enough approvers have signed exactly this plan, whatever the order says about its approval. Returns whether the workspace requires
-/// that.
+/// Checks that enough approvers have signed exactly this plan, whatever the order says about its approval. Returns the list, if the workspace
+/// requires that.
 ///
 /// # Errors
-/// `approval-not-signed`, or as [`read`].
-pub(crate) fn check_signed(context: &mut PhaseContext<'_>, approved: &ApprovedPlan) -> Result<bool> {
+/// `approval-not-signed`, or as [`read`] and [`revocation::check`].
+pub(crate) fn check_signed(context: &mut PhaseContext<'_>, approved: &ApprovedPlan) -> Result<Option<Approvers>> {
     let order = context.order;
-    let Some(approvers) = read(context)? else { return Ok(false) };
+    let Some(approvers) = read(context)? else { return Ok(None) };
+    // The check after the claim decides. This one keeps the providers of a revoked run from starting with the apply role.
+    revocation::check(context, &approvers)?;
+
     let unsigned = |detail: String| RunnerError::failed(FailureReason::ApprovalNotSigned, detail);
     let key = approvals_key(&order.workspace, &order.run);
     let place = Place { bucket: &context.config.exchange_bucket, key: &key };
@@ -75,5 +79,5 @@ pub(crate) fn check_signed(context: &mut PhaseContext<'_>, approved: &ApprovedPl
     for signer in signers {
         context.log.text(&format!("plangate: approved by {} with the key {}", signer.person(), signer.fingerprint()));
     }
-    Ok(true)
+    Ok(Some(approvers))
 }

@@ -32,8 +32,8 @@ use crate::phases::remote_states::RemoteStates;
 use crate::phases::show::GivenPlan;
 use crate::phases::written_files::Snapshots;
 use crate::phases::{
-    approvers, hidden_places, live_outputs, local_exec, new_attributes, partial, redaction, secrets, sections, show,
-    state_key, tokens,
+    approvers, hidden_places, live_outputs, local_exec, new_attributes, partial, redaction, revocation, secrets,
+    sections, show, state_key, tokens,
 };
 use crate::providers::Package;
 use crate::providers::new_packages::NewPackages;
@@ -70,12 +70,18 @@ fn plan_with_outputs(context: &mut PhaseContext<'_>) -> Result<Planned> {
     let installed = prepared.initialise(context)?;
     let packages = prepared.packages(&installed);
     let new = NewPackages::open(context, installed, &prepared.kept, &prepared.platform, &prepared.folder);
-    let planned = new.store_during(context, |context| plan_initialised(context, &mut prepared, &packages))?;
+    let planned =
+        new.store_during(context, |context| plan_initialised(context, &mut prepared, &packages, approvers.is_some()))?;
     Ok(Planned { approvers: approvers.as_ref().map(Approvers::summary), ..planned })
 }
 
 /// Plans in an initialised folder.
-fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared, packages: &[Package]) -> Result<Planned> {
+fn plan_initialised(
+    context: &mut PhaseContext<'_>,
+    prepared: &mut Prepared,
+    packages: &[Package],
+    is_signed: bool,
+) -> Result<Planned> {
     let limits = &context.config.limits;
     let (before, state) = state::read_planned(context.cloud, context.order, limits.document_bytes)?;
     context.log.text(&format!("plangate: state: {before}"));
@@ -137,6 +143,7 @@ fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared, pac
     let new = new_attributes::of_plan(&stored, &document);
     let artifact = new_attributes::added_to(artifact, &new)?;
     let artifact = partial::added_to(artifact, &context.order.options)?;
+    let artifact = if is_signed { revocation::mark(artifact)? } else { artifact };
     if artifact.len() as u64 > limits.artifact_bytes {
         let detail = format!(
             "the plan file, together with the files that the plan wrote, exceeds the size limit of {} bytes",

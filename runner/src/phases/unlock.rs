@@ -9,16 +9,16 @@ use plangate_plan::document::{ORIGIN_SECTION, PlanOrigin};
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::keys::{artifact_key, document_key};
 use plangate_records::protocol::order::WorkOrder;
-use plangate_records::protocol::receipt::{Applied, Planned};
+use plangate_records::protocol::receipt::Planned;
 use plangate_records::state::StateIdentity;
 use plangate_secrets::RulesVersion;
 
 use crate::cloud::{Place, Protection, store};
 use crate::error::{Result, RunnerError};
 use crate::phase_context::PhaseContext;
-use crate::phases::apply::{Outcome, check_projection, check_state, claim, store_result};
-use crate::phases::approvers;
+use crate::phases::apply::{Outcome, check_projection, check_state, claim, with_unchanged_state};
 use crate::phases::interruption::Interruption;
+use crate::phases::{approvers, revocation};
 use crate::{order, state};
 
 /// The version of the plan document's format.
@@ -62,6 +62,9 @@ pub(crate) fn apply(context: &mut PhaseContext<'_>, id: &str, order_digest: Dige
         Ok(claimed) => claimed,
         Err(error) => return Outcome { applied: None, failure: Some(error) },
     };
+    if let Some(Err(error)) = claimed.signers.map(|signers| revocation::check(context, &signers)) {
+        return with_unchanged_state(context, order_digest, claimed.state, Some(error));
+    }
     let location = &context.order.state;
     let key = location.lock_key();
     let failure = match context.cloud.delete_same(Place { bucket: &location.bucket, key: &key }, &claimed.lock) {
@@ -74,17 +77,7 @@ pub(crate) fn apply(context: &mut PhaseContext<'_>, id: &str, order_digest: Dige
     if failure.is_none() {
         context.log.text(&format!("plangate: removed the lock {id} from the state"));
     }
-    // A claim without a result would quarantine the workspace.
-    let applied = Applied {
-        exit_code: i32::from(failure.is_some()),
-        state_before: claimed.state.clone(),
-        state_after: claimed.state,
-        errored_state: None,
-    };
-    if let Err(error) = store_result(context, order_digest, &applied) {
-        context.log.text(&format!("plangate: the result of the apply was not stored: {error}"));
-    }
-    Outcome { applied: Some(applied), failure }
+    with_unchanged_state(context, order_digest, claimed.state, failure)
 }
 
 /// A removal that has passed all checks.
@@ -92,6 +85,7 @@ struct Claimed {
     /// The bytes of the lock object.
     lock: Vec<u8>,
     state: StateIdentity,
+    signers: Option<Approvers>,
 }
 
 fn check_and_claim(context: &mut PhaseContext<'_>, id: &str) -> Result<Claimed> {
@@ -102,8 +96,8 @@ fn check_and_claim(context: &mut PhaseContext<'_>, id: &str) -> Result<Claimed> 
             "the work order for the apply does not specify an approved plan",
         ));
     };
-    let is_signed = approvers::check_signed(context, approved)?;
-    check_projection(&document(order), approved, is_signed)?;
+    let signers = approvers::check_signed(context, approved)?;
+    check_projection(&document(order), approved, signers.is_some())?;
     let lock = find_lock(context, id)?;
     if Digest::of(&lock) != approved.artifact.digest {
         return Err(changed(format!("the state lock {id} has been rewritten since it was shown for approval")));
@@ -114,7 +108,7 @@ fn check_and_claim(context: &mut PhaseContext<'_>, id: &str) -> Result<Claimed> 
     context.check_stop()?;
     Interruption::of(context).check()?;
     claim(context)?;
-    Ok(Claimed { lock, state })
+    Ok(Claimed { lock, state, signers })
 }
 
 /// The bytes of the lock object, if it has this id.

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use plangate_base::digest::Digest;
-use plangate_base::ids::{Person, WorkspaceId};
+use plangate_base::ids::{Person, RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_base::untrusted;
 use plangate_records::protocol::approvers::{ApproverKey, ApproversSummary, SIGNATURES, SignedApproval};
@@ -11,6 +11,7 @@ use plangate_records::protocol::approvers::{ApproverKey, ApproversSummary, SIGNA
 use crate::error::{ApprovalError, ApproversError, FOR_A_CHANGE, KEYS, ListProblem, Missing};
 use crate::key::PublicKey;
 use crate::list::{ApproversList, ApproversParameter, LIST_LIMIT, ListSchema, PARAMETER_LIMIT};
+use crate::revocation::{REVOCATION_NAMESPACE, SignedRevocation, revocation_statement};
 use crate::signature::{Signature, SignatureError};
 use crate::statement::{Expected, Statement};
 use crate::{APPROVAL_NAMESPACE, APPROVERS_NAMESPACE};
@@ -232,6 +233,19 @@ impl Approvers {
         }
         let (person, fingerprint) = (approver.person.clone(), approver.key.fingerprint());
         Ok(Signer { person, fingerprint, signed_at: statement.signed_at })
+    }
+
+    /// Returns who has signed the revocation of this run.
+    ///
+    /// # Errors
+    /// Nobody of this list has.
+    pub fn revoker(
+        &self,
+        revocation: &SignedRevocation,
+        workspace: &WorkspaceId,
+        run: &RunId,
+    ) -> Result<&Approver, SignatureError> {
+        self.owner(&revocation.signature, REVOCATION_NAMESPACE, &revocation_statement(workspace, run))
     }
 
     /// Checks that enough different people have signed, and returns them. Approvals that do not count are ignored.

@@ -7,6 +7,7 @@ mod approvers;
 mod error;
 mod key;
 mod list;
+mod revocation;
 mod signature;
 mod ssh;
 mod statement;
@@ -22,6 +23,7 @@ pub use list::{ApproversList, ApproversParameter, ListSchema};
 pub use plangate_records::protocol::approvers::{
     APPROVALS_LIMIT, ApproverKey, ApproversSummary, SIGNATURES, SignedApproval,
 };
+pub use revocation::{REVOCATION_NAMESPACE, SignedRevocation, revocation_statement};
 pub use signature::SignatureError;
 pub use statement::{Expected, LONGEST, Scope, SignedDecision, Statement, StatementError, StatementSchema};
 

@@ -90,6 +90,7 @@ pub enum Feature {
     PreviewCaveats,
     OnMerge,
     ShownFindings,
+    Revocations,
 }
 
 impl Feature {
@@ -158,6 +159,7 @@ impl Feature {
             Self::PreviewCaveats => (RecordFormat::V7, "recording how a preview can differ from the merge"),
             Self::OnMerge => (RecordFormat::V7, "a plan that the merge of its pull request applies"),
             Self::ShownFindings => (RecordFormat::V7, "recording the findings that an approver was shown"),
+            Self::Revocations => (RecordFormat::V7, "recording that an approval was revoked"),
             Self::OldStates => (RecordFormat::V7, "recording which workspace an old state belongs to"),
             Self::BypassFindings => (RecordFormat::V7, "the finding `pull-request-bypassed`"),
             Self::DiscountedReviews => (RecordFormat::V7, "recording why the review of a merge does not count"),

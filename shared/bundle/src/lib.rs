@@ -42,7 +42,7 @@ pub use content::names::{STACK_FILE, STACK_FOLDER};
 pub use error::BundleError;
 pub use limits::Limits;
 pub use verifying::inputs::Inputs;
-pub use verifying::planned::{PlanFileError, ReadyBundle};
+pub use verifying::planned::{PlanFileError, REVOCABLE_MARKER, ReadyBundle};
 pub use verifying::remote_states::{LOCATIONS_FILE, output_file_name, output_files};
 pub use verifying::unpack::{VerifiedBundle, unpack_verified};
 pub use verifying::written::{Area, FolderSnapshot, Written, restore_written, seal_written};

@@ -9,6 +9,7 @@ pub mod page_links;
 pub mod phase_logs;
 pub mod projections;
 pub(crate) mod receipts;
+mod revoked_approvals;
 pub mod run_lists;
 pub mod shadow_reviews;
 pub mod task_ahead;

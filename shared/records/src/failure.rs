@@ -162,6 +162,8 @@ coded_enum! {
         /// The workspace requires signed approvals, and the run has too few, or its plan file was not made from the
         /// configuration that was signed.
         ApprovalNotSigned = "approval-not-signed" => "nothing was applied; propose again, and approve with `plangate approve`, which signs with your SSH key. An error about the plan file means that the runner could not match the plan to the signed configuration: if that recurs, report it to your plangate operators",
+        /// A signer has revoked the run's signed approvals.
+        ApprovalRevoked = "approval-revoked" => "nothing was applied; if the change is still wanted, propose it again",
         /// The plan file of a pull request was not made from the merged files and the current secrets.
         PlanFileMismatch = "plan-file-mismatch" => "nothing was applied, and a new run plans the merge again. If no secret was rotated, report this to your plangate operators",
         /// An apply was about to start for a run that is recorded as plan-only.

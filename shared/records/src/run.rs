@@ -538,6 +538,14 @@ impl Run {
         self.apply.as_ref()?.interruption.as_ref()
     }
 
+    /// The state that OpenTofu or Terraform has left, if it was started. A runner that refuses after its claim reports a state too.
+    #[must_use]
+    pub fn applied_state(&self) -> Option<&StateIdentity> {
+        let reason = self.failure.as_ref().map(|failure| failure.reason);
+        let was_refused = matches!(reason, Some(FailureReason::ApprovalRevoked | FailureReason::ApplyNotStarted));
+        self.apply.as_ref()?.state_after.as_ref().filter(|_| !was_refused)
+    }
+
     /// The name of the workspace, or its id while the run has not begun.
     #[must_use]
     pub fn workspace_name(&self) -> &str {

@@ -15,7 +15,7 @@ impl Message {
         let failure = run.failure.as_ref().filter(|_| run.has_failed_after_approval())?;
         let may_have_changed =
             matches!(failure.reason, FailureReason::ApplyErrored | FailureReason::ApplyOutcomeUnknown)
-                || run.apply.as_ref().is_some_and(|apply| apply.state_after.is_some());
+                || run.applied_state().is_some();
         let headline = run.qualified(match run.interruption() {
             Some(_) => "the apply was interrupted",
             None if may_have_changed => "the apply failed",

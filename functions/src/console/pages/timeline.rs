@@ -82,6 +82,9 @@ fn words<'e>(event: &'e AuditEvent, run: &Run, is_merged: bool) -> Option<(Strin
         EventKind::DecisionWithoutEffect { decision, reason } => {
             (format!("{}, without effect: {reason}", decided(decision)), decision.reason.as_ref())
         }
+        EventKind::ApprovalRevoked { approvals, .. } => {
+            (format!("Approval by {} revoked by {by}", names(approvals)), None)
+        }
         EventKind::ApplyOrdered { .. } => plain("Apply started"),
         EventKind::CancelRequested { note } => (format!("Asked to stop by {by}"), note.as_ref()),
         EventKind::RunAnnotated { note, .. } => (format!("Note by {by}"), Some(note)),

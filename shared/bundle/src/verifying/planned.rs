@@ -20,6 +20,9 @@ use crate::{BundleError, CheckedConfiguration, Dialect, Limits};
 const MANIFEST: &str = "tfconfig/modules.json";
 /// What the names of the modules' files begin with. The key of the module and the name of the file follow.
 const MODULE: &str = "tfconfig/m-";
+/// An empty member of a plan file that only a runner which looks for revocations may apply. The control plane chooses among the
+/// images of an upgrade, and runners before 0.7 refuse this as a file that nobody has signed. Engines ignore hidden files.
+pub const REVOCABLE_MARKER: &str = "tfconfig/m-/.plangate-revocable";
 /// The largest list of modules, in bytes.
 const MANIFEST_LIMIT: u64 = 16 * 1024 * 1024;
 
@@ -94,7 +97,7 @@ impl ReadyBundle<'_> {
         for index in 0..archive.len() {
             let mut member = archive.by_index(index).map_err(BundleError::damaged)?;
             let name = member.name().map_err(BundleError::damaged)?.into_owned();
-            if name == MANIFEST {
+            if name == MANIFEST || name == REVOCABLE_MARKER {
                 continue;
             }
             if let Some(path) = name.strip_prefix(Area::Configuration.prefix())

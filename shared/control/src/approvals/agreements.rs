@@ -2,7 +2,7 @@
 //! decision (`R46`); those before it are agreements. So are all approvals before a merge, because the decision is made after it.
 //!
 //! The API answers an agreement with the error `approvals-missing`, so that a client which takes HTTP 200 for "decided"
-//! keeps waiting. An agreement cannot be withdrawn: its author rejects the run, which needs no further state.
+//! keeps waiting. To take an agreement back, its author cancels or rejects the run, which needs no further state.
 
 use plangate_auto_approval::is_auto_approved;
 use plangate_base::ids::{DocumentId, Person};

@@ -18,6 +18,7 @@ use crate::limits;
 use crate::ports::store::{Item, Store, Write};
 use crate::runs::confirmations::ConfirmationRow;
 use crate::runs::open::{fresh_run, open};
+use crate::runs::revoked_approvals;
 use crate::table::keys::{
     UNCHECKED_READERS, apply_history_key, chain_head_key, lock_key, queue_key_of, readers_key, shown_reasons_key,
     state_tracker_key, stops_key,
@@ -129,6 +130,11 @@ pub(crate) async fn terminate(
     let mut chain = ChainRow::load(store, run_chain).await?;
     for event in events {
         chain.append(now, &actor, event)?;
+    }
+    if context.format.allows(Feature::Revocations)
+        && let Some((by, event)) = revoked_approvals::event(&row.run, &actor)
+    {
+        chain.append(now, by, event)?;
     }
     let guardrails = match &row.run.guardrails {
         Some(outcome) if outcome.eligible => GuardrailStatus::Eligible,

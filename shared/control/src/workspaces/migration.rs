@@ -154,7 +154,7 @@ pub(crate) async fn record_apply(store: &dyn Store, run: &Run, is_unknown: bool)
 }
 
 pub(super) fn finished_apply(run: &Run, is_unknown: bool) -> Option<FinishedApply> {
-    let apply = run.apply.as_ref().filter(|apply| !run.unlocks() && (is_unknown || apply.state_after.is_some()))?;
+    let apply = run.apply.as_ref().filter(|_| !run.unlocks() && (is_unknown || run.applied_state().is_some()))?;
     Some(FinishedApply {
         before: run.plan.as_ref().and_then(|plan| plan.state.digest()),
         after: apply.state_after.as_ref().and_then(|state| state.digest()).filter(|_| !is_unknown),

@@ -106,7 +106,7 @@ pub(crate) async fn record_apply(
     }
     let mut writes = Vec::new();
     let Some(apply) = &run.apply else { return Ok(writes) };
-    if apply.state_after.is_none() && !unknown {
+    if run.applied_state().is_none() && !unknown {
         return Ok(writes);
     }
     let mut row = StateTrackerRow::load(store, &run.workspace).await?;

@@ -157,6 +157,7 @@ impl<'a> Announcer<'a> {
             | EventKind::Agreed { .. }
             | EventKind::ReviewsRecorded { .. }
             | EventKind::ApprovalsCounted { .. }
+            | EventKind::ApprovalRevoked { .. }
             | EventKind::DecisionWithoutEffect { .. }
             | EventKind::ApplyReceived { .. }
             | EventKind::NotificationFailed { .. }

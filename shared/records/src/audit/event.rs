@@ -192,6 +192,15 @@ pub enum EventKind {
         #[serde(skip_serializing_if = "Option::is_none", default)]
         shown: Option<ShownFindings>,
     },
+    /// The approvals of the run were revoked before its apply began. The actor is the person who canceled the run, or
+    /// plangate if it has only learned of a signed revocation from the runner.
+    ApprovalRevoked {
+        /// The revoked approvals. Their own events stay.
+        approvals: Vec<DecisionRecord>,
+        /// The reason, in the person's words.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        note: Option<String>,
+    },
     /// An approval or rejection came too late or was refused, and had no effect.
     DecisionWithoutEffect {
         /// The decision.

@@ -54,6 +54,15 @@ pub fn interruption_key(workspace: &WorkspaceId, run: &RunId) -> String {
     format!("orders/{workspace}/{run}/apply.interrupt.json")
 }
 
+/// The key of a signer's revocation of all approvals of a run. No role of plangate can write it.
+#[must_use]
+pub fn revocation_key(workspace: &WorkspaceId, run: &RunId) -> String {
+    format!("orders/{workspace}/{run}/apply.revocation.json")
+}
+
+/// The name in the metadata of a receipt with which its runner says that it looks for revocations.
+pub const CHECKS_REVOCATIONS: &str = "plangate-checks-revocations";
+
 /// The name of the SSM parameter with a version of the workspace's list of approvers. Versions count from 1.
 #[must_use]
 pub fn approvers_parameter(workspace: &WorkspaceId, version: u32) -> String {

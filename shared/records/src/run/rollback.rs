@@ -147,7 +147,7 @@ impl Run {
 
     /// A run that failed before its engine began has changed nothing.
     fn has_begun_apply(&self) -> bool {
-        let has_result = self.apply.as_ref().is_some_and(|apply| apply.state_after.is_some());
+        let has_result = self.applied_state().is_some();
         has_result || self.failure.as_ref().is_some_and(|failure| failure.reason == FailureReason::ApplyOutcomeUnknown)
     }
 }

@@ -26,6 +26,7 @@ const RELATIVES: &[(&str, &str)] = &[
     ("state-lock-in-use", "already-applying"),
     ("approvals-lapsed", "apply-not-started"),
     ("approval-not-signed", "apply-not-started"),
+    ("approval-revoked", "apply-not-started"),
     ("plan-file-mismatch", "apply-not-started"),
     ("approvers-invalid", "apply-not-started"),
     ("no-approver", "apply-not-started"),

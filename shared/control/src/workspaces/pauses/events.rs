@@ -21,8 +21,9 @@ pub(crate) async fn event_of_ended_run(
     run: &Run,
     by: &Actor,
 ) -> Result<Option<PauseEvent>, Error> {
-    let is_unknown = run.failure.as_ref().is_some_and(|failure| failure.reason == FailureReason::ApplyOutcomeUnknown);
-    let has_engine_started = is_unknown || run.apply.as_ref().is_some_and(|apply| apply.state_after.is_some());
+    let reason = run.failure.as_ref().map(|failure| failure.reason);
+    let is_unknown = reason == Some(FailureReason::ApplyOutcomeUnknown);
+    let has_engine_started = is_unknown || run.applied_state().is_some();
     // An interruption counts even if the apply ended before it arrived: the person does not want the change downstream either.
     let interrupter = run.interruption().map(|request| &request.by);
 
@@ -30,6 +31,7 @@ pub(crate) async fn event_of_ended_run(
         (_, Some(person)) if has_engine_started => (PauseKind::ApplyInterrupted, person),
         (_, Some(person)) => (PauseKind::Canceled, person),
         (Status::Failed, _) if has_engine_started => (PauseKind::ApplyFailed, by),
+        (Status::Failed, _) if reason == Some(FailureReason::ApprovalRevoked) => (PauseKind::Canceled, by),
         (Status::Rejected, _) => (PauseKind::Rejected, by),
         // plangate itself cancels the runs that a push or a revert has replaced.
         (Status::Canceled, _) if by.person().is_some() => (PauseKind::Canceled, by),

@@ -42,11 +42,12 @@ pub enum Cause {
 impl Cause {
     /// The stop that the end of an applicable run makes, if any. `by` has ended it.
     pub(super) fn of(run: &Run, by: &Actor) -> Option<Self> {
-        let has_changed_something = run.apply.as_ref().is_some_and(|apply| apply.state_after.is_some());
+        let has_changed_something = run.applied_state().is_some();
         match (run.status, run.failure.as_ref().map(|failure| failure.reason)) {
             (Status::Rejected, _) => Some(Self::Rejected),
             // plangate itself cancels the runs that a push has replaced.
             (Status::Canceled, _) => by.person().map(|_| Self::Canceled),
+            (_, Some(FailureReason::ApprovalRevoked)) => Some(Self::Canceled),
             (_, Some(FailureReason::EarlierRunFailed)) => Some(Self::EarlierRunFailed),
             (_, Some(FailureReason::ApplyOutcomeUnknown | FailureReason::ExecutionAborted)) => Some(Self::Interrupted),
             (Status::Failed, _) if run.interruption().is_some() => Some(Self::Interrupted),

@@ -98,6 +98,7 @@ impl Class {
             | F::StateNotAdopted
             | F::OutputsChanged
             | F::EarlierRunFailed
+            | F::ApprovalRevoked
             | F::ApprovalsLapsed => Self::Overtaken,
             F::ApplyErrored | F::EstateUnavailable | F::ApproversInvalid => Self::Estate,
             F::PlanTaskFailed | F::ApplyNotStarted | F::ExecutionAborted => Self::Task,
