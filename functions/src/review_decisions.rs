@@ -20,6 +20,7 @@ pub(crate) struct ReviewDecision {
     pub(crate) runs: Vec<ShownRun>,
     /// The reason to reject the runs. Without one, they are approved.
     pub(crate) rejection: Option<String>,
+    pub(crate) approval_reason: Option<String>,
 }
 
 /// A run as its page has shown it.

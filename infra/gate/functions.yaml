@@ -136,7 +136,7 @@ functions:
   slack:
     description: >-
       handles interactions in Slack, and the decisions of people who have opened a review link. The role reads the signing secrets, and the
-      bot's token for the form of a rejection and for review links.
+      bot's token for the forms that ask for a reason, and for review links.
     condition: HasSlack
     calls_out: true
     memory: 1024 # for processor time, which Lambda assigns by memory: a cold start must answer within Slack's three seconds

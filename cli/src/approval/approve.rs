@@ -36,14 +36,14 @@ use crate::runs::{change, facts, projection, run_view, state_lock};
 ///
 /// # Errors
 /// The API refuses, the projection has another digest than expected, or there is no terminal for the question.
-pub(crate) fn approve(api: &Api<'_>, console: &Console, args: Approve) -> Result<Exit, CliError> {
+pub(crate) fn approve(api: &Api<'_>, console: &Console, mut args: Approve) -> Result<Exit, CliError> {
     if args.pull_request.is_some() || !args.others.is_empty() {
         return approve_several(api, console, &args);
     }
     let run = find_to_decide(api, console, args.run.as_ref(), !args.yes && args.projection.is_none())?;
     let (projection, signed) = match args.projection {
         Some(digest) => (digest, sign_named(api, console, &run, digest, args.key.as_deref())?),
-        None => match confirm_projection(api, console, &run, &args)? {
+        None => match confirm_projection(api, console, &run, &mut args)? {
             Some((digest, view)) => {
                 let signed = signed_approval::sign(console, &run, &view, digest, args.key.as_deref())?;
                 (view.run.digest_to_approve(digest), signed)
@@ -122,12 +122,12 @@ fn sign_named(
 }
 
 /// Shows the projection and asks for approval, unless `yes` is set. Returns the digest of what was shown with the run, or
-/// `None` after a no.
+/// `None` after a no. A reason that the person types goes into `args`.
 fn confirm_projection(
     api: &Api<'_>,
     console: &Console,
     run: &RunId,
-    args: &Approve,
+    args: &mut Approve,
 ) -> Result<Option<(Digest, RunView)>, CliError> {
     if !args.yes && !console.can_ask() {
         return Err(CliError::Usage(
@@ -145,7 +145,7 @@ fn confirm_projection(
             )),
         };
     }
-    let Shown { digest, tally } = show(api, console, &view, args)?;
+    let Shown { digest, tally, critical } = show(api, console, &view, args)?;
     let workspace = view.run.workspace_name();
     let question = match view.run.missing_approvals() {
         _ if view.run.awaits_merge() => {
@@ -156,9 +156,22 @@ fn confirm_projection(
     };
     let approved = args.yes || console.ask(&format!("{question} {tally}."))?;
     if approved {
+        args.reason = reason(console, args, critical)?;
         require_no_new_finding(api, &view, args)?;
     }
     Ok(approved.then_some((digest, view)))
+}
+
+/// Returns the reason for an approval. A person who accepts `critical` findings is asked for one.
+fn reason(console: &Console, args: &Approve, critical: u64) -> Result<Option<String>, CliError> {
+    if args.reason.is_some() || args.yes || critical == 0 {
+        return Ok(args.reason.clone());
+    }
+    let typed = console.answer(&format!(
+        "Why do you accept {}? (optional, for the audit log) ",
+        count(critical, "critical finding")
+    ))?;
+    Ok(Some(Vec::from_iter(typed.split_whitespace()).join(" ")).filter(|reason| !reason.is_empty()))
 }
 
 /// A finding can arise while the question is open. An installation before 0.6 does not check that itself.
@@ -178,6 +191,8 @@ struct Shown {
     digest: Digest,
     /// The numbers of changes.
     tally: String,
+    /// The number of critical findings.
+    critical: u64,
 }
 
 /// Downloads the redacted plan of a run that the person is about to approve.
@@ -226,11 +241,11 @@ fn show(api: &Api<'_>, console: &Console, view: &RunView, args: &Approve) -> Res
         console.note(warning.trim_end());
     }
     console.note(facts::verdict(&summary).trim_end());
-    Ok(Shown { digest: projection.digest(), tally: summary.tally() })
+    Ok(Shown { digest: projection.digest(), tally: summary.tally(), critical: summary.judgement.verdict.critical() })
 }
 
-/// Shows the whole change of several runs, and what they have in common only once.
-fn show_grouped(console: &Console, runs: &[(RunId, VerifiedProjection, RunView)]) -> Result<(), CliError> {
+/// Shows the whole change of several runs, and what they have in common only once. Returns the number of critical findings.
+fn show_grouped(console: &Console, runs: &[(RunId, VerifiedProjection, RunView)]) -> Result<u64, CliError> {
     let plans = runs.iter().map(|(_, projection, _)| projection.view()).collect::<Result<Vec<_>, _>>()?;
     let summaries = Vec::from_iter(runs.iter().zip(&plans).map(|((.., view), plan)| view.summary(Some(plan))));
     let group = GroupSummary::new(&Vec::from_iter(&summaries));
@@ -254,7 +269,7 @@ fn show_grouped(console: &Console, runs: &[(RunId, VerifiedProjection, RunView)]
     let heading = format!("{} awaiting approval", count(runs.len() as u64, "run"));
     console.note(&facts::before_prompt(&heading, &group.facts, clock::now()?, (paint, console.width())));
     console.note(&format!("\n{}", group.verdict));
-    Ok(())
+    Ok(group.verdict.critical())
 }
 
 /// Shows several runs, asks once, and approves each by its own digest. A refusal of one does not stop the others.
@@ -273,11 +288,12 @@ fn approve_several(api: &Api<'_>, console: &Console, args: &Approve) -> Result<E
         shown.push((run, fetch_plan(api, console, &view, args)?, view));
     }
     shown.sort_by(|(.., one), (.., other)| one.run.workspace_name().cmp(other.run.workspace_name()));
-    show_grouped(console, &shown)?;
+    let critical = show_grouped(console, &shown)?;
     if !args.yes && !console.ask(&format!("Approve {}?", count(shown.len() as u64, "run")))? {
         console.note("not approved");
         return Ok(Exit::Waiting);
     }
+    let reason = reason(console, args, critical)?;
     let (mut exits, mut answers) = (Vec::new(), Vec::new());
     for (run, projection, view) in shown {
         let projection = projection.digest();
@@ -288,7 +304,7 @@ fn approve_several(api: &Api<'_>, console: &Console, args: &Approve) -> Result<E
                 api,
                 console,
                 &run,
-                &DecisionRequest { decision: Choice::Approve, projection, reason: args.reason.clone(), signed },
+                &DecisionRequest { decision: Choice::Approve, projection, reason: reason.clone(), signed },
             )
         });
         match answer {

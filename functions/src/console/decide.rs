@@ -75,7 +75,9 @@ pub(super) async fn decide(console: &Console<'_>, visit: &Visit<'_>, request: &H
         "renew" => Button::Renew,
         _ => return Err(invalid("the form does not specify an action").into()),
     };
-    let reason = Some(form.get("reason")).filter(|reason| !reason.is_empty());
+    // A reason that was typed for the other button is not the person's reason for this one.
+    let field = if button == Button::Decide(Choice::Approve) { "approval_reason" } else { "reason" };
+    let reason = Some(form.get(field).trim()).filter(|reason| !reason.is_empty());
     if button == Button::Decide(Choice::Reject) && reason.is_none() {
         return Err(invalid("a rejection needs a reason. Go back, and write one").into());
     }
@@ -94,8 +96,7 @@ pub(super) async fn decide(console: &Console<'_>, visit: &Visit<'_>, request: &H
         if button == Button::Renew || tokens.iter().any(|token| !runs.contains(&token.run)) {
             return Err(not_permitted().into());
         }
-        let rejection = reason.filter(|_| button == Button::Decide(Choice::Reject));
-        let results = decide_in_slack(console, visit, link, &tokens, rejection).await?;
+        let results = decide_in_slack(console, visit, link, &tokens, button, reason).await?;
         let outcomes = tokens.iter().zip(results).map(|(token, done)| outcome(visit, token.run.clone(), button, done));
         return answer(visit, join_all(outcomes).await);
     }
@@ -123,14 +124,17 @@ async fn decide_in_slack(
     visit: &Visit<'_>,
     link: &Secret,
     tokens: &[Token],
-    rejection: Option<&str>,
+    button: Button,
+    reason: Option<&str>,
 ) -> Result<Vec<Result<RunId, Refusal>>, Error> {
     let shown_run = |token: &Token| Ok(ShownRun { id: token.run.clone(), shown: shown(token)?, form: token.id });
+    let reason_to = |choice| reason.filter(|_| button == Button::Decide(choice)).map(str::to_owned);
     let decision = ReviewDecision {
         link: link.reveal(),
         session: visit.session.reveal(),
         runs: tokens.iter().map(shown_run).collect::<Result<_, Refusal>>()?,
-        rejection: rejection.map(str::to_owned),
+        rejection: reason_to(Choice::Reject),
+        approval_reason: reason_to(Choice::Approve),
     };
     let refusals = console.slack.decide(&decision).await?;
     Ok(tokens.iter().zip(refusals).map(|(token, refusal)| refusal.map_or_else(|| Ok(token.run.clone()), Err)).collect())

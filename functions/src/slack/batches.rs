@@ -22,7 +22,7 @@ use plangate_wire::Reason;
 use serde_json::json;
 
 use crate::aws::OwnFunction;
-use crate::slack::interactions::{BatchAction, Deferral, Interactions};
+use crate::slack::interactions::{BatchAction, Deferral, Interactions, Vote};
 use crate::slack::replies;
 
 pub(super) const MAX_CONCURRENT_DECISIONS: usize = 10;
@@ -118,12 +118,10 @@ impl Interactions<'_> {
         let about = About { target: Target::Run(run.id.clone()), shown: approval_digest(run.projection, run.findings) };
         let press = Digest::of(format!("{press} {about}").as_bytes());
 
-        let rejection = match action {
-            BatchAction::Renew => return Ok(self.renew(caller, &about.target).await?.map(RunReply::Refused)),
-            BatchAction::Reject(reason) => Some(reason),
-            BatchAction::Approve => None,
+        let BatchAction::Decide(vote) = action else {
+            return Ok(self.renew(caller, &about.target).await?.map(RunReply::Refused));
         };
-        let refusal = Box::pin(self.try_decision(caller, &press, &about, rejection)).await?;
+        let refusal = Box::pin(self.try_decision(caller, &press, &about, vote)).await?;
         Ok(refusal.map(|refusal| match refusal.reason {
             Reason::ApprovalsMissing => RunReply::Recorded(refusal.message),
             _ => RunReply::Refused(refusal.message),
@@ -137,8 +135,8 @@ fn report(action: BatchAction<'_>, total: usize, recorded: &Replies, refused: &R
         return Vec::new();
     }
     let verb = match action {
-        BatchAction::Approve => "Approved",
-        BatchAction::Reject(_) => "Rejected",
+        BatchAction::Decide(Vote::Approve(_)) => "Approved",
+        BatchAction::Decide(Vote::Reject(_)) => "Rejected",
         BatchAction::Renew => "Renewed",
     };
     let done = total - refused.values().map(Vec::len).sum::<usize>();

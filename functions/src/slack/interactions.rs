@@ -1,4 +1,4 @@
-//! Answering an interaction in Slack: a pressed button, or the submitted reason of a rejection.
+//! Answering an interaction in Slack: a pressed button, or the submitted reason of a decision.
 
 use async_trait::async_trait;
 use plangate_base::digest::Digest;
@@ -29,11 +29,17 @@ pub(crate) trait Deferral: Send + Sync {
     async fn defer(&self) -> Result<(), WorkflowError>;
 }
 
+/// An approval or a rejection, with the person's reason.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Vote<'a> {
+    Approve(Option<&'a str>),
+    Reject(&'a str),
+}
+
 /// What a person does with each run of a batch.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum BatchAction<'a> {
-    Approve,
-    Reject(&'a str),
+    Decide(Vote<'a>),
     Renew,
 }
 
@@ -84,12 +90,21 @@ impl Interactions<'_> {
         let about = &pressed.about;
         let reply = match (self.identify(&pressed.sender).await?, pressed.button) {
             (None, _) => Some(replies::unknown(&pressed.sender)),
+            (Some(caller), Button::Approve) if pressed.confirmation.is_some() => {
+                self.ask_for_reason(&caller, pressed).await?
+            }
             (Some(caller), button @ (Button::Approve | Button::Renew)) if about.target == Target::Batch => {
-                let action = if button == Button::Approve { BatchAction::Approve } else { BatchAction::Renew };
+                let action = if button == Button::Approve {
+                    BatchAction::Decide(Vote::Approve(None))
+                } else {
+                    BatchAction::Renew
+                };
                 self.act_on_batch(&caller, &pressed.sender.user, &pressed.action, &about.shown, action).await?
             }
             (Some(caller), Button::Approve) if !pressed.others.is_empty() => self.approve_all(&caller, pressed).await?,
-            (Some(caller), Button::Approve) => self.decide(&caller, &pressed.action, about, None).await?,
+            (Some(caller), Button::Approve) => {
+                self.decide(&caller, &pressed.action, about, Vote::Approve(None)).await?
+            }
             (Some(caller), Button::Reject) => self.ask_for_reason(&caller, pressed).await?,
             (Some(caller), Button::Review) => Box::pin(self.send_review_link(&caller, pressed)).await?,
             (Some(caller), Button::Renew) => self.renew(&caller, &about.target).await?,
@@ -125,29 +140,31 @@ impl Interactions<'_> {
         let mut replies = Vec::new();
         for about in std::iter::once(&pressed.about).chain(&pressed.others) {
             let action = Digest::of(format!("{} {about}", pressed.action).as_bytes());
-            let reply = Box::pin(self.decide(caller, &action, about, None)).await?;
+            let reply = Box::pin(self.decide(caller, &action, about, Vote::Approve(None))).await?;
             replies.extend(reply.map(|text| format!("{}: {text}", about.target)));
         }
         Ok((!replies.is_empty()).then(|| replies.join("\n")))
     }
 
     async fn submitted(&self, submitted: &Submitted) -> Result<HttpAnswer, Error> {
-        let reply = match self.identify(&submitted.sender).await? {
-            None => Some(replies::unknown(&submitted.sender)),
-            Some(caller) if submitted.about.target == Target::Batch => {
-                let Submitted { sender, about, reason, action } = submitted;
-                self.act_on_batch(&caller, &sender.user, action, &about.shown, BatchAction::Reject(reason)).await?
+        let Submitted { sender, about, choice, reason, action } = submitted;
+        let vote = match choice {
+            Choice::Approve => Vote::Approve(Some(reason.trim()).filter(|reason| !reason.is_empty())),
+            Choice::Reject => Vote::Reject(reason),
+        };
+        let reply = match self.identify(sender).await? {
+            None => Some(replies::unknown(sender)),
+            Some(caller) if about.target == Target::Batch => {
+                self.act_on_batch(&caller, &sender.user, action, &about.shown, BatchAction::Decide(vote)).await?
             }
-            Some(caller) => {
-                let about = &submitted.about;
-                match self.decide(&caller, &submitted.action, about, Some(&submitted.reason)).await {
-                    Ok(reply) => reply,
-                    Err(error) => {
-                        tracing::error!(on = %about.target, %error, "the rejection failed");
-                        Some(replies::UNAVAILABLE.to_owned())
-                    }
+            Some(caller) => match self.try_decision(&caller, action, about, vote).await {
+                // An approval that waits for others is no error, and the card shows it.
+                Ok(refusal) => refusal.filter(|one| one.reason != Reason::ApprovalsMissing).map(|one| one.message),
+                Err(error) => {
+                    tracing::error!(on = %about.target, %error, "the decision failed");
+                    Some(replies::UNAVAILABLE.to_owned())
                 }
-            }
+            },
         };
         // Without a text, Slack closes the modal.
         Ok(reply.map_or_else(|| HttpAnswer::status(200), |text| HttpAnswer::modal(&modal::refused(&text))))
@@ -176,15 +193,15 @@ impl Interactions<'_> {
         }
     }
 
-    /// Approves, or rejects for a reason. Returns the reply to the person if the decision was refused.
+    /// Approves or rejects. Returns the reply to the person if the decision was refused.
     pub(super) async fn decide(
         &self,
         caller: &Caller,
         action: &Digest,
         about: &About,
-        rejection: Option<&str>,
+        vote: Vote<'_>,
     ) -> Result<Option<String>, Error> {
-        Ok(self.try_decision(caller, action, about, rejection).await?.map(|refusal| refusal.message))
+        Ok(self.try_decision(caller, action, about, vote).await?.map(|refusal| refusal.message))
     }
 
     /// As [`Self::decide`], with the reason of a refusal.
@@ -193,13 +210,17 @@ impl Interactions<'_> {
         caller: &Caller,
         action: &Digest,
         about: &About,
-        rejection: Option<&str>,
+        vote: Vote<'_>,
     ) -> Result<Option<Refusal>, Error> {
         let (person, target) = (caller.person(), &about.target);
+        let (decision, reason) = match vote {
+            Vote::Approve(reason) => (Choice::Approve, reason),
+            Vote::Reject(reason) => (Choice::Reject, Some(reason)),
+        };
+        let rejection = reason.filter(|_| decision == Choice::Reject);
         let refusal = match target {
             Target::Run(run) => {
-                let decision = if rejection.is_some() { Choice::Reject } else { Choice::Approve };
-                let reason = rejection.map(str::to_owned);
+                let reason = reason.map(str::to_owned);
                 let request = DecisionRequest { decision, projection: about.shown, reason, signed: None };
                 match decide_once(&self.context, caller, action, run, &request).await? {
                     ActionResult::Decided { .. } => None,
@@ -222,7 +243,7 @@ impl Interactions<'_> {
         Ok(Some(Refusal { message, ..refusal }))
     }
 
-    /// Opens the modal for the reason of a rejection. Returns the reply to the person if it was not opened.
+    /// Opens the modal for the reason of a decision. Returns the reply to the person if it was not opened.
     async fn ask_for_reason(&self, caller: &Caller, pressed: &Pressed) -> Result<Option<String>, Error> {
         let (store, target) = (self.context.store, &pressed.about.target);
         let may_decide = match target {
@@ -242,7 +263,11 @@ impl Interactions<'_> {
             self.audit_refusal(caller.identity(), &format!("decide:{target}"), Reason::NotPermitted).await;
             return Ok(Some(replies::refused(store, caller, target, &not_permitted()).await?));
         }
-        match self.web_api.open(&pressed.trigger, modal::reason(&pressed.about)).await {
+        let view = match &pressed.confirmation {
+            Some(confirmation) => modal::approval(&pressed.about, confirmation),
+            None => modal::reason(&pressed.about),
+        };
+        match self.web_api.open(&pressed.trigger, view).await {
             Ok(()) => Ok(None),
             Err(error) => {
                 tracing::warn!(on = %target, %error, "the modal was not opened");

@@ -20,7 +20,7 @@ pub(crate) const UNAVAILABLE: &str = "plangate did not respond in time. If the m
 /// The reply if the runs behind a button are no longer stored.
 pub(crate) const UNKNOWN_BATCH: &str = "This button is out of date. Use the newest message about these runs.";
 
-pub(crate) const NO_MODAL: &str = "Slack did not open the form. Press Reject again.";
+pub(crate) const NO_MODAL: &str = "Slack did not open the form. Press the button again.";
 
 pub(crate) const LINK_NOT_SENT: &str = "Slack did not confirm that it has sent you the link. Press Review again.";
 

@@ -16,7 +16,7 @@ use plangate_wire::Reason;
 use crate::review_decisions::{ReviewDecision, ShownRun};
 use crate::secret::Secret;
 use crate::slack::batches::MAX_CONCURRENT_DECISIONS;
-use crate::slack::interactions::Interactions;
+use crate::slack::interactions::{Interactions, Vote};
 use crate::slack::replies;
 
 impl Interactions<'_> {
@@ -69,9 +69,11 @@ impl Interactions<'_> {
             return Ok(vec![Some(not_permitted()); runs.len()]);
         };
 
+        let vote =
+            decision.rejection.as_deref().map_or(Vote::Approve(decision.approval_reason.as_deref()), Vote::Reject);
         let mut refusals = Vec::new();
         for runs in runs.chunks(MAX_CONCURRENT_DECISIONS) {
-            let decisions = runs.iter().map(|run| self.decide_shown_run(&session, run, decision.rejection.as_deref()));
+            let decisions = runs.iter().map(|run| self.decide_shown_run(&session, run, vote));
             refusals.extend(join_all(decisions).await);
         }
         Ok(refusals)
@@ -86,12 +88,7 @@ impl Interactions<'_> {
         }
     }
 
-    async fn decide_shown_run(
-        &self,
-        session: &ReviewSession,
-        run: &ShownRun,
-        rejection: Option<&str>,
-    ) -> Option<Refusal> {
+    async fn decide_shown_run(&self, session: &ReviewSession, run: &ShownRun, vote: Vote<'_>) -> Option<Refusal> {
         let caller = &session.caller;
         if !session.runs.contains(&run.id) {
             self.audit_refusal(caller.identity(), &format!("decide:{}", run.id), Reason::NotPermitted).await;
@@ -99,8 +96,8 @@ impl Interactions<'_> {
         }
 
         let about = About { target: Target::Run(run.id.clone()), shown: run.shown };
-        let action = Digest::of(format!("review {} {} {about} {rejection:?}", caller.identity(), run.form).as_bytes());
-        Box::pin(self.try_decision(caller, &action, &about, rejection)).await.unwrap_or_else(|error| {
+        let action = Digest::of(format!("review {} {} {about} {vote:?}", caller.identity(), run.form).as_bytes());
+        Box::pin(self.try_decision(caller, &action, &about, vote)).await.unwrap_or_else(|error| {
             tracing::error!(run = %run.id, %error, "a run of a review was not decided");
             Some(Refusal::new(Reason::Unavailable, "plangate did not respond in time. Open the run again"))
         })

@@ -4,13 +4,13 @@ use std::collections::BTreeSet;
 
 use plangate_base::display::{count, inert};
 use plangate_overview::{Finding, Severity};
-use serde_json::{Map, Value, json};
+use serde_json::{Value, json};
 
-use crate::interaction::{APPROVE, About, REJECT, RENEW, REVIEW};
+use crate::interaction::{APPROVE, About, CONFIRMATION_SEPARATOR, REJECT, RENEW, REVIEW};
 use crate::text::{fitted, plain};
 
-/// Slack's limit for the text of a confirmation.
-const MAX_CONFIRMATION_CHARS: usize = 300;
+/// Slack allows 2,000 characters in the whole value of a button.
+const MAX_HEADLINES_CHARS: usize = 1_200;
 
 /// What the confirmation says.
 #[derive(Clone, Copy)]
@@ -22,7 +22,7 @@ pub(crate) struct Confirmation<'a> {
     pub(crate) confirm: &'a str,
 }
 
-/// The critical ones among `findings` come first in the confirmation, in the danger style.
+/// With critical `findings`, the confirmation is a modal that names them, and asks for a reason.
 pub(crate) fn approve<'a>(
     about: &About,
     label: &str,
@@ -30,19 +30,18 @@ pub(crate) fn approve<'a>(
     findings: impl IntoIterator<Item = &'a Finding>,
 ) -> Value {
     let critical = Vec::from_iter(findings.into_iter().filter(|finding| finding.severity == Severity::Critical));
-    let words = [("title", title), ("text", text), ("confirm", confirm), ("deny", "Back")];
-    let mut dialog = Map::from_iter(words.map(|(field, text)| (field.to_owned(), plain(text))));
-    if !critical.is_empty() {
-        let headlines = Vec::from_iter(BTreeSet::from_iter(critical.iter().map(|finding| inert(&finding.headline))));
-        let text = format!(
-            "You accept {}: {}. {text}",
-            count(critical.len() as u64, "critical finding"),
-            headlines.join("; ")
-        );
-        dialog.insert("text".to_owned(), plain(&fitted(&text, MAX_CONFIRMATION_CHARS)));
-        dialog.insert("style".to_owned(), json!("danger"));
+    if critical.is_empty() {
+        let words = [("title", title), ("text", text), ("confirm", confirm), ("deny", "Back")];
+        let dialog = Value::from_iter(words.map(|(field, text)| (field, plain(text))));
+        return button(APPROVE, about, label, [("style", json!("primary")), ("confirm", dialog)]);
     }
-    button(APPROVE, about, label, [("style", json!("primary")), ("confirm", dialog.into())])
+
+    // The function that opens the modal cannot read plans, so the button brings the text along.
+    let headlines = Vec::from_iter(BTreeSet::from_iter(critical.iter().map(|finding| inert(&finding.headline))));
+    let headlines = fitted(&headlines.join("; "), MAX_HEADLINES_CHARS);
+    let accepted = count(critical.len() as u64, "critical finding");
+    let value = format!("{about}{CONFIRMATION_SEPARATOR}You accept {accepted}: {headlines}. {text}");
+    button(APPROVE, about, &format!("{label}…"), [("style", json!("primary")), ("value", json!(value))])
 }
 
 /// Slack advises one primary button in a row, so this is it only without Approve.

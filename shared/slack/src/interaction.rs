@@ -5,6 +5,7 @@
 use plangate_base::digest::Digest;
 use plangate_base::ids::{ChangeId, RunId};
 use plangate_records::config::slack_id;
+use plangate_records::run::Choice;
 use serde::Deserialize;
 
 use crate::form;
@@ -18,8 +19,12 @@ pub const REJECT: &str = "plangate.reject";
 pub const REVIEW: &str = "plangate.review";
 /// The action of the button that renews an expired run.
 pub const RENEW: &str = "plangate.renew";
-/// The modal that asks for the reason.
+/// The modal that asks for the reason of a rejection.
 pub const REASON_MODAL: &str = "plangate.reason";
+/// The modal that asks why critical findings are accepted.
+pub const APPROVAL_MODAL: &str = "plangate.accept";
+/// In the value of a button that approves, what follows this is the text of that modal.
+pub(crate) const CONFIRMATION_SEPARATOR: char = '|';
 /// The block, and the action in it, in which the reason stands.
 pub const REASON: &str = "reason";
 
@@ -115,6 +120,8 @@ pub struct Pressed {
     pub about: About,
     /// The further runs that the same press approves.
     pub others: Vec<About>,
+    /// What the person has to confirm in a modal before the approval counts.
+    pub confirmation: Option<String>,
     /// Names this very press, however often Slack tells of it.
     pub action: Digest,
 }
@@ -126,6 +133,8 @@ pub struct Submitted {
     pub sender: Sender,
     /// What it is about.
     pub about: About,
+    /// What the modal was for.
+    pub choice: Choice,
     /// The reason, as it was typed.
     pub reason: String,
     /// Names this very submission, however often Slack tells of it.
@@ -277,7 +286,11 @@ fn pressed(payload: BlockActions) -> Result<Pressed, InteractionError> {
         RENEW => Button::Renew,
         _ => return Err(InteractionError::NotOurs("action")),
     };
-    let all: Vec<About> = action.value.split(',').map(About::parse).collect::<Option<_>>().unwrap_or_default();
+    let (value, confirmation) = match action.value.split_once(CONFIRMATION_SEPARATOR) {
+        Some((value, text)) if button == Button::Approve => (value, Some(text.to_owned())),
+        _ => (action.value.as_str(), None),
+    };
+    let all: Vec<About> = value.split(',').map(About::parse).collect::<Option<_>>().unwrap_or_default();
     let most = if button == Button::Approve { MOST_TOGETHER } else { 1 };
     let (about, others) = all.split_first().filter(|_| all.len() <= most).ok_or(InteractionError::NotOurs("value"))?;
     let (about, others) = (about.clone(), others.to_vec());
@@ -296,6 +309,7 @@ fn pressed(payload: BlockActions) -> Result<Pressed, InteractionError> {
         button,
         about,
         others,
+        confirmation,
         action: named,
     })
 }
@@ -303,9 +317,11 @@ fn pressed(payload: BlockActions) -> Result<Pressed, InteractionError> {
 fn submitted(payload: ViewSubmission) -> Result<Submitted, InteractionError> {
     let sender = sender(payload.team, payload.user)?;
     let view = payload.view;
-    if view.callback_id != REASON_MODAL {
-        return Err(InteractionError::NotOurs("callback_id"));
-    }
+    let choice = match view.callback_id.as_str() {
+        REASON_MODAL => Choice::Reject,
+        APPROVAL_MODAL => Choice::Approve,
+        _ => return Err(InteractionError::NotOurs("callback_id")),
+    };
     let about = About::parse(&view.private_metadata).ok_or(InteractionError::NotOurs("private_metadata"))?;
     let reason = view.state.values.reason.reason.value.unwrap_or_default();
     // Slack holds the text to the modal's bound; this one only keeps what is absurd out.
@@ -313,7 +329,7 @@ fn submitted(payload: ViewSubmission) -> Result<Submitted, InteractionError> {
         return Err(InteractionError::Malformed("`view` is too large".to_owned()));
     }
     let named = name(&["modal", &sender.team, &sender.user, &view.id, &view.private_metadata, &reason]);
-    Ok(Submitted { sender, about, reason, action: named })
+    Ok(Submitted { sender, about, choice, reason, action: named })
 }
 
 #[cfg(test)]

@@ -1,9 +1,9 @@
-//! The modal that asks why a run is rejected, and the answers to it.
+//! The modals that ask why a run is rejected or approved, and the answers to them.
 
 use plangate_records::config::WORDS_LIMIT;
 use serde_json::{Value, json};
 
-use crate::interaction::{About, REASON, REASON_MODAL, Target};
+use crate::interaction::{APPROVAL_MODAL, About, REASON, REASON_MODAL, Target};
 use crate::text::{plain, section};
 
 /// The modal that asks for the reason to reject what `about` names.
@@ -39,7 +39,31 @@ pub fn reason(about: &About) -> Value {
     })
 }
 
-/// The answer that leaves the modal open and says beside the reason why nothing was rejected. Its sender alone sees it.
+/// The modal that confirms the approval of critical findings, and asks for an optional reason.
+#[must_use]
+pub fn approval(about: &About, confirmation: &str) -> Value {
+    json!({
+        "type": "modal",
+        "callback_id": APPROVAL_MODAL,
+        "private_metadata": about.to_string(),
+        "title": plain("Accept critical findings"),
+        "submit": plain("Approve"),
+        "close": plain("Back"),
+        "blocks": [
+            section(confirmation),
+            {
+                "type": "input",
+                "block_id": REASON,
+                "optional": true,
+                "label": plain("Why do you accept them?"),
+                "hint": plain("The audit log keeps your reason. It is not posted in the channel."),
+                "element": { "type": "plain_text_input", "action_id": REASON, "max_length": WORDS_LIMIT, "focus_on_load": true }
+            }
+        ]
+    })
+}
+
+/// The answer that leaves the modal open and says beside the reason why nothing was decided. Its sender alone sees it.
 #[must_use]
 pub fn refused(why: &str) -> Value {
     json!({ "response_action": "errors", "errors": { REASON: why } })

@@ -291,7 +291,10 @@ async fn slack_believes_nothing_of_the_console_but_the_secrets_of_an_open_link()
     let decide = async |slack: SlackFunction<'_>, link: String, session: String, run: &RunId| {
         let shown = world.record(run).await.projection.unwrap().object.digest;
         let runs = vec![ShownRun { id: run.clone(), shown, form: shown }];
-        let refusals = slack.decide(&ReviewDecision { link, session, runs, rejection: None }).await.unwrap();
+        let refusals = slack
+            .decide(&ReviewDecision { link, session, runs, rejection: None, approval_reason: None })
+            .await
+            .unwrap();
         (refusals[0].as_ref().map(|refusal| refusal.reason.code()), world.record(run).await.status)
     };
     for (slack, link, session, run) in [
