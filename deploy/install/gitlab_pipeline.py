@@ -66,7 +66,7 @@ def read(top: pathlib.Path, job_file: str) -> Pipeline:
         if settings is None:
             pipeline.is_whole = False
             return
-        includes = settings.get("include") or []
+        includes = settings.get("include", [])
         for include in includes if isinstance(includes, list) else [includes]:
             local = include.get("local") if isinstance(include, dict) else include
             if isinstance(local, str) and local.lstrip("/") == job_file:
@@ -76,14 +76,23 @@ def read(top: pathlib.Path, job_file: str) -> Pipeline:
             pipeline.is_whole &= bool(files)
             for file in files:
                 visit(file)
-        if isinstance(stages := settings.get("stages"), list):
-            pipeline.stages = [name for stage in stages for name in (stage if isinstance(stage, list) else [stage]) if isinstance(name, str)]
+        if "stages" in settings:
+            pipeline.stages = _stage_names(settings["stages"])
+            pipeline.is_whole &= pipeline.stages is not None
         if isinstance(workflow := settings.get("workflow"), dict) and isinstance(workflow.get("rules"), list):
             pipeline.rules = [rule if isinstance(rule, dict) else {} for rule in workflow["rules"]]
 
     if (top / MAIN_FILE).exists():
         visit(top / MAIN_FILE)
     return pipeline
+
+
+def _stage_names(stages: Any) -> list[str] | None:
+    """None if GitLab fills in a part, from a reference or an input."""
+    if isinstance(stages, str):
+        return None if "$[[" in stages or not stages else [stages]
+    parts = [_stage_names(each) for each in stages] if isinstance(stages, list) else [None]
+    return None if None in parts else [name for part in parts for name in part or []]
 
 
 def _find(top: pathlib.Path, pattern: str) -> list[pathlib.Path]:
@@ -93,10 +102,17 @@ def _find(top: pathlib.Path, pattern: str) -> list[pathlib.Path]:
         return []
 
 
+class _Loader(yaml.BaseLoader):
+    """Reads every scalar as text, and a `!reference` as None."""
+
+
+_Loader.add_constructor("!reference", lambda *_: None)
+
+
 def _load(path: pathlib.Path) -> dict[str, Any] | None:
-    """The last document, after a header with `spec`. This loader ignores tags such as `!reference`."""
+    """The last document, after a header with `spec`."""
     try:
-        documents = [each for each in yaml.load_all(path.read_bytes(), yaml.BaseLoader) if each]
+        documents = [each for each in yaml.load_all(path.read_bytes(), _Loader) if each]
     except (OSError, yaml.YAMLError):
         return None
     return documents[-1] if documents and isinstance(documents[-1], dict) else {}

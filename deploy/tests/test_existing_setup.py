@@ -26,6 +26,11 @@ def read(folder, text):
     ("include: [{project: acme/ci, file: a.yml}]\nstages: [a]", "a", 0),
     ("include: [{project: acme/ci, file: a.yml}]", "test", 1),
     ("include: https://example.com/a.yml", "test", 1),
+    (".s: [a]\nstages: !reference [.s]", "test", 1),
+    (".s: [b]\nstages: [a, !reference [.s]]", "test", 1),
+    ("stages: $[[ inputs.stages ]]", "test", 1),
+    ("stages: [a, '$[[ inputs.stage ]]']", "test", 1),
+    ("stages: [a, [b]]\njob: {script: !reference [.s]}", "b", 0),
     ("stages: [a", "test", 1)])
 def test_a_stage_that_is_a_guess_has_a_note(tmp_path, text, stage, notes):
     pipeline = read(tmp_path, text)
