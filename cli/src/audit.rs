@@ -1,18 +1,23 @@
 //! `plangate audit`: lists the events of a run and verifies their chain on this machine (`R52`).
 
 pub(crate) mod access;
+mod approvals;
 mod chains;
 mod decisions;
 pub(crate) mod evidence;
 mod evidence_files;
 mod evidence_pages;
+mod exception_rows;
+mod exceptions;
 pub(crate) mod export;
 mod export_folder;
+mod judgements;
 mod ledgers;
 mod objects;
 mod outside_changes;
 mod projections;
 mod receipt_comparison;
+mod relaxed_spans;
 pub(crate) mod report;
 mod resource_search;
 mod rights;
@@ -163,8 +168,12 @@ fn description(event: &EventKind, moment: fn(Timestamp) -> String) -> String {
             format!("reviewed: {}{cause}{}", review.decision.as_str(), plan.or(doubt).unwrap_or_default())
         }
         EventKind::ApprovalRequested { expires_at, .. } => format!("approval requested until {}", moment(*expires_at)),
-        EventKind::Decided { decision, .. } => {
-            format!("{}{}, redacted plan {}", past_tense(decision.choice), key(decision), decision.projection)
+        EventKind::Decided { decision, shown } => {
+            let worst = shown.as_ref().and_then(|shown| shown.severities.highest());
+            let worst = worst.map_or(String::new(), |(severity, number)| {
+                format!(" with {}", count(number, &format!("{severity} finding")))
+            });
+            format!("{}{worst}{}, redacted plan {}", past_tense(decision.choice), key(decision), decision.projection)
         }
         EventKind::ApprovalRevoked { approvals, note } => {
             let why = note.as_ref().map_or(String::new(), |note| format!(": {}", inert(note)));

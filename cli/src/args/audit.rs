@@ -171,3 +171,15 @@ pub(crate) struct Stores {
     #[arg(long, value_name = "DIRECTORY")]
     pub(crate) previous: Option<PathBuf>,
 }
+
+impl Decisions {
+    /// Whether a moment is in the period.
+    pub(crate) fn contains(&self, moment: Timestamp) -> bool {
+        self.overlaps(moment, Some(moment))
+    }
+
+    /// Whether a span of time, which may not have ended, reaches into the period.
+    pub(crate) fn overlaps(&self, first: Timestamp, last: Option<Timestamp>) -> bool {
+        self.to.is_none_or(|to| first <= to) && self.from.zip(last).is_none_or(|(from, last)| from <= last)
+    }
+}

@@ -63,7 +63,7 @@ impl<'a> Chains<'a> {
     /// The readable events of a chain.
     pub(super) fn events(&mut self, chain: &Chain) -> Result<Vec<AuditEvent>, CliError> {
         let lines: Vec<TableEvent> = self.folder.table(chain)?.collect::<Result<_, _>>()?;
-        if !is_intact(chain, &lines, self.heads.get(&chain.to_string())) {
+        if !is_intact(chain, &lines, self.heads.get(&chain.to_string())) && !self.broken.contains(chain) {
             self.broken.push(chain.clone());
         }
         Ok(lines.iter().filter_map(|line| run_events::parse(&line.event).ok()).collect())

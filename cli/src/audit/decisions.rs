@@ -8,9 +8,10 @@ use plangate_base::purpose::{CommitId, Message, PullRequestId};
 use plangate_base::time::Timestamp;
 use plangate_records::audit::{AuditEvent, Chain, EventKind};
 use plangate_records::run::provenance::PullRequestSource;
-use plangate_records::run::{Actor, DecisionRecord, Proposer};
+use plangate_records::run::{Choice, Proposer};
 use serde::Serialize;
 
+use super::approvals::{Approvals, effective};
 use super::chains::Chains;
 use super::ledgers::Ledgers;
 use super::projections::StoredProjection;
@@ -33,6 +34,10 @@ pub(super) struct Decision {
     pub(super) also_approved_by: Vec<String>,
     #[serde(flatten)]
     pub(super) facts: RunFacts,
+    #[serde(flatten)]
+    pub(super) approvals: Approvals,
+    #[serde(skip)]
+    pub(super) is_approved: bool,
     /// The resources that were searched for, with their actions.
     pub(super) resources: Vec<String>,
     /// The whole projection, even if the decision names that in format 1.
@@ -66,6 +71,12 @@ pub(super) struct RunFacts {
     pub(super) authors: BTreeSet<String>,
     /// Whether one of the authors has no principal.
     pub(super) has_unknown_author: bool,
+    /// When the run took the settings and the policy.
+    #[serde(skip)]
+    pub(super) planned_at: Option<Timestamp>,
+    /// How many signatures its apply needs.
+    #[serde(skip)]
+    pub(super) signatures: u8,
 }
 
 impl RunFacts {
@@ -82,6 +93,10 @@ impl RunFacts {
                 EventKind::GuardrailsEvaluated { outcome, .. } => {
                     facts.findings = outcome.findings.iter().map(|finding| finding.reason.clone()).collect();
                     facts.findings_total = outcome.findings_total;
+                }
+                EventKind::PlanOrdered { .. } => facts.planned_at = Some(event.at),
+                EventKind::PlanReceived { plan } => {
+                    facts.signatures = plan.approvers.as_ref().map_or(0, |list| list.required)
                 }
                 EventKind::ApplyOrdered { .. } => facts.apply_began_at = Some(event.at),
                 EventKind::RunEnded { status, failure, .. } => {
@@ -145,31 +160,17 @@ impl RunFacts {
     }
 }
 
-/// The approvals and the rejection that took effect, in order. Of those from before a merge, only the counted ones remain.
-pub(super) fn effective(events: &[AuditEvent]) -> Vec<&DecisionRecord> {
-    let mut all = Vec::new();
-    let mut reviews: &[DecisionRecord] = &[];
-    for event in events {
-        match &event.what {
-            EventKind::Agreed { decision, .. } => all.push(decision),
-            EventKind::ReviewsRecorded { reviews: standing } => {
-                all.retain(|one| !reviews.contains(one) || standing.contains(one));
-                all.extend(standing.iter().filter(|one| !reviews.contains(one)));
-                reviews = standing;
-            }
-            EventKind::ApprovalsCounted { approvals } => all = approvals.iter().collect(),
-            EventKind::Decided { decision, .. } => {
-                // Auto-approval rests on nobody's approval.
-                all.retain(|one| *one != decision && decision.by != Actor::Automatic);
-                all.push(decision);
-            }
-            _ => {}
-        }
-    }
-    all
-}
-
 impl Decision {
+    /// From the plan to the start of the apply. The settings of that whole time have a say.
+    pub(super) fn lifetime(&self) -> (Timestamp, Timestamp) {
+        (self.facts.planned_at.unwrap_or(self.decided_at), self.facts.apply_began_at.unwrap_or(self.decided_at))
+    }
+
+    /// Whether the run has findings whose severities no event has.
+    pub(super) const fn lacks_severities(&self) -> bool {
+        self.approvals.shown.is_none() && self.facts.findings_total > 0
+    }
+
     /// The decision about a run, if there is one. Decisions without effect do not count.
     fn of(run: &RunId, events: &[AuditEvent], ledgers: &Ledgers) -> Option<Self> {
         let decided = events.iter().rev().find_map(|event| match &event.what {
@@ -179,6 +180,7 @@ impl Decision {
         let mut agreed = BTreeSet::from_iter(effective(events).into_iter().map(|one| actor(&one.by)));
         agreed.remove(&actor(&decided.by));
         let workspace = ledgers.runs.get(run);
+        let facts = RunFacts::of(events);
         Some(Self {
             decided_at: decided.at,
             decision: past_tense(decided.choice),
@@ -189,7 +191,9 @@ impl Decision {
             projection: decided.projection,
             reason: decided.reason.clone(),
             also_approved_by: agreed.into_iter().collect(),
-            facts: RunFacts::of(events),
+            approvals: Approvals::from_events(events, &facts.authors),
+            is_approved: decided.choice == Choice::Approve,
+            facts,
             resources: Vec::new(),
             stored: workspace.and_then(|workspace| StoredProjection::of(workspace, run, events, None)),
         })
@@ -207,22 +211,22 @@ pub(super) fn check_period(wanted: &Decisions) -> Result<(), CliError> {
     }
 }
 
-/// The selected decisions of an export, oldest first.
+/// The decisions in a workspace, or in all, oldest first.
 ///
 /// # Errors
 /// A file cannot be read, or the workspace is unknown.
-pub(super) fn read(chains: &mut Chains<'_>, ledgers: &Ledgers, wanted: &Decisions) -> Result<Vec<Decision>, CliError> {
-    let workspaces = ledgers.select(wanted.workspace.as_deref())?;
-    let is_in_period = |decision: &Decision| {
-        wanted.from.is_none_or(|from| from <= decision.decided_at)
-            && wanted.to.is_none_or(|to| decision.decided_at <= to)
-    };
+pub(super) fn read(
+    chains: &mut Chains<'_>,
+    ledgers: &Ledgers,
+    workspace: Option<&str>,
+) -> Result<Vec<Decision>, CliError> {
+    let workspaces = ledgers.select(workspace)?;
     let mut decisions = Vec::new();
     for chain in chains.all()? {
         let Chain::Run(run) = &chain else { continue };
         let workspace = ledgers.runs.get(run).map_or("", WorkspaceId::as_str);
         if workspaces.as_ref().is_none_or(|wanted| wanted.contains(workspace)) {
-            decisions.extend(Decision::of(run, &chains.events(&chain)?, ledgers).filter(is_in_period));
+            decisions.extend(Decision::of(run, &chains.events(&chain)?, ledgers));
         }
     }
     decisions.sort_by(|one, other| (one.decided_at, &one.run).cmp(&(other.decided_at, &other.run)));

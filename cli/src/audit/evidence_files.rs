@@ -1,6 +1,6 @@
 //! The evidence in the folder of an export.
 //!
-//! Its pages follow from the events, the projections and the selection in `evidence.json` alone. So the check draws the sample and makes the
+//! Its pages follow from the events, the projections, the judgements and the selection in `evidence.json` alone. So the check draws the sample and makes the
 //! pages again, and compares their bytes.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -8,16 +8,19 @@ use std::collections::{BTreeMap, BTreeSet};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
+use plangate_findings::Severity;
 use plangate_page::evidence::Facts;
 use plangate_records::audit::Chain;
 use plangate_records::audit::history::{Fault, Finding, Source};
 use serde::{Deserialize, Serialize};
 
 use super::chains::Chains;
+use super::decisions::Decision;
 use super::evidence_pages::{self, PAGES, RunEvidence};
+use super::exception_rows::ExceptionRows;
+use super::exceptions::{self, Exception};
 use super::export_folder::ExportFolder;
 use super::ledgers::Ledgers;
-use super::outside_changes::OutsideChange;
 use super::{decisions, projections};
 use crate::args::audit::Decisions;
 use crate::error::CliError;
@@ -71,24 +74,54 @@ pub(super) struct Sample {
     pub(super) workspace: Option<String>,
 }
 
+/// What the evidence is about.
+struct Contents<'d> {
+    runs: BTreeSet<RunId>,
+    /// How they were selected.
+    facts: Facts,
+    exceptions: Vec<Exception<'d>>,
+}
+
+impl<'d> Contents<'d> {
+    /// The runs whose findings the index quotes.
+    fn accepted(&self) -> impl Iterator<Item = &'d RunId> {
+        self.exceptions.iter().filter_map(|exception| match exception {
+            Exception::AcceptedFindings(run) => run.decision.workspace.as_ref().and(Some(&run.decision.run)),
+            _ => None,
+        })
+    }
+}
+
 impl Selection {
-    /// The runs, how they were selected, and the changes from outside that no run shows.
-    fn resolve(&self, chains: &mut Chains<'_>, ledgers: &Ledgers) -> Result<(BTreeSet<RunId>, Facts), CliError> {
+    fn decisions(&self, chains: &mut Chains<'_>, ledgers: &Ledgers) -> Result<Vec<Decision>, CliError> {
+        let workspace = if let Self::Sample(sample) = self { sample.workspace.as_deref() } else { None };
+        decisions::read(chains, ledgers, workspace)
+    }
+
+    fn resolve<'d>(
+        &self,
+        chains: &mut Chains<'_>,
+        ledgers: &Ledgers,
+        decisions: &'d [Decision],
+    ) -> Result<Contents<'d>, CliError> {
         let Sample { size, seed, from, to, workspace } = match self {
             Self::Runs(runs) => {
-                let mut facts = vec![("selection".into(), "named by their ids".into())];
-                // Named runs have no period, so any time counts.
-                let workspaces = BTreeSet::from_iter(runs.iter().filter_map(|run| ledgers.runs.get(run)));
-                let all = ledgers.outside_changes(&Decisions { from: None, to: None, workspace: None })?;
-                facts.extend(all.iter().filter(|change| workspaces.contains(&change.workspace)).map(outside_fact));
-                return Ok((runs.clone(), facts));
+                let facts = vec![
+                    ("selection".into(), "named by their ids".into()),
+                    ("exceptions".into(), "of their workspaces, at any time".into()),
+                ];
+                let workspaces =
+                    BTreeSet::from_iter(runs.iter().filter_map(|run| Some(ledgers.runs.get(run)?.as_str())));
+                let always = Decisions { from: None, to: None, workspace: None };
+                let exceptions = exceptions::find(chains, ledgers, decisions, &always, Some(&workspaces))?;
+                return Ok(Contents { runs: runs.clone(), facts, exceptions });
             }
             Self::Sample(sample) => sample,
         };
         let wanted = Decisions { from: *from, to: *to, workspace: workspace.clone() };
         let applied =
-            decisions::read(chains, ledgers, &wanted)?.into_iter().filter(|one| one.facts.apply_began_at.is_some());
-        let mut population: Vec<RunId> = applied.map(|decision| decision.run).collect();
+            decisions.iter().filter(|one| wanted.contains(one.decided_at) && one.facts.apply_began_at.is_some());
+        let mut population: Vec<RunId> = applied.map(|decision| decision.run.clone()).collect();
         // Any program can repeat this order.
         population.sort_by_cached_key(|run| Digest::of(format!("{seed} {run}").as_bytes()));
         let runs: BTreeSet<RunId> = population.iter().take(*size as usize).cloned().collect();
@@ -100,20 +133,16 @@ impl Selection {
             ("decided until", to.map(moment_utc)),
             ("workspace", workspace.clone()),
         ];
-        let mut facts = evidence_pages::known(facts);
-        facts.extend(ledgers.outside_changes(&wanted)?.iter().map(outside_fact));
-        Ok((runs, facts))
+        let exceptions =
+            exceptions::find(chains, ledgers, decisions, &wanted, ledgers.select(workspace.as_deref())?.as_ref())?;
+        Ok(Contents { runs, facts: evidence_pages::known(facts), exceptions })
     }
-}
-
-fn outside_fact(change: &OutsideChange) -> (String, String) {
-    ("changed from outside".into(), change.in_words())
 }
 
 /// Adds the evidence to an export, and returns the number of its runs.
 ///
 /// # Errors
-/// The folder has evidence already, a run is unknown, or a projection cannot be downloaded or has another digest.
+/// The folder has evidence already, a run is unknown, or a projection or a judgement cannot be downloaded or has another digest.
 pub(super) fn write(folder: &ExportFolder, selection: Selection) -> Result<usize, CliError> {
     if folder.path(MANIFEST).exists() {
         return Err(CliError::Usage(
@@ -123,10 +152,13 @@ pub(super) fn write(folder: &ExportFolder, selection: Selection) -> Result<usize
     }
     let mut chains = Chains::open(folder)?;
     let ledgers = Ledgers::read(&mut chains)?;
-    let (runs, facts) = selection.resolve(&mut chains, &ledgers)?;
+    let decisions = selection.decisions(&mut chains, &ledgers)?;
+    let contents = selection.resolve(&mut chains, &ledgers, &decisions)?;
     let mut wanted = Vec::new();
-    for run in &runs {
-        wanted.extend(read_run(&mut chains, &ledgers, run)?.projection().map(|stored| ((), stored)));
+    for run in BTreeSet::from_iter(contents.runs.iter().chain(contents.accepted())) {
+        let evidence = read_run(&mut chains, &ledgers, run)?;
+        let projection = evidence.projection().filter(|_| contents.runs.contains(run));
+        wanted.extend(projection.into_iter().chain(evidence.judgement()).map(|stored| ((), stored)));
     }
     projections::read_each(
         folder,
@@ -137,14 +169,14 @@ pub(super) fn write(folder: &ExportFolder, selection: Selection) -> Result<usize
             folder.write(&stored.key, &bytes.map_err(invalid)?)
         },
     )?;
-    make_pages(&mut chains, &ledgers, (&runs, facts), |file, page| {
+    make_pages(&mut chains, &ledgers, &contents, |file, page| {
         folder.write(file, page.map_err(|detail| CliError::File { path: file.to_owned(), detail })?.as_bytes())
     })?;
     // Last, so that an interrupted command can be repeated.
     let manifest = Manifest { written_by: plangate_release::told().to_owned(), selection, files: digests(folder)? };
     let text = serde_json::to_string_pretty(&manifest).map_err(|error| CliError::Machine(error.to_string()))?;
     folder.write(MANIFEST, (text + "\n").as_bytes())?;
-    Ok(runs.len())
+    Ok(contents.runs.len())
 }
 
 fn read_run<'a>(chains: &mut Chains<'_>, ledgers: &'a Ledgers, run: &'a RunId) -> Result<RunEvidence<'a>, CliError> {
@@ -154,30 +186,58 @@ fn read_run<'a>(chains: &mut Chains<'_>, ledgers: &'a Ledgers, run: &'a RunId) -
     Ok(RunEvidence { run, workspace, ledgers, events: chains.events(&Chain::Run(run.clone()))? })
 }
 
-/// Calls `visit` with the name and the text of each page, or with the name and the fault of a projection.
+/// Gets the name and the text of a page, or the name and the fault of a projection or a judgement.
+trait Visit: FnMut(&str, Result<String, String>) -> Result<(), CliError> {}
+impl<F: FnMut(&str, Result<String, String>) -> Result<(), CliError>> Visit for F {}
+
 fn make_pages(
     chains: &mut Chains<'_>,
     ledgers: &Ledgers,
-    (runs, mut facts): (&BTreeSet<RunId>, Facts),
-    mut visit: impl FnMut(&str, Result<String, String>) -> Result<(), CliError>,
+    contents: &Contents<'_>,
+    mut visit: impl Visit,
 ) -> Result<(), CliError> {
     let mut entries = Vec::new();
-    for run in runs {
+    for run in &contents.runs {
         let evidence = read_run(chains, ledgers, run)?;
         entries.push(evidence.entry());
+        let judgement = read_judgement(chains.folder, &evidence, &mut visit)?;
         let (file, stored) = (evidence_pages::file_of(run), evidence.projection());
         let bytes = match &stored {
             Some(stored) => stored.check(chains.folder.read(&stored.key)?).map(Some),
             None => Ok(None),
         };
-        match (bytes.and_then(|bytes| evidence.page(bytes.as_deref())), &stored) {
+        match (bytes.and_then(|bytes| evidence.page(bytes.as_deref(), judgement.as_deref())), &stored) {
             (Err(why), Some(stored)) => visit(&stored.key, Err(why))?,
             (page, _) => visit(&file, page)?,
         }
     }
+
+    let mut rows = ExceptionRows { ledgers, pages: &contents.runs, accepted: BTreeMap::new() };
+    for run in contents.accepted() {
+        let evidence = read_run(chains, ledgers, run)?;
+        let judgement = read_judgement(chains.folder, &evidence, &mut visit)?;
+        rows.accepted.insert(run, evidence.findings(judgement.as_deref(), Severity::High));
+    }
     let summary = chains.folder.summary()?;
+    let mut facts = contents.facts.clone();
     facts.push(("exported".into(), format!("{} from {}", moment_utc(summary.began_at), summary.archive_bucket)));
-    visit(INDEX, Ok(evidence_pages::index(facts, entries)))
+    visit(
+        INDEX,
+        Ok(evidence_pages::index(facts, rows.groups(&contents.exceptions), entries, !chains.broken.is_empty())),
+    )
+}
+
+/// Returns the bytes of the run's judgement if they have the digest that its decision has recorded.
+fn read_judgement(
+    folder: &ExportFolder,
+    run: &RunEvidence<'_>,
+    visit: &mut impl Visit,
+) -> Result<Option<Vec<u8>>, CliError> {
+    let Some(stored) = run.judgement() else { return Ok(None) };
+    match stored.check(folder.read(&stored.key)?) {
+        Ok(bytes) => Ok(Some(bytes)),
+        Err(why) => visit(&stored.key, Err(why)).map(|()| None),
+    }
 }
 
 /// The result of [`check`].
@@ -220,13 +280,14 @@ pub(super) fn check(folder: &ExportFolder) -> Result<Option<EvidenceCheck>, CliE
 fn compare(folder: &ExportFolder, manifest: &Manifest, checked: &mut EvidenceCheck) -> Result<(), CliError> {
     let mut chains = Chains::open(folder)?;
     let ledgers = Ledgers::read(&mut chains)?;
-    let (runs, facts) = manifest.selection.resolve(&mut chains, &ledgers)?;
-    checked.runs = runs.len() as u64;
+    let decisions = manifest.selection.decisions(&mut chains, &ledgers)?;
+    let contents = manifest.selection.resolve(&mut chains, &ledgers, &decisions)?;
+    checked.runs = contents.runs.len() as u64;
     let mut differs = "the evidence page does not match the audit events".to_owned();
     if manifest.written_by != plangate_release::told() {
         differs += &format!("; verify the page with plangate {}, the version that wrote it", manifest.written_by);
     }
-    make_pages(&mut chains, &ledgers, (&runs, facts), |file, page| {
+    make_pages(&mut chains, &ledgers, &contents, |file, page| {
         match (page, folder.read(file)?) {
             (Err(why), _) => checked.find(file, why),
             (Ok(_), None) => checked.find(file, "the page is missing".to_owned()),
@@ -245,7 +306,7 @@ fn compare(folder: &ExportFolder, manifest: &Manifest, checked: &mut EvidenceChe
             Some(_) => {}
         }
     }
-    let mut expected: BTreeSet<String> = runs.iter().map(evidence_pages::file_of).collect();
+    let mut expected: BTreeSet<String> = contents.runs.iter().map(evidence_pages::file_of).collect();
     expected.extend([MANIFEST, INDEX].map(str::to_owned));
     // The manifest cannot vouch for a page: `found` has none.
     expected.extend(found.into_keys().filter(|file| manifest.files.contains_key(file)));

@@ -3,18 +3,19 @@
 use std::collections::BTreeSet;
 
 use plangate_base::ids::{RunId, WorkspaceId};
-use plangate_overview::Overview;
-use plangate_page::evidence::{Evidence, Facts, Section};
+use plangate_overview::{Overview, Severity};
+use plangate_page::evidence::{Evidence, Facts, FindingRow, Group, Section};
 use plangate_projection::ProjectionView;
 use plangate_records::audit::{AuditEvent, EventKind};
 use plangate_records::config::grant::Action;
 use plangate_records::run::DecisionRecord;
 
-use super::decisions::{RunFacts, effective};
+use super::approvals::{Approvals, NOT_RECORDED, effective};
+use super::decisions::RunFacts;
 use super::ledgers::Ledgers;
 use super::projections::StoredProjection;
 use super::rights::Question;
-use super::{description, key, past_tense};
+use super::{description, judgements, key, past_tense};
 use crate::args::moment::Period;
 use crate::format::{actor, moment_utc};
 use crate::runs::old_masking;
@@ -32,11 +33,20 @@ pub(super) fn known<'a>(facts: impl IntoIterator<Item = (&'a str, Option<String>
     facts.filter(|(_, text)| !text.is_empty()).collect()
 }
 
-/// The page that lists the runs.
-pub(super) fn index(mut facts: Facts, sections: Vec<Section>) -> String {
+/// The page that lists the `exceptions`, and then the runs.
+pub(super) fn index(mut facts: Facts, exceptions: Vec<Group>, runs: Vec<Section>, has_broken_chain: bool) -> String {
     facts.push(("to verify".into(), "plangate audit verify DIRECTORY, which needs no credentials".into()));
-    let head = Section { heading: "Audit evidence".into(), link: None, facts };
-    Evidence { head, sections, ..Evidence::default() }.html()
+    let runs = (!runs.is_empty()).then(|| Group { heading: "Selected runs".into(), sections: runs });
+    let notice =
+        has_broken_chain.then(|| "Audit events were changed or are missing, so this page can be wrong.".to_owned());
+    let groups = exceptions.into_iter().chain(runs).collect();
+    Evidence {
+        head: Section::new("Audit evidence", facts),
+        notices: Vec::from_iter(notice),
+        groups,
+        ..Evidence::default()
+    }
+    .html()
 }
 
 /// A run with its events.
@@ -59,6 +69,33 @@ impl RunEvidence<'_> {
         StoredProjection::of(self.workspace, self.run, &self.events, named)
     }
 
+    fn approvals(&self) -> Approvals {
+        Approvals::from_events(&self.events, &RunFacts::of(&self.events).authors)
+    }
+
+    /// The judgement that was shown for the decision.
+    pub(super) fn judgement(&self) -> Option<StoredProjection> {
+        Some(StoredProjection::judgement(self.workspace, self.run, self.approvals().shown?.judgement?))
+    }
+
+    /// The findings of the decision down to the severity `lowest`, with the bytes of [`Self::judgement`].
+    pub(super) fn findings(&self, judgement: Option<&[u8]>, lowest: Severity) -> Vec<FindingRow> {
+        self.approvals()
+            .shown
+            .map(|shown| judgements::rows(&shown, judgement, &self.events, lowest))
+            .unwrap_or_default()
+    }
+
+    fn remarks(&self) -> Facts {
+        let Approvals { reviewed_by, self_approved_by, revoked_by, .. } = self.approvals();
+        let names = |people| Some(Vec::from_iter(people).join(", "));
+        known([
+            ("reviewed by", names(reviewed_by)),
+            ("self-approved by", names(self_approved_by)),
+            ("revoked by", revoked_by),
+        ])
+    }
+
     fn heading(&self) -> String {
         format!("{}: {}", self.ledgers.name(self.workspace).unwrap_or(self.workspace.as_str()), self.run)
     }
@@ -74,15 +111,16 @@ impl RunEvidence<'_> {
             ("authors", Some(run.authors_text())),
         ]);
         facts.extend(self.decisions().map(|one| (label(one), format!("{}, {}", one.by.name(), moment_utc(one.at)))));
+        facts.extend(self.remarks());
         facts.push(("result".into(), result(&run)));
-        Section { heading: self.heading(), link: Some(file_of(self.run)), facts }
+        Section { link: Some(file_of(self.run)), ..Section::new(self.heading(), facts) }
     }
 
-    /// The page of the run, with the bytes of [`Self::projection`].
+    /// The page of the run, with the bytes of [`Self::projection`] and [`Self::judgement`].
     ///
     /// # Errors
     /// The bytes are not a projection.
-    pub(super) fn page(&self, projection: Option<&[u8]>) -> Result<String, String> {
+    pub(super) fn page(&self, projection: Option<&[u8]>, judgement: Option<&[u8]>) -> Result<String, String> {
         let view = projection.map(ProjectionView::parse).transpose().map_err(|error| error.to_string())?;
         let findings = self.events.iter().rev().find_map(|event| match &event.what {
             EventKind::GuardrailsEvaluated { outcome, .. } => Some(outcome.findings.as_slice()),
@@ -99,6 +137,7 @@ impl RunEvidence<'_> {
             run.purpose.iter().flat_map(|text| text.as_str().lines()).map(|line| ("purpose", Some(line.into()))),
         ));
         facts.extend(self.people());
+        facts.extend(self.remarks());
         let reported = |text: String| format!("{text} (reported by the {})", run.reported_by.unwrap_or_default());
         facts.extend(known([
             ("commit", run.commit.as_ref().map(ToString::to_string).map(reported)),
@@ -108,6 +147,7 @@ impl RunEvidence<'_> {
             ("apply ended", run.apply_ended_at.map(moment_utc)),
             ("workspace", Some(self.workspace.to_string())),
             ("redacted plan", self.projection().map(|stored| stored.digest.to_string())),
+            ("judgement", self.judgement().map(|stored| stored.digest.to_string())),
         ]));
         let (mut notices, mut sections) = (Vec::new(), Vec::new());
         for event in &self.events {
@@ -117,20 +157,32 @@ impl RunEvidence<'_> {
             let numbered = (1..)
                 .zip(&outcome.findings)
                 .map(|(number, one)| (format!("{number}"), plangate_overview::finding(one)));
-            let heading = format!("Findings: {}", outcome.findings_total);
-            sections.extend((outcome.findings_total > 0).then(|| Section {
-                heading,
-                link: None,
-                facts: numbered.collect(),
-            }));
+            let heading = format!("Records of the policy checks: {}", outcome.findings_total);
+            sections.extend((outcome.findings_total > 0).then(|| Section::new(heading, numbered.collect())));
         }
         let line = |event: &AuditEvent| {
             let what = format!("{}: {}", super::actor(&event.actor), description(&event.what, moment_utc));
             (format!("{}. {}", event.seq, moment_utc(event.at)), what)
         };
-        sections.push(Section { heading: "Events".into(), link: None, facts: self.events.iter().map(line).collect() });
-        let head = Section { heading: self.heading(), link: None, facts };
-        Ok(Evidence { head, notices, overview, sections }.html())
+        sections.push(Section::new("Events", self.events.iter().map(line).collect()));
+
+        let lacks_severities =
+            run.findings_total > 0 && self.decisions().next().is_some() && self.approvals().shown.is_none();
+        let shown = Section {
+            findings: self.findings(judgement, Severity::Low),
+            facts: known([("severities", lacks_severities.then(|| NOT_RECORDED.into()))]),
+            ..Section::default()
+        };
+        let shown = (lacks_severities || !shown.findings.is_empty())
+            .then(|| Group { heading: "Findings at the decision".into(), sections: vec![shown] });
+        Ok(Evidence {
+            head: Section::new(self.heading(), facts),
+            notices,
+            groups: Vec::from_iter(shown),
+            overview,
+            sections,
+        }
+        .html())
     }
 
     /// The proposer and the approvers, with their identities.
@@ -183,7 +235,7 @@ fn label(decision: &DecisionRecord) -> String {
     format!("{} by", past_tense(decision.choice))
 }
 
-fn result(run: &RunFacts) -> String {
+pub(super) fn result(run: &RunFacts) -> String {
     let result = run.result.unwrap_or("not ended");
     run.failure.map_or(result.to_owned(), |failure| format!("{result}: {failure}"))
 }

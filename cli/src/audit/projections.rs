@@ -1,9 +1,10 @@
-//! The projections of runs for auditors: from the folder of an export, or else from the exchange bucket.
+//! The projections and judgements of runs for auditors: from the folder of an export, or else from the exchange bucket.
 
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_overview::MAX_JUDGEMENT_BYTES;
 use plangate_records::audit::{AuditEvent, EventKind};
-use plangate_records::protocol::keys::{former_projection_key, projection_key};
+use plangate_records::protocol::keys::{former_projection_key, judgement_key, projection_key};
 
 use super::export_folder::ExportFolder;
 use super::objects::{self, CONCURRENCY};
@@ -14,13 +15,14 @@ use crate::runs::projection::LIMIT;
 /// How many bytes are downloaded at the same time, unless one projection has more.
 const BYTES_AT_ONCE: u64 = 64 * 1024 * 1024;
 
-/// A projection as the events name it.
+/// A projection, or the judgement beside it, as the events name it.
 #[derive(Debug, Clone)]
 pub(super) struct StoredProjection {
     /// Its key in the bucket, and its file in an export.
     pub(super) key: String,
     pub(super) digest: Digest,
     bytes: u64,
+    noun: &'static str,
 }
 
 impl StoredProjection {
@@ -36,18 +38,23 @@ impl StoredProjection {
             let digest = named.unwrap_or(projection);
             let is_former = digest != projection && Some(digest) == format_1;
             let key = if is_former { former_projection_key(workspace, run) } else { projection_key(workspace, run) };
-            Some(Self { key, digest, bytes })
+            Some(Self { key, digest, bytes, noun: "redacted plan" })
         })
+    }
+
+    /// The judgement of a run.
+    pub(super) fn judgement(workspace: &WorkspaceId, run: &RunId, digest: Digest) -> Self {
+        Self { key: judgement_key(workspace, run), digest, bytes: MAX_JUDGEMENT_BYTES, noun: "judgement" }
     }
 
     /// The bytes, if they have the recorded digest, or else what is wrong.
     pub(super) fn check(&self, bytes: Option<Vec<u8>>) -> Result<Vec<u8>, String> {
-        let bytes = bytes.ok_or("the redacted plan is missing")?;
+        let bytes = bytes.ok_or_else(|| format!("the {} is missing", self.noun))?;
         let found = Digest::of(&bytes);
         if found == self.digest {
             Ok(bytes)
         } else {
-            Err(format!("the redacted plan's digest is {found} instead of {}", self.digest))
+            Err(format!("the {}'s digest is {found} instead of {}", self.noun, self.digest))
         }
     }
 }

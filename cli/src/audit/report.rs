@@ -1,7 +1,8 @@
 //! `plangate audit report`: all approvals and rejections, as a table for spreadsheets (`R45`, `R52`).
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_base::display::truncate;
 use plangate_base::ids::RunId;
 use plangate_base::pattern::Pattern;
 use plangate_base::time::Timestamp;
@@ -10,10 +11,13 @@ use plangate_projection::ProjectionView;
 use plangate_records::audit::Chain;
 use serde::Serialize;
 
+use super::approvals::NOT_RECORDED;
 use super::chains::{Chains, warn_of_broken, with_export};
 use super::decisions::{self, Decision};
+use super::exceptions::{self, Exception};
 use super::export::archive_bucket;
 use super::export_folder::ExportFolder;
+use super::judgements::codes_and_addresses;
 use super::ledgers::Ledgers;
 use super::outside_changes::OutsideChange;
 use super::resource_search::ResourceSearch;
@@ -25,7 +29,7 @@ use crate::format::{count, inert, moment_utc};
 use crate::output::console::Console;
 
 /// The names of the columns, in the order of [`cells`]. A new one goes to the end, because spreadsheets refer to places.
-const COLUMNS: [&str; 25] = [
+const COLUMNS: [&str; 34] = [
     "decided_at",
     "decision",
     "decided_by",
@@ -51,10 +55,21 @@ const COLUMNS: [&str; 25] = [
     "resources",
     "authors",
     "claimed_by",
+    "critical",
+    "high",
+    "severe_findings",
+    "judgement",
+    "approval_reasons",
+    "reviewed_by",
+    "self_approved_by",
+    "revoked_by",
+    "relaxed_controls",
 ];
 
 /// How many resources a cell lists. That of a spreadsheet takes 32,767 characters.
 const LISTED_RESOURCES: usize = 50;
+
+const MAX_CELL_CHARS: usize = 30_000;
 
 /// How many changes from outside are listed beside a table.
 const LISTED_CHANGES: usize = 20;
@@ -67,6 +82,10 @@ struct Report {
     decisions: Vec<Decision>,
     /// Changes that have no decision. They can concern any resource of their workspace.
     outside_changes: Vec<OutsideChange>,
+    /// What the index of the evidence begins with.
+    exceptions: serde_json::Value,
+    #[serde(skip)]
+    relaxed_controls: BTreeMap<RunId, BTreeSet<String>>,
     /// Chains with changed or missing events.
     broken: Vec<Chain>,
     /// Runs that may have changed the resource.
@@ -94,7 +113,8 @@ pub(crate) fn report(console: &Console, args: &AuditReport) -> Result<Exit, CliE
     if console.json {
         console.out_json(&report)?;
     } else {
-        console.out(&csv(COLUMNS, report.decisions.iter().map(cells)))?;
+        console
+            .out(&csv(COLUMNS, report.decisions.iter().map(|row| cells(row, report.relaxed_controls.get(&row.run)))))?;
         let from = report.from.map_or_else(String::new, |from| format!(" from {}", moment_utc(from)));
         let to = report.to.map_or_else(String::new, |to| format!(" to {}", moment_utc(to)));
         console.note(&format!("{}{from}{to}", count(report.decisions.len() as u64, "decision")));
@@ -134,9 +154,23 @@ fn read(folder: &ExportFolder, args: &AuditReport, live_bucket: Option<String>) 
     let Decisions { from, to, .. } = args.decisions;
     let mut chains = Chains::open(folder)?;
     let ledgers = Ledgers::read(&mut chains)?;
+    let workspace = args.decisions.workspace.as_deref();
+    let mut decisions = decisions::read(&mut chains, &ledgers, workspace)?;
+
+    let exceptions =
+        exceptions::find(&mut chains, &ledgers, &decisions, &args.decisions, ledgers.select(workspace)?.as_ref())?;
+    let mut relaxed_controls = BTreeMap::<_, BTreeSet<_>>::new();
+    for exception in &exceptions {
+        let Exception::RelaxedControl { span, runs, .. } = exception else { continue };
+        for run in runs {
+            relaxed_controls.entry((*run).clone()).or_default().insert(span.control.clone());
+        }
+    }
+    let exceptions = serde_json::json!(exceptions);
+
     // A later change can have the id of an object that was created in the period.
     let wanted = Decisions { to: to.filter(|_| args.resource.is_none()), ..args.decisions.clone() };
-    let mut decisions = decisions::read(&mut chains, &ledgers, &wanted)?;
+    decisions.retain(|decision| wanted.contains(decision.decided_at));
     let mut unsearched = Vec::new();
     if let Some(resource) = &args.resource {
         let bucket = || live_bucket.clone().map_or_else(|| projections::bucket_of_export(folder), Ok);
@@ -144,7 +178,7 @@ fn read(folder: &ExportFolder, args: &AuditReport, live_bucket: Option<String>) 
         decisions.retain(|decision| !decision.resources.is_empty() && to.is_none_or(|to| decision.decided_at <= to));
     }
     let outside_changes = ledgers.outside_changes(&args.decisions)?;
-    Ok(Report { from, to, decisions, outside_changes, broken: chains.broken, unsearched })
+    Ok(Report { from, to, decisions, outside_changes, exceptions, relaxed_controls, broken: chains.broken, unsearched })
 }
 
 /// Adds the matching resources to the decisions.
@@ -176,13 +210,22 @@ fn search(
     Ok(unsearched)
 }
 
-fn cells(row: &Decision) -> [String; 25] {
+fn cells(row: &Decision, relaxed_controls: Option<&BTreeSet<String>>) -> [String; 34] {
     fn text(value: Option<impl ToString>) -> String {
         value.map_or_else(String::new, |value| value.to_string())
     }
     let (facts, mut resources) = (&row.facts, Vec::from_iter(row.resources.iter().take(LISTED_RESOURCES).cloned()));
     let more = row.resources.len() - resources.len();
     resources.extend((more > 0).then(|| format!("({more} more resources; --json lists all)")));
+
+    let approvals = &row.approvals;
+    let severities = approvals.shown.as_ref().map(|shown| shown.severities).unwrap_or_default();
+    let recorded = |cell: String| if row.lacks_severities() { NOT_RECORDED.to_owned() } else { cell };
+    let severe =
+        approvals.severe_findings().map(|one| format!("{}: {}", one.severity.code(), codes_and_addresses(one)));
+    let reasons =
+        approvals.approved_by.iter().filter_map(|(name, reason)| Some(format!("{name}: {}", reason.as_ref()?)));
+    let list = |names: &BTreeSet<String>| Vec::from_iter(names.iter().map(String::as_str)).join(", ");
     [
         row.decided_at.to_string(),
         row.decision.to_owned(),
@@ -209,5 +252,14 @@ fn cells(row: &Decision) -> [String; 25] {
         resources.join("; "),
         facts.authors_text(),
         text(facts.claimed_by.as_ref()),
+        recorded(severities.critical.to_string()),
+        recorded(severities.high.to_string()),
+        recorded(truncate(&Vec::from_iter(severe).join("; "), MAX_CELL_CHARS)),
+        recorded(text(approvals.shown.as_ref().and_then(|shown| shown.judgement))),
+        Vec::from_iter(reasons).join("; "),
+        list(&approvals.reviewed_by),
+        list(&approvals.self_approved_by),
+        text(approvals.revoked_by.as_ref()),
+        text(relaxed_controls.map(list)),
     ]
 }

@@ -3,6 +3,7 @@
 mod access;
 pub(crate) mod approvals;
 mod evidence;
+mod exceptions;
 mod export;
 mod merges;
 pub(crate) mod outside_changes;

@@ -2,9 +2,10 @@
 
 use askama::Template;
 use plangate_base::display::inert;
-use plangate_overview::Overview;
+use plangate_overview::{Overview, Severity};
 
 use crate::diff::Diff;
+use crate::inline::Prose;
 
 /// Texts with their labels. A label that repeats the one before it is left out.
 pub type Facts = Vec<(String, String)>;
@@ -16,8 +17,30 @@ pub struct Section {
     pub heading: String,
     /// The file to which the heading leads.
     pub link: Option<String>,
+    /// The findings, which come first.
+    pub findings: Vec<FindingRow>,
     /// The facts.
     pub facts: Facts,
+}
+
+/// A finding that a person was shown.
+#[derive(Debug, Clone)]
+pub struct FindingRow {
+    /// The severity.
+    pub severity: Severity,
+    /// What happens, with names in backticks.
+    pub headline: String,
+    /// Its codes and addresses.
+    pub detail: String,
+}
+
+/// Sections of one kind.
+#[derive(Debug, Clone)]
+pub struct Group {
+    /// The heading.
+    pub heading: String,
+    /// The sections. They need no heading of their own.
+    pub sections: Vec<Section>,
 }
 
 /// A page of evidence.
@@ -28,6 +51,8 @@ pub struct Evidence {
     pub head: Section,
     /// What a reader must not miss.
     pub notices: Vec<String>,
+    /// What precedes the change.
+    pub groups: Vec<Group>,
     /// The change.
     pub overview: Option<Overview>,
     /// What follows the change.
@@ -47,6 +72,12 @@ impl Evidence {
 }
 
 impl Section {
+    /// Creates a section without a link or findings.
+    #[must_use]
+    pub fn new(heading: impl Into<String>, facts: Facts) -> Self {
+        Self { heading: heading.into(), facts, ..Self::default() }
+    }
+
     fn rows(&self) -> impl Iterator<Item = (Option<String>, String)> {
         let mut last = None;
         self.facts

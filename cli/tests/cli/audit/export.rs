@@ -19,6 +19,9 @@ pub(super) struct Export {
     heads: BTreeMap<String, ChainHead>,
     /// The time of the next events.
     pub(super) at: String,
+    /// Further fields of the next decisions, and what their events record as shown.
+    pub(super) decision: Value,
+    pub(super) shown: Value,
 }
 
 pub(super) fn person(name: &str) -> Value {
@@ -51,7 +54,13 @@ impl Export {
         let summary = json!({"schema": "plangate.audit-export.v1", "began_at": "2026-12-01T00:00:00Z", "audit_table": "gate-audit",
             "archive_bucket": "gate-audit-1-eu", "table": 0, "archive": 0, "witnesses": 0});
         write(folder.path(), "export.json", &summary.to_string());
-        Self { folder, heads: BTreeMap::new(), at: "2026-11-29T05:00:00Z".to_owned() }
+        Self {
+            folder,
+            heads: BTreeMap::new(),
+            at: "2026-11-29T05:00:00Z".to_owned(),
+            decision: json!({}),
+            shown: Value::Null,
+        }
     }
 
     pub(super) fn file(&self, name: &str) -> PathBuf {
@@ -107,6 +116,8 @@ impl Export {
         let outcome = json!({"rule_set": {"id": "r", "version": "7", "digest": other}, "policy": other, "eligible": false, "findings": findings,
             "findings_total": 2});
         let proposer = json!({"person": "ana", "arn": "arn:aws:iam::1:user/ana"});
+        let decision =
+            json!({"choice": choice, "by": person("ben"), "surface": "api", "projection": digest, "at": self.at});
         let mut story = vec![
             with(
                 json!({"type": "run-proposed", "kind": "applicable", "bundle": other, "proposer": proposer, "origin": "person"}),
@@ -115,7 +126,7 @@ impl Export {
             json!({"type": "plan-projected", "projection": digest, "bytes": projection.len(), "counts": counts}),
             json!({"type": "guardrails-evaluated", "outcome": outcome}),
             json!({"type": "approval-requested", "projection": digest, "expires_at": "2026-12-24T00:00:00Z"}),
-            json!({"type": "decided", "decision": {"choice": choice, "by": person("ben"), "surface": "api", "projection": digest, "at": self.at}}),
+            json!({"type": "decided", "decision": with(decision, self.decision.clone()), "shown": self.shown}),
         ];
         story.extend(
             (choice == "approve")

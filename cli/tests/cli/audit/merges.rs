@@ -46,11 +46,13 @@ fn a_row_has_the_people_of_the_merge_and_only_the_approvals_that_counted() {
     let expected =
         [json!("mia"), json!(["ana", "mia"]), json!("cleo"), json!(["ben"]), json!("b".repeat(40)), json!("forge")];
     assert_eq!(fields.map(|field| row[field].clone()), expected);
+    assert_eq!((&row["reviewed_by"], &row["self_approved_by"]), (&json!(["ben", "cleo"]), &json!([])));
 
     let mut automatic = approval("cleo", "automatic");
     automatic["by"] = json!({ "kind": "automatic" });
     let row = merged(&automatic).audit("report", &["--json"]).json()["decisions"][0].take();
     assert_eq!((&row["decided_by"], &row["also_approved_by"]), (&json!("automatic"), &json!([])));
+    assert_eq!(row["reviewed_by"], json!([]));
 }
 
 #[test]

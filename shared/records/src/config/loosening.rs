@@ -11,11 +11,13 @@
 //! person without permissions counts too, because one human with two identities could write a change as one and approve
 //! it as the other.
 
+mod controls;
 mod people;
 mod policy;
 mod rights;
 mod workspace;
 
+pub use controls::{Controls, relaxed_controls};
 pub use people::{ended_identities, ended_members, lost_roles, new_identities, new_members, takes_over};
 pub use policy::weaker_policy_for;
 pub use rights::{Live, ended_rights, new_rights};

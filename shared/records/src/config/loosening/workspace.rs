@@ -82,11 +82,11 @@ fn effects_in(id: &WorkspaceId, name: &str, effects: Vec<Effect>) -> Vec<Effect>
 }
 
 /// A spec that is nowhere looser than `spec`.
-fn strictest(spec: &WorkspaceSpec) -> WorkspaceSpec {
+pub(super) fn strictest(spec: &WorkspaceSpec) -> WorkspaceSpec {
     WorkspaceSpec { automatic_approval: false, distinct_approver: true, pull_requests: None, ..spec.clone() }
 }
 
-fn weaker_spec(before: &WorkspaceSpec, after: &WorkspaceSpec) -> Vec<Effect> {
+pub(super) fn weaker_spec(before: &WorkspaceSpec, after: &WorkspaceSpec) -> Vec<Effect> {
     let WorkspaceSpec {
         name,
         state,
