@@ -1023,6 +1023,22 @@ Resources:
               aws:PrincipalArn:
               - !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-api"
               - !If [ActsInConsole, !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-console", !Ref AWS::NoValue]
+        - Sid: PeopleAloneRevoke
+          Effect: Deny
+          Principal: "*"
+          Action: s3:PutObject
+          Resource: !Sub "${ExchangeBucket.Arn}/orders/*/apply.revocation.json"
+          Condition: {ArnLike: {aws:PrincipalArn: !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/*"}}
+        # A runner that cannot look refuses to apply. So the grant is here, where it also reaches workspace stacks of earlier releases.
+        - Sid: ApplyRolesFindRevocations
+          Effect: Allow
+          Principal: {AWS: "*"}
+          Action: s3:ListBucket
+          Resource: !GetAtt ExchangeBucket.Arn
+          Condition:
+            StringEquals: {aws:PrincipalAccount: !Ref AWS::AccountId}
+            ArnLike: {aws:PrincipalArn: !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/apply/*"}
+            StringLike: {s3:prefix: "orders/${aws:PrincipalTag/plangate-workspace}/*/apply.revocation.json"}
         - Sid: ProjectAloneProjects
           Effect: Deny
           Principal: "*"
@@ -2538,7 +2554,7 @@ Resources:
           PLANGATE_ADMINISTRATOR: !Ref AdministratorRoleArn
 
   # slack: handles interactions in Slack, and the decisions of people who have opened a review link. The role reads the signing secrets, and
-  # the bot's token for the form of a rejection and for review links.
+  # the bot's token for the forms that ask for a reason, and for review links.
   SlackRole:
     Type: AWS::IAM::Role
     Condition: HasSlack
@@ -4291,7 +4307,7 @@ Resources:
         - Sid: ReadProjectionsSignedApprovalsAndReceipts
           Effect: Allow
           Action: s3:GetObject
-          Resource: [!Sub "${ExchangeBucket.Arn}/projections/*", !Sub "${ExchangeBucket.Arn}/orders/*/*/apply.approvals.json", !Sub "${ExchangeBucket.Arn}/receipts/*"]
+          Resource: [!Sub "${ExchangeBucket.Arn}/projections/*", !Sub "${ExchangeBucket.Arn}/orders/*/*/apply.approvals.json", !Sub "${ExchangeBucket.Arn}/orders/*/*/apply.revocation.json", !Sub "${ExchangeBucket.Arn}/receipts/*"]
         - Sid: ReadListsOfApprovers # with the public keys that verify signed approvals and receipts; the secrets of workspaces stay unreadable
           Effect: Allow
           Action: ssm:GetParameters
@@ -4431,6 +4447,35 @@ Resources:
           - {Name: at, Type: string}
           - {Name: actor, Type: string}
           - {Name: what, Type: string}
+  # People who sign approvals store a revocation themselves, so that the control plane cannot withhold it from the runner.
+  SignerPolicy:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      ManagedPolicyName: !Sub ${GateName}-signer
+      Path: /plangate/control/
+      PolicyDocument:
+        Version: "2012-10-17"
+        Statement:
+        - Sid: CreateRevocations # the bucket's policy lets nobody overwrite or delete one
+          Effect: Allow
+          Action: s3:PutObject
+          Resource: !Sub "${ExchangeBucket.Arn}/orders/*/apply.revocation.json"
+        - Sid: ReadPlanReceipts # they say who can sign, and whether the runner looks for revocations
+          Effect: Allow
+          Action: s3:GetObject
+          Resource: !Sub "${ExchangeBucket.Arn}/receipts/*/plan.json"
+        - Sid: FindClaims
+          Effect: Allow
+          Action: s3:ListBucket
+          Resource: !GetAtt ExchangeBucket.Arn
+          Condition: {StringLike: {s3:prefix: claims/*}}
+        - Sid: UseTheKeyForThem
+          Effect: Allow
+          Action: [kms:Decrypt, kms:GenerateDataKey]
+          Resource: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
+          Condition:
+            StringEquals: {kms:ViaService: !Sub "s3.${AWS::Region}.amazonaws.com"}
+            StringLike: {kms:EncryptionContext:aws:s3:arn: [!Sub "${ExchangeBucket.Arn}/orders/*/apply.revocation.json", !Sub "${ExchangeBucket.Arn}/receipts/*/plan.json"]}
 
   # ---- Alarms and dashboard: docs/operate/monitoring.md ----
   # The topic of the alarms, unless AlarmTopicArn names one.
@@ -5265,6 +5310,7 @@ Outputs:
   ExchangeBucket: {Value: !Ref ExchangeBucket}
   ArchiveBucket: {Value: !Ref ArchiveBucket}
   AuditorPolicyArn: {Value: !Ref AuditorPolicy}
+  SignerPolicyArn: {Value: !Ref SignerPolicy}
   AlarmTopicArn: {Condition: HasAlarmTopic, Value: !If [MakesAlarmTopic, !Ref AlarmTopic, !Ref AlarmTopicArn]}
   GateKeyArn: {Value: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]}
   DocumentKeyArn: {Value: !If [MakesDocumentKey, !GetAtt DocumentKey.Arn, !Ref ExistingDocumentKeyArn]}

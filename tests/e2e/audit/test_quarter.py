@@ -168,8 +168,8 @@ def test_a_browser_leads_from_the_index_of_the_evidence_to_a_change(quarter: Any
 
         browser.view(*PHONE)
         opens(folder / "index.html")
-        assert seen(browser, "a") == [f"{quarter.shop.name}: {run.id}" for run in (quarter.created, quarter.urgent)]
-        opens(browser.evaluate("document.links[1].href"))
+        assert seen(browser, "a") == [f"{quarter.shop.name}: {run.id}" for run in (quarter.urgent, quarter.created, quarter.urgent)]
+        opens(browser.evaluate("document.links[0].href"))
         assert "The old banner misleads customers" in seen(browser, "header dd") and "Events" in seen(browser, "h2")
         assert seen(browser, "main h2") == ["Updates (1)", "1 variable"]
         assert (search(browser, "Winter sale"), seen(browser, "main h2")) == ("1 of 2", ["Updates (1)"])
