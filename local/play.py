@@ -229,6 +229,8 @@ def speak_as(person):
     if person == "auditor":
         gate.stack.client("iam").attach_role_policy(RoleName=person, PolicyArn=gate.outputs["AuditorPolicyArn"])
         variables["PLANGATE_ARCHIVE"] = gate.outputs["ArchiveBucket"]
+    else:
+        gate.stack.client("iam").attach_role_policy(RoleName=person, PolicyArn=gate.outputs["SignerPolicyArn"])
     print(profiles.exports(variables))
     print(f'export PATH="{deploy.binary("plangate", "dev").parent}:$PATH"')
     print(f'export PATH="{profiles.installer(gate.stack)}:$PATH"')

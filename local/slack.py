@@ -429,7 +429,7 @@ def check_modal(view):
             continue
         check_text(block["label"], 2000, ("plain_text",))
         element = block["element"]
-        require(element["type"] == "plain_text_input" and 0 <= element["min_length"] <= element["max_length"] <= 3000, "no such input")
+        require(element["type"] == "plain_text_input" and 0 <= element.get("min_length", 0) <= element["max_length"] <= 3000, "no such input")
 
 
 def _handler(slack):

@@ -48,7 +48,7 @@ class Person:
     @property
     def environment(self):
         """The variables for a command, with credentials that last longer than it runs."""
-        return {"PATH": "/usr/bin:/bin", "HOME": "/nonexistent", **self.world.gate.environment(self.session)}
+        return {"PATH": "/usr/bin:/bin", "HOME": "/nonexistent", "AWS_ENDPOINT_URL": self.world.stack.endpoint, **self.world.gate.environment(self.session)}
 
     def cli(self, *arguments, expect=0, stdin=None, seconds=SECONDS):
         """Runs `plangate --json`; an assertion unless it ends with the exit code `expect` (None: any)."""

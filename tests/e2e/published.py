@@ -298,6 +298,8 @@ def printed(command, text):
             answers = [one for one in answers if one != {"run": {"id": one["run"]["id"]}, "awaits_merge": True}]
         if command == "dismiss":
             answers[0].pop("places", None)  # The CLI adds them for `--everywhere`.
+        if command == "cancel":
+            answers[0].pop("revocation", None)  # The CLI adds it for signed approvals.
         # `dismiss --workspace` calls another route.
         name = "DismissCauseAnswer" if command == "dismiss" and "run" not in answers[0] else PRINTED[command]
         errors = [error for answer in answers for error in component(name).iter_errors(answer)]

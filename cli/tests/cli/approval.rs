@@ -2,4 +2,5 @@
 
 pub(crate) mod approvers;
 pub(crate) mod decisions;
+mod revocations;
 pub(crate) mod signed_approvals;

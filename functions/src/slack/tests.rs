@@ -3,6 +3,7 @@
 mod batches;
 mod changes;
 mod on_merge;
+mod reasons;
 pub(crate) mod review;
 
 use std::sync::Mutex;

@@ -47,7 +47,7 @@ fn parameter(version: u32) -> String {
 }
 
 /// A run that is about to be applied, with its projection in format 2.
-fn applying() -> Stage {
+pub(crate) fn applying() -> Stage {
     let planning = Stage::planning();
     planning.run();
     let document = planning.memory.get(EXCHANGE, &format!("documents/{WS}/{RUN}.json")).unwrap();
@@ -88,7 +88,7 @@ fn store(stage: &Stage, approvals: &[u8]) {
 }
 
 /// Runs the apply, which must change nothing.
-fn refused(stage: &Stage) -> (FailureReason, String) {
+pub(crate) fn refused(stage: &Stage) -> (FailureReason, String) {
     let Receipt { applied, failure, .. } = stage.run();
     assert!(applied.is_none() && stage.calls().is_empty(), "{}", stage.calls());
     assert!(stage.memory.get(EXCHANGE, &format!("claims/{WS}/{RUN}")).is_none());

@@ -29,6 +29,8 @@ struct Inside {
     versions: u64,
     /// What is written to a key once it has been read for the first time.
     moves: BTreeMap<String, Vec<u8>>,
+    /// An object that appears just before the claim is written.
+    before_claim: Option<(String, Vec<u8>)>,
     broken: Vec<(&'static str, String, usize)>,
     lost: Vec<String>,
     recovering: Vec<(&'static str, String, usize)>,
@@ -107,6 +109,11 @@ impl Memory {
     /// Somebody else writes `bytes` to `key` right after it was first read.
     pub(crate) fn move_after_first_read(&self, key: &str, bytes: &[u8]) {
         self.inside.lock().unwrap().moves.insert(key.to_owned(), bytes.to_vec());
+    }
+
+    /// Somebody else writes `bytes` to `key` at the last moment at which they find no claim.
+    pub(crate) fn put_before_claim(&self, key: &str, bytes: &[u8]) {
+        self.inside.lock().unwrap().before_claim = Some((key.to_owned(), bytes.to_vec()));
     }
 
     /// From the call after `good` more on, `call` on keys that begin with `prefix` fails.
@@ -284,6 +291,10 @@ impl Cloud for Memory {
 
     fn claim(&self, place: Place<'_>, bytes: &[u8]) -> Result<Put> {
         self.check("claim", place.key)?;
+        let earlier = self.inside.lock().unwrap().before_claim.take();
+        if let Some((key, bytes)) = earlier {
+            self.put(place.bucket, &key, &bytes, None);
+        }
         self.put_new(place, bytes, Protection::Bucket)
     }
 }

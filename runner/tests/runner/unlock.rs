@@ -135,6 +135,12 @@ fn where_approvals_are_signed_the_runner_needs_enough_signatures() {
         stage
     };
     assert_eq!(refusal(&signed_by(&[&ana])), FailureReason::ApprovalNotSigned);
+    let revoked = signed_by(&[&ana, &ben]);
+    revoked.memory.put_before_claim(&crate::revocations::key(), b"{}");
+    assert_eq!(
+        (revoked.run().failure.unwrap().reason, lock(&revoked).is_some()),
+        (FailureReason::ApprovalRevoked, true)
+    );
     let stage = signed_by(&[&ana, &ben]);
     assert_eq!((stage.run().failure, lock(&stage)), (None, None));
 }

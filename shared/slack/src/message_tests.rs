@@ -569,8 +569,9 @@ fn the_confirmation_names_critical_findings_in_the_danger_style() {
 
         within_limits(&message);
         assert_eq!(message.text.starts_with("🔴 Critical: "), tables > 0, "{}", message.text);
-        let dialog = &message.blocks.last().unwrap()["elements"][0]["confirm"];
-        let text = dialog["text"]["text"].as_str().unwrap();
-        assert_eq!((dialog["style"] == "danger", text.contains("will be lost")), (tables > 0, tables > 0), "{dialog}");
+        let button = &message.blocks.last().unwrap()["elements"][0];
+        let text = button["value"].as_str().unwrap();
+        assert_eq!((button["confirm"].is_null(), text.contains("will be lost")), (tables > 0, tables > 0), "{button}");
+        assert!(text.len() <= 2_000);
     }
 }

@@ -324,3 +324,27 @@ fn a_run_that_is_being_planned_ends_later() {
     assert_eq!(said.code, 0, "{said:?}");
     assert!(said.err.contains("still planning"), "{said:?}");
 }
+
+#[test]
+fn a_person_is_asked_why_they_accept_a_critical_finding() {
+    for (critical, typed, reason) in
+        [(1, Some(" see\tINC-7 "), Some("see INC-7")), (1, Some(""), None), (0, None, None)]
+    {
+        let mut waiting = answer(Status::AwaitingApproval);
+        let mut judgement = plangate_overview::Judgement::default();
+        (judgement.projection, judgement.verdict.severities.critical) = (waiting.run.projection_digest(), critical);
+        waiting.run.judgement = Some(Box::new(judgement));
+        let gate = Gate::answering(move |request, _| match request.method.as_str() {
+            "POST" => ok(&decided(Status::Approved)),
+            _ if request.path().ends_with("/projection") => ok(&projection()),
+            _ => ok(&waiting),
+        });
+
+        let mut terminal = Terminal::start(&gate, &["approve", run_id().as_str()]);
+        terminal.wait_for("[y/N] ");
+        terminal.enter("y");
+        typed.into_iter().for_each(|line| terminal.enter(line));
+        assert_eq!(terminal.end().1, Some(0));
+        assert_eq!(decisions(&gate)[0]["reason"].as_str(), reason);
+    }
+}

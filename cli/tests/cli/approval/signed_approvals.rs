@@ -68,7 +68,7 @@ impl Home {
 }
 
 /// The list of approvers in a run's record.
-fn list(people: &[(&str, &str)]) -> Value {
+pub(super) fn list(people: &[(&str, &str)]) -> Value {
     let people: Vec<Value> = people.iter().map(|(person, key)| json!({"person": person, "key": key})).collect();
     json!({"version": 1, "digest": Digest::of(b"list"), "required": 1, "approvers": people})
 }

@@ -193,3 +193,19 @@ async fn an_approver_renews_an_expired_run_and_its_token_approves_nothing() {
     assert_eq!(answer.headers["location"], format!("{ORIGIN}/runs/{}", renewal.id));
     assert_eq!((renewal.proposer.person.as_str(), renewal.renewal().unwrap().by.as_str()), ("ana", "bob"));
 }
+
+#[tokio::test]
+async fn each_button_records_only_its_own_reason() {
+    for (action, typed, recorded) in
+        [("approve", "<b>INC-7", Some("<b>INC-7")), ("approve", " ", None), ("reject", "yes", Some("no"))]
+    {
+        let world = World::new().await;
+        let run = world.waiting(1, &workspace(), |_| ()).await;
+        let (session, token) = world.form("bob", &run).await;
+        assert!(world.page(&session, &format!("/runs/{run}")).await.contains("name=\"approval_reason\""));
+        let fields = [("action", action), ("reason", "no"), ("approval_reason", typed), ("token", &token)];
+        world.send(Request::post(&session, "/decide", &fields)).await;
+        assert_eq!(world.record(&run).await.decision.unwrap().reason.as_deref(), recorded);
+        assert!(!world.page(&session, &format!("/runs/{run}")).await.contains("<b>INC"));
+    }
+}

@@ -32,8 +32,16 @@ impl SlackFunction<'_> {
         let StepContext { store, now, .. } = self.context;
         let caller = plangate_control::access::identify_slack(store, TEAM, &sender.user, now).await.unwrap();
         let (channel, trigger) = ("C0CHANGES".to_owned(), String::new());
-        let pressed =
-            Pressed { sender, channel, trigger, button: Button::Review, about, others: Vec::new(), action: digest() };
+        let pressed = Pressed {
+            sender,
+            channel,
+            trigger,
+            button: Button::Review,
+            about,
+            others: Vec::new(),
+            confirmation: None,
+            action: digest(),
+        };
 
         let slack = Opened::default();
         let reply = self.with(&slack, async |function| function.send_review_link(&caller, &pressed).await).await;

@@ -4,5 +4,6 @@ pub(crate) mod agreements;
 pub(crate) mod approval_budget;
 pub(crate) mod callbacks;
 pub(crate) mod decisions;
+mod recorded;
 mod revocation;
 pub(crate) mod signed_approvals;
