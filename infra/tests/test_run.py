@@ -30,7 +30,6 @@ def test_a_task_has_the_security_groups_of_the_parameter_besides_its_own(gate):
 @pytest.mark.parametrize(("machine", "script", "last"), [
     ("MachineApplicableArn", {"project": [{"changes": False}]}, "project"),
     ("MachinePlanOnlyArn", {"guard": [{"route": "planned", "seconds_left": 0}]}, "guard"),
-    ("MachineApplicableArn", {"guard": [{"route": "approved", "seconds_left": 600}]}, "guard"),
     ("MachineApplicableArn", {"guard": [{"route": "sideways", "seconds_left": 600}]}, "guard"),
 ])
 def test_a_run_ends_without_an_apply_when_there_is_nothing_to_decide_or_nothing_known(gate, machine, script, last):
@@ -38,6 +37,11 @@ def test_a_run_ends_without_an_apply_when_there_is_nothing_to_decide_or_nothing_
     status, calls, concluded, _ = run.end()
     assert (status, calls[-2:], concluded) == ("SUCCEEDED", [last, "conclude"], [{"run": run.id}])
     assert calls.count("runner") == 1
+
+
+def test_a_plan_that_its_merge_has_approved_still_passes_authorize(gate):
+    status, calls, _, _ = gate.start("MachineApplicableArn", guard=[{"route": "approved", "seconds_left": 600}]).answer("admit").end()
+    assert (status, calls) == ("SUCCEEDED", [*PLANNED, "authorize", "runner", "conclude"])
 
 
 def test_a_clean_review_needs_no_person(gate):
