@@ -479,9 +479,11 @@ class Page:
         """The page."""
         parts = [f"<!doctype html><meta charset=utf-8><meta name=viewport content='width=device-width'><title>Slack, of a kind</title><style>{slack_blocks.STYLE}</style><h1>#changes</h1>"]
         names = {self._slack.user(person): person for person in self._people}
-        for view in self._slack.views:
-            parts.append("<div class=message>Why do you reject it? ")
-            parts += [_form(f"Reject as {person}", "<input name=reason required>", view=view, person=person) for person in self._people] + ["</div>"]
+        for view, modal in self._slack.views.items():
+            *texts, field = modal["blocks"]
+            reason = "<input name=reason>" if field.get("optional") else "<input name=reason required>"
+            parts.append(f"<div class=message>{slack_blocks.message(texts)}<p>{html.escape(field['label']['text'])}</p>")
+            parts += [_form(f"{modal['submit']['text']} as {person}", reason, view=view, person=person) for person in self._people] + ["</div>"]
         for message in reversed(self._slack.private + self._slack.ephemeral):
             reader = html.escape(names.get(message.channel, message.channel))
             parts.append(f"<div class=message><p class=context>Only visible to {reader}</p>{slack_blocks.message(message.blocks)}</div>")

@@ -51,7 +51,7 @@ Environment:
   PLANGATE_API         URL of the plangate API (stack output ApiUrl)
   PLANGATE_WORKSPACE   workspace for `propose`, if neither --workspace nor
                        `plangate.yaml` specifies one
-  PLANGATE_GATE        name of the installation, for `audit`, `break-glass` and `cancel`
+  PLANGATE_GATE        installation, for `audit`, `break-glass` and `cancel`
   PLANGATE_ARCHIVE     bucket of the audit archive (stack output ArchiveBucket)
   PLANGATE_WITNESSES   bucket in another account with copies of the audit
                        checkpoints (output Bucket of the stack in that account)

@@ -166,7 +166,7 @@ def nobody_is_everybody(found):
             for statement in (one for one in branches(each[document]["Statement"]) if one["Effect"] == "Allow"):
                 keys = {key for condition in statement.get("Condition", {}).values() for key in condition}
                 principal = statement["Principal"]
-                if principal in ("*", {"AWS": "*"}) and not {"kms:CallerAccount", "aws:PrincipalArn"} <= keys:
+                if principal in ("*", {"AWS": "*"}) and not ("aws:PrincipalArn" in keys and keys & {"kms:CallerAccount", "aws:PrincipalAccount"}):
                     yield f"{name}: {statement.get('Sid')} is for everybody"
                 if "Service" in principal and not keys & {"aws:SourceArn", "kms:EncryptionContext:aws:logs:arn"}:
                     yield f"{name}: {statement.get('Sid')} is for {principal} on anybody's behalf"

@@ -9,7 +9,7 @@ import urllib.request
 
 import pytest
 
-from local.slack import CHANNEL, Refused, Slack, check_message, check_modal, encoded
+from local.slack import CHANNEL, Page, Refused, Slack, check_message, check_modal, encoded
 
 TEXT = {"type": "plain_text", "text": "x"}
 SECTION = {"type": "section", "text": TEXT}
@@ -108,3 +108,10 @@ def test_it_signs_as_slack_does(slack):
     assert (headers["X-Slack-Signature"], headers["X-Slack-Request-Timestamp"]) == (f"v0={expected}", "1531420618")
     before = int(time.time())
     assert before <= int(slack.sign(body)["X-Slack-Request-Timestamp"]) <= time.time()
+
+
+def test_the_page_labels_a_form_as_its_modal_does():
+    modal = {"submit": {"text": "Approve"}, "blocks": [{"type": "input", "optional": True, "label": {"text": "Why?"}}]}
+    with Slack() as slack:
+        slack.views["V1"] = modal
+        assert "<input name=reason><button>Approve as bob" in Page(slack, ["bob"], None).shown()

@@ -9,7 +9,8 @@ use crate::approvals::{applying, keys, refused, require, sign, statement};
 use crate::stage::{EXCHANGE, RUN, Stage, WS};
 
 fn signed() -> Stage {
-    let stage = applying();
+    let mut stage = applying();
+    stage.record_format = "7";
     require(&stage, 1, 1);
     sign(&stage, &statement(&stage), &[&keys()[0]]);
     stage

@@ -38,7 +38,7 @@ impl Export {
     fn settings(&mut self, more: Value) {
         let examples: Value =
             serde_json::from_str(include_str!("../../../../docs/schemas/examples/workspace.v1.json")).unwrap();
-        let strict = json!({"name": "shop", "policy": "default", "distinct_approver": true, "automatic_approval": false, "pull_requests": null});
+        let strict = json!({"name": "shop", "policy": "default", "distinct_approver": true, "automatic_approval": false, "pull_requests": null, "beside": null});
         self.document("workspace", WORKSPACE, with(with(examples[0].clone(), strict), more), json!({}));
     }
 
@@ -185,7 +185,7 @@ fn a_policy_is_relaxed_until_it_is_as_strict_as_before() {
 #[test]
 fn rules_for_pull_requests_cannot_be_relaxed_by_a_detour() {
     let rules = |name, require: &[&str]| json!({"pull_requests": {"repository": format!("github.com/acme/{name}"), "require": require}});
-    let mut export = Export::installed(rules("a", &["approved"]));
+    let mut export = Export::installed(rules("a", &["approved-review"]));
     export.on("10-02").settings(json!({}));
     export.on("10-03").settings(rules("b", &[]));
     assert_eq!(export.exceptions(&OCTOBER), json!([["pull_requests.require", "10-03", null, []]]));

@@ -142,3 +142,7 @@ impl Export {
         self.event(&ledger, person("ana"), json!({"type": "run-closed", "run": run, "status": status, "chain": head}));
     }
 }
+
+/// The last cells of the report for a run with findings whose severities are not recorded.
+pub(super) const OF_OLDER_RUN: &str =
+    r#","not recorded","not recorded","not recorded","not recorded","","","","","not-recorded""#;

@@ -3,7 +3,7 @@
 use plangate_base::digest::Digest;
 use serde_json::{Value, json};
 
-use super::export::{Export, WORKSPACE, resource, run_id};
+use super::export::{Export, OF_OLDER_RUN, WORKSPACE, resource, run_id};
 
 fn found(export: &mut Export, workspace: &str, at: &str, what: Value) {
     export.at = at.to_owned();
@@ -35,7 +35,7 @@ fn team() -> Value {
 }
 
 #[test]
-fn the_last_columns_have_all_authors_and_who_only_claimed_one() {
+fn a_row_has_all_authors_and_who_only_claimed_one() {
     for (proposer, cell, authors) in [
         (team(), "ana, cem", json!(["ana", "cem"])),
         (json!({"person": "ci", "arn": "arn", "on_behalf_of": "ana"}), "ana, ci", json!(["ana", "ci"])),
@@ -48,7 +48,7 @@ fn the_last_columns_have_all_authors_and_who_only_claimed_one() {
         let claimed_by = proposer.get("on_behalf_of").map_or("", |_| "ci");
         let export = shop(proposer);
         let said = export.audit("report", &[]);
-        assert!(said.out.ends_with(&format!(",\"{cell}\",\"{claimed_by}\"\r\n")), "{said:?}");
+        assert!(said.out.ends_with(&format!(",\"{cell}\",\"{claimed_by}\"{OF_OLDER_RUN}\r\n")), "{said:?}");
         let row = &export.audit("report", &["--json"]).json()["decisions"][0];
         assert_eq!((&row["authors"], &row["has_unknown_author"]), (&authors, &json!(cell.contains('('))));
     }

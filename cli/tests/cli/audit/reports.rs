@@ -3,7 +3,7 @@
 use plangate_base::digest::Digest;
 use serde_json::{Value, json};
 
-use super::export::{Export, WORKSPACE, person, resource, run_id, with};
+use super::export::{Export, OF_OLDER_RUN, WORKSPACE, person, resource, run_id, with};
 
 /// An export with three runs: approved by a person, rejected, approved automatically.
 fn three_decisions() -> Export {
@@ -48,12 +48,14 @@ fn decisions_of_a_period_are_a_table_that_a_spreadsheet_can_open() {
     let (shown, name) = (Digest::of(b"shown"), "'=cmd|' /C calc'!A0");
     let row = |at: &str, decision: &str, by: &str, number: u8, result: &str, others: &str| {
         format!(
-            "\"{at}\",\"{decision}\",\"{by}\",\"{}\",\"{WORKSPACE}\",\"{name}\",\"ana\",\"\",\"{shown}\",\"{result}\",\"\",\"'+1, \"\"fine\"\"\",\"{others}\"{},\"ana\",\"\"\r\n",
+            "\"{at}\",\"{decision}\",\"{by}\",\"{}\",\"{WORKSPACE}\",\"{name}\",\"ana\",\"\",\"{shown}\",\"{result}\",\"\",\"'+1, \"\"fine\"\"\",\"{others}\"{},\"ana\",\"\",\"0\",\"0\"{},\"{}\"\r\n",
             run_id(number),
-            ",\"\"".repeat(10)
+            ",\"\"".repeat(10),
+            ",\"\"".repeat(6),
+            if decision == "approved" { "not-recorded" } else { "" }
         )
     };
-    let names = "\u{feff}decided_at,decision,decided_by,run,workspace,workspace_name,proposer,on_behalf_of,projection,result,failure,reason,also_approved_by,commit,pull_request,reported_by,purpose,findings,apply_began_at,apply_ended_at,derived_from,urgent,resources,authors,claimed_by\r\n";
+    let names = "\u{feff}decided_at,decision,decided_by,run,workspace,workspace_name,proposer,on_behalf_of,projection,result,failure,reason,also_approved_by,commit,pull_request,reported_by,purpose,findings,apply_began_at,apply_ended_at,derived_from,urgent,resources,authors,claimed_by,critical,high,severe_findings,judgement,approval_reasons,reviewed_by,self_approved_by,revoked_by,relaxed_controls\r\n";
     let rejected = row("2026-11-30T12:00:00Z", "rejected", "ben", 1, "rejected", "cleo");
     let applied = row("2026-11-30T23:59:59Z", "approved", "automatic", 2, "applied", "");
     assert_eq!(said.out, format!("{names}{rejected}{applied}"));
@@ -114,7 +116,10 @@ fn a_row_has_the_source_the_findings_and_the_times_of_its_run() {
         ),
     ];
     let rows = Vec::from_iter(said.out.lines().skip(1));
-    assert!(rows.len() == 2 && rows.iter().zip(&ends).all(|(row, end)| row.ends_with(end)), "{said:?}");
+    assert!(
+        rows.len() == 2 && rows.iter().zip(&ends).all(|(row, end)| row.contains(&format!("{end},\"not recorded\""))),
+        "{said:?}"
+    );
     export.document("workspace", "ws-0000000000000001", json!({"name": "other"}), json!({}));
     assert_eq!(export.audit("report", &["--workspace", "other"]).out.lines().count(), 1);
 }
@@ -155,7 +160,7 @@ fn a_resource_is_found_by_its_address_and_by_its_id_from_its_creation_on() {
     }
     assert_eq!(changed(&export, &["i-1", "--to", "2026-11-29T05:00:30Z"]), [0], "only a later run has the id");
     let said = export.audit("report", &["--resource", "module.app"]);
-    assert!(said.out.ends_with(&format!("\"{moved} (move from {web})\",\"ana\",\"\"\r\n")), "{said:?}");
+    assert!(said.out.ends_with(&format!("\"{moved} (move from {web})\",\"ana\",\"\"{OF_OLDER_RUN}\r\n")), "{said:?}");
 }
 
 #[test]

@@ -47,9 +47,15 @@ impl Cause {
             (Status::Rejected, _) => Some(Self::Rejected),
             // plangate itself cancels the runs that a push has replaced.
             (Status::Canceled, _) => by.person().map(|_| Self::Canceled),
-            (_, Some(FailureReason::ApprovalRevoked)) => Some(Self::Canceled),
             (_, Some(FailureReason::EarlierRunFailed)) => Some(Self::EarlierRunFailed),
-            (_, Some(FailureReason::ApplyOutcomeUnknown | FailureReason::ExecutionAborted)) => Some(Self::Interrupted),
+            (
+                _,
+                Some(
+                    FailureReason::ApplyOutcomeUnknown
+                    | FailureReason::ExecutionAborted
+                    | FailureReason::ApprovalRevoked,
+                ),
+            ) => Some(Self::Interrupted),
             (Status::Failed, _) if run.interruption().is_some() => Some(Self::Interrupted),
             _ if run.failure.as_ref().is_some_and(|one| one.detail.contains(TASK_STOPPED)) => Some(Self::Interrupted),
             _ if has_changed_something && rolls_back(run) => Some(Self::RolledBack),
