@@ -333,7 +333,7 @@ def test_a_form_that_slack_does_not_open_leaves_the_run_as_it_is(slack, waits):
     calls = len(slack.calls)
     with no_trace(run), slack.trouble("slow", seconds=4, only=("views.open",)):
         assert press(run, message, "bob", REJECT).status == 200
-        assert "Press Reject again" in told(slack, slack.user("bob"))
+        assert "Press the button again" in told(slack, slack.user("bob"))
         slack.wait(lambda: 0 < slack.calls[calls:].count("views.open") == len(slack.refusals), "slack to open it too late")
     assert set(slack.refusals) == {("views.open", "expired_trigger_id")}
     slack.refusals.clear()
