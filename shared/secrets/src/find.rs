@@ -300,8 +300,9 @@ fn add_taint_sources(sources: &SecretSources<'_>, found: &CollectedSecrets<'_>, 
         let changes = rows.map(|row| (&row.address, row.change()));
 
         for (address, change) in changes.chain(stored.map(|object| (&object.address, object.change(|_| true)))) {
-            for (attributes, mask) in [(change.before, change.before_sensitive), (change.after, change.after_sensitive)]
-            {
+            let (before, after) = ((change.before, change.before_sensitive), (change.after, change.after_sensitive));
+            let after = Some(after).filter(|after| *after != before);
+            for (attributes, mask) in [before].into_iter().chain(after) {
                 taint_sources.add(address, &attributes.unwrap_or(Value::Null), mask, found);
             }
         }

@@ -34,20 +34,24 @@ pub fn plain_credentials(plan: &PlanDocument<'_>, policy: &RedactionPolicy) -> V
 
     let mut found = Vec::new();
     let mut compare = |address: &str, name: &str, [before, after]: [Option<&Value<'_>>; 2], mask: &Mask<'_>| {
+        let mut candidates = Vec::new();
+        scanner.scan_value(name, after.unwrap_or(&Value::Null), Some(&mut String::new()), &mut |path, text, sign| {
+            candidates.push((path.to_owned(), text.to_owned(), sign));
+        });
         let mut known = BTreeSet::new();
-        if let Some(before) = before {
+        if let Some(before) = before.filter(|_| !candidates.is_empty()) {
             scanner.scan_value(name, before, None, &mut |_, text, _| known.extend([text.to_owned()]));
         }
         let mut new = Vec::new();
         let mut with_format = BTreeSet::new();
-        scanner.scan_value(name, after.unwrap_or(&Value::Null), Some(&mut String::new()), &mut |path, text, sign| {
+        for &(ref path, ref text, sign) in &candidates {
             with_format.extend((sign == Sign::Form).then(|| text.to_owned()));
             let is_new = sign != Sign::Undecodable && !is_marked(mask, path) && known.insert(text.to_owned());
             if is_new && !marked.is_in(text) && all.set.is_searched(text, sign.cause()) {
                 let path = Some(path.to_owned()).filter(|path| name.is_empty() && !all.search.is_in(path));
                 new.push((path, text.to_owned()));
             }
-        });
+        }
         for (path, text) in new {
             found.push(PlainCredential { address: address.to_owned(), path, is_guess: !with_format.contains(&text) });
         }

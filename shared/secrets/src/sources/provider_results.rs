@@ -106,9 +106,6 @@ impl<'s> ResultScanner<'s> {
         let search = self.search;
         let sides = Vec::from_iter(object.sides());
         let attributes = || sides.iter().flat_map(Value::fields);
-        if !attributes().any(|(name, value)| search.is_in_attribute(name, value)) {
-            return;
-        }
 
         let expressions = expressions.and_then(|json| Value::read(&mut Reader::of(json)).ok());
         let mut values = ValuesByOrigin::default();
@@ -128,13 +125,18 @@ impl<'s> ResultScanner<'s> {
             };
             opaque.extend(values.computed.iter().skip(earlier).filter(|_| is_opaque).copied());
         }
-        if !values.inputs.iter().chain(&values.possible_inputs).any(|value| search.is_in_value(value)) {
-            return;
-        }
 
         let unreadable =
             |value: &&Value<'_>| Vec::from_iter(value.texts().flat_map(|text| find_unreadable(text, search.rules())));
         let mut secrets = BTreeSet::from_iter(values.computed.iter().flat_map(unreadable));
+        // The searches come last, because most objects have no result that could be redacted.
+        if secrets.is_empty() && opaque.is_empty()
+            || !attributes().any(|(name, value)| search.is_in_attribute(name, value))
+            || !values.inputs.iter().chain(&values.possible_inputs).any(|value| search.is_in_value(value))
+        {
+            return;
+        }
+
         if !secrets.is_empty() {
             secrets = &secrets - &values.inputs.iter().flat_map(unreadable).collect();
         }

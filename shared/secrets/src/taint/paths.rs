@@ -166,6 +166,9 @@ impl Taint {
 
     /// A container that has this value at `step`.
     pub(super) fn below(self, step: TaintStep) -> Self {
+        if self.is_empty() {
+            return self;
+        }
         self.paths().map(|(path, kind)| ([step.clone()].into_iter().chain(path).collect(), kind)).collect()
     }
 
