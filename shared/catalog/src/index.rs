@@ -2,7 +2,7 @@
 //!
 //! An entry that cannot be parsed counts as missing. The tests parse them all.
 
-use std::sync::OnceLock;
+use std::sync::{LazyLock, OnceLock};
 
 use plangate_base::digest::Digest;
 
@@ -44,7 +44,8 @@ pub fn provider_of(kind: &str) -> Option<&'static SharedRules> {
 /// The rules of every provider.
 #[must_use]
 pub fn common() -> Option<&'static SharedRules> {
-    shared_rules("")
+    static RULES: LazyLock<Option<&SharedRules>> = LazyLock::new(|| shared_rules(""));
+    *RULES
 }
 
 /// The digest of all facts. Comments, layout, and the file in which an entry stands are no part of it.

@@ -52,7 +52,7 @@ use plangate_findings::{
 use plangate_plan::address::type_of_address;
 use plangate_plan::document::{DocumentError, PlanDocument, Row};
 use plangate_policy::{Policy, useless_patterns};
-use plangate_projection::{Excerpts, Projection, ProjectionView};
+use plangate_projection::{Excerpts, Projection};
 use plangate_secrets::plain_credentials;
 
 use crate::resolved_policies::ResolvedPolicies;
@@ -300,7 +300,7 @@ fn ineligible(
     let is_ranked = GuardrailRecord::may_cut(&shown);
     let needs_view =
         is_ranked || is_graded && shown.iter().any(|one| one.clone().without_stand_in().reason.is_described());
-    let view = projection.filter(|_| needs_view).and_then(|made| ProjectionView::parse(made.bytes()).ok());
+    let view = projection.filter(|_| needs_view).and_then(|made| made.view().ok());
     let records: Vec<FindingRecord> = shown.iter().map(FindingRecord::with_whole_address).collect();
     let described = describe(&records, view.as_ref(), context.account.as_deref());
     let consequences = view

@@ -62,17 +62,28 @@ pub(super) fn of_projection_with<'a>(
     resource: &ResourceChange<'_, Value<'a>>,
     mut resolve: impl FnMut(&Attribute<Value<'a>>) -> Option<Value<'a>>,
 ) -> [Value<'a>; 2] {
-    [false, true].map(|is_after| {
-        let mut side = |one: &Attribute<Value<'a>>| {
-            Some(match if is_after { one.after.as_ref()? } else { one.before.as_ref()? } {
-                Shown::Known(value) => value.clone(),
-                Shown::Unknown => resolve(one).unwrap_or_else(|| UNKNOWN.clone()),
-                Shown::Sensitive => hidden(if is_after && !one.stays() { "new" } else { "old" }),
-            })
-        };
-        let parts = resource.attributes.iter().filter_map(|one| Some((one.path.as_str(), side(one)?)));
-        path::join(parts).unwrap_or_else(|| UNKNOWN.clone())
-    })
+    [false, true].map(|is_after| side(resource, is_after, &mut resolve))
+}
+
+/// Only the side before the change.
+pub(super) fn before<'a>(resource: &ResourceChange<'_, Value<'a>>) -> Value<'a> {
+    side(resource, false, |_| None)
+}
+
+fn side<'a>(
+    resource: &ResourceChange<'_, Value<'a>>,
+    is_after: bool,
+    mut resolve: impl FnMut(&Attribute<Value<'a>>) -> Option<Value<'a>>,
+) -> Value<'a> {
+    let mut value = |one: &Attribute<Value<'a>>| {
+        Some(match if is_after { one.after.as_ref()? } else { one.before.as_ref()? } {
+            Shown::Known(value) => value.clone(),
+            Shown::Unknown => resolve(one).unwrap_or_else(|| UNKNOWN.clone()),
+            Shown::Sensitive => hidden(if is_after && !one.stays() { "new" } else { "old" }),
+        })
+    };
+    let parts = resource.attributes.iter().filter_map(|one| Some((one.path.as_str(), value(one)?)));
+    path::join(parts).unwrap_or_else(|| UNKNOWN.clone())
 }
 
 /// A resource before and after its change, as a plan document has it. `withheld` are the paths that the policy hides.

@@ -76,7 +76,9 @@ pub(super) fn deciding(document: &PlanDocument<'_>) -> BTreeSet<&'static str> {
     let mut keys = BTreeSet::new();
     for row in document.planned().rows.iter().filter(|row| row.kind.starts_with("aws_")) {
         let change = row.change();
-        let attributes = change.before.iter().chain(&change.after).flat_map(Value::fields);
+        let [before, after] = [&change.before, &change.after].map(|side| side.as_ref().unwrap_or(&Value::Null));
+        let changed = after.fields().iter().filter(|(name, value)| before.field(name) != Some(value));
+        let attributes = before.fields().iter().chain(changed);
         for (name, value) in attributes.filter(|(name, _)| !OWN.contains(&name.as_ref())) {
             find_keys(name, value, &mut keys);
         }

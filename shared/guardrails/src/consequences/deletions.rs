@@ -131,10 +131,7 @@ fn removal(resource: &Resource<'_>, changed_users: &[&str]) -> Description {
 fn is_destroyed(resource: &Resource<'_>) -> bool {
     let can_be_skipped =
         plangate_catalog::find(&resource.kind).is_some_and(|entry| entry.deletion.skipped_by.is_some());
-    let is_skipped = || {
-        let [before, _] = sides::of_projection(resource);
-        is_deletion_skipped(&resource.kind, &before) == Some(true)
-    };
+    let is_skipped = || is_deletion_skipped(&resource.kind, &sides::before(resource)) == Some(true);
     resource.actions.destroys() && !(can_be_skipped && is_skipped())
 }
 
@@ -148,7 +145,7 @@ fn allowed_traffic(resource: &Resource<'_>) -> Option<String> {
         return None;
     }
 
-    let [rule, _] = sides::of_projection(resource);
+    let rule = sides::before(resource);
     let visible = |name: &str| Some(rule.get(name)).filter(|value| !sides::has_unseen(value));
     let port = |name| visible(name)?.to_json().parse::<u16>().ok();
     let ports =

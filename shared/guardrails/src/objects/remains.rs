@@ -110,7 +110,7 @@ fn by_itself(resource: &ResourceChange<'_, Value<'_>>) -> Option<Remains> {
     }
     let cases = Some(&plangate_catalog::find(&resource.kind)?.deletion.remains).filter(|cases| !cases.is_empty())?;
     // The provider deletes by the stored values, whatever the same plan sets for the next object.
-    let [before, _] = sides::of_projection(resource);
+    let before = sides::before(resource);
     match is_deletion_skipped(&resource.kind, &before) {
         Some(true) => {
             return Some(Remains { fate: Fate::Kept, words: "everything: it only leaves the state".to_owned() });
