@@ -16,8 +16,11 @@ pub(crate) fn write(review: &ReviewSummary<'_>) -> String {
         [] if review.group.facts.len() == review.errors.len() => return String::new(),
         [plan] => vec![plan.overview.diff(&style)],
         _ => {
-            let sections = review.group.sections.iter();
-            sections.map(|one| format!("{}\n{}", paint.tone(Tone::Strong, &one.title), one.text(&style))).collect()
+            let sections = review.sections();
+            sections
+                .iter()
+                .map(|one| format!("{}\n{}", paint.tone(Tone::Strong, &one.title), one.text(&style)))
+                .collect()
         }
     };
 

@@ -30,7 +30,7 @@ pub fn of_review(review: &ReviewSummary<'_>) -> String {
         fitting_rows(&Vec::from_iter(review.group.facts.iter().filter(|fact| is_unfolded(fact))), room);
     text += &(facts + &comparisons);
 
-    let diffs = diffs(&review.group.sections, LIMIT.saturating_sub(MARGIN + length(&text) + length(&context)));
+    let diffs = diffs(&review.sections(), LIMIT.saturating_sub(MARGIN + length(&text) + length(&context)));
     text += &(diffs.text + &context);
     if !has_all_facts || !diffs.incomplete.is_empty() {
         let part = if diffs.incomplete.is_empty() { "Some findings are" } else { "Parts of the diff are" };

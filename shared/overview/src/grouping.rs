@@ -57,20 +57,19 @@ impl GroupSummary {
     /// Groups the runs.
     #[must_use]
     pub fn new(runs: &[&RunSummary<'_>]) -> Self {
-        Self::from_inputs(&Vec::from_iter(runs.iter().map(|run| GroupInput::from_run(run))))
+        Self::from_inputs(&Vec::from_iter(runs.iter().map(|run| GroupInput::from_run(run))), true)
     }
 
-    /// Groups plans that belong to no run.
-    #[must_use]
-    pub fn from_plans(plans: &[PlanSummary<'_>]) -> Self {
-        Self::from_inputs(&Vec::from_iter(plans.iter().map(GroupInput::from_plan)))
+    /// Groups plans that belong to no run. Unless it `compares` them, it has no sections.
+    pub(crate) fn from_plans(plans: &[PlanSummary<'_>], compares: bool) -> Self {
+        Self::from_inputs(&Vec::from_iter(plans.iter().map(GroupInput::from_plan)), compares)
     }
 
-    fn from_inputs(runs: &[GroupInput<'_>]) -> Self {
+    fn from_inputs(runs: &[GroupInput<'_>], compares: bool) -> Self {
         let names = WorkspaceNames::new(runs.iter().map(|run| run.workspace).collect());
         let mut items = Vec::new();
         let mut differences = differences::Differences::default();
-        for positions in input::related(runs) {
+        for positions in if compares { input::related(runs) } else { Vec::new() } {
             let shared = shared::collect(runs, &positions);
             let found = differences::find(&shared, runs, positions, &names);
             differences.facts.extend(found.facts);

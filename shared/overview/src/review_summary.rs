@@ -1,9 +1,11 @@
 //! What a reader sees of `plangate review`.
 
+use std::borrow::Cow;
+
 use plangate_base::display::count;
 
 use crate::fact::{Fact, FactKind, Weight};
-use crate::grouping::GroupSummary;
+use crate::grouping::{DiffSection, GroupSummary};
 use crate::plan_summary::PlanSummary;
 
 /// The summary of all reviewed plans. Its text is safe to print.
@@ -11,7 +13,7 @@ use crate::plan_summary::PlanSummary;
 pub struct ReviewSummary<'a> {
     /// The plans that could be read.
     pub plans: Vec<PlanSummary<'a>>,
-    /// Their findings and diffs. The facts begin with the errors.
+    /// Their findings. The facts begin with the errors. For the diffs, see [`Self::sections`].
     pub group: GroupSummary,
     /// Why the review is incomplete.
     pub errors: Vec<String>,
@@ -24,11 +26,20 @@ impl<'a> ReviewSummary<'a> {
     /// Groups the plans.
     #[must_use]
     pub fn new(plans: Vec<PlanSummary<'a>>, errors: Vec<String>) -> Self {
-        let mut group = GroupSummary::from_plans(&plans);
+        let mut group = GroupSummary::from_plans(&plans, plans.len() > 1);
         let rows =
             errors.iter().map(|error| Fact::new("error", error, Weight::Danger).with_kind(FactKind::Unreviewable));
         group.facts.splice(0..0, rows);
         Self { plans, group, errors }
+    }
+
+    /// The grouped diffs. Those of a single plan are made only now, because most outputs show its overview instead.
+    #[must_use]
+    pub fn sections(&self) -> Cow<'_, [DiffSection]> {
+        match self.plans.as_slice() {
+            [_] => GroupSummary::from_plans(&self.plans, true).sections.into(),
+            _ => self.group.sections.as_slice().into(),
+        }
     }
 
     /// Adds why the review fails, as its last row.
