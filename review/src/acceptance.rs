@@ -1,6 +1,7 @@
 //! Gives each finding an id, and applies `--accept`.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::cell::LazyCell;
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::str::FromStr;
 
 use plangate_base::digest::Digest;
@@ -65,10 +66,16 @@ pub(crate) fn identify(summary: &mut PlanSummary<'_>, plan: &JudgedPlan, review_
 
     let RedactedPlan { resources, drift } = serde_json::from_slice(projection).unwrap_or_default();
     let expected = serde_json::from_str::<RedactedPlan<'_>>(&completion.expected).unwrap_or_default().resources;
+    let mut wanted = HashSet::<String>::from_iter(summary.unreviewable.keys().cloned());
+    for finding in summary.findings_mut() {
+        wanted.extend(finding.subjects.iter().map(|subject| &subject.address).chain(&finding.resources).cloned());
+    }
     let mut changes = BTreeMap::<String, Vec<Digest>>::new();
     for change in resources.into_iter().chain(drift).chain(expected).map(RawValue::get) {
         let Ok(RedactedResource { address }) = serde_json::from_str(change) else { continue };
-        changes.entry(address).or_default().push(Digest::of(change.as_bytes()));
+        if wanted.contains(&address) {
+            changes.entry(address).or_default().push(Digest::of(change.as_bytes()));
+        }
     }
 
     for (address, change) in &mut summary.unreviewable {
@@ -81,13 +88,13 @@ pub(crate) fn identify(summary: &mut PlanSummary<'_>, plan: &JudgedPlan, review_
         change.id = Some(to_id(&json!([review_name, name, address, Vec::from_iter(digests.iter().map(Digest::hex))])));
     }
 
-    let (plan, whole) = (summary.name.clone(), vec![Digest::of(projection)]);
+    let (plan, whole) = (summary.name.clone(), LazyCell::new(|| vec![Digest::of(projection)]));
     for finding in summary.findings_mut() {
         let subjects = BTreeSet::from_iter(finding.subjects.iter().map(|subject| (&subject.address, &subject.path)));
         let addresses = subjects.iter().map(|(address, _)| *address);
-        let mut digests = Vec::from_iter(addresses.map(|address| changes.get(address).unwrap_or(&whole)));
+        let mut digests = Vec::from_iter(addresses.map(|address| changes.get(address).unwrap_or_else(|| &whole)));
         digests.extend(finding.resources.iter().filter_map(|address| changes.get(address)));
-        digests.extend(subjects.is_empty().then_some(&whole));
+        digests.extend(subjects.is_empty().then(|| &*whole));
 
         let digests = BTreeSet::from_iter(digests.into_iter().flatten().map(Digest::hex));
         // Without a subject, nothing else tells the findings of two custom rules apart.
