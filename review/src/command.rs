@@ -184,7 +184,7 @@ fn summarize<'a>(judge: &Judge, plan: &'a JudgedPlan, view: &'a ProjectionView<'
         completion: Some(&plan.completion),
     };
 
-    let rules = || if plan.has_ignored_files { Vec::new() } else { judge.accepted(plan) };
+    let rules = || if plan.has_ignored_files { Vec::new() } else { judge.accepted(plan, view) };
     let mut summary = PlanSummary::new(name, view, &plan.records, &plan.redactions, judged, &plan.severities, rules);
     summary.is_routine &= !plan.has_ignored_files;
     summary.locate(|address, path| plan.sources.locate(address, path), source_map::files_url().as_deref());

@@ -16,7 +16,7 @@ use plangate_overview::{Fact, FactKind, Judged, KnownSeverity, UnreviewableWarni
 use plangate_plan::document::PlanDocument;
 use plangate_plan::provider_target::{ProviderTarget, Setting};
 use plangate_policy::{MaxChanges, Policy};
-use plangate_projection::{FORMAT, Projection, own_account};
+use plangate_projection::{FORMAT, Projection, ProjectionView, own_account};
 use plangate_records::rule_sets::ReviewRules;
 use plangate_rules::{ExplainingEngine, Explanation, Sandbox};
 use plangate_secrets::{CheckMessages, PlanOutline, RedactionNote, RedactionPolicy};
@@ -218,10 +218,9 @@ impl Judge {
     }
 
     /// Returns what the rule sets accept of a plan: nothing, if they fail.
-    pub(crate) fn accepted(&self, plan: &JudgedPlan) -> Vec<Acceptance> {
+    pub(crate) fn accepted(&self, plan: &JudgedPlan, view: &ProjectionView<'_>) -> Vec<Acceptance> {
         let circumstances = Circumstances { policy: "", account: plan.rules_account.as_deref().unwrap_or_default() };
-        rules::evaluate(&Sandbox::of_this_program(), &self.routine_rules, &plan.projection, circumstances)
-            .unwrap_or_default()
+        rules::evaluate(&Sandbox::of_this_program(), &self.routine_rules, view, circumstances).unwrap_or_default()
     }
 
     /// Judges the plan with only its known secrets redacted. Custom rules do not run, because their findings can repeat a value.

@@ -49,14 +49,23 @@ pub fn programs_with_input(
     projection: &[u8],
     circumstances: Circumstances<'_>,
 ) -> Result<Vec<(CustomRules, Vec<u8>)>, Cause> {
+    let view = ProjectionView::parse(projection).map_err(|_| Cause::SubmissionMalformed)?;
+    Ok(programs_for_view(rules, &view, circumstances))
+}
+
+fn programs_for_view(
+    rules: &ReviewRules,
+    view: &ProjectionView<'_>,
+    circumstances: Circumstances<'_>,
+) -> Vec<(CustomRules, Vec<u8>)> {
     let with_input = |program: CustomRules| {
-        let mut view = ProjectionView::parse(projection).map_err(|_| Cause::SubmissionMalformed)?;
+        let mut view = view.clone();
         if !rules.is_own(&program) {
             for resource in &mut view.resources {
                 resource.kind = plangate_catalog::canonical(&resource.kind).to_owned().into();
             }
         }
-        Ok((program, write_input(view, circumstances)))
+        (program, write_input(view, circumstances))
     };
     rules.programs().into_iter().map(with_input).collect()
 }
@@ -87,21 +96,21 @@ pub fn review(
     circumstances: Circumstances<'_>,
 ) -> Result<String, Cause> {
     let view = ProjectionView::parse(projection).map_err(|_| Cause::SubmissionMalformed)?;
-    Ok(verdict(&view, &evaluate(engine, rules, projection, circumstances)?))
+    Ok(verdict(&view, &evaluate(engine, rules, &view, circumstances)?))
 }
 
 /// Returns what the rules accept of a projection.
 ///
 /// # Errors
-/// The projection cannot be read, or the rules have no result.
+/// The rules have no result.
 pub fn evaluate(
     engine: &dyn AcceptanceEngine,
     rules: &ReviewRules,
-    projection: &[u8],
+    view: &ProjectionView<'_>,
     circumstances: Circumstances<'_>,
 ) -> Result<Vec<Acceptance>, Cause> {
     let mut accepted = Vec::new();
-    for (program, input) in programs_with_input(rules, projection, circumstances)? {
+    for (program, input) in programs_for_view(rules, view, circumstances) {
         accepted.extend(engine.accepted(&program, &input).ok_or(Cause::RulesFailed)?);
     }
     Ok(accepted)

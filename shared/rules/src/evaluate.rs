@@ -128,7 +128,7 @@ impl Rules {
     ///
     /// # Errors
     /// There is no result. The reviewer then asks a person.
-    pub(crate) fn accepted(mut self, input: &[u8]) -> Result<Vec<Acceptance>, Mistake> {
+    pub(crate) fn accepted(&mut self, input: &[u8]) -> Result<Vec<Acceptance>, Mistake> {
         // A defect can make a rule accept more, as in `not data.blocked[type]`.
         if let Some(defect) = self.diagnostics.defects.first() {
             return Err(Mistake { error: RuleError::Module, place: None, message: defect.to_string() });

@@ -1,5 +1,7 @@
 //! All that is known about rules and their result.
 
+use std::mem::ManuallyDrop;
+
 use plangate_auto_approval::rules::Acceptance;
 use plangate_findings::{RuleWarning, code};
 use plangate_guardrails::{Denial, RuleResult};
@@ -61,6 +63,16 @@ impl Explanation {
             found.add_mistake(mistake);
         }
         found
+    }
+
+    /// Evaluates the rules of a reviewer without analyzing their fields, which takes as long as the evaluation.
+    pub(crate) fn only_accepted(rules: &CustomRules, input: &[u8]) -> Self {
+        let accepted = Rules::read(rules, RuleSet::Accept).and_then(|rules| {
+            // The process ends sooner than the syntax trees could be freed.
+            let mut rules = ManuallyDrop::new(rules);
+            rules.mistake().map_or_else(|| rules.accepted(input), Err)
+        });
+        Self { accepted: accepted.ok(), ..Self::default() }
     }
 
     pub(crate) fn failed(mistake: Mistake) -> Self {

@@ -36,6 +36,8 @@ struct EvaluationRequest {
     rules: CustomRules,
     /// Without an input, the rules are only read.
     input: Option<String>,
+    /// Whether to leave out what only the author of a reviewer's rules needs.
+    only_accepted: bool,
 }
 
 /// A rule engine that starts a process for each evaluation.
@@ -76,7 +78,7 @@ impl Sandbox {
 
     fn explain_set(&self, set: RuleSet, rules: &CustomRules, input: Option<&[u8]>) -> io::Result<Explanation> {
         let input = input.map(|input| String::from_utf8(input.to_vec())).transpose().map_err(io::Error::other)?;
-        self.run(&EvaluationRequest { set, rules: rules.clone(), input })
+        self.run(&EvaluationRequest { set, rules: rules.clone(), input, only_accepted: false })
     }
 
     fn run(&self, request: &EvaluationRequest) -> io::Result<Explanation> {
@@ -133,7 +135,11 @@ impl RuleEngine for Sandbox {
 
 impl AcceptanceEngine for Sandbox {
     fn accepted(&self, rules: &CustomRules, input: &[u8]) -> Option<Vec<Acceptance>> {
-        self.explain_review(rules, Some(input)).ok()?.accepted
+        let input = Some(input).filter(|input| input.len() as u64 <= MESSAGE_LIMIT)?;
+        let input = Some(String::from_utf8(input.to_vec()).ok()?);
+        self.run(&EvaluationRequest { set: RuleSet::Accept, rules: rules.clone(), input, only_accepted: true })
+            .ok()?
+            .accepted
     }
 }
 
@@ -180,6 +186,9 @@ fn respond() -> Option<()> {
     let mut bytes = Vec::new();
     io::stdin().lock().take(MESSAGE_LIMIT).read_to_end(&mut bytes).ok()?;
     let request: EvaluationRequest = serde_json::from_slice(&bytes).ok()?;
-    let explanation = Explanation::new(&request.rules, request.set, request.input.as_deref().map(str::as_bytes));
+    let explanation = match request.input.as_deref().map(str::as_bytes) {
+        Some(input) if request.only_accepted => Explanation::only_accepted(&request.rules, input),
+        input => Explanation::new(&request.rules, request.set, input),
+    };
     io::stdout().lock().write_all(&serde_json::to_vec(&explanation).ok()?).ok()
 }

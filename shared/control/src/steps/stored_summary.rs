@@ -107,8 +107,7 @@ impl JudgedPlan<'_, '_> {
         let account = self.context.account.as_deref();
         let circumstances = Circumstances { policy: "", account: account.unwrap_or_default() };
         let rules = || match self.is_small() {
-            true => rules::evaluate(engine, &ReviewRules::for_routine(sets), self.projection.bytes(), circumstances)
-                .unwrap_or_default(),
+            true => rules::evaluate(engine, &ReviewRules::for_routine(sets), view, circumstances).unwrap_or_default(),
             false => Vec::new(),
         };
 
