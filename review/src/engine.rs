@@ -2,7 +2,7 @@
 
 use std::ffi::OsString;
 use std::io;
-use std::io::Read as _;
+use std::io::{IsTerminal as _, Read as _, Write as _};
 use std::path::Path;
 use std::process::{Command, Stdio};
 
@@ -28,6 +28,10 @@ enum ShowError {
 /// Returns the plan JSON. The engine's own errors are not shown, because they can quote secrets.
 pub(crate) fn show_json(plan: &Path, directory: &Path) -> Result<Vec<u8>, FileError> {
     let absolute = std::path::absolute(plan).map_err(|source| FileError::read(plan, source))?;
+    // The engine starts the providers for this, which takes far longer than the review.
+    if io::stderr().is_terminal() {
+        drop(writeln!(io::stderr(), "Reading {} with `show -json`...", inert(&plan.to_string_lossy())));
+    }
 
     let mut errors = Vec::new();
     for engine in candidates(directory) {
