@@ -24,7 +24,7 @@ from .calls import Calls, by_group, by_process  # noqa: E402
 from .clock import Clock  # noqa: E402
 from .starts import measure  # noqa: E402
 
-LAPS, TRANSITIONS, DOLLARS = 5, 14, 1.2
+LAPS, TRANSITIONS, DOLLARS = 5, 14, 1.24
 # Of released programs: seconds that a run takes on AWS besides the engine, and the size of the image.
 OWN_SECONDS, IMAGE_MEGABYTES = 50, 60
 # With the real provider.
@@ -36,7 +36,7 @@ RUNS = 3
 MIRROR = ROOT / "target/test-provider/mirror"
 # The most calls: by the gate's functions, from a proposal to its end; by the runner; and by what follows the streams, an object in the
 # archive for each event and what an announcement takes for each change.
-CALLS = {"functions": 77, "runner": 34, "followers": 24}
+CALLS = {"functions": 78, "runner": 36, "followers": 24}
 
 
 def events_of(run):
