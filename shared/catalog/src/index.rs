@@ -2,6 +2,7 @@
 //!
 //! An entry that cannot be parsed counts as missing. The tests parse them all.
 
+use std::cell::Cell;
 use std::sync::{LazyLock, OnceLock};
 
 use plangate_base::digest::Digest;
@@ -55,8 +56,12 @@ pub fn digest() -> Digest {
 }
 
 fn position(kind: &str) -> Option<usize> {
-    let found = NAMES.binary_search_by(|(name, _)| (*name).cmp(kind)).ok()?;
-    NAMES.get(found).map(|(_, position)| *position)
+    // The checks ask about one type many times in a row.
+    thread_local!(static LAST_FOUND: Cell<usize> = const { Cell::new(0) });
+    if NAMES.get(LAST_FOUND.get())?.0 != kind {
+        LAST_FOUND.set(NAMES.binary_search_by(|(name, _)| (*name).cmp(kind)).ok()?);
+    }
+    NAMES.get(LAST_FOUND.get()).map(|(_, position)| *position)
 }
 
 fn entry_at(position: usize) -> Option<&'static ResourceType> {

@@ -93,11 +93,13 @@ fn find_keys(name: &str, value: &Value<'_>, keys: &mut BTreeSet<&'static str>) {
     }
     let mut add = |key: &str| keys.extend(DESCRIBING_TAGS.iter().find(|known| known.eq_ignore_ascii_case(key)));
     // `aws:PrincipalTag/CostCenter`, `tag:Version`
-    for text in [&name, &value.text().unwrap_or_default().to_ascii_lowercase()] {
+    let has_tag = |text: &str| text.as_bytes().windows(3).any(|part| part.eq_ignore_ascii_case(b"tag"));
+    for text in [&name, value.text().unwrap_or_default()].into_iter().filter(|text| has_tag(text)) {
+        let text = text.to_ascii_lowercase();
         let rests = text.split("tag").skip(1).filter_map(|rest| rest.strip_prefix(['/', ':']));
         rests.filter_map(|rest| rest.split(['\\', '"', '}', ',']).next()).for_each(&mut add);
     }
-    if name.replace("stage", "").contains("tag") || value.get("key").text() == Some("tag-key") {
+    if has_tag(&name) && name.replace("stage", "").contains("tag") || value.get("key").text() == Some("tag-key") {
         value.fields().iter().map(|(key, _)| key.as_ref()).chain(value.texts()).for_each(add);
     }
     let document = value.text().and_then(Value::of_document);

@@ -28,7 +28,7 @@ fn named(kind: &str) -> Option<(&'static str, &'static NameRule)> {
     Some((first.kind, first.name.as_ref()?))
 }
 
-fn name_rule(kind: &str) -> Option<&'static NameRule> {
+pub(super) fn name_rule(kind: &str) -> Option<&'static NameRule> {
     named(kind).map(|(_, rule)| rule)
 }
 

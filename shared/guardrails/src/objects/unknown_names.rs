@@ -9,7 +9,7 @@ use plangate_plan::address::is_managed;
 use plangate_plan::document::{PlanDocument, Row};
 use plangate_plan::references::Unproven;
 
-use crate::objects::names::{Namer, Segment, Side, collision, family, is_required};
+use crate::objects::names::{Namer, Segment, Side, collision, family, is_required, name_rule};
 use crate::reference_types::is_proven_to_fit;
 use crate::sides;
 
@@ -61,8 +61,8 @@ fn holders_by_family<'m, 'd>(
 ) -> HashMap<&'m str, Vec<Holder<'m, 'd>>> {
     let rows = &document.planned().rows;
     let unproven = Unproven::of(document);
-    let created = rows.iter().filter(|row| row.actions.creates()).filter_map(|row| family(&row.kind));
-    let mut families: HashMap<_, _> = created.map(|family| (family, Vec::new())).collect();
+    let created = rows.iter().filter(|row| row.actions.creates() && name_rule(&row.kind).is_some());
+    let mut families: HashMap<_, _> = created.filter_map(|row| Some((family(&row.kind)?, Vec::new()))).collect();
 
     for row in rows.iter().filter(|row| is_managed(&row.address)) {
         let Some(holders) = family(&row.kind).and_then(|family| families.get_mut(family)) else { continue };
