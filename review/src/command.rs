@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeSet, HashMap};
 use std::io::{IsTerminal as _, Write as _};
+use std::mem::ManuallyDrop;
 use std::path::Path;
 
 use plangate_base::display::{inert, inert_json};
@@ -74,12 +75,13 @@ fn review(arguments: &ReviewArguments, wants_json: bool) -> Result<ReviewExit, F
 
     let views = plans
         .iter()
-        .map(|plan| ProjectionView::parse(&plan.projection).map_err(|error| FileError::invalid(&plan.path, error)));
-    let views = views.collect::<Result<Vec<_>, _>>()?;
+        .map(|plan| ProjectionView::read(&plan.projection).map_err(|error| FileError::invalid(&plan.path, error)));
+    // The process ends after the review, sooner than a large plan could be freed.
+    let views = ManuallyDrop::new(views.collect::<Result<Vec<_>, _>>()?);
     let mut summaries = Vec::new();
     let mut former_ids = acceptance::FormerIds::new();
     let review_name = std::env::var("PLANGATE_REVIEW_NAME").unwrap_or_default();
-    for ((plan, view), name) in plans.iter().zip(&views).zip(&names) {
+    for ((plan, view), name) in plans.iter().zip(views.iter()).zip(&names) {
         let mut summary = summarize(&judge, plan, view, name);
         former_ids.extend(acceptance::identify(&mut summary, plan, &review_name));
         errors.extend(why_incomplete(plan, &summary).map(|why| FileError::invalid(&plan.path, why)));
@@ -94,7 +96,7 @@ fn review(arguments: &ReviewArguments, wants_json: bool) -> Result<ReviewExit, F
         note("note: no finding is accepted, because the review is incomplete or the policy forbids a change");
     }
 
-    let mut review = ReviewSummary::new(summaries, errors.iter().map(ToString::to_string).collect());
+    let mut review = ManuallyDrop::new(ReviewSummary::new(summaries, errors.iter().map(ToString::to_string).collect()));
     review.add_alerts(diagnostics::to_facts(&diagnostics));
     let failure = arguments.fail_on.and_then(|threshold| threshold.why_failed(&review, arguments.allow_unknown));
     failure.iter().for_each(|why| review.add_failure(why));

@@ -3,6 +3,7 @@
 use std::ops::Range;
 
 use memchr::memmem;
+use plangate_plan::json::Reader;
 
 use crate::wrong_input::TopLevelFields;
 
@@ -59,6 +60,11 @@ impl Documents {
         let damage = || first_trace().or_else(|| is_misread_as_utf16(text).then_some(text.len()));
         self.damaged_line = self.damaged_line.or_else(|| damage().map(|at| line_of(range.start + at)));
     }
+}
+
+/// Recognizes the usual file much faster than [`Documents::find`].
+pub(crate) fn is_one_object(bytes: &[u8]) -> bool {
+    bytes.starts_with(b"{") && Reader::new(bytes).is_ok_and(|mut reader| reader.skip().is_ok() && reader.end().is_ok())
 }
 
 /// A file that begins in UTF-16 is read as that to its end.

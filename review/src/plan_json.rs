@@ -10,7 +10,7 @@ use plangate_secrets::{RedactionPolicy, SecretSearch};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::documents::Documents;
+use crate::documents::{Documents, is_one_object};
 use crate::wrong_input::diagnose;
 use crate::{configuration, redaction};
 
@@ -56,6 +56,9 @@ impl PlanJson {
         let new = |bytes, number, note| {
             Ok(Self { path: path.to_owned(), number, bytes, configuration: configuration.clone(), note })
         };
+        if is_one_object(&bytes) {
+            return vec![new(bytes, None, None)];
+        }
         let Documents { plans, has_text, damaged_line } = Documents::find(&bytes);
         if plans.is_empty() || plans.len() == 1 && !has_text {
             return vec![new(bytes, None, None)];

@@ -3,6 +3,7 @@
 //! The rules list what they accept. This module compares the list with the projection, and approves only if nothing is left.
 //! So a forgotten case, a wrong name or an unknown attribute asks a person.
 
+use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::display::list_some;
@@ -36,7 +37,7 @@ pub struct Circumstances<'a> {
 /// The projection cannot be read.
 pub fn input(projection: &[u8], circumstances: Circumstances<'_>) -> Result<Vec<u8>, Cause> {
     let view = ProjectionView::parse(projection).map_err(|_| Cause::SubmissionMalformed)?;
-    Ok(write_input(view, circumstances))
+    Ok(write_input(&view, circumstances))
 }
 
 /// Each program of the rules, with its input. The built-in sets get an alias such as `aws_alb` under the name of its type. Own
@@ -59,18 +60,20 @@ fn programs_for_view(
     circumstances: Circumstances<'_>,
 ) -> Vec<(CustomRules, Vec<u8>)> {
     let with_input = |program: CustomRules| {
-        let mut view = view.clone();
-        if !rules.is_own(&program) {
-            for resource in &mut view.resources {
+        let mut view = Cow::Borrowed(view);
+        if !rules.is_own(&program)
+            && view.resources.iter().any(|one| plangate_catalog::canonical(&one.kind) != one.kind)
+        {
+            for resource in &mut view.to_mut().resources {
                 resource.kind = plangate_catalog::canonical(&resource.kind).to_owned().into();
             }
         }
-        (program, write_input(view, circumstances))
+        (program, write_input(&view, circumstances))
     };
     rules.programs().into_iter().map(with_input).collect()
 }
 
-fn write_input(view: ProjectionView<'_>, circumstances: Circumstances<'_>) -> Vec<u8> {
+fn write_input(view: &ProjectionView<'_>, circumstances: Circumstances<'_>) -> Vec<u8> {
     let mut input = b"{".to_vec();
     if !circumstances.account.is_empty() {
         input.extend_from_slice(br#""account":"#);

@@ -101,7 +101,11 @@ impl<'a> ProjectionView<'a> {
         Ok(view)
     }
 
-    pub(crate) fn read(bytes: &'a [u8]) -> Result<Self, ViewError> {
+    /// Reads the bytes of a [`crate::Projection`] of this process. Stored or received ones need [`Self::parse`].
+    ///
+    /// # Errors
+    /// A value is nested too deeply to be read back.
+    pub fn read(bytes: &'a [u8]) -> Result<Self, ViewError> {
         let mut reader = Reader::new(bytes)?;
         let mut counts = None;
         let mut view = Self { format: 0, ..Self::without_changes(PlanOptions::default()) };
@@ -170,11 +174,18 @@ impl<'a> ProjectionView<'a> {
     }
 
     /// Serializes the projection for rules, which must not take an outline or an origin for a known value.
-    pub fn without_outlines(mut self) -> Vec<u8> {
-        let resources = self.resources.iter_mut().chain(&mut self.plan.drift).flat_map(|one| &mut one.attributes);
-        let invocations = self.plan.invocations.iter_mut().flat_map(|one| &mut one.config);
+    pub fn without_outlines(&self) -> Vec<u8> {
+        let resources = self.resources.iter().chain(&self.plan.drift).flat_map(|one| &one.attributes);
+        let invocations = self.plan.invocations.iter().flat_map(|one| &one.config);
+        if resources.chain(invocations).all(|attribute| attribute.outline.is_none()) {
+            return self.to_bytes(write::resource_for_rules);
+        }
+
+        let mut copy = self.clone();
+        let resources = copy.resources.iter_mut().chain(&mut copy.plan.drift).flat_map(|one| &mut one.attributes);
+        let invocations = copy.plan.invocations.iter_mut().flat_map(|one| &mut one.config);
         resources.chain(invocations).for_each(|attribute| attribute.outline = None);
-        self.to_bytes(write::resource_for_rules)
+        copy.to_bytes(write::resource_for_rules)
     }
 
     /// Serializes the projection in format 1, for clients that know only that format.
