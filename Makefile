@@ -411,10 +411,11 @@ bench-page: setup build ## measure a run's web page with 3 to 5,000 changes in C
 	@$(PYTHON) -m tests.page
 
 .PHONY: bench-review
-bench-review: setup ## compare the CPU time of the release binary `plangate-review` with Checkov's
+bench-review: setup ## compare the CPU time of the release binary `plangate-review` with Checkov's, and on a plan of 50 MB with jq's
 	@local/lint/checkov.sh install
-	@programs=$$($(PYTHON) -m deploy.package --programs plangate-review); \
-		$(OFFLINE) $(PYTHON) -m tests.bench.review "$$programs/plangate-review" local/lint/.checkov/bin/checkov
+	@programs=$$($(PYTHON) -m deploy.package --programs plangate-review); failed=0; \
+		$(OFFLINE) $(PYTHON) -m tests.bench.review "$$programs/plangate-review" local/lint/.checkov/bin/checkov || failed=$$?; \
+		$(PYTHON) -m tests.bench.large_reviews "$$programs/plangate-review" || failed=$$?; exit $$failed
 
 .PHONY: check-fuzzers
 check-fuzzers: prerequisites ## compile the fuzzers without running them

@@ -14,7 +14,7 @@ import tempfile
 from tests.corpus import scanned
 from tests.corpus.cases import changes
 
-MIN_RATIO = 75
+MIN_RATIO = 100
 
 
 def cpu_seconds(command: list[str], rounds: int) -> float:
