@@ -46,10 +46,12 @@ def test_the_role_is_split_with_the_record_format_and_without_a_commit(tmp_path)
         # The installation also has a hand-made role, `pipeline`, whose warning stays.
         assert screen.count(STEPS) == 2
         assert [actions for actions, _ in grants_of_jobs(clone)] == [["read", "propose"]]
+        # The upgrade writes a newer job. It stays uncommitted, so the jobs below are those of 0.6.
+        written = clone.types("git hash-object .github/workflows/plangate.yml")
         screen = clone.types(f"{program} --settings {path} --yes --raise-format")
         assert ["`pipeline`" in line for line in screen.splitlines() if STEPS in line] == [True]
         assert [actions for actions, _ in grants_of_jobs(clone)] == [["read", "plan-pull-request"], ["read", "report-push"]]
-        assert clone.types("git status --porcelain .github") == ""
+        assert clone.types("git hash-object .github/workflows/plangate.yml") == written
 
         pull = github.open(repository, "bob", "larger", {"app/main.tf": RESOURCE % "large"})
         done = run_on_github(clone, pull, f"{repository.subject}:pull_request", tmp_path / "preview")
