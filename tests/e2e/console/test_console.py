@@ -119,9 +119,14 @@ def test_bob_reads_approves_with_keys_and_watches_the_apply(world, workspace, br
     browser.open(f"{world.outputs['ConsoleUrl']}/runs/{held.id}")
     browser.evaluate("document.querySelector('#settings summary').focus()")
     browser.key("Tab")
+    browser.write(MARKUP)
+    browser.key("Enter", "\r")
+    browser.write(", yes")
+    browser.key("Tab")
     browser.key("Enter", "\r")
     post.reached()
     assert (held.record["decision"]["surface"], held.record["decision"]["projection"]) == ("console", held.digest)
+    assert held.record["decision"]["reason"] == f"{MARKUP}, yes"
 
     def shows(words):
         try:
