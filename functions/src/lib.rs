@@ -1,6 +1,6 @@
 //! The Lambda functions.
 //!
-//! `src/bin` has one file for each function, which names the step or the background work that it runs. `api`, `console`, `notify`, `page`,
+//! `entry` has one file for each function, which names the step or the background work that it runs. `api`, `console`, `notify`, `page`,
 //! `pull-requests`, `purge`, `slack`, `test-reviewer` and `webhook` have more code, in folders here. On AWS each function is a program, a
 //! zip and a role of its own; the laptop stack runs all of them from one program (`src/laptop.rs`). `aws` implements the
 //! control plane's ports.
@@ -9,6 +9,7 @@ pub mod api;
 pub mod aws;
 mod browser;
 pub mod console;
+pub mod entry;
 pub mod events;
 pub mod notify;
 pub mod page;

@@ -1,14 +1,1 @@
-//! The function `api`. Its code is in `functions/src/api`.
-
-use std::process::ExitCode;
-
-use plangate_functions::runtime::run_with_rules;
-
-pub(crate) fn main() -> Result<ExitCode, lambda_runtime::Error> {
-    run_with_rules(start)
-}
-
-#[tokio::main(flavor = "current_thread")]
-async fn start() -> Result<(), lambda_runtime::Error> {
-    plangate_functions::api::serve().await
-}
+use plangate_functions::entry::api::main;

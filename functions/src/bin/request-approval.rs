@@ -1,15 +1,1 @@
-//! The function `request-approval`: the run waits until a person decides.
-
-use plangate_base::time::Timestamp;
-use plangate_control::steps::request_approval::request_approval;
-use plangate_functions::runtime::{Clients, Done, FunctionError, WaitingInput, run_step};
-
-#[tokio::main(flavor = "current_thread")]
-pub(crate) async fn main() -> Result<(), lambda_runtime::Error> {
-    run_step(&[], handle).await
-}
-
-async fn handle(clients: &'static Clients, input: WaitingInput, now: Timestamp) -> Result<Done, FunctionError> {
-    request_approval(&clients.context(now), &input.run, &input.token).await?;
-    Ok(Done {})
-}
+use plangate_functions::entry::request_approval::main;
