@@ -57,28 +57,18 @@ impl GroupSummary {
     /// Groups the runs.
     #[must_use]
     pub fn new(runs: &[&RunSummary<'_>]) -> Self {
-        Self::from_inputs(&Vec::from_iter(runs.iter().map(|run| GroupInput::from_run(run))), true)
+        let runs = Vec::from_iter(runs.iter().map(|run| GroupInput::from_run(run)));
+        Self::from_inputs(&runs, compare(&runs))
     }
 
-    /// Groups plans that belong to no run. Unless it `compares` them, it has no sections.
-    pub(crate) fn from_plans(plans: &[PlanSummary<'_>], compares: bool) -> Self {
-        Self::from_inputs(&Vec::from_iter(plans.iter().map(GroupInput::from_plan)), compares)
+    /// Groups plans that belong to no run. A single plan is compared with nothing, so it has no sections.
+    pub(crate) fn from_plans(plans: &[PlanSummary<'_>]) -> Self {
+        let plans = Vec::from_iter(plans.iter().map(GroupInput::from_plan));
+        Self::from_inputs(&plans, if plans.len() > 1 { compare(&plans) } else { Comparison::default() })
     }
 
-    fn from_inputs(runs: &[GroupInput<'_>], compares: bool) -> Self {
+    fn from_inputs(runs: &[GroupInput<'_>], Comparison { sections, differences }: Comparison) -> Self {
         let names = WorkspaceNames::new(runs.iter().map(|run| run.workspace).collect());
-        let mut items = Vec::new();
-        let mut differences = differences::Differences::default();
-        for positions in if compares { input::related(runs) } else { Vec::new() } {
-            let shared = shared::collect(runs, &positions);
-            let found = differences::find(&shared, runs, positions, &names);
-            differences.facts.extend(found.facts);
-            differences.outliers.extend(found.outliers);
-            items.extend(shared);
-        }
-        differences.outliers.sort_unstable();
-        let sections = sections::build(&items, &differences.outliers, &names);
-
         let findings = merged_findings(runs);
         let recorded = findings.iter().filter(|merged| merged.finding.is_recorded());
         let recorded = Vec::from_iter(recorded.cloned());
@@ -101,6 +91,32 @@ impl GroupSummary {
 
         Self { facts, findings: recorded, verdict, sections, outliers: differences.outliers }
     }
+}
+
+/// The diffs of one plan, in the form that a group has.
+pub(crate) fn sections_of(plan: &PlanSummary<'_>) -> Vec<DiffSection> {
+    compare(&[GroupInput::from_plan(plan)]).sections
+}
+
+#[derive(Default)]
+struct Comparison {
+    sections: Vec<DiffSection>,
+    differences: differences::Differences,
+}
+
+fn compare(runs: &[GroupInput<'_>]) -> Comparison {
+    let names = WorkspaceNames::new(runs.iter().map(|run| run.workspace).collect());
+    let mut items = Vec::new();
+    let mut differences = differences::Differences::default();
+    for positions in input::related(runs) {
+        let shared = shared::collect(runs, &positions);
+        let found = differences::find(&shared, runs, positions, &names);
+        differences.facts.extend(found.facts);
+        differences.outliers.extend(found.outliers);
+        items.extend(shared);
+    }
+    differences.outliers.sort_unstable();
+    Comparison { sections: sections::build(&items, &differences.outliers, &names), differences }
 }
 
 fn position(fact: &Fact) -> (u8, Option<Severity>) {

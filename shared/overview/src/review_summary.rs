@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use plangate_base::display::count;
 
 use crate::fact::{Fact, FactKind, Weight};
-use crate::grouping::{DiffSection, GroupSummary};
+use crate::grouping::{DiffSection, GroupSummary, sections_of};
 use crate::plan_summary::PlanSummary;
 
 /// The summary of all reviewed plans. Its text is safe to print.
@@ -26,7 +26,7 @@ impl<'a> ReviewSummary<'a> {
     /// Groups the plans.
     #[must_use]
     pub fn new(plans: Vec<PlanSummary<'a>>, errors: Vec<String>) -> Self {
-        let mut group = GroupSummary::from_plans(&plans, plans.len() > 1);
+        let mut group = GroupSummary::from_plans(&plans);
         let rows =
             errors.iter().map(|error| Fact::new("error", error, Weight::Danger).with_kind(FactKind::Unreviewable));
         group.facts.splice(0..0, rows);
@@ -37,7 +37,7 @@ impl<'a> ReviewSummary<'a> {
     #[must_use]
     pub fn sections(&self) -> Cow<'_, [DiffSection]> {
         match self.plans.as_slice() {
-            [_] => GroupSummary::from_plans(&self.plans, true).sections.into(),
+            [only] => sections_of(only).into(),
             _ => self.group.sections.as_slice().into(),
         }
     }
