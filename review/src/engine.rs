@@ -30,7 +30,11 @@ pub(crate) fn show_json(plan: &Path, directory: &Path) -> Result<Vec<u8>, FileEr
     let absolute = std::path::absolute(plan).map_err(|source| FileError::read(plan, source))?;
     // The engine starts the providers for this, which takes far longer than the review.
     if io::stderr().is_terminal() {
-        drop(writeln!(io::stderr(), "Waiting for OpenTofu or Terraform to convert {} to JSON...", inert(&plan.to_string_lossy())));
+        drop(writeln!(
+            io::stderr(),
+            "Waiting for OpenTofu or Terraform to convert {} to JSON...",
+            inert(&plan.to_string_lossy())
+        ));
     }
 
     let mut errors = Vec::new();

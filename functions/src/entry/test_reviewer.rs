@@ -4,7 +4,6 @@ use std::process::ExitCode;
 
 use crate::runtime::run_with_rules;
 
-
 pub fn main() -> Result<ExitCode, lambda_runtime::Error> {
     run_with_rules(start)
 }
