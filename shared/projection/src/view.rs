@@ -85,7 +85,7 @@ impl<'a> ProjectionView<'a> {
     /// Serializes the projection. [`Self::parse`] reads it back.
     #[must_use]
     pub fn canonical_bytes(&self) -> Vec<u8> {
-        self.to_bytes(write::resource)
+        self.to_bytes(&self.plan, write::resource)
     }
 
     /// Reads only the resources, and keeps what `select` leaves of each.
@@ -161,31 +161,29 @@ impl<'a> ProjectionView<'a> {
         }
     }
 
-    fn to_bytes(&self, resource: fn(&mut Vec<u8>, &ResourceChange<'a, Value<'a>>)) -> Vec<u8> {
+    fn to_bytes(
+        &self,
+        plan: &PlanWide<'a, Value<'a>>,
+        resource: fn(&mut Vec<u8>, &ResourceChange<'a, Value<'a>>),
+    ) -> Vec<u8> {
         if self.format == 1 {
             return self.to_format_1();
         }
         let mut out = Vec::new();
-        write::open(&mut out, self.format, self.counts, &self.plan);
+        write::open(&mut out, self.format, self.counts, plan);
         write::outputs(&mut out, self.outputs.iter().cloned());
         write::resources(&mut out, self.resources.iter(), resource);
-        write::close(&mut out, &self.plan);
+        write::close(&mut out, plan);
         out
     }
 
     /// Serializes the projection for rules, which must not take an outline or an origin for a known value.
     pub fn without_outlines(&self) -> Vec<u8> {
-        let resources = self.resources.iter().chain(&self.plan.drift).flat_map(|one| &one.attributes);
-        let invocations = self.plan.invocations.iter().flat_map(|one| &one.config);
-        if resources.chain(invocations).all(|attribute| attribute.outline.is_none()) {
-            return self.to_bytes(write::resource_for_rules);
-        }
-
-        let mut copy = self.clone();
-        let resources = copy.resources.iter_mut().chain(&mut copy.plan.drift).flat_map(|one| &mut one.attributes);
-        let invocations = copy.plan.invocations.iter_mut().flat_map(|one| &mut one.config);
-        resources.chain(invocations).for_each(|attribute| attribute.outline = None);
-        copy.to_bytes(write::resource_for_rules)
+        let mut plan = self.plan.clone();
+        let drifted = plan.drift.iter_mut().flat_map(|one| &mut one.attributes);
+        let invoked = plan.invocations.iter_mut().flat_map(|one| &mut one.config);
+        drifted.chain(invoked).for_each(|attribute| attribute.outline = None);
+        self.to_bytes(&plan, write::resource_for_rules)
     }
 
     /// Serializes the projection in format 1, for clients that know only that format.

@@ -100,7 +100,7 @@ pub(super) fn resource<'v, V: Borrow<Value<'v>>>(out: &mut Vec<u8>, resource: &R
     resource_with(out, resource, |out, all| attributes_and_users(out, all, resource.details.users.as_ref()));
 }
 
-/// Writes one resource for the rules of a reviewer. An origin is a field of its attribute there.
+/// Writes one resource for the rules of a reviewer. It has no outlines there, and an origin is a field of its attribute.
 pub(super) fn resource_for_rules<'v, V: Borrow<Value<'v>>>(out: &mut Vec<u8>, resource: &ResourceChange<'_, V>) {
     let is_new = resource.actions.creates();
     resource_with(out, resource, |out, attributes| attributes_for_rules(out, attributes, is_new));
