@@ -355,9 +355,16 @@ secret: setup ## store the value of VARIABLE for the workspace NAME, from the te
 uninstall: setup ## delete a trial installation with all its data
 	@$(PYTHON) -m deploy.install.removal $(settings) $(if $(PAUSE),--pause $(PAUSE))
 
+# What deploy/dist.py imports. All of it is pure Python, so it installs on every platform.
+DIST_PACKAGES := boto3 botocore jmespath pyelftools python-dateutil s3transfer six urllib3
+
+.PHONY: dist-setup
+dist-setup: prerequisites
+	@local/setup.sh target/dist-venv $(DIST_PACKAGES)
+
 .PHONY: dist
-dist: setup $(if $(TARGET),,docs) ## write the files of a release to target/dist, with the site and checksums; with TARGET, for that triple and without the site
-	@$(PYTHON) -m deploy.dist $(if $(TARGET),--target $(TARGET),--site target/site) $(if $(CHECKSUMS),--checksums)
+dist: dist-setup $(if $(TARGET),,docs) ## write the files of a release to target/dist, with the site and checksums; with TARGET, for that triple and without the site
+	@target/dist-venv/bin/python -m deploy.dist $(if $(TARGET),--target $(TARGET),--site target/site) $(if $(CHECKSUMS),--checksums)
 
 .PHONY: package
 package: setup ## build the release: a zip for each Lambda function, the runner and the CLI; TARGET selects another target triple
