@@ -5,6 +5,9 @@ use std::process::ExitCode;
 use clap::Parser;
 use plangate_review::{HELP, ReviewArguments};
 
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
 #[derive(Parser)]
 #[command(version = plangate_release::told(), about, after_help = HELP.replace("plangate review", "plangate-review"), max_term_width = 100)]
 struct Cli {

@@ -62,3 +62,14 @@ fn a_rule_that_cannot_work_fails_the_review_with_its_line_even_if_the_plan_does_
         assert!(printed.code == 1 && printed.err.contains("own.rego:4") && printed.err.contains(name), "{printed:?}");
     }
 }
+
+/// The larger texts together would fit into what the allocator of this binary reserves by default.
+#[test]
+#[cfg(target_os = "linux")]
+fn rules_have_the_memory_limit_of_a_run() {
+    for (exponent, code) in [(23, 0), (27, 1)] {
+        let doubling = String::from_iter((0..exponent).map(|n| format!("s{} := concat(``, [s{n}, s{n}])\n", n + 1)));
+        let project = with_rules(&format!("s0 := `a`\n{doubling}deny contains 1 if s{exponent} == ``"));
+        assert_eq!(project.review("plan.json --policy own.rego").code, code, "{exponent}");
+    }
+}

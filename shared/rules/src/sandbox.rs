@@ -1,5 +1,5 @@
-//! Evaluates rules in a separate process. The program starts itself again, with limited memory, an empty environment
-//! and a timeout.
+//! Evaluates rules in a separate process. The program starts itself again, with limited memory, none of its own
+//! environment, and a timeout.
 
 use std::io::{Read, Write};
 use std::path::PathBuf;
@@ -89,6 +89,8 @@ impl Sandbox {
         let mut child = Command::new(program)
             .arg(ARGUMENT)
             .env_clear()
+            // The allocator of `plangate-review` would reserve 1 GiB before the process can limit its memory.
+            .env("MIMALLOC_ARENA_RESERVE", "32MiB")
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
             .stderr(Stdio::null())
