@@ -61,9 +61,10 @@ def build(root, target, target_dir, revision, chosen, optimized=True):
     """Builds the release's programs, all in one call of cargo, which goes on where one that was broken off stopped; gives their folder."""
     targets.require(target)
     binaries = [argument for name in chosen for argument in ("--bin", name)]
+    flags = targets.static_flags(target, pathlib.Path(target_dir)) + (targets.size_flags(target) if optimized else [])
     done = subprocess.run(
         ["cargo", "build", *(["--release"] if optimized else []), "--locked", *RELEASE_SELECTION, "--target", target, "--target-dir", str(target_dir), *binaries],
-        cwd=root, env=environment(root, revision, targets.static_flags(target, pathlib.Path(target_dir))), check=False)
+        cwd=root, env=environment(root, revision, flags), check=False)
     if done.returncode:
         raise DeployError(f"cargo failed with exit code {done.returncode}")
     return pathlib.Path(target_dir) / target / ("release" if optimized else "debug")

@@ -76,6 +76,11 @@ def static_flags(target: str, folder: pathlib.Path) -> list[str]:
     return ["-Ctarget-feature=+crt-static", f"-Clinker={_compiler(target)}", f"-Clink-arg={source}", "-Clink-arg=-Wl,--undefined=__nss_configure_lookup"]
 
 
+def size_flags(target: str) -> list[str]:
+    """The flags of rustc for optimized programs. Those abort on a panic and have no symbols, so a tenth of each would serve no backtrace."""
+    return ["-Cforce-unwind-tables=no"] if "-linux-" in target else []
+
+
 def libc(target: str) -> str | None:
     """The C library that the programs of a target contain, such as `glibc 2.36`."""
     if target.endswith("-linux-gnu"):
