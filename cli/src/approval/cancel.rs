@@ -78,8 +78,11 @@ fn signed_run<'a>(api: &'a Api<'_>, console: &Console, run: &'a RunId, args: &Ca
 
     // The permission to cancel does not include that to read.
     let record = api.run(run).ok().map(|view| view.run);
+    let is_unknown = record.is_none();
     let Some(record) = record.filter(|record| record.approvers().is_some() && record.kind == Kind::Applicable) else {
-        if args.key.is_some() {
+        if is_unknown {
+            console.note("warning: the run cannot be read, so no revocation was signed. If its approvals are signed, pass --workspace");
+        } else if args.key.is_some() {
             console.note("warning: no revocation was signed, because the API reports no signed approvals for this run. To sign one anyway, pass --workspace");
         }
         return None;
