@@ -6,26 +6,14 @@
 import json
 import os
 import pathlib
-import resource
-import subprocess
 import sys
 import tempfile
 
+from tests.bench.large_reviews import fastest
 from tests.corpus import scanned
 from tests.corpus.cases import changes
 
 MIN_RATIO = 100
-
-
-def cpu_seconds(command: list[str], rounds: int) -> float:
-    """Returns the least user and system time, because noise only adds to it."""
-    times = []
-    for _ in range(rounds):
-        before = resource.getrusage(resource.RUSAGE_CHILDREN)
-        subprocess.run(command, check=True, stdout=subprocess.DEVNULL)
-        after = resource.getrusage(resource.RUSAGE_CHILDREN)
-        times.append(after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime)
-    return min(times)
 
 
 def main(review: str, checkov: str) -> int:
@@ -38,8 +26,8 @@ def main(review: str, checkov: str) -> int:
         file = pathlib.Path(directory, "plan.json")
         for name, plan in [("smallest", plans[0]), ("median", plans[len(plans) // 2]), ("largest", plans[-1])]:
             file.write_text(json.dumps(plan))
-            ours = cpu_seconds([review, str(file)], 3)
-            theirs = cpu_seconds([checkov, "--file", str(file), "--framework", "terraform_plan", "--skip-download", "--soft-fail"], 3)
+            scan = [checkov, "--file", str(file), "--framework", "terraform_plan", "--skip-download", "--soft-fail"]
+            ours, theirs = (usage.cpu_seconds for usage in fastest([review, str(file)], scan))
             ratios.append(theirs / ours)
             print(f"{name:9}{len(changes(plan)):4} resources: plangate-review {ours * 1000:.0f} ms, Checkov {theirs:.1f} s, 1/{ratios[-1]:.0f}")
     return 0 if min(ratios) >= MIN_RATIO else 1
