@@ -206,7 +206,7 @@ corpus-record: real-tools ## record the plans of `make corpus` again, on the AWS
 	@$(PYTHON) -m tests.corpus.outages.record
 	@$(REAL) $(PYTHON) -m tests.corpus.merges.record
 
-PUBLISHED := $(notdir $(wildcard releases/[0-9]*))
+PUBLISHED := $(patsubst releases/%/openapi.json,%,$(wildcard releases/*/openapi.json))
 
 .PHONY: published-release
 published-release:

@@ -1,11 +1,10 @@
 """`plangate docs` prints each page and section that a message names, of this release and of earlier ones."""
 
 import json
-import re
 import subprocess
 
 from generate.__main__ import PROGRAM
-from tests.test_manual import RELEASED, ROOT
+from tests.test_manual import MOVED, ROOT
 
 
 def printed(cited):
@@ -16,7 +15,7 @@ def printed(cited):
 
 def test_each_citation_gives_its_page_or_section():
     command = ["git", "grep", "-hoIP", r"(?<![\w/.-])docs/[a-z/-]+\.md(#[\w-]+)?", "--", ":!releases"]
-    cited = set(subprocess.check_output(command, cwd=ROOT, text=True).split()) | {f"docs/{name}" for name in RELEASED}
+    cited = set(subprocess.check_output(command, cwd=ROOT, text=True).split())
     answers = {each: printed(each) for each in cited}
-    sections = {each for each in cited if "#" in each or re.match(r"Moved to \[[^]]+\]\([^)]+#", (ROOT / each).read_text())}
+    sections = {each for each in cited if "#" in MOVED.get(each, each)}
     assert [each for each, (text, said) in answers.items() if not text.startswith("##" if each in sections else "# ") or "no section" in said] == []

@@ -4,21 +4,15 @@ import pathlib
 import re
 import subprocess
 
+from website import contents
+
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 
 # Those of Rust itself.
 CARGO = {"build", "check", "install", "test"}
-# What help texts, messages and alarms of 0.1 and 0.2 name below docs/.
-RELEASED = [
-    "accounts.md", "api.md", "audit.md", "break-glass.md", "ci.md", "configuration.md", "configurations.md", "deploy.md", "deploy.md#administrator-role",
-    "deploy.md#after-a-failed-deployment", "deploy.md#make-destroy", "deploy.md#permissions", "deploy.md#settings", "existing-infrastructure.md",
-    "first-workspace.md", "key-rotation.md", "key-rotation.md#private-key-of-the-github-app", "notifications.md", "operations.md", "parameters.md",
-    "parameters.md#own-subnets", "policies.md", "pull-requests.md", "pull-requests.md#setting-it-up", "reading-a-change.md", "reviewer.md", "rules.md",
-    "signed-approvals.md", "slack.md", "upgrade.md", "upgrade.md#roles-of-older-workspaces", "variants.md"]
-# What those of later releases name.
+# What the help texts, messages and alarms of published releases name.
 CITED = (ROOT / "tests/cited_by_releases.txt").read_text().split()
-FORWARDING = {ROOT / "docs" / name.partition("#")[0] for name in RELEASED}
-MERGED = {page for page in (ROOT / "docs").glob("*/*.md") if page.read_text().startswith("Moved to ")}
+MOVED = contents.moved(ROOT)
 INDEX = ROOT / "docs/README.md"
 
 
@@ -52,37 +46,32 @@ def exists(page: pathlib.Path, link: str) -> bool:
     return file.exists() and (not anchor or file.suffix != ".md" or anchor in anchors(file))
 
 
-def is_current(page: pathlib.Path, link: str) -> bool:
-    return exists(page, link) and target(page, link) not in FORWARDING | MERGED
-
-
 def test_every_link_leads_somewhere():
-    assert [f"{page.relative_to(ROOT)}: {link}" for page in pages() for link in links(page.read_text()) if not is_current(page, link)] == []
+    assert [f"{page.relative_to(ROOT)}: {link}" for page in pages() for link in links(page.read_text()) if not exists(page, link)] == []
 
 
 def test_code_and_templates_name_current_pages():
-    command = ["git", "grep", "-oIP", r"(?<![\w/.-])docs/[a-z/-]+\.md(#[\w-]+)?", "--", ":!releases", ":!tests/cited_by_releases.txt"]
+    command = ["git", "grep", "-oIP", r"(?<![\w/.-])docs/[a-z/-]+\.md(#[\w-]+)?", "--", ":!releases", ":!tests/cited_by_releases.txt", ":!docs/redirects.txt"]
     named = [line.split(":") for line in subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=True).stdout.splitlines()]
-    assert [f"{file}: {link}" for file, link in named if not is_current(ROOT / "README.md", link)] == []
+    assert [f"{file}: {link}" for file, link in named if not exists(ROOT / "README.md", link)] == []
 
 
-def test_the_paths_that_released_programs_name_are_forwarded():
-    assert [name for name in RELEASED if not exists(INDEX, name)] == []
-    assert set(INDEX.parent.glob("*.md")) == FORWARDING | {INDEX}, "a new page belongs in guides, operate or develop"
-    assert all(links(page.read_text()) for page in FORWARDING)
+def test_each_redirect_leads_from_a_place_that_is_gone_to_one_that_exists():
+    assert [former for former, present in MOVED.items() if exists(ROOT / "README.md", former) or not exists(ROOT / "README.md", present)] == []
+    assert set(INDEX.parent.glob("*.md")) == {INDEX}, "a new page belongs in guides, operate or develop"
 
 
-def test_the_pages_and_sections_that_released_binaries_name_still_exist():
-    assert [name for name in CITED if not exists(ROOT / "README.md", name)] == []
+def test_the_pages_and_sections_that_released_binaries_name_exist_or_are_redirected():
+    assert [name for name in CITED if not exists(ROOT / "README.md", MOVED.get(name, name))] == []
 
 
 def test_every_page_is_in_the_index_or_in_the_guide_for_contributors():
     listed = {target(page, link) for page in (INDEX, ROOT / "CONTRIBUTING.md") for link in links(page.read_text())}
-    assert [page for page in pages() if page.parent.name in ("guides", "operate", "develop", "reference") and page not in listed | MERGED] == []
+    assert [page for page in pages() if page.parent.name in ("guides", "operate", "develop", "reference") and page not in listed] == []
 
 
 def test_of_the_pages_for_users_only_the_upgrade_page_mentions_earlier_releases():
-    names = "|".join(re.escape(folder.name) for folder in (ROOT / "releases").iterdir() if folder.is_dir())
+    names = "|".join(re.escape(file.parent.name) for file in (ROOT / "releases").glob("*/openapi.json"))
     # The same number with a unit is a figure.
     unit = r"\s+(?:%|cents?|dollars?|s|seconds?|vCPUs?)(?!\w)"
     earlier = re.compile(rf"(?<![\w.])(?:{names})(?:\.\d+)?\b(?!{unit})|(?:older|earlier|former|previous)\s+releases?\b")

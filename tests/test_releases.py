@@ -10,7 +10,7 @@ from test_schemas import WITHOUT_READER, problems, read, text
 RELEASES = pathlib.Path(__file__).resolve().parents[1] / "releases"
 
 
-@pytest.fixture(params=sorted(path.name for path in RELEASES.iterdir() if path.is_dir()))
+@pytest.fixture(params=sorted(path.parent.name for path in RELEASES.glob("*/openapi.json")))
 def examples(request):
     found = [(path.name, document) for path in sorted((RELEASES / request.param / "examples").iterdir()) for document in json.loads(path.read_text())]
     assert found

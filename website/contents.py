@@ -7,6 +7,7 @@ import re
 from . import markdown
 
 HOME, INDEX = "README.md", "docs/README.md"
+REDIRECTS = "docs/redirects.txt"
 OTHERS = "More from the repository"
 
 
@@ -42,12 +43,13 @@ def summary(root: pathlib.Path, pages: list[str]) -> str:
     return "\n".join(lines) + "\n"
 
 
+def moved(root: pathlib.Path) -> dict[str, str]:
+    """The present path and anchor of each page and section that has moved."""
+    rows = [line.split() for line in (root / REDIRECTS).read_text().splitlines() if not line.startswith("#")]
+    return {former: present for former, present in rows}
+
+
 def redirects(root: pathlib.Path) -> dict[str, str]:
-    """The present address of each page and section that released programs name."""
-    found = {}
-    for page in sorted((root / "docs").rglob("*.md")):
-        text, address = page.read_text(), page.relative_to(root).with_suffix(".html").as_posix()
-        if text.startswith("Moved to "):
-            for anchor, target in re.findall(r'^(?:Moved to |- <a name="(.+?)"></a>)\[.*?\]\((.+?)\)', text, re.M):
-                found[f"/{address}{'#' if anchor else ''}{anchor}"] = target.replace(".md", ".html")
-    return found
+    """The same for mdBook. The targets are relative, so that the site works at any address."""
+    return {f"/{former}".replace(".md", ".html"): posixpath.relpath(present, posixpath.dirname(former)).replace(".md", ".html")
+            for former, present in moved(root).items()}

@@ -204,8 +204,8 @@ pub(crate) enum Command {
     /// Print a page of the manual
     #[command(after_help = examples::DOCS)]
     Docs {
-        /// Page path such as `docs/guides/approving.md`, or a name such as `approving`. Append `#ANCHOR` for one section [default: the list of pages]
-        page: Option<String>,
+        /// Page path such as `docs/guides/approving.md`, a name such as `approving`, or a title. Append `#ANCHOR` for one section [default: the list of pages]
+        page: Vec<String>,
     },
     /// Print a shell completion script
     Completions {

@@ -13,7 +13,7 @@ from website.__main__ import OUT, build
 INDEX = "# All\n\n## Start\n\n[a](guides/A.md)\n\n## Guides\n\n- **Daily:** [again](guides/A.md),\n  [records](records/README.md)\n"
 FILES = {
     "README.md": "# Home\n", "docs/README.md": INDEX, "docs/guides/A.md": "# Page A\n\n## Part\n", "docs/records/README.md": "# Records\n\n[one](ONE.md)\n",
-    "docs/records/ONE.md": "# One\n", "src/main.rs": "Vec<u8>\n", "src/local.tfstate": "secret\n", ".gitignore": "*.tfstate\n"}
+    "docs/records/ONE.md": "# One\n", "src/main.rs": "Vec<u8>\n", "src/local.tfstate": "secret\n", ".gitignore": "*.tfstate\n", contents.REDIRECTS: ""}
 
 
 def built(tmp_path, readme):
@@ -95,9 +95,10 @@ def test_each_diagram_is_drawn(browser):
         awaited(browser, "!document.querySelector('code.language-mermaid') && document.querySelector('.diagram svg') !== null")
 
 
-@pytest.mark.parametrize(("old", "new"), [("slack.html", "guides/approving.html#in-slack"),
-                                          ("deploy.html#make-destroy", "operate/install.html#remove-a-control-plane"),
-                                          ("guides/stops.html", "guides/findings.html#stopped-changes")])
-def test_a_path_of_an_earlier_release_is_forwarded(browser, old, new):
-    browser.open_forwarding(f"{OUT.as_uri()}/docs/{old}")
-    assert browser.evaluate("location.href") == f"{OUT.as_uri()}/docs/{new}"
+def test_each_former_path_is_forwarded(browser):
+    moved = contents.moved(OUT.parents[1])
+    assert len(moved) >= 56
+    for row in moved.items():
+        former, present = (f"{OUT.as_uri()}/{path.replace('.md', '.html')}" for path in row)
+        browser.open_forwarding(former)
+        assert browser.evaluate("location.href") == present

@@ -45,18 +45,6 @@ pub(crate) fn section<'a>(text: &'a str, anchor: &str) -> Option<&'a str> {
     text.get(start..end)
 }
 
-/// For a page that only forwards: its links for this anchor, or else for itself.
-pub(crate) fn forwarding<'a>(text: &'a str, anchor: &str) -> Option<&'a str> {
-    let moved = text.lines().next()?.strip_prefix("Moved to ")?;
-    let mark = format!("<a name=\"{anchor}\"></a>");
-    Some(text.lines().find_map(|line| line.split_once(&mark)).map_or(moved, |(_, link)| link))
-}
-
-/// The target of the first link.
-pub(crate) fn first_link(text: &str) -> Option<&str> {
-    links(text).next().map(|(_, target)| target)
-}
-
 /// The text and the target of each link.
 pub(crate) fn links(text: &str) -> impl Iterator<Item = (&str, &str)> {
     text.split('[').skip(1).filter_map(|rest| {

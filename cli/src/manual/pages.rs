@@ -9,6 +9,8 @@ static CARRIED: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/pages.rs")
 /// Where a name without a folder is looked for, in this order.
 const FOLDERS: [&str; 4] = ["guides", "operate", "reference", "develop"];
 
+/// Each line has a former `PATH` or `PATH#ANCHOR`, and the present one.
+const REDIRECTS: &str = "docs/redirects.txt";
 /// The list of all pages.
 pub(crate) const INDEX: &str = "docs/README.md";
 
@@ -23,17 +25,20 @@ pub(crate) struct Page {
 
 /// The page with this path, or with a short name like `approving` or `operate/install`. The path on the site counts, too.
 pub(crate) fn named(name: &str) -> Option<Page> {
-    let stem = name.strip_suffix(".md").or(name.strip_suffix(".html")).unwrap_or(name);
-    let file = format!("{stem}.md");
-    let in_folders = FOLDERS.iter().map(|folder| format!("docs/{folder}/{file}"));
-    let mut paths = std::iter::once(file.clone()).chain(in_folders).chain([format!("docs/{file}")]);
-    paths.find_map(|path| {
-        let text = in_checkout(&path).or_else(|| carried(&path).map(str::to_owned))?;
-        Some(Page { text: markdown::with_full_links(&markdown::without_comments(&text), &path), path })
+    paths(name).into_iter().find_map(|path| {
+        Some(Page { text: markdown::with_full_links(&markdown::without_comments(&read(&path)?), &path), path })
     })
 }
 
-/// The page that the index lists under this title. Some words of a title are enough, if no other page has them.
+/// The present `PATH#ANCHOR` of a section or a page that has moved. `name` is as for [`named`].
+pub(crate) fn moved(name: &str, anchor: &str) -> Option<String> {
+    let table = read(REDIRECTS)?;
+    let target = |former: &str| table.lines().find_map(|line| line.strip_prefix(former)?.strip_prefix(' '));
+    let path = paths(name).into_iter().find(|path| target(path).is_some() || read(path).is_some())?;
+    target(&format!("{path}#{anchor}")).or(target(&path)).map(str::to_owned)
+}
+
+/// The page with this title, in the index or as its heading. Some words of a title are enough, if no other page has them.
 pub(crate) fn titled(name: &str) -> Option<Page> {
     let words = |text: &str| {
         let words = text.split(|letter: char| !letter.is_alphanumeric()).filter(|word| !word.is_empty());
@@ -41,14 +46,28 @@ pub(crate) fn titled(name: &str) -> Option<Page> {
     };
     let wanted = words(name);
     let index = named(INDEX)?.text;
-    let links = Vec::from_iter(markdown::links(&index).map(|(title, path)| (words(title), path)));
+    let listed = Vec::from_iter(markdown::links(&index).map(|(title, path)| (words(title), path)));
+    let heading = |path| Some((words(named(path)?.text.lines().find(|line| line.starts_with("# "))?), path));
+    let headings = Vec::from_iter(CARRIED.iter().filter_map(|(path, _)| heading(*path)));
 
-    let has_words = |(title, _): &&(Vec<String>, &str)| wanted.iter().all(|word| title.contains(word));
-    let (_, path) = match Vec::from_iter(links.iter().filter(has_words)).as_slice() {
-        [only] => *only,
-        _ => links.iter().find(|(title, _)| *title == wanted)?,
-    };
-    named(path)
+    let exact = listed.iter().chain(&headings).find(|(title, _)| *title == wanted);
+    let partial = [&listed, &headings].into_iter().find_map(|titles| {
+        let mut found = titles.iter().filter(|(title, _)| wanted.iter().all(|word| title.contains(word)));
+        found.next().filter(|_| found.next().is_none())
+    });
+    named(exact.or(partial)?.1)
+}
+
+/// The paths that a name can stand for, the likeliest first.
+fn paths(name: &str) -> Vec<String> {
+    let stem = name.strip_suffix(".md").or(name.strip_suffix(".html")).unwrap_or(name);
+    let file = format!("{stem}.md");
+    let in_folders = FOLDERS.iter().map(|folder| format!("docs/{folder}/{file}"));
+    std::iter::once(file.clone()).chain(in_folders).chain([format!("docs/{file}")]).collect()
+}
+
+fn read(path: &str) -> Option<String> {
+    in_checkout(path).or_else(|| carried(path).map(str::to_owned))
 }
 
 fn carried(path: &str) -> Option<&'static str> {
@@ -69,7 +88,7 @@ mod tests {
     #[test]
     fn the_program_carries_the_pages_and_no_other_file() {
         assert!(carried("docs/guides/approving.md").unwrap().starts_with("# "));
-        for path in ["README.md", "docs/README.md", "docs/operate/install.md", "docs/reference/commands.md"] {
+        for path in ["README.md", INDEX, REDIRECTS, "docs/operate/install.md", "docs/reference/commands.md"] {
             assert!(carried(path).is_some(), "{path}");
         }
         assert_eq!(carried("docs/openapi.json"), None);

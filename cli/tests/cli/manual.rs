@@ -18,17 +18,33 @@ fn a_page_is_found_by_its_path_or_its_name_and_the_index_by_none() {
 }
 
 #[test]
-fn a_page_is_found_by_its_title_in_the_index() {
+fn a_page_is_found_by_its_title_in_the_index_or_its_heading() {
     let page = |name: &str| run(None, &["docs", name, "--json"], &[]).json()["page"].take();
     for (name, path) in [
         ("secrets", "docs/guides/masking.md"),
         ("Auto-approval", "docs/guides/reviewer.md"),
         ("aws access", "docs/guides/permissions.md"),
+        ("Keep secrets out of plans and logs", "docs/guides/masking.md"),
+        ("atlantis", "docs/guides/comparison.md"),
         ("stricter", "docs/guides/administration.md"),
     ] {
         assert_eq!(page(name), path);
     }
     assert_eq!(page("and"), serde_json::Value::Null, "several titles have this word");
+    assert_eq!(run(None, &["docs", "Understand", "findings", "--json"], &[]).json()["page"], "docs/guides/findings.md");
+}
+
+#[test]
+fn a_former_path_gives_the_present_section() {
+    for (former, present) in [
+        ("slack.md", "approving#in-slack"),
+        ("guides/slack.html#unknown", "approving#in-slack"),
+        ("deploy", "install"),
+        ("deploy.md#settings", "install#settings"),
+    ] {
+        let [former, present] = [former, present].map(|place| run(None, &["docs", place], &[]));
+        assert_eq!((former.code, &former.out, former.err.is_empty()), (0, &present.out, false), "{former:?}");
+    }
 }
 
 #[test]
