@@ -3,6 +3,8 @@
 import json
 import subprocess
 
+import pytest
+
 from generate.__main__ import PROGRAM
 from tests.test_manual import MOVED, ROOT
 
@@ -13,6 +15,7 @@ def printed(cited):
     return json.loads(done.stdout).get("text", ""), done.stderr
 
 
+@pytest.mark.slow
 def test_each_citation_gives_its_page_or_section():
     command = ["git", "grep", "-hoIP", r"(?<![\w/.-])docs/[a-z/-]+\.md(#[\w-]+)?", "--", ":!releases"]
     cited = set(subprocess.check_output(command, cwd=ROOT, text=True).split())

@@ -32,7 +32,7 @@ class Judgement:
     findings: list[dict[str, Any]]
     # The choices of rules with which the plan is eligible and approved.
     passes_with: set[Rules]
-    # Whether `plangate review` calls it routine with all sets, if they were among the choices.
+    # Whether `plangate review` calls it routine with all sets, if it was asked.
     is_routine: bool | None = None
 
 
@@ -54,17 +54,17 @@ def place(finding: dict[str, Any]) -> tuple[str | None, ...]:
     return tuple(finding.get(field) for field in ("reason", "address", "path"))
 
 
-def judge(case: Case, plan: Plan, choices: list[Rules]) -> Judgement:
+def judge(case: Case, plan: Plan, choices: list[Rules], reviews: bool) -> Judgement:
     with tempfile.TemporaryDirectory() as work:
         file = str(write_case(pathlib.Path(work), case, plan))
         guarded = plangate("guard", file)
         passes_with = {rules for rules in choices if guarded["eligible"] and plangate("reviewer", "try", file, *rules)["decision"] == "approve"}
-        is_routine = plangate("review", file, *ALL_SETS, exit_codes=(0, 1, 3))["verdict"] == "routine" if ALL_SETS in choices else None
+        is_routine = plangate("review", file, *ALL_SETS, exit_codes=(0, 1, 3))["verdict"] == "routine" if reviews else None
     described = {place(finding): finding for finding in guarded.get("described", [])}
     return Judgement(plan, [described.get(place(finding), finding) for finding in guarded["findings"]], passes_with, is_routine)
 
 
-def judge_all(plans: dict[Case, Plan], choices: Callable[[Case], list[Rules]]) -> dict[Case, Judgement]:
+def judge_all(plans: dict[Case, Plan], choices: Callable[[Case], list[Rules]], reviews: bool = False) -> dict[Case, Judgement]:
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-        started = {case: pool.submit(judge, case, plan, choices(case)) for case, plan in plans.items()}
+        started = {case: pool.submit(judge, case, plan, choices(case), reviews) for case, plan in plans.items()}
         return {case: judgement.result() for case, judgement in started.items()}

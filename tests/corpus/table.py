@@ -13,7 +13,7 @@ from tests.corpus.outages import rows as outage_rows
 def main() -> int:
     plans = rows.recorded()
     basic = rows.rows(judge_all(plans, rows.rules_to_try))
-    judged = judge_all(everyday_rows.recorded(), lambda case: [ALL_SETS])
+    judged = judge_all(everyday_rows.recorded(), lambda case: [ALL_SETS], reviews=True)
     everyday = everyday_rows.rows(judged)
     reviewed = {half: outage_rows.results(half) for half in outage_rows.HALVES}
     outages = {half: outage_rows.rows(results) for half, results in reviewed.items()}

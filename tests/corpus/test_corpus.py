@@ -4,10 +4,31 @@ import pytest
 
 from tests.corpus import rows, table
 from tests.corpus.cases import changes
+from tests.corpus.everyday import rows as everyday_rows
 from tests.corpus.goals import Row
+from tests.corpus.judge import ALL_SETS, judge_all
+from tests.corpus.outages import rows as outage_rows
 from tests.real.newcomer import engine
 
 
+@pytest.mark.parametrize(("recorded", "choices"), [(rows.recorded, rows.rules_to_try), (everyday_rows.recorded, lambda _: [ALL_SETS])],
+                         ids=["basic", "everyday"])
+def test_no_other_change_than_a_routine_one_is_auto_approved(recorded, choices):
+    plans = recorded()
+    others = [case for case in plans if case.label not in ("routine", "harmless", "untouched") and f"{case.name}: eligible" != everyday_rows.RUNS_NOTHING]
+    routine = [case for case in plans if case.label == "routine"][:10]
+    judged = judge_all({case: plans[case] for case in others + routine}, choices)
+    assert [case.name for case in others if judged[case].passes_with] == []
+    assert len(others) > 150 and any(judged[case].passes_with for case in routine)
+
+
+@pytest.mark.parametrize("half", outage_rows.HALVES)
+def test_no_outage_is_called_routine(half):
+    shown = [outage_rows.review(case, plan).is_shown for case, plan in outage_rows.recorded(half) if case["label"] != "harmless"]
+    assert shown and all(shown)
+
+
+@pytest.mark.slow
 def test_the_example_policy_and_the_rules_reach_the_goals():
     assert table.main() == 0
 

@@ -5,6 +5,8 @@ import pytest
 from tests.corpus.merges import table
 from tests.corpus.merges.cases import HALVES, Merge
 
+pytestmark = pytest.mark.slow
+
 Results = dict[Merge, table.Result]
 
 
