@@ -12,8 +12,8 @@
     python3 -m local.tools shellcheck   ShellCheck, as target/tools/shellcheck/shellcheck
     python3 -m local.tools mermaid      the script that draws the site's diagrams, in target/tools/mermaid
 
-The engine and the providers come from conda-forge if micromamba is installed, and otherwise from their makers. The other programs need
-micromamba or conda. The descriptions and Mermaid are npm packages of their makers. npm fetches them if it is installed, so that its settings count.
+The engine and the providers come from conda-forge if micromamba or conda is installed, and otherwise from their makers. The other programs need
+one of the two. The descriptions and Mermaid are npm packages of their makers. npm fetches them if it is installed, so that its settings count.
 """
 
 import argparse
@@ -178,7 +178,7 @@ def install_kubernetes() -> None:
     if _has(KUBERNETES, pins):
         return
     if not _has_conda_forge():
-        raise ToolError("only the builds of conda-forge for x86_64 are pinned, and they need micromamba")
+        raise ToolError("only the builds of conda-forge for x86_64 are pinned, and they need micromamba or conda")
     print(f"installing a Kubernetes API server and the providers {', '.join(RESULT_PROVIDERS)} into {KUBERNETES}", file=sys.stderr)
     with _replacing(KUBERNETES, pins) as (work, new):
         _fill_mirror(work, new / "mirror", RESULT_PROVIDERS)
@@ -239,7 +239,7 @@ def install_shellcheck() -> None:
 def _install_program(path: pathlib.Path, version: str, build: str, digest: str) -> None:
     if _has(path.parent, version):
         return
-    if platform.machine() != "x86_64" or not (shutil.which("micromamba") or shutil.which("conda")):
+    if not _has_conda_forge():
         raise ToolError("only the build of conda-forge for x86_64 is pinned, and it needs micromamba or conda")
     print(f"installing {path.name} {version} as {path}", file=sys.stderr)
     with _replacing(path.parent, version) as (work, new):
@@ -314,7 +314,7 @@ def _replacing(folder: pathlib.Path, pins: str) -> Iterator[tuple[pathlib.Path, 
 
 
 def _has_conda_forge() -> bool:
-    return platform.machine() == "x86_64" and shutil.which("micromamba") is not None
+    return platform.machine() == "x86_64" and any(map(shutil.which, ("micromamba", "conda")))
 
 
 def _from_conda_forge(work: pathlib.Path, packages: list[str]) -> pathlib.Path:
@@ -339,9 +339,9 @@ def main() -> None:
     commands = {
         "engine": (install_engine, "Install one yourself (https://opentofu.org/docs/intro/install), and set PLANGATE_ENGINE to its path"),
         "providers": (install_providers, "Fill a mirror yourself, and set PLANGATE_PROVIDER_MIRROR to it (CONTRIBUTING.md)"),
-        "catalog": (install_catalog_providers, "Install micromamba"),
+        "catalog": (install_catalog_providers, "Install micromamba or conda"),
         "judges": (install_judges, "It needs Python 3.11 or later, and micromamba or conda"),
-        "kubernetes": (install_kubernetes, "Install micromamba"),
+        "kubernetes": (install_kubernetes, "Install micromamba or conda"),
         "terragrunt": (install_terragrunt, "Install it yourself (https://terragrunt.gruntwork.io), and set PLANGATE_TERRAGRUNT to its path"),
         "terraform": (install_terraform, "Install Terraform 1.15 yourself, and set PLANGATE_TERRAFORM to its path"),
         "conftest": (install_conftest, f"Install Conftest {CONFTEST_BUILD[0]} yourself, and set PLANGATE_CONFTEST to its path"),

@@ -32,7 +32,7 @@ def machine(tmp_path, monkeypatch):
     monkeypatch.delenv("PLANGATE_ENGINE", raising=False)
 
 
-@pytest.fixture(params=["release", "conda-forge"])
+@pytest.fixture(params=["release", "micromamba", "conda"])
 def download(request, tmp_path, monkeypatch):
     """The file that is downloaded, with its digest pinned."""
     path = tmp_path / "download"
@@ -42,7 +42,7 @@ def download(request, tmp_path, monkeypatch):
         monkeypatch.setitem(tools.ARCHIVES, "x86_64", (path.name, hashlib.sha256(path.read_bytes()).hexdigest()))
     else:
         path.write_text(TOFU)
-        script(tmp_path / "micromamba", f'while [ "$1" != --prefix ]; do shift; done; install -D {path} "$2/bin/tofu"')
+        script(tmp_path / request.param, f'while [ "$1" != --prefix ]; do shift; done; install -D {path} "$2/bin/tofu"')
         monkeypatch.setattr(tools, "BUILD", ("build", hashlib.sha256(path.read_bytes()).hexdigest()))
     return path
 
