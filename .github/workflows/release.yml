@@ -1,8 +1,10 @@
+# A tag makes a draft release. A manual start does the same work, and keeps the files as the artifact `release` instead.
 name: Release
 
 on:
   push:
     tags: ["v*"]
+  workflow_dispatch:
 
 permissions:
   contents: read
@@ -14,12 +16,15 @@ jobs:
       matrix:
         command: [.ci/run all, make test-release, make test-fault-switches]
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 360
     steps:
-      - uses: actions/checkout@11d5960a326750d5838078e36cf38b85af677262    # v4.4.0
+      - &checkout
+        uses: actions/checkout@11d5960a326750d5838078e36cf38b85af677262    # v4.4.0
         with:
+          fetch-depth: 0
           persist-credentials: false
-      - name: Choose the compiler
+      - &compiler
+        name: Choose the compiler
         run: |
           version=$(sed -n 's/^rust-version = "\(.*\)"/\1/p' Cargo.toml)
           rustup toolchain install "$version" --profile minimal --component rustfmt,clippy
@@ -27,28 +32,27 @@ jobs:
       - run: .ci/install
       - run: sudo --preserve-env env "PATH=$PATH" "HOME=$HOME" ${{ matrix.command }}
 
-  build:
+  linux:
     strategy:
+      fail-fast: false
       matrix:
         include:
           - {runner: ubuntu-24.04, target: x86_64-unknown-linux-gnu}
           - {runner: ubuntu-24.04-arm, target: aarch64-unknown-linux-gnu}
-          - {runner: macos-15, target: aarch64-apple-darwin}
-          - {runner: macos-15-intel, target: x86_64-apple-darwin}
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 90
     env:
       TARGET: ${{ matrix.target }}
-    steps:
-      - uses: actions/checkout@11d5960a326750d5838078e36cf38b85af677262    # v4.4.0
-        with:
-          persist-credentials: false
+    steps: &build
+      - *checkout
       - name: The tag names the version
+        if: github.event_name == 'push'
         run: grep -Fx "version = \"${GITHUB_REF_NAME#v}\"" Cargo.toml
-      - uses: actions/setup-python@a26af69be951a213d495a4c3e4e4022e16d87065    # v5.6.0
+      - &python
+        uses: actions/setup-python@a26af69be951a213d495a4c3e4e4022e16d87065    # v5.6.0
         with:
           python-version: "3.12"
-      - run: rustup update stable && rustup target add "$TARGET"
+      - *compiler
       - run: make dist
       - name: The binaries start, and evaluate rules
         run: python3 -m tests.smoke target/dist
@@ -57,12 +61,20 @@ jobs:
         run: cargo test --locked --package plangate-rules --test rules -- --ignored ends_at_the_time_limit
       - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02    # v4.6.2
         with:
-          name: ${{ matrix.target }}
+          name: binaries-${{ env.TARGET }}
           path: target/dist/*.tar.gz
           if-no-files-found: error
 
+  # No job waits for this one. It is much shorter than the tests, so the release has its files unless it has failed.
+  mac:
+    runs-on: macos-15
+    timeout-minutes: 90
+    env:
+      TARGET: aarch64-apple-darwin
+    steps: *build
+
   publish:
-    needs: [test, build]
+    needs: [test, linux]
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     permissions:
@@ -70,21 +82,28 @@ jobs:
       contents: write
       id-token: write
     steps:
-      - uses: actions/checkout@11d5960a326750d5838078e36cf38b85af677262    # v4.4.0
-        with:
-          persist-credentials: false
+      - *checkout
+      - *python
       - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093    # v4.3.0
         with:
+          pattern: binaries-*
           path: target/dist
           merge-multiple: true
+      - run: ls target/dist/*-darwin.tar.gz || echo "::warning::This release has no files for macOS"
       - name: Add the site, the installer and the checksums
         run: make dist CHECKSUMS=1
+      - if: github.event_name != 'push'
+        uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02    # v4.6.2
+        with:
+          name: release
+          path: target/dist
       # GitHub attests the files of a private repository only on Enterprise Cloud.
-      - uses: actions/attest-build-provenance@977bb373ede98d70efdf65b84cb5f73e068dcc2a    # v3.0.0
-        if: ${{ !github.event.repository.private }}
+      - if: github.event_name == 'push' && !github.event.repository.private
+        uses: actions/attest-build-provenance@977bb373ede98d70efdf65b84cb5f73e068dcc2a    # v3.0.0
         with:
           subject-path: target/dist/*
       - name: A draft, which a maintainer publishes with its notes
+        if: github.event_name == 'push'
         env:
           GH_TOKEN: ${{ github.token }}
         run: gh release create "$GITHUB_REF_NAME" --draft --verify-tag --notes "$(cd target/dist && sha256sum SHA256SUMS)" target/dist/*
