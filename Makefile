@@ -97,6 +97,7 @@ descriptions: setup
 	@$(PYTHON) -m local.tools descriptions
 
 .PHONY: test
+test: ONLY_NEEDS := tests
 test: setup build provider descriptions ## run the quick Rust and Python tests, and end-to-end tests of the main features; list failures and times at the end
 	@$(PYTHON) -m tests.every_part "$(MAKE) --no-print-directory $(READY) test-rust" "$(MAKE) --no-print-directory $(READY) test-stack"
 

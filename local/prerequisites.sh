@@ -1,6 +1,7 @@
 #!/bin/sh
 # Says what is missing on this machine, and how to get it; silent if all is there. If only an engine is missing, it installs one.
 # With the argument `python` or `rust`, it checks only that. With `engine`, it checks everything but the compilers.
+# With `tests`, it also checks the programs that only `make test` needs.
 set -u
 missing=0
 need() {
@@ -40,9 +41,19 @@ elif command -v rustc >/dev/null 2>&1 && command -v cargo >/dev/null 2>&1; then
 else
     need "Rust (cargo)" "install it from https://rustup.rs, then open a new shell. With RELEASE=URL, make demo and make up do not need Rust"
 fi
-[ "${1:-}" = engine ] || command -v cc >/dev/null 2>&1 || need "a C compiler (cc), for TLS and zstd" "Debian and Ubuntu: sudo apt-get install build-essential"
+[ "${1:-}" = engine ] || cc -E -include stdlib.h - </dev/null >/dev/null 2>&1 ||
+    need "a C compiler (cc) with the headers of the C library" "Debian and Ubuntu: sudo apt-get install build-essential"
 
 [ "${1:-}" != rust ] || exit $missing
+
+need_program() {
+    command -v "$1" >/dev/null 2>&1 || need "$1" "Debian and Ubuntu: sudo apt-get install $2"
+}
+need_program git git
+if [ "${1:-}" = tests ]; then
+    need_program jq jq
+    need_program ssh-keygen openssh-client
+fi
 
 engine=${PLANGATE_ENGINE:-$(command -v tofu || command -v terraform)}
 if [ -z "$engine" ]; then

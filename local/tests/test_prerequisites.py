@@ -13,7 +13,8 @@ from local.stack import ROOT
 TOOLS = ("cut", "dirname", "head", "sed", "sort")
 # Python, after a line that makes it another one.
 PYTHON = f"""exec '{sys.executable}' -c "import sys; {{}}; exec(sys.argv[1])" "$2" """
-COMPLETE = {"rustc": "echo 'rustc 1.99.0 (0 2026-01-01)'", "cargo": "", "cc": "", "python3": PYTHON.format("pass"), "tofu": "echo 'OpenTofu v1.10.0'"}
+COMPLETE = {"rustc": "echo 'rustc 1.99.0 (0 2026-01-01)'", "cargo": "", "cc": "", "git": "", "python3": PYTHON.format("pass"),
+            "tofu": "echo 'OpenTofu v1.10.0'"}
 
 
 def missing(folder: pathlib.Path, programs: dict[str, str], *arguments: str, **environment: str) -> str:
@@ -34,12 +35,21 @@ def test_it_is_silent_on_a_complete_machine(tmp_path):
 
 def test_it_names_everything_that_an_empty_machine_lacks(tmp_path):
     said = missing(tmp_path, {})
-    assert [line.split()[1] for line in said.splitlines() if line.startswith("missing:")] == ["Python", "Rust", "a"], said
+    assert [line.split()[1] for line in said.splitlines() if line.startswith("missing:")] == ["Python", "Rust", "a", "git"], said
+
+
+@pytest.mark.parametrize(("target", "absent"), [("demo", "git"), ("demo", "cc"), ("test", "jq"), ("test", "ssh-keygen")])
+def test_make_names_a_missing_program_before_anything_compiles(tmp_path, target, absent):
+    programs = COMPLETE | {"jq": "", "ssh-keygen": "", "cargo": "echo compiling; exit 1"}
+    assert missing(tmp_path, programs, "tests") == ""
+    (tmp_path / absent).unlink()
+    done = subprocess.run([shutil.which("make"), target], cwd=ROOT, env={"PATH": str(tmp_path)}, capture_output=True, text=True, timeout=60)
+    assert (done.returncode, done.stdout, done.stderr.count("missing:")) == (2, "", 1) and absent in done.stderr, done
 
 
 @pytest.mark.parametrize(("version", "is_refused"), [("1.10.0", False), ("1.9.1", True)])
 def test_the_sandbox_of_a_release_needs_an_engine_and_no_compiler(tmp_path, version, is_refused):
-    assert bool(missing(tmp_path, {"python3": COMPLETE["python3"], "tofu": f"echo 'OpenTofu v{version}'"}, "engine")) == is_refused
+    assert bool(missing(tmp_path, {"python3": COMPLETE["python3"], "git": "", "tofu": f"echo 'OpenTofu v{version}'"}, "engine")) == is_refused
 
 
 def test_it_installs_an_engine_if_there_is_none_and_fails_if_that_fails(tmp_path):
@@ -53,6 +63,7 @@ def test_it_installs_an_engine_if_there_is_none_and_fails_if_that_fails(tmp_path
     ("python3", PYTHON.format("sys.version_info = (3, 9, 2)"), ["Python 3.10 or newer (python3 is 3.9.2)", "PLANGATE_PYTHON"]),
     ("python3", PYTHON.format("sys.modules['ensurepip'] = None"), ["venv", f"apt-get install python3.{sys.version_info[1]}-venv"]),
     ("tofu", "echo 'OpenTofu v1.9.1'; echo 'on linux_amd64'", ["1.10 or newer (", "/tofu is 1.9.1)", "https://opentofu.org"]),
+    ("cc", "exit 1", ["build-essential"]),
     ("tofu", "exit 1", ["/tofu is neither OpenTofu nor Terraform"]),
 ])
 def test_it_names_the_version_that_is_too_old_and_what_to_do(tmp_path, program, script, words):
