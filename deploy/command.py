@@ -4,7 +4,7 @@ import argparse
 import pathlib
 import sys
 
-from . import destroy, errors, github_app, secret
+from . import destroy, dist, errors, github_app, secret
 from .install import __main__ as install
 from .install import removal, workspace_removal
 from .prove import __main__ as prove
@@ -33,5 +33,6 @@ def main() -> None:
         parser = argparse.ArgumentParser(prog="plangate-install",
                                          description="Installs plangate in an AWS account, or updates it\nto match the settings file and a release.",
                                          epilog=f"other commands, given as the first argument:{steps}", formatter_class=argparse.RawDescriptionHelpFormatter)
+        parser.add_argument("--version", action="version", version=f"plangate-install {dist.installer_version()}")
     parser.add_argument("--settings", type=pathlib.Path, default="deploy.json", metavar="FILE", help="the settings file (default: deploy.json)")
     errors.reported(lambda: run(parser))

@@ -84,12 +84,17 @@ def _target(architecture: str) -> str:
     return targets.default(architecture.replace("arm64", "aarch64"))
 
 
+def installer_version() -> str:
+    """The version of the checkout or the wheel that is running."""
+    return wheel.version() if IN_CHECKOUT else importlib.metadata.version(wheel.NAME)
+
+
 def require_known(version: str) -> None:
     """Refuses a release that is newer than the installer, which would not know its parameters and steps."""
     def numbers(text: str) -> list[int]:
         return [int(part) for part in re.findall(r"\d+", text)[:3]]
 
-    own = wheel.version() if IN_CHECKOUT else importlib.metadata.version(wheel.NAME)
+    own = installer_version()
     if numbers(version) > numbers(own):
         raise DeployError(f"the release is {version}, but this installer is the older version {own}. Run the installer of release {version} "
                           "(docs/operate/install.md)")

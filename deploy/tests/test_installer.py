@@ -57,6 +57,12 @@ def test_a_git_url_gives_the_file_of_the_release(packed, tmp_path):
 
 
 @pytest.mark.slow
+def test_the_installed_wheel_tells_its_version_without_settings_or_credentials(packed, tmp_path):
+    program = installer.installed(packed, tmp_path / "installer")
+    assert subprocess.check_output([program, "--version"], cwd=tmp_path, text=True).split() == ["plangate-install", wheel.version()]
+
+
+@pytest.mark.slow
 def test_without_a_checkout_an_error_leads_to_the_page_that_it_cites(packed, tmp_path):
     program = installer.installed(packed, tmp_path / "installer")
     said = subprocess.run([program, "try-out"], cwd=tmp_path, capture_output=True, text=True).stderr
