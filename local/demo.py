@@ -7,10 +7,9 @@ ends with exit code 0 only if all was as told.
 
 import argparse
 import contextlib
-import html
+import functools
 import json
 import os
-import re
 import secrets
 import shlex
 import shutil
@@ -20,22 +19,15 @@ import sys
 import threading
 import time
 
-from . import defaults, deploy, forge_jobs, git_repository, recorded, shop, slack_blocks
-from .console_visit import Visit
+from . import defaults, deploy, git_repository, recorded, shop
+from .demo_pull_requests import SECONDS, NotAsTold, PullRequestChapters, digest
 from .github import GitHub
 from .search import Search
 from .slack import TEAM, Slack
-from .stack import ACCOUNT, ROOT, Stack, StackError, second_after, wait_for
+from .stack import ROOT, Stack, StackError, wait_for
 
 WAITS, REFUSED, FAILED = 8, 3, 4  # exit codes of the command line tool
-SECONDS = 120
-APPROVE = "Approve"
-QUEUE = 'resource "terraform_data" "queue" {\n  input = { name = "orders", consumers = 2 }\n}\n'
 AUTO_APPROVAL = {"automatic_approval": True, "reviewer": {"binding": "rules"}}
-
-
-class NotAsTold(Exception):
-    """Something in the story did not happen as it is told."""
 
 
 class Narrator:
@@ -162,10 +154,10 @@ class Story:
     def tell(self, everything):
         """The story, and with `everything` the further chapters."""
         self.install()
-        self.open_the_shop()
-        self.add_a_queue()
-        self.change_the_banner()
-        run, version, state = self.lose_the_table()
+        self.pull_requests.open_the_shop()
+        self.pull_requests.add_a_queue()
+        self.pull_requests.change_the_banner()
+        run, version, state = self.pull_requests.lose_the_table()
         self.move_the_state()
         self.verify_the_audit()
         if everything:
@@ -198,20 +190,8 @@ class Story:
             document = {"kind": kind, "id": identity, "namespace": "demo", "owner": "administrator", "spec": spec}
             (self.folder / f"{kind}-{identity}.json").write_text(json.dumps(document, indent=2) + "\n")
             self.administrator.asks(kind, "put", f"{kind}-{identity}.json")
-        self.jobs = {"pull request": self.pipeline_role("pipeline", "plan-pull-request"), "merge": self.pipeline_role("pipeline-main", "report-push")}
+        self.pull_requests = PullRequestChapters(self, functools.partial(Person, self))
         tell(*defaults.announcement("routine changes are auto-approved (`automatic_approval`, `reviewer`)"))
-
-    def open_the_shop(self):
-        """The first apply from a branch is approved after its merge."""
-        self.repository = self.github.create(shop.REPOSITORY, {"main.tf": "", "plangate.yaml": "folders:\n  .: shop\n"}, by="alice")
-        subprocess.run(["git", "clone", "--quiet", self.repository.git.folder, "shop"], cwd=self.folder, env=git_repository.ENVIRONMENT, check=True)
-        pull = self.github.open(self.repository, "alice", "open", {"main.tf": (ROOT / "examples/shop/main.tf").read_text()}, "Open the shop")
-        self.plan(pull)
-        self.github.review(pull, "bob")
-        self.merge(pull)
-        wait_for(lambda: (run := self.last_run())["status"] == "awaiting_approval" and "provenance" in run, SECONDS, "the run of the merge", 0.2)
-        self.first_run = self.last_run()
-        self.bob.asks("approve", self.first_run["id"], "--yes", "--watch")
 
     def git(self, *arguments):
         identity = ("-c", "user.name=alice", "-c", "user.email=alice@example.com")
@@ -232,65 +212,6 @@ class Story:
         return self.last_run()
 
     # -- the chapters ---------------------------------------------------------------------------------------------
-
-    def add_a_queue(self):
-        self.narrator.chapter("The plan that was reviewed is applied", "Alice opens a pull request that adds a queue. plangate comments with its plan.")
-        pull = self.github.open(self.repository, "alice", "queue", {"queue.tf": QUEUE}, "Add a queue for orders")
-        self.plan(pull)
-        self.shows(pull, "terraform_data.queue will be created")
-        shown = self.last_run()
-
-        self.narrator.tell("", "(bob reviews the pull request, and alice merges it)")
-        time.sleep(1)  # GitHub tells whole seconds, and a review has to be later than the plan
-        self.github.review(pull, "bob")
-        self.merge(pull)
-        self.comment(pull, "✅ Applied")
-        run = self.last_run()
-        self.check(run["decision"]["by"].get("person") == "bob" and run["decision"]["surface"] == "pull-request", "bob's review was the only approval")
-        self.check(run["status"] == "applied" and run["plan"]["artifact"] == shown["plan"]["artifact"], "the merge applied the plan file that he reviewed")
-
-    def change_the_banner(self):
-        self.narrator.chapter("A routine change is auto-approved", "Alice changes the text of a banner. Bob reviews the code before there is a plan, and she merges.")
-        text = (self.folder / "shop" / "main.tf").read_text().replace("Summer sale", "Autumn sale")
-        pull = self.github.open(self.repository, "alice", "autumn", {"main.tf": text}, "Prepare the autumn sale")
-        self.github.review(pull, "bob")
-        self.plan(pull)
-        self.comment(pull, "Autumn sale")
-        self.merge(pull)
-        self.comment(pull, "✅ Applied")
-        run = self.last_run()
-        self.check(run["status"] == "applied" and b"Autumn sale" in self.state()[0] and run["decision"]["by"] == {"kind": "automatic"},
-                   'the plan changes only "Summer sale" to "Autumn sale", so it was auto-approved and applied')
-
-    def lose_the_table(self):
-        self.narrator.chapter(
-            "A dangerous change is approved in Slack", "Alice's next pull request changes the key of a table and the source of a firewall rule.",
-            f"Its plan is a recording of the real AWS provider ({recorded.EXAMPLE}), which would be a large download. The apply creates only a placeholder.")
-        pull = self.github.open(self.repository, "alice", "ledger", {"recorded.tf": recorded.PLACEHOLDER}, "Key the ledger by entry, and let the vendor in")
-        self.plan(pull)
-        self.comment(pull, "will be lost")
-
-        run, version = self.last_run(), self.state()[1]
-        message = self.slack.about(run["id"], SECONDS)
-        self.narrator.tell("", "(before the merge, this appears in Slack)")
-        self.show_card(message)
-        self.check(run["severities"]["critical"] == 2 and run["on_merge"]["review_gap"] == "critical" and self.first_secret not in message.text,
-                   "the lost table and the open port are critical findings, which no review of the pull request approves")
-
-        self.narrator.tell("", "(Review replies privately with a link that works once. It opens the whole plan in the console, without AWS credentials)")
-        buttons = self.review(message, "alice").buttons
-        self.check("Reject" in buttons and APPROVE not in buttons, "alice cannot approve her own change there")
-        self.narrator.tell("", "(bob presses Review, accepts the critical findings, and approves. After his review and alice's merge, the message becomes)")
-        self.review(message, "bob").press(APPROVE)
-        self.github.review(pull, "bob")
-        self.merge(pull)
-        self.comment(pull, "✅ Applied")
-        self.slack.wait(lambda: "Applied" in message.text, "the result in Slack", SECONDS)
-        self.show_card(message)
-        record = self.run(run["id"])
-        self.check(record["status"] == "applied" and record["decision"]["projection"] == digest(run) and record["plan"]["artifact"] == run["plan"]["artifact"],
-                   "bob's approval names the plan that he saw, and the stored plan file is applied")
-        return run, version, self.state()
 
     def verify_the_audit(self):
         self.narrator.chapter("An auditor verifies the audit log", "The auditor's commands read the recorded events directly, without plangate's API.")
@@ -337,20 +258,6 @@ class Story:
                    "the state recorded after the apply matches the state in the bucket")
         self.narrator.tell("", "The run's audit events form a hash chain, which this command verifies.")
         self.bob.does("audit", run["id"])
-
-    def show_card(self, message):
-        for line in slack_blocks.plain(message.blocks).strip().splitlines():
-            self.narrator.output(line)
-
-    def review(self, message, name):
-        """Somebody presses Review, and opens the link in a browser."""
-        go_on()
-        if not (link := self.slack.review_link(self.gate.api, message, self.slack.user(name))):
-            raise NotAsTold(f"{name} got no link: {self.slack.told[-1][1]}")
-        visit = Visit(link)
-        visit.press("Open the plan")
-        self.heard(f"{name} in the console", visit.page)
-        return visit
 
     def propose_again(self):
         self.narrator.chapter("Proposed again: no changes", "Alice proposes the same directory again. Nothing would change, so the run needs no approval.")
@@ -429,46 +336,6 @@ class Story:
         self.bob.does("approve", run["id"], "--projection", digest(run), "--watch")
         self.check(self.run(run["id"])["status"] == "applied" and self.second_secret.encode() in self.state()[0], "applied: the state has the new password")
 
-    def pipeline_role(self, name, action):
-        """The session of a CI job, with the permissions that the installer gives it."""
-        principal = {"person": name, "bot": True, "iam": [{"account": ACCOUNT, "role": name}]}
-        grant = {"person": name, "workspaces": [self.workspace], "actions": ["read", action]}
-        session = self.gate.person(name)
-        for kind, spec in (("principal", principal), ("grant", grant)):
-            (self.folder / "document.json").write_text(json.dumps({"kind": kind, "id": name, "namespace": "demo", "owner": "administrator", "spec": spec}))
-            self.administrator.asks(kind, "put", "document.json")
-        return session
-
-    def plan(self, pull):
-        """The CI job plans the newest commit, or uploads the merge."""
-        job = forge_jobs.on_github(pull, self.folder / f"job-{secrets.token_hex(4)}")
-        Person(self, "pipeline", self.jobs["merge" if pull.merge_commit else "pull request"], job).asks("repo", "plan", "--plan-once", "--interval", "0.2")
-
-    def merge(self, pull):
-        second_after(self.last_run()["proposed_at"])  # or the comment could go on to show the plan as the newest run
-        self.comment(pull, self.github.merge(pull, "alice")[:7])  # on GitHub, the webhook comes long before the job
-        self.plan(pull)
-        self.git("pull", "--quiet")
-
-    def comment(self, pull, part):
-        """Waits until the comment of plangate on a pull request has this part."""
-        def look():
-            return [comment.body for comment in self.github.own_comments(pull) if part in comment.body]
-        try:
-            text, = self.github.server.wait(look, f"`{part}` in the comment on the pull request", SECONDS)
-        except AssertionError as error:
-            raise NotAsTold(f"{error}\n{[comment.body for comment in self.github.own_comments(pull)]}") from None
-        return text
-
-    def shows(self, pull, part):
-        """Prints the summary of that comment."""
-        text = self.comment(pull, part)
-        self.narrator.tell("", f"(plangate's comment on #{pull.number})")
-        changes = "".join(f"{html.unescape(title)}\n" for title in re.findall("<summary><code>(.+)</code></summary>", text))
-        for line in re.sub(r"\[([^\]]+)\]\([^)]+\)", r"\1", text.partition("<details")[0] + changes + text.rpartition("</details>")[2]).splitlines():
-            if line and not line.startswith(("<!--", "<sub>", "pull request", "|---", "Commands:")):
-                self.narrator.output(line)
-
     def search_everywhere(self):
         self.narrator.chapter(
             "Where the passwords are", "The demo searches every item, object version, log line, execution, task and file of the sandbox, and every response "
@@ -512,11 +379,6 @@ class Story:
 
 
 BROKEN_OFF = threading.Event()
-
-
-def digest(run):
-    """The digest of what people see of a run, which its record in the API has beside the projection in format 1."""
-    return run.get("whole_projection", run["projection"]["object"])["digest"]
 
 
 class BrokenOff(BaseException):

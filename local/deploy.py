@@ -20,8 +20,7 @@ import sys
 
 from deploy import image, key_import, private_key, release
 
-from . import defaults, own_tmp, profiles, programs, released, tools
-from .slack import CHANNEL
+from . import all_features, defaults, own_tmp, profiles, programs, released, tools
 from .stack import ACCOUNT, REGION, ROOT, Stack, StackError
 
 OF_WORKSPACES = ("review-workspace",)
@@ -39,9 +38,6 @@ ARCHITECTURE = "arm64" if platform.machine() in ("aarch64", "arm64") else "x86_6
 REVIEWER = {"ReviewerCodeBucket": CODE_BUCKET, "ReviewerCodePrefix": CODE_PREFIX, "ReviewerArchitecture": ARCHITECTURE}
 IMAGE = "plangate-runner:local"
 NOBODY = 65534
-# What tests of all features need in one installation. `make up` and `make demo` use `defaults.PARAMETERS` instead.
-FOR_TESTS = {"SharedRolePaths": "DISABLED", "Console": "ENABLED", "ConsoleDecisions": "ENABLED", "ConsoleActions": "ENABLED", "ConsoleErrors": "ENABLED",
-             "ConsoleLogs": "ENABLED", "CondenseWidePullRequests": "ENABLED"}
 
 
 @dataclasses.dataclass(frozen=True)
@@ -260,12 +256,6 @@ def confined_engine(stack: Stack, engine: Engine | None = None) -> Engine:
     return quick_engine(stack, prelude, f"confined-{engine.name}-{engine.version}" if engine else "confined-engine", engine)
 
 
-def _for_tests(slack, has_forge):
-    chat = {"SlackPreviousSecretParameter": SLACK["SlackPreviousSecretParameter"], "SlackRetrySeconds": str(slack.retry_seconds),
-            "ConfigurationChannel": CHANNEL} if slack else {}
-    return FOR_TESTS | chat | ({"PullRequestDecisions": "ENABLED"} if has_forge else {})
-
-
 def deploy_gate(stack, profile="dev", name="plangate", engine=None, provider_mirror=None, limits=None, review_models=(), say=lambda line: None, slack=None,
                 github=None, gitlab=None, settings=None):
     """Deploys infra/gate.yaml and all that it needs, with `slack` (local/slack.py) or without one; gives the Gate.
@@ -287,7 +277,7 @@ def deploy_gate(stack, profile="dev", name="plangate", engine=None, provider_mir
     parameters = {
         "GateName": name, "CodeBucket": CODE_BUCKET, "CodePrefix": CODE_PREFIX, "RunnerImage": IMAGE,
         "Architecture": ARCHITECTURE, "RecordFormat": str(defaults.RECORD_FORMAT), "ReviewModelArns": ",".join(review_models),
-        "AdministratorRoleArn": administrator, **chat, **forges, **(settings or _for_tests(slack, bool(forges)))}
+        "AdministratorRoleArn": administrator, **chat, **forges, **(settings or all_features.parameters(slack, SLACK["SlackPreviousSecretParameter"], bool(forges)))}
     outputs = stack.deploy(ROOT / "infra/gate.yaml", name, parameters)
     say("building the runner image")
     build_image(stack, outputs, [engine], profile, provider_mirror, limits)

@@ -9,11 +9,11 @@ import re
 import urllib.parse
 
 from ministack.core.responses import error_response_json, get_account_id, get_region
-from ministack.services import iam, lambda_svc, scheduler
+from ministack.services import lambda_svc, scheduler
 from ministack.services import stepfunctions as sf
 from ministack.services.cloudformation import provisioners
 
-from . import roles, tasks
+from . import instance_profiles, roles, tasks
 
 ECS_TASKS = "ecs-tasks.amazonaws.com"
 MANAGED_RULE = "StepFunctionsGetEventsForECSTaskRule"
@@ -35,19 +35,13 @@ def _form(request):
     return urllib.parse.parse_qs(request.body.decode("utf-8", "replace")).get("RoleARN", [])
 
 
-def _instance_profile(request):
-    asked = urllib.parse.parse_qs(request.body.decode("utf-8", "replace"))
-    names = [value.rsplit("/", 1)[-1] for key in ("IamInstanceProfile.Name", "IamInstanceProfile.Arn") for value in asked.get(key, [])]
-    return [iam._roles[role]["Arn"] for name in names for role in iam._instance_profiles.get(name, {}).get("Roles", [])]
-
-
 # Which roles a request passes, and to which service.
 PASSED = {
     "states:CreateStateMachine": (_members("roleArn"), "states.amazonaws.com"),
     "states:UpdateStateMachine": (_members("roleArn"), "states.amazonaws.com"),
     "lambda:CreateFunction": (_members("Role"), "lambda.amazonaws.com"),
     "lambda:UpdateFunctionConfiguration": (_members("Role"), "lambda.amazonaws.com"),
-    "ec2:RunInstances": (_instance_profile, "ec2.amazonaws.com"),
+    "ec2:RunInstances": (instance_profiles.passed_roles, "ec2.amazonaws.com"),
     "ecs:RegisterTaskDefinition": (_members("taskRoleArn", "executionRoleArn"), ECS_TASKS),
     "ecs:RunTask": (lambda request: tasks.task_roles(request.json()), ECS_TASKS),
     "scheduler:CreateSchedule": (_target, "scheduler.amazonaws.com"),

@@ -1,0 +1,168 @@
+"""The chapters of `make demo` in which a pull request is planned, approved and merged."""
+
+import html
+import json
+import re
+import secrets
+import subprocess
+import time
+from collections.abc import Callable
+from typing import Any
+
+import boto3
+
+from . import forge_jobs, git_repository, recorded, shop, slack_blocks
+from .console_visit import Visit
+from .github_data import PullRequest
+from .slack import Message
+from .stack import ACCOUNT, ROOT, second_after, wait_for
+
+SECONDS = 120
+APPROVE = "Approve"
+QUEUE = 'resource "terraform_data" "queue" {\n  input = { name = "orders", consumers = 2 }\n}\n'
+
+
+class NotAsTold(Exception):
+    """Something in the story did not happen as it is told."""
+
+
+def digest(run: dict[str, Any]) -> str:
+    """The digest of what people see of a run, which its record in the API has beside the projection in format 1."""
+    return run.get("whole_projection", run["projection"]["object"])["digest"]
+
+
+class PullRequestChapters:
+    """`story` is the demo's installation with its people. `person` makes another of them from a name, a session and a CI job."""
+
+    def __init__(self, story: Any, person: Callable[..., Any]) -> None:
+        self.story, self.person = story, person
+        self.narrator, self.github, self.slack = story.narrator, story.github, story.slack
+        self.jobs = {"pull request": self.pipeline_role("pipeline", "plan-pull-request"), "merge": self.pipeline_role("pipeline-main", "report-push")}
+
+    def open_the_shop(self) -> None:
+        """The first apply from a branch is approved after its merge."""
+        self.repository = self.github.create(shop.REPOSITORY, {"main.tf": "", "plangate.yaml": "folders:\n  .: shop\n"}, by="alice")
+        subprocess.run(["git", "clone", "--quiet", self.repository.git.folder, "shop"], cwd=self.story.folder, env=git_repository.ENVIRONMENT, check=True)
+        pull = self.github.open(self.repository, "alice", "open", {"main.tf": (ROOT / "examples/shop/main.tf").read_text()}, "Open the shop")
+        self.plan(pull)
+        self.github.review(pull, "bob")
+        self.merge(pull)
+        wait_for(lambda: (run := self.story.last_run())["status"] == "awaiting_approval" and "provenance" in run, SECONDS, "the run of the merge", 0.2)
+        self.story.first_run = self.story.last_run()
+        self.story.bob.asks("approve", self.story.first_run["id"], "--yes", "--watch")
+
+    def add_a_queue(self) -> None:
+        self.narrator.chapter("The plan that was reviewed is applied", "Alice opens a pull request that adds a queue. plangate comments with its plan.")
+        pull = self.github.open(self.repository, "alice", "queue", {"queue.tf": QUEUE}, "Add a queue for orders")
+        self.plan(pull)
+        self.shows(pull, "terraform_data.queue will be created")
+        shown = self.story.last_run()
+
+        self.narrator.tell("", "(bob reviews the pull request, and alice merges it)")
+        time.sleep(1)  # GitHub tells whole seconds, and a review has to be later than the plan
+        self.github.review(pull, "bob")
+        self.merge(pull)
+        self.comment(pull, "✅ Applied")
+        run = self.story.last_run()
+        self.story.check(run["decision"]["by"].get("person") == "bob" and run["decision"]["surface"] == "pull-request", "bob's review was the only approval")
+        self.story.check(run["status"] == "applied" and run["plan"]["artifact"] == shown["plan"]["artifact"],
+                         "the merge applied the plan file that he reviewed")
+
+    def change_the_banner(self) -> None:
+        self.narrator.chapter("A routine change is auto-approved",
+                              "Alice changes the text of a banner. Bob reviews the code before there is a plan, and she merges.")
+        text = (self.story.folder / "shop" / "main.tf").read_text().replace("Summer sale", "Autumn sale")
+        pull = self.github.open(self.repository, "alice", "autumn", {"main.tf": text}, "Prepare the autumn sale")
+        self.github.review(pull, "bob")
+        self.plan(pull)
+        self.comment(pull, "Autumn sale")
+        self.merge(pull)
+        self.comment(pull, "✅ Applied")
+        run = self.story.last_run()
+        self.story.check(run["status"] == "applied" and b"Autumn sale" in self.story.state()[0] and run["decision"]["by"] == {"kind": "automatic"},
+                         'the plan changes only "Summer sale" to "Autumn sale", so it was auto-approved and applied')
+
+    def lose_the_table(self) -> tuple[dict[str, Any], str, tuple[bytes, str]]:
+        self.narrator.chapter(
+            "A dangerous change is approved in Slack", "Alice's next pull request changes the key of a table and the source of a firewall rule.",
+            f"Its plan is a recording of the real AWS provider ({recorded.EXAMPLE}), which would be a large download. The apply creates only a placeholder.")
+        pull = self.github.open(self.repository, "alice", "ledger", {"recorded.tf": recorded.PLACEHOLDER}, "Key the ledger by entry, and let the vendor in")
+        self.plan(pull)
+        self.comment(pull, "will be lost")
+
+        run, version = self.story.last_run(), self.story.state()[1]
+        message = self.slack.about(run["id"], SECONDS)
+        self.narrator.tell("", "(before the merge, this appears in Slack)")
+        self.show_card(message)
+        self.story.check(run["severities"]["critical"] == 2 and run["on_merge"]["review_gap"] == "critical" and self.story.first_secret not in message.text,
+                         "the lost table and the open port are critical findings, which no review of the pull request approves")
+
+        self.narrator.tell("", "(Review replies privately with a link that works once. It opens the whole plan in the console, without AWS credentials)")
+        buttons = self.review(message, "alice").buttons
+        self.story.check("Reject" in buttons and APPROVE not in buttons, "alice cannot approve her own change there")
+        self.narrator.tell("", "(bob presses Review, accepts the critical findings, and approves. After his review and alice's merge, the message becomes)")
+        self.review(message, "bob").press(APPROVE)
+        self.github.review(pull, "bob")
+        self.merge(pull)
+        self.comment(pull, "✅ Applied")
+        self.slack.wait(lambda: "Applied" in message.text, "the result in Slack", SECONDS)
+        self.show_card(message)
+        record = self.story.run(run["id"])
+        self.story.check(record["status"] == "applied" and record["decision"]["projection"] == digest(run)
+                         and record["plan"]["artifact"] == run["plan"]["artifact"],
+                         "bob's approval names the plan that he saw, and the stored plan file is applied")
+        return run, version, self.story.state()
+
+    def pipeline_role(self, name: str, action: str) -> boto3.Session:
+        """The session of a CI job, with the permissions that the installer gives it."""
+        principal = {"person": name, "bot": True, "iam": [{"account": ACCOUNT, "role": name}]}
+        grant = {"person": name, "workspaces": [self.story.workspace], "actions": ["read", action]}
+        session = self.story.gate.person(name)
+        for kind, spec in (("principal", principal), ("grant", grant)):
+            document = {"kind": kind, "id": name, "namespace": "demo", "owner": "administrator", "spec": spec}
+            (self.story.folder / "document.json").write_text(json.dumps(document))
+            self.story.administrator.asks(kind, "put", "document.json")
+        return session
+
+    def plan(self, pull: PullRequest) -> None:
+        """The CI job plans the newest commit, or uploads the merge."""
+        job = forge_jobs.on_github(pull, self.story.folder / f"job-{secrets.token_hex(4)}")
+        self.person("pipeline", self.jobs["merge" if pull.merge_commit else "pull request"], job).asks("repo", "plan", "--plan-once", "--interval", "0.2")
+
+    def merge(self, pull: PullRequest) -> None:
+        second_after(self.story.last_run()["proposed_at"])  # or the comment could go on to show the plan as the newest run
+        self.comment(pull, self.github.merge(pull, "alice")[:7])  # on GitHub, the webhook comes long before the job
+        self.plan(pull)
+        self.story.git("pull", "--quiet")
+
+    def comment(self, pull: PullRequest, part: str) -> str:
+        """Waits until the comment of plangate on a pull request has this part."""
+        def look() -> list[str]:
+            return [comment.body for comment in self.github.own_comments(pull) if part in comment.body]
+        try:
+            text, = self.github.server.wait(look, f"`{part}` in the comment on the pull request", SECONDS)
+        except AssertionError as error:
+            raise NotAsTold(f"{error}\n{[comment.body for comment in self.github.own_comments(pull)]}") from None
+        return text
+
+    def shows(self, pull: PullRequest, part: str) -> None:
+        """Prints the summary of that comment."""
+        text = self.comment(pull, part)
+        self.narrator.tell("", f"(plangate's comment on #{pull.number})")
+        changes = "".join(f"{html.unescape(title)}\n" for title in re.findall("<summary><code>(.+)</code></summary>", text))
+        for line in re.sub(r"\[([^\]]+)\]\([^)]+\)", r"\1", text.partition("<details")[0] + changes + text.rpartition("</details>")[2]).splitlines():
+            if line and not line.startswith(("<!--", "<sub>", "pull request", "|---", "Commands:")):
+                self.narrator.output(line)
+
+    def show_card(self, message: Message) -> None:
+        for line in slack_blocks.plain(message.blocks).strip().splitlines():
+            self.narrator.output(line)
+
+    def review(self, message: Message, name: str) -> Visit:
+        """Somebody presses Review, and opens the link in a browser."""
+        if not (link := self.slack.review_link(self.story.gate.api, message, self.slack.user(name))):
+            raise NotAsTold(f"{name} got no link: {self.slack.told[-1][1]}")
+        visit = Visit(link)
+        visit.press("Open the plan")
+        self.story.heard(f"{name} in the console", visit.page)
+        return visit
