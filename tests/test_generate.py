@@ -1,10 +1,11 @@
 """`make generate` writes what is out of date, `make check` names it, and the pages leave nothing out."""
 
 import re
+import subprocess
 
 from deploy.template import read
 from generate import examples, template_pages
-from generate.__main__ import ROOT, update
+from generate.__main__ import ROOT, generated, update
 from generate.markdown import page
 
 
@@ -48,3 +49,9 @@ def test_an_example_without_an_end_a_recording_or_a_page_is_named(tmp_path):
     assert examples.pages(tmp_path) == ({"README.md": page}, [
         "README.md: the example open lacks `<!-- end -->`", "README.md: no test has recorded the example invented",
         "no page shows tests/manual/recorded/unused.txt"])
+
+
+def test_git_marks_the_generated_and_frozen_files_and_no_page_that_people_edit():
+    marked = subprocess.check_output(["git", "ls-files", ":(attr:linguist-generated)"], cwd=ROOT, text=True).split()
+    frozen = {path.relative_to(ROOT).as_posix() for path in ROOT.glob("releases/**/*.json")}
+    assert {name for name in marked if name.startswith(("docs/", "infra/", "releases/"))} == generated().keys() | frozen
