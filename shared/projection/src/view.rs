@@ -7,7 +7,7 @@ use plangate_plan::actions::Actions;
 use plangate_plan::json::{ReadError, ReadResult, Reader};
 use plangate_plan::value::Value;
 use plangate_secrets::change::outline::{self, Outline, SUFFIX};
-use plangate_secrets::is_generated;
+use plangate_secrets::{DisplayedAddresses, is_generated};
 
 use crate::changes::{
     ActionInvocation, Attribute, DeferredChange, Details, FORMAT, Origin, OutputChange, PlanWide, ResourceChange,
@@ -146,7 +146,7 @@ impl<'a> ProjectionView<'a> {
         let addresses =
             resources.flat_map(|resource| [Some(&resource.address), resource.details.previous_address.as_ref()]);
         let mut addresses = addresses.flatten().chain(self.plan.invocations.iter().map(|action| &action.address));
-        addresses.any(|address| address.contains("\"(sensitive "))
+        addresses.any(|address| DisplayedAddresses::is_redacted(address))
             || !self.redacted_changes().is_empty()
             || self.plan.drift.iter().flat_map(|drift| &drift.attributes).any(|one| one.omission().is_some())
     }

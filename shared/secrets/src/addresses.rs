@@ -43,8 +43,16 @@ impl DisplayedAddresses {
     pub fn displayed<'t>(&'t self, address: &'t str) -> &'t str {
         self.replaced.get(address).map_or(address, String::as_str)
     }
+
+    /// Whether a displayed address has a redacted key. A key that only looks like one counts too.
+    #[must_use]
+    pub fn is_redacted(displayed: &str) -> bool {
+        displayed.contains(REDACTED_KEY)
+    }
 }
 
+/// The start of a redacted key. It is part of the stored format, and digests cover it.
+const REDACTED_KEY: &str = "\"(sensitive ";
 /// The start of an instance key that is a string. Numeric keys contain no text to redact.
 const KEY_START: &str = "[\"";
 
@@ -63,7 +71,7 @@ fn redact_keys<'t>(address: &'t str, search: &SecretSearch, numbers: &mut BTreeM
         if [quoted, &key, &plain].into_iter().any(|text| search.is_in(text)) {
             is_redacted = true;
             let next = numbers.len() + 1;
-            displayed.push_str(&format!("\"(sensitive {})\"", numbers.entry(quoted).or_insert(next)));
+            displayed.push_str(&format!("{REDACTED_KEY}{})\"", numbers.entry(quoted).or_insert(next)));
         } else {
             displayed.push_str(quoted);
         }

@@ -73,6 +73,8 @@ pub(super) struct Team {
     pub(super) service_change: Option<Value>,
     /// An entry of `resource_changes` that each plan with changes has besides.
     pub(super) further_change: Option<Value>,
+    /// The people whose signatures the runner requires, as it reports them.
+    pub(super) signers: Option<Value>,
     /// Whether the first workspace comes after staging.
     pub(super) has_order: bool,
     /// The resources of staging at each apply in `applies`.
@@ -145,6 +147,7 @@ impl Team {
             has_service: false,
             is_routine: |_| true,
             service_change: None,
+            signers: None,
             further_change: None,
             has_order: true,
             staging_at_applies: Vec::new(),

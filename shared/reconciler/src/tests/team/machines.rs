@@ -518,7 +518,7 @@ impl Team {
                 plan_format: "1.2".into(),
                 lock_file: LockFile::None,
                 state: before,
-                approvers: None,
+                approvers: self.signers.clone().map(|list| serde_json::from_value(list).unwrap()),
                 reads: Vec::new(),
                 token: None,
             });

@@ -163,6 +163,20 @@ async fn what_a_review_never_covers_can_be_approved_before_the_merge() {
     }
 }
 
+#[tokio::test]
+async fn a_review_covers_neither_a_redacted_instance_key_nor_a_signature() {
+    for gap in [None, Some(ReviewGap::Redacted), Some(ReviewGap::Signed)] {
+        let mut team = on_merge_team(true, false).await;
+        team.changes_an_instance(gap == Some(ReviewGap::Redacted));
+        if gap == Some(ReviewGap::Signed) {
+            team.requires_signatures();
+        }
+        let number = team.reviewed_pull_request(ANA).await;
+        assert_eq!(team.review_gap(number), gap);
+        assert_eq!(team.is_applied_by_merge(number).await, gap.is_none());
+    }
+}
+
 impl Team {
     /// From now on, each plan opens port 22 to the internet.
     fn opens_ssh(&mut self) {

@@ -1,6 +1,7 @@
 //! The review of a pull request stands for the approval of its run. Each test breaks one condition of that.
 
 use plangate_auto_approval::is_auto_approved;
+use plangate_base::digest::Digest;
 use plangate_records::config::DocumentKind;
 use plangate_records::failure::FailureReason;
 use plangate_records::review::Cause;
@@ -34,6 +35,27 @@ pub(super) fn update(before: &str, after: &str, is_secret: bool) -> Value {
 }
 
 impl Team {
+    /// From now on, the runner requires the signature of bob.
+    pub(super) fn requires_signatures(&mut self) {
+        let key = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIMi+l5bua6MO+8WbyPuyswI5oUefifPCdFKtzlqSfN4U";
+        let approvers = json!([{ "person": "bob", "key": key }]);
+        self.signers =
+            Some(json!({ "version": 1, "digest": Digest::of(b"list"), "required": 1, "approvers": approvers }));
+    }
+
+    /// From now on, each plan changes a visible value of an instance. Its key is a secret that stays the same, or a name.
+    pub(super) fn changes_an_instance(&mut self, has_secret_key: bool) {
+        let secret = "walnut7-kettle-Orbit";
+        let side = |input: &str| json!({ "input": input, "triggers_replace": secret });
+        let marks = json!({ "triggers_replace": true });
+        let key = if has_secret_key { secret } else { "eu" };
+        self.further_change = Some(json!({
+            "address": format!("terraform_data.each[\"{key}\"]"), "mode": "managed", "type": "terraform_data",
+            "change": { "actions": ["update"], "before": side("a"), "after": side("b"),
+                "before_sensitive": marks, "after_sensitive": marks, "after_unknown": {} },
+        }));
+    }
+
     pub(super) async fn reruns_job(&mut self, number: u64) {
         let head = self.host.get().pull(number).facts.head.clone();
         self.job(head, Some(number), None).await;
@@ -155,6 +177,32 @@ async fn a_redacted_change_needs_a_person() {
         let number = team.reviewed_pull_request(ANA).await;
         shows(&team, number, if is_secret { "Expect a second approval after" } else { "none is expected" });
         assert_eq!(team.doubt_after_merge(number).await, expected);
+    }
+}
+
+#[tokio::test]
+async fn a_redacted_instance_key_needs_a_person() {
+    for (has_secret_key, expected) in [(true, Some(Doubt::Redacted)), (false, None)] {
+        let mut team = team().await;
+        team.changes_an_instance(has_secret_key);
+        let number = team.reviewed_pull_request(ANA).await;
+        assert_eq!(team.doubt_after_merge(number).await, expected);
+    }
+}
+
+#[tokio::test]
+async fn a_review_does_not_stand_for_a_signature() {
+    for is_signed in [true, false] {
+        let mut team = team().await;
+        let number = team.reviewed_pull_request(ANA).await;
+        if is_signed {
+            team.requires_signatures();
+        }
+        team.merges(&[number], ANA, Method::Squash).await;
+
+        let run = team.last_production_run();
+        let expected = if is_signed { Status::AwaitingApproval } else { Status::Applied };
+        assert_eq!((run.status, run.decision.is_none()), (expected, is_signed));
     }
 }
 
