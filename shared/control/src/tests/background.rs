@@ -5,4 +5,5 @@ pub(crate) mod archive;
 pub(crate) mod confirmations;
 pub(crate) mod drift;
 pub(crate) mod notices;
+pub(crate) mod task_listings;
 pub(crate) mod witness_copies;
