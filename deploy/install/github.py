@@ -82,7 +82,7 @@ def describe(forge: Forge, name: str, token: str) -> dict[str, str]:
     claim = forge.call(f"/repos/{path}/actions/oidc/customization/sub", token)
     if not claim["use_default"] and claim.get("include_claim_keys") != ["repo", "context"]:
         raise ForgeError(f"{name} customizes the subject of its OIDC tokens. Remove it from `repositories`, and create its CI role by hand "
-                         "(docs/guides/pull-requests.md#create-the-iam-role-for-the-job)")
+                         "(docs/reference/custom-ci-jobs.md#create-the-iam-role-for-the-job)")
     return {"subject": claim.get("sub_claim_prefix") or f"repo:{repository['full_name']}", "branch": repository["default_branch"]}
 
 

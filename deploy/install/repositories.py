@@ -22,7 +22,7 @@ from .workspaces import Workspace
 JOURNAL_PREFIX, TOOLS_ENTRY, ROLES_ENTRY = "repository/", "ci-release", "ci-branch-roles"
 # Older record formats cannot store the permissions `plan-pull-request` and `report-push`.
 BRANCH_ROLES_FORMAT = 7
-OWN_RUNNERS = "Its jobs then need runners with IAM roles of their own (docs/guides/pull-requests.md#use-a-server-that-aws-cannot-reach)"
+OWN_RUNNERS = "Its jobs then need runners with IAM roles of their own (docs/reference/custom-ci-jobs.md#use-a-server-that-aws-cannot-reach)"
 
 
 def workspaces_of(name: str, workspaces: list[Workspace]) -> list[Workspace]:

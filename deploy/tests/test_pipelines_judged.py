@@ -32,9 +32,9 @@ def from_guide(page, sign):
 
 JOBS = {
     "installer": job_of_the_installer,
-    "template": lambda _: (from_guide("guides/pull-requests.md", "extends: .plangate") | INCLUDE,
+    "template": lambda _: (from_guide("reference/custom-ci-jobs.md", "extends: .plangate") | INCLUDE,
                            {workflows.GITLAB_FILE: (ROOT / "ci/gitlab.yml").read_text()}),
-    "own runner": lambda _: (from_guide("guides/pull-requests.md", "$RUNNER"), {}),
+    "own runner": lambda _: (from_guide("reference/custom-ci-jobs.md", "$RUNNER"), {}),
     "review": lambda _: (from_guide("guides/review.md", "review-job"), {}),
 }
 
@@ -68,7 +68,8 @@ def test_the_stage_of_the_installer_exists_wherever_the_stages_are_defined(tmp_p
 
 
 def test_zizmor_finds_only_what_two_recipes_do_on_purpose(tmp_path):
-    texts = [block for page in ("guides/review.md", "guides/pull-requests.md") for block in blocks(page, "yaml") if re.match(r"on:", block)]
+    pages = ("guides/review.md", "reference/review-recipes.md", "reference/custom-ci-jobs.md")
+    texts = [block for page in pages for block in blocks(page, "yaml") if re.match(r"on:", block)]
     texts += workflows.job_files("github", VALUES, ["main"], "true\n", "x86_64").values()
     assert len(texts) >= 7
     for number, text in enumerate(texts):

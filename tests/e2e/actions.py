@@ -14,8 +14,9 @@ ACTION = yaml.safe_load((ROOT / "action.yml").read_text())
 
 
 def recipes(heading):
-    """The YAML blocks of a section of the guide, up to the next heading."""
-    section = re.search(rf"^#+ {heading}\n(.*?)^##", (ROOT / "docs/guides/review.md").read_text(), re.DOTALL | re.MULTILINE)[1]
+    """The YAML blocks of a section of the guide or its further recipes, up to the next heading."""
+    pages = "".join((ROOT / page).read_text() for page in ("docs/reference/review-recipes.md", "docs/guides/review.md"))
+    section = re.search(rf"^#+ {heading}\n(.*?)^##", pages, re.DOTALL | re.MULTILINE)[1]
     return re.findall(r"```yaml\n(.*?)```", section, re.DOTALL)
 
 

@@ -150,7 +150,7 @@ def documents_are_changed(examples, alice):
     alice.write({"grant.yaml": GRANT})
     examples.given("grant", "yaml", GRANT)
     examples.console("grant-put", alice.run("plangate grant put grant.yaml"))
-    for document in blocks("guides/pull-requests.md", "yaml"):
+    for document in blocks("reference/custom-ci-jobs.md", "yaml"):
         if kind := re.match(r"kind: (\w+)\nid: pipeline", document):
             alice.write({"pipeline.yaml": document})
             alice.output(f"plangate {kind[1]} put pipeline.yaml")

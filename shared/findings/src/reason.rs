@@ -98,7 +98,7 @@ coded_enum! {
         /// docs/guides/pull-requests.md#auto-approve-merges.
         MergedByBot = "merged-by-bot" => None,
         /// A pipeline proposed the run outside any pull request, in a workspace that has pull requests. See
-        /// docs/guides/pull-requests.md#propose-a-single-directory.
+        /// docs/reference/custom-ci-jobs.md#propose-a-single-directory.
         PullRequestBypassed = "pull-request-bypassed" => None,
         /// Auto-approval is paused in the workspace, for example after a rollback, or the run is older than the commit
         /// that ended the pause. See docs/guides/reviewer.md#pause.

@@ -13,7 +13,7 @@ from test_quarter import past_second, shell
 
 pytestmark = pytest.mark.xdist_group("five-questions")  # it is played once
 REASON = "<b>the sale has ended</b>"
-SECTION = (ROOT / "docs/operate/audit.md").read_text().split("\n## Audit without plangate\n")[1].split("\n## ")[0]
+SECTION = (ROOT / "docs/reference/audit-queries.md").read_text().split("\n## Audit without plangate\n")[1].split("\n## ")[0]
 DOWNLOAD, *QUESTIONS = re.findall(r"```sh\n(.*?)```", SECTION, re.S)
 
 

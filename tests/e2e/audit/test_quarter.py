@@ -179,7 +179,7 @@ def test_a_browser_leads_from_the_index_of_the_evidence_to_a_change(quarter: Any
 
 
 def test_the_five_direct_queries_of_the_manual(world: Any, auditor: Auditor, quarter: Any) -> None:
-    section = (ROOT / "docs/operate/audit.md").read_text().split("\n## Query DynamoDB and S3\n")[1].split("\n## ")[0]
+    section = (ROOT / "docs/reference/audit-queries.md").read_text().split("\n## Query DynamoDB and S3\n")[1].split("\n## ")[0]
     runs = (quarter.created, quarter.rejected, quarter.urgent)
     names = {"GATE": world.outputs["Table"], "EXCHANGE": world.outputs["ExchangeBucket"], "WORKSPACE": quarter.shop.id, "RUN": runs[0].id, "DAY": quarter.day}
     events, ended, changes, of_day, digest = (shell(auditor, query, **names).splitlines() for query in re.findall(r"```sh\n(.*?)```", section, re.S))

@@ -1,4 +1,4 @@
-"""The auditors' queries, as docs/operate/audit.md has them, over what a gate has archived: each finds what it must, and nothing else.
+"""The auditors' queries, as docs/reference/audit-queries.md has them, over what a gate has archived: each finds what it must, and nothing else.
 
 Athena is not here: the queries are translated to another engine (sqlglot to DuckDB), over tables as the Glue tables of infra/gate.yaml lay
 them over the locked bucket. What differs between the engines stays untested.
@@ -41,7 +41,7 @@ def months_later(day, months):
 
 def documented():
     """The queries of the document, each by the words that begin the paragraph before it and its number behind them."""
-    section = (ROOT / "docs/operate/audit.md").read_text().split("\n## Query with Athena\n")[1]
+    section = (ROOT / "docs/reference/audit-queries.md").read_text().split("\n## Query with Athena\n")[1]
     return {(re.split(r"[;:(,]", paragraph)[0].strip(), number): "\n".join(line.strip() for line in query.strip().splitlines())
             for paragraph, block in re.findall(r"((?:^[^`\n].*\n)+)\n```sql\n((?s:.*?))^```", section, re.M)
             for number, query in enumerate(block.split(";"), 1)}

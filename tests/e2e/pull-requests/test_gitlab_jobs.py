@@ -53,7 +53,7 @@ def test_a_runner_with_a_role_of_its_own_plans_without_oidc(tmp_path):
     with GitLab(tmp_path / "gitlab") as gitlab, gate_of_its_own("own-runner", None, None, gitlab) as world:
         connect(world, gitlab)
         shop = TeamRepository(world, gitlab, "shop", tmp_path / "shop", GRANTS, environments=("production",))
-        text, = (block for block in blocks("guides/pull-requests.md", "yaml") if "$RUNNER" in block)
+        text, = (block for block in blocks("reference/custom-ci-jobs.md", "yaml") if "$RUNNER" in block)
         job = yaml.safe_load(text.replace("stage: deploy", "stage: apply").replace("eu-central-1 ", f"{REGION} "))
         job["plangate-plan"]["variables"]["PLANGATE_API"] = world.gate.api
         change = gitlab.open(shop.repository, AUTHOR, "larger", larger(2) | {".gitlab-ci.yml": json.dumps(TEAM | job)})

@@ -19,7 +19,7 @@ ACTION = yaml.safe_load((ROOT / "action.yml").read_text())
 
 @pytest.fixture(scope="module")
 def role(world):
-    """A role that trusts the identity tokens of one repository's pull requests, as docs/guides/pull-requests.md#the-ci-job says, and may call the API."""
+    """A role that trusts the identity tokens of one repository's pull requests, as docs/reference/custom-ci-jobs.md says, and may call the API."""
     iam = world.stack.client("iam")
     # This fixture is shared with test_gitlab_jobs.py, so a process can come back to it with the same stack.
     for known in iam.list_roles()["Roles"]:
@@ -27,7 +27,7 @@ def role(world):
             return known["Arn"]
 
     provider = iam.create_open_id_connect_provider(Url=f"https://{ISSUER}", ClientIDList=["sts.amazonaws.com"])["OpenIDConnectProviderArn"]
-    guide = (ROOT / "docs/guides/pull-requests.md").read_text().partition("## The CI job")[2]
+    guide = (ROOT / "docs/reference/custom-ci-jobs.md").read_text()
     trust = re.search(r"```json\n(.*?)```", guide, re.S)[1]
     for written, here in (("111122223333", ACCOUNT), ("repo:ORG@OWNER-ID/REPO@REPO-ID:pull_request", SUBJECT)):
         assert written in trust

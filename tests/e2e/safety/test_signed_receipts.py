@@ -48,7 +48,7 @@ def test_the_audit_proves_what_the_runner_has_reported(world: Any, workspace: An
 
 
 def check_with_openssl(folder: pathlib.Path, line: dict[str, str], key: dict[str, str]) -> None:
-    """Verifies a receipt without plangate, as docs/operate/audit.md does."""
+    """Verifies a receipt without plangate, as docs/reference/audit-queries.md does."""
     (folder / "receipt").write_text(line["receipt"])
     (folder / "signature").write_bytes(base64.b64decode(line["signature"]))
     (folder / "key").write_bytes(base64.b64decode(key["public_key"]))
