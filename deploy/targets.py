@@ -11,6 +11,7 @@ from . import DeployError
 HOST = {"arm64": "aarch64"}.get(platform.machine(), platform.machine())
 # Since this version, glibc resolves names by files and DNS without loading a module.
 OLDEST_GLIBC = (2, 34)
+GLIBC_WITH_PACKED_RELOCATIONS = (2, 36)
 # A static program would load the modules that /etc/nsswitch.conf names. They belong to another glibc, and can crash it.
 NAME_SERVICES = """\
 #include <nss.h>
@@ -77,8 +78,15 @@ def static_flags(target: str, folder: pathlib.Path) -> list[str]:
 
 
 def size_flags(target: str) -> list[str]:
-    """The flags of rustc for optimized programs. Those abort on a panic and have no symbols, so a tenth of each would serve no backtrace."""
-    return ["-Cforce-unwind-tables=no"] if "-linux-" in target else []
+    """The flags of rustc with which optimized programs are smaller, and start sooner."""
+    # They abort on a panic and have no symbols, so a tenth of each would serve no backtrace.
+    flags = ["-Cforce-unwind-tables=no"] if "-linux-" in target else []
+    if target == "x86_64-unknown-linux-gnu":
+        # With full RELRO, rustc calls each function through a table that every start must relocate. The linker's `now` gives the same protection.
+        flags += ["-Crelro-level=partial", "-Clink-arg=-Wl,-z,now"]
+        if _glibc(target) >= GLIBC_WITH_PACKED_RELOCATIONS:
+            flags.append("-Clink-arg=-Wl,-z,pack-relative-relocs")
+    return flags
 
 
 def libc(target: str) -> str | None:

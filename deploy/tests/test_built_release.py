@@ -10,6 +10,7 @@ import sys
 import zipfile
 
 import pytest
+from elftools.elf.elffile import ELFFile
 
 import company
 import empty_root
@@ -86,6 +87,14 @@ def test_no_released_binary_contains_the_fault_switch(release):
 def test_every_program_is_static(release):
     assert {program["static"] for program in release.manifest["programs"].values()} == {True}
     assert release.manifest["libc"] in (release.folder / "NOTICE").read_text()
+
+
+def test_every_program_is_stripped_and_loads_at_a_random_address_with_read_only_relocations(release):
+    for name in [*package.programs(), "plangate-review"]:
+        with ELFFile.load_from_path(package.TARGET_DIR / release.manifest["target"] / "release" / name) as file:
+            protected, = file.iter_segments("PT_GNU_RELRO")
+            assert {protected.section_in_segment(each) for each in file.iter_sections() if each.name.startswith(".got")} == {True}, name
+            assert (file["e_type"], file.has_section(".symtab")) == ("ET_DYN", False), name
 
 
 def test_the_runner_reaches_aws_by_dns_and_tls_from_an_empty_root(release, root):
