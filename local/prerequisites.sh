@@ -51,6 +51,7 @@ need_program() {
 }
 need_program git git
 if [ "${1:-}" = tests ]; then
+    need_program curl curl
     need_program jq jq
     need_program ssh-keygen openssh-client
 fi

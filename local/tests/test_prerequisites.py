@@ -38,9 +38,9 @@ def test_it_names_everything_that_an_empty_machine_lacks(tmp_path):
     assert [line.split()[1] for line in said.splitlines() if line.startswith("missing:")] == ["Python", "Rust", "a", "git"], said
 
 
-@pytest.mark.parametrize(("target", "absent"), [("demo", "git"), ("demo", "cc"), ("test", "jq"), ("test", "ssh-keygen")])
+@pytest.mark.parametrize(("target", "absent"), [("demo", "git"), ("demo", "cc"), ("test", "curl"), ("test", "jq"), ("test", "ssh-keygen")])
 def test_make_names_a_missing_program_before_anything_compiles(tmp_path, target, absent):
-    programs = COMPLETE | {"jq": "", "ssh-keygen": "", "cargo": "echo compiling; exit 1"}
+    programs = COMPLETE | {"curl": "", "jq": "", "ssh-keygen": "", "cargo": "echo compiling; exit 1"}
     assert missing(tmp_path, programs, "tests") == ""
     (tmp_path / absent).unlink()
     done = subprocess.run([shutil.which("make"), target], cwd=ROOT, env={"PATH": str(tmp_path)}, capture_output=True, text=True, timeout=60)
