@@ -70,7 +70,8 @@ ALSO_SAFETY = [
 
 # Slow Rust tests that guard one feature, as modules or names. `make test` runs all others.
 SLOW_RUST_TESTS = {
-    "engines": ["pinned_providers::", "recorded_schemas::"],
+    "configuration": ["the_file_of_the_most_people_can_be_read_and_one_more_is_refused"],
+    "engines": ["pinned_providers::", "recorded_schemas::", "newer_engines::", "a_resource_is_replaced_and_then_everything_is_destroyed"],
     "policies": ["deposed_objects_lower_no_severity_and_lift_no_forbid_entry_in_the_corpus"],
     "pull-requests": ["no_day_of_a_team_does_harm", "the_simulation_notices_each_protection_that_is_taken_out",
                       "no_single_interference_does_harm_while_production_lags", "no_single_interference_does_harm_while_production_keeps_up",
@@ -84,7 +85,8 @@ SLOW_RUST_TESTS = {
                       "with_a_new_plan_after_each_merge_only_the_two_without_changes_take_one_decision",
                       "a_pull_request_for_200_workspaces_that_are_far_behind_stays_within_its_requests",
                       "five_hundred_quiet_pull_requests_take_few_requests_and_a_lost_webhook_is_noticed"],
-    "runs": ["all_of_150_findings_are_counted_beyond_each_larger_limit"],
+    "review": ["every_plan_of_a_file_is_reviewed_and_a_damaged_one_makes_the_review_incomplete"],
+    "runs": ["all_of_150_findings_are_counted_beyond_each_larger_limit", "a_comment_or_message_that_cannot_hold_all_findings_counts_the_missing_ones"],
     "repositories": ["same_plan::", "with_a_third_change_no_order_of_steps_loses_a_state_either"],
 }
 
