@@ -13,7 +13,7 @@ from typing import NamedTuple
 from . import large_plans
 
 CHANGES, ROUNDS = 6000, 5
-MAX_AGAINST_JQ, MAX_MEMORY_BY_SIZE, MAX_GROWTH = 1.5, 4.0, 12.0
+MAX_AGAINST_JQ, MAX_MEMORY_BY_SIZE, MAX_GROWTH = 1.0, 4.0, 12.0
 
 
 class Usage(NamedTuple):
