@@ -72,7 +72,9 @@ def put_image(data: dict[str, Any]) -> Any:
             return error_response_json(f"{error}Exception", "The image was not stored", 400)
     root = pathlib.Path(os.environ["LOCAL_IMAGES"], digest.removeprefix("sha256:"))
     with tarfile.open(_blob(data, manifest["layers"][-1]["digest"])) as layer:
-        layer.extractall(root, filter="data")
+        # Debian 12's Python has no filters. The layer is the one that our installer has just built.
+        layer.extraction_filter = getattr(tarfile, "data_filter", None)
+        layer.extractall(root)
     if (path := root / "plangate/runner.json").is_file():
         settings = json.loads(path.read_text())
         for program in (*settings["engines"], *settings["programs"]):
