@@ -19,6 +19,7 @@ import served
 from clone import Clone
 from deploy import dist, image, package
 from deploy.release import ROOT, Release
+from local.console_visit import Visit
 from local.deploy import binary
 from local.slack import Slack
 from local.stack import ACCOUNT, REGION, Stack
@@ -182,5 +183,8 @@ def test_four_commands_lead_from_an_empty_folder_to_a_change_approved_in_slack(r
         clone.types(f"{program} secret shop database_password", [("Value of", "open-sesame-42")])
         proposed = clone.types(f". ./plangate.env; plangate propose {ROOT / 'examples/shop'} --workspace shop --watch", expect=8)
         run = re.search("run-[0-9a-z]{26}", proposed)[0]
-        slack.press(gate["ApiUrl"], slack.about(run), "plangate.approve", slack.user("bob"))
+        # The example does not fit on a card.
+        visit = Visit(slack.review_link(gate["ApiUrl"], slack.about(run), slack.user("bob")))
+        visit.press("Open the plan")
+        visit.press("Approve and apply")
         assert clone.plangate(f"watch {run}")["run"]["status"] == "applied"
