@@ -38,7 +38,11 @@ fn read_beginning(path: &Path, length: u64) -> Result<Vec<u8>, FileError> {
     let read = if path == Path::new("-") {
         std::io::stdin().lock().take(length).read_to_end(&mut bytes)
     } else {
-        std::fs::File::open(path).and_then(|file| file.take(length).read_to_end(&mut bytes))
+        std::fs::File::open(path).and_then(|file| {
+            // A buffer that grows would be copied again and again.
+            bytes.reserve_exact(usize::try_from(file.metadata()?.len().min(length)).unwrap_or_default());
+            file.take(length).read_to_end(&mut bytes)
+        })
     };
     read.map_err(|source| FileError::read(path, source))?;
     Ok(bytes)
