@@ -76,7 +76,7 @@ fn signed_run<'a>(api: &'a Api<'_>, console: &Console, run: &'a RunId, args: &Ca
         return Some(RunToRevoke { gate: control_plane::name(), region, workspace, run });
     }
 
-    // The permission to cancel does not include that to read.
+    // The permission to cancel does not include that to read. A compromised control plane could also deny that the run exists.
     let record = api.run(run).ok().map(|view| view.run);
     let is_unknown = record.is_none();
     let Some(record) = record.filter(|record| record.approvers().is_some() && record.kind == Kind::Applicable) else {

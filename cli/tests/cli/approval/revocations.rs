@@ -60,3 +60,20 @@ fn it_is_confirmed_only_without_a_claim_and_with_a_runner_that_looks_and_the_run
         assert_eq!((found.0.as_str(), found.1.join(" ").as_str()), (status, requests), "{case}");
     }
 }
+
+#[test]
+fn a_run_that_cannot_be_read_is_canceled_with_a_hint_at_how_to_revoke() {
+    for is_readable in [true, false] {
+        let gate = Gate::answering(move |request, _| {
+            if is_readable || request.target.contains("cancel") {
+                ok(&answer(Status::Canceled))
+            } else {
+                refuse(Reason::NotFound, "there is no such run")
+            }
+        });
+
+        let said = Home::new().run(Some(&gate), &["cancel", run_id().as_str(), "--json"], &[]);
+        assert_eq!((said.code, said.err.contains("--workspace")), (0, !is_readable), "{said:?}");
+        assert!(said.json().get("revocation").is_none());
+    }
+}
