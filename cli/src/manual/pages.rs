@@ -47,7 +47,7 @@ pub(crate) fn titled(name: &str) -> Option<Page> {
     let wanted = words(name);
     let index = named(INDEX)?.text;
     let listed = Vec::from_iter(markdown::links(&index).map(|(title, path)| (words(title), path)));
-    let heading = |path| Some((words(named(path)?.text.lines().find(|line| line.starts_with("# "))?), path));
+    let heading = |path| Some((words(read(path)?.lines().find(|line| line.starts_with("# "))?), path));
     let headings = Vec::from_iter(CARRIED.iter().filter_map(|(path, _)| heading(*path)));
 
     let exact = listed.iter().chain(&headings).find(|(title, _)| *title == wanted);
