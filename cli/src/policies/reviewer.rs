@@ -138,7 +138,8 @@ pub(crate) fn try_rules(console: &Console, args: &Try) -> Result<Exit, CliError>
 /// Reports that rules have no result.
 fn without_result(console: &Console, mistake: Option<String>) -> Result<Exit, CliError> {
     let message = mistake.unwrap_or_else(|| {
-        "the reviewer's rules need too much memory or time; see docs/reference/limits.md".to_owned()
+        "the reviewer's rules need too much memory or time; see docs/reference/limits.md#policies-and-custom-rules"
+            .to_owned()
     });
     console.note(&format!("{} {}", console.err_paint.tone(Tone::Bad, "error:"), inert(&message)));
     let (decision, cause) = (Judgement::Escalate, Cause::RulesFailed);

@@ -1,5 +1,5 @@
 //! Evaluates rules in a separate process. The program starts itself again, with limited memory, none of its own
-//! environment, and a timeout.
+//! environment, and a timeout. Our own rule sets need that too, because the engine expands a number such as `1e999999999` in a plan.
 
 use std::io::{Read, Write};
 use std::path::PathBuf;
@@ -91,6 +91,8 @@ impl Sandbox {
             .env_clear()
             // The allocator of `plangate-review` would reserve 1 GiB before the process can limit its memory.
             .env("MIMALLOC_ARENA_RESERVE", "32MiB")
+            // The kernel would clear huge pages of which this short process uses little.
+            .env("MIMALLOC_ALLOW_THP", "0")
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
             .stderr(Stdio::null())
@@ -159,7 +161,9 @@ impl ExplainingEngine {
 impl RuleEngine for ExplainingEngine {
     fn evaluate(&self, rules: &CustomRules, input: &[u8]) -> Option<RuleResult> {
         let explanation = Sandbox::of_this_program().explain(rules, Some(input)).unwrap_or_else(|_| {
-            let message = "the custom rules need too much memory or time; see docs/reference/limits.md".to_owned();
+            let message =
+                "the custom rules need too much memory or time; see docs/reference/limits.md#policies-and-custom-rules"
+                    .to_owned();
             Explanation::failed(Mistake { error: RuleError::Evaluation, place: None, message })
         });
         let result = explanation.result();
