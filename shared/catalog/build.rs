@@ -70,14 +70,21 @@ fn write_index(
     };
     let shared = Vec::from_iter(shared.iter().map(|(provider, json)| (provider, append(provider, json))));
     let positions: BTreeMap<&String, usize> = types.keys().zip(0..).collect();
-    let types = Vec::from_iter(types.iter().map(|(kind, json)| (kind, append(kind, json))));
-    let names = Vec::from_iter(names.iter().filter_map(|(name, kind)| Some((name, positions.get(kind)?))));
+    let mut all_names = String::new();
+    let spans = BTreeMap::from_iter(names.keys().map(|name| {
+        all_names.push_str(name);
+        (name, (all_names.len() - name.len(), all_names.len()))
+    }));
+    let span = |name| spans.get(name).copied().unwrap_or_default();
+    let types = Vec::from_iter(types.iter().map(|(kind, json)| (span(kind), append(kind, json))));
+    let names = Vec::from_iter(names.iter().filter_map(|(name, kind)| Some((span(name), positions.get(kind)?))));
 
     let mut index = String::new();
     writeln!(index, "const SHARED_COUNT: usize = {};\nconst TYPE_COUNT: usize = {};", shared.len(), types.len())?;
     writeln!(index, "static SHARED: [(&str, Span); SHARED_COUNT] = {shared:?};")?;
-    writeln!(index, "static TYPES: [(&str, Span); TYPE_COUNT] = {types:?};")?;
-    writeln!(index, "static NAMES: [(&str, usize); {}] = {names:?};", names.len())?;
+    writeln!(index, "static ALL_NAMES: &str = {all_names:?};")?;
+    writeln!(index, "static TYPES: [(Span, Span); TYPE_COUNT] = {types:?};")?;
+    writeln!(index, "static NAMES: [(Span, usize); {}] = {names:?};", names.len())?;
 
     let output = PathBuf::from(env::var("OUT_DIR")?);
     fs::write(output.join("index.rs"), index)?;

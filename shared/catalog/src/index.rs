@@ -9,7 +9,7 @@ use plangate_base::digest::Digest;
 
 use crate::entry::{ResourceType, SharedRules};
 
-/// A start and an end in [`TEXT`].
+/// A start and an end in [`TEXT`], or for the name of a type in `ALL_NAMES`. Thousands of `&str` would be relocated at each start of a program.
 type Span = (usize, usize);
 
 /// A line for each provider and each type, with its name and its JSON.
@@ -28,7 +28,7 @@ pub fn find(kind: &str) -> Option<&'static ResourceType> {
 /// The type that `kind` is an alias of, or else `kind` itself.
 #[must_use]
 pub fn canonical(kind: &str) -> &str {
-    position(kind).and_then(|position| TYPES.get(position)).map_or(kind, |(name, _)| name)
+    position(kind).and_then(|position| TYPES.get(position)).map_or(kind, |(name, _)| name_at(*name))
 }
 
 /// All entries. This parses the whole catalog.
@@ -55,11 +55,15 @@ pub fn digest() -> Digest {
     Digest::of(TEXT.as_bytes())
 }
 
+fn name_at((start, end): Span) -> &'static str {
+    ALL_NAMES.get(start..end).unwrap_or_default()
+}
+
 fn position(kind: &str) -> Option<usize> {
     // The checks ask about one type many times in a row.
     thread_local!(static LAST_FOUND: Cell<usize> = const { Cell::new(0) });
-    if NAMES.get(LAST_FOUND.get())?.0 != kind {
-        LAST_FOUND.set(NAMES.binary_search_by(|(name, _)| (*name).cmp(kind)).ok()?);
+    if name_at(NAMES.get(LAST_FOUND.get())?.0) != kind {
+        LAST_FOUND.set(NAMES.binary_search_by(|(name, _)| name_at(*name).cmp(kind)).ok()?);
     }
     NAMES.get(LAST_FOUND.get()).map(|(_, position)| *position)
 }
@@ -69,7 +73,7 @@ fn entry_at(position: usize) -> Option<&'static ResourceType> {
     let read = || {
         let (kind, (start, end)) = *TYPES.get(position)?;
         let entry = serde_json::from_str(TEXT.get(start..end)?).ok()?;
-        Some(Box::new(ResourceType { kind, ..entry }))
+        Some(Box::new(ResourceType { kind: name_at(kind), ..entry }))
     };
     PARSED.get(position)?.get_or_init(read).as_deref()
 }
