@@ -4,7 +4,7 @@
 
 use std::sync::LazyLock;
 
-use aho_corasick::{AhoCorasick, MatchKind};
+use aho_corasick::{AhoCorasick, AhoCorasickKind, MatchKind};
 
 use crate::search::encodings::{truncate, unescape};
 use crate::search::layers::decode_whole;
@@ -48,7 +48,12 @@ pub(super) fn find(name: &str, text: &str, found: OnCredential<'_>) {
             KEY_BEGIN,
             SCHEME_END,
         ]);
-        AhoCorasick::builder().match_kind(MatchKind::LeftmostLongest).build(starts).ok()
+        // A DFA takes longer to build than a usual plan takes to search.
+        AhoCorasick::builder()
+            .kind(Some(AhoCorasickKind::ContiguousNFA))
+            .match_kind(MatchKind::LeftmostLongest)
+            .build(starts)
+            .ok()
     });
 
     // Each byte is read once as a part of a token, and once as a part of a URL.
