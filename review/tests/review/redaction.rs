@@ -40,6 +40,23 @@ fn shown(project: &Project, arguments: &str) -> Vec<&'static str> {
 }
 
 #[test]
+fn the_prior_state_taints_whether_or_not_a_row_repeats_it() {
+    let rendered = format!("join {SECRET}");
+    for in_row in [rendered.as_str(), "harmless"] {
+        let values = json!({ "template": SECRET, "rendered": in_row });
+        let mut repeated = row("data.template_file.start", "no-op", &values, &values);
+        repeated["change"]["before_sensitive"] = json!({ "template": true });
+        repeated["change"]["after_sensitive"] = json!({ "template": true });
+        let mut plan = plan_with(&rendered);
+        plan["resource_changes"].as_array_mut().unwrap().push(repeated);
+
+        let project = Project::with_plan(&plan);
+        project.write("main.tf", FILES);
+        assert_eq!(shown(&project, "- --configuration ."), ["from-a-local", "a-constant"], "{in_row}");
+    }
+}
+
+#[test]
 fn only_the_matching_configuration_shows_what_cannot_be_followed() {
     let project = Project::with_plan(&plan_with(&format!("join {SECRET}")));
     project.write("own/main.tf", FILES);

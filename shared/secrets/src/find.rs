@@ -297,6 +297,11 @@ fn add_taint_sources(sources: &SecretSources<'_>, found: &CollectedSecrets<'_>, 
         let rows =
             plan.planned().rows.iter().chain(&plan.additions().drift).filter(|row| has_secrets || row.is_masked());
         let stored = plan.sources().stored.iter().filter(|object| has_secrets || !object.sensitive.is_clear());
+        // Most objects of the prior state are also the first side of their row.
+        let by_address = HashMap::<_, _>::from_iter(rows.clone().map(|row| (&row.address, row)));
+        let stored = stored.filter(|object| {
+            !by_address.get(&object.address).is_some_and(|row| row.has_before(object.values, &object.sensitive))
+        });
         let changes = rows.map(|row| (&row.address, row.change()));
 
         for (address, change) in changes.chain(stored.map(|object| (&object.address, object.change(|_| true)))) {

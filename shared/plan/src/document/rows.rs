@@ -184,6 +184,11 @@ impl<'a> Row<'a> {
         self.masks.as_deref().unwrap_or(&NO_MASKS)
     }
 
+    /// Whether the object before the change has exactly this JSON and these marks.
+    pub fn has_before(&self, json: &str, sensitive: &Mask<'_>) -> bool {
+        self.sides.before.map(RawValue::source) == Some(json) && self.masks().before_sensitive == *sensitive
+    }
+
     /// Whether a sensitivity mask marks anything in this entry.
     pub fn is_masked(&self) -> bool {
         let masks = self.masks();
