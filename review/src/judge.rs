@@ -128,7 +128,8 @@ impl Judge {
         drop(outline);
 
         let projection = Projection::new(&redaction.secrets.search, FORMAT, &plan, &self.redactions);
-        let account = plan.account().filter(|id| !redaction.secrets.search.is_in(id));
+        let unredacted_account = plan.account();
+        let account = unredacted_account.clone().filter(|id| !redaction.secrets.search.is_in(id));
         let targets = providers::targets_without(&redaction.secrets.search, &plan, account.as_deref());
         let objects = self.has_several_plans.then(|| {
             PlanObjects::new(&plan, &projection, projection.addresses(), &self.redactions, account.as_deref())
@@ -183,7 +184,7 @@ impl Judge {
                 .collect(),
             forbid: outcome.forbid().to_vec(),
             severities: Vec::new(),
-            rules_account: plan.account().or_else(|| own_account::from_plan(&plan, &projection.view().ok()?)),
+            rules_account: unredacted_account.or_else(|| own_account::from_plan(&plan, &projection.view().ok()?)),
             has_ignored_files: why_ignored.is_some(),
             gaps,
             completion,
