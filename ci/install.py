@@ -338,6 +338,8 @@ def main() -> None:
             directory = cache_directory()
             write_outputs(path=directory, key=directory.name)
         return
+    if not sys.argv[1:] or sys.argv[1].startswith("-"):
+        sys.exit(f"{__doc__}\nplangate: this script is for CI jobs, and needs a COMMAND. To install plangate in AWS, use `plangate-install`")
 
     with tempfile.TemporaryDirectory(prefix="plangate-programs-") as folder:
         try:

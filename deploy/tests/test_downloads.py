@@ -132,3 +132,9 @@ def test_actionlint_accepts_our_workflows_and_the_documented_one(tmp_path):
         (tmp_path / f"review-{number}.yml").write_text(workflow)
     done = subprocess.run([ACTIONLINT, *tmp_path.glob("*.yml"), *(ROOT / ".github/workflows").iterdir()], capture_output=True, text=True)
     assert done.returncode == 0, done.stdout + done.stderr
+
+
+@pytest.mark.parametrize("arguments", [[], ["--help"], ["--version"]])
+def test_without_a_command_the_script_prints_its_usage(arguments):
+    done = subprocess.run([sys.executable, install.__file__, *arguments], env={}, capture_output=True, text=True, check=False)
+    assert done.returncode == 1 and done.stderr.startswith(install.__doc__)
