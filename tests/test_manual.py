@@ -50,6 +50,11 @@ def test_every_link_leads_somewhere():
     assert [f"{page.relative_to(ROOT)}: {link}" for page in pages() for link in links(page.read_text()) if not exists(page, link)] == []
 
 
+def test_a_former_anchor_stands_before_a_heading():
+    """`plangate docs` prints the section of the next heading."""
+    assert [(page, name) for page in pages() for name in re.findall(r'^<a name="([^"]+)"></a>\n+[^#<\n]', page.read_text(), re.M)] == []
+
+
 def test_code_and_templates_name_current_pages():
     command = ["git", "grep", "-oIP", r"(?<![\w/.-])docs/[a-z/-]+\.md(#[\w-]+)?", "--", ":!releases", ":!tests/cited_by_releases.txt", ":!docs/redirects.txt"]
     named = [line.split(":") for line in subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=True).stdout.splitlines()]
