@@ -130,6 +130,7 @@ def test_each_change_that_the_engine_prints_is_in_our_view(story, step):
 
 @pytest.mark.parametrize(("step", "old", "new", "noticed"), [
     ("create", "10.20.1.0/24", "10.20.0.0/24", 'aws_subnet.public[1]: + cidr_block = "10.20.1.0/24"'),
+    ("create", "(expected)", "", "aws_iam_role_policy.worker: + policy = (known after apply"),
     ("change", "30 -> 90", "90 -> 30", "outputs: + retention_days = 90"),
     ("change", "10.99.0.0/24", "", 'aws_security_group.web: - cidr_blocks = "10.99.0.0/24"'),
     ("drift", "from_port", "port", "aws_security_group.web: - from_port = 3389"),

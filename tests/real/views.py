@@ -65,8 +65,8 @@ def _values(text):
 
 def _shows(block, sign, name, value):
     """Whether the value is on the right side of a change, with its name in the same line or at the head of its list."""
-    # A policy that is unknown to the engine is rendered, with a placeholder for each unknown part.
-    rendered = rf"[+~] {re.escape(name)} +=.*\n.*JSON \{{\n(?: {{10}}.*\n)*? {{10}}.*\(known after apply"
+    # A policy that is unknown to the engine is rendered: marked as expected, or with a placeholder for each unknown part.
+    rendered = rf"[+~] {re.escape(name)} +=(?: \(expected\)\n|.*\n.*JSON \{{\n(?: {{10}}.*\n)*? {{10}}.*\(known after apply)"
     if sign == "+" and value == "(known after apply" and re.search(rendered, "\n".join(block)):
         return True
 
