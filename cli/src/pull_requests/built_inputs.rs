@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
+use plangate_bundle::STACK_FOLDER;
 use plangate_records::config::DocumentKind;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Origin, Run};
@@ -31,7 +32,9 @@ pub(super) fn doubt_earlier_builds(api: &Api<'_>, top: &Path, workspaces: &mut [
         let status = documents.iter().find(|document| document.id == id.as_str())?.status.as_ref()?;
         let mut runs = BTreeSet::from_iter(status.last_apply.iter().filter(|_| !status.destroyed));
         runs.extend(status.run.iter().chain(status.unapplied.iter().map(|merge| &merge.run)));
-        runs.extend(status.last_run.iter().map(|last| &last.id).filter(|_| !status.destroyed));
+        // Git tracks no unit of a stack. Without an apply to compare with, as in side-by-side mode, each plan would cause the next.
+        let is_endless = status.last_apply.is_none() && workspace.folder.split('/').any(|name| name == STACK_FOLDER);
+        runs.extend(status.last_run.iter().map(|last| &last.id).filter(|_| !status.destroyed && !is_endless));
         let mut runs = runs.into_iter().map(|id| api.get::<RunAnswer>(&["v1", "runs", id.as_str()], &[]).ok());
         Some(runs.any(|answer| answer.is_none_or(|answer| has_built_file(&answer.run.run))))
     });

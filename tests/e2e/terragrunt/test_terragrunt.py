@@ -430,6 +430,8 @@ def test_the_units_of_a_stack_are_generated_and_touched_by_its_changes(checkout,
     assert planned({"units/app/terragrunt.hcl": template % "{ text = upper(values.text) }"}) == "SECOND"
 
     checkout.app.folder = checkout.top / "live/.terragrunt-stack/orders"
+    checkout.app.applied().settled()
+    assert planned({"README.md": "Orders"}) is None, "the generated files equal the applied ones"
     checkout.write({"live/terragrunt.stack.hcl": stack % "third"})
     assert values(checkout.planned()[0])["text"] == "THIRD", "the unit of the last commit is outdated"
     checkout.write({"units/app/terragrunt.hcl": template % "{ text = values.token }"})
