@@ -96,11 +96,11 @@ def propose(shop, made, role, place):  # noqa: F811
         answer = shop.propose(expect=None)
         return shop.run(answer.json["run"]["id"]) if answer.code == 0 else None, answer.err
     with Forge(SUBJECT) as forge:
-        _, said, report = Job(shop.world, forge, place, {}).gitlab(
-            PLANGATE_API=shop.world.gate.api, PLANGATE_WORKSPACE=shop.id, PLANGATE_FOLDER=str(shop.folder), PLANGATE_ROLE=role, AWS_REGION=REGION,
-            PLANGATE_MODE="applicable", PLANGATE_COMMENT="false", PLANGATE_ON_BEHALF_OF="carol", PLANGATE_TERRAGRUNT=TERRAGRUNT,
-            PLANGATE_ENGINE=find_engine().path, **made.environment)
-    return shop.run(report["PLANGATE_RUN"]) if report else None, said
+        job = Job(shop.world, forge, place, {})
+        job.base.update(made.environment, PLANGATE_TERRAGRUNT=TERRAGRUNT)
+        _, said, outputs = job.github(api=shop.world.gate.api, workspace=shop.id, folder=str(shop.folder), role=role, region=REGION, mode="applicable",
+                                      comment="false", engine=str(find_engine().path), **{"on-behalf-of": "carol"})
+    return shop.run(outputs["run"]) if outputs["run"] else None, said
 
 
 def test_a_plan_equals_that_by_hand_or_is_refused(world, role, added, tmp_path):  # noqa: F811
