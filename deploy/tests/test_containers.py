@@ -237,13 +237,16 @@ def test_behind_a_company_proxy_the_release_leads_from_an_empty_directory_to_a_f
         for identity in clone.identities.values():
             identity["AWS_ENDPOINT_URL"] = proxy.publish("aws", stack.endpoint)
 
+        # conda-forge's engine is linked dynamically. Without the tools image, the installer refuses that before it asks.
+        confirmation = [("Apply these changes?", "no")] if elf.read(engine.path).static else []
         clone.types(f"{program} --pause 0.2 --release {files}/built", [
             ("AWS region", ""), ("trial or production", ""), ("Engine", f"{engine.name} {engine.version}"), ("first workspace", ""),
-            ("IAM policy for", ""), ("Where do people approve", "cli"), ("the administrators", "alice bob=bob"), ("Apply these changes?", "no")], expect=1)
-        # A trial is not asked for the tools.
+            ("IAM policy for", ""), ("Where do people approve", "cli"), ("the administrators", "alice bob=bob"), *confirmation], expect=1)
+        # A trial is not asked for the tools, or for the secrets that plans read.
         settings = json.loads((clone.folder / "deploy.json").read_text())
+        settings["workspaces"]["shop"].setdefault("parameters", {})["PlanSecretArns"] = "arn:aws:secretsmanager:*:111122223333:secret:mailer/*"
         (clone.folder / "deploy.json").write_text(json.dumps(settings | {"image": settings["image"] | {"tools": True}}))
-        clone.types(f"{program} --pause 0.2", [("Apply these changes?", "yes")])
+        clone.types(f"{program} --pause 0.2 --release {files}/built", [("Apply these changes?", "yes")])
         assert {"deb.debian.org", f"files.{company.DOMAIN}", f"aws.{company.DOMAIN}"} == set(proxy.hosts)
 
         layout, = tmp_path.glob(".local/share/plangate-install/*/image/*/oci")
