@@ -46,14 +46,15 @@ pub(crate) struct Losses<'r> {
 
 impl<'r> Losses<'r> {
     pub(crate) fn from_view(view: &'r ProjectionView<'r>) -> Self {
-        Self::new(view, &[])
+        Self::new(view, [])
     }
 
-    fn new(view: &'r ProjectionView<'r>, unchanged: &'r [Resource<'r>]) -> Self {
+    fn new(view: &'r ProjectionView<'r>, unchanged: impl IntoIterator<Item = Row<'r>>) -> Self {
         let changed = || view.resources.iter().filter(|one| one.details.deposed.is_none() && !one.actions.is_no_op());
         let documents = PolicyDocuments::of(view);
-        let resources = changed().chain(unchanged).filter(|one| gives_access(&one.kind) && !one.actions.only_reads());
-        Self::from_rows(&Vec::from_iter(resources.map(|one| Row::new(one, &documents))), &Objects::new(changed()))
+        let resources = changed().filter(|one| gives_access(&one.kind) && !one.actions.only_reads());
+        let rows = Vec::from_iter(resources.map(|one| Row::new(one, &documents)).chain(unchanged));
+        Self::from_rows(&rows, &Objects::new(changed()))
     }
 
     /// Compares one change without the rest of its plan.
@@ -181,8 +182,7 @@ pub(crate) fn check<'d>(
     }
 
     let Ok(view) = projection.partial_view(essential_part) else { return };
-    let unchanged = Vec::from_iter(unchanged.into_iter().map(|row| excerpts.row(row, |_| true)));
-    let losses = Losses::new(&view, &unchanged);
+    let losses = Losses::new(&view, unchanged.into_iter().map(|row| Row::from_unchanged(row, excerpts)));
     let displayed = |address| projection.addresses().displayed(address);
 
     findings.retain(|finding| {

@@ -1,10 +1,12 @@
 //! The resources of a plan, as the search for lost access reads them.
 
 use std::collections::BTreeSet;
+use std::rc::Rc;
 
 use plangate_plan::actions::Actions;
+use plangate_plan::document::Row as PlanRow;
 use plangate_plan::value::Value;
-use plangate_projection::Shown;
+use plangate_projection::{Excerpts, Shown};
 
 use crate::access::losses::ledger::Place;
 use crate::policy_documents::{PolicyDocuments, Resource};
@@ -18,8 +20,8 @@ pub(super) struct Row<'r> {
     pub(super) address: &'r str,
     pub(super) kind: &'r str,
     pub(super) actions: &'r Actions,
-    pub(super) before: Value<'r>,
-    pub(super) after: Value<'r>,
+    pub(super) before: Rc<Value<'r>>,
+    pub(super) after: Rc<Value<'r>>,
     resource: Option<&'r Resource<'r>>,
 }
 
@@ -31,11 +33,19 @@ impl<'r> Row<'r> {
         // The object stays as it is, without its address.
         let after = if resource.actions == Actions::Forget { before.clone() } else { after };
         let Resource { address, kind, actions, .. } = resource;
-        Self { address, kind, actions, before, after, resource: Some(resource) }
+        Self { address, kind, actions, before: before.into(), after: after.into(), resource: Some(resource) }
+    }
+
+    /// Most resources of a large plan are unchanged. So this keeps one copy of their values, without the tags, which no comparison reads.
+    pub(super) fn from_unchanged<'d: 'r>(row: &'r PlanRow<'d>, excerpts: &Excerpts<'_, 'd>) -> Self {
+        let excerpt = excerpts.row(row, |name| !matches!(name, "tags" | "tags_all"));
+        let [before, after] = sides::of_projection(&excerpt).map(Rc::new);
+        let after = if after == before { Rc::clone(&before) } else { after };
+        Self { address: &row.address, kind: &row.kind, actions: &row.actions, before, after, resource: None }
     }
 
     pub(super) fn from_change(address: &'r str, Change { kind, actions, before, after }: Change<'r>) -> Self {
-        Self { address, kind, actions, before: before.clone(), after: after.clone(), resource: None }
+        Self { address, kind, actions, before: before.clone().into(), after: after.clone().into(), resource: None }
     }
 
     /// Returns `None` if the plan leaves the resource as it is.
