@@ -28,7 +28,8 @@ def on_github(pull: PullRequest, folder: pathlib.Path) -> Job:
     else:
         reference, commit = f"refs/heads/{pull.base}", pull.merge_commit
         message, by = repository.git.message(commit), pull.merged_by.login if pull.merged_by else ""
-        event = {"before": repository.git.parents(commit)[0], "head_commit": {"id": commit, "message": message, "author": {"name": by}}}
+        before = pull.batch_base or repository.git.parents(commit)[0]
+        event = {"before": before, "head_commit": {"id": commit, "message": message, "author": {"name": by}}}
     checkout = _check_out(repository.git, commit, f"{repository.url}.git", folder)
     (folder / "event.json").write_text(json.dumps({**event, "repository": {"default_branch": MAIN}}))
     return Job(checkout, {

@@ -100,6 +100,11 @@ class GitRepository:
         """The files that a commit changes since the newest common one."""
         return self._git("diff", "--name-only", "--no-renames", f"{base}...{head}").splitlines()
 
+    def patch_id(self, base: str, head: str) -> str | None:
+        """Identifies what a commit changes since the newest common one, apart from line numbers. None if they have no common commit."""
+        diff = self._run("diff", "--no-renames", "--binary", f"{base}...{head}")
+        return None if diff.returncode else self._git("patch-id", "--stable", given=diff.stdout).partition(" ")[0]
+
     def file(self, path: str, at: str) -> bytes | None:
         """A file at a commit; None if there is none."""
         if self._run("cat-file", "-t", f"{at}:{path}").stdout.strip() != b"blob":

@@ -6,7 +6,7 @@
         pull = github.open(repository, "alice", "bigger", {"main.tf": "..."})
         github.comment(pull, "alice", "/plangate apply")
 
-Who owns the webhooks can lose, repeat and delay them: see `webhooks`.
+Who owns the webhooks can lose, repeat and delay them: see `webhooks`. Within `late_reads.on()`, reads of comments are one write behind.
 """
 
 import hashlib
@@ -14,13 +14,13 @@ import hmac
 import json
 import pathlib
 import uuid
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 
 from . import github_forms as forms
 from . import traffic
 from .branch_history import record_update
 from .git_repository import MAIN, GitRepository, MergeConflict
-from .github_data import JSON, Account, CheckRun, Comment, PullRequest, Repository, Review, now
+from .github_data import JSON, Account, CheckRun, Comment, PullRequest, Push, Repository, Review, now
 from .github_setup import GitHubSetup
 from .webhooks import Delivery, Webhooks
 
@@ -137,6 +137,7 @@ class GitHub(GitHubSetup):
         with self.server.lock:
             comment = Comment(self.account(by), [text])
             pull.comments.append(comment)
+            self.late_reads.created(comment)
             self.commented(pull, comment, "created", comment.author)
             return comment
 
@@ -145,6 +146,7 @@ class GitHub(GitHubSetup):
         with self.server.lock:
             if by != comment.author.login and pull.repository.permission(by) not in ("write", "admin"):
                 raise NotAllowed(f"{by} may not edit the comment")
+            self.late_reads.before_edit(comment)
             comment.versions.append(text)
             comment.updated_at, comment.editor = now(), self.account(by)
             self.commented(pull, comment, "edited", self.account(by))
@@ -184,20 +186,30 @@ class GitHub(GitHubSetup):
 
     def merge(self, pull: PullRequest, by: str, squash: bool = False) -> str:
         """Merges, with `squash` as one commit that has only the title; gives the commit on the target branch."""
+        return self.merge_batch([pull], by, squash)
+
+    def merge_batch(self, pulls: Sequence[PullRequest], by: str, squash: bool = False) -> str:
+        """Merges as a merge queue does: each pull request gets a commit, and the target branch moves once. Returns the last commit."""
         with self.server.lock:
-            if pull.state != "open":
+            if any(pull.state != "open" for pull in pulls):
                 raise NotAllowed("the pull request is closed")
-            git = pull.repository.git
-            message = pull.title if squash else f"Merge pull request #{pull.number} from {pull.author.login}/{pull.branch}\n\n{pull.title}"
-            commit = git.merge(pull.base, pull.ref, message, by, squash)
-            git.move(f"refs/heads/{pull.base}", commit)
-            record_update(pull.repository.updates, pull.base, commit, by, is_merge=True)
-            pull.merge_commit, pull.merged_by, pull.merged_at, pull.state = commit, self.account(by), now(), "closed"
-            for other in pull.repository.pulls.values():
+            repository, branch = pulls[0].repository, pulls[0].base
+            commits = [repository.git.resolve(branch)]
+            for pull in pulls:
+                message = pull.title if squash else f"Merge pull request #{pull.number} from {pull.author.login}/{pull.branch}\n\n{pull.title}"
+                commits.append(repository.git.merge(commits[-1], pull.ref, message, by, squash))
+            repository.git.move(f"refs/heads/{branch}", commits[-1])
+            record_update(repository.updates, branch, commits[-1], by, is_merge=True)
+
+            for pull, commit in zip(pulls, commits[1:], strict=True):
+                pull.merge_commit, pull.merged_by, pull.merged_at, pull.state = commit, self.account(by), now(), "closed"
+                pull.batch_base = commits[0] if len(pulls) > 1 else None
+            for other in repository.pulls.values():
                 if other.state == "open":
                     self._try_merge(other)
-            self._told(pull, "closed", pull.merged_by)
-            return commit
+            for pull in pulls:
+                self._told(pull, "closed", self.account(by))
+            return commits[-1]
 
     def close(self, pull: PullRequest, by: str) -> None:
         """Closes without a merge."""
@@ -242,8 +254,15 @@ class GitHub(GitHubSetup):
     # -- webhooks -------------------------------------------------------------------------------------------------
 
     def _follow(self, pull: PullRequest, commit: str, by: str) -> None:
-        pull.pushes.append((commit, self.account(by)))
-        pull.repository.git.move(pull.ref, commit)
+        git, before = pull.repository.git, pull.pushes[-1].commit if pull.pushes else commit
+        is_forced = before != commit and git.distance(before, commit)[1] > 0
+        # GitHub does not document this: a force push with the same diff moves approvals to the new head, and keeps their times.
+        if is_forced and git.patch_id(pull.base, before) == git.patch_id(pull.base, commit):
+            for review in pull.reviews:
+                if (review.state, review.commit_id) == ("APPROVED", before):
+                    review.commit_id = commit
+        pull.pushes.append(Push(commit, self.account(by), is_forced))
+        git.move(pull.ref, commit)
         self._try_merge(pull)
 
     def _try_merge(self, pull: PullRequest) -> None:

@@ -25,6 +25,7 @@ from . import github_forms as forms
 from . import github_history, traffic
 from .forge_server import Answer, ForgeServer, Refused, Request, links, page
 from .github_data import ACTIONS, ACTIONS_USER, JSON, Account, App, CheckRun, Comment, PullRequest, Repository, now, numbers
+from .late_reads import LateReads
 
 VERSION = "2022-11-28"
 PAGE = 30  # entries, unless a request asks for more
@@ -80,7 +81,8 @@ class GitHubApi:
         # The requests that count in the present hour, and its end.
         self.counted, self._reset = 0, 0
         self.tokens: dict[str, Token] = {}
-        self.server = ForgeServer(self._answer, lambda message: {"message": message, "documentation_url": "https://docs.github.com/rest"})
+        self.late_reads: LateReads[Comment] = LateReads()
+        self.server = ForgeServer(self._answer, _error)
         self.server.answered = lambda request, answer: traffic.tell(
             traffic.GitHubCall(request.method, request.path, request.query, request.body, answer.status, answer.content))
 
@@ -290,7 +292,7 @@ class GitHubApi:
         return Answer(200, page([each.json for each in self._find(repository, number).reviews], request, PAGE))
 
     def _decision(self, request: Request) -> Answer:
-        """GraphQL's decision about the reviews, and the former targets."""
+        """GraphQL's decision about the reviews, the former targets, and the last force push."""
         asked = (request.body or {})["variables"]
         repository = self._repository(f"repos/{asked['owner']}/{asked['name']}", request)
         self._check_token(request, repository, {"pull_requests": "read"})
@@ -298,6 +300,8 @@ class GitHubApi:
         approvers = {each.author.login for each in pull.reviews if each.state == "APPROVED"}
         decision = "APPROVED" if approvers & repository.code_owners else "REVIEW_REQUIRED" if repository.code_owners else None
         timeline = {"timelineItems": {"nodes": pull.base_changes[:100]}} if "timelineItems" in request.body["query"] else {}
+        if "forcePushes:" in request.body["query"]:
+            timeline["forcePushes"] = {"nodes": [{"createdAt": push.at} for push in pull.pushes if push.is_forced][-1:]}
         return Answer(200, {"data": {"repository": {"pullRequest": {"reviewDecision": decision, **timeline}}}})
 
     def _protection(self, _: Request, repository: Repository, name: str) -> Answer:
@@ -311,15 +315,14 @@ class GitHubApi:
     def _commits(self, request: Request, repository: Repository, number: str) -> Answer:
         """All commits name the author of the pull request, as anybody who pushes can have it. The merge of *Update branch* names who pressed it."""
         pull = self._find(repository, number)
-        authors = [(commit, by if pull.updates.get(commit) == "merge" else pull.author) for commit, by in pull.pushes]
+        authors = [(push.commit, push.by if pull.updates.get(push.commit) == "merge" else pull.author) for push in pull.pushes]
         return Answer(200, page([{**forms.commit(repository.full_name, commit), "author": author.json} for commit, author in authors], request, PAGE))
 
     def _activity(self, request: Request, repository: Repository) -> Answer:
         pushes = [push for pull in repository.pulls.values() if f"refs/heads/{pull.branch}" == request.query["ref"] for push in pull.pushes]
-        kinds = {commit: "force_push" for pull in repository.pulls.values() for commit, kind in pull.updates.items() if kind == "rebase"}
-        told = [{"id": at, **forms.node("PSH", at), "ref": request.query["ref"], "before": pushes[at - 1][0] if at else "0" * 40, "after": commit,
-                 "timestamp": forms.LONG_AGO, "actor": by.json, "activity_type": kinds.get(commit, "push") if at else "branch_creation"}
-                for at, (commit, by) in enumerate(pushes)]
+        told = [{"id": at, **forms.node("PSH", at), "ref": request.query["ref"], "before": pushes[at - 1].commit if at else "0" * 40, "after": push.commit,
+                 "timestamp": push.at, "actor": push.by.json, "activity_type": "force_push" if push.is_forced else "push" if at else "branch_creation"}
+                for at, push in enumerate(pushes)]
         told = told or github_history.activity(repository, request.query["ref"], self.account)
         return Answer(200, page(told[::-1], request, PAGE))
 
@@ -383,7 +386,7 @@ class GitHubApi:
 
     def _comments(self, request: Request, repository: Repository, number: str) -> Answer:
         since = request.query.get("since", "")
-        found = [each.json for each in self._find(repository, number).comments]
+        found = [each.json for each in self.late_reads.listed(self._find(repository, number).comments)]
         return Answer(200, page([each for each in found if each["updated_at"] >= since], request, PAGE))
 
     def _edits(self, request: Request) -> Answer:
@@ -394,8 +397,12 @@ class GitHubApi:
         readable = [each for each in self.repositories.values() if each.id in token.repositories and "pull_requests" in token.permissions]
         comments = {comment.node: comment for repository in readable for pull in repository.pulls.values() for comment in pull.comments}
         if "id" in body["variables"]:
-            return Answer(200, {"data": {"node": comments[body["variables"]["id"]].last_edit}})
-        found = [comments.get(node) for node in body["variables"]["ids"]]
+            node = body["variables"]["id"]
+            if comment := self.late_reads.read("graphql", comments[node]):
+                return Answer(200, {"data": {"node": comment.last_edit}})
+            error = {"type": "NOT_FOUND", "path": ["node"], "message": f"Could not resolve to a node with the global id of '{node}'"}
+            return Answer(200, {"data": {"node": None}, "errors": [error]})
+        found = [self.late_reads.read("graphql", comments[node]) if node in comments else None for node in body["variables"]["ids"]]
         return Answer(200, {"data": {"nodes": [each and {"id": each.node, "lastEditedAt": each.updated_at or None} for each in found]}})
 
     def _text(self, request: Request) -> str:
@@ -409,6 +416,7 @@ class GitHubApi:
         app = self._known(request).app
         comment = Comment(app.user, [self._text(request)], app=app)
         pull.comments.append(comment)
+        self.late_reads.created(comment)
         self.commented(pull, comment, "created", comment.author)
         return Answer(201, comment.json)
 
@@ -420,14 +428,18 @@ class GitHubApi:
         raise Refused(404, "Not Found")
 
     def _one_comment(self, _: Request, repository: Repository, number: str) -> Answer:
-        return Answer(200, self._found_comment(repository, number)[1].json)
+        comment = self.late_reads.read("one", self._found_comment(repository, number)[1])
+        # The request is right, so this 404 is none of the server's `refusals`.
+        return Answer(200, comment.json) if comment else Answer(404, _error("Not Found"))
 
     def _edit_comment(self, request: Request, repository: Repository, number: str) -> Answer:
         pull, comment = self._found_comment(repository, number)
         editor = self._known(request).app.user
         if comment.author != editor:
             raise Refused(403, "Resource not accessible by integration")
-        comment.versions.append(self._text(request))
+        text = self._text(request)
+        self.late_reads.before_edit(comment)
+        comment.versions.append(text)
         comment.updated_at, comment.editor = now(), editor
         self.commented(pull, comment, "edited", editor)
         return Answer(200, comment.json)
@@ -523,6 +535,10 @@ def check_fields(body: JSON) -> JSON:
         for name, limit in (("label", LABEL), ("description", DESCRIPTION), ("identifier", IDENTIFIER)):
             require(1 <= len(action[name]) <= limit, f"{name} is too long (maximum is {limit} characters)")
     return fields
+
+
+def _error(message: object) -> JSON:
+    return {"message": message, "documentation_url": "https://docs.github.com/rest"}
 
 
 def _unless_known(request: Request, answer: Answer) -> Answer:

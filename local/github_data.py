@@ -107,6 +107,16 @@ class Review:
                 "id": self.id, "user": self.author.json, "body": "", "state": self.state, "commit_id": self.commit_id, "submitted_at": self.submitted_at}
 
 
+@dataclass(frozen=True)
+class Push:
+    """A new head of a pull request."""
+
+    commit: str
+    by: Account
+    is_forced: bool
+    at: str = field(default_factory=now)
+
+
 @dataclass
 class CheckRun:
     """A check of a commit. `fields` are those that an App sets."""
@@ -164,11 +174,12 @@ class PullRequest:
     merged_at: str | None = None
     comments: list[Comment] = field(default_factory=list)
     reviews: list[Review] = field(default_factory=list)
-    pushes: list[tuple[str, Account]] = field(default_factory=list)
+    pushes: list[Push] = field(default_factory=list)
     updates: dict[str, str] = field(default_factory=dict)  # the commits of *Update branch*: `merge` or `rebase`
     base_changes: list[JSON] = field(default_factory=list)  # as GraphQL has them
     draft: bool = False
     queued_as: str | None = None  # its commit in the merge queue
+    batch_base: str | None = None  # where the target branch was before the merge queue pushed its batch
     changed_at: str = field(default_factory=now)  # without comments and reviews
 
     @property

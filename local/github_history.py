@@ -19,7 +19,7 @@ def commits(repository: Repository, revisions: str, accounts: Mapping[str, Accou
 
 def pulls_with(repository: Repository, commit: str) -> list[JSON]:
     """The pull requests that have a commit, or were merged as it."""
-    return [pull.simple for pull in repository.pulls.values() if commit == pull.merge_commit or commit in dict(pull.pushes)]
+    return [pull.simple for pull in repository.pulls.values() if commit == pull.merge_commit or any(push.commit == commit for push in pull.pushes)]
 
 
 def activity(repository: Repository, ref: str, account: Callable[[str], Account]) -> list[JSON]:

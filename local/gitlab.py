@@ -98,12 +98,14 @@ class GitLab(GitLabApi):
         with self.server.lock:
             note = Note(self.account(by), [text])
             merge_request.notes.append(note)
+            self.late_reads.created(note)
             self.noted(merge_request, note, "create", note.author)
             return note
 
     def edit(self, merge_request: MergeRequest, by: str, note: Note, text: str) -> None:
         """Changes a comment."""
         with self.server.lock:
+            self.late_reads.before_edit(note)
             note.versions.append(text)
             note.updated_at, note.editor = now(), self.account(by)
             self.noted(merge_request, note, "update", self.account(by))

@@ -16,6 +16,7 @@ from . import gitlab_history
 from .branch_history import BranchUpdate
 from .forge_server import Answer, ForgeServer, Refused, Request, links, page
 from .git_repository import MAIN, GitRepository
+from .late_reads import LateReads
 
 JSON = dict[str, Any]
 PAGE = 20  # entries, unless a request asks for more
@@ -175,6 +176,7 @@ class GitLabApi:
         self.has_approval_times = True  # older releases do not
         self.bot, self.token = User(70_001, "project_34_bot_0123456789abcdef"), f"glpat-{secrets.token_urlsafe(20)}"
         self.maintainer_token = f"glpat-{secrets.token_urlsafe(20)}"  # the bot is a developer
+        self.late_reads: LateReads[Note] = LateReads()
         self.server = ForgeServer(self._answer, lambda message: {"message": message})
 
     def account(self, login: str) -> User:
@@ -291,6 +293,7 @@ class GitLabApi:
         """GraphQL, as far as it is asked who has edited a note."""
         notes = (note for project in self.projects.values() for each in project.merge_requests.values() for note in each.notes)
         note = next((note for note in notes if f"gid://gitlab/Note/{note.id}" == asked), None)
+        note = note and self.late_reads.read("graphql", note)
         if note is None:
             return Answer(200, {"data": {"note": None}})
         author, editor = (user and {"id": f"gid://gitlab/User/{user.id}"} for user in (note.author, note.editor))
@@ -298,7 +301,7 @@ class GitLabApi:
         return Answer(200, {"data": {"note": told}})
 
     def _notes(self, request: Request, project: Project, iid: str) -> Answer:
-        notes = [note.json for note in self._find(project, iid).notes]
+        notes = [note.json for note in self.late_reads.listed(self._find(project, iid).notes)]
         return Answer(200, page(notes if request.query.get("sort") == "asc" else notes[::-1], request, PAGE))
 
     def _text(self, request: Request) -> str:
@@ -312,6 +315,7 @@ class GitLabApi:
     def _note(self, request: Request, project: Project, iid: str) -> Answer:
         merge_request, note = self._find(project, iid), Note(self.bot, [self._text(request)])
         merge_request.notes.append(note)
+        self.late_reads.created(note)
         self.noted(merge_request, note, "create", note.author)
         return Answer(201, note.json)
 
@@ -326,7 +330,9 @@ class GitLabApi:
         merge_request, note = self._found_note(project, iid, number)
         if note.author != self.bot:
             raise Refused(403, "403 Forbidden")
-        note.versions.append(self._text(request))
+        text = self._text(request)
+        self.late_reads.before_edit(note)
+        note.versions.append(text)
         note.updated_at, note.editor = now(), self.bot
         self.noted(merge_request, note, "update", note.author)
         return Answer(200, note.json)

@@ -10,14 +10,22 @@ import pytest
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import padding, rsa
 
+from local.forge_jobs import on_github
 from local.forge_server import Refused
 from local.github import GitHub, NotAllowed
 from local.github_api import GRANTED, check_fields
+from local.github_data import now
 from local.tests.forge_calls import Listener, ask
 
 OF_A_CHECK = {"name": "plangate", "status": "completed", "conclusion": "success"}
 BUTTON = {"label": "Apply", "description": "Apply it", "identifier": "apply"}
 HERE = "/repos/acme/shop"
+LONG_AGO = "2020-01-01T00:00:00Z"
+LAST_EDIT = ("query($id: ID!) { node(id: $id) { ... on IssueComment "
+             "{ lastEditedAt isMinimized author { __typename login } editor { __typename login } } } }")
+REVIEW_CONTEXT = """query($owner: String!, $name: String!, $number: Int!) { repository(owner: $owner, name: $name) { pullRequest(number: $number) {
+    reviewDecision timelineItems(first: 100, itemTypes: [BASE_REF_CHANGED_EVENT]) { nodes { __typename } } %s } } }"""
+FORCE_PUSHES = "forcePushes: timelineItems(last: 1, itemTypes: [HEAD_REF_FORCE_PUSHED_EVENT]) { nodes { ... on HeadRefForcePushedEvent { createdAt } } }"
 
 
 @pytest.fixture
@@ -37,8 +45,8 @@ def jwt(github, key=None, **claims):
     """A JWT as an App makes it."""
     def part(value):
         return base64.urlsafe_b64encode(value).rstrip(b"=").decode()
-    now = int(time.time())
-    told = {"iat": now - 60, "exp": now + 540, "iss": str(github.app), **claims}
+    seconds = int(time.time())
+    told = {"iat": seconds - 60, "exp": seconds + 540, "iss": str(github.app), **claims}
     text = f"{part(json.dumps({'alg': 'RS256', 'typ': 'JWT'}).encode())}.{part(json.dumps(told).encode())}"
     key = key or serialization.load_pem_private_key(github.private_key.encode(), None)
     return f"{text}.{part(key.sign(text.encode(), padding.PKCS1v15(), hashes.SHA256()))}"
@@ -78,8 +86,8 @@ def test_an_app_gets_a_token_that_has_no_more_rights_than_asked_for(github):
 def test_a_jwt_that_github_refuses_is_refused(github):
     assert call(github, "GET", f"{HERE}/installation", token=jwt(github))[0] == 200
     # The times count from here: a test can begin long after pytest has read this file.
-    now = int(time.time())
-    for claims in ({"iss": "1"}, {"exp": now - 1}, {"exp": now + 3600}, {"iat": now + 300}, {"exp": "soon"}):
+    seconds = int(time.time())
+    for claims in ({"iss": "1"}, {"exp": seconds - 1}, {"exp": seconds + 3600}, {"iat": seconds + 300}, {"exp": "soon"}):
         assert call(github, "GET", f"{HERE}/installation", token=jwt(github, **claims))[0] == 401, claims
 
 
@@ -162,6 +170,30 @@ def test_an_edit_in_the_same_second_is_seen_in_graphql_only(github):
     assert told["created_at"] == told["updated_at"] and call(github, "POST", "/graphql", body)[1]["data"]["nodes"][0]["lastEditedAt"]
 
 
+def test_reads_of_a_comment_are_one_write_behind_on_request(github):
+    pull = github.open(github.shop, "alice", "bigger", {"main.tf": "three"})
+
+    def reads():
+        """The texts in the list, the response for the one comment, and its node."""
+        listed = [each["body"] for each in call(github, "GET", f"{HERE}/issues/1/comments")[1]]
+        status, one, _ = call(github, "GET", path)
+        node = call(github, "POST", "/graphql", {"query": LAST_EDIT, "variables": {"id": written["node_id"]}})[1]["data"]["node"]
+        return listed, one.get("body", status), node and [node["lastEditedAt"]]
+
+    with github.late_reads.on():
+        written = call(github, "POST", f"{HERE}/issues/1/comments", {"body": "one"})[1]
+        path = f"{HERE}/issues/comments/{written['id']}"
+        assert [reads(), reads()] == [([], 404, None), (["one"], "one", [None])]
+        pull.comments[0].created_at, began = LONG_AGO, now()
+        edited_at = call(github, "PATCH", path, {"body": "two"})[1]["updated_at"]
+        assert written["created_at"] == written["updated_at"] <= began <= edited_at <= now()
+        assert [reads(), reads()] == [(["one"], "one", [None]), (["two"], "two", [edited_at])]
+        github.edit(pull, "bob", pull.comments[0], "three")
+        assert reads() == (["two"], "two", [edited_at])
+    call(github, "PATCH", path, {"body": "four"})
+    assert reads()[:2] == (["four"], "four") and not github.server.refusals
+
+
 def test_what_is_known_already_is_not_sent_again_to_the_same_token(github):
     token = github.token(github.plangate, GRANTED)
     known = {"If-None-Match": call(github, "GET", f"{HERE}/contents/main.tf", token=token)[2]["ETag"]}
@@ -207,6 +239,47 @@ def test_a_pull_request_from_its_first_commit_to_its_merge(github):
     assert (told["state"], told["merged"], told["merge_commit_sha"], told["merged_by"]["login"]) == ("closed", True, merge, "bob")
     content = call(github, "GET", f"{HERE}/contents/main.tf?ref=main")[1]["content"]
     assert base64.b64decode(content) == b"five"
+
+
+def test_a_force_push_with_the_same_diff_moves_an_approval_and_keeps_its_time(github):
+    def reviews():
+        return [(each["commit_id"], each["submitted_at"]) for each in call(github, "GET", f"{HERE}/pulls/1/reviews")[1]]
+
+    def context(more):
+        body = {"query": REVIEW_CONTEXT % more, "variables": {"owner": "acme", "name": "shop", "number": 1}}
+        return call(github, "POST", "/graphql", body)[1]["data"]["repository"]["pullRequest"]
+
+    pull, began = github.open(github.shop, "alice", "bigger", {"main.tf": "three"}), now()
+    first = pull.head
+    for review in (github.review(pull, "bob"), github.review(pull, "carol", "COMMENTED")):
+        review.submitted_at = LONG_AGO
+    assert context(FORCE_PUSHES)["forcePushes"] == {"nodes": []}
+
+    github.push(github.shop, "bob", {"other.tf": "four"})
+    rebased = github.update_branch(pull, "alice", rebase=True)
+    assert reviews() == [(rebased, LONG_AGO), (first, LONG_AGO)]
+
+    git = github.shop.git
+    git.move("refs/heads/bigger", git.resolve("main"))
+    github.push(github.shop, "alice", {"main.tf": "another diff"}, "bigger")
+    github.push(github.shop, "alice", {"main.tf": "three"}, "bigger")
+    assert reviews()[0] == (rebased, LONG_AGO)
+
+    activity = call(github, "GET", f"{HERE}/activity?ref=refs/heads/bigger")[1]
+    assert [each["activity_type"] for each in activity] == ["push", "force_push", "force_push", "branch_creation"]
+    assert began <= activity[1]["timestamp"] <= now()
+    assert context(FORCE_PUSHES) == context("") | {"forcePushes": {"nodes": [{"createdAt": activity[1]["timestamp"]}]}}
+
+
+def test_a_batch_of_the_merge_queue_is_one_push(github, tmp_path):
+    pulls = [github.open(github.shop, "alice", name, {f"{name}.tf": name}) for name in ("dns", "app")]
+    before = github.shop.git.resolve("main")
+    head = github.merge_batch(pulls, "alice")
+    assert [github.shop.git.parents(pull.merge_commit) for pull in pulls] == [[before, pulls[0].head], [pulls[0].merge_commit, pulls[1].head]]
+    newest = call(github, "GET", f"{HERE}/activity?ref=refs/heads/main")[1][0]
+    assert (newest["before"], newest["after"]) == (before, head)
+    job = on_github(pulls[1], tmp_path / "job")
+    assert (json.loads((tmp_path / "job/event.json").read_text())["before"], job.variables["GITHUB_SHA"]) == (before, head)
 
 
 def test_a_pull_request_that_does_not_merge_says_so(github):

@@ -55,6 +55,23 @@ def test_a_merge_request_from_its_first_commit_to_its_merge(gitlab, change):
     assert call(gitlab, "GET", f"/repository/commits/{merge}")[1]["parent_ids"][1] == second
 
 
+def test_reads_of_a_note_are_one_write_behind_on_request(gitlab, change):
+    def reads():
+        """The texts in the list, and the time of the last edit."""
+        body = {"query": "query($note: NoteID!) { note(id: $note) { lastEditedAt } }", "variables": {"note": f"gid://gitlab/Note/{created['id']}"}}
+        note = ask("POST", f"{gitlab.url}/api/graphql", body, {"Authorization": f"Bearer {gitlab.token}"})[1]["data"]["note"]
+        return [each["body"] for each in call(gitlab, "GET", "/merge_requests/1/notes")[1]], note and note["lastEditedAt"]
+
+    with gitlab.late_reads.on():
+        created = call(gitlab, "POST", "/merge_requests/1/notes", {"body": "one"})[1]
+        assert [reads(), reads()] == [([], None), (["one"], created["updated_at"])]
+        edited = call(gitlab, "PUT", f"/merge_requests/1/notes/{created['id']}", {"body": "two"})[1]
+        assert edited["updated_at"] > created["updated_at"]
+        assert [reads(), reads()] == [(["one"], created["updated_at"]), (["two"], edited["updated_at"])]
+    gitlab.edit(change, "bob", change.notes[0], "three")
+    assert reads()[0] == ["three"]
+
+
 def test_a_merge_request_from_a_fork_has_another_source(gitlab):
     gitlab.open(gitlab.shop, "eve", "worse", {"main.tf": "x"}, fork="eve/shop")
     facts = call(gitlab, "GET", "/merge_requests/1")[1]

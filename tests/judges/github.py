@@ -82,8 +82,14 @@ def _of_query(call: GitHubCall) -> list[str]:
     if call.status != 200:
         return []
     data = json.loads(call.answer)["data"]
-    result = graphql.execute_sync(_graphql_schema(), query, data, variable_values=call.body.get("variables"), type_resolver=_asked_type)
+    result = graphql.execute_sync(
+        _graphql_schema(), query, data, variable_values=call.body.get("variables"), field_resolver=_answered_field, type_resolver=_asked_type)
     return [error.message for error in result.errors or []] or ([] if result.data == data else [f"the answer {data} is not {result.data}"])
+
+
+def _answered_field(parent: JSON, info: graphql.GraphQLResolveInfo, **_arguments: Any) -> Any:
+    """An answer has a field under its alias, if the query gives it one."""
+    return parent.get(info.path.key)
 
 
 def _asked_type(value: Any, info: graphql.GraphQLResolveInfo, _abstract: Any) -> str:
