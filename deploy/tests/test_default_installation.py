@@ -174,16 +174,27 @@ def approve_by_a_review(team):
     assert applied["decision"]["by"].items() >= {"kind": "forge", "person": "bob"}.items()
 
 
+def newest_run(team, workspace):
+    """Apart from those that have only repeated a plan."""
+    return next(each for each in team.runs(workspace) if "earlier" not in each.get("on_merge", {}))
+
+
 def plan_a_small_change(team):
-    """Its run goes on waiting."""
+    """Its run goes on waiting, also when the commit is planned again."""
     pull = team.github.open(team.repository, "alice", "larger", {"network/main.tf": BACKEND % "network" + RESOURCE % "large"}, "Enlarge the network")
     team.job(pull)
     team.comment(pull, "`~1`")
+    earlier = {each["id"] for each in team.runs("network")}
+    first, repeats = newest_run(team, "network")["id"], []
     for command in team.advice.open("/plangate (plan|help)"):
         team.comments(pull, f"{re.escape(command)}$", by="bob")
-        wait_for(lambda: team.runs("network")[0]["status"] == "awaiting_approval", PATIENCE, "the plan", 1)
+        if command.startswith("/plangate plan"):
+            repeats.append(("planned", {"run": first, "comparison": "same"}))
+        wait_for(lambda: [(each["status"], each.get("on_merge", {}).get("earlier")) for each in team.runs("network") if each["id"] not in earlier] == repeats,
+                 PATIENCE, "the repeated plan", 1)
+    assert newest_run(team, "network").items() >= {"id": first, "status": "awaiting_approval"}.items()
     card = team.card("Enlarge the network")
-    team.slack.wait(lambda: set(card.buttons) == {"plangate.approve", "plangate.review", "plangate.reject"}, "the buttons of the newest plan")
+    team.slack.wait(lambda: set(card.buttons) == {"plangate.approve", "plangate.review", "plangate.reject"}, "the buttons of the first plan")
     return pull
 
 
@@ -212,7 +223,7 @@ def links_give_others_nothing(team, browser, run, card):
     assert is_refused(), "in another browser"
 
     # A session is for its own run, although bob can approve the other one too.
-    other, console = team.runs("network")[0]["id"], team.clone.stacks()["plangatetrial"]["ConsoleUrl"]
+    other, console = newest_run(team, "network")["id"], team.clone.stacks()["plangatetrial"]["ConsoleUrl"]
     assert open_link(team, browser, link := team.review_link(card, "bob")) == "awaiting_approval"
     browser.open(f"{link}&run={other}")
     assert is_refused(), "for another run"
@@ -270,7 +281,7 @@ def conclude(team, waiting):
     team.job(unwanted)
     team.comment(unwanted, "`~1`")
     team.comments(unwanted, "/plangate reject", by="bob")
-    wait_for(lambda: [team.runs(name)[0]["status"] for name in CONFIGURATIONS] == ["rejected", "canceled"], PATIENCE, "their ends", 1)
+    wait_for(lambda: [newest_run(team, name)["status"] for name in CONFIGURATIONS] == ["rejected", "canceled"], PATIENCE, "their ends", 1)
     team.follows("plangate repo leave", [("[y/N]", "y")])
     state = json.load(team.clone.stack.client("s3").get_object(Bucket="acme-states", Key="app.tfstate")["Body"])
     assert {f"{each['type']}.{each['name']}" for each in state["resources"]} == QUEUES | {"terraform_data.password", "terraform_data.size"}

@@ -175,7 +175,7 @@ def test_the_review_of_a_plan_is_its_approval_unless_someone_edits_the_comment(w
 @pytest.mark.parametrize("service", ["github", "gitlab"])
 def test_the_reviewer_of_a_bots_update_merges_and_approves_it_unless_a_person_has_pushed(world, team, service):
     forge, bot = getattr(world, service), f"renovate-{service}"
-    world.document("principal", bot, {"person": bot, "bot": True, "forge": [{"host": forge.host, "user": forge.account(bot).id}]})
+    world.document("principal", bot, {"person": bot, "bot": True, "writes_on_request": False, "forge": [{"host": forge.host, "user": forge.account(bot).id}]})
     shop = team(forge=forge, environments=("test",), rules={**RULES, "reviewer_may_merge": True, "reviewer_may_merge_bots": True})
 
     def reviewer_merges(name, pusher):

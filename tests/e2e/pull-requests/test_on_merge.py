@@ -15,6 +15,7 @@ from attackers import stolen
 from auditor import Auditor
 from gate import Run, wait_until
 from mischief import artifact, digest_of, nothing_applied, order_key, receipt_key, task_held, untouched
+from patience import moment
 from pull_requests import PIPELINE, TeamRepository
 from signers import Signers
 from test_job_roles import BRANCH
@@ -23,13 +24,14 @@ from test_pull_requests import APPROVER, AUTHOR, GRANTS, REVIEWER
 
 pytestmark = pytest.mark.xdist_group("on-merge")
 world, secrets_stay_where_they_belong, branch_role = shared.world, shared.secrets_stay_where_they_belong, roles.branch_role
+JOB_GRANTS = GRANTS | {PIPELINE: ("read", "plan-pull-request"), BRANCH: ("read", "report-push")}
+RULES = {"apply": "on-merge", "decide": True}
 WITH_PROGRAM = 'resource "terraform_data" "banner" {\n  input = "v1"\n\n  provisioner "local-exec" {\n    command = "true"\n  }\n}\n'
 
 
-def repository(world: Any, forge: Any, folder: pathlib.Path) -> TeamRepository:
+def repository(world: Any, forge: Any, folder: pathlib.Path, rules: dict[str, Any] = RULES) -> TeamRepository:
     """A repository after its first apply. That has a finding about the history after the merge, so an earlier approval does not count."""
-    grants = GRANTS | {PIPELINE: ("read", "plan-pull-request"), BRANCH: ("read", "report-push")}
-    shop = TeamRepository(world, forge, f"shop-{secrets.token_hex(4)}", folder / "team", grants, {"apply": "on-merge", "decide": True}, ("test",))
+    shop = TeamRepository(world, forge, f"shop-{secrets.token_hex(4)}", folder / "team", JOB_GRANTS, rules, ("test",))
     change, run = opens(shop, "first", resource("app", "v1"), is_reviewed=True)
     approves(run)
     shop.merges_and_plans_once(AUTHOR, change, role=BRANCH)
@@ -70,6 +72,19 @@ def approves(run: Run, *options: Any) -> None:
     assert (run.status, [one["decision"]["by"]["person"] for one in run.record["agreements"]]) == ("awaiting_approval", [APPROVER])
     assert run.world.keys(order_key(run, "apply")) == []
     run.workspace.no_lock_left()
+
+
+def ages(run: Run) -> None:
+    """Makes its plan just old enough to be checked before the apply. The sandbox has no clock to set."""
+    run.edit(lambda record: record["plan"].update(received_at=moment(-11 * 60)))
+
+
+def check_of(run: Run) -> Run:
+    """The one plan-only run that has checked its plan."""
+    opened = (run.workspace.run(event["what"]["run"]) for event in run.workspace.ledger() if event["what"]["type"] == "run-opened")
+    check, = (one for one in opened if (one.record["kind"], one.record.get("derived_from")) == ("plan-only", run.id))
+    assert check.end() == "planned", check.story()
+    return check
 
 
 def merges_the_reviewed_plan(shop: TeamRepository, change: Any, run: Run, approver: str) -> None:
@@ -126,6 +141,22 @@ def test_a_signature_from_before_the_merge_is_enough(world: Any, tmp_path: pathl
     approves(run, "--key", key)
     merges_the_reviewed_plan(shop, change, run, APPROVER)
     assert [one["person"] for each in Auditor(world).verify()["approvals"] if each["run"] == run.id for one in each["signed_by"]] == [APPROVER]
+
+
+def test_an_old_plan_that_the_cli_has_proposed_is_checked_and_then_applied(world: Any, tmp_path: pathlib.Path) -> None:
+    shop = TeamRepository(world, world.github, f"shop-{secrets.token_hex(4)}", tmp_path / "team", JOB_GRANTS, RULES, ("test",))
+    run = shop.workspaces["test"].waiting(by=AUTHOR)
+    approved = run.record["plan"]["artifact"]
+    ages(run)
+    with task_held(world, "plan") as post:
+        with untouched(run.workspace):
+            run.approve(APPROVER)
+            post.reached()
+            assert (run.status, world.keys(order_key(run))) == ("approved", []), "the apply waits for the check"
+        post.open()
+        run.ended_well("applied")
+    assert [one.id for one in shop.runs("test")] == [run.id, check_of(run).id]
+    assert json.loads(world.object(order_key(run)))["approved"]["artifact"] == approved
 
 
 def test_a_rotated_secret_gives_a_fresh_run(shop: TeamRepository) -> None:

@@ -1,18 +1,25 @@
-"""The merge applies the reviewed plan file with the real AWS provider, and with an archive that the plan has written."""
+"""The merge applies the reviewed plan file with the real AWS provider, and with an archive that the plan has written. An old plan is applied
+only if the cloud still gives the same changes."""
 
+import contextlib
+import json
 import os
 import pathlib
+from collections.abc import Iterator
 from typing import Any
 
 import pytest
 
 import test_on_merge as shared
-from gate import wait_until
+from gate import Run, wait_until
 from local import own_tmp, play
 from local.deploy import confined_engine
-from local.stack import REGION
-from test_on_merge import approves, merges_the_reviewed_plan, opens, repository, reviews
-from test_pull_requests import APPROVER, REVIEWER
+from local.stack import ACCOUNT, REGION
+from mischief import nothing_applied, untouched
+from pull_requests import TeamRepository
+from test_job_roles import BRANCH
+from test_on_merge import ages, approves, check_of, merges_the_reviewed_plan, opens, repository, reviews
+from test_pull_requests import APPROVER, AUTHOR, REVIEWER
 from tests.real import conftest as real
 from tests.real.newcomer import engine
 
@@ -43,19 +50,82 @@ resource "aws_s3_object" "site" {
 """.replace("REGION", REGION)
 LOGS = 'resource "aws_cloudwatch_log_group" "site" {\n  name              = "/acme/site"\n  retention_in_days = 30\n}\n'
 
+# The last resource has the workspace's planted secret in a value that changes with each of the plans.
+SERVICE = """
+provider "aws" {
+  region = "REGION"
+}
 
-def test_the_plan_file_that_was_reviewed_is_applied_and_planned_once(world: Any, mirror: pathlib.Path, tmp_path: pathlib.Path) -> None:
-    locked = tmp_path / "locked"
+resource "aws_s3_bucket_policy" "exports" {
+  bucket = "acme-exports"
+  policy = jsonencode({
+    Version = "2012-10-17"
+    Statement = [{
+      Sid       = "Team"
+      Effect    = "Allow"
+      Principal = { AWS = "arn:aws:iam::ACCOUNT:root" }
+      Action    = ACTIONS
+      Resource  = "arn:aws:s3:::acme-exports/*"
+    }]
+  })
+}
+
+data "aws_ssm_parameter" "image" {
+  name = "/web/image"
+}
+
+resource "aws_ecs_task_definition" "web" {
+  family                = "web"
+  container_definitions = jsonencode([{ name = "web", image = data.aws_ssm_parameter.image.insecure_value, memory = MEMORY, essential = true }])
+}
+
+resource "aws_cloudwatch_log_group" "web" {
+  name              = "/acme/web"
+  retention_in_days = 30
+}
+
+resource "terraform_data" "login" {
+  input = "${var.database_password} for ${data.aws_ssm_parameter.image.insecure_value} with MEMORY MB"
+}
+""".replace("REGION", REGION).replace("ACCOUNT", ACCOUNT)
+READ, READ_VERSIONS = ["s3:GetObject"], ["s3:GetObject", "s3:GetObjectVersion"]
+HAND_FIX = {"Sid": "Incident", "Effect": "Deny", "Principal": "*", "Action": "s3:GetObject", "Resource": "arn:aws:s3:::acme-exports/leaked/*"}
+
+
+def service(actions: list[str], memory: int) -> dict[str, str]:
+    return {"environments/test/service.tf": SERVICE.replace("ACTIONS", json.dumps(actions)).replace("MEMORY", str(memory))}
+
+
+@contextlib.contextmanager
+def with_real_providers(world: Any, mirror: pathlib.Path, folder: pathlib.Path, configuration: str) -> Iterator[tuple[TeamRepository, dict[str, str]]]:
+    """Gives a repository after its first apply, and the lock file for this configuration."""
+    locked = folder / "locked"
     locked.mkdir()
-    (locked / "main.tf").write_text(CONFIGURATION)
+    (locked / "main.tf").write_text(configuration)
     engine(locked, "providers", "lock", f"-fs-mirror={mirror}")
-    files = {"environments/test/site.tf": CONFIGURATION, "environments/test/.terraform.lock.hcl": (locked / ".terraform.lock.hcl").read_text()}
-    shop = repository(world, world.github, tmp_path)
+    shop = repository(world, world.github, folder)
     world.gate.workspace(shop.workspaces["test"].id, **play.ROLES)
     own_tmp.provide(world.stack.directory, [os.environ["PLANGATE_PROVIDER_MIRROR"]])
 
     with world.runner(engines=[confined_engine(world.stack)], provider_mirror=mirror):
-        change, run = opens(shop, "site", files, is_reviewed=True)
+        yield shop, {"environments/test/.terraform.lock.hcl": (locked / ".terraform.lock.hcl").read_text()}
+
+
+def reviewed_long_ago(shop: TeamRepository, branch: str, files: dict[str, str]) -> tuple[Any, Run]:
+    """A pull request whose review approves its plan, although a changed value is redacted."""
+    change, run = opens(shop, branch, files)
+    assert run.workspace.secret[:24].encode() in run.world.object(run.record["plan"]["document"]["key"]), "or the search for it would prove nothing"
+    shop.comment(change, "terraform_data.login will be")
+    reviews(shop, change)
+    wait_until(lambda: run.record["on_merge"].get("reviews"), "the review in the run")
+    shop.comment(change, f"Approved by {REVIEWER}")
+    ages(run)
+    return change, run
+
+
+def test_the_plan_file_that_was_reviewed_is_applied_and_planned_once(world: Any, mirror: pathlib.Path, tmp_path: pathlib.Path) -> None:
+    with with_real_providers(world, mirror, tmp_path, CONFIGURATION) as (shop, lock_file):
+        change, run = opens(shop, "site", {"environments/test/site.tf": CONFIGURATION} | lock_file, is_reviewed=True)
         assert "new approval" not in shop.comment(change)
         approves(run)
         merges_the_reviewed_plan(shop, change, run, APPROVER)
@@ -67,3 +137,54 @@ def test_the_plan_file_that_was_reviewed_is_applied_and_planned_once(world: Any,
         merges_the_reviewed_plan(shop, change, run, REVIEWER)
     group, = world.stack.client("logs").describe_log_groups(logGroupNamePrefix="/acme/site")["logGroups"]
     assert group["retentionInDays"] == 30
+
+
+def test_a_merge_undoes_no_change_of_the_cloud_that_nobody_has_seen(world: Any, mirror: pathlib.Path, tmp_path: pathlib.Path) -> None:
+    """The fixtures then search all records, logs, comments and statuses for the secret."""
+    s3, ssm, ecs, logs = map(world.stack.client, ("s3", "ssm", "ecs", "logs"))
+    s3.create_bucket(Bucket="acme-exports", CreateBucketConfiguration={"LocationConstraint": REGION})
+    ssm.put_parameter(Name="/web/image", Type="String", Value="acme/web:1.0.0")
+
+    def statements() -> list[dict[str, Any]]:
+        return json.loads(s3.get_bucket_policy(Bucket="acme-exports")["Policy"])["Statement"]
+
+    def newest_task() -> tuple[int, str, int]:
+        task = ecs.describe_task_definition(taskDefinition="web")["taskDefinition"]
+        return task["revision"], task["containerDefinitions"][0]["image"], task["containerDefinitions"][0]["memory"]
+
+    with with_real_providers(world, mirror, tmp_path, 'provider "aws" {}\n') as (shop, lock_file):
+        change, run = opens(shop, "service", service(READ, 512) | lock_file, is_reviewed=True)
+        approves(run)
+        merges_the_reviewed_plan(shop, change, run, APPROVER)
+
+        # After the review, the on-call changes the policy's present value, and a deploy job changes the task's planned value.
+        change, run = reviewed_long_ago(shop, "larger", service(READ_VERSIONS, 1024))
+        fixed = [*statements(), HAND_FIX]
+        s3.put_bucket_policy(Bucket="acme-exports", Policy=json.dumps({"Version": "2012-10-17", "Statement": fixed}))
+        ssm.put_parameter(Name="/web/image", Type="String", Value="acme/web:1.0.1", Overwrite=True)
+        with untouched(run.workspace):
+            shop.merges_and_plans_once(AUTHOR, change, role=BRANCH)
+            assert run.end() == "canceled", run.story()
+            fresh = run.workspace.run(wait_until(lambda: run.record.get("renewed_as"), "the fresh run")).wait("awaiting_approval")
+        nothing_applied(run)
+        assert (run.record["on_merge"]["outdated"], run.record["on_merge"]["recheck"]) == ("other-changes", check_of(run).id)
+        for address in ("aws_s3_bucket_policy.exports", "aws_ecs_task_definition.web", "terraform_data.login"):
+            assert address in run.record["cancel"]["reason"]
+        assert (statements(), newest_task()) == (fixed, (1, "acme/web:1.0.0", 512))
+
+        shown = json.dumps(fresh.projection(APPROVER))
+        assert "Deny" in shown and "acme/web:1.0.1" in shown and not fresh.record.get("agreements")
+        shop.comment(change, fresh.id)
+        fresh.approve(APPROVER)
+        fresh.ended_well("applied")
+        assert ([one["Sid"] for one in statements()], newest_task()) == (["Team"], (2, "acme/web:1.0.1", 1024))
+
+        # The approved plan leaves the log group alone, so its drift needs no second decision.
+        change, run = reviewed_long_ago(shop, "largest", service(READ_VERSIONS, 2048))
+        logs.put_retention_policy(logGroupName="/acme/web", retentionInDays=14)
+        shop.merges_and_plans_once(AUTHOR, change, role=BRANCH)
+        record, check = run.ended_well("applied").record, check_of(run)
+        assert "aws_cloudwatch_log_group.web" in json.dumps(check.projection(APPROVER))
+        assert (record["decision"]["by"]["person"], record["on_merge"]["recheck"], shop.runs("test")[-1].id) == (REVIEWER, check.id, check.id)
+    group, = logs.describe_log_groups(logGroupNamePrefix="/acme/web")["logGroups"]
+    assert (group["retentionInDays"], newest_task()) == (14, (3, "acme/web:1.0.1", 2048))
