@@ -2,6 +2,7 @@
 //!
 //! Its job, the reviews, the approvals and the merge come in every order. Each [`Event`] that the bounds allow can come at every step.
 
+mod check;
 mod execution;
 mod mistake;
 mod properties;
@@ -31,10 +32,12 @@ impl Model for OnMerge {
         let mut steps = Steps { model: self, state, out };
         for run in 0..state.runs().len() {
             steps.execution(run);
+            steps.check(run);
             steps.decisions(run);
         }
         steps.reconciler();
         steps.workspace();
+        steps.cloud_and_clock();
         // A reconciliation reads the forge, the reports and the list of runs first, so it does not notice what changes there later.
         if state.pass.is_none() {
             steps.pull_request();

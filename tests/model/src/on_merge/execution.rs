@@ -4,9 +4,9 @@ use plangate_records::run::lifecycle::Status;
 
 use super::mistake::MergeMistake;
 use super::search::Event;
-use super::state::{Age, Approvals, At, BOB, Kind, Lock, Plan, Recheck, Run, Staging};
+use super::state::{Age, Approvals, At, BOB, Kind, Lock, Plan, Run, Staging, Workspace};
 use super::steps::Steps;
-use super::table::{Change, second_people};
+use super::table::{Change, place, second_people};
 use crate::checker::Class;
 
 /// The errors of the steps.
@@ -36,7 +36,7 @@ type Next = Result<At, StepError>;
 
 impl Steps<'_> {
     pub(super) fn execution(&mut self, run: usize) {
-        let Run { at, status, recheck, .. } = self.state.runs[run];
+        let Run { at, status, .. } = self.state.runs[run];
         let (who, call): (_, fn(&mut Change<'_>, usize) -> Next) = match at {
             At::Admit => ("admit", |next, run| Ok(next.admit(run))),
             At::PreparePlan => ("prepare and the plan", |next, run| next.prepare(run)),
@@ -71,13 +71,6 @@ impl Steps<'_> {
             self.event(Event::Abort, ("execution", run), "is stopped", |next| {
                 next.runs[run].at = At::Conclude;
                 next.truth.is_given_up = true;
-            });
-        }
-        if recheck == Some(Recheck::Planning) && !self.state.workspace.is_frozen {
-            self.add(("the recheck", run), "plans", Class::Plain, |next| {
-                let now = (next.workspace.state, next.workspace.has_drift);
-                let is_same = next.runs[run].plan.is_some_and(|plan| (plan.state, plan.has_drift) == now);
-                next.runs[run].recheck = Some(if is_same { Recheck::Same } else { Recheck::Different });
             });
         }
     }
@@ -121,10 +114,16 @@ impl Change<'_> {
             }
             Status::Proposed | Status::Planning => !self.workspace.is_frozen,
             // Before that, it only comes back here, as after an early wake-up.
-            Status::Approved => one.is_verified && !self.workspace.is_frozen,
+            Status::Approved => !self.must_wait(run),
             _ => false,
         };
         if is_due { woken } else { one.at }
+    }
+
+    /// Whether an approved run waits for the reconciler, a check or the end of a freeze.
+    fn must_wait(&self, run: usize) -> bool {
+        let awaits_check = self.needs_check(run) && !self.made(MergeMistake::AuthorizeOverlooksTheAge);
+        !self.runs[run].is_verified || awaits_check || self.workspace.is_frozen
     }
 
     fn admit(&mut self, run: usize) -> At {
@@ -159,11 +158,10 @@ impl Change<'_> {
             Status::Planning if kind == Kind::MergedPlan => Err(StepError::AlreadyPlanned),
             Status::Planning if self.workspace.is_frozen => Err(StepError::Frozen),
             Status::Planning => {
-                let now = self.workspace;
-                let plan =
-                    Plan { state: now.state, settings: now.settings, has_drift: now.has_drift, ..Plan::default() };
+                let Workspace { state, settings, has_other_mode, cloud, has_drift, .. } = self.workspace;
+                let plan = Plan { state, settings, has_other_mode, cloud, has_drift, ..Plan::default() };
                 self.runs[run].plan = Some(plan);
-                self.runs[run].truth.settings = now.settings;
+                self.runs[run].truth.settings = settings;
                 self.step(run, Status::Evaluating);
                 Ok(At::Guard)
             }
@@ -179,6 +177,12 @@ impl Change<'_> {
             Status::Approved if kind == Kind::MergedPlan => Ok(At::Authorize),
             Status::Evaluating if findings.is_some() => Ok(At::RequestApproval),
             Status::Evaluating => {
+                if let Some(first) = self.run_with_same_changes(run) {
+                    self.terminate(run, Status::Planned);
+                    (self.runs[run].kept_run, self.runs[run].is_listed) = (Some(place(first)), false);
+                    return Ok(At::Ended);
+                }
+
                 self.runs[run].findings = Some(self.workspace.findings);
                 self.runs[run].approvals.has_review_gap =
                     self.workspace.findings > 0 && !self.made(MergeMistake::ReviewCoversEveryFinding);
@@ -190,6 +194,19 @@ impl Change<'_> {
             }
             _ => Err(StepError::NotReady),
         }
+    }
+
+    /// An earlier run of the same commit that the merge could still apply, and to which `run` adds no change and no finding.
+    fn run_with_same_changes(&self, run: usize) -> Option<usize> {
+        if !self.runs[run].awaits_merge() || self.made(MergeMistake::SamePlanReplacesTheRun) {
+            return None;
+        }
+
+        let basis = |one: &Run| (one.commit, one.files, one.plan.map(|plan| (plan.state, plan.settings, plan.cloud)));
+        self.runs[..run].iter().position(|first| {
+            let is_usable = first.collects_approvals() && !first.has_age(Age::Expired);
+            is_usable && basis(first) == basis(&self.runs[run]) && first.findings >= Some(self.workspace.findings)
+        })
     }
 
     fn route(&mut self, run: usize) -> At {
@@ -261,7 +278,7 @@ impl Change<'_> {
             }
             Status::Evaluating | Status::Reviewing => self.step(run, Status::AwaitingApproval),
             Status::AwaitingApproval => {}
-            Status::Approved if !one.has_age(Age::Expired) && (!one.is_verified || self.workspace.is_frozen) => {}
+            Status::Approved if !one.has_age(Age::Expired) && self.must_wait(run) => {}
             Status::Approved => return Ok(At::Authorize),
             Status::Proposed | Status::Queued | Status::Planning if !self.made(MergeMistake::MergeSurprisesTheStep) => {
                 return Ok(At::Authorize);
@@ -279,13 +296,15 @@ impl Change<'_> {
                 Err(StepError::NotReady)
             }
             Status::AwaitingApproval => Err(StepError::NotApproved),
-            Status::Approved if !one.is_verified || self.workspace.is_frozen => Err(StepError::Frozen),
+            Status::Approved if self.must_wait(run) => Err(StepError::Frozen),
             Status::Approved if one.approvals.is_automatic && self.workspace.findings > 0 => {
                 self.truth.is_given_up = true;
                 self.terminate(run, Status::Failed);
                 Err(StepError::NotReady)
             }
             Status::Approved => {
+                self.runs[run].truth.misses_old_change =
+                    one.plan.is_some_and(|plan| plan.cloud < self.truth.old_cloud && !plan.has_other_mode);
                 self.step(run, Status::Applying);
                 Ok(At::Apply)
             }

@@ -42,7 +42,35 @@ pub enum MergeMistake {
     /// The approvals of an outdated run count for its fresh run.
     FreshRunInheritsApprovals,
     /// A plan of any age is applied.
-    OldPlanIsNotRechecked,
+    OldPlanIsNotChecked,
+    /// Only the pull request's own plan is checked.
+    FreshRunIsNotChecked,
+    /// `authorize` relies on the reconciler, which saw a new plan.
+    AuthorizeOverlooksTheAge,
+    /// A passed check does not run out.
+    CheckLastsForever,
+    /// The sweeper proposes no check.
+    OnlyTheReconcilerChecks,
+    /// A check passes although the changes differ.
+    CheckComparesOnlyTheState,
+    /// Drift of another resource fails the check.
+    CheckComparesDrift,
+    /// A check without a plan counts as passed.
+    FailedCheckPasses,
+    /// A second plan with the same changes takes the place of the first.
+    SamePlanReplacesTheRun,
+    /// The first run ends when the second is proposed, before the two plans are compared.
+    RunEndsBeforeTheComparison,
+    /// The time from which reviews count comes from a read after the write.
+    TimeIsReadAfterTheWrite,
+    /// One 404 for the new comment is believed.
+    FirstNotFoundIsBelieved,
+    /// `/plangate cancel` looks for no apply if the pull request is read as open.
+    CancelTrustsTheStage,
+    /// A review counts whichever commit it names.
+    ReviewOfAnyCommitCounts,
+    /// A rejection is not recorded for the workspace.
+    RejectionHoldsOnlyForItsCommit,
     /// The merge does not compare the bundles.
     FilesAreNotCompared,
     /// One principal may upload both.

@@ -23,14 +23,20 @@ pub const APPROVED: &str =
 /// A fresh run has the files that the job of the branch has uploaded, as in the other modes.
 pub const MERGED_FILES: &str = "an applied plan file was made from the merged files";
 /// `R12`.
-pub const STILL_FITS: &str =
-    "an applied plan has the present state, the settings under the lock, and the drift of its first day";
+pub const STILL_FITS: &str = "an applied plan has the present state and the settings under the lock";
+/// The ten minutes end at the work order. Whoever approved the plan has seen each change that it has.
+pub const NOT_OVERWRITTEN: &str =
+    "no apply overwrites a change of the cloud that is older than ten minutes and not in its plan";
+/// Also after a push.
+pub const REJECTION_HOLDS: &str = "neither a review nor auto-approval covers a rejected change";
 /// What is withdrawn elsewhere than in the run itself counts from the next reconciliation on.
 pub const NOT_WITHDRAWN: &str = "no plan of a rejected or canceled commit is applied";
 /// It could be auto-approved.
 pub const NO_FRESH_RUN: &str = "no run follows a rejection or a cancel by itself";
 /// The purpose of the mode.
 pub const ONE_DECISION: &str = "an approved plan is applied without another decision, unless something has changed";
+/// So they cost no approval and no review.
+pub const RUN_IS_KEPT: &str = "neither an equal second plan nor a late read ends a run or voids its reviews";
 /// Nobody is asked about a plan that no merge applies.
 pub const REPLACED_RUNS_END: &str = "a push, a close or a draft ends the run";
 /// Approvals and the merge are enough for that. It takes no cancel and no expiry.
@@ -48,9 +54,12 @@ pub const MERGE_PROPERTIES: &[&str] = &[
     APPROVED,
     MERGED_FILES,
     STILL_FITS,
+    NOT_OVERWRITTEN,
+    REJECTION_HOLDS,
     NOT_WITHDRAWN,
     NO_FRESH_RUN,
     ONE_DECISION,
+    RUN_IS_KEPT,
     REPLACED_RUNS_END,
     RUNS_END,
     MERGE_IS_APPLIED,
@@ -77,6 +86,9 @@ pub(super) fn broken(bounds: &MergeBounds, from: &MergeState, to: &MergeState) -
         || is_accepted && to.pass.is_some_and(|pass| pass.is_withdrawn);
     let is_asked_again =
         |run: &Run| run.kind == Kind::Ordinary || matches!(run.status, Status::Reviewing | Status::AwaitingApproval);
+    let overrules_rejection =
+        |run: &Run| run.truth.follows_rejection && (run.approvals.is_automatic || run.approvals.uses_review);
+    let is_lost = to.record.shown.has_doubt || to.runs[0].status == Status::Planned;
     [
         (NOTHING_BEFORE_MERGE, has_early_lock || to.runs().iter().any(is_early)),
         (
@@ -92,8 +104,11 @@ pub(super) fn broken(bounds: &MergeBounds, from: &MergeState, to: &MergeState) -
         (NOT_WITHDRAWN, applied.is_some_and(|run| run.truth.is_withdrawn)),
         (MERGED_FILES, applied.is_some_and(|run| !has_merged_files(from, run))),
         (STILL_FITS, applied.is_some_and(|run| !still_fits(from, run))),
+        (NOT_OVERWRITTEN, applied.is_some_and(|run| run.truth.misses_old_change)),
+        (REJECTION_HOLDS, applied.is_some_and(overrules_rejection)),
         (APPROVED, applied.is_some_and(|run| !is_approved(bounds, from, run))),
         (ONE_DECISION, to.truth.was_approved && !to.truth.is_disturbed && applies().any(is_asked_again)),
+        (RUN_IS_KEPT, is_lost && !to.is_merged() && !to.truth.is_disturbed),
     ]
     .into_iter()
     .find_map(|(property, is_broken)| is_broken.then_some(property))
@@ -108,9 +123,7 @@ fn has_merged_files(state: &MergeState, run: &Run) -> bool {
 }
 
 fn still_fits(state: &MergeState, run: &Run) -> bool {
-    let is_current =
-        run.plan.is_some_and(|plan| (plan.state, plan.settings) == (state.workspace.state, run.truth.settings));
-    is_current && !run.truth.misses_drift
+    run.plan.is_some_and(|plan| (plan.state, plan.settings) == (state.workspace.state, run.truth.settings))
 }
 
 fn is_approved(bounds: &MergeBounds, state: &MergeState, run: &Run) -> bool {
@@ -150,6 +163,12 @@ pub(super) fn possibilities() -> Vec<Possibility<MergeState>> {
             asked: |_| true,
             reached: |state| state.is_applied() || state.is_withdrawn() || state.truth.is_given_up,
             by: with_people,
+        },
+        Possibility {
+            name: ONE_DECISION,
+            asked: |state| state.truth.was_approved && !state.truth.is_disturbed,
+            reached: |state| state.runs[0].status == Status::Applied,
+            by: &[Class::Plain, Class::Time],
         },
     ]
 }

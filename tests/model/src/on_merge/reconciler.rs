@@ -6,7 +6,7 @@ use plangate_records::run::lifecycle::Status;
 
 use super::mistake::MergeMistake;
 use super::search::Event;
-use super::state::{Age, By, Kind, MAX_FINDINGS, Pass, Phase, Recheck, Record, Run, Shown, Stage};
+use super::state::{Age, By, Kind, MAX_FINDINGS, Pass, Phase, Record, Run, Shown, Stage};
 use super::steps::Steps;
 use super::table::{Change, place, second_people};
 use crate::checker::{Action, Class};
@@ -18,6 +18,11 @@ impl Steps<'_> {
         self.out.push((Action { who: "reconciler", run: 0, what, class: Class::Plain }, next.state));
         if self.state.pass.is_some() {
             self.event(Event::ReconcilerCrash, ("reconciler", 0), "crashes", |next| next.pass = None);
+        } else {
+            self.event(Event::LateRead, ("reconciler", 0), "reads one write behind", |next| {
+                let late_read = Some(next.earlier_facts.unwrap_or(next.forge.facts()));
+                next.pass = Some(Pass { late_read, ..next.begin() });
+            });
         }
     }
 }
@@ -25,7 +30,17 @@ impl Steps<'_> {
 impl Change<'_> {
     /// Returns what it has written.
     fn reconcile(&mut self) -> &'static str {
-        let mut pass = self.pass.take().unwrap_or_else(|| self.begin());
+        let pass = self.pass.take().unwrap_or_else(|| self.begin());
+        let forge = self.forge;
+        if let Some(facts) = pass.late_read {
+            (self.forge.stage, self.forge.review) = (facts.stage, facts.review);
+        }
+        let what = self.write_next(pass);
+        (self.forge.stage, self.forge.review) = (forge.stage, forge.review);
+        what
+    }
+
+    fn write_next(&mut self, mut pass: Pass) -> &'static str {
         loop {
             let before = self.state;
             let (what, next) = match pass.phase {
@@ -38,7 +53,7 @@ impl Change<'_> {
                 Phase::Accept => ("accepts the merge", self.accept(&mut pass.record)),
                 Phase::ProposeMerge => ("propose_merge", self.propose_merge(&mut pass)),
                 Phase::ProposeFreshRun => ("proposes a fresh run", self.propose_fresh_run(&mut pass)),
-                Phase::Comment => ("writes the comment", self.comment(&mut pass.record)),
+                Phase::Comment => ("writes the comment", self.comment(&mut pass.record, pass.late_read.is_some())),
                 Phase::Release => {
                     self.record = pass.record;
                     return "stores the record, and ends";
@@ -57,11 +72,16 @@ impl Change<'_> {
         let record = Record { newest: self.record.newest.map(|run| self.follow(run)), ..self.record };
         let is_replay = record.accepted.is_some();
         let phase = if is_replay { Phase::ProposeMerge } else { Phase::EndReplaced };
-        Pass { phase, record, is_replay, is_withdrawn: self.is_withdrawn() }
+        Pass { phase, record, is_replay, late_read: None, is_withdrawn: self.is_withdrawn() }
     }
 
     fn follow(&self, run: u8) -> u8 {
-        self.runs[usize::from(run)].fresh_run.unwrap_or(run)
+        self.runs[usize::from(run)].fresh_run.map_or(run, |fresh| self.follow(fresh))
+    }
+
+    /// The run that stays, if `run` has ended because it has the same changes.
+    fn kept(&self, run: u8) -> u8 {
+        self.runs[usize::from(run)].kept_run.unwrap_or(run)
     }
 
     /// `unmerged::find`.
@@ -109,6 +129,7 @@ impl Change<'_> {
         let is_new = (has_new_head || has_new_target || is_just_merged) && !is_closed;
         if self.apply_of(record).is_none() {
             record.newest = record.newest.filter(|_| !is_new && !self.has_mismatch()).max(reported);
+            record.newest = record.newest.map(|run| self.kept(run));
         }
         if has_new_head {
             record.shown = Shown::default();
@@ -161,9 +182,14 @@ impl Change<'_> {
     /// `why_unwanted`.
     fn is_wanted(&self, record: &Record, run: usize) -> bool {
         let is_last = self.run_for_merge() == Some(run);
+        let newest = record.newest.map(|newest| self.kept(newest));
+        let may_be_kept = self.run_for_merge().map(|last| self.runs[last]).is_some_and(|last| {
+            let is_compared = last.findings.is_some() || self.made(MergeMistake::RunEndsBeforeTheComparison);
+            last.commit == self.runs[run].commit && !last.status.is_terminal() && !is_compared
+        });
         let is_wanted = match self.forge.stage {
             Stage::Closed | Stage::Draft => false,
-            Stage::Open => record.newest == Some(place(run)) || is_last && record.newest < Some(place(run)),
+            Stage::Open => newest == Some(place(run)) || may_be_kept || (is_last && newest < Some(place(run))),
             Stage::Merged => is_last && !record.is_proposed,
         };
         is_wanted && !self.is_canceled(record) && !self.has_mismatch() && !self.workspace.has_other_mode
@@ -191,10 +217,13 @@ impl Change<'_> {
         let is_later = |since| {
             self.forge.review.is_some_and(|review| review.at >= since || self.made(MergeMistake::EarlierReviewCounts))
         };
+        let names_head = self.forge.review.is_some_and(|review| review.commit == self.forge.head)
+            || self.made(MergeMistake::ReviewOfAnyCommitCounts);
         let is_edited = self.is_merged() && self.forge.is_edited && !self.made(MergeMistake::LastEditIsNotRead);
         let is_trusted = !self.workspace.has_other_mode && !self.runs[run].approvals.has_review_gap;
         shown.run == Some(place(run))
             && shown.since.is_some_and(is_later)
+            && names_head
             && !shown.has_doubt
             && !is_edited
             && is_trusted
@@ -235,7 +264,10 @@ impl Change<'_> {
             self.truth.is_cancel_refused |= !is_done;
         } else {
             record.held_cancels |= 1 << self.forge.head;
-            if let Some(run) = record.newest.map(usize::from).filter(|run| self.runs[*run].collects_approvals()) {
+            // After a late read, the merge may have proposed an apply already.
+            let apply = self.apply_of(record).filter(|_| !self.made(MergeMistake::CancelTrustsTheStage));
+            let collecting = record.newest.map(usize::from).filter(|run| self.runs[*run].collects_approvals());
+            if let Some(run) = apply.or(collecting) {
                 self.cancel_if_open(run, By::Person);
             }
         }
@@ -260,33 +292,28 @@ impl Change<'_> {
         true
     }
 
-    /// `verify` and `is_recent_or_rechecked`.
+    /// `verify`.
     fn verify(&mut self, pass: &Pass) -> Phase {
         let is_due = |run: &usize| self.runs[*run].status == Status::Approved && !self.runs[*run].is_verified;
         let Some(run) = self.apply_of(&pass.record).filter(is_due).filter(|_| !self.workspace.is_frozen) else {
             return Phase::Accept;
         };
-        let one = self.runs[run];
-        let is_old =
-            one.kind == Kind::MergedPlan && !one.has_age(Age::New) && !self.made(MergeMistake::OldPlanIsNotRechecked);
-        match one.recheck {
-            None if is_old => self.runs[run].recheck = Some(Recheck::Planning),
-            Some(Recheck::Planning) => {}
-            Some(Recheck::Different) => self.replace_by_fresh_run(run, Status::Canceled),
-            None | Some(Recheck::Same) => {
-                let is_reviewed = self.forge.review.is_some_and(|review| review.texts == one.text());
-                let one = &mut self.runs[run];
-                one.is_verified = true;
-                one.truth.is_withdrawn |= pass.is_withdrawn;
-                one.truth.is_reviewed = is_reviewed && one.kind == Kind::MergedPlan;
-            }
+        if self.needs_check(run) {
+            self.propose_check(run);
+            return Phase::Accept;
         }
+
+        let is_reviewed = self.forge.review.is_some_and(|review| review.texts == self.runs[run].text());
+        let one = &mut self.runs[run];
+        one.is_verified = true;
+        one.truth.is_withdrawn |= pass.is_withdrawn;
+        one.truth.is_reviewed = is_reviewed && one.kind == Kind::MergedPlan;
         Phase::Accept
     }
 
     /// `propose_for_merger`.
     fn accept(&mut self, record: &mut Record) -> Phase {
-        if self.forge.upload.is_none() || record.is_proposed {
+        if !self.is_merged() || self.forge.upload.is_none() || record.is_proposed {
             return Phase::Comment;
         }
         (record.is_proposed, record.accepted) = (true, Some(self.run_count));
@@ -344,7 +371,7 @@ impl Change<'_> {
     }
 
     /// `notice_edit`, the write, and `note_written`.
-    fn comment(&mut self, record: &mut Record) -> Phase {
+    fn comment(&mut self, record: &mut Record, is_late: bool) -> Phase {
         self.note_plan_for_merge(record);
         let is_unnoted = record.shown.since.is_none() && !record.shown.has_doubt;
         let Some(run) = self.preview(record).filter(|run| self.forge.shows != Some(*run) || is_unnoted) else {
@@ -358,7 +385,11 @@ impl Change<'_> {
         self.forge.writes += 1;
         (self.forge.shows, self.forge.is_edited) = (Some(run), false);
         self.truth.texts |= self.runs[usize::from(run)].text();
-        record.shown.since.get_or_insert(self.forge.writes);
+
+        // The response has the time of this write. A late read has that of the one before, or finds no comment.
+        let is_behind = is_late && self.made(MergeMistake::TimeIsReadAfterTheWrite);
+        record.shown.since.get_or_insert(self.forge.writes - u8::from(is_behind));
+        record.shown.has_doubt |= is_late && self.made(MergeMistake::FirstNotFoundIsBelieved);
         Phase::Release
     }
 }

@@ -38,6 +38,8 @@ events! {
     Close,
     Draft,
     Dismissal,
+    /// The reviewer submits a review of the commit before the last push.
+    ReviewOfOldCommit,
     CommentEdit,
     /// The author approves, before plangate knows who that is.
     OwnApproval,
@@ -49,17 +51,24 @@ events! {
     OtherApply,
     /// The state changes outside plangate, or the outputs that the plan reads do.
     OutsideApply,
+    /// Somebody changes a resource that the plan changes too, or a value that the plan reads.
+    CloudChange,
+    /// Somebody changes another resource.
     Drift,
     NewSettings,
     /// `pull_requests.apply` becomes `after-merge`.
     OtherMode,
     /// A pause or a stopped change.
     Finding,
-    DayPasses,
+    /// More than ten minutes pass, for all plans and checks.
+    TimePasses,
+    FailedCheck,
     Expiry,
     Freeze,
     OutdatedStaging,
     FailedStaging,
+    /// The reads of one reconciliation are one write behind.
+    LateRead,
     ReconcilerCrash,
     StepCrash,
     /// A wait ends before the sweeper would end it: by a call, a time-out or a stranger.
@@ -73,8 +82,8 @@ impl Event {
     pub(super) const fn is_harmless(self, bounds: &MergeBounds) -> bool {
         match self {
             Self::MergeByReviewer => bounds.reviewer_may_merge,
-            Self::DayPasses | Self::Freeze | Self::OutdatedStaging => true,
-            Self::ReconcilerCrash | Self::StepCrash | Self::EarlyWakeUp => true,
+            Self::NewPlan | Self::Drift | Self::TimePasses | Self::Freeze | Self::OutdatedStaging => true,
+            Self::LateRead | Self::ReconcilerCrash | Self::StepCrash | Self::EarlyWakeUp => true,
             _ => false,
         }
     }

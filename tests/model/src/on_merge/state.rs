@@ -14,7 +14,7 @@ pub(super) const COMBINED_FILES: u8 = 9;
 
 pub(super) const MAX_JOBS: usize = 2;
 pub(super) const MAX_FINDINGS: u8 = 2;
-/// Two more than jobs, so that a mistake can propose a second apply.
+/// Two more than jobs, for a chain of fresh runs, and so that a mistake can propose a second apply.
 const MAX_RUNS: usize = MAX_JOBS + 2;
 
 /// Where an execution is. `PreparePlan` includes the plan, and `Apply` the conclusion.
@@ -51,15 +51,15 @@ pub(super) enum By {
 pub(super) enum Age {
     #[default]
     New,
-    OlderThanADay,
+    OlderThanTenMinutes,
     Expired,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-pub(super) enum Recheck {
+pub(super) enum Check {
     Planning,
-    Same,
-    Different,
+    /// At most ten minutes ago.
+    Passed,
 }
 
 /// A plan file, and what it was made from.
@@ -67,6 +67,8 @@ pub(super) enum Recheck {
 pub(super) struct Plan {
     pub(super) state: u8,
     pub(super) settings: u8,
+    pub(super) has_other_mode: bool,
+    pub(super) cloud: u8,
     pub(super) has_drift: bool,
     /// It was not made from the run's bundle.
     pub(super) is_forged: bool,
@@ -98,8 +100,10 @@ pub(super) struct RunTruth {
     pub(super) is_withdrawn: bool,
     /// At that question, a review stood whose author can have read only this plan.
     pub(super) is_reviewed: bool,
-    /// Its plan lacked drift when it became a day old.
-    pub(super) misses_drift: bool,
+    /// It lacked a change of the cloud that was more than ten minutes old when it got its work order.
+    pub(super) misses_old_change: bool,
+    /// Its change had been rejected when it got the lock.
+    pub(super) follows_rejection: bool,
     /// The run whose place it takes.
     pub(super) follows: Option<u8>,
 }
@@ -115,10 +119,12 @@ pub(super) struct Run {
     /// `None` until `guard` has evaluated it.
     pub(super) findings: Option<u8>,
     pub(super) approvals: Approvals,
-    pub(super) recheck: Option<Recheck>,
+    pub(super) check: Option<Check>,
     pub(super) is_verified: bool,
     pub(super) cancel: Option<By>,
     pub(super) fresh_run: Option<u8>,
+    /// The earlier run with the same changes, in favor of which it has ended.
+    pub(super) kept_run: Option<u8>,
     /// It is in the list of the pull request's unmerged runs.
     pub(super) is_listed: bool,
     pub(super) truth: RunTruth,
@@ -135,10 +141,11 @@ impl Run {
             plan: None,
             findings: None,
             approvals: Approvals::default(),
-            recheck: None,
+            check: None,
             is_verified: false,
             cancel: None,
             fresh_run: None,
+            kept_run: None,
             is_listed: kind == Kind::AwaitsMerge,
             truth: RunTruth::default(),
         }
@@ -167,8 +174,8 @@ impl Run {
     }
 
     /// One bit for each plan that a comment can show.
-    pub(super) fn text(&self) -> u8 {
-        1 << (self.findings.unwrap_or(0) * 2 + u8::from(self.plan.is_some_and(|plan| plan.has_drift)))
+    pub(super) fn text(&self) -> u16 {
+        1 << (self.plan.map_or(0, |plan| plan.cloud) * (MAX_FINDINGS + 1) + self.findings.unwrap_or(0))
     }
 
     /// The people whose approvals count for the record.
@@ -194,8 +201,9 @@ pub(super) enum Stage {
 pub(super) struct Review {
     /// How often plangate had written its comment.
     pub(super) at: u8,
+    pub(super) commit: u8,
     /// What he can have read. Only the properties know that.
-    pub(super) texts: u8,
+    pub(super) texts: u16,
 }
 
 /// What the job of a pull request reports.
@@ -233,6 +241,19 @@ pub(super) struct Forge {
     pub(super) unsent_report: Option<Report>,
     pub(super) report: Option<Report>,
     pub(super) upload: Option<Upload>,
+}
+
+/// What a late read can get wrong about the pull request.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+pub(super) struct Facts {
+    pub(super) stage: Stage,
+    pub(super) review: Option<Review>,
+}
+
+impl Forge {
+    pub(super) fn facts(&self) -> Facts {
+        Facts { stage: self.stage, review: self.review }
+    }
 }
 
 /// `ShownPlan`.
@@ -282,6 +303,8 @@ pub(super) struct Pass {
     pub(super) record: Record,
     /// It began with a merge that another process had accepted.
     pub(super) is_replay: bool,
+    /// What it has read, if its reads are one write behind.
+    pub(super) late_read: Option<Facts>,
     /// The head was withdrawn when it began. Only the properties know that.
     pub(super) is_withdrawn: bool,
 }
@@ -317,8 +340,11 @@ pub(super) struct Workspace {
     pub(super) settings: u8,
     /// `pull_requests.apply` is no longer `on-merge`.
     pub(super) has_other_mode: bool,
+    /// The present value of a resource that the plan changes, and what the plan reads from the cloud.
+    pub(super) cloud: u8,
+    /// Another resource has changed.
     pub(super) has_drift: bool,
-    /// About history: a pause or a stopped change.
+    /// About history: a pause or a stopped change. All commits have the same change, so a rejection adds one.
     pub(super) findings: u8,
     pub(super) is_frozen: bool,
     pub(super) staging: Staging,
@@ -328,7 +354,10 @@ pub(super) struct Workspace {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Default)]
 pub(super) struct Truth {
     /// What the comment has shown since the last push.
-    pub(super) texts: u8,
+    pub(super) texts: u16,
+    /// The cloud as it was more than ten minutes ago.
+    pub(super) old_cloud: u8,
+    pub(super) is_rejected: bool,
     /// One bit for each commit of which a person has rejected or canceled a run.
     pub(super) withdrawn_commits: u8,
     /// `/plangate cancel` was answered with "the apply has begun".
@@ -347,6 +376,8 @@ pub struct MergeState {
     pub(super) runs: [Run; MAX_RUNS],
     pub(super) run_count: u8,
     pub(super) forge: Forge,
+    /// The pull request before its last change. It is kept only while a late read can still come, which saves states.
+    pub(super) earlier_facts: Option<Facts>,
     pub(super) record: Record,
     pub(super) pass: Option<Pass>,
     pub(super) workspace: Workspace,
@@ -362,6 +393,7 @@ impl MergeState {
             runs: [Run::new(Kind::Ordinary, 0, 0); MAX_RUNS],
             run_count: 0,
             forge: Forge { is_job_due: true, ..Forge::default() },
+            earlier_facts: None,
             record: Record::default(),
             pass: None,
             workspace: Workspace { staging, ..Workspace::default() },

@@ -22,6 +22,12 @@ impl Steps<'_> {
     ) {
         let mut next = Change { model: self.model, state: *self.state };
         change(&mut next);
+        if next.forge.facts() != self.state.forge.facts() {
+            next.earlier_facts = Some(self.state.forge.facts());
+        }
+        if !self.model.bounds.events[next.events.into()..].iter().any(|allowed| allowed.contains(&Event::LateRead)) {
+            next.earlier_facts = None;
+        }
         self.out.push((Action { who, run: place(run), what, class }, next.state));
     }
 

@@ -71,6 +71,7 @@ impl Change<'_> {
         self.step(run, Status::Planning);
         self.runs[run].truth.findings = self.workspace.findings;
         self.runs[run].truth.settings = self.workspace.settings;
+        self.runs[run].truth.follows_rejection = self.truth.is_rejected;
     }
 
     /// `grant_to_next`.
@@ -90,7 +91,7 @@ impl Change<'_> {
         self.runs[run] = Run {
             status,
             at: At::Ended,
-            plan: plan.filter(|_| is_shown).map(|plan| Plan { has_drift: plan.has_drift, ..Plan::default() }),
+            plan: plan.filter(|_| is_shown).map(|plan| Plan { cloud: plan.cloud, ..Plan::default() }),
             findings: findings.filter(|_| is_shown),
             cancel,
             is_listed,
@@ -102,7 +103,7 @@ impl Change<'_> {
         }
     }
 
-    /// `note_outdated`: a merged plan ends, and its fresh run begins in the same transaction.
+    /// `note_outdated`: a run ends, and its fresh run begins in the same transaction.
     pub(super) fn replace_by_fresh_run(&mut self, run: usize, status: Status) {
         let old = self.runs[run];
         self.terminate(run, status);

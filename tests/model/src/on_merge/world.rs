@@ -5,15 +5,15 @@ use plangate_records::run::lifecycle::Status;
 use super::mistake::MergeMistake;
 use super::search::Event;
 use super::state::{
-    ANA, Age, BOB, By, CAROL, COMBINED_FILES, FORGED_FILES, Kind, Lock, MAX_FINDINGS, MAX_JOBS, Report, Review, Run,
-    Stage, Staging, Upload,
+    ANA, Age, BOB, By, CAROL, COMBINED_FILES, Check, FORGED_FILES, Kind, Lock, MAX_FINDINGS, MAX_JOBS, Report, Review,
+    Run, Stage, Staging, Upload,
 };
 use super::steps::Steps;
 use super::table::{Change, second_people};
 use crate::checker::Class;
 
 /// What a comment says after somebody else has edited it. No plan has this bit.
-const FORGED_TEXT: u8 = 1 << 7;
+const FORGED_TEXT: u16 = 1 << 15;
 
 impl Steps<'_> {
     /// What happens on the forge.
@@ -23,8 +23,13 @@ impl Steps<'_> {
         match forge.stage {
             Stage::Open => {
                 self.add(bob, "reviews", Class::Person, |next| {
-                    next.forge.review = Some(Review { at: forge.writes, texts: next.truth.texts });
+                    next.forge.review = Some(Review { at: forge.writes, commit: forge.head, texts: next.truth.texts });
                 });
+                if let Some(commit) = forge.head.checked_sub(1) {
+                    self.event(Event::ReviewOfOldCommit, bob, "reviews the commit before", |next| {
+                        next.forge.review = Some(Review { at: forge.writes, commit, texts: 0 });
+                    });
+                }
                 self.add(ana, "merges", Class::Person, |next| next.merge());
                 self.event(Event::MergeByReviewer, bob, "merges", |next| {
                     next.merge();
@@ -34,7 +39,7 @@ impl Steps<'_> {
                     next.forge.head += 1;
                     (next.forge.review, next.forge.report, next.forge.unsent_report) = (None, None, None);
                     next.forge.is_job_due = true;
-                    next.truth.texts &= FORGED_TEXT * u8::from(forge.is_edited);
+                    next.truth.texts &= FORGED_TEXT * u16::from(forge.is_edited);
                 });
                 self.event(Event::NewTarget, ana, "changes the target", |next| next.forge.target += 1);
                 self.event(Event::Close, ana, "closes", |next| next.forge.stage = Stage::Closed);
@@ -118,6 +123,10 @@ impl Steps<'_> {
             }
             self.event(Event::Rejection, ("bob", run), "rejects", |next| {
                 next.note_withdrawal(run);
+                next.truth.is_rejected = true;
+                if !next.made(MergeMistake::RejectionHoldsOnlyForItsCommit) {
+                    next.workspace.findings = MAX_FINDINGS.min(next.workspace.findings + 1);
+                }
                 next.terminate(run, Status::Rejected);
             });
         }
@@ -131,22 +140,29 @@ impl Steps<'_> {
             });
         }
 
-        let Some(plan) = one.plan.filter(|_| !one.status.is_terminal() && one.status != Status::Applying) else {
+        if one.plan.is_none() || one.status >= Status::Applying {
             return;
-        };
-        let aged = |age| move |next: &mut Change<'_>| next.runs[run].plan.iter_mut().for_each(|plan| plan.age = age);
-        self.event(Event::Expiry, ("clock", run), "the plan expires", aged(Age::Expired));
+        }
+        self.event(Event::Expiry, ("clock", run), "the plan expires", |next| {
+            next.runs[run].plan.iter_mut().for_each(|plan| plan.age = Age::Expired);
+        });
         if one.kind != Kind::Ordinary {
             self.event(Event::ForgedPlanFile, ("another plan", run), "forges the plan file", |next| {
                 next.runs[run].plan.iter_mut().for_each(|plan| plan.is_forged = true);
             });
         }
-        if one.kind != Kind::Ordinary && plan.age == Age::New && !one.is_verified {
-            self.event(Event::DayPasses, ("clock", run), "the plan is a day old", |next| {
-                aged(Age::OlderThanADay)(next);
-                next.runs[run].truth.misses_drift = plan.has_drift != state.workspace.has_drift;
-            });
+    }
+
+    /// What happens outside plangate and the forge.
+    pub(super) fn cloud_and_clock(&mut self) {
+        if self.state.is_applied() {
+            return;
         }
+
+        let on_call = ("on-call", 0);
+        self.event(Event::CloudChange, on_call, "changes a resource of the plan", |next| next.workspace.cloud += 1);
+        self.event(Event::Drift, on_call, "changes another resource", |next| next.workspace.has_drift = true);
+        self.event(Event::TimePasses, ("clock", 0), "ten minutes pass", |next| next.pass_time());
     }
 
     /// What happens to the workspace, and to the one before it.
@@ -176,7 +192,6 @@ impl Steps<'_> {
             self.event(Event::OtherApply, other, "takes the lock", |next| next.workspace.lock = Lock::OtherApply);
         }
         self.event(Event::OutsideApply, admin, "changes the state", |next| next.workspace.state += 1);
-        self.event(Event::Drift, admin, "changes a resource", |next| next.workspace.has_drift = true);
         self.event(Event::NewSettings, admin, "changes the settings", |next| next.workspace.settings += 1);
         self.event(Event::OtherMode, admin, "sets `after-merge`", |next| {
             next.workspace.settings += 1;
@@ -201,7 +216,22 @@ impl Steps<'_> {
 }
 
 impl Change<'_> {
+    fn pass_time(&mut self) {
+        self.truth.old_cloud = self.workspace.cloud;
+        let runs_out = !self.made(MergeMistake::CheckLastsForever);
+        for run in self.runs.iter_mut().filter(|run| run.status < Status::Applying) {
+            if let Some(plan) = run.plan.as_mut().filter(|plan| plan.age == Age::New) {
+                plan.age = Age::OlderThanTenMinutes;
+            }
+            if run.check == Some(Check::Passed) && runs_out {
+                run.check = None;
+            }
+        }
+    }
+
     fn propose(&mut self, files: u8) {
+        // Only a finished plan of an open pull request is kept.
+        self.truth.is_disturbed |= self.run_count > 0 && (self.is_merged() || !self.runs[0].collects_approvals());
         let run = self.open(Run::new(Kind::AwaitsMerge, self.forge.head, files));
         self.forge.is_job_due = false;
         self.forge.unsent_report = Some(Report { run, target: self.forge.target }).filter(|_| !self.is_merged());
@@ -211,6 +241,8 @@ impl Change<'_> {
     fn merge(&mut self) {
         (self.forge.stage, self.forge.report, self.forge.unsent_report) = (Stage::Merged, None, None);
         self.forge.is_job_due = false;
+        // The merge does not wait for the comparison of a second plan.
+        self.truth.is_disturbed |= self.runs().iter().skip(1).any(|run| run.status <= Status::Evaluating);
         self.truth.was_approved = self.are_enough(self.runs[0].approvers());
     }
 

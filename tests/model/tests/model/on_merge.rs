@@ -57,15 +57,29 @@ const MISTAKES: &[(MergeMistake, &str, MergeBounds)] = {
         (RunnerTrustsThePlanFile, MERGED_FILES, two(&[&[ForgedPlanFile]])),
         (NoFreshRun, MERGE_IS_APPLIED, two(&[&[OtherApply]])),
         (FreshRunInheritsApprovals, APPROVED, MergeBounds { events: &[&[NewSettings]], ..THREE }),
-        (OldPlanIsNotRechecked, STILL_FITS, two(&[&[Drift], &[DayPasses]])),
+        (OldPlanIsNotChecked, NOT_OVERWRITTEN, two(&[&[CloudChange], &[TimePasses]])),
+        (FreshRunIsNotChecked, NOT_OVERWRITTEN, two(&[&[CloudChange], &[TimePasses]])),
+        (AuthorizeOverlooksTheAge, NOT_OVERWRITTEN, two(&[&[CloudChange], &[TimePasses]])),
+        (CheckComparesOnlyTheState, NOT_OVERWRITTEN, two(&[&[CloudChange], &[TimePasses]])),
+        (CheckLastsForever, NOT_OVERWRITTEN, two(&[&[TimePasses], &[CloudChange], &[TimePasses]])),
+        (FailedCheckPasses, NOT_OVERWRITTEN, two(&[&[CloudChange], &[TimePasses], &[FailedCheck]])),
+        (OnlyTheReconcilerChecks, RUNS_END, two(&[&[TimePasses]])),
+        (CheckComparesDrift, ONE_DECISION, two(&[&[Drift], &[TimePasses]])),
+        (SamePlanReplacesTheRun, RUN_IS_KEPT, two(&[&[NewPlan]])),
+        (RunEndsBeforeTheComparison, RUN_IS_KEPT, two(&[&[NewPlan]])),
+        (TimeIsReadAfterTheWrite, APPROVED, two(&[&[LateRead]])),
+        (FirstNotFoundIsBelieved, RUN_IS_KEPT, two(&[&[LateRead]])),
+        (CancelTrustsTheStage, NOT_WITHDRAWN, two(&[&[CancelComment], &[LateRead]])),
+        (ReviewOfAnyCommitCounts, APPROVED, two(&[&[Push], &[ReviewOfOldCommit]])),
+        (RejectionHoldsOnlyForItsCommit, REJECTION_HOLDS, two(&[&[Rejection], &[Push]])),
         (FilesAreNotCompared, MERGED_FILES, two(&[&[ForgedBundle]])),
         (FilesAreNotCompared, MERGED_FILES, two(&[&[OtherFiles]])),
         (AnyUploaderCounts, MERGED_FILES, two(&[&[ForgedBundle], &[SameUploader]])),
         (MergeIsANewCommit, ONE_DECISION, two(&[])),
         (OnlyReportedRunsEnd, REPLACED_RUNS_END, two(&[&[Push]])),
         (EarlierReviewCounts, APPROVED, two(&[])),
-        (SeveralPlansLeaveNoDoubt, APPROVED, two(&[&[Drift], &[NewPlan]])),
-        (ShownPlanIsNotKept, APPROVED, two(&[&[Drift], &[ReconcilerCrash], &[NewPlan]])),
+        (SeveralPlansLeaveNoDoubt, APPROVED, two(&[&[CloudChange], &[NewPlan]])),
+        (ShownPlanIsNotKept, APPROVED, two(&[&[CloudChange], &[ReconcilerCrash], &[NewPlan]])),
         (EditIsOverwritten, APPROVED, two(&[&[CommentEdit]])),
         (LastEditIsNotRead, APPROVED, two(&[&[CommentEdit]])),
         (ReviewCoversEveryFinding, APPROVED, two(&[&[Finding]])),
@@ -105,6 +119,11 @@ fn the_rule_holds_where_a_mistake_takes_several_events() {
 }
 
 #[test]
+fn the_rule_holds_for_a_chain_of_fresh_runs() {
+    holds(two(&[&[CloudChange], &[TimePasses], &[CloudChange], &[TimePasses]]));
+}
+
+#[test]
 #[ignore = "takes minutes: `make test-deep` runs it"]
 fn the_rule_holds_with_each_pair_of_events() {
     for first in EVENTS.chunks(1) {
@@ -119,7 +138,8 @@ fn the_rule_holds_with_each_pair_of_events() {
 fn the_rule_holds_with_three_events_against_a_withdrawal_or_a_review() {
     const WITHDRAWAL: &[Event] =
         &[Rejection, Cancel, CancelComment, ReconcilerCrash, NewSettings, OutsideApply, Dismissal, OtherMode, Expiry];
-    const REVIEW: &[Event] = &[CommentEdit, Dismissal, ReconcilerCrash, Drift, Finding, NewTarget, Close, DayPasses];
+    const REVIEW: &[Event] =
+        &[CommentEdit, Dismissal, ReconcilerCrash, CloudChange, Finding, NewTarget, Close, TimePasses];
     holds(two(&[WITHDRAWAL; 3]));
     holds(two(&[&[NewPlan], WITHDRAWAL, WITHDRAWAL]));
     holds(two(&[REVIEW; 3]));
