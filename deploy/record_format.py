@@ -7,7 +7,7 @@ from .account import agreed, say
 from .release import Release
 
 # The first release that reads each format.
-READERS = {1: "0.1", 2: "0.2", 3: "0.3", 4: "0.4", 5: "0.5", 6: "0.6", 7: "0.7"}
+READERS = {1: "0.1", 2: "0.2", 3: "0.3", 4: "0.4", 5: "0.5", 6: "0.6", 7: "0.7", 8: "0.8"}
 
 
 def of_stack(parameters: dict[str, str]) -> int:

@@ -174,7 +174,7 @@ def test_an_iam_user_who_installs_acts_as_a_person_by_the_created_role(clone):
 
 def older(release):
     """As release 0.2: it knows no record format 3, and its workspaces are not isolated."""
-    release = edited(release, "gate.yaml", lambda text: text.replace('AllowedValues: ["1", "2", "3", "4", "5", "6", "7"]', 'AllowedValues: ["1", "2"]'))
+    release = edited(release, "gate.yaml", lambda text: text.replace('AllowedValues: ["1", "2", "3", "4", "5", "6", "7", "8"]', 'AllowedValues: ["1", "2"]'))
     return edited(release, "workspace.yaml", lambda text: re.sub(r"\n  IsolationPolicy:\n(    .*\n)+", "\n", text))
 
 
@@ -235,7 +235,7 @@ def test_one_command_upgrades_all_workspaces(clone, count, interrupted):
     assert "the grant `carol-everywhere`: a second administrator" in screen and "Not complete yet: carol." in screen
     after = clone.stacks()
     gate, made = after["plangate"], after[f"plangate-{own}"]
-    assert all(isolated()) and gate["RecordFormat"] == "7" and gate["CodePrefix"] != before["plangate"]["CodePrefix"]
+    assert all(isolated()) and gate["RecordFormat"] == "8" and gate["CodePrefix"] != before["plangate"]["CodePrefix"]
     for name, values in before.items():
         assert all(after[name][key] == value for key, value in values.items() if key.endswith(("Table", "Bucket", "KeyArn", "Days")))
     specs = {each["spec"]["name"]: each["spec"] for each in clone.plangate("workspace list")["documents"]}

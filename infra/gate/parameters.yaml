@@ -29,7 +29,7 @@ RunnerEngines:
 RecordFormat:
   Type: String
   Default: "1"
-  AllowedValues: ["1", "2", "3", "4", "5", "6", "7"]
+  AllowedValues: ["1", "2", "3", "4", "5", "6", "7", "8"]
   Description: >-
     Newest storage format in which plangate writes its records. After you raise it, you cannot downgrade to a release that cannot read that format
     (docs/operate/upgrade.md#record-formats). `plangate-install` sets this.

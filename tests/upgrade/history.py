@@ -23,6 +23,7 @@ COMMITS = {
     "0.4": "fea3d51f9d5da0239a247e39b320390aeb6c6657",
     "0.5": "b9374a0a06613cfaf46a840e99686e322324e12b",
     "0.6": "6db561194232811594d1f5611b1175bd5870a583",
+    "0.7": "a1e0647925b4f973f5ed40f6ba3a4bf39e8634ae",
 }
 # The releases that `make test-upgrade` upgrades from: all, or the one that its RELEASE names.
 SELECTED = [os.environ["UPGRADE_FROM"]] if os.environ.get("UPGRADE_FROM") else list(COMMITS)

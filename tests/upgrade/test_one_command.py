@@ -29,7 +29,7 @@ def test_the_installer_takes_over_an_installation(old, tmp_path):
         command = f"{clone.leave('today')} --settings {path} --release {address} --pause 0.2"
         screen = clone.types(command, [("Apply these changes?", "yes"), ("Upgrade the record format?", "yes")])
         assert old >= "0.4" or "IsolationPolicy" in screen, "each release gets today's isolation of its workspaces"
-        assert installation.parameter("RecordFormat") == "7" and "@sha256:" in clone.stacks()[NAME]["RunnerImage"]
+        assert installation.parameter("RecordFormat") == "8" and "@sha256:" in clone.stacks()[NAME]["RunnerImage"]
         for name, values in clone.stacks().items():
             assert all(values[key] == value for key, value in before[name].items() if key.endswith(("Table", "Bucket", "KeyArn")))
         clone.approves(clone.proposes("shop"))

@@ -156,7 +156,7 @@ class Story:
         self.installation.deploy(TODAY, image=self.old)
 
     def raise_the_format(self):
-        assert f"to 7, and prevents a downgrade to release {self.old}" in self.installation.deploy(TODAY, image=self.old)
+        assert f"to 8, and prevents a downgrade to release {self.old}" in self.installation.deploy(TODAY, image=self.old)
         prefix = self.installation.parameter("CodePrefix")
         assert f"release {self.old} cannot read," in self.installation.deploy(self.old, expect=1)
         assert self.installation.parameter("CodePrefix") == prefix

@@ -33,7 +33,7 @@ fn unknown_fields_and_codes_are_read_and_the_request_states_the_release() {
     let said = gate.run(&["show", run_id().as_str(), "--record"]);
     assert!(said.out.contains("quota-used: no more tasks"), "{said:?}");
     assert_eq!(said.err.matches("update the CLI").count(), 1, "{said:?}");
-    assert!(gate.seen().iter().all(|request| request.header("plangate-release") == Some("0.7")));
+    assert!(gate.seen().iter().all(|request| request.header("plangate-release") == Some("0.8")));
 }
 
 #[test]

@@ -20,6 +20,8 @@ pub enum RecordFormat {
     V6,
     /// What release 0.7 reads.
     V7,
+    /// What release 0.8 reads.
+    V8,
 }
 
 /// Something that not every format can store.
@@ -200,7 +202,7 @@ pub struct FormatTooOld {
 
 impl RecordFormat {
     /// The format of this release.
-    pub const NEWEST: Self = Self::V7;
+    pub const NEWEST: Self = Self::V8;
 
     /// Reads the parameter. During an update, code can be newer than its settings (none: the first format) or older.
     #[must_use]
@@ -212,6 +214,7 @@ impl RecordFormat {
             Ok(4) => Self::V4,
             Ok(5) => Self::V5,
             Ok(6) => Self::V6,
+            Ok(7) => Self::V7,
             Ok(_) => Self::NEWEST,
         }
     }
@@ -227,6 +230,7 @@ impl RecordFormat {
             Self::V5 => "0.5",
             Self::V6 => "0.6",
             Self::V7 => "0.7",
+            Self::V8 => "0.8",
         }
     }
 
@@ -251,9 +255,9 @@ mod tests {
 
     #[test]
     fn a_missing_parameter_is_the_first_format_and_a_later_one_the_newest() {
-        let read = ["", "x", "1", "2", "3", "4", "5", "6", "7", "9"]
+        let read = ["", "x", "1", "2", "3", "4", "5", "6", "7", "8", "9"]
             .map(RecordFormat::of_parameter)
             .map(RecordFormat::release);
-        assert_eq!(read, ["0.1", "0.1", "0.1", "0.2", "0.3", "0.4", "0.5", "0.6", "0.7", "0.7"]);
+        assert_eq!(read, ["0.1", "0.1", "0.1", "0.2", "0.3", "0.4", "0.5", "0.6", "0.7", "0.8", "0.8"]);
     }
 }

@@ -72,7 +72,7 @@ pub use subject::{SubjectKey, subject_key};
 
 const RULE_SET_ID: &str = "plangate.guardrails";
 /// The version of the rules. Each release has its own, so a change between two releases only changes the digest.
-const VERSION: &str = "13";
+const VERSION: &str = "14";
 
 /// The identity of the built-in rules. The record of a run names the rules that evaluated it (`R33`).
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -537,11 +537,11 @@ fn a_changed_table_changes_the_digest_of_the_rule_set() {
     let in_code = Guardrails::rules_in_code();
     assert_eq!(
         Digest::of(in_code.as_bytes()).to_string(),
-        "sha256:2b1e18b34880e5d0f1817a510ddebe303ed9c98c1162e24a7978ad7532414d24"
+        "sha256:eddbe2b0fa5fd01d442e803980c9c7f7427e780ac480bc3368c67c1dd176cee0"
     );
 
     let rules = Guardrails::rule_set();
-    assert_eq!((rules.id, rules.version), ("plangate.guardrails", "13"));
+    assert_eq!((rules.id, rules.version), ("plangate.guardrails", "14"));
     assert_eq!(rules.digest, Digest::of(format!("{in_code}{}", plangate_catalog::digest()).as_bytes()));
 }
 

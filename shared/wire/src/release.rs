@@ -24,8 +24,10 @@ impl Release {
     pub const V0_6: Self = Self(0, 6);
     /// Release 0.7.
     pub const V0_7: Self = Self(0, 7);
+    /// Release 0.8.
+    pub const V0_8: Self = Self(0, 8);
     /// The release of this program.
-    pub const CURRENT: Self = Self::V0_7;
+    pub const CURRENT: Self = Self::V0_8;
 
     /// Reads `0.3`, or a version such as `0.3.1`.
     #[must_use]

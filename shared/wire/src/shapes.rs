@@ -37,7 +37,8 @@ macro_rules! shapes {
 static CURRENT: Shapes = Shapes { release: Release::CURRENT, schemas: LazyLock::new(Schemas::current) };
 
 /// The newest first.
-static FROZEN: [Shapes; 6] = [
+static FROZEN: [Shapes; 7] = [
+    shapes!(Release::V0_7, "$CARGO_MANIFEST_DIR/../../releases/0.7/schemas", "../../../releases/0.7/openapi.json"),
     shapes!(Release::V0_6, "$CARGO_MANIFEST_DIR/../../releases/0.6/schemas", "../../../releases/0.6/openapi.json"),
     shapes!(Release::V0_5, "$CARGO_MANIFEST_DIR/../../releases/0.5/schemas", "../../../releases/0.5/openapi.json"),
     shapes!(Release::V0_4, "$CARGO_MANIFEST_DIR/../../releases/0.4/schemas", "../../../releases/0.4/openapi.json"),

@@ -140,3 +140,8 @@ def test_each_release_can_read_its_records_and_its_answers(world, workspace, mir
         assert problems(client(world, "0.5"), "0.5", runs) == []
     assert frozen.of_records("0.6", world) == []
     assert problems(client(world, "0.6"), "0.6", runs) == []
+
+    world.gate.update(RecordFormat="7")
+    runs.insert(0, shop.propose("--plan-only").wait("planned").settled())
+    assert frozen.of_records("0.7", world) == []
+    assert problems(client(world, "0.7"), "0.7", runs) == []

@@ -37,6 +37,11 @@ fn rules_6_give_the_bytes_of_release_0_6() {
     compare(RulesVersion::V6, 2, include_str!("rules_6.txt"));
 }
 
+#[test]
+fn rules_7_give_the_bytes_of_release_0_7() {
+    compare(RulesVersion::V7, 2, include_str!("rules_7.txt"));
+}
+
 /// Each line of `digests` has the name of a case of `vectors/`, and the digest that the release computed.
 fn compare(rules: RulesVersion, format: u32, digests: &str) {
     let cases = plangate_test_inputs::files::cases();
