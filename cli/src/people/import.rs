@@ -256,7 +256,8 @@ fn principal(user: &User, roles: &[IamMatch], known: &mut Known) -> Result<(Stri
     for identity in roles.iter().map(|role| IamMatch { session: Some(user.user_name.clone()), ..role.clone() }) {
         iam.extend((!iam.contains(&identity)).then_some(identity));
     }
-    let spec = PrincipalSpec { person, bot: false, iam, slack, forge: Vec::new(), oidc: Vec::new() };
+    let spec =
+        PrincipalSpec { person, bot: false, writes_on_request: None, iam, slack, forge: Vec::new(), oidc: Vec::new() };
     spec.validate().map_err(|error| error.to_string())?;
     Ok((id, spec))
 }

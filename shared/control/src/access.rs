@@ -8,12 +8,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use futures_util::future::{try_join, try_join_all};
 use plangate_base::ids::{Person, WorkspaceId};
 use plangate_base::time::Timestamp;
+use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::{Action, GrantSpec, Scope, Star};
 use plangate_records::config::principal::{ForgeMatch, IamMatch, OidcMatch, PrincipalSpec, SlackMatch};
 use plangate_records::run::{Actor, Proposer};
 use plangate_wire::Reason;
 use serde::{Deserialize, Serialize};
 
+use crate::documents;
 use crate::error::{Error, Refusal};
 use crate::ports::store::{Item, Key, Store, Write};
 use crate::table::keys::{
@@ -405,6 +407,9 @@ pub struct AccountOwner {
     pub person: Person,
     /// Whether the principal is a bot.
     pub is_bot: bool,
+    /// Whether a person can ask the bot to write a change. `Some(false)` for a person. `None` for a bot about which no
+    /// administrator has answered, or whose principal no longer has the account.
+    pub writes_on_request: Option<bool>,
 }
 
 /// Finds the owner of an account, also after their principal was removed.
@@ -413,8 +418,18 @@ pub struct AccountOwner {
 /// The table does not answer, or the item is corrupt.
 pub async fn account_owner(store: &dyn Store, host: &str, user: u64) -> Result<Option<AccountOwner>, Error> {
     let items = store.get_all(&[forge_identity_key(host, user), former_forge_identity_key(host, user)]).await?;
-    let identity = items.iter().flatten().next().map(rows::read::<Identity>).transpose()?;
-    Ok(identity.map(|identity| AccountOwner { person: identity.person, is_bot: identity.bot }))
+    let Some(item) = items.iter().flatten().next() else { return Ok(None) };
+    let identity: Identity = rows::read(item)?;
+
+    // Release 0.7 refuses an identity item with another field, so only the document has the answer.
+    let writes_on_request = if identity.bot {
+        let document = documents::get(store, DocumentKind::Principal, &identity.principal).await?;
+        let spec = document.and_then(|document| PrincipalSpec::deserialize(&document.spec).ok());
+        spec.filter(|spec| spec.bot).and_then(|spec| spec.writes_on_request_as(host, user))
+    } else {
+        Some(false)
+    };
+    Ok(Some(AccountOwner { person: identity.person, is_bot: identity.bot, writes_on_request }))
 }
 
 /// Whether a bot has proposed a run with its IAM identity, as a pipeline does.

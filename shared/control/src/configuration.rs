@@ -10,6 +10,7 @@ pub mod document_write;
 pub mod grant_warnings;
 pub mod held_changes;
 pub(crate) mod loosening;
+pub(crate) mod new_bots;
 pub(crate) mod profiles;
 pub mod revision;
 pub mod revocation;

@@ -7,8 +7,9 @@ use crate::access::Caller;
 use crate::configuration::configure::{cancel_runs, write};
 use crate::configuration::document_write::{ConfigurationRules, DocumentWrite, Outcome, Writer};
 use crate::configuration::held_changes::hold_one;
-use crate::configuration::revocation;
+use crate::configuration::{new_bots, revocation};
 use crate::context::StepContext;
+use crate::documents;
 use crate::error::Error;
 use crate::table::requests::IdempotentRequest;
 
@@ -25,7 +26,11 @@ pub async fn put(
     request: &DocumentPut,
 ) -> Result<Outcome, Error> {
     let idempotent = IdempotentRequest::new(caller.person(), &request.request_id, &(kind, id, request), context.now)?;
-    let wanted = DocumentWrite::put(kind, id, request);
+    let mut wanted = DocumentWrite::put(kind, id, request);
+    if let (DocumentKind::Principal, Some(content)) = (kind, &mut wanted.content) {
+        let stored = documents::get(context.store, kind, id).await?;
+        new_bots::fill_in(kind, &mut content.spec, stored.as_ref().map(|stored| &stored.spec), context.format);
+    }
     write_or_hold(context, rules, caller, &wanted, request.validate_only, &idempotent).await
 }
 

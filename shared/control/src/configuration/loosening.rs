@@ -9,8 +9,8 @@ use plangate_records::config::DocumentKind;
 use plangate_records::config::effect::Effect;
 use plangate_records::config::grant::{Action, GrantSpec, Scope};
 use plangate_records::config::loosening::{
-    Governed, Live, lost_roles, new_identities, new_members, new_rights, takes_over, weaker_policy_for,
-    weaker_workspace,
+    Governed, Live, fewer_approvers, lost_roles, new_identities, new_members, new_rights, takes_over,
+    weaker_policy_for, weaker_workspace,
 };
 use plangate_records::config::principal::PrincipalSpec;
 use plangate_records::config::workspace::WorkspaceSpec;
@@ -70,6 +70,7 @@ async fn of_principal(
     let before: Option<PrincipalSpec> = readable(before);
     let after: Option<PrincipalSpec> = after.map(spec).transpose()?;
     let mut effects = after.as_ref().map(|after| new_identities(before.as_ref(), after)).unwrap_or_default();
+    effects.extend(fewer_approvers(before.as_ref(), after.as_ref()));
     let Some(before) = before else { return Ok(effects) };
     for lost in lost_roles(&before, after.as_ref()) {
         let heir = match lost.session {

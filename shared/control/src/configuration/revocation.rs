@@ -81,12 +81,16 @@ fn of_groups((before, after): (GroupSpec, GroupSpec)) -> Common {
 }
 
 fn of_principals((before, after): (PrincipalSpec, PrincipalSpec)) -> Common {
+    // Losing the account of such a bot relaxes a control, so it would make the other removals wait.
+    let forge =
+        if before.writes_on_request == Some(true) { before.forge.clone() } else { shared(&before.forge, &after.forge) };
     let kept = PrincipalSpec {
         person: before.person.clone(),
         bot: before.bot,
+        writes_on_request: before.writes_on_request,
         iam: shared(&before.iam, &after.iam),
         slack: shared(&before.slack, &after.slack),
-        forge: shared(&before.forge, &after.forge),
+        forge,
         oidc: shared(&before.oidc, &after.oidc),
     };
     if before.person != after.person || kept.validate().is_err() {

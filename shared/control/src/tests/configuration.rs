@@ -1,6 +1,7 @@
 //! Changes of configuration documents.
 
 pub(crate) mod apply_folder;
+mod bots;
 pub(crate) mod configure_rights;
 pub(crate) mod deletion;
 pub(crate) mod documents;

@@ -18,7 +18,9 @@ mod rights;
 mod workspace;
 
 pub use controls::{Controls, relaxed_controls};
-pub use people::{ended_identities, ended_members, lost_roles, new_identities, new_members, takes_over};
+pub use people::{
+    ended_identities, ended_members, fewer_approvers, lost_roles, new_identities, new_members, takes_over,
+};
 pub use policy::weaker_policy_for;
 pub use rights::{Live, ended_rights, new_rights};
 pub use workspace::{Governed, rules_for_one_person, weaker_workspace};

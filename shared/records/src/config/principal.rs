@@ -96,6 +96,7 @@ impl OidcMatch {
 ]))]
 #[schemars(extend("if" = schema::all_true(&["bot"])))]
 #[schemars(extend("then" = { "properties": { "slack": { "maxItems": 0 }, "oidc": { "maxItems": 0 } } }))]
+#[schemars(extend("else" = { "properties": { "writes_on_request": { "type": "null" } } }))]
 pub struct PrincipalSpec {
     /// The name of the person or bot, as used in grants, groups and run records.
     pub person: Person,
@@ -103,6 +104,11 @@ pub struct PrincipalSpec {
     /// approve them.
     #[serde(default)]
     pub bot: bool,
+    /// Whether a person can ask this bot to write a change, as with a coding agent. Its changes then need two
+    /// approvers, and are never auto-approved. Allowed only for a bot. If omitted, it is `false` for Dependabot and
+    /// Renovate, and `true` for other new bots with a GitHub or GitLab account. See docs/guides/people.md#register-a-bot.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub writes_on_request: Option<bool>,
     /// The IAM roles that identify this person or bot to the CLI and the API. A person who uses only Slack, pull
     /// requests or the console needs none.
     #[serde(default)]
@@ -122,7 +128,34 @@ pub struct PrincipalSpec {
     pub oidc: Vec<OidcMatch>,
 }
 
+/// Recognizes Dependabot and Renovate by their accounts on github.com, or by name if a team runs them itself.
+fn is_dependency_bot(person: &Person, account: &ForgeMatch) -> bool {
+    const NAMES: [&str; 2] = ["dependabot", "renovate"];
+    const SUFFIXES: [&str; 5] = ["", "bot", "-bot", "-github", "-gitlab"];
+
+    let is_hosted = account.host.eq_ignore_ascii_case("github.com") && matches!(account.user, 49_699_333 | 29_139_614);
+    let suffix = NAMES.iter().find_map(|name| person.as_str().strip_prefix(name));
+    is_hosted || suffix.is_some_and(|suffix| SUFFIXES.contains(&suffix))
+}
+
 impl PrincipalSpec {
+    /// Whether a person can choose what this principal writes with a GitHub or GitLab account. `None` if no
+    /// administrator has answered that, or if the account is not the principal's.
+    #[must_use]
+    pub fn writes_on_request_as(&self, host: &str, user: u64) -> Option<bool> {
+        let account = self.forge.iter().find(|one| one.user == user && one.host.eq_ignore_ascii_case(host))?;
+        if !self.bot {
+            return Some(false);
+        }
+        self.writes_on_request.or_else(|| is_dependency_bot(&self.person, account).then_some(false))
+    }
+
+    /// Whether this is a bot with a GitHub or GitLab account for which `writes_on_request` is not known.
+    #[must_use]
+    pub fn is_unanswered_bot(&self) -> bool {
+        self.forge.iter().any(|account| self.writes_on_request_as(&account.host, account.user).is_none())
+    }
+
     /// Checks the spec.
     ///
     /// # Errors
@@ -133,6 +166,7 @@ impl PrincipalSpec {
             self.person != Person::gate(),
             "cannot be `plangate`, which is reserved for plangate itself",
         )?;
+        require("writes_on_request", self.bot || self.writes_on_request.is_none(), "is only allowed for a bot")?;
         require("iam", self.iam.len() <= 20, "must have at most 20 entries")?;
         let is_empty = self.iam.is_empty() && self.slack.is_empty() && self.forge.is_empty() && self.oidc.is_empty();
         require("iam", !is_empty, "must have an entry, unless `slack`, `forge` or `oidc` has one")?;
@@ -203,6 +237,7 @@ mod tests {
         PrincipalSpec {
             person: "ana".parse().unwrap(),
             bot: false,
+            writes_on_request: None,
             iam: vec![IamMatch { account, role, role_id: None, session }],
             slack: Vec::new(),
             forge: Vec::new(),

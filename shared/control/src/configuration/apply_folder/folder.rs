@@ -13,6 +13,7 @@ use crate::access::Caller;
 use crate::configuration::configure;
 use crate::configuration::configure_rights::authorize;
 use crate::configuration::document_write::{ConfigurationRules, Content, DocumentWrite, Writer};
+use crate::configuration::new_bots;
 use crate::configuration::profiles;
 use crate::configuration::revocation;
 use crate::context::StepContext;
@@ -132,7 +133,11 @@ impl<'a> Folder<'a> {
         let item = draft.get(&config_key(*kind, id)).await?;
         let before: Option<StoredDocument> = item.as_ref().map(rows::read).transpose()?;
         let before = before.filter(|document| !document.retired);
-        let content = self.documents.get(name).map(|document| content_of(document));
+        let mut content = self.documents.get(name).map(|document| content_of(document));
+        if let Some(content) = &mut content {
+            let stored = before.as_ref().map(|before| &before.spec);
+            new_bots::fill_in(*kind, &mut content.spec, stored, self.context.format);
+        }
         let is_same = match (&before, &content) {
             (Some(before), Some(content)) => {
                 before.source == self.source && has_content(draft, before, content).await?

@@ -12,8 +12,8 @@ use plangate_records::config::effect::{Effect, EffectKind};
 use plangate_records::config::grant::{GrantSpec, Scope};
 use plangate_records::config::group::GroupSpec;
 use plangate_records::config::loosening::{
-    Governed, Live, ended_identities, ended_members, ended_rights, new_identities, new_members, new_rights,
-    rules_for_one_person, weaker_policy_for, weaker_workspace,
+    Governed, Live, ended_identities, ended_members, ended_rights, fewer_approvers, new_identities, new_members,
+    new_rights, rules_for_one_person, weaker_policy_for, weaker_workspace,
 };
 use plangate_records::config::principal::PrincipalSpec;
 use plangate_records::config::workspace::WorkspaceSpec;
@@ -112,7 +112,8 @@ impl<'a> Comparison<'a> {
                 let (before, after): (Option<PrincipalSpec>, Option<PrincipalSpec>) = (spec(before), spec(after));
                 let new = after.as_ref().map(|after| new_identities(before.as_ref(), after));
                 let ended = before.as_ref().map(|before| ended_identities(before, after.as_ref()));
-                new.into_iter().chain(ended).flatten().collect()
+                let relaxed = fewer_approvers(before.as_ref(), after.as_ref());
+                new.into_iter().chain(ended).flatten().chain(relaxed).collect()
             }
             DocumentKind::Group => {
                 let (before, after): (Option<GroupSpec>, Option<GroupSpec>) = (spec(before), spec(after));

@@ -107,6 +107,7 @@ pub(super) async fn of_deletion(
             let none = PrincipalSpec {
                 person: spec.person.clone(),
                 bot: spec.bot,
+                writes_on_request: None,
                 iam: Vec::new(),
                 slack: Vec::new(),
                 forge: Vec::new(),

@@ -13,7 +13,8 @@ use crate::config::principal::{ForgeMatch, IamMatch, OidcMatch, PrincipalSpec, S
 /// For the same reason, a bot that becomes a person counts, and a person who becomes a bot, which names the people for whom it proposes.
 #[must_use]
 pub fn new_identities(before: Option<&PrincipalSpec>, after: &PrincipalSpec) -> Vec<Effect> {
-    let PrincipalSpec { person, bot, iam, slack, forge, oidc } = after;
+    // `fewer_approvers` compares `writes_on_request`.
+    let PrincipalSpec { person, bot, writes_on_request: _, iam, slack, forge, oidc } = after;
     let same = before.filter(|before| before.person == *person && before.bot == *bot);
     let had_iam = |identity: &&IamMatch| same.is_some_and(|same| same.iam.iter().any(|old| includes(old, identity)));
     let had_slack = |identity: &&SlackMatch| same.is_some_and(|same| same.slack.contains(identity));
@@ -41,6 +42,31 @@ pub fn new_identities(before: Option<&PrincipalSpec>, after: &PrincipalSpec) -> 
             .with_parameters([subject])
     });
     iam.chain(slack).chain(forge).chain(oidc).collect()
+}
+
+/// The effect if what a bot writes no longer needs two approvers. Without `after`, the principal is deleted.
+///
+/// An account that passes to a person, or to a bot with the name of Dependabot or Renovate, is among the [`new_identities`].
+#[must_use]
+pub fn fewer_approvers(before: Option<&PrincipalSpec>, after: Option<&PrincipalSpec>) -> Option<Effect> {
+    let answer =
+        |spec: Option<&PrincipalSpec>, account: &ForgeMatch| spec?.writes_on_request_as(&account.host, account.user);
+
+    // A person's account counts as `false` only because that person cannot approve what it writes.
+    let old_bot = before.filter(|before| before.bot);
+    if let Some(PrincipalSpec { person, writes_on_request: Some(false), forge, .. }) = after
+        && forge.iter().any(|account| answer(old_bot, account) != Some(false))
+    {
+        let text = format!("the changes of the bot `{person}` do not need two approvers, and can be auto-approved");
+        return Some(Effect::new(EffectKind::WeakerPolicy, text).coded("bot-not-on-request", &[person]));
+    }
+
+    // An account without an answer counts only for the pull requests that it opens, and not for its commits in others.
+    let PrincipalSpec { person, forge, .. } = before.filter(|before| before.writes_on_request == Some(true))?;
+    forge.iter().any(|account| answer(after, account) != Some(true)).then(|| {
+        let text = format!("a commit or push of the bot `{person}` no longer makes a change need two approvers");
+        Effect::new(EffectKind::WeakerPolicy, text).coded("bot-no-longer-on-request", &[person])
+    })
 }
 
 /// The identities that could act as the person of `before`, and no longer can.
