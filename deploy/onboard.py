@@ -113,7 +113,7 @@ class Administrator:
         """What a command answers; None, if `missing` says so, where the gate knows nothing of that name."""
         environment = self.own if as_deployer else self.environment
         done = subprocess.run([self.program, "--json", *arguments], env=environment, input=stdin, capture_output=True, text=True, check=False)
-        if done.returncode and arguments[1:2] == ("put",) and f'"{ELSEWHERE[0]}"' in done.stdout:
+        if done.returncode and arguments[1:2] in (("put",), ("delete",)) and f'"{ELSEWHERE[0]}"' in done.stdout:
             # Only a person can ask for a change that a second one has to accept. Whoever deploys is often one of the administrators.
             asked = subprocess.run(done.args, env=self.own, input=stdin, capture_output=True, text=True, check=False)
             done = asked if asked.returncode in (0, WAITS) else done

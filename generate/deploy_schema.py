@@ -97,10 +97,12 @@ def _account(pattern: str) -> Schema:
 
 
 def _bot() -> Schema:
-    accounts = record({
+    fields = record({
         "github": about("The bot's GitHub login, such as `dependabot[bot]`. The installer adds the account's numeric `id`.", _account(BOT_LOGIN)),
-        "gitlab": about("The bot's GitLab user name. The installer adds the account's numeric `id`.", _account(LOGIN))})
-    return {**accounts, "minProperties": 1, "errorMessage": "needs `github` or `gitlab`"}
+        "gitlab": about("The bot's GitLab user name. The installer adds the account's numeric `id`.", _account(LOGIN)),
+        "writes_on_request": about("Whether a person can ask the bot to write a change, which then needs two approvers. A new bot gets `true`, unless it is "
+                                   "Dependabot or Renovate.", {"type": "boolean"})})
+    return {**fields, "anyOf": [{"required": ["github"]}, {"required": ["gitlab"]}], "errorMessage": "needs `github` or `gitlab`"}
 
 
 def _person() -> Schema:

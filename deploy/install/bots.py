@@ -15,6 +15,12 @@ from .answers import Ask
 from .checkout import Checkout
 
 JOURNAL_PREFIX = "bot/"
+WRITES_ON_REQUEST = "writes_on_request"
+# The first record format that can store it.
+WRITES_ON_REQUEST_FORMAT = 8
+# Dependabot and Renovate.
+DEPENDENCY_BOT_NAME = "(dependabot|renovate)(|bot|-bot|-github|-gitlab)"
+DEPENDENCY_BOT_ACCOUNTS = (("github.com", 49699333), ("github.com", 29139614))
 # Where each looks for its configuration in a repository.
 CONFIGURATIONS = {
     "dependabot": [f"{folder}/dependabot.{suffix}" for folder in (".github", ".gitlab") for suffix in ("yml", "yaml")],
@@ -44,33 +50,67 @@ def ask_for(ask: Ask, here: Checkout, kind: str) -> dict[str, Any]:
     return bots
 
 
-def changed(settings: Settings, journal: Journal) -> list[str]:
+def is_unanswered(spec: dict[str, Any]) -> bool:
+    """Whether a principal is a bot of which plangate does not know if it writes on request. It agrees with `PrincipalSpec::is_unanswered_bot`."""
+    if not spec.get("bot") or spec.get(WRITES_ON_REQUEST) is not None or re.fullmatch(DEPENDENCY_BOT_NAME, spec["person"]):
+        return False
+    return any((account["host"].lower(), account["user"]) not in DEPENDENCY_BOT_ACCOUNTS for account in spec.get("forge", []))
+
+
+def _entry(settings: Settings, name: str, record_format: int) -> dict[str, Any] | None:
+    """What the record format can store of a bot's entry. The journal has only that, so the rest is written once the format is raised."""
+    if name not in settings.bots:
+        return None
+    return {field: value for field, value in settings.bots[name].items() if field != WRITES_ON_REQUEST or record_format >= WRITES_ON_REQUEST_FORMAT}
+
+
+def _fields(settings: Settings, journal: Journal, name: str, record_format: int, is_new: bool) -> dict[str, Any]:
+    """The fields to set in a bot's principal."""
+    entry = settings.bots[name]
+    forge = [{"host": forges.of_kind(settings, kind).host, "user": account["id"]} for kind, account in entry.items() if kind in forges.KINDS]
+    fields = {"person": name, "bot": True, "forge": forge}
+    if record_format < WRITES_ON_REQUEST_FORMAT:
+        return fields
+
+    answer = entry.get(WRITES_ON_REQUEST)
+    if answer is None:
+        return fields | {WRITES_ON_REQUEST: True} if is_new and is_unanswered(fields) else fields
+    # An administrator can have changed the stored answer since the installer wrote it.
+    is_written = not is_new and answer == journal.entries.get(JOURNAL_PREFIX + name, {}).get(WRITES_ON_REQUEST)
+    return fields if is_written else fields | {WRITES_ON_REQUEST: answer}
+
+
+def changed(settings: Settings, journal: Journal, record_format: int) -> list[str]:
     """Which were removed from the settings, changed or added. In this order, because an account belongs to one principal."""
     known = sorted((key.removeprefix(JOURNAL_PREFIX) for key in journal.entries if key.startswith(JOURNAL_PREFIX)), key=lambda name: name in settings.bots)
-    return [name for name in dict.fromkeys([*known, *settings.bots]) if settings.bots.get(name) != journal.entries.get(JOURNAL_PREFIX + name)]
+    return [name for name in dict.fromkeys([*known, *settings.bots]) if _entry(settings, name, record_format) != journal.entries.get(JOURNAL_PREFIX + name)]
 
 
-def show(settings: Settings, journal: Journal) -> list[str]:
+def show(settings: Settings, journal: Journal, record_format: int) -> list[str]:
     """What `write` will do."""
     lines = []
-    for name in changed(settings, journal):
-        accounts = [f"{kind} {account.get('login', 'account')} (ID {account['id']})" for kind, account in settings.bots.get(name, {}).items()]
-        sign = "~" if JOURNAL_PREFIX + name in journal.entries else "+"
-        lines.append(f"{sign} the bot {name}, without permissions: {'; '.join(accounts)}" if accounts else f"- the bot {name}")
+    for name in changed(settings, journal, record_format):
+        if name not in settings.bots:
+            lines.append(f"- the bot {name}")
+            continue
+        is_new = JOURNAL_PREFIX + name not in journal.entries
+        parts = [f"{kind} {account.get('login', 'account')} (ID {account['id']})" for kind, account in settings.bots[name].items() if kind in forges.KINDS]
+        if (answer := _fields(settings, journal, name, record_format, is_new).get(WRITES_ON_REQUEST)) is not None:
+            parts.append(f"its pull requests {'need' if answer else 'do not need'} two approvers (`{WRITES_ON_REQUEST}`)")
+        lines.append(f"{'+' if is_new else '~'} the bot {name}, without permissions: {'; '.join(parts)}")
     return lines
 
 
-def write(settings: Settings, administrator: Administrator, journal: Journal) -> None:
-    """Writes or deletes their principals."""
-    for name in changed(settings, journal):
-        bot, found = settings.bots.get(name), administrator.ask("principal", "get", name, missing=True)
+def write(settings: Settings, administrator: Administrator, journal: Journal, record_format: int, names: list[str]) -> None:
+    """Writes or deletes the principals of these changed bots."""
+    for name in names:
+        bot, found = _entry(settings, name, record_format), administrator.ask("principal", "get", name, missing=True)
         is_person = bool(found) and not found["document"]["spec"].get("bot")
         if bot and is_person:
             raise DeployError(f"plangate already knows a person as `{name}`: choose another name under `bots` in the settings file")
 
         if bot:
-            forge = [{"host": forges.of_kind(settings, kind).host, "user": account["id"]} for kind, account in bot.items()]
-            is_done = documents.put(administrator, "principal", name, {"person": name, "bot": True, "forge": forge})
+            is_done = documents.put(administrator, "principal", name, _fields(settings, journal, name, record_format, is_new=not found))
         else:
             is_done = is_person or documents.delete(administrator, "principal", name)
         # A second administrator can accept it without another run of the installer, so a later removal from the settings must find it.

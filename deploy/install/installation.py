@@ -190,7 +190,7 @@ class Installation:
         stored_format = record_format.of_stack(stack) if stack else record_format.newest(self.release)
         lines += repositories.show(account, settings, self.journal, self.workspaces, stored_format)
         lines += [people.show(settings, self.journal, name) for name in people.changed(settings, self.journal)]
-        lines += bots.show(settings, self.journal)
+        lines += bots.show(settings, self.journal, stored_format)
         lines += ["+ a sample run in the workspace try-out"] if not stack or SAMPLE in self.journal.entries else []
         return lines + ([] if stack else defaults.show(settings, stored_format)) + self.cost(is_new=not stack)
 

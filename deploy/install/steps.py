@@ -29,6 +29,7 @@ from . import (
     signer_roles,
     slack,
     summary,
+    unanswered_bots,
     workflows,
     workspaces,
 )
@@ -203,19 +204,42 @@ def install(account: Account, settings: Settings, options: Options) -> dict[str,
         step("sample run, which takes about ten minutes")
         _sample_run(one)
     _record_format(one, options)
+    _answer_for_bots(one, options)
     return _conclude(one, is_new)
 
 
 def _write_people(one: Installation, stack: dict[str, str]) -> None:
     """Before the first apply, new people and bots need no second administrator."""
+    stored_format = record_format.of_stack(stack)
+
     def changed() -> list[str]:
-        return [*people.changed(one.settings, one.journal), *bots.changed(one.settings, one.journal)]
+        return [*people.changed(one.settings, one.journal), *bots.changed(one.settings, one.journal, stored_format)]
 
     if names := changed():
-        step(f"people and bots: {some_of(names)}" if bots.changed(one.settings, one.journal) else f"people: {some_of(names)}")
+        changed_bots = bots.changed(one.settings, one.journal, stored_format)
+        step(f"people and bots: {some_of(names)}" if changed_bots else f"people: {some_of(names)}")
         people.write(one.account, one.settings, one.administrator(), one.journal, stack["ApiId"])
-        bots.write(one.settings, one.administrator(), one.journal)
+        bots.write(one.settings, one.administrator(), one.journal, stored_format, changed_bots)
         one.waiting += changed()
+
+
+def _answer_for_bots(one: Installation, options: Options) -> None:
+    """Asks which bots write on request, and stores the answers. It follows the record format, because older formats cannot store them."""
+    stored_format, caller = record_format.of_stack(one.stack()), one.administrator()
+    unanswered = unanswered_bots.find(caller, one.settings, stored_format)
+    if unanswered and not options.yes and sys.stdin.isatty():
+        unanswered = unanswered_bots.ask(caller, one.settings, unanswered, stored_format)
+        one.save()
+    one.to_do += unanswered_bots.left_to_do(one.settings, one.path, unanswered, stored_format)
+
+    def due() -> list[str]:
+        # Writing a bot that already waits would ask the second administrator twice.
+        return [name for name in bots.changed(one.settings, one.journal, stored_format) if name not in one.waiting]
+
+    if names := due():
+        step(f"bots: {some_of(names)}")
+        bots.write(one.settings, caller, one.journal, stored_format, names)
+        one.waiting += due()
 
 
 def _conclude(one: Installation, is_new: bool) -> dict[str, Any]:
