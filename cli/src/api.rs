@@ -13,7 +13,7 @@ mod sdk_connector;
 pub(crate) mod signer;
 
 use std::collections::BTreeSet;
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Mutex, OnceLock, PoisonError};
 use std::time::{Duration, SystemTime};
 
 use http::{Method, Uri};
@@ -54,6 +54,8 @@ pub(crate) struct Api<'a> {
     console: &'a Console,
     /// The places in answers of a newer control plane that this program could not read.
     unread: Mutex<BTreeSet<String>>,
+    /// The release of the control plane, from the first response that states it.
+    release: OnceLock<Release>,
 }
 
 impl<'a> Api<'a> {
@@ -63,7 +65,19 @@ impl<'a> Api<'a> {
     /// There is no region or no credential provider.
     pub(crate) fn new(base: BaseAddress, console: &'a Console) -> Result<Self, CliError> {
         let signer = Signer::from_chain("execute-api", base.region())?;
-        Ok(Self { base, client: HttpClient::default(), signer, console, unread: Mutex::default() })
+        Ok(Self {
+            base,
+            client: HttpClient::default(),
+            signer,
+            console,
+            unread: Mutex::default(),
+            release: OnceLock::new(),
+        })
+    }
+
+    /// The release of the control plane. `None` before the first response, and for releases before 0.3.
+    pub(crate) fn release(&self) -> Option<Release> {
+        self.release.get().copied()
     }
 
     /// The region in the API's host name, if AWS assigned the name.
@@ -263,6 +277,9 @@ impl<'a> Api<'a> {
         })?;
         if let Some(error) = failure {
             return Err(error);
+        }
+        if let Some(release) = response.release {
+            self.release.get_or_init(|| release);
         }
         if (200..300).contains(&response.status) { Ok(response.body) } else { Err(refusal(&response)) }
     }

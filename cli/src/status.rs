@@ -1,6 +1,7 @@
 //! `plangate status`: all workspaces at a glance. It reads lists and a limited number of projections, so the number of requests does not grow
 //! with each workspace.
 
+mod bots;
 mod entries;
 mod order;
 
@@ -91,6 +92,7 @@ pub(crate) fn status(api: &Api<'_>, console: &Console, html: Option<&Path>) -> R
             Err(error) => return Err(error),
         }
     }
+    waiting.extend(bots::questions(api, &me));
     let problems = reader.problems(&workspaces, &listed);
     let (incidents, notes): (Vec<_>, Vec<_>) =
         group_incidents(&problems).into_iter().partition(Incident::needs_attention);

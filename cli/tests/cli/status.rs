@@ -277,3 +277,47 @@ fn an_old_record_format_is_named_and_is_no_problem() {
         assert_eq!((&status["old_record_format"], &status["problems"]), (&json!(format), &json!([])));
     }
 }
+
+/// A gate of this `release`, in which only the bot `coder` is unanswered.
+fn with_bots(release: &'static str, action: &str, old_format: Option<u32>) -> Gate {
+    let grant = json!({ "person": "bob", "workspaces": ["*"], "actions": [action] });
+    let me = json!({ "identity": "arn", "person": "bob", "grants": [grant], "old_record_format": old_format });
+    let forge = json!([{ "host": "github.com", "user": 7 }]);
+    let principals = [
+        json!({ "person": "coder", "bot": true, "forge": forge }),
+        json!({ "person": "portal", "bot": true, "forge": forge, "writes_on_request": true }),
+        json!({ "person": "formatter", "bot": true, "forge": forge, "writes_on_request": false }),
+        json!({ "person": "renovate", "bot": true, "forge": forge }),
+        json!({ "person": "ci", "bot": true, "iam": [{ "account": "111122223333", "role": "ci" }] }),
+        json!({ "person": "bob", "forge": forge }),
+    ]
+    .map(|spec| json!({ "kind": "principal", "id": spec["person"], "namespace": "n", "owner": "o", "etag": "1", "spec": spec }));
+    Gate::answering(move |request, _| {
+        let reply = match request.path() {
+            "/v1/whoami" => ok(&me),
+            "/v1/principals" => ok(&json!({ "documents": principals })),
+            _ => ok(&json!({ "documents": [], "runs": [], "changes": [] })),
+        };
+        reply.with("plangate-release", release)
+    })
+}
+
+#[test]
+fn an_administrator_is_asked_about_each_unanswered_bot() {
+    let edit = "plangate principal edit coder";
+    for (format, next) in [(None, json!([edit])), (Some(7), json!(["plangate-install --raise-format", edit]))] {
+        let gate = with_bots("0.8", "administer", format);
+        let waiting = gate.run(&["--json", "status"]).json()["waiting"].take();
+        assert_eq!((&waiting[0]["state"], &waiting[0]["next"]), (&json!("bot-unanswered"), &next));
+        assert_eq!(waiting.as_array().unwrap().len(), 1);
+        let said = gate.run(&["status"]);
+        assert!(said.code == 0 && said.out.contains("`writes_on_request`"), "{said:?}");
+    }
+}
+
+#[test]
+fn nobody_is_asked_about_a_bot_who_cannot_answer() {
+    for (release, action) in [("0.8", "approve"), ("0.7", "administer")] {
+        assert_eq!(with_bots(release, action, None).run(&["--json", "status"]).json()["waiting"], json!([]));
+    }
+}
