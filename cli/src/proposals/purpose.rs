@@ -49,12 +49,17 @@ impl Background {
 
 /// Joins what git and a job know. `git` has a commit.
 fn compose(folder: &Path, git: Option<Purpose>, job: Option<&Job>) -> Purpose {
-    let Some(git) = git else {
+    let Some(mut git) = git else {
         // Without git, a job can only have downloaded its own commit.
         let is_inside = |job: &&Job| std::fs::canonicalize(&job.folder).is_ok_and(|top| folder.starts_with(top));
         return job.filter(is_inside).map_or_else(Purpose::default, |job| job.purpose.clone());
     };
     let known = job.filter(|job| git.commit.as_ref().is_some_and(|commit| job.is_about(commit)));
+    // Uncommitted files are not part of the pull request that was merged last. Those of a job are what it has built.
+    if git.uncommitted && known.is_none() && git.pull_request.is_some() {
+        git.pull_request = None;
+        git.message = None;
+    }
     let known = known.map_or_else(Purpose::default, |job| job.purpose.clone());
     Purpose {
         message: known.message.or(git.message),

@@ -134,6 +134,36 @@ fn planned_files_that_are_not_in_the_commit_are_reported() {
 }
 
 #[test]
+fn uncommitted_files_do_not_belong_to_the_pull_request_of_the_last_merge() {
+    let repository = Repository::new();
+    let (top, network) = (repository.folder.path(), repository.network());
+    write(top, "network/shop.tf", "");
+    let commit = repository.commit("Open the shop (#42)");
+    let named = |variables: &[(&str, &str)]| {
+        let purpose = repository.purpose_of(&network, &[], variables);
+        assert_eq!(purpose["commit"], commit);
+        [purpose["pull_request"].clone(), purpose["message"].clone()]
+    };
+    let merged = [json!("https://github.com/acme/infra/pull/42"), json!("Open the shop (#42)")];
+    write(top, "notes.txt", "");
+    assert_eq!(named(&[]), merged, "this file is not planned");
+
+    write(top, "network/hotfix.tf", "");
+    assert_eq!(named(&[]), [Value::Null, Value::Null]);
+    assert_eq!(repository.purpose_of(&network, &["-m", "Hotfix"], &[])["message"], "Hotfix");
+
+    let job = [
+        ("GITHUB_ACTIONS", "true"),
+        ("GITHUB_SHA", commit.as_str()),
+        ("GITHUB_REF", "refs/heads/main"),
+        ("GITHUB_SERVER_URL", "https://github.com"),
+        ("GITHUB_REPOSITORY", "acme/infra"),
+        ("GITHUB_WORKSPACE", top.to_str().unwrap()),
+    ];
+    assert_eq!(named(&job), merged, "the job of the merge has built the file");
+}
+
+#[test]
 fn checkouts_of_every_kind_have_their_commit() {
     let repository = Repository::new();
     let commit = repository.git(&["rev-parse", "HEAD"]);
