@@ -32,6 +32,18 @@ def test_only_the_demo_and_what_reuses_it_turn_incremental_builds_off(tmp_path, 
     assert (tmp_path / "setting").read_text().strip() == setting
 
 
+@pytest.mark.parametrize(("has_incremental_files", "settings"), [(False, "0 clippy-driver"), (True, "default default")])
+def test_ci_shares_an_incremental_build_that_exists(tmp_path, has_incremental_files, settings):
+    write(tmp_path / ".ci/run", (ROOT / ".ci/run").read_text())
+    write(tmp_path / ".ci/install", '#!/bin/sh\necho "${CARGO_INCREMENTAL:-default} ${RUSTC_WORKSPACE_WRAPPER:-default}" >setting; exit 1\n')
+    write(tmp_path / "tests/groups.py", "print('safety')")
+    write(tmp_path / "tests/__init__.py", "")
+    (tmp_path / "target/debug/incremental" / ("plangate" if has_incremental_files else "")).mkdir(parents=True)
+
+    subprocess.run([".ci/run"], cwd=tmp_path, env=ENVIRONMENT, capture_output=True)
+    assert (tmp_path / "setting").read_text().strip() == settings
+
+
 def build_clone(tmp_path, name, cache, word="one"):
     """Builds a program whose dependency includes a generated file, as serde does. Returns its output, and the cache's report."""
     dependency, clone = tmp_path / "cargo/registry/generated", tmp_path / name
