@@ -5,8 +5,8 @@
 //!
 //! Projections depend on the result from rules 3 on, so a change after their release needs a new version of those.
 
-mod notation;
-mod siblings;
+pub(crate) mod notation;
+pub(crate) mod siblings;
 mod upgrades;
 
 use std::cell::LazyCell;
@@ -76,7 +76,7 @@ fn find<'m, 'd>(document: &'m PlanDocument<'d>, upgrades: Option<&Upgrades<'_, '
         };
         let is_explained = |name: &&str| {
             normalized(before.get(name)) == normalized(after.get(name))
-                || READINGS.contains(&(&*row.kind, *name))
+                || is_reading(&row.kind, name)
                 || *name == "tags" && only_default_tags_differ(before, after)
                 || siblings.explain(&row.kind, name, before, after)
                 || upgrades.is_some_and(|upgrades| upgrades.explain(row, name, before, after))
@@ -86,6 +86,10 @@ fn find<'m, 'd>(document: &'m PlanDocument<'d>, upgrades: Option<&Upgrades<'_, '
             .then(|| Drifted { row, explained: explained.into_iter().map(str::to_owned).collect() })
     };
     document.additions().drift.iter().filter(|row| !row.actions.is_no_op()).filter_map(drifted).collect()
+}
+
+pub(crate) fn is_reading(kind: &str, attribute: &str) -> bool {
+    READINGS.contains(&(kind, attribute))
 }
 
 /// The AWS provider reads `tags_all`, and takes away the `default_tags` of today's configuration to get `tags`.

@@ -54,6 +54,7 @@ use std::collections::BTreeMap;
 use plangate_base::digest::Digest;
 use plangate_base::parallel;
 use plangate_base::types::Counts;
+use plangate_plan::comparison;
 use plangate_plan::document::{PlanDocument, Row};
 use plangate_plan::value::Value;
 use plangate_secrets::{
@@ -286,6 +287,19 @@ impl Projection {
     /// The displayed addresses of the plan. Findings use them too.
     pub const fn addresses(&self) -> &DisplayedAddresses {
         &self.addresses
+    }
+
+    /// The displayed addresses of the changes that `other` does not make in the same way. `plan` is the one that this was made of.
+    /// See [`comparison::unmatched_changes`].
+    #[must_use]
+    pub fn unmatched_changes(
+        &self,
+        plan: &PlanDocument<'_>,
+        other: &PlanDocument<'_>,
+        earlier: Option<&PlanDocument<'_>>,
+    ) -> Vec<String> {
+        let addresses = comparison::unmatched_changes(plan, other, earlier);
+        addresses.iter().map(|address| self.addresses().displayed(address).to_owned()).collect()
     }
 
     /// Whether an address of the plan contains a redacted instance key.

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use crate::value::Value;
 
 /// Equal for values that differ only in their notation. Empty for an unset value.
-pub(super) fn normalized(value: &Value<'_>) -> String {
+pub(crate) fn normalized(value: &Value<'_>) -> String {
     match value {
         _ if value.is_empty() => String::new(),
         Value::Array(items) => format!("[{}]", Vec::from_iter(items.iter().map(element)).join(",")),

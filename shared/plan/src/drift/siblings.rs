@@ -65,10 +65,10 @@ fn lines() -> impl Iterator<Item = &'static str> {
 }
 
 /// The siblings in a state, by their line of the table and the name that they link to.
-pub(super) struct Siblings<'d>(BTreeMap<(usize, String), Vec<Rc<Value<'d>>>>);
+pub(crate) struct Siblings<'d>(BTreeMap<(usize, String), Vec<Rc<Value<'d>>>>);
 
 impl<'d> Siblings<'d> {
-    pub(super) fn of(rows: &[Row<'d>]) -> Self {
+    pub(crate) fn of(rows: &[Row<'d>]) -> Self {
         let mut siblings: BTreeMap<_, Vec<_>> = BTreeMap::new();
         // What a plan imports was made outside.
         let is_managed = |row: &&Row<'_>| {
@@ -87,7 +87,7 @@ impl<'d> Siblings<'d> {
     }
 
     /// Whether siblings declare all in which `attribute` differs between two readings of a resource.
-    pub(super) fn explain(&self, kind: &str, attribute: &str, before: &Value<'_>, after: &Value<'_>) -> bool {
+    pub(crate) fn explain(&self, kind: &str, attribute: &str, before: &Value<'_>, after: &Value<'_>) -> bool {
         let kind = kind.strip_prefix("aws_default_").or(kind.strip_prefix("aws_")).unwrap_or_default();
         let names: BTreeSet<&str> = NAMES.iter().flat_map(|name| after.get(name).texts()).collect();
         let mirrors = MIRRORS.iter().enumerate().filter(|(_, mirror)| mirror.place == (kind, attribute));
