@@ -6,5 +6,5 @@ mod touched;
 
 pub use self::reverts::{Revert, keeps, revert};
 pub(crate) use self::reverts::{is_carried_out, is_full, undoes};
-pub(crate) use self::stopped_values::{StoppedSide, may_return};
+pub(crate) use self::stopped_values::{StoppedSide, may_return, rejected_values_in};
 pub(crate) use self::touched::Touched;

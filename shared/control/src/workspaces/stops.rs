@@ -3,6 +3,7 @@
 
 mod changes;
 mod findings;
+mod rejections;
 mod run_end;
 mod stop;
 mod withdrawn;
@@ -10,17 +11,22 @@ mod withdrawn;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::PullRequestId;
 use plangate_base::time::Timestamp;
+use plangate_findings::Finding;
+use plangate_records::run::Run;
 use serde::{Deserialize, Serialize};
 
 pub(crate) use self::changes::end_overruled;
 pub use self::changes::{end_absent, end_recovered, note_merge};
-pub(crate) use self::findings::{ComparedStop, compare};
+pub(crate) use self::findings::ComparedStop;
+pub(crate) use self::rejections::ComparedRejections;
+use self::rejections::Rejections;
 pub(crate) use self::run_end::{overrules, record_end};
 pub use self::stop::{Cause, Stop, StoppedMerge, UpstreamGap};
 pub(crate) use self::stop::{change_name, people_behind, permit_approver, permit_dismissal, rolls_back};
 use self::withdrawn::WithdrawnChanges;
 pub(crate) use self::withdrawn::findings_of_older_review;
 pub use self::withdrawn::{WithdrawnChange, remember_withdrawn};
+use crate::context::StepContext;
 use crate::error::Error;
 use crate::ports::store::{Item, MOST_KEYS, Store, Write};
 use crate::table::keys::stops_key;
@@ -33,6 +39,7 @@ const MOST_OPEN: usize = 20;
 const MOST_ENDED: usize = 200;
 
 const WITHDRAWN_ATTRIBUTE: &str = "withdrawn";
+const REJECTED_ATTRIBUTE: &str = "rejected";
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -43,11 +50,31 @@ struct Stored {
     ended_merges: Vec<(PullRequestId, Cause)>,
 }
 
+/// What a run was compared with.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Compared {
+    pub(crate) stops: Vec<ComparedStop>,
+    pub(crate) rejections: ComparedRejections,
+}
+
+/// Compares `run` with the open stops and the rejections that are not in `compared` yet, and returns their findings.
+pub(crate) async fn compare(
+    context: &StepContext<'_>,
+    stops: &Stops,
+    run: &Run,
+    compared: &mut Compared,
+) -> Result<Vec<Finding>, Error> {
+    let mut found = findings::compare(context, stops, run, &mut compared.stops).await?;
+    found.extend(stops.rejected.compare(context, &compared.stops, run, &mut compared.rejections).await?);
+    Ok(found)
+}
+
 /// The stops of a workspace.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Stops {
     stored: Stored,
     withdrawn: WithdrawnChanges,
+    rejected: Rejections,
     version: u64,
 }
 
@@ -55,7 +82,8 @@ impl Stops {
     pub(crate) fn of(item: Option<&Item>) -> Result<Self, Error> {
         let Some(item) = item else { return Ok(Self::default()) };
         let withdrawn = rows::read_attribute(item, WITHDRAWN_ATTRIBUTE)?;
-        Ok(Self { stored: rows::read(item)?, withdrawn, version: item.version })
+        let rejected = rows::read_attribute(item, REJECTED_ATTRIBUTE)?;
+        Ok(Self { stored: rows::read(item)?, withdrawn, rejected, version: item.version })
     }
 
     /// Reads the stops of a workspace.
@@ -109,6 +137,13 @@ impl Stops {
         ended
     }
 
+    /// As [`Self::end`], for a person who lets the changes come back. That ends their rejections too.
+    pub(crate) fn dismiss(&mut self, is_meant: impl Fn(&Stop) -> bool) -> Vec<Stop> {
+        let ended = self.end(is_meant);
+        ended.iter().for_each(|stop| self.rejected.dismiss(&stop.run));
+        ended
+    }
+
     /// Adds the stop of a merge, unless it is known. Returns whether that has changed something.
     fn add_merge(&mut self, stop: Stop) -> bool {
         let Some(merge) = stop.merge() else { return false };
@@ -152,6 +187,7 @@ impl Stops {
     pub(crate) fn put(&self, workspace: &WorkspaceId) -> Result<Write, Error> {
         let mut item = Item::new(stops_key(workspace), rows::write("the stops", &self.stored)?);
         rows::write_attribute(&mut item, WITHDRAWN_ATTRIBUTE, &self.withdrawn)?;
+        rows::write_attribute(&mut item, REJECTED_ATTRIBUTE, &self.rejected)?;
         Ok(Write::Put(Item { version: self.version, ..item }))
     }
 }

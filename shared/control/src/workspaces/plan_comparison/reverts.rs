@@ -99,12 +99,12 @@ async fn changed_paths(objects: &dyn Objects, run: &Run) -> Option<BTreeSet<(Str
     Some(found)
 }
 
-pub(super) async fn compare(
+pub(super) async fn compare<T>(
     objects: &dyn Objects,
     one: &Run,
     other: &Run,
-    test: for<'a> fn(&ProjectionView<'a>, &ProjectionView<'a>) -> bool,
-) -> Option<bool> {
+    test: for<'a> fn(&ProjectionView<'a>, &ProjectionView<'a>) -> T,
+) -> Option<T> {
     let one = read(objects, one).await?;
     let other = read(objects, other).await?;
     Some(test(&parse(&one)?, &parse(&other)?))

@@ -10,7 +10,7 @@ use plangate_records::run::Run;
 use serde::{Deserialize, Serialize};
 
 use super::reverts::{attribute, compare};
-use super::touched::HIDDEN_KEY;
+use super::touched::{HIDDEN_KEY, Touched, addresses};
 use crate::ports::objects::Objects;
 
 /// Which values of a plan people have stopped.
@@ -37,12 +37,52 @@ pub(crate) async fn may_return(objects: &dyn Objects, stopped: &Run, side: Stopp
     compare(objects, stopped, run, test).await.unwrap_or(true)
 }
 
-fn in_plan<'a>(stopped: &ProjectionView<'a>, side: StoppedSide, plan: &ProjectionView<'a>) -> bool {
-    let cannot_be_paired = |resource: &Resource<'_>| {
-        resource.address.contains(HIDDEN_KEY)
-            || resource.details.previous_address.is_some()
-            || resource.details.deposed.is_some()
+/// The resources and outputs to which `run` may give the values of the `rejected` plan. `None` if the plans cannot be compared.
+pub(crate) async fn rejected_values_in(objects: &dyn Objects, rejected: &Run, run: &Run) -> Option<Touched> {
+    compare(objects, rejected, run, returning_addresses).await.map(Touched::These)
+}
+
+fn returning_addresses<'a>(rejected: &ProjectionView<'a>, plan: &ProjectionView<'a>) -> BTreeSet<String> {
+    let mut by_address: BTreeMap<&str, Vec<&Resource<'a>>> = BTreeMap::new();
+    for resource in &rejected.resources {
+        by_address.entry(&resource.address).or_default().push(resource);
+    }
+    let is_other_change = |new: &Resource<'a>| match by_address.get(&*new.address).map(Vec::as_slice) {
+        Some([old]) if !cannot_be_paired(old) && !cannot_be_paired(new) => {
+            let keeps_it = old.actions == Actions::Delete && new.actions == Actions::Update;
+            keeps_it || !in_resource(old, StoppedSide::After, new)
+        }
+        _ => false,
     };
+
+    // Whatever is not known to be another change stays in.
+    let mut addresses = addresses(plan);
+    for resource in plan.resources.iter().filter(|resource| is_other_change(resource)) {
+        addresses.remove(&*resource.address);
+    }
+    addresses.extend(plan.resources.iter().filter(|one| cannot_be_paired(one)).map(|one| one.address.to_string()));
+    for new in &plan.outputs {
+        let old = rejected.outputs.iter().find(|old| old.name == new.name);
+        // An unknown output follows from the resources.
+        let returns = old.is_some_and(|old| {
+            old.after != Shown::Unknown
+                && in_value([old.before.as_ref(), Some(&old.after)], StoppedSide::After, Some(&new.after))
+        });
+        let is_only_change = rejected.resources.is_empty() && old.is_some_and(|old| old.after == Shown::Unknown);
+        if !returns && !is_only_change {
+            addresses.remove(&format!("output.{}", new.name));
+        }
+    }
+    addresses
+}
+
+fn cannot_be_paired(resource: &Resource<'_>) -> bool {
+    resource.address.contains(HIDDEN_KEY)
+        || resource.details.previous_address.is_some()
+        || resource.details.deposed.is_some()
+}
+
+fn in_plan<'a>(stopped: &ProjectionView<'a>, side: StoppedSide, plan: &ProjectionView<'a>) -> bool {
     if stopped.resources.iter().chain(&plan.resources).any(cannot_be_paired) || !plan.plan.invocations.is_empty() {
         return true;
     }

@@ -59,7 +59,7 @@ impl Touched {
     }
 }
 
-fn addresses(view: &ProjectionView<'_>) -> BTreeSet<String> {
+pub(super) fn addresses(view: &ProjectionView<'_>) -> BTreeSet<String> {
     let mut found = BTreeSet::new();
     for resource in view.resources.iter().filter(|one| !one.actions.only_reads()) {
         found.insert(resource.address.to_string());

@@ -45,11 +45,17 @@ impl ComparedStop {
             && self.cause == stop.cause
             && self.has_older == stop.has_older
     }
+
+    /// Whether the run has a finding about this stop that says all there is to say about `rejection`.
+    pub(super) fn reports(&self, rejection: &Stop) -> bool {
+        let is_same = self.run == rejection.run && self.cause == rejection.cause && !rejection.has_older;
+        is_same && self.overlap != Overlap::Nothing
+    }
 }
 
 /// Compares `run` with each open stop that is not in `compared` yet. Returns a finding for each, unless the run is known to change
 /// nothing that the stopped change has touched.
-pub(crate) async fn compare(
+pub(super) async fn compare(
     context: &StepContext<'_>,
     stops: &Stops,
     run: &Run,

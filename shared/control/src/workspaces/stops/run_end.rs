@@ -5,10 +5,10 @@ use plangate_base::time::Timestamp;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, Run};
 
-use super::Stops;
 use super::findings::{ComparedStop, Overlap, contains_fix, is_of_later_merge, shown_overlap};
 use super::stop::{Cause, Stop, UpstreamGap};
 use super::withdrawn::WithdrawnChange;
+use super::{Compared, Stops};
 use crate::context::StepContext;
 use crate::error::Error;
 use crate::ports::store::Write;
@@ -22,15 +22,26 @@ pub(crate) async fn record_end(
     context: &StepContext<'_>,
     run: &Run,
     by: &Actor,
-    compared: &[ComparedStop],
+    compared: &Compared,
     rolled_back_in: Option<&str>,
 ) -> Result<Option<Write>, Error> {
     let StepContext { store, format, now, .. } = *context;
-    if run.is_preview() || run.unlocks() || !format.allows(Feature::Stops) {
+    let is_rejected = run.status == Status::Rejected;
+    if (run.is_preview() && !is_rejected) || run.unlocks() || !format.allows(Feature::Stops) {
         return Ok(None);
     }
     let before = Stops::load(store, &run.workspace).await?;
     let mut stops = before.clone();
+
+    if is_rejected {
+        stops.rejected.add(run, by, now);
+    } else if overrules(run) {
+        stops.rejected.overrule(&compared.rejections);
+    }
+    if run.is_preview() {
+        return stops.put(&run.workspace).map(Some);
+    }
+    let compared = &compared.stops;
 
     if run.has_succeeded() {
         let is_merged = run.pull_request().is_some_and(|source| source.merged);

@@ -291,8 +291,9 @@ pub(crate) fn rolls_back(run: &Run) -> bool {
 
 /// What a team calls the change of a run: `#42`, or `a change by ana`.
 pub(crate) fn change_name(run: &Run) -> String {
-    match run.pull_request() {
-        Some(source) => format!("#{}", source.id.number),
+    let planned_for = run.on_merge.as_ref().map(|on_merge| &on_merge.pull_request);
+    match run.pull_request().map(|source| &source.id).or(planned_for) {
+        Some(id) => format!("#{}", id.number),
         None => format!("a change by {}", run.proposer.listed()),
     }
 }

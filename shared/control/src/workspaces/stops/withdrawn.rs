@@ -174,9 +174,10 @@ async fn withdrawn_since(
     run: &Run,
     reviewed_at: Timestamp,
 ) -> Result<Vec<String>, Error> {
-    // Open stops have findings of their own.
+    // Open stops and rejections have findings of their own.
     let is_open = |change: &WithdrawnChange| {
-        change.has_become(stops.open()) || stops.open().iter().any(|stop| change.run.as_ref() == Some(&stop.run))
+        let has_own = |run: &RunId| stops.rejected.has(run) || stops.open().iter().any(|stop| stop.run == *run);
+        change.has_become(stops.open()) || change.run.as_ref().is_some_and(has_own)
     };
     let later = Vec::from_iter(stops.withdrawn.0.iter().filter(|change| change.at >= reviewed_at && !is_open(change)));
     if later.is_empty() {

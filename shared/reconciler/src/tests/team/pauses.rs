@@ -225,7 +225,7 @@ async fn a_commit_from_before_the_revert_that_resumed_is_not_auto_approved() {
     let resources = team.resources_of(&rejected).await;
     let purpose = rejected.purpose.as_deref().cloned();
     team.proposes(ANA, (&workspace(1), &resources), |request| request.purpose = purpose).await.unwrap();
-    assert_eq!(reasons(&team.waiting().await.unwrap()), [PAUSED]);
+    assert_eq!(reasons(&team.waiting().await.unwrap()), ["stopped-change", PAUSED]);
     team.waits(61).await;
     team.release_is_auto_approved().await;
 }

@@ -83,7 +83,7 @@ async fn withdraws(team: &mut Team, bottom: u64, how: Withdrawal) {
 }
 
 #[tokio::test]
-async fn a_withdrawn_change_returns_only_with_a_person_or_a_newer_review() {
+async fn a_withdrawn_change_returns_only_with_a_person_or_unless_rejected_with_a_newer_review() {
     for how in [
         Withdrawal::Rejected,
         Withdrawal::Canceled,
@@ -105,6 +105,8 @@ async fn a_withdrawn_change_returns_only_with_a_person_or_a_newer_review() {
 
             if reviews_again {
                 team.reviews(top, BOB).await;
+            }
+            if reviews_again && !matches!(how, Withdrawal::Rejected) {
                 assert!(team.findings_of_merge(top).await.is_empty(), "{how:?}");
             } else {
                 assert_eq!(team.findings_of_merge(top).await, ["stopped-change"], "{how:?}");

@@ -1,0 +1,126 @@
+//! A rejection holds for its change, whichever commit, pull request or proposal brings that back. It ends for a resource when people
+//! have approved those values in spite of the finding.
+
+use std::collections::BTreeSet;
+
+use plangate_base::ids::RunId;
+use plangate_base::time::Timestamp;
+use plangate_base::types::Kind;
+use plangate_findings::{Detail, Finding, Reason};
+use plangate_records::run::{Actor, Run};
+use serde::{Deserialize, Serialize};
+
+use super::findings::{ComparedStop, Overlap, planned, touched_by};
+use super::stop::{Cause, Stop, can_be_stored};
+use crate::context::StepContext;
+use crate::error::Error;
+use crate::workspaces::plan_comparison::{Touched, rejected_values_in};
+
+/// Each costs a run the reading of a redacted plan.
+const MAX_REJECTIONS: usize = 20;
+
+/// Those of a workspace, oldest first. Unlike its open stops, they are not on the branch, and nobody has to deal with them.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Rejections(Vec<Stop>);
+
+/// The rejections that a run was compared with, each by its run.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct ComparedRejections(Vec<ComparedRejection>);
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct ComparedRejection {
+    run: RunId,
+    has_older: bool,
+    overlap: Overlap,
+}
+
+impl ComparedRejections {
+    fn overlap(&self, rejection: &Stop) -> Option<&Overlap> {
+        let found = self.0.iter().find(|one| one.run == rejection.run && one.has_older == rejection.has_older);
+        found.map(|one| &one.overlap)
+    }
+}
+
+impl Rejections {
+    /// Beyond the limit, the oldest one stands for any change. So none is forgotten.
+    pub(super) fn add(&mut self, rejected: &Run, by: &Actor, now: Timestamp) {
+        self.0.push(Stop::of_run(rejected, Cause::Rejected, by, None, now));
+        if self.0.len() > MAX_REJECTIONS {
+            let oldest = self.0.remove(0);
+            if let Some(next) = self.0.first_mut() {
+                next.absorb(oldest);
+            }
+        }
+    }
+
+    pub(super) fn has(&self, run: &RunId) -> bool {
+        self.0.iter().any(|rejection| rejection.run == *run)
+    }
+
+    /// Ends the rejection of a run whose stop was dismissed, unless it also stands for older ones.
+    pub(super) fn dismiss(&mut self, run: &RunId) {
+        self.0.retain(|rejection| rejection.run != *run || rejection.has_older);
+    }
+
+    /// Ends what the approvers of an applied run were `shown`.
+    pub(super) fn overrule(&mut self, shown: &ComparedRejections) {
+        self.0.retain_mut(|rejection| match shown.overlap(rejection) {
+            Some(Overlap::Whole) => false,
+            Some(Overlap::Part(Some(remaining))) => {
+                rejection.remaining = Some(remaining.clone());
+                true
+            }
+            _ => true,
+        });
+    }
+
+    /// Compares `run` with each rejection that is not in `compared` yet, and returns a finding for each that it may bring back.
+    /// The stops in `reported` have findings of their own.
+    pub(super) async fn compare(
+        &self,
+        context: &StepContext<'_>,
+        reported: &[ComparedStop],
+        run: &Run,
+        compared: &mut ComparedRejections,
+    ) -> Result<Vec<Finding>, Error> {
+        let mut findings = Vec::new();
+        if run.kind != Kind::Applicable || run.unlocks() {
+            return Ok(findings);
+        }
+        for rejection in &self.0 {
+            if compared.overlap(rejection).is_some() {
+                continue;
+            }
+            let overlap = Box::pin(overlap(context, rejection, run)).await?;
+            let detail = match overlap {
+                Overlap::Nothing => None,
+                _ if reported.iter().any(|stop| stop.reports(rejection)) => None,
+                Overlap::Part(_) => Some(Detail::RepeatsPartOfStopped(rejection.to_string())),
+                Overlap::Whole => Some(Detail::RepeatsStopped(rejection.to_string())),
+            };
+            findings.extend(detail.map(|detail| Finding::plan(Reason::StoppedChange).with(detail)));
+            compared.0.push(ComparedRejection { run: rejection.run.clone(), has_older: rejection.has_older, overlap });
+        }
+        Ok(findings)
+    }
+}
+
+async fn overlap(context: &StepContext<'_>, rejection: &Stop, run: &Run) -> Result<Overlap, Error> {
+    let concerned = touched_by(context, rejection).await?;
+    let touched = Touched::by_run(context.objects, run).await;
+    if !touched.may_overlap(&concerned) {
+        return Ok(Overlap::Nothing);
+    }
+
+    let rejected = planned(context.store, &rejection.run).await?.filter(|_| !rejection.has_older);
+    let returning = match &rejected {
+        Some(rejected) => rejected_values_in(context.objects, rejected, run).await.unwrap_or(touched),
+        None => touched,
+    };
+    if !returning.may_overlap(&concerned) {
+        return Ok(Overlap::Nothing);
+    }
+    let remaining: BTreeSet<String> = concerned.without(&returning);
+    Ok(if remaining.is_empty() { Overlap::Whole } else { Overlap::Part(Some(remaining).filter(can_be_stored)) })
+}
