@@ -90,8 +90,8 @@ pub(crate) fn follow(
             waiting::causes(&view, now).iter().for_each(|cause| console.note(&format!("          {cause}")));
             printed_obstacles = obstacles;
         }
-        if let Some((fresh, cause)) = run.fresh_run().zip(run.outdated()) {
-            console.note(&format!("          {fresh} plans the merge again, because {}", cause.clause()));
+        if let Some((fresh, cause)) = run.fresh_run().zip(run.why_outdated()) {
+            console.note(&format!("          {fresh} plans the change again, because {cause}"));
             view = api.run(fresh)?;
             (printed_status, log) = (None, LogTail::default());
             continue;

@@ -93,6 +93,8 @@ pub enum Feature {
     OnMerge,
     ShownFindings,
     Revocations,
+    RepeatedPlans,
+    RedactedReviews,
 }
 
 impl Feature {
@@ -165,6 +167,8 @@ impl Feature {
             Self::OldStates => (RecordFormat::V7, "recording which workspace an old state belongs to"),
             Self::BypassFindings => (RecordFormat::V7, "the finding `pull-request-bypassed`"),
             Self::DiscountedReviews => (RecordFormat::V7, "recording why the review of a merge does not count"),
+            Self::RepeatedPlans => (RecordFormat::V8, "recording how two plans of one commit compare"),
+            Self::RedactedReviews => (RecordFormat::V8, "a review that covers redacted values"),
             Self::Readers => (RecordFormat::V4, "recording which workspaces read changed outputs"),
             Self::Layers => (RecordFormat::V3, "sharing outputs between workspaces, or a dependency order"),
             Self::Targets => (RecordFormat::V4, "recording the target branch of a pull request's plans"),

@@ -53,7 +53,8 @@ pub fn with_whole_plans(comment: &PullRequestComment<'_>) -> (String, Vec<RunId>
     let (alerts, has_all_alerts) = fitting_rows(&Vec::from_iter(facts.filter(|fact| is_unfolded(fact))), LIMIT / 4);
     let is_judged = summaries.iter().flatten().map(|summary| summary.verdict().is_some()).min() == Some(true);
     let verdict = if is_judged { format!("{}\n\n", group.verdict) } else { String::new() };
-    let top = [head(comment, &group), verdict, table::write(&entries, LIMIT / 8), alerts, comparisons].concat();
+    let table = table::write(&entries, LIMIT / 8);
+    let top = [head(comment, &group), verdict, table, alerts, redaction_notice(comment), comparisons].concat();
 
     let steps = NextSteps::new(comment);
     let findings = Vec::from_iter(summaries.iter().flatten().flat_map(|summary| summary.findings.iter().cloned()));
@@ -99,6 +100,18 @@ fn summary<'a>(section: &Section<'a>) -> Option<RunSummary<'a>> {
         summary.facts.retain(|fact| !matches!(fact.kind, FactKind::Merge | FactKind::Approval));
     }
     Some(summary)
+}
+
+/// A review approves redacted values too, so every comment that shows such a plan has to say that there are some.
+fn redaction_notice(comment: &PullRequestComment<'_>) -> String {
+    let hides_changes = |section: &Section<'_>| match section.content {
+        SectionContent::Run { view, change: Some(change) } => view.run.collects_approvals() && change.hides_changes(),
+        _ => false,
+    };
+    match comment.workspaces.iter().any(hides_changes) {
+        true => "\nSome changed values are redacted. An approval covers them too.\n\n".to_owned(),
+        false => String::new(),
+    }
 }
 
 fn has_failed(section: &Section<'_>) -> bool {

@@ -1,5 +1,7 @@
-//! What a run can wait for before it begins or is applied: earlier runs, the queue of its workspace, a freeze, the hours of applies, Fargate.
+//! What a run can wait for before it begins or is applied: earlier runs, the queue of its workspace, a freeze, the hours of applies,
+//! the check of an old plan, Fargate.
 
+pub(crate) mod apply_check;
 pub mod apply_hours;
 pub mod capacity;
 pub mod decision;

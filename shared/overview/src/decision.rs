@@ -231,11 +231,13 @@ fn planned_again(source: &PullRequestSource, cause: Outdated, overview: Option<&
     let (comparison, weight) = match &source.difference {
         None => (String::new(), Weight::Notice),
         Some(difference) if difference.total == 0 => {
-            (no_difference(". It has only changes that the plan before the merge had too", overview).0, Weight::Notice)
+            let same =
+                ". An approval holds only for its own plan. This one has only changes that the earlier plan had too";
+            (no_difference(same, overview).0, Weight::Notice)
         }
         Some(difference) => {
             let reviewed = source.reviewed.as_ref().map(|run| format!("; compare {run}")).unwrap_or_default();
-            (format!(". Unlike the plan before the merge, it {}{reviewed}", named(difference)), Weight::Danger)
+            (format!(". Unlike the earlier plan, it {}{reviewed}", named(difference)), Weight::Danger)
         }
     };
     on_merge::fact("planned again", format!("because {}{comparison}", cause.clause()), weight)
@@ -467,7 +469,7 @@ fn why_without_findings(run: &Run) -> Option<String> {
     }
     if run.proposer.has_unknown_author() {
         return Some(
-            "none. An author of this change is not a known plangate user, so it requires manual approval.".to_owned(),
+            "none. plangate cannot tell who is behind this change, so it requires manual approval.".to_owned(),
         );
     }
     if run.approvers().is_some() {

@@ -13,12 +13,18 @@ pub(crate) fn fact(label: &'static str, text: String, weight: Weight) -> Fact {
 
 /// What an approval does before the merge, which approvals do not count, and why the plan is not applied.
 pub(crate) fn facts(run: &Run) -> Vec<Fact> {
+    if let Some(why) = run.why_outdated() {
+        let fresh = run.fresh_run().map(|fresh| format!(". {fresh} plans the change again")).unwrap_or_default();
+        return vec![fact("not applied", format!("because {}{fresh}", inert(why)), Weight::Plain)];
+    }
+    if let Some(kept) = run.kept_run() {
+        return vec![fact("same as", format!("{kept}, which keeps its approvals"), Weight::Plain)];
+    }
+    if let Some(approved) = run.checked_run() {
+        return vec![fact("checks", format!("whether the plan of {approved} still holds"), Weight::Plain)];
+    }
     let Some(on_merge) = &run.on_merge else { return Vec::new() };
     let number = on_merge.pull_request.number;
-    if let Some(cause) = on_merge.outdated {
-        let fresh = run.fresh_run().map(|fresh| format!(". {fresh} plans the merge again")).unwrap_or_default();
-        return vec![fact("not applied", format!("because {}{fresh}", cause.clause()), Weight::Plain)];
-    }
 
     let approval = |text| Fact::new("approval", text, Weight::Plain).with_kind(FactKind::Approval);
     let mut facts = Vec::new();
@@ -29,11 +35,11 @@ pub(crate) fn facts(run: &Run) -> Vec<Fact> {
             "applies nothing now. It counts for the merge of #{number}, which applies this plan"
         )));
     } else if run.has_merged_plan() {
-        facts.push(fact("plan of", format!("#{number}. Its merge has made no new one"), Weight::Plain));
+        facts.push(fact("plan of", format!("#{number}. Its merge applies this same plan"), Weight::Plain));
     }
     facts.extend(uncounted(run, on_merge));
     facts.extend(on_merge.recheck.as_ref().filter(|_| run.status == Status::Approved).map(|check| {
-        let text = format!("the plan is older than a day, so {check} has to show the same changes first");
+        let text = format!("the plan is older than ten minutes, so {check} has to show the same changes first");
         fact("apply waits", text, Weight::Notice)
     }));
     facts

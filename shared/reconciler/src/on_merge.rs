@@ -109,6 +109,8 @@ impl UnmergedRunKeeper<'_, '_> {
             Stage::Open if situation.facts.is_draft => return Some(Outdated::Draft),
             // A job reports its run a moment after proposing it, and only then does that replace the one before.
             Stage::Open if newest.is_some_and(|newest| newest.id == run.id) => true,
+            // The new plan may turn out to be the same.
+            Stage::Open if self.awaits_comparison(run) => true,
             Stage::Open => is_last && newest.is_none_or(|newest| newest.proposed_at < run.proposed_at),
             Stage::Merged => {
                 let is_due = matches!(situation.outcome(workspace), Outcome::Expected | Outcome::NotPlanned(_));
@@ -121,6 +123,14 @@ impl UnmergedRunKeeper<'_, '_> {
         };
         let is_void = situation.canceled_by(workspace).is_some() || situation.survey.mismatch.is_some();
         (!is_wanted || is_void).then_some(Outdated::Replaced)
+    }
+
+    /// Whether later runs of the same commit are still being planned, and each is going to be compared with the one before it.
+    fn awaits_comparison(&self, run: &Run) -> bool {
+        let later: Vec<&Run> =
+            self.situation.runs_for_merge(&run.workspace).skip_while(|one| one.id != run.id).skip(1).collect();
+        let is_compared = |one: &&Run| one.on_merge.as_ref().is_some_and(|on_merge| on_merge.earlier.is_some());
+        !later.is_empty() && later.iter().all(|one| is_planning(one) && is_compared(one))
     }
 
     /// Whether nothing needs a run in the list any more. The last one tells the merge why it needs a fresh run.

@@ -1,6 +1,7 @@
 //! Keeps the record of what the comment has shown to reviewers, where a review can stand for an approval.
 
 use plangate_base::ids::RunId;
+use plangate_base::time::Timestamp;
 use plangate_control::pull_requests::records::PullRequestRecord;
 use plangate_control::pull_requests::shown_plans::ShownPlans;
 use plangate_records::pull_request::requirements::Stage;
@@ -39,36 +40,37 @@ pub(crate) async fn update(
 /// Looks for someone else's edit, which the next text of plangate would conceal.
 pub(crate) async fn notice_edit(surveyor: &Surveyor<'_>, record: &mut PullRequestRecord) -> Result<(), ReconcileError> {
     let (Some(comment), Some(shown)) = (record.comment, &mut record.shown_plans) else { return Ok(()) };
-    if shown.undoubted().next().is_some() && surveyor.own_edit(comment).await?.is_none() {
-        shown.undoubted().for_each(|(_, plan)| plan.doubt = Some(Doubt::CommentEdited));
+    if shown.undoubted().next().is_none() {
+        return Ok(());
+    }
+
+    // A read can be one write behind, and either answer lasts. Missing an edit is harmless only while no review can count.
+    let first = surveyor.has_foreign_edit(comment).await?;
+    let is_harmless = first == Some(false) && shown.undoubted().all(|(_, plan)| plan.since.is_none());
+    // Whether a missing comment is deleted shows when it is written.
+    if !is_harmless && surveyor.has_foreign_edit(comment).await? == Some(true) {
+        doubt_all(shown);
     }
     Ok(())
 }
 
-/// Notes since when the comment shows the plans of these `whole` runs.
-pub(crate) async fn note_written(
-    surveyor: &Surveyor<'_>,
-    record: &mut PullRequestRecord,
-    situation: &Situation,
-    whole: &[RunId],
-) -> Result<(), ReconcileError> {
+/// Notes that the comment was gone, so nobody knows what it has shown.
+pub(crate) fn note_deletion(record: &mut PullRequestRecord) {
+    record.shown_plans.iter_mut().for_each(doubt_all);
+}
+
+fn doubt_all(shown: &mut ShownPlans) {
+    shown.undoubted().for_each(|(_, plan)| plan.doubt = Some(Doubt::CommentEdited));
+}
+
+/// Notes that the comment shows the plans of these `whole` runs, since it was written `at`.
+pub(crate) fn note_written(record: &mut PullRequestRecord, situation: &Situation, whole: &[RunId], at: Timestamp) {
     let shown = record.shown_plans.as_mut().filter(|shown| shown.commit == *situation.facts.newest_commit());
-    let (Some(comment), Some(shown), Stage::Open) = (record.comment, shown, situation.stage()) else { return Ok(()) };
-    let mut new = Vec::new();
+    let (Some(shown), Stage::Open) = (shown, situation.stage()) else { return };
     for (workspace, plan) in shown.undoubted().filter(|(_, plan)| plan.run.is_some() && plan.since.is_none()) {
         if let Some(run) = situation.newest_run(workspace).filter(|run| run.has_preview()) {
             plan.is_cut = !whole.contains(&run.id);
-            new.extend((!plan.is_cut).then_some(plan));
+            plan.since = (!plan.is_cut).then_some(at);
         }
     }
-    if new.is_empty() {
-        return Ok(());
-    }
-
-    let edit = surveyor.own_edit(comment).await?;
-    for plan in new {
-        plan.since = edit.map(|edit| edit.at);
-        plan.doubt = edit.is_none().then_some(Doubt::CommentEdited);
-    }
-    Ok(())
 }

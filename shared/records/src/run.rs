@@ -89,7 +89,7 @@ pub struct Proposer {
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub on_behalf_of: Option<Person>,
     /// Whether one of the people behind the run has no principal: the person in `on_behalf_of`, or otherwise the person
-    /// who wrote or merged the pull request. plangate then cannot tell whether the approver is that person.
+    /// who wrote or merged the pull request, or asked a bot to write it. plangate then cannot tell whether the approver is that person.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     #[schemars(extend("const" = true))]
     pub unknown_person: bool,
@@ -112,7 +112,7 @@ impl std::fmt::Display for Proposer {
             write!(f, ", with a change by {}", others.join(" and "))?;
         }
         if self.has_unknown_author() {
-            f.write_str(", with a change by someone unknown to plangate (no principal), so two people must approve")?;
+            f.write_str(", with a change that anyone may be behind (an unknown account, or a bot that writes on request), so two people must approve")?;
         } else if self.unknown_person {
             f.write_str(", who is unknown to plangate (no principal), so the approver may be the same person")?;
         }
@@ -133,7 +133,7 @@ impl Proposer {
         listed_proposer(&self.person, self.on_behalf_of.as_ref())
     }
 
-    /// Whether the author of the pull request, or who merged it, has no principal.
+    /// Whether the author of the pull request, or who merged it, has no principal. Whoever asked a bot to write it is unknown too.
     #[must_use]
     pub const fn has_unknown_author(&self) -> bool {
         self.unknown_person && self.on_behalf_of.is_none()
@@ -170,6 +170,12 @@ impl Proposer {
         }
         self.changed_by.sort();
         self.changed_by.dedup();
+    }
+
+    /// The proposer of the check before an apply.
+    #[must_use]
+    pub fn apply_check() -> Self {
+        Self { arn: "gate:pull-requests".to_owned(), ..Self::drift() }
     }
 
     /// The drift schedule (`R55`). This `arn` is not the identity of any caller.
@@ -468,7 +474,7 @@ pub struct Run {
     /// Who canceled the run, and why. If the plan was running, this is set before the run finishes.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub cancel: Option<CancelRecord>,
-    /// The run that has planned this one again, because its plan had expired or was outdated at the merge.
+    /// The run that has planned this one again, because its plan had expired or was outdated.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub renewed_as: Option<RunId>,
     /// The time at which the run ended.
@@ -713,7 +719,7 @@ mod tests {
         proposer.changed_by.push("eve".parse().unwrap());
         assert_eq!(proposer.to_string(), "ana, with a change by eve");
         proposer.unknown_person = true;
-        assert!(proposer.to_string().ends_with("(no principal), so two people must approve"), "{proposer}");
+        assert!(proposer.to_string().ends_with("so two people must approve"), "{proposer}");
         assert!(["ana", "eve"].iter().all(|person| proposer.includes(&person.parse().unwrap())));
         assert!(!proposer.includes(&"bob".parse().unwrap()));
     }

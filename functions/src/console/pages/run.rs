@@ -181,7 +181,7 @@ fn related(view: &RunView) -> Vec<Link> {
 
     let run = &view.run;
     let later =
-        if run.fresh_run().is_some() { "The run that plans this merge again" } else { "The run that renews this one" };
+        if run.fresh_run().is_some() { "The run that plans this change again" } else { "The run that renews this one" };
     let outdated = run.pull_request().filter(|source| source.outdated.is_some()).and_then(|one| one.reviewed.as_ref());
     let recheck = run.on_merge.as_ref().and_then(|on_merge| on_merge.recheck.as_ref());
 

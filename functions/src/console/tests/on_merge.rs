@@ -184,13 +184,19 @@ async fn older_clients_get_a_run_without_the_new_fields_and_the_settings_as_they
     edit_run(&world.store, &run, |run| {
         fail(run, "plan-file-mismatch");
         run.provenance = serde_json::from_value(json!({ "pull_request": source })).unwrap();
+        run.on_merge.as_mut().unwrap().earlier = serde_json::from_value(json!({ "run": run.id })).unwrap();
     })
     .await;
     let mut answer = world.read("ana", &format!("/v1/runs/{run}")).await;
     let mut settings = world.read("ana", &format!("/v1/workspaces/{}", workspace())).await;
+    assert!(answer["run"]["on_merge"].get("earlier").is_some());
 
     for shapes in Shapes::back_to(Release::V0_1) {
         shapes.fit_answer("GET", &["v1", "runs", run.as_str()], &mut answer);
+        if shapes.release() >= Release::V0_7 {
+            assert!(answer["run"]["on_merge"].as_object().is_some_and(|one| !one.contains_key("earlier")));
+            continue;
+        }
         let text = answer.to_string();
         assert!(["\"on_merge\"", "\"on-merge\"", "\"outdated\""].iter().all(|new| !text.contains(new)), "{text}");
         assert_eq!(answer["run"]["failure"]["reason"], "apply-not-started");

@@ -58,18 +58,18 @@ pub async fn cancel(
     cancel_as(context, caller.actor(), run, request, permit).await.map_err(hide_missing_run)
 }
 
-/// A repeated cancel succeeds. But where plangate or its job has ended the plan of a pull request, the change is still on its way.
+/// A repeated cancel succeeds. But where plangate or a job has ended a run to replace it, the change is still on its way.
 fn require_effect(caller: &Caller, run: &Run) -> Result<(), Refusal> {
-    let (Some(on_merge), Some(cancel)) = (&run.on_merge, &run.cancel) else { return Ok(()) };
-    if cancel.by.person().is_some_and(|person| person == caller.person() || *person != on_merge.uploaded_by) {
-        return Ok(());
-    }
-    let message = match run.fresh_run() {
-        Some(fresh) => format!("plangate has ended this run, and {fresh} plans its merge again: cancel that one"),
-        None => format!(
-            "the run has ended, and its change is not withdrawn: comment `/plangate cancel` in {}",
-            on_merge.pull_request
-        ),
+    let Some(cancel) = &run.cancel else { return Ok(()) };
+    let message = match (run.fresh_run(), &run.on_merge) {
+        (Some(fresh), _) => format!("plangate has ended this run, and {fresh} plans its change again: cancel that one"),
+        (None, Some(on_merge))
+            if cancel.by.person().is_none_or(|person| person != caller.person() && *person == on_merge.uploaded_by) =>
+        {
+            let id = &on_merge.pull_request;
+            format!("the run has ended, and its change is not withdrawn: comment `/plangate cancel` in {id}")
+        }
+        _ => return Ok(()),
     };
     Err(Refusal::new(Reason::RunEnded, message))
 }

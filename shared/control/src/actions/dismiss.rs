@@ -56,7 +56,7 @@ pub async fn dismiss_in(
             }
         }
 
-        let ended = stops.end(|stop| name.names_stop(stop));
+        let ended = stops.dismiss(|stop| name.names_stop(stop));
         writes.extend((!ended.is_empty()).then(|| stops.put(workspace)).transpose()?);
         for stop in ended {
             ledger.append(now, caller.actor(), EventKind::StopEnded { run: stop.run, note: reason.to_owned() })?;

@@ -1,22 +1,23 @@
 //! What the reconciler does to a run that only its merge can apply. `plangate_records::run::on_merge` shows the way of such a run.
 
 mod merge;
-mod recheck;
 mod reviews;
 
 use std::collections::BTreeSet;
 
 use plangate_base::ids::{Person, RunId};
+use plangate_findings::{Finding, FindingRecord};
+use plangate_guardrails::add_required_approvals;
 use plangate_records::run::approvers::add_people;
 use plangate_records::run::on_merge::Outdated;
 use plangate_records::run::{Actor, Run};
 
 pub use self::merge::MergedPlan;
 pub(super) use self::merge::{Merge, MergeResult, propose_merge};
-pub(super) use self::recheck::is_recent_or_rechecked;
 pub use self::reviews::record_reviews;
 use crate::actions::propose::start;
 use crate::context::StepContext;
+use crate::documents::pinned_policy;
 use crate::error::Error;
 use crate::runs::terminate::{Termination, terminate};
 use crate::table::retry::{Attempt, commit};
@@ -78,7 +79,8 @@ pub async fn record_authors(
     let with_authors = |run: &Run| {
         let mut proposer = run.proposer.clone();
         proposer.changed_by = authors.iter().flatten().cloned().collect();
-        proposer.unknown_person |= authors.contains(&None);
+        proposer.unknown_person =
+            authors.contains(&None) || (proposer.unknown_person && proposer.on_behalf_of.is_some());
         let is_news = proposer != run.proposer || run.is_only_claimed();
         (is_news && run.awaits_merge() && !run.status.is_terminal()).then_some(proposer)
     };
@@ -89,7 +91,15 @@ pub async fn record_authors(
     commit(context.store, run.id.as_str(), async || {
         let mut row = RunRow::load(context.store, &run.id).await?;
         let Some(proposer) = with_authors(&row.run) else { return Ok(Attempt::Done(row.run)) };
+        // A repeated job keeps this run, so nothing else would notice that an administrator has registered the account.
+        let has_become_known = row.run.proposer.has_unknown_author() && !proposer.has_unknown_author();
         row.run.proposer = proposer;
+        if let Some(pinned) = row.run.pinned.as_ref().filter(|_| has_become_known) {
+            let policy = pinned_policy(context.store, &pinned.policy).await?;
+            let findings: Vec<Finding> = row.run.findings().iter().filter_map(FindingRecord::to_finding).collect();
+            row.run.required_approvals.retain(|one| one.group.is_some());
+            add_required_approvals(&policy, &findings, &mut row.run.required_approvals);
+        }
         if let Some(on_merge) = &mut row.run.on_merge {
             on_merge.confirmed = true;
         }

@@ -482,7 +482,13 @@ pub(crate) async fn record_with(
     with: Vec<Write>,
 ) -> Result<Attempt<Run>, Error> {
     let StepContext { store, now, .. } = *context;
-    let new = proposal.to_run(bundle, run, now);
+    let mut new = proposal.to_run(bundle, run, now);
+    if context.format.allows(Feature::RepeatedPlans) {
+        let earlier = unmerged::earlier_plan(store, &new).await?;
+        if let Some(on_merge) = &mut new.on_merge {
+            on_merge.earlier = earlier;
+        }
+    }
     let mut ledger = ChainRow::of_workspace(store, proposal.workspace).await?;
 
     let mut writes = open(context, &mut ledger, &new, proposal.actor)?;

@@ -16,6 +16,7 @@ use plangate_records::run::{Actor, Origin, Proposer, Run};
 use plangate_wire::{ProposeRequest, PullRequestCommit, Reason};
 
 use crate::access::Caller;
+use crate::actions::apply_check;
 use crate::actions::cancel::cancel_if_open;
 use crate::actions::on_merge::{self, Merge, MergeResult, MergedPlan};
 use crate::actions::propose::{Channel, earlier, permit, permit_urgent, propose_as, require_engine, require_own_state};
@@ -294,8 +295,8 @@ pub async fn verify(context: &StepContext<'_>, run: &RunId, is_merged: bool) -> 
         if row.run.status != Status::Approved || run_must_wait(store, &row.run, now).await? {
             return Ok(Attempt::Done(None));
         }
-        // `authorize` waits for this answer, so no old plan is applied unchecked.
-        if !Box::pin(on_merge::is_recent_or_rechecked(context, &row.run)).await? {
+        // The check comes first, because the answer of the forge would run out during it.
+        if !Box::pin(apply_check::advance(context, &row.run, "pull-requests")).await? {
             return Ok(Attempt::Done(None));
         }
         if let Some(source) = row.run.pull_request_mut() {

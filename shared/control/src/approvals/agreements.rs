@@ -201,7 +201,7 @@ pub(crate) async fn refusal(
     }
     let mut message = format!("your approval is recorded, and the run still needs approval by {}", in_words(missing));
     if run.proposer.has_unknown_author() {
-        message += ", because a contributor to its pull request is not registered as a principal";
+        message += ", because its pull request has a contributor without a principal, or a bot that writes on request";
     } else if !run.merges().is_empty() {
         message += "; the run includes several merges, and an approval does not count for a merge that the approver contributed to";
     }

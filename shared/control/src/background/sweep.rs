@@ -16,6 +16,7 @@ use serde::Serialize;
 use tracing::Instrument as _;
 use tracing::field::Empty;
 
+use crate::actions::apply_check;
 use crate::actions::cancel::{cancel_if_open, make_way};
 use crate::actions::freeze::resume;
 use crate::approvals::agreements::drop_lapsed;
@@ -36,6 +37,7 @@ use crate::table::keys::run_key;
 use crate::table::metered::emit;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::RunRow;
+use crate::waiting::apply_check::awaits_check;
 use crate::waiting::apply_hours::run_must_wait;
 use crate::waiting::capacity::resume_after_task;
 use crate::waiting::earlier_runs::{self, Earlier};
@@ -267,6 +269,10 @@ async fn sweep_run(
                     Ok(()) | Err(StoreError::Conflict) => Ok(SweptRun::Unchanged),
                     Err(error) => Err(error.into()),
                 };
+            }
+            if status == Status::Approved && !run.plan_expired(now) && awaits_check(store, run, now).await? {
+                Box::pin(apply_check::follow(context, run, "sweep")).await?;
+                return Ok(SweptRun::Unchanged);
             }
             // The run was granted the lock or approved, or a freeze was lifted, or its plan has expired. A wake-up call for a
             // running execution has no effect. Runs that must still wait for the end of a freeze or for the hours are not resumed.

@@ -13,11 +13,12 @@ use crate::ports::store::{Item, Store, Write};
 use crate::table::keys::shown_reasons_key;
 use crate::table::rows;
 use crate::workspaces::pauses::WorkspacePause;
-use crate::workspaces::stops::{ComparedStop, Stop, Stops};
+use crate::workspaces::stops::{Compared, ComparedRejections, ComparedStop, Stop, Stops};
 use crate::workspaces::{pauses, stops};
 
-/// Release 0.5 reads the body strictly, so [`ShownReasons::pause`] is an attribute of the item.
+/// Release 0.5 reads the body strictly, so later fields are attributes of the item.
 const PAUSE_ATTRIBUTE: &str = "pause";
+const REJECTIONS_ATTRIBUTE: &str = "rejections";
 
 /// What the approvers of a run are shown besides its plan.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -25,6 +26,8 @@ const PAUSE_ATTRIBUTE: &str = "pause";
 pub(crate) struct ShownReasons {
     violations: Vec<Violation>,
     pub(crate) stops: Vec<ComparedStop>,
+    #[serde(skip)]
+    rejections: ComparedRejections,
     /// The number of the latest cause of the workspace's pause.
     #[serde(skip)]
     pub(crate) pause: u64,
@@ -36,7 +39,8 @@ impl ShownReasons {
     pub(crate) async fn load(store: &dyn Store, run: &RunId) -> Result<Self, Error> {
         let Some(item) = store.get(&shown_reasons_key(run)).await? else { return Ok(Self::default()) };
         let pause = item.attributes.get(PAUSE_ATTRIBUTE).and_then(|number| number.parse().ok()).unwrap_or_default();
-        Ok(Self { pause, version: item.version, ..rows::read(&item)? })
+        let rejections = rows::read_attribute(&item, REJECTIONS_ATTRIBUTE)?;
+        Ok(Self { pause, rejections, version: item.version, ..rows::read(&item)? })
     }
 
     /// The write for the transaction that records the findings. Most runs need none.
@@ -46,6 +50,7 @@ impl ShownReasons {
         }
         let mut item = Item::new(shown_reasons_key(run), rows::write("the reasons of findings", self)?);
         item.attributes.extend((self.pause > 0).then(|| (PAUSE_ATTRIBUTE.to_owned(), self.pause.to_string())));
+        rows::write_attribute(&mut item, REJECTIONS_ATTRIBUTE, &self.rejections)?;
         Ok(Some(Write::Put(Item { version: self.version, ..item })))
     }
 
@@ -69,12 +74,19 @@ impl ShownReasons {
         stops: &Stops,
         pause: &WorkspacePause,
     ) -> Result<Vec<Finding>, Error> {
-        let mut findings = stops::compare(context, stops, run, &mut self.stops).await?;
+        let mut compared = self.compared();
+        let mut findings = stops::compare(context, stops, run, &mut compared).await?;
+        Compared { stops: self.stops, rejections: self.rejections } = compared;
+
         let violations = self.unshown(context, run).await?;
         findings.extend(violations.iter().map(|violation| violation.to_finding(context.format)));
         self.violations.extend(violations);
         findings.extend(pauses::finding_of_new_cause(context, pause, run, &mut self.pause).await?);
         Ok(findings)
+    }
+
+    pub(crate) fn compared(&self) -> Compared {
+        Compared { stops: self.stops.clone(), rejections: self.rejections.clone() }
     }
 
     /// An upstream workspace that has rolled the run's change back.

@@ -10,7 +10,7 @@ use plangate_plan::source_lines::SourceLines;
 use plangate_records::audit::{Chain, EventKind};
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::on_merge::{OnMerge, Outdated};
-use plangate_records::run::provenance::Provenance;
+use plangate_records::run::provenance::{Provenance, RepeatedRun};
 use plangate_records::run::{Actor, EarlierRun, Origin, Proposer, Run, RunSchema};
 use plangate_wire::PullRequestCommit;
 
@@ -144,13 +144,16 @@ pub(crate) fn id_after(earlier: &RunId, purpose: &str, now: Timestamp) -> RunId 
     RunId::new(now, digest.raw().first_chunk().copied().unwrap_or_default())
 }
 
-/// The run that plans a merge again, because the plan of its pull request is `outdated`. It has none of its approvals.
+/// The run that plans a change again, because its plan is `outdated`. It has none of its approvals.
 pub(crate) fn fresh_run(outdated: &Run, cause: Outdated, actor: &Actor, now: Timestamp) -> Run {
     let mut provenance = outdated.provenance.as_deref().cloned().unwrap_or_default();
     if let Some(source) = &mut provenance.pull_request {
         source.reviewed = Some(outdated.id.clone());
         source.outdated = Some(cause);
         source.verified_at = None;
+    } else {
+        // Without a branch, only the age of the proposal tells whether it undoes a later apply.
+        provenance.repeats = Some(RepeatedRun::of(outdated));
     }
     let proposal = Proposal {
         workspace: &outdated.workspace,

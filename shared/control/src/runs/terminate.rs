@@ -47,7 +47,7 @@ pub(crate) struct Termination {
     pub(crate) writes: Vec<Write>,
     /// The upstream workspace whose rollback ends the run.
     pub(crate) rolled_back_in: Option<String>,
-    /// Why the plan of a pull request is not applied.
+    /// Why the plan is not applied.
     pub(crate) outdated: Option<Outdated>,
     /// The person or function that ends the run.
     pub(crate) actor: Actor,
@@ -101,7 +101,7 @@ pub(crate) struct TerminatedRun {
 /// If the run holds the lock, the same transaction grants it to the next run (`R3`), or quarantines it if the result of an
 /// apply is unknown. The last recorded state follows an apply, and the drift results follow a drift check (`R55`, `R56`). If a plan has to
 /// confirm the apply, or other workspaces read its outputs, the transaction asks for these checks. It also records the stop and the pause that the run makes,
-/// and proposes the fresh run of a merge whose plan is outdated.
+/// and proposes the fresh run that follows an outdated plan.
 pub(crate) async fn terminate(
     store: &dyn Store,
     mut row: RunRow,
@@ -114,7 +114,7 @@ pub(crate) async fn terminate(
     row.run.step(status, now)?;
     row.run.failure = failure.clone();
     row.token = None;
-    let fresh = note_outdated(&mut row.run, outdated, &actor, now);
+    let fresh = note_outdated(&mut row.run, outdated, note.as_deref(), &actor, now);
     let id = row.run.id.clone();
     let workspace = row.run.workspace.clone();
 
@@ -173,7 +173,7 @@ pub(crate) async fn terminate(
     }
     writes.extend(state.into_iter().chain(drift.writes));
     let rolled_back_in = rolled_back_in.as_deref().or(shown.rolled_back_in());
-    writes.extend(stops::record_end(step, &row.run, &actor, &shown.stops, rolled_back_in).await?);
+    writes.extend(stops::record_end(step, &row.run, &actor, &shown.compared(), rolled_back_in).await?);
     writes.extend(pause_writes);
     writes.extend(check.map(|check| check.put()).transpose()?);
     let has_readers = row.run.pinned.as_ref().is_some_and(|pinned| !pinned.spec.output_readers.is_empty());
@@ -207,19 +207,27 @@ pub(crate) async fn terminate(
     Ok(Attempt::Write(writes, TerminatedRun { run: row.run, lock_granted }))
 }
 
-/// Records why the plan of a pull request was not applied. Returns the fresh run, if it was merged. That begins in the same
-/// transaction, so the runs that wait for this one always find one of the two.
-fn note_outdated(run: &mut Run, known: Option<Outdated>, actor: &Actor, now: Timestamp) -> Option<Run> {
-    let is_still_wanted = run.has_merged_plan() && run.interruption().is_none();
-    let refused = run.failure.as_ref().filter(|_| is_still_wanted).and_then(|one| Outdated::of_failure(one.reason));
-    let cause = known.or(refused)?;
-    run.on_merge.as_mut()?.outdated = Some(cause);
+/// Records why a plan was not applied. Returns the fresh run, unless the plan was a preview. That begins in the same transaction, so
+/// the runs that wait for this one always find one of the two.
+fn note_outdated(
+    run: &mut Run,
+    known: Option<Outdated>,
+    note: Option<&str>,
+    actor: &Actor,
+    now: Timestamp,
+) -> Option<Run> {
+    let is_still_wanted = !run.is_preview() && run.interruption().is_none();
+    let refusal = run.failure.as_ref().filter(|_| is_still_wanted && run.has_merged_plan());
+    let cause = known.or(refusal.and_then(|refusal| Outdated::of_failure(refusal.reason)))?;
+    if let Some(on_merge) = &mut run.on_merge {
+        on_merge.outdated = Some(cause);
+    }
     if !is_still_wanted {
         return None;
     }
 
     if run.status == Status::Canceled {
-        run.cancel = Some(CancelRecord { by: actor.clone(), reason: Some(cause.clause().to_owned()), at: now });
+        run.cancel = Some(CancelRecord { by: actor.clone(), reason: note.map(str::to_owned), at: now });
     }
     let fresh = fresh_run(run, cause, actor, now);
     run.renewed_as = Some(fresh.id.clone());

@@ -9,6 +9,7 @@ use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::PullRequestId;
 use plangate_base::time::Timestamp;
 use plangate_records::run::Run;
+use plangate_records::run::on_merge::EarlierPlan;
 use plangate_wire::Reason;
 
 use crate::error::{Error, Refusal};
@@ -41,6 +42,16 @@ fn put(
 ) -> Result<Write, Error> {
     let item = Item::new(unmerged_runs_key(workspace, id), rows::write("the runs of a pull request", &runs)?);
     Ok(Write::Put(Item { version, ttl: Some(now.unix_seconds() + RETENTION_SECONDS), ..item }))
+}
+
+/// The last listed run of the commit that the new `run` plans for its merge.
+pub(crate) async fn earlier_plan(store: &dyn Store, run: &Run) -> Result<Option<EarlierPlan>, Error> {
+    let Some(own) = &run.on_merge else { return Ok(None) };
+    let (runs, _) = load(store, &run.workspace, &own.pull_request).await?;
+    let Some(last) = runs.last() else { return Ok(None) };
+    let last = RunRow::load(store, last).await?.run;
+    let has_same_commit = last.on_merge.is_some_and(|on_merge| on_merge.commit == own.commit);
+    Ok(has_same_commit.then_some(EarlierPlan { run: last.id, comparison: None }))
 }
 
 /// The write that lists a new run, if it awaits a merge.

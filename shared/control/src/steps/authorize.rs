@@ -42,11 +42,12 @@ use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows;
 use crate::table::rows::{ChainRow, LockRow, write};
+use crate::waiting::apply_check::awaits_check;
 use crate::waiting::apply_hours;
 use crate::waiting::apply_hours::must_wait;
 use crate::workspaces::migration::MigrationRow;
 use crate::workspaces::pauses::WorkspacePause;
-use crate::workspaces::stops::Stops;
+use crate::workspaces::stops::{Compared, Stops};
 use crate::workspaces::{pauses, stops};
 
 /// What one call has done with the run.
@@ -71,7 +72,7 @@ struct ApplyFiles {
 ///
 /// # Errors
 /// `Ended` if the run has expired or must not be applied, `NotApproved` if there is no decision and the plan has not expired,
-/// `Frozen` if an approved run must wait for the end of a freeze, the hours of applies or its forge, `TakenAhead` if the task that was
+/// `Frozen` if an approved run must wait for the end of a freeze, the hours of applies, its forge or a check, `TakenAhead` if the task that was
 /// started ahead answers the order, `NotAdmitted` if a merge has just proposed the run. Otherwise AWS does not answer.
 pub async fn authorize(
     context: &StepContext<'_>,
@@ -130,6 +131,9 @@ pub async fn authorize(
         if row.run.awaits_forge(now) || must_wait(&store, &lock, &row.run, now).await? {
             return Err(Error::Frozen);
         }
+        if awaits_check(&store, &row.run, now).await? {
+            return Err(Error::Frozen);
+        }
         check_decision(&store, &row.run).await?;
         let policy = policy_of(&store, &row.run).await?;
         let required = &row.run.required_approvals;
@@ -153,7 +157,7 @@ pub async fn authorize(
         if is_auto_approved(&row.run) {
             // The lock does not keep people from canceling a queued run, or from merging.
             let stops = Stops::load(&store, &row.run.workspace).await?;
-            if let Some(finding) = stops::compare(context, &stops, &row.run, &mut Vec::new()).await?.pop() {
+            if let Some(finding) = stops::compare(context, &stops, &row.run, &mut Compared::default()).await?.pop() {
                 let termination = Termination::failed(stopped_meanwhile(&finding), Actor::gate("authorize"));
                 return Ok(terminate(&store, row, termination, context)
                     .await?

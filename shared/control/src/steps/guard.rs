@@ -1,7 +1,9 @@
 //! Step `guard`: evaluates the guardrails on the plan, before any reviewer and without network access (`R30`-`R35`).
 
+mod apply_check;
 mod evaluation;
 mod merged_plan;
+mod repeated_plan;
 
 use plangate_auto_approval::rules::Engines;
 use plangate_base::ids::RunId;
@@ -117,6 +119,7 @@ pub async fn guard(
         false => None,
     };
     let refusal = migration.failure_of(&store, &row.run, context.format).await?.or(refusal);
+    let check_result = Box::pin(apply_check::record(context, &row.run, &outcome, summary.findings.as_ref())).await?;
     let mut first = Some(row);
     let guarded = commit(&store, run.as_str(), async || {
         let mut row = match first.take() {
@@ -155,7 +158,12 @@ pub async fn guard(
         if let Some(on_merge) = &mut row.run.on_merge {
             on_merge.review_gap = gap;
         }
+        let earlier = Box::pin(repeated_plan::compare(context, &row.run)).await?;
+        if let Some(on_merge) = row.run.on_merge.as_mut().filter(|_| earlier.is_some()) {
+            on_merge.earlier = earlier;
+        }
         let mut beside = Vec::from_iter(shown.put(run)?);
+        beside.extend(check_result.clone());
         beside.extend(owned_objects::put_matches(Relation::Owns, run, &matches)?);
         beside.extend(owned_objects::put_matches(Relation::Uses, run, &users)?);
         beside.extend(upstream_comparisons::put(run, &summary.upstream, now)?);
@@ -165,8 +173,9 @@ pub async fn guard(
             events.push(EventKind::ProvidersRecorded { providers: targets.clone() });
         }
         events.push(EventKind::GuardrailsEvaluated { outcome: outcome.clone(), approvals: approvals.clone() });
-        // Nobody is asked about a plan that no merge could apply.
-        if row.run.kind == Kind::PlanOnly || row.run.awaits_merge() && outcome.forbidden_by().is_some() {
+        // Nobody is asked about a plan that no merge could apply, or that an earlier run has too.
+        let is_forbidden = row.run.awaits_merge() && outcome.forbidden_by().is_some();
+        if row.run.kind == Kind::PlanOnly || is_forbidden || row.run.kept_run().is_some() {
             let mut termination = Termination::new(Status::Planned, actor.clone());
             termination.events.extend(events);
             let ended = terminate(&store, row, termination, context).await?;

@@ -31,6 +31,7 @@ use crate::runs::terminate::{Termination, terminate};
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::{self, RunRow};
+use crate::waiting::apply_check::{ApplyCheck, CheckResult};
 use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::outputs;
 
@@ -191,10 +192,22 @@ async fn compare(
 ) -> Result<Option<PlanDifference>, Error> {
     let (Some(earlier), Rendered::Projection(record, ..)) = (earlier, rendered) else { return Ok(None) };
     let earlier = RunRow::load(store, earlier).await?.run;
-    if earlier.projection.as_ref().is_some_and(|old| old.object.digest == record.object.digest) {
-        return Ok(Some(PlanDifference::default()));
+    let found = if earlier.projection.as_ref().is_some_and(|old| old.object.digest == record.object.digest) {
+        Some(PlanDifference::default())
+    } else {
+        difference(objects, &earlier, &applied_since(store, &earlier).await?, record).await
+    };
+
+    // A check has compared the redacted values too.
+    if earlier.fresh_run().is_some()
+        && found.as_ref().is_some_and(|found| found.total == 0)
+        && let Some(ApplyCheck { result: Some(CheckResult::OtherChanges { addresses, total }), .. }) =
+            ApplyCheck::find(store, &earlier.id).await?
+    {
+        let named = addresses.iter().map(|address| format!("may change {address} in another way")).collect();
+        return Ok(Some(PlanDifference { total, named }));
     }
-    Ok(difference(objects, &earlier, &applied_since(store, &earlier).await?, record).await)
+    Ok(found)
 }
 
 /// The last few applies that have ended since `plan` was ordered, oldest first. A merge that waited for them has less left to do.
@@ -369,6 +382,15 @@ pub(crate) async fn read_document(
         }
         Err(error) => Err(error.into()),
     }
+}
+
+/// The plan document of a run, unless it has none or that is not intact.
+pub(crate) async fn intact_document(objects: &dyn Objects, run: &Run) -> Result<Option<Vec<u8>>, Error> {
+    let Some(plan) = &run.plan else { return Ok(None) };
+    Ok(match read_document(objects, run, plan).await? {
+        StoredDocument::Intact(bytes) => Some(bytes),
+        StoredDocument::Replaced(_) => None,
+    })
 }
 
 /// What the guardrails know about the workspace itself.

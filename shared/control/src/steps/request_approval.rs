@@ -11,10 +11,11 @@ use crate::context::StepContext;
 use crate::error::Error;
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
+use crate::waiting::apply_check::awaits_check;
 use crate::waiting::apply_hours::run_must_wait;
 
 /// Lets the run wait for a decision with `token`. Called again, it only replaces the token. An approved run that a freeze,
-/// the hours or its forge keep from being applied waits here too, until its plan expires.
+/// the hours, its forge or a check keep from being applied waits here too, until its plan expires.
 ///
 /// # Errors
 /// `NoApprover` if nobody can approve the run, so that `conclude` ends it. Otherwise the run has another status, or AWS does not answer.
@@ -39,6 +40,7 @@ pub async fn request_approval(context: &StepContext<'_>, run: &RunId, token: &st
             Status::AwaitingApproval => None,
             Status::Approved if !row.run.plan_expired(now) && row.run.awaits_forge(now) => None,
             Status::Approved if !row.run.plan_expired(now) && run_must_wait(&store, &row.run, now).await? => None,
+            Status::Approved if !row.run.plan_expired(now) && awaits_check(&store, &row.run, now).await? => None,
             // The run is decided or has ended, so it waits for nothing. The next step reads its status.
             status if status == Status::Approved || status.is_terminal() => return Ok(Attempt::Done(false)),
             // The merge has come in between, so the run needs the lock first.

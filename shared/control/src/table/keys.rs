@@ -205,6 +205,11 @@ pub(crate) fn shown_reasons_key(run: &RunId) -> Key {
     Key::new(format!("CHAIN#{}", Chain::Run(run.clone())), "SHOWN")
 }
 
+/// The key of the newest check before the apply of a run. Releases before 0.8 never read it.
+pub(crate) fn apply_check_key(run: &RunId) -> Key {
+    Key::new(format!("CHAIN#{}", Chain::Run(run.clone())), "CHECK")
+}
+
 /// The key of the findings that each decision on a run records.
 pub(crate) fn shown_findings_key(run: &RunId) -> Key {
     Key::new(format!("CHAIN#{}", Chain::Run(run.clone())), "FINDINGS")

@@ -342,11 +342,7 @@ async fn an_unknown_author_makes_a_second_person_necessary() {
         assert_eq!(world.run(&run).await.missing_approvals().unwrap()[0].people, 2);
         let missing = refusal(decide_in_slack(&world, &run).await);
         assert_eq!(missing.reason, Reason::ApprovalsMissing);
-        assert!(
-            missing.message.contains("a contributor to its pull request is not registered as a principal"),
-            "{}",
-            missing.message
-        );
+        assert!(missing.message.contains("a contributor without a principal"), "{}", missing.message);
         let second = if distinct { "cleo" } else { "ana" };
         world.decide(second, &run, Choice::Approve, at(7)).await.unwrap();
         world.authorize(&run, at(8)).await.unwrap();

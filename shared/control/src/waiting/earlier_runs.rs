@@ -86,13 +86,13 @@ pub(crate) async fn of(store: &dyn Store, run: &Run) -> Result<Earlier, Error> {
     follow(store, &mut run.awaited().to_vec()).await
 }
 
-/// The same for the `awaited` runs. It replaces one whose plan was outdated by the fresh run of that merge.
+/// The same for the `awaited` runs. It replaces one whose plan was outdated by its fresh run.
 pub(crate) async fn follow(store: &dyn Store, awaited: &mut [EarlierRun]) -> Result<Earlier, Error> {
     let mut open = Vec::new();
     let ids = Vec::from_iter(awaited.iter().map(|earlier| earlier.run.clone()));
     for (earlier, row) in awaited.iter_mut().zip(rows(store, ids.iter()).await?) {
         let mut found = row.ok_or(Error::NoSuchRun)?.run;
-        if let Some(fresh) = found.fresh_run().cloned() {
+        while let Some(fresh) = found.fresh_run().cloned() {
             found = RunRow::load(store, &fresh).await?.run;
             earlier.run = fresh;
         }

@@ -12,7 +12,6 @@ use plangate_control::workspaces::apply_history::ApplyHistory;
 use plangate_control::workspaces::branch_facts::Arrival;
 use plangate_control::workspaces::pauses::WorkspacePause;
 use plangate_control::workspaces::stops::Stops;
-use plangate_forge::LastEdit;
 use plangate_projection::ProjectionView;
 use plangate_records::pull_request::command::listed;
 use plangate_records::pull_request::requirements::Stage;
@@ -65,9 +64,12 @@ impl Surveyor<'_> {
         Ok(())
     }
 
-    /// The last edit of plangate's comment, if that is its own.
-    pub(crate) async fn own_edit(&self, comment: u64) -> Result<Option<LastEdit>, ReconcileError> {
-        Ok(unless_refused(self.forge.last_edit(comment).await)?.flatten().filter(|edit| edit.is_by_author))
+    /// Whether plangate's comment has a text of somebody else, or is hidden. `None` if it is not found.
+    pub(crate) async fn has_foreign_edit(&self, comment: u64) -> Result<Option<bool>, ReconcileError> {
+        Ok(match unless_refused(self.forge.last_edit(comment).await)? {
+            Some(edit) => edit.map(|edit| !edit.is_by_author),
+            None => Some(true),
+        })
     }
 
     /// What the reviewers of a merged pull request have approved.
@@ -88,10 +90,9 @@ impl Surveyor<'_> {
 
     /// An edit is recorded only when plangate overwrites it, so this asks the forge.
     pub(super) async fn is_comment_unedited(&self) -> Result<bool, ReconcileError> {
-        match records::find(self.store, self.id).await?.comment {
-            Some(comment) => Ok(self.own_edit(comment).await?.is_some()),
-            None => Ok(false),
-        }
+        let Some(comment) = records::find(self.store, self.id).await?.comment else { return Ok(false) };
+        // A review that lapses after the merge never comes back, so one read is not enough for that.
+        Ok(self.has_foreign_edit(comment).await? == Some(false) || self.has_foreign_edit(comment).await? == Some(false))
     }
 
     pub(super) async fn reviewed_plan(
@@ -194,7 +195,7 @@ impl Surveyor<'_> {
         {
             Some("the review was given for another target branch")
         } else if self.own_people(&situation.facts).await?.contains(&None) {
-            Some("a contributor's account has no principal")
+            Some("plangate cannot tell who is behind the change")
         } else if history.is_none_or(|history| history.latest().is_none()) {
             Some("this is the first apply in the workspace")
         } else {

@@ -1,12 +1,13 @@
 //! Where a run stands on its way from a pull request to the apply by its merge.
 
 use plangate_base::ids::RunId;
+use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_findings::Reason;
 
 use crate::run::lifecycle::Status;
-use crate::run::on_merge::{Outdated, ReviewGap};
-use crate::run::{Actor, Agreement, DecisionRecord, Run};
+use crate::run::on_merge::{MAX_UNCHECKED_AGE_SECONDS, Outdated, PlanComparison, ReviewGap};
+use crate::run::{Actor, Agreement, DecisionRecord, Proposer, Run};
 
 impl Run {
     /// Whether only a merge can apply the run, and none has proposed that. This stays true if it ends before.
@@ -78,10 +79,46 @@ impl Run {
         by.filter(|by| by.person().is_some_and(|person| person != uploader))
     }
 
-    /// Why plangate has not applied the plan of a pull request.
+    /// Why plangate has ended the run without applying its plan.
     #[must_use]
     pub fn outdated(&self) -> Option<Outdated> {
-        self.on_merge.as_ref()?.outdated
+        match &self.on_merge {
+            Some(on_merge) => on_merge.outdated,
+            // Only a check replaces such a run. People renew one that has expired or failed.
+            None => (self.status == Status::Canceled && self.renewed_as.is_some()).then_some(Outdated::OtherChanges),
+        }
+    }
+
+    /// The same as a clause that can follow "because". After a check, it says what has differed.
+    #[must_use]
+    pub fn why_outdated(&self) -> Option<&str> {
+        let cause = self.outdated()?;
+        let recorded =
+            self.cancel.as_ref().filter(|_| self.fresh_run().is_some()).and_then(|one| one.reason.as_deref());
+        Some(recorded.unwrap_or(cause.clause()))
+    }
+
+    /// The earlier run of the same commit that stays in place of this one, because both have the same plan.
+    #[must_use]
+    pub fn kept_run(&self) -> Option<&RunId> {
+        let earlier = self.on_merge.as_ref()?.earlier.as_ref()?;
+        (earlier.comparison == Some(PlanComparison::Same)).then_some(&earlier.run)
+    }
+
+    /// Whether the plan is too old to be applied without a check. An urgent run does not wait for one.
+    #[must_use]
+    pub fn needs_check(&self, now: Timestamp) -> bool {
+        let is_checked = self.pinned.as_ref().is_some_and(|pinned| pinned.spec.applies_on_merge());
+        let is_old =
+            self.plan.as_ref().is_some_and(|one| one.received_at.seconds_until(now) > MAX_UNCHECKED_AGE_SECONDS);
+        let has_changes = !self.unlocks() && !self.makes_current();
+        is_checked && is_old && has_changes && self.urgent().is_none()
+    }
+
+    /// The approved run, if this one is the check before its apply.
+    #[must_use]
+    pub fn checked_run(&self) -> Option<&RunId> {
+        self.derived_from.as_ref().filter(|_| self.proposer == Proposer::apply_check())
     }
 
     /// The fresh run that has taken the place of this outdated one.
@@ -108,7 +145,7 @@ impl Run {
 }
 
 impl ReviewGap {
-    /// The gap of an evaluated run. Its record tells neither whether a change is redacted nor whether the workspace is paused.
+    /// The gap of an evaluated run. Its record tells neither whether a redacted change is a gap nor whether the workspace is paused.
     #[must_use]
     pub fn of(run: &Run, hides_changes: bool, is_paused: bool) -> Option<Self> {
         let may_be_critical = run.severities.map_or(run.findings_total() > 0, |severities| severities.critical > 0);

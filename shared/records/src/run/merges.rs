@@ -14,7 +14,7 @@ pub struct IncludedMerge {
     pub name: String,
     /// Who wrote, pushed, merged or proposed it.
     pub people: BTreeSet<Person>,
-    /// Whether one of those people has no principal, in which case two people must approve the merge.
+    /// Whether one of those people has no principal or asked a bot to write it, in which case two people must approve the merge.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub unknown_person: bool,
 }

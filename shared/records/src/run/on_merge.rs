@@ -18,8 +18,8 @@ use crate::run::decision::Agreement;
 
 /// How long a run waits with the lock in such a workspace, in seconds. Its plans live for days so that pull requests can stay open.
 pub const MAX_LOCKED_SECONDS: u32 = 24 * 3600;
-/// An older plan is applied only after a new one has shown the same, in seconds.
-pub const MAX_UNCHECKED_AGE_SECONDS: u32 = 24 * 3600;
+/// An older plan is applied only if a check that is no older has shown the same changes, in seconds.
+pub const MAX_UNCHECKED_AGE_SECONDS: u32 = 10 * 60;
 
 /// What a run of an open pull request records for its merge.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -45,9 +45,12 @@ pub struct OnMerge {
     /// When the run was evaluated again, after the merge and under the workspace lock.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub evaluated_at: Option<Timestamp>,
-    /// The plan-only run that has to show the same changes, because the plan was older than a day when its apply was due.
+    /// The plan-only run that has to show the same changes, because the plan was older than ten minutes when its apply was due.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub recheck: Option<RunId>,
+    /// The run that planned the same commit before. Absent before record format 8.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub earlier: Option<EarlierPlan>,
     /// Why the plan was not applied, if plangate ended the run.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub outdated: Option<Outdated>,
@@ -66,8 +69,35 @@ impl OnMerge {
             review_gap: None,
             evaluated_at: None,
             recheck: None,
+            earlier: None,
             outdated: None,
         }
+    }
+}
+
+/// An earlier plan of the same commit.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "run.v1.earlier_plan")]
+pub struct EarlierPlan {
+    /// Its run.
+    pub run: RunId,
+    /// How the later plan compares with it, by the real values. Absent until both are evaluated.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub comparison: Option<PlanComparison>,
+}
+
+coded_enum! {
+    /// How a plan compares with an earlier one of the same commit. The codes are stable.
+    #[derive(JsonSchema)]
+    #[schemars(rename = "run.v1.plan_comparison")]
+    pub enum PlanComparison {
+        /// It has the same changes and no new finding. So it ends, and the earlier run keeps its approvals.
+        Same = "same",
+        /// It adds no change and no finding, but takes the place of the earlier run.
+        AddsNothing = "adds-nothing",
+        /// It has a change or a finding that the earlier plan lacks.
+        AddsSomething = "adds-something",
     }
 }
 
@@ -96,8 +126,8 @@ coded_enum! {
         OtherOutputs = "other-outputs" => "the outputs of another workspace have changed",
         /// The state has changed.
         OtherState = "other-state" => "the state has changed",
-        /// The plan was older than a day, and a new one failed or showed other changes or drift.
-        OtherChanges = "other-changes" => "that plan was older than a day, and a new one did not show the same",
+        /// The check before the apply failed, showed other changes, or had a new severe finding.
+        OtherChanges = "other-changes" => "the check before the apply did not confirm that plan",
         /// The plan file was not made from the merged files and the current secrets.
         OtherPlanFile = "other-plan-file" => "the plan file does not match the merged files and the current secrets",
         /// A review that had approved the run stopped counting before the apply.
@@ -135,7 +165,7 @@ coded_enum! {
         ManagesGate = "manages-gate" => "this workspace manages plangate",
         /// The plan has a critical finding.
         Critical = "critical" => "it has a critical finding",
-        /// A changed value is redacted.
+        /// A changed value is redacted. This is a cause only before record format 8.
         Redacted = "redacted" => "a changed value is redacted",
         /// The workspace is paused.
         Paused = "paused" => "the workspace is paused after a failed, canceled or rolled-back change",

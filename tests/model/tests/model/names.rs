@@ -131,8 +131,9 @@ fn the_steps_are_functions_of_the_code() {
 }
 
 /// The files that change the status of a run, each of which a model knows.
-const MODELLED: [&str; 18] = [
+const MODELLED: [&str; 19] = [
     "actions/acknowledge.rs",
+    "actions/apply_check.rs",
     "actions/cancel.rs",
     "actions/decide.rs",
     "actions/freeze.rs",

@@ -83,7 +83,7 @@ pub(crate) async fn propose_merge(
         if let Some(token) = token.filter(|_| run.status == Status::Proposed) {
             wake(workflow, &run.id, &token).await;
         }
-        if let Some(fresh) = run.fresh_run().cloned() {
+        while let Some(fresh) = run.fresh_run().cloned() {
             run = RunRow::load(store, &fresh).await?.run;
         }
         return Ok(MergeResult::Proposed(Box::new(run)));

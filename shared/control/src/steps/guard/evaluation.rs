@@ -47,7 +47,7 @@ pub(super) struct Evaluation {
     pub(super) users: Vec<Match>,
     pub(super) shown: ShownReasons,
     pub(super) summary: StoredSummary,
-    /// Whether a changed value may be redacted. Only a run that its merge applies needs to know.
+    /// Whether a review cannot approve the plan, because a changed value may be redacted.
     pub(super) hides_changes: bool,
     pub(super) is_paused: bool,
 }
@@ -161,8 +161,10 @@ pub(super) async fn evaluate(
         context: &judged,
     });
     let summary = StoredSummary::new(context, engine, run, applied.as_ref(), plan);
+    // From that format on, every comment that shows a plan says whether it has redacted values.
     let view = projection.as_ref().filter(|_| run.on_merge.is_some()).and_then(|projection| projection.view().ok());
-    let hides_changes = view.is_none_or(|view| view.hides_changes());
+    let hides_changes =
+        view.is_none_or(|view| !context.format.allows(Feature::RedactedReviews) && view.hides_changes());
     Ok(Evaluation {
         summary: Box::pin(summary).await?,
         outcome: record,

@@ -105,7 +105,11 @@ pub(super) async fn decide(
 }
 
 /// Why the plan no longer fits the workspace. The runner checks the state and the outputs once more, where they are stored.
-async fn outdated(context: &StepContext<'_>, run: &Run, spec: &WorkspaceSpec) -> Result<Option<Outdated>, Error> {
+pub(super) async fn outdated(
+    context: &StepContext<'_>,
+    run: &Run,
+    spec: &WorkspaceSpec,
+) -> Result<Option<Outdated>, Error> {
     let StepContext { store, objects, now, .. } = *context;
     let (Some(pinned), Some(plan)) = (&run.pinned, &run.plan) else { return Ok(Some(Outdated::Unfinished)) };
     if run.plan_expired(now) {

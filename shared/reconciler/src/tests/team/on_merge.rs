@@ -8,6 +8,7 @@ use plangate_control::actions::cancel::{cancel, cancel_if_open};
 use plangate_control::ports::store::Store;
 use plangate_control::runs::unmerged;
 use plangate_control::table::rows::LockRow;
+use plangate_forge::Checks;
 use plangate_records::audit::{AuditEvent, Chain, EventKind};
 use plangate_records::config::DocumentKind;
 use plangate_records::config::workspace::LONGEST_PLAN_EXPIRY;
@@ -24,7 +25,6 @@ use super::auto_approval::{auto_approval, reasons};
 use super::cases::shows;
 use super::gate::{Mishap, PULL_REQUEST_JOB, STAGING, Team};
 use super::repository::{Method, Resources};
-use super::reviewed_plans::update;
 use crate::Worker;
 use crate::tests::world::{ANA, BOB, CLEO, DAN, id, workspace};
 
@@ -55,10 +55,14 @@ pub(super) async fn on_merge_team(trusts_reviews: bool, has_staging: bool) -> Te
 }
 
 impl Team {
-    /// The last run that was proposed for the merge of a pull request.
+    /// The last run that was proposed for the merge of a pull request, unless it only repeats an earlier one.
     pub(super) fn run_for_merge(&self, number: u64, place: &WorkspaceId) -> Run {
         let is_it = |run: &Run| run.on_merge.as_ref().is_some_and(|one| one.pull_request.number == number);
-        self.world.runs().into_iter().rfind(|run| is_it(run) && run.workspace == *place).unwrap()
+        self.world
+            .runs()
+            .into_iter()
+            .rfind(|run| is_it(run) && run.workspace == *place && run.kept_run().is_none())
+            .unwrap()
     }
 
     /// The same in the first workspace.
@@ -99,7 +103,7 @@ impl Team {
         self.webhook(number).await;
     }
 
-    async fn cancels_run(&self, run: &Run) -> Result<Run, Error> {
+    pub(super) async fn cancels_run(&self, run: &Run) -> Result<Run, Error> {
         let caller = self.caller(CLEO).await;
         Box::pin(cancel(&self.world.context(), &caller, &run.id, &CancelRequest { reason: None })).await
     }
@@ -241,8 +245,8 @@ async fn a_merge_that_misses_a_requirement_is_not_applied_in_spite_of_its_approv
 }
 
 #[tokio::test]
-async fn a_push_a_new_plan_a_new_target_a_draft_or_a_close_ends_the_run_with_its_approvals() {
-    for event in ["push", "job", "command", "partial", "target", "draft", "close"] {
+async fn a_push_a_partial_plan_a_new_target_a_draft_or_a_close_ends_the_run_with_its_approvals() {
+    for event in ["push", "partial", "target", "draft", "close"] {
         let mut team = on_merge_team(false, false).await;
         team.put(
             DocumentKind::Grant,
@@ -254,8 +258,6 @@ async fn a_push_a_new_plan_a_new_target_a_draft_or_a_close_ends_the_run_with_its
         let approved = team.plan_of(number).id;
         match event {
             "push" => team.pushes(number, ANA).await,
-            "job" => team.reruns_job(number).await,
-            "command" => team.says(number, BOB, "plan").await,
             "partial" => team.says(number, ANA, "plan --target terraform_data.service").await,
             "target" => team.host.get().pull(number).facts.target_branch = "release".to_owned(),
             "draft" => team.sets_draft(number, true).await,
@@ -265,7 +267,7 @@ async fn a_push_a_new_plan_a_new_target_a_draft_or_a_close_ends_the_run_with_its
 
         let ended = team.run(&approved).await;
         assert_eq!((ended.status, ended.outdated().is_some()), (Status::Planned, true), "{event}");
-        let is_planned_again = ["push", "job", "command"].contains(&event);
+        let is_planned_again = event == "push";
         assert_eq!(team.plan_of(number).collects_approvals(), is_planned_again, "{event}");
         assert!(!is_planned_again || team.plan_of(number).agreements.is_empty(), "{event}");
         assert_eq!((team.listed_stops().await.as_str(), team.problems(DAN).await.len()), ("", 0), "{event}");
@@ -430,21 +432,66 @@ async fn an_approval_covers_a_stopped_change_that_its_plan_showed() {
 }
 
 #[tokio::test]
-async fn an_old_plan_is_applied_only_after_a_new_one_has_shown_the_same() {
-    for (minutes, has_drifted) in [(DAY - 60, true), (DAY + 1, false), (DAY + 1, true)] {
-        let mut team = on_merge_team(false, false).await;
-        let number = team.approved_pull_request().await;
-        team.waits(minutes).await;
-        team.service_change = has_drifted.then(|| update("drifted", "wanted", false));
-        team.squashes(number).await;
+async fn the_status_is_pending_until_the_plan_has_its_approvals() {
+    let mut team = on_merge_team(true, false).await;
+    let number = team.host.get().open(ANA);
+    team.host.get().push(number, ANA);
+    team.reviews(number, BOB).await;
+    team.reruns_job(number).await;
+    assert!(!team.host.get().passes(number), "the review came before the plan");
+    assert_ne!(team.host.get().overall(number).summary, "Waiting: test", "the status says so");
+    team.reviews(number, BOB).await;
+    assert!(team.host.get().passes(number));
 
-        let run = team.plan_of(number);
-        assert_eq!(run.on_merge.unwrap().recheck.is_some(), minutes > DAY);
-        match minutes > DAY && has_drifted {
-            true => assert_eq!(team.cause_of_fresh_run(number).await, Outdated::OtherChanges),
-            false => assert_eq!(run.status, Status::Applied),
-        }
+    // A check that is still running does not hold the merge back, but a missing approval does.
+    let mut team = on_merge_team(false, false).await;
+    let number = team.reviewed_pull_request(ANA).await;
+    team.checks(number, Checks::Pending(vec!["tests".to_owned()])).await;
+    team.webhook(number).await;
+    assert!(!team.host.get().passes(number));
+    team.decides_before_merge(number, BOB, Choice::Approve).await;
+    assert!(team.host.get().passes(number));
+    team.may_approve("bob", false).await;
+    team.webhook(number).await;
+    assert!(!team.host.get().passes(number));
+}
+
+#[tokio::test]
+async fn the_status_passes_without_approvals_if_they_follow_the_merge_or_may_be_automatic() {
+    let own_rules =
+        json!({ "binding": "rules", "modules": { "all.rego": "package main\naccept contains 1 if false\n" } });
+    for (settings, passes) in [
+        (json!({ "automatic_approval": true, "reviewer": own_rules }), true),
+        (json!({ "automatic_approval": false, "reviewer": own_rules }), false),
+        // Here no rule set accepts anything.
+        (auto_approval(true), false),
+    ] {
+        let mut team = on_merge_team(false, false).await;
+        team.configures(1, settings.clone()).await;
+        let number = team.reviewed_pull_request(ANA).await;
+        assert_eq!(team.host.get().passes(number), passes, "{settings}");
+
+        team.configures(1, json!({ "parallelism": 3 })).await;
+        team.webhook(number).await;
+        assert!(team.host.get().passes(number), "the merge is going to plan again");
     }
+}
+
+#[tokio::test]
+async fn a_failed_merge_stays_settled_once_a_later_apply_has_included_it() {
+    let mut team = on_merge_team(true, false).await;
+    team.mishaps.insert(workspace(1), Mishap::Fails);
+    let failed = team.lands(ANA, BOB).await;
+    assert!(team.offers_apply(failed));
+    team.lands(ANA, BOB).await;
+    assert!(team.approves(DAN).await && team.has_applied_main());
+
+    let hotfix = &team.estate | &Resources::from([(CLEO, 900)]);
+    team.proposes(CLEO, (&workspace(1), &hotfix), |_| {}).await.unwrap();
+    assert!(team.approves(DAN).await);
+    team.webhook(failed).await;
+    assert!(!team.offers_apply(failed) && team.host.get().passes(failed));
+    assert_eq!(team.problems(DAN).await.len(), 0);
 }
 
 #[tokio::test]
@@ -544,7 +591,7 @@ async fn a_rejection_that_plangate_has_not_read_yet_stops_a_later_merge_too() {
     team.host.get().is_down = false;
     team.squashes(later).await;
     assert_eq!(team.applies.len(), 1);
-    assert_eq!(reasons(&team.waiting().await.unwrap()), ["commit-unreviewed"]);
+    assert_eq!(reasons(&team.waiting().await.unwrap()), ["stopped-change", "commit-unreviewed"]);
 }
 
 #[tokio::test]

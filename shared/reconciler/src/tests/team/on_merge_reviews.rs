@@ -1,5 +1,6 @@
 //! An approver's review is one approval of the plan that the merge applies. Each test breaks one condition of that.
 
+use plangate_base::record_format::RecordFormat;
 use plangate_records::config::DocumentKind;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::on_merge::{Outdated, ReviewGap};
@@ -83,7 +84,7 @@ async fn a_review_counts_only_after_the_unedited_comment_showed_that_plan() {
             "edit" => team.edits_comment(number),
             _ => {}
         }
-        assert_eq!(team.is_applied_by_merge(number).await, event == "same plan before", "{event}");
+        assert_eq!(team.is_applied_by_merge(number).await, event.starts_with("same"), "{event}");
         team.approves(BOB).await;
         assert_eq!(team.plan_of(number).status, Status::Applied, "{event}");
     }
@@ -143,7 +144,10 @@ async fn what_a_review_never_covers_can_be_approved_before_the_merge() {
         for is_approved in [false, true] {
             let mut team = on_merge_team(true, false).await;
             match gap {
-                ReviewGap::Redacted => team.service_change = Some(update("old secret", "new secret", true)),
+                ReviewGap::Redacted => {
+                    team.world.fixture.format = RecordFormat::V7;
+                    team.service_change = Some(update("old secret", "new secret", true));
+                }
                 ReviewGap::ManagesGate => team.configures(1, json!({ "manages_gate": true })).await,
                 ReviewGap::Critical => team.opens_ssh(),
                 _ => team.fails_an_apply().await,
@@ -164,9 +168,10 @@ async fn what_a_review_never_covers_can_be_approved_before_the_merge() {
 }
 
 #[tokio::test]
-async fn a_review_covers_neither_a_redacted_instance_key_nor_a_signature() {
+async fn in_format_7_a_review_covers_neither_a_redacted_instance_key_nor_a_signature() {
     for gap in [None, Some(ReviewGap::Redacted), Some(ReviewGap::Signed)] {
         let mut team = on_merge_team(true, false).await;
+        team.world.fixture.format = RecordFormat::V7;
         team.changes_an_instance(gap == Some(ReviewGap::Redacted));
         if gap == Some(ReviewGap::Signed) {
             team.requires_signatures();
@@ -174,6 +179,24 @@ async fn a_review_covers_neither_a_redacted_instance_key_nor_a_signature() {
         let number = team.reviewed_pull_request(ANA).await;
         assert_eq!(team.review_gap(number), gap);
         assert_eq!(team.is_applied_by_merge(number).await, gap.is_none());
+    }
+}
+
+#[tokio::test]
+async fn a_review_covers_redacted_values_if_the_comment_said_that_there_are_some() {
+    for case in ["none", "value", "key", "planned in format 7"] {
+        let mut team = on_merge_team(true, false).await;
+        team.changes_an_instance(case == "key");
+        if case != "key" {
+            team.service_change = Some(update("old secret", "new secret", case != "none"));
+        }
+        if case == "planned in format 7" {
+            team.world.fixture.format = RecordFormat::V7;
+        }
+        let number = team.reviewed_pull_request(ANA).await;
+        team.world.fixture.format = RecordFormat::NEWEST;
+        assert_eq!(team.host.get().pull(number).shown.contains("values are redacted"), case != "none", "{case}");
+        assert_eq!(team.is_applied_by_merge(number).await, case != "planned in format 7", "{case}");
     }
 }
 

@@ -1,0 +1,125 @@
+//! Compares the check before an apply with the approved plan. Only this function sees the real values of both.
+
+use plangate_base::display::truncate;
+use plangate_findings::{ForbidMatch, GuardrailRecord, Reason, Severity};
+use plangate_plan::comparison::has_changes_of;
+use plangate_plan::document::PlanDocument;
+use plangate_policy::Policy;
+use plangate_projection::Projection;
+use plangate_records::audit::{ShownFinding, ShownFindings};
+use plangate_records::run::Run;
+
+use crate::approvals::shown_findings;
+use crate::context::StepContext;
+use crate::documents::pinned_policy;
+use crate::error::Error;
+use crate::ports::store::{Store, Write};
+use crate::steps::project::{intact_document, redactions};
+use crate::table::rows::RunRow;
+use crate::waiting::apply_check::{ApplyCheck, CheckResult};
+
+const MAX_STORED_ADDRESSES: usize = 10;
+const MAX_ADDRESS_CHARS: usize = 200;
+
+/// The write that records the result, if `check` is the newest check of a run. Without a result, nothing is applied.
+pub(super) async fn record(
+    context: &StepContext<'_>,
+    check: &Run,
+    outcome: &GuardrailRecord,
+    findings: Option<&ShownFindings>,
+) -> Result<Option<Write>, Error> {
+    let StepContext { store, now, .. } = *context;
+    let (Some(approved), Some(pinned), Some(findings)) = (check.checked_run(), &check.pinned, findings) else {
+        return Ok(None);
+    };
+    let Some(mut stored) = ApplyCheck::find(store, approved).await?.filter(|stored| stored.run == check.id) else {
+        return Ok(None);
+    };
+    let approved = RunRow::load(store, approved).await?.run;
+    let Some(unmatched) = unmatched_changes(context, &approved, check).await? else { return Ok(None) };
+
+    let known = shown_findings::load(store, &approved, 0).await?;
+    let known = known.unwrap_or_else(|| shown_findings::from_records(approved.findings()));
+    let policy = pinned_policy(store, &pinned.policy).await?;
+    let is_forbidden = outcome.forbid.iter().any(|one| one.is_blocking() && !is_only_for_drift(one, &policy, findings));
+
+    stored.result = Some(if !unmatched.is_empty() {
+        let total = unmatched.len() as u64;
+        let addresses = unmatched.iter().take(MAX_STORED_ADDRESSES).map(|one| truncate(one, MAX_ADDRESS_CHARS));
+        CheckResult::OtherChanges { addresses: addresses.collect(), total }
+    } else if is_forbidden || findings.findings.iter().any(|finding| is_new_and_severe(finding, &known)) {
+        CheckResult::NewFinding
+    } else {
+        CheckResult::Passed { at: now }
+    });
+    stored.put(&approved.id).map(Some)
+}
+
+/// The addresses of the approved changes that the check does not repeat. `None` if the two cannot be compared.
+async fn unmatched_changes(
+    context: &StepContext<'_>,
+    approved: &Run,
+    check: &Run,
+) -> Result<Option<Vec<String>>, Error> {
+    let StepContext { store, objects, .. } = *context;
+    let (Some(plan), Some(pinned), Some(recorded)) = (&approved.plan, &approved.pinned, &approved.projection) else {
+        return Ok(None);
+    };
+    if check.plan.as_ref().is_none_or(|new| new.state != plan.state) {
+        return Ok(None);
+    }
+    let (Some(old), Some(new)) = (intact_document(objects, approved).await?, intact_document(objects, check).await?)
+    else {
+        return Ok(None);
+    };
+    let (Ok(old), Ok(new)) = (PlanDocument::parse_untrusted(&old), PlanDocument::parse_untrusted(&new)) else {
+        return Ok(None);
+    };
+    if has_changes_of(&new, &old) {
+        return Ok(Some(Vec::new()));
+    }
+
+    let failed = match failed_check_before(store, approved).await? {
+        Some(failed) => intact_document(objects, &failed).await?,
+        None => None,
+    };
+    let failed = failed.as_deref().and_then(|bytes| PlanDocument::parse_untrusted(bytes).ok());
+    let redactions = redactions(pinned, &pinned_policy(store, &pinned.policy).await?)?;
+    let projection = Projection::with_digest(recorded.object.digest, &old, &redactions);
+    Ok(projection.map(|(projection, _)| projection.unmatched_changes(&old, &new, failed.as_ref())))
+}
+
+/// The check because of which `fresh` has taken the place of another run.
+async fn failed_check_before(store: &dyn Store, fresh: &Run) -> Result<Option<Run>, Error> {
+    let Some(outdated) = &fresh.derived_from else { return Ok(None) };
+    let Some(check) = ApplyCheck::find(store, outdated).await? else { return Ok(None) };
+    // A rollback or a retry is derived from a run too.
+    let is_successor = RunRow::load(store, outdated).await?.run.fresh_run() == Some(&fresh.id);
+    if !is_successor || matches!(check.result, Some(CheckResult::Passed { .. })) {
+        return Ok(None);
+    }
+    Ok(Some(RunRow::load(store, &check.run).await?.run))
+}
+
+/// Whether the approvers were not shown a critical or high finding of the check. Drift alone is left alone by the apply.
+fn is_new_and_severe(finding: &ShownFinding, known: &ShownFindings) -> bool {
+    if !matches!(finding.severity, Severity::Critical | Severity::High) {
+        return false;
+    }
+    let is_known = |code: &String| {
+        // The most severe sorts first.
+        let alike = || known.findings.iter().filter(|one| one.severity <= finding.severity && one.codes.contains(code));
+        let has = |address: &String| alike().any(|one| one.more_addresses || one.addresses.contains(address));
+        alike().next().is_some() && finding.addresses.iter().all(has)
+    };
+    finding.codes.iter().any(|code| code != Reason::DriftPresent.code() && !is_known(code))
+}
+
+/// Whether an entry of `forbid` can have matched no finding but `drift-present`.
+fn is_only_for_drift(found: &ForbidMatch, policy: &Policy, findings: &ShownFindings) -> bool {
+    let Some(entry) = policy.forbid.iter().find(|entry| entry.name == found.name) else { return false };
+    let selector = entry.selector();
+    let reasons = findings.findings.iter().flat_map(|finding| &finding.codes).filter_map(|code| Reason::of_code(code));
+    let selected: Vec<Reason> = reasons.filter(|reason| selector.has_reason(*reason)).collect();
+    selector.is_about_reasons() && !selected.is_empty() && selected.iter().all(|one| *one == Reason::DriftPresent)
+}

@@ -1,0 +1,67 @@
+//! Whether an approved plan is recent, or a new plan has just shown that it still holds. `actions::apply_check` starts that check,
+//! and `guard` records its result.
+
+use plangate_base::ids::RunId;
+use plangate_base::time::Timestamp;
+use plangate_records::run::Run;
+use plangate_records::run::on_merge::MAX_UNCHECKED_AGE_SECONDS;
+use serde::{Deserialize, Serialize};
+
+use crate::error::Error;
+use crate::ports::store::{Item, Store, Write};
+use crate::table::keys::apply_check_key;
+use crate::table::rows;
+
+/// The newest check of an approved run. It is stored beside the run, so it works in every record format.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct ApplyCheck {
+    /// The plan-only run.
+    pub(crate) run: RunId,
+    /// Absent until that run is evaluated, and if it fails or has no changes.
+    pub(crate) result: Option<CheckResult>,
+    #[serde(skip)]
+    version: u64,
+}
+
+/// It has no digest of a value, because a short secret could be guessed from one.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields)]
+pub(crate) enum CheckResult {
+    Passed {
+        at: Timestamp,
+    },
+    /// The first of `total` addresses, as the redacted plan of the approved run shows them.
+    OtherChanges {
+        addresses: Vec<String>,
+        total: u64,
+    },
+    NewFinding,
+}
+
+impl ApplyCheck {
+    /// A check that begins, in place of the `last` one.
+    pub(crate) fn new(run: RunId, last: Option<&Self>) -> Self {
+        Self { run, result: None, version: last.map_or(0, |last| last.version) }
+    }
+
+    pub(crate) async fn find(store: &dyn Store, approved: &RunId) -> Result<Option<Self>, Error> {
+        let Some(item) = store.get(&apply_check_key(approved)).await? else { return Ok(None) };
+        Ok(Some(Self { version: item.version, ..rows::read(&item)? }))
+    }
+
+    pub(crate) fn put(&self, approved: &RunId) -> Result<Write, Error> {
+        let item = Item::new(apply_check_key(approved), rows::write("the check before an apply", self)?);
+        Ok(Write::Put(Item { version: self.version, ..item }))
+    }
+
+    /// Whether it has passed, and that still counts.
+    pub(crate) fn is_valid(&self, now: Timestamp) -> bool {
+        matches!(self.result, Some(CheckResult::Passed { at }) if at.seconds_until(now) <= MAX_UNCHECKED_AGE_SECONDS)
+    }
+}
+
+/// Whether the apply of `run` has to wait for a check.
+pub(crate) async fn awaits_check(store: &dyn Store, run: &Run, now: Timestamp) -> Result<bool, Error> {
+    Ok(run.needs_check(now) && !ApplyCheck::find(store, &run.id).await?.is_some_and(|check| check.is_valid(now)))
+}
