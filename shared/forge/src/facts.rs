@@ -105,7 +105,7 @@ pub(crate) fn has_same_beginning(one: &str, other: &str) -> bool {
 /// What the requirements of a workspace refer to.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Readiness {
-    /// The people whose newest review approves the newest commit. The author is never among them.
+    /// The people whose newest review approves the newest commit, and is later than its push. The author is never among them.
     pub approved_by: Vec<Account>,
     /// When they, and those without access, have approved, as far as the forge tells it.
     pub approved_at: BTreeMap<u64, Timestamp>,
@@ -132,6 +132,15 @@ pub struct TargetChange {
     pub at: Timestamp,
     /// The target until then.
     pub from: String,
+}
+
+/// The response to writing a comment.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct WrittenComment {
+    /// The number.
+    pub id: u64,
+    /// When the text was written, by the clock that also dates reviews. A later read could still have the time of an older text.
+    pub at: Timestamp,
 }
 
 /// How a comment came to have its present text.

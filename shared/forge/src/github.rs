@@ -29,7 +29,7 @@ pub(crate) use buttons::is_button;
 use crate::Forge;
 use crate::checks::Check;
 use crate::error::{CallError, ClientError};
-use crate::facts::{Account, Comment, Decision, LastEdit, PullRequestFacts, Readiness};
+use crate::facts::{Account, Comment, Decision, LastEdit, PullRequestFacts, Readiness, WrittenComment};
 use crate::history::{BranchUpdate, CommitNode, Contributors};
 use crate::http::{Answer, Request, all_pages, now};
 use crate::rate_limits::RateLimits;
@@ -158,14 +158,16 @@ impl Forge for GitHub {
     }
 
     async fn readiness(&self, pull_request: &PullRequestFacts) -> Result<Readiness, CallError> {
-        let reviews = self.reviews(pull_request).await?;
-        let is_approved = !reviews.approved_by.is_empty();
+        let mut reviews = self.reviews(pull_request).await?;
+        let mut context = reviews::ReviewContext::default();
         // After the merge, the review of somebody who has left can still count.
-        let context =
-            match is_approved || pull_request.merged_as.is_some() && !reviews.approved_without_access.is_empty() {
-                true => self.review_context(pull_request.number).await?,
-                false => reviews::ReviewContext::default(),
-            };
+        let may_count_leaver = pull_request.merged_as.is_some() && !reviews.approved_without_access.is_empty();
+        if !reviews.approved_by.is_empty() || may_count_leaver {
+            context = self.review_context(pull_request.number).await?;
+            self.drop_moved_approvals(pull_request, &context, &mut reviews).await?;
+        }
+
+        let is_approved = !reviews.approved_by.is_empty();
         let decision =
             if is_approved { Some(self.decision(pull_request, &context, reviews.approvals).await?) } else { None };
         Ok(Readiness {
@@ -249,7 +251,7 @@ impl Forge for GitHub {
         self.read_comments(number, since).await
     }
 
-    async fn write_comment(&self, number: u64, existing: Option<u64>, text: &str) -> Result<u64, CallError> {
+    async fn write_comment(&self, number: u64, existing: Option<u64>, text: &str) -> Result<WrittenComment, CallError> {
         self.put_comment(number, existing, text).await
     }
 

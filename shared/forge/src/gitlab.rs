@@ -23,7 +23,7 @@ use serde::de::DeserializeOwned;
 use crate::Forge;
 use crate::checks::Check;
 use crate::error::{CallError, ClientError};
-use crate::facts::{Account, Comment, LastEdit, PullRequestFacts, Readiness};
+use crate::facts::{Account, Comment, LastEdit, PullRequestFacts, Readiness, WrittenComment};
 use crate::history::{BranchUpdate, CommitNode, Contributors, unbroken_chain};
 use crate::http::{Answer, Api, Request, all_pages};
 use crate::rate_limits::RateLimits;
@@ -254,7 +254,7 @@ impl Forge for GitLab {
         self.read_notes(number, since).await
     }
 
-    async fn write_comment(&self, number: u64, existing: Option<u64>, text: &str) -> Result<u64, CallError> {
+    async fn write_comment(&self, number: u64, existing: Option<u64>, text: &str) -> Result<WrittenComment, CallError> {
         self.put_note(number, existing, text).await
     }
 

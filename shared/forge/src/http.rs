@@ -262,3 +262,17 @@ pub(crate) async fn all_pages<A: DeserializeOwned, T, F: Future<Output = Result<
 pub(crate) fn now() -> u64 {
     SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_secs()
 }
+
+/// Repeats a request that gets a 404, because what was created a moment ago may not be found yet.
+pub(crate) async fn twice_if_missing<F: Future<Output = Result<Answer, CallError>>>(
+    request: Request,
+    call: impl Fn(Request) -> F,
+) -> Result<Answer, CallError> {
+    const PAUSE: Duration = Duration::from_millis(500);
+    let answer = call(request.clone()).await?;
+    if answer.status != 404 {
+        return Ok(answer);
+    }
+    tokio::time::sleep(PAUSE).await;
+    call(request).await
+}

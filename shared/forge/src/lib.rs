@@ -16,7 +16,7 @@ pub mod webhook;
 
 pub use checks::{Check, CheckState, Checks};
 pub use error::{CallError, ClientError, is_credential_refused};
-pub use facts::{Account, Comment, LastEdit, Pipeline, PullRequestFacts, Readiness, TargetChange};
+pub use facts::{Account, Comment, LastEdit, Pipeline, PullRequestFacts, Readiness, TargetChange, WrittenComment};
 pub use github::{AppSigner, GitHub, GitHubApp};
 pub use gitlab::{GitLab, GitLabServer};
 pub use history::{BranchUpdate, CommitNode, Contributors, MAX_COMMITS};
@@ -114,10 +114,10 @@ pub trait Forge: Send + Sync {
     /// The comments since a time that may be commands, oldest first. Those of bots are left out.
     async fn comments(&self, number: u64, since: Timestamp) -> Result<Vec<Comment>, CallError>;
 
-    /// Writes a comment, or replaces the one that has the id `existing`. Returns its id. If somebody has deleted the comment, a new one is
+    /// Writes a comment, or replaces the one that has the id `existing`. If somebody has deleted the comment, a new one is
     /// written. Without `existing`, a comment of this installation with the same first line is replaced: an attempt that was interrupted may
     /// have written it.
-    async fn write_comment(&self, number: u64, existing: Option<u64>, text: &str) -> Result<u64, CallError>;
+    async fn write_comment(&self, number: u64, existing: Option<u64>, text: &str) -> Result<WrittenComment, CallError>;
 
     /// The last edit of a comment, or its creation. `None` if it does not exist.
     async fn last_edit(&self, comment: u64) -> Result<Option<LastEdit>, CallError>;

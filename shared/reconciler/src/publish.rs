@@ -15,7 +15,7 @@ use plangate_control::table::metered::emit;
 use plangate_control::table::rows::LockRow;
 use plangate_control::waiting::{apply_hours, queue};
 use plangate_control::workspaces::upstream_comparisons;
-use plangate_forge::{CallError, Forge, PullRequestFacts, ShownStatus, State, Status};
+use plangate_forge::{CallError, Forge, PullRequestFacts, ShownStatus, State, Status, WrittenComment};
 use plangate_projection::ProjectionView;
 use plangate_records::audit::measure::{Measurement, Metric};
 use plangate_records::pull_request::PullRequestId;
@@ -69,7 +69,8 @@ impl RunDetails {
 }
 
 impl Publisher<'_> {
-    /// Writes the comment, or replaces `existing`. Returns its number, and the runs whose whole change it now shows.
+    /// Writes the comment, or replaces `existing`. Returns the response and the runs whose whole change it now shows, unless
+    /// the forge refuses it for good.
     ///
     /// # Errors
     /// The forge wants to be called later.
@@ -78,13 +79,13 @@ impl Publisher<'_> {
         display: &PullRequestView<'_>,
         places: &ApprovalPlaces,
         existing: Option<u64>,
-    ) -> Result<(Option<u64>, Vec<RunId>), CallError> {
+    ) -> Result<Option<(WrittenComment, Vec<RunId>)>, CallError> {
         let (text, whole) = self.text(display, places).await;
         match self.forge.write_comment(self.id.number, existing, &text).await {
-            Ok(id) => Ok((Some(id), whole)),
+            Ok(written) => Ok(Some((written, whole))),
             Err(CallError::Never { code }) => {
                 given_up(&code, "the comment was not written");
-                Ok((existing, Vec::new()))
+                Ok(None)
             }
             Err(error) => Err(error),
         }

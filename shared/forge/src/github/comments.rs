@@ -9,8 +9,8 @@ use serde_json::{Value, json};
 
 use super::{GitHub, User};
 use crate::error::CallError;
-use crate::facts::{Comment, LastEdit, has_same_beginning};
-use crate::http::{PAGE, Request};
+use crate::facts::{Comment, LastEdit, WrittenComment, has_same_beginning};
+use crate::http::{PAGE, Request, twice_if_missing};
 use crate::moment::Moment;
 
 /// Asks whether comments were edited.
@@ -70,6 +70,13 @@ struct App {
 #[derive(Deserialize)]
 struct Written {
     id: u64,
+    updated_at: Moment,
+}
+
+impl From<Written> for WrittenComment {
+    fn from(written: Written) -> Self {
+        Self { id: written.id, at: written.updated_at.timestamp() }
+    }
 }
 
 impl GitHub {
@@ -132,20 +139,29 @@ impl GitHub {
         Ok(Some(LastEdit { at: last_edited_at.unwrap_or(created_at).timestamp(), is_by_author }))
     }
 
-    pub(super) async fn put_comment(&self, number: u64, existing: Option<u64>, text: &str) -> Result<u64, CallError> {
+    pub(super) async fn put_comment(
+        &self,
+        number: u64,
+        existing: Option<u64>,
+        text: &str,
+    ) -> Result<WrittenComment, CallError> {
         let body = json!({ "body": text });
         let existing = match existing {
             Some(id) => Some(id),
             None => self.lost_comment(number, text).await?,
         };
         if let Some(id) = existing {
-            let answer = self.call(Request::patch(format!("/issues/comments/{id}"), body.clone())).await?;
+            let request = Request::patch(format!("/issues/comments/{id}"), body.clone());
+            let answer = twice_if_missing(request, |request| self.call(request)).await?;
             // Somebody has deleted it, or it belongs to the App that was used before.
             if !matches!(answer.status, 403 | 404 | 410) {
-                return answer.json().map(|Written { id }| id);
+                return answer.json::<Written>().map(WrittenComment::from);
             }
         }
-        self.call(Request::post(format!("/issues/{number}/comments"), body)).await?.json().map(|Written { id }| id)
+        self.call(Request::post(format!("/issues/{number}/comments"), body))
+            .await?
+            .json::<Written>()
+            .map(WrittenComment::from)
     }
 
     async fn lost_comment(&self, number: u64, text: &str) -> Result<Option<u64>, CallError> {

@@ -8,24 +8,39 @@ use plangate_http::address::encoded;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
+use super::history::Activity;
 use super::{GitHub, User};
 use crate::error::CallError;
 use crate::facts::{Account, Decision, PullRequestFacts, TargetChange};
 use crate::http::{PAGE, Request};
 use crate::moment::Moment;
 
-/// The REST API has neither the decision nor the names of former targets.
+/// The REST API has neither the decision, nor the names of former targets, nor the force pushes in a fork.
 const REVIEW_CONTEXT: &str = "query($owner: String!, $name: String!, $number: Int!) \
     { repository(owner: $owner, name: $name) { pullRequest(number: $number) { reviewDecision \
     timelineItems(first: 100, itemTypes: [BASE_REF_CHANGED_EVENT, AUTOMATIC_BASE_CHANGE_SUCCEEDED_EVENT]) { nodes { __typename \
     ... on BaseRefChangedEvent { createdAt previousRefName } \
-    ... on AutomaticBaseChangeSucceededEvent { createdAt oldBase } } } } } }";
+    ... on AutomaticBaseChangeSucceededEvent { createdAt oldBase } } } \
+    forcePushes: timelineItems(last: 1, itemTypes: [HEAD_REF_FORCE_PUSHED_EVENT]) \
+    { nodes { ... on HeadRefForcePushedEvent { createdAt } } } } } }";
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct ContextResponse {
     review_decision: Option<String>,
     timeline_items: BaseChanges,
+    force_pushes: ForcePushes,
+}
+
+#[derive(Deserialize)]
+struct ForcePushes {
+    nodes: Vec<ForcePush>,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct ForcePush {
+    created_at: Moment,
 }
 
 #[derive(Deserialize)]
@@ -46,6 +61,7 @@ struct BaseChange {
 pub(super) struct ReviewContext {
     pub(super) decision: Option<String>,
     pub(super) target_changes: Vec<TargetChange>,
+    last_force_push: Option<Timestamp>,
 }
 
 #[derive(Deserialize)]
@@ -143,7 +159,38 @@ impl GitHub {
         }
         let changes =
             changes.into_iter().map(|one| TargetChange { at: one.created_at.timestamp(), from: one.previous_ref_name });
-        Ok(ReviewContext { decision: found.review_decision, target_changes: changes.collect() })
+        let last_force_push = found.force_pushes.nodes.iter().map(|push| push.created_at.timestamp()).max();
+        Ok(ReviewContext { decision: found.review_decision, target_changes: changes.collect(), last_force_push })
+    }
+
+    /// Drops the approvals from before the push of the newest commit. After a force push with the same diff, GitHub reports them
+    /// with that commit.
+    pub(super) async fn drop_moved_approvals(
+        &self,
+        pull_request: &PullRequestFacts,
+        context: &ReviewContext,
+        reviews: &mut Reviews,
+    ) -> Result<(), CallError> {
+        // The timeline can lack a force push for a moment, and the activity is not known for a fork.
+        let activities = match pull_request.is_from_fork {
+            true => Vec::new(),
+            false => match self.activities(&pull_request.branch).await {
+                Err(CallError::Never { .. }) => Vec::new(),
+                activities => activities?,
+            },
+        };
+        let is_push = |one: &&Activity| matches!(one.activity_type.as_str(), "push" | "force_push");
+        let push = activities.iter().filter(is_push).find(|one| one.after == pull_request.head);
+        let pushed_at = push.and_then(|push| push.timestamp).map(Moment::timestamp);
+        let forced_at = pushed_at.filter(|_| push.is_some_and(|push| push.activity_type == "force_push"));
+
+        // Times have whole seconds. Within the second of a force push, a review can be older than it.
+        let is_later = |at: Timestamp| Some(at) > context.last_force_push.max(forced_at) && Some(at) >= pushed_at;
+        reviews.approved_at.retain(|_, at| is_later(*at));
+        let Reviews { approved_by, approved_without_access, approved_at, .. } = reviews;
+        approved_by.retain(|reviewer| approved_at.contains_key(&reviewer.id));
+        approved_without_access.retain(|reviewer| approved_at.contains_key(&reviewer.id));
+        Ok(())
     }
 
     /// Whether code owners, the branch protection or a ruleset ask for more than these approvals.

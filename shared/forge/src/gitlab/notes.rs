@@ -6,8 +6,8 @@ use serde_json::{Value, json};
 
 use super::{GitLab, User};
 use crate::error::CallError;
-use crate::facts::{Comment, LastEdit, has_same_beginning};
-use crate::http::{Request, all_pages};
+use crate::facts::{Comment, LastEdit, WrittenComment, has_same_beginning};
+use crate::http::{Request, all_pages, twice_if_missing};
 use crate::moment::Moment;
 
 /// The REST API does not tell who has edited a note.
@@ -38,6 +38,13 @@ pub(super) struct Note {
 #[derive(Deserialize)]
 struct Written {
     id: u64,
+    updated_at: Moment,
+}
+
+impl From<Written> for WrittenComment {
+    fn from(written: Written) -> Self {
+        Self { id: written.id, at: written.updated_at.timestamp() }
+    }
 }
 
 impl GitLab {
@@ -96,20 +103,26 @@ impl GitLab {
         }))
     }
 
-    pub(super) async fn put_note(&self, number: u64, existing: Option<u64>, text: &str) -> Result<u64, CallError> {
+    pub(super) async fn put_note(
+        &self,
+        number: u64,
+        existing: Option<u64>,
+        text: &str,
+    ) -> Result<WrittenComment, CallError> {
         let (notes, body) = (format!("/merge_requests/{number}/notes"), json!({ "body": text }));
         let existing = match existing {
             Some(id) => Some(id),
             None => self.lost_note(&notes, text).await?,
         };
         if let Some(id) = existing {
-            let answer = self.call(Request::put(format!("{notes}/{id}"), body.clone())).await?;
+            let request = Request::put(format!("{notes}/{id}"), body.clone());
+            let answer = twice_if_missing(request, |request| self.call(request)).await?;
             // Somebody has deleted it, or it belongs to the bot of the token that was used before.
             if !matches!(answer.status, 403 | 404) {
-                return answer.json().map(|Written { id }| id);
+                return answer.json::<Written>().map(WrittenComment::from);
             }
         }
-        self.call(Request::post(notes, body)).await?.json().map(|Written { id }| id)
+        self.call(Request::post(notes, body)).await?.json::<Written>().map(WrittenComment::from)
     }
 
     async fn lost_note(&self, notes: &str, text: &str) -> Result<Option<u64>, CallError> {

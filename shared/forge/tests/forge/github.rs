@@ -10,7 +10,7 @@ use plangate_forge::{AppSigner, Checks, Forge, GitHub, GitHubApp, PullRequestFac
 use serde_json::{Value, json};
 
 use crate::server::{Answer, Server, answer};
-use crate::{account, commit, status};
+use crate::{account, commit, status, written_comment, written_json};
 
 const REPOSITORY: &str = "/repos/acme/shop";
 
@@ -188,11 +188,11 @@ async fn a_renamed_repository_is_still_found() {
     server.add(vec![
         answer("GET /repos/acme/old/issues/42/comments?per_page=100&page=1", 200, json!([])),
         answer("POST /repos/acme/old/issues/42/comments", 307, json!({})).with("location", target),
-        answer("POST /repositories/1296269/issues/42/comments", 201, json!({ "id": 9 })),
+        answer("POST /repositories/1296269/issues/42/comments", 201, written_json(9)),
     ]);
     let app = GitHubApp::new(123, &server.address, Arc::new(Signer), Duration::from_secs(60)).unwrap();
     let github = GitHub::new(&app, &"github.com/acme/old".parse().unwrap()).unwrap();
-    assert_eq!(github.write_comment(42, None, "A change").await, Ok(9));
+    assert_eq!(github.write_comment(42, None, "A change").await, Ok(written_comment(9)));
     let asked = server.asked();
     assert_eq!(asked[2].json()["repository_ids"], json!([1_296_269]));
     assert_eq!(asked.last().unwrap().json(), json!({ "body": "A change" }));
@@ -235,21 +235,34 @@ async fn comments_of_people_are_read_page_by_page() {
 
 #[tokio::test]
 async fn the_comment_is_replaced_and_written_anew_if_it_is_gone() {
-    let written = |request, status, id: u64| answer(request, status, json!({ "id": id }));
+    let written = |request, status, id: u64| answer(request, status, written_json(id));
     let (github, server) = github(vec![
         written("PATCH /repos/acme/shop/issues/comments/7", 200, 7),
         answer("PATCH /repos/acme/shop/issues/comments/8", 404, json!({ "message": "Not Found" })),
         written("POST /repos/acme/shop/issues/42/comments", 201, 9),
         written("POST /repos/acme/shop/issues/comments/5/reactions", 201, 1),
     ]);
-    assert_eq!(github.write_comment(42, Some(7), "A").await, Ok(7));
-    assert_eq!(github.write_comment(42, Some(8), "B").await, Ok(9));
+    assert_eq!(github.write_comment(42, Some(7), "A").await, Ok(written_comment(7)));
+    assert_eq!(github.write_comment(42, Some(8), "B").await, Ok(written_comment(9)));
     github.react(42, 5, false).await.unwrap();
     let bodies: Vec<_> = server.asked().into_iter().skip(2).map(|asked| asked.json()).collect();
     assert_eq!(
         bodies,
-        [json!({ "body": "A" }), json!({ "body": "B" }), json!({ "body": "B" }), json!({ "content": "-1" })]
+        [
+            json!({ "body": "A" }),
+            json!({ "body": "B" }),
+            json!({ "body": "B" }),
+            json!({ "body": "B" }),
+            json!({ "content": "-1" })
+        ]
     );
+}
+
+#[tokio::test]
+async fn a_comment_that_is_not_found_at_first_is_not_written_twice() {
+    let request = "PATCH /repos/acme/shop/issues/comments/7";
+    let (github, _server) = github(vec![answer(request, 404, json!({})), answer(request, 200, written_json(7))]);
+    assert_eq!(github.write_comment(42, Some(7), "A").await, Ok(written_comment(7)));
 }
 
 #[tokio::test]
@@ -268,11 +281,11 @@ async fn an_interrupted_attempt_leads_to_no_second_comment() {
     ]);
     let (github, _server) = github(vec![
         answer("GET /repos/acme/shop/issues/42/comments?per_page=100&page=1", 200, comments),
-        answer("PATCH /repos/acme/shop/issues/comments/4", 200, json!({ "id": 4 })),
-        answer("POST /repos/acme/shop/issues/42/comments", 201, json!({ "id": 9 })),
+        answer("PATCH /repos/acme/shop/issues/comments/4", 200, written_json(4)),
+        answer("POST /repos/acme/shop/issues/42/comments", 201, written_json(9)),
     ]);
-    assert_eq!(github.write_comment(42, None, "<!-- plangate\n-->\nAfter").await, Ok(4));
-    assert_eq!(github.write_comment(42, None, "A question").await, Ok(9));
+    assert_eq!(github.write_comment(42, None, "<!-- plangate\n-->\nAfter").await, Ok(written_comment(4)));
+    assert_eq!(github.write_comment(42, None, "A question").await, Ok(written_comment(9)));
 }
 
 #[tokio::test]
@@ -336,8 +349,7 @@ async fn the_newest_status_of_each_name_is_shown() {
 
 #[tokio::test]
 async fn readiness_counts_reviews_of_the_newest_commit_by_people_who_can_write() {
-    let review =
-        |id, login, state, digit| json!({ "user": user(id, login), "state": state, "commit_id": commit(digit) });
+    let review = |id, login, state, digit| json!({ "user": user(id, login), "state": state, "commit_id": commit(digit), "submitted_at": REVIEWED_AT });
     let permission = |login, permission| {
         let path = format!("GET {REPOSITORY}/collaborators/{login}/permission");
         answer(&path, 200, json!({ "permission": permission }))
@@ -359,6 +371,7 @@ async fn readiness_counts_reviews_of_the_newest_commit_by_people_who_can_write()
         permission("bob", "admin"),
         permission("eve", "read"),
         permission("joe", "write"),
+        activity(json!([])),
         decision(json!("APPROVED")),
         answer(
             &format!("GET {REPOSITORY}/compare/main...{}?per_page=1&page=2", commit('a')),
@@ -411,7 +424,7 @@ fn decision(value: Value) -> Answer {
 }
 
 fn review_context(decision: Value, base_changes: &[Value]) -> Answer {
-    let pull_request = json!({ "reviewDecision": decision, "timelineItems": { "nodes": base_changes } });
+    let pull_request = json!({ "reviewDecision": decision, "timelineItems": { "nodes": base_changes }, "forcePushes": { "nodes": [] } });
     answer("POST /graphql", 200, json!({ "data": { "repository": { "pullRequest": pull_request } } }))
 }
 
@@ -427,10 +440,46 @@ async fn former_targets_are_read_whoever_changed_them_unless_they_are_too_many()
     assert_eq!(github.readiness(&facts()).await.unwrap_err().code(), "too_many_entries");
 }
 
+const REVIEWED_AT: &str = "2026-11-30T05:00:00Z";
+
+fn activity(entries: Value) -> Answer {
+    let branch = facts().branch.replace('/', "%2F");
+    answer(&format!("GET {REPOSITORY}/activity?ref=refs%2Fheads%2F{branch}&direction=desc&per_page=100"), 200, entries)
+}
+
+#[tokio::test]
+async fn a_review_from_before_the_push_does_not_count_although_it_names_the_commit() {
+    let (earlier, later) = ("2026-11-30T04:59:59Z", "2026-11-30T05:00:01Z");
+    for (push, in_timeline, counts) in [
+        (Some(("force_push", earlier)), Some(earlier), true),
+        (Some(("push", REVIEWED_AT)), None, true),
+        (Some(("push", later)), None, false),
+        (Some(("force_push", REVIEWED_AT)), None, false),
+        (None, Some(later), false),
+    ] {
+        let pushes = Vec::from_iter(
+            push.map(|(kind, at)| json!({ "after": commit('a'), "activity_type": kind, "timestamp": at })),
+        );
+        let forced = Vec::from_iter(in_timeline.map(|at| json!({ "createdAt": at })));
+        let context = json!({ "reviewDecision": "APPROVED", "timelineItems": { "nodes": [] }, "forcePushes": { "nodes": forced } });
+        let context = answer("POST /graphql", 200, json!({ "data": { "repository": { "pullRequest": context } } }));
+        let (github, _server) = reviewed(&[], vec![context, activity(json!(pushes))]);
+        let readiness = github.readiness(&facts()).await.unwrap();
+        assert_eq!(
+            (readiness.approved_by.len(), readiness.approved_at.len()),
+            (counts.into(), counts.into()),
+            "{push:?}"
+        );
+    }
+}
+
 /// A pull request with one approval and these check runs.
 fn reviewed(checks: &[Value], mut answers: Vec<Answer>) -> (GitHub, Server) {
+    let review =
+        json!({ "user": user(2, "bob"), "state": "APPROVED", "commit_id": commit('a'), "submitted_at": REVIEWED_AT });
     answers.extend([
-        list("/pulls/42/reviews?", json!([{ "user": user(2, "bob"), "state": "APPROVED", "commit_id": commit('a') }])),
+        list("/pulls/42/reviews?", json!([review])),
+        activity(json!([])),
         answer(&format!("GET {REPOSITORY}/collaborators/bob/permission"), 200, json!({ "permission": "write" })),
         answer(
             &format!("GET {REPOSITORY}/compare/main...{}?per_page=1&page=2", commit('a')),

@@ -9,7 +9,7 @@ use plangate_forge::{
 use serde_json::{Value, json};
 
 use crate::server::{Answer, Server, answer, bytes};
-use crate::{account, commit, status};
+use crate::{account, commit, status, written_comment, written_json};
 
 const PROJECT: &str = "/api/v4/projects/acme%2Fplatform%2Fshop";
 
@@ -235,10 +235,10 @@ async fn only_new_comments_of_people_are_read() {
 async fn the_comment_is_replaced_and_written_anew_if_it_is_gone() {
     let refused = |request: String, status, message| answer(&request, status, json!({ "message": message }));
     let (gitlab, server) = gitlab(vec![
-        answer(&at("PUT", "/merge_requests/7/notes/1"), 200, json!({ "id": 1 })),
+        answer(&at("PUT", "/merge_requests/7/notes/1"), 200, written_json(1)),
         refused(at("PUT", "/merge_requests/7/notes/2"), 404, "404 Not found"),
         refused(at("PUT", "/merge_requests/7/notes/3"), 403, "403 Forbidden"),
-        answer(&at("POST", "/merge_requests/7/notes"), 201, json!({ "id": 9 })),
+        answer(&at("POST", "/merge_requests/7/notes"), 201, written_json(9)),
         refused(
             at("POST", "/merge_requests/7/notes/5/award_emoji"),
             404,
@@ -246,7 +246,7 @@ async fn the_comment_is_replaced_and_written_anew_if_it_is_gone() {
         ),
     ]);
     for (existing, expected) in [(Some(1), 1), (Some(2), 9), (Some(3), 9)] {
-        assert_eq!(gitlab.write_comment(7, existing, "A change").await, Ok(expected), "{existing:?}");
+        assert_eq!(gitlab.write_comment(7, existing, "A change").await, Ok(written_comment(expected)), "{existing:?}");
     }
     gitlab.react(7, 5, true).await.unwrap();
     assert_eq!(server.asked().pop().unwrap().json(), json!({ "name": "thumbsup" }));
@@ -263,11 +263,11 @@ async fn an_interrupted_attempt_leads_to_no_second_comment() {
     let (gitlab, _server) = gitlab(vec![
         answer(&at("GET", "/merge_requests/7/notes?per_page=100&page=1"), 200, notes),
         answer("GET /api/v4/user", 200, user(70, "project_34_bot")),
-        answer(&at("PUT", "/merge_requests/7/notes/3"), 200, json!({ "id": 3 })),
-        answer(&at("POST", "/merge_requests/7/notes"), 201, json!({ "id": 9 })),
+        answer(&at("PUT", "/merge_requests/7/notes/3"), 200, written_json(3)),
+        answer(&at("POST", "/merge_requests/7/notes"), 201, written_json(9)),
     ]);
-    assert_eq!(gitlab.write_comment(7, None, "<!-- plangate\n-->\nAfter").await, Ok(3));
-    assert_eq!(gitlab.write_comment(7, None, "A question").await, Ok(9));
+    assert_eq!(gitlab.write_comment(7, None, "<!-- plangate\n-->\nAfter").await, Ok(written_comment(3)));
+    assert_eq!(gitlab.write_comment(7, None, "A question").await, Ok(written_comment(9)));
 }
 
 #[tokio::test]
@@ -410,9 +410,9 @@ async fn a_moved_project_is_written_by_its_number() {
         answer(&format!("GET {server_path}"), 200, json!({ "id": 34 })),
         answer(&at("GET", "/merge_requests/7/notes?per_page=100&page=1"), 200, json!([])),
         answer(&at("POST", "/merge_requests/7/notes"), 405, refusal),
-        answer(&format!("POST {server_path}/merge_requests/7/notes"), 201, json!({ "id": 9 })),
+        answer(&format!("POST {server_path}/merge_requests/7/notes"), 201, written_json(9)),
     ]);
-    assert_eq!(gitlab.write_comment(7, None, "A change").await, Ok(9));
+    assert_eq!(gitlab.write_comment(7, None, "A change").await, Ok(written_comment(9)));
     assert_eq!(server.asked().pop().unwrap().json(), json!({ "body": "A change" }));
 }
 

@@ -8,7 +8,7 @@ use plangate_base::purpose::{CommitId, RepositoryName};
 use plangate_base::time::Timestamp;
 use plangate_forge::{
     Account, BranchUpdate, CallError, Check, CheckState, Checks, Comment, CommitNode, Contributors, Directory, Forge,
-    LastEdit, PullRequestFacts, Readiness, ShownStatus, State, Status, TreeEntry,
+    LastEdit, PullRequestFacts, Readiness, ShownStatus, State, Status, TreeEntry, WrittenComment,
 };
 
 use super::fuse::{Fate, Fuse};
@@ -235,7 +235,12 @@ impl Forge for FakeForge {
         self.call("comments", |page| page.comments.iter().filter(|comment| comment.at >= since).cloned().collect())
     }
 
-    async fn write_comment(&self, _number: u64, existing: Option<u64>, text: &str) -> Result<u64, CallError> {
+    async fn write_comment(
+        &self,
+        _number: u64,
+        existing: Option<u64>,
+        text: &str,
+    ) -> Result<WrittenComment, CallError> {
         self.call("write comment", |page| {
             // As the clients do, it finds the comment that an earlier process has written.
             let marker = text.lines().next();
@@ -243,7 +248,7 @@ impl Forge for FakeForge {
             let known = existing.filter(|id| page.own_comments.contains_key(id));
             let id = known.or(own).unwrap_or_else(|| page.next_id());
             page.own_comments.insert(id, text.to_owned());
-            id
+            WrittenComment { id, at: Timestamp::EPOCH }
         })
     }
 
