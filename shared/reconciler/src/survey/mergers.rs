@@ -137,8 +137,10 @@ impl Surveyor<'_> {
             return Ok(None);
         }
 
+        // A change on request needs two approvers anyway, so it does not matter whether the merger is behind it.
         if self.is_person(&facts.author).await?
-            || rules.reviewer_may_merge_bots && self.is_bots_own(situation, facts, &readiness).await?
+            || (self.is_opened_on_request(facts).await? && self.registered(situation, &facts.author).await?.is_some())
+            || (rules.reviewer_may_merge_bots && self.is_bots_own(situation, facts, &readiness).await?)
         {
             return Ok(Some(facts.author.clone()));
         }

@@ -122,18 +122,33 @@ impl Surveyor<'_> {
         if Box::pin(self.merged_for(situation, workspace, facts)).await?.is_none() {
             return self.own_people(facts).await;
         }
-        let authors = self.authors(facts).await?;
-        Ok(self.people(authors).await?)
+        self.writers(facts).await
     }
 
-    /// The authors and the merger. `None` is an account without a principal.
+    /// The authors and the merger. `None` is an account without a principal, or whoever has asked a bot for the change.
     pub(crate) async fn own_people(
         &mut self,
         facts: &PullRequestFacts,
     ) -> Result<BTreeSet<Option<Person>>, ReconcileError> {
-        let mut accounts = self.authors(facts).await?;
-        accounts.extend(facts.merged_by.as_ref().map(|merger| merger.id));
-        Ok(self.people(accounts).await?)
+        let mut people = self.writers(facts).await?;
+        if let Some(merger) = &facts.merged_by {
+            people.insert(self.owner(merger.id).await?.map(|owner| owner.person));
+        }
+        Ok(people)
+    }
+
+    async fn writers(&mut self, facts: &PullRequestFacts) -> Result<BTreeSet<Option<Person>>, ReconcileError> {
+        let authors = self.authors(facts).await?;
+        let mut people = self.people(authors).await?;
+        if self.is_opened_on_request(facts).await? {
+            people.insert(None);
+        }
+        Ok(people)
+    }
+
+    /// Whether a bot has opened the pull request that writes on request, or of which no administrator has said that it does not.
+    pub(super) async fn is_opened_on_request(&mut self, facts: &PullRequestFacts) -> Result<bool, Error> {
+        Ok(self.owner(facts.author.id).await?.is_some_and(|author| author.writes_on_request != Some(false)))
     }
 
     /// The accounts that have opened a pull request, or written or pushed its commits, without its [`Self::updaters`].
@@ -175,10 +190,16 @@ impl Surveyor<'_> {
             && self.owner(merger.id).await?.is_none_or(|merger| merger.is_bot))
     }
 
+    /// The people behind what these accounts have written.
     async fn people(&mut self, accounts: BTreeSet<u64>) -> Result<BTreeSet<Option<Person>>, Error> {
         let mut people = BTreeSet::new();
         for account in accounts {
-            people.insert(self.owner(account).await?.map(|owner| owner.person));
+            let owner = self.owner(account).await?;
+            // Nothing proves who has asked the bot, so it can be any approver.
+            if owner.as_ref().is_some_and(|owner| owner.writes_on_request == Some(true)) {
+                people.insert(None);
+            }
+            people.insert(owner.map(|owner| owner.person));
         }
         Ok(people)
     }

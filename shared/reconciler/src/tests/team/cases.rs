@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 
 use super::gate::{Team, told};
 use super::repository::{Method, Pull};
-use crate::tests::world::{ANA, BOB, BOT, CLEO, DAN, STRANGER, id, workspace};
+use crate::tests::world::{ANA, BOB, CLEO, DAN, RENOVATE, STRANGER, id, workspace};
 
 /// Two reviewed pull requests: the first by `ana`, the second by `bob`.
 async fn two(rules: Value) -> Team {
@@ -257,9 +257,10 @@ async fn a_reservation_is_a_warning_where_an_earlier_release_has_applied_unless_
 }
 
 #[tokio::test]
-async fn the_pull_request_of_a_bot_with_a_principal_needs_its_merger_and_one_approver() {
-    for (author, is_enough) in [(BOT, true), (STRANGER, false)] {
+async fn the_pull_request_of_an_update_bot_with_a_principal_needs_its_merger_and_one_approver() {
+    for (author, is_enough) in [(RENOVATE, true), (STRANGER, false)] {
         let mut team = Team::new(json!({ "propose_on_merge": true })).await;
+        team.adds_account("renovate", RENOVATE, true).await;
         team.opens(author).await;
         team.reviews(1, ANA).await;
         team.merges(&[1], ANA, Method::Squash).await;
