@@ -5,10 +5,11 @@ use std::time::Instant;
 use plangate_base::purpose::RepositoryName;
 use plangate_base::record_format::Feature;
 use plangate_base::time::Timestamp;
-use plangate_control::Error;
+use plangate_control::actions::apply_check;
 use plangate_control::pull_requests::records::{concerns_approved_run, due, find};
 use plangate_control::table::keys::REPORTS;
 use plangate_control::table::metered::emit;
+use plangate_control::{Error, StepContext};
 use plangate_forge::CallError;
 use plangate_records::audit::measure::Measurement;
 use plangate_records::pull_request::PullRequestId;
@@ -17,6 +18,7 @@ use tracing::Instrument as _;
 use crate::progress::Occasion;
 use crate::reconciler::Worker;
 use crate::survey::ReconcileError;
+use crate::wakes::Concerned;
 use crate::{changes, wakes};
 
 /// Further pull requests wait for the next scheduled call.
@@ -107,8 +109,18 @@ impl Worker<'_> {
             self.workspaces.forget();
         }
 
-        let (concerned, progressed) = wakes::concerned(self.store, self.format, changed.iter().copied()).await?;
-        let (urgent, others) = self.split_urgent(concerned, now).await;
+        let Concerned { pull_requests, progressed, checks } =
+            wakes::concerned(self.store, self.format, now, changed.iter().copied()).await?;
+        // A run from the command line has no pull request that would see to its check. The sweeper does, but minutes later.
+        let context =
+            StepContext { store: self.store, objects: self.objects, workflow: self.workflow, format: self.format, now };
+        for run in &checks {
+            if let Err(error) = Box::pin(apply_check::follow(&context, run, "pull-requests")).await {
+                tracing::warn!(run = %run.id, %error, "the check before an apply was left to the sweeper");
+            }
+        }
+
+        let (urgent, others) = self.split_urgent(pull_requests, now).await;
         let mut left = Vec::new();
         for (position, id) in urgent.into_iter().chain(others) {
             let occasion = if progressed.contains(&id) { Occasion::Progress } else { Occasion::Event };

@@ -20,7 +20,7 @@ use crate::situation::Situation;
 /// Each costs about six requests. Beyond this, a person decides.
 const MAX_LANDINGS: usize = 30;
 /// The most commits whose pull request is looked up.
-const MAX_LOOKUPS: usize = 100;
+pub(super) const MAX_LOOKUPS: usize = 100;
 /// How many full applies are tried as the start of a range. The commit of a hotfix may never have been pushed.
 const MAX_BASELINES: usize = 3;
 
@@ -285,6 +285,9 @@ impl Surveyor<'_> {
         }
 
         self.kept.save().await;
+        if let Some(batch) = &situation.survey.batch {
+            list.retain(|landing| !landing.number().is_some_and(|number| batch.leaves_alone(number, workspace)));
+        }
         Ok(Landings { list: self.without_irrelevant(list, workspace, range).await?, is_complete })
     }
 
@@ -335,7 +338,7 @@ impl Surveyor<'_> {
     }
 
     /// The pull requests that are related to a commit and merged into the target branch. `None` if that cannot be read.
-    async fn merges_with(
+    pub(super) async fn merges_with(
         &mut self,
         situation: &Situation,
         commit: &CommitId,
