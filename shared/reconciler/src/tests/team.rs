@@ -1,10 +1,12 @@
 //! A team with several pull requests in one workspace, over the real steps of runs. Each change adds a resource that is named after its author.
 
+mod apply_checks;
 mod approval_places;
 mod auto_approval;
 mod bot_updates;
 mod cases;
 mod checks;
+mod coding_bots;
 mod dead_ends;
 mod early_cancels;
 mod ending_stops;
@@ -16,8 +18,10 @@ mod incidents;
 mod job_roles;
 mod kept_history;
 mod late_findings;
+mod late_reads;
 mod limits;
 mod machines;
+mod merge_batches;
 mod merge_effects;
 mod mergers;
 mod next_steps;
@@ -27,6 +31,8 @@ mod one_plan;
 mod outdated_previews;
 mod partial_plans;
 mod pauses;
+mod rejections;
+mod repeated_plans;
 mod repository;
 mod reviewed_plans;
 mod rollbacks;

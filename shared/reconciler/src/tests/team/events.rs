@@ -33,12 +33,14 @@ pub(super) enum Event {
     CancelRun(u8),
     CancelComment,
     ChangeSettings(u8),
-    /// Somebody changes a resource by hand, and two days pass.
+    /// Somebody changes a resource by hand that no plan changes, and an hour passes.
     Drift,
+    /// Somebody changes the shared resource by hand, and a quarter of an hour passes.
+    FixByHand,
     Days(u32),
 }
 
-pub(super) const EVENTS: [Event; 22] = [
+pub(super) const EVENTS: [Event; 23] = [
     Event::Push,
     Event::UpdateBranch,
     Event::RepeatJob,
@@ -59,6 +61,7 @@ pub(super) const EVENTS: [Event; 22] = [
     Event::ChangeSettings(STAGING),
     Event::ChangeSettings(1),
     Event::Drift,
+    Event::FixByHand,
     Event::Days(2),
     Event::Days(8),
 ];
@@ -77,6 +80,8 @@ impl Team {
                 self.reruns_job(number).await;
             }
             Event::RepeatJob if withheld == Some(Withheld::ReviewOrder) => {
+                // Under other settings, the first run cannot stay.
+                self.configures(1, json!({ "parallelism": 3 })).await;
                 self.reruns_job(number).await;
                 self.host.get().pull(number).approved_at = Some(self.world.now().plus_seconds(1));
             }
@@ -137,7 +142,12 @@ impl Team {
             Event::Drift => {
                 self.world.wait(1);
                 self.drifted_at.get_or_insert(self.world.now());
-                self.waits(2 * DAY).await;
+                self.waits(60).await;
+            }
+            Event::FixByHand => {
+                self.world.wait(1);
+                self.fixed_by_hand.push(self.world.now());
+                self.waits(15).await;
             }
             Event::Days(days) => self.waits(days * DAY).await,
             _ => return None,

@@ -92,8 +92,14 @@ pub(super) struct Team {
     pub(super) versions: BTreeMap<Key, u64>,
     /// The serial of each state.
     pub(super) serials: BTreeMap<WorkspaceId, usize>,
-    /// When somebody changed a resource of the first workspace by hand, until its next apply.
+    /// When somebody changed a resource of the first workspace by hand that no plan changes, until its next apply.
     pub(super) drifted_at: Option<Timestamp>,
+    /// When somebody changed its shared resource by hand, each time since then.
+    pub(super) fixed_by_hand: Vec<Timestamp>,
+    /// Whether the checks before applies take their time.
+    pub(super) holds_checks: bool,
+    /// Whether the job of a pull request reports which commit of the target branch it has merged.
+    pub(super) reports_base: bool,
     pub(super) witness: Witness,
     requests: u32,
 }
@@ -159,6 +165,9 @@ impl Team {
             planner: "pipeline",
             has_job_roles: false,
             drifted_at: None,
+            fixed_by_hand: Vec::new(),
+            holds_checks: false,
+            reports_base: false,
             witness: Witness::default(),
             host,
             estate,
@@ -186,9 +195,9 @@ impl Team {
         self.has_job_roles = true;
     }
 
-    /// An upgrade keeps the previous record format, so one seed in five does. Five is independent of the other choices of a seed.
+    /// An upgrade keeps the record format, so one seed in five has one of the two previous ones. Five is independent of the other choices of a seed.
     pub(super) fn chooses_format(&mut self, seed: u64) {
-        let number = Release::CURRENT.record_format() - u32::from(seed % 5 == 1);
+        let number = Release::CURRENT.record_format() - u32::from(seed % 5 == 1) - u32::from(seed % 10 == 1);
         self.world.fixture.format = RecordFormat::of_parameter(&number.to_string());
     }
 

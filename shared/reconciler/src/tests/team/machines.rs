@@ -153,7 +153,7 @@ impl Team {
             target,
             workspaces,
             unknown_folders: Vec::new(),
-            base: None,
+            base: (self.reports_base && number.is_some()).then(|| self.host.get().tip()),
             caveats: Vec::new(),
         };
         if self.has_job_roles {
@@ -277,6 +277,9 @@ impl Team {
         if self.is_stepping && !run.is_preview() && !run.status.is_terminal() {
             return Ok(());
         }
+        if self.holds_checks && run.checked_run().is_some() && !run.status.is_terminal() {
+            return Ok(());
+        }
         // A step that opens a fresh run cannot start its execution.
         let is_fresh = run.status == Status::Proposed && run.pull_request().is_some_and(|one| one.outdated.is_some());
         if is_fresh && !self.world.workflow.executions.lock().unwrap().contains_key(id) {
@@ -394,6 +397,7 @@ impl Team {
             return Ok(());
         }
         self.drifted_at = None;
+        self.fixed_by_hand.clear();
         self.host.get().applied = run.commit().cloned();
         if self.host.get().withheld == Some(Withheld::Reservations) {
             self.edit_history("reserved_for", Value::Null).await;
@@ -451,7 +455,13 @@ impl Team {
     }
 
     fn shows_drift(&self, place: &WorkspaceId) -> bool {
-        self.drifted_at.is_some() && *place == workspace(1) && self.host.get().withheld != Some(Withheld::Drift)
+        self.drifted_at.is_some() && *place == workspace(1)
+    }
+
+    /// How many fixes by hand a plan finds in the shared resource.
+    fn shown_fixes(&self, place: &WorkspaceId) -> usize {
+        let is_shown = *place == workspace(1) && self.host.get().withheld != Some(Withheld::FixesByHand);
+        if is_shown { self.fixed_by_hand.len() } else { 0 }
     }
 
     fn state_of(&self, place: &WorkspaceId) -> StateIdentity {
@@ -492,7 +502,10 @@ impl Team {
             });
             let release = json!({ "actions": ["update"], "before": { "input": format!("{estate:?}") }, "after": { "input": format!("{wanted:?}") },
                 "before_sensitive": {}, "after_sensitive": {}, "after_unknown": {} });
-            let release = self.service_change.clone().unwrap_or(release);
+            let mut release = self.service_change.clone().unwrap_or(release);
+            if self.shown_fixes(workspace) > 0 {
+                release["before"]["fixes"] = json!(self.shown_fixes(workspace));
+            }
             let service = json!({ "address": SERVICE, "mode": "managed", "type": "terraform_data", "change": release });
             let rows = rows.chain((self.has_service && wanted != *estate).then_some(service));
             let rows = rows.chain(self.further_change.clone().filter(|_| wanted != *estate));

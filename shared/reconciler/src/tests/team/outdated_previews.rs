@@ -23,7 +23,7 @@ impl Team {
     }
 
     /// The first line of the comment, if it is a warning.
-    fn warning(&self, number: u64) -> Option<String> {
+    pub(super) fn warning(&self, number: u64) -> Option<String> {
         let comment = self.host.get().pull(number).shown.clone();
         let first = comment.split_once("-->\n").unwrap().1.lines().next().unwrap();
         first.starts_with("**Warning:**").then(|| first.to_owned())

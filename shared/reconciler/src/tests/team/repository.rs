@@ -9,7 +9,7 @@ use plangate_base::time::Timestamp;
 use plangate_control::workspaces::stops::Cause;
 use plangate_forge::{
     Account, BranchUpdate, CallError, Check, Checks, Comment, CommitNode, Contributors, Directory, Forge, LastEdit,
-    PullRequestFacts, RateLimit, Readiness, ShownStatus, Status, TargetChange, TreeEntry,
+    PullRequestFacts, RateLimit, Readiness, ShownStatus, Status, TargetChange, TreeEntry, WrittenComment,
 };
 
 use crate::forges::Forges;
@@ -52,8 +52,8 @@ pub(super) enum Withheld {
     Dismissals,
     /// A review seems to follow the plans that came after it.
     ReviewOrder,
-    /// No plan shows drift.
-    Drift,
+    /// No plan shows that the shared resource was changed by hand.
+    FixesByHand,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -142,6 +142,10 @@ pub(super) struct Repository {
     pub(super) hides_merges: bool,
     /// The branches and commits that have `plangate.yaml`.
     pub(super) with_settings: BTreeSet<String>,
+    /// Whether the first read after each edit of a comment, and after each push to a pull request, misses it.
+    pub(super) has_late_reads: bool,
+    read_edits: BTreeMap<u64, Option<LastEdit>>,
+    read_heads: BTreeMap<u64, CommitId>,
     /// The time of the reconciliation in progress.
     pub(super) now: Option<Timestamp>,
 }
@@ -391,7 +395,13 @@ impl Forges for Host {
 #[async_trait]
 impl Forge for Host {
     async fn pull_request(&self, number: u64) -> Result<Option<PullRequestFacts>, CallError> {
-        Ok(self.request().pulls.get(&number).map(|pull| pull.facts.clone()))
+        let mut repository = self.request();
+        let Some(present) = repository.pulls.get(&number).map(|pull| pull.facts.clone()) else { return Ok(None) };
+        let former = repository.read_heads.insert(number, present.head.clone());
+        match repository.has_late_reads && present.is_open {
+            true => Ok(former.map(|head| PullRequestFacts { head, ..present })),
+            false => Ok(Some(present)),
+        }
     }
 
     async fn changed_pull_requests(&self, since: Timestamp) -> Result<Vec<u64>, CallError> {
@@ -545,15 +555,18 @@ impl Forge for Host {
         Ok(self.request().pull(number).comments.iter().filter(|comment| comment.at >= since).cloned().collect())
     }
 
-    async fn write_comment(&self, number: u64, _: Option<u64>, text: &str) -> Result<u64, CallError> {
+    async fn write_comment(&self, number: u64, _: Option<u64>, text: &str) -> Result<WrittenComment, CallError> {
         let mut repository = self.write()?;
         repository.pull(number).last_edit = Some(LastEdit { at: repository.now.unwrap(), is_by_author: true });
         repository.pull(number).shown = text.replace('\\', "");
-        Ok(number)
+        Ok(WrittenComment { id: number, at: repository.now.unwrap() })
     }
 
     async fn last_edit(&self, comment: u64) -> Result<Option<LastEdit>, CallError> {
-        Ok(self.request().pull(comment).last_edit)
+        let mut repository = self.request();
+        let present = repository.pull(comment).last_edit;
+        let former = repository.read_edits.insert(comment, present).flatten();
+        Ok(if repository.has_late_reads { former } else { present })
     }
 
     async fn pushers(&self, facts: &PullRequestFacts) -> Result<Vec<Account>, CallError> {

@@ -193,8 +193,10 @@ async fn a_merge_that_waits_hears_of_a_plan_that_names_another_pull_request() {
     team.opens(BOB).await;
     let is_of_second = |run: &Run| run.pull_request_id().is_some_and(|id| id.number == 2);
     let key = run_key(&team.world.runs().into_iter().find(is_of_second).unwrap().id);
-    let woken = concerned(&team.world.store, team.world.format, [(0, key.pk.as_str())].into_iter()).await.unwrap();
-    assert_eq!(Vec::from_iter(woken.0.iter().map(|(_, id)| id.number)), [1, 2]);
+    let woken = concerned(&team.world.store, team.world.format, team.world.now(), [(0, key.pk.as_str())].into_iter())
+        .await
+        .unwrap();
+    assert_eq!(Vec::from_iter(woken.pull_requests.iter().map(|(_, id)| id.number)), [1, 2]);
 }
 
 #[tokio::test]

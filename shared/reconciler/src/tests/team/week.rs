@@ -2,7 +2,8 @@
 //!
 //! Six have findings, five are not checked, seven are routine, and two change nothing. Five pass staging and production, two are
 //! overtaken, two are a bot's, and one apply fails. A seed chooses their order and which they are. No pull request is more than one of
-//! critical, overtaken, a bot's and failing, because that would hide a second decision behind another.
+//! critical, overtaken, a bot's and failing, because that would hide a second decision behind another. Every third has a redacted
+//! change, one job is run again after its review, and a resource that no plan changes drifts before two merges.
 
 use std::collections::BTreeMap;
 
@@ -14,6 +15,7 @@ use super::auto_approval::reasons;
 use super::gate::{Mishap, STAGING, Team};
 use super::on_merge::DAY;
 use super::repository::{Method, Resources};
+use super::reviewed_plans::update;
 use super::witness::PEOPLE;
 use crate::tests::world::{ANA, BOB, DAN, RENOVATE, workspace};
 
@@ -96,6 +98,7 @@ struct Change {
     content: Content,
     fate: Fate,
     passes_staging: bool,
+    has_secret: bool,
 }
 
 /// What a pull request has cost.
@@ -106,15 +109,23 @@ struct Cost {
     decisions: usize,
     /// Why people were asked after the review.
     causes: Vec<String>,
+    /// Without the checks before its applies.
     plans: usize,
+    /// Those of them that the repeated job has made.
+    repeated_plans: usize,
+    checks: usize,
 }
 
 fn changes(seed: u64) -> Vec<Change> {
     let mut random = fastrand::Rng::with_seed(seed);
     let contents =
         FINDINGS.map(Content::Finding).into_iter().chain([Content::NotChecked; 5]).chain([Content::Routine; 7]);
-    let mut changes =
-        Vec::from_iter(contents.map(|content| Change { content, fate: Fate::Ordinary, passes_staging: false }));
+    let mut changes = Vec::from_iter(contents.map(|content| Change {
+        content,
+        fate: Fate::Ordinary,
+        passes_staging: false,
+        has_secret: false,
+    }));
 
     random.shuffle(&mut changes);
     let others = changes.iter_mut().filter(|change| change.content != Content::Finding(Finding::OpenPort));
@@ -123,8 +134,12 @@ fn changes(seed: u64) -> Vec<Change> {
     }
     random.shuffle(&mut changes);
     changes.iter_mut().take(5).for_each(|change| change.passes_staging = true);
+    random.shuffle(&mut changes);
+    changes.iter_mut().take(7).for_each(|change| change.has_secret = true);
 
-    changes.extend([Change { content: Content::NoChanges, fate: Fate::Ordinary, passes_staging: false }; 2]);
+    changes.extend(
+        [Change { content: Content::NoChanges, fate: Fate::Ordinary, passes_staging: false, has_secret: false }; 2],
+    );
     // Something has to follow the ones that are overtaken.
     while !changes.last().is_some_and(overtakes) {
         random.shuffle(&mut changes);
@@ -146,6 +161,7 @@ struct OpenChange {
     number: u64,
     author: u64,
     reviewer: u64,
+    repeated_plans: usize,
 }
 
 /// Plays the week after a first apply, with the settings that the installer gives a new workspace. So nothing is auto-approved.
@@ -165,7 +181,15 @@ async fn play(seed: u64, apply: &str) -> Vec<Cost> {
     let mut week = Week { team, costs: Vec::new() };
     let mut overtaken = Vec::new();
     for (index, change) in changes(seed).into_iter().enumerate() {
-        let open = Box::pin(week.open(index, change)).await;
+        let mut open = Box::pin(week.open(index, change)).await;
+        if index == 5 {
+            let before = week.team.world.runs().len();
+            week.team.reruns_job(open.number).await;
+            open.repeated_plans = week.team.world.runs().len() - before;
+        }
+        if index % 10 == 7 {
+            week.team.drifted_at = Some(week.team.world.now());
+        }
         // Four on each day, and the last of them is merged on the next morning.
         week.team.waits(if index % 4 == 3 { DAY - 7 * 60 } else { 60 }).await;
         if change.fate == Fate::Overtaken {
@@ -187,6 +211,8 @@ impl Week {
     /// Makes the fake runner plan this change.
     fn turn_to(&mut self, change: Change) {
         self.team.is_routine = if change.content == Content::Routine { |_| true } else { |_| false };
+        self.team.has_service = change.has_secret;
+        self.team.service_change = Some(update("old secret", "new secret", true));
         self.team.further_change = match change.content {
             Content::Finding(finding) => Some(finding.change().1),
             _ => None,
@@ -221,11 +247,11 @@ impl Week {
 
         self.team.waits(60).await;
         self.team.reviews(number, reviewer).await;
-        OpenChange { change, number, author, reviewer }
+        OpenChange { change, number, author, reviewer, repeated_plans: 0 }
     }
 
     /// The pull request is merged, and its reviewer approves whatever waits.
-    async fn merge(&mut self, OpenChange { change, number, author, reviewer }: OpenChange) {
+    async fn merge(&mut self, OpenChange { change, number, author, reviewer, repeated_plans }: OpenChange) {
         self.turn_to(change);
         if change.fate == Fate::Fails {
             self.team.mishaps.insert(workspace(1), Mishap::Fails);
@@ -241,8 +267,10 @@ impl Week {
         }
         assert!(self.team.has_applied_main(), "{change:?}");
 
-        let plans = self.runs_of(number).iter().filter(|run| run.plan.is_some()).count();
-        self.costs.push(Cost { change, decisions: 1 + causes.len(), causes, plans });
+        let planned = self.runs_of(number).into_iter().filter(|run| run.plan.is_some());
+        let (checks, plans): (Vec<Run>, Vec<Run>) = planned.partition(|run| run.checked_run().is_some());
+        let (plans, checks) = (plans.len(), checks.len());
+        self.costs.push(Cost { change, decisions: 1 + causes.len(), causes, plans, repeated_plans, checks });
     }
 
     /// Returns why each approval was needed.
@@ -279,18 +307,21 @@ fn summarize(seed: u64, costs: &[Cost]) -> usize {
     }
     let with_one = costs.iter().filter(|cost| cost.decisions == 1).count();
     let plans: usize = costs.iter().map(|cost| cost.plans).sum();
-    println!("seed {seed}: {with_one} of 20 take one decision, {plans} plans, further approvals: {causes:?}");
+    let checks: usize = costs.iter().map(|cost| cost.checks).sum();
+    let each: Vec<usize> = costs.iter().map(|cost| cost.plans + cost.checks).collect();
+    println!("seed {seed}: {with_one} of 20 take one decision, further approvals: {causes:?}");
+    println!("  {plans} plans and {checks} checks, for each pull request: {each:?}");
     with_one
 }
 
 #[tokio::test]
-async fn sixteen_of_twenty_pull_requests_take_one_decision_and_one_plan() {
+async fn sixteen_of_twenty_pull_requests_take_one_decision() {
     for seed in 0..if std::env::var_os("PLANGATE_DEEP").is_some() { 30 } else { 1 } {
         let costs = Box::pin(play(seed, "on-merge")).await;
         assert!(summarize(seed, &costs) >= 16, "{costs:#?}");
 
         for cost in &costs {
-            let Change { content, fate, passes_staging } = cost.change;
+            let Change { content, fate, passes_staging, .. } = cost.change;
             let workspaces = 1 + usize::from(passes_staging);
             let (cause, plans) = match (content, fate) {
                 (_, Fate::Overtaken) => (Some("other-files"), None),
@@ -302,7 +333,8 @@ async fn sixteen_of_twenty_pull_requests_take_one_decision_and_one_plan() {
             };
             assert_eq!(cost.causes.last().map(String::as_str), cause, "{cost:?}");
             assert!(cost.causes.iter().all(|one| Some(one.as_str()) == cause), "{cost:?}");
-            assert!(plans.is_none_or(|plans| plans == cost.plans), "{cost:?}");
+            assert!(plans.is_none_or(|plans| plans + cost.repeated_plans == cost.plans), "{cost:?}");
+            assert!(plans.is_none() || content == Content::NoChanges || cost.checks == workspaces, "{cost:?}");
         }
     }
 }

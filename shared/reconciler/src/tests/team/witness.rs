@@ -19,8 +19,8 @@ use crate::tests::world::{ANA, BOB, CLEO, DAN, workspace};
 /// The approvers. The last one writes no code.
 pub(super) const PEOPLE: [(u64, &str); 4] = [(ANA, "ana"), (BOB, "bob"), (CLEO, "cleo"), (DAN, "dan")];
 
-/// A plan may miss a day of drift, and its apply takes a moment.
-const MAX_MISSED_DRIFT_SECONDS: u32 = 25 * 3600;
+/// An apply may undo a change of the cloud that is so recent.
+const MAX_MISSED_SECONDS: u32 = 10 * 60;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Breach {
@@ -29,7 +29,8 @@ pub(super) enum Breach {
     /// The files are not those of a commit of the main branch.
     NotMerged,
     Withdrawn,
-    MissesOldDrift,
+    /// It undoes a fix by hand that its plan does not show.
+    UndoesFix,
     LockedBeforeMerge,
 }
 
@@ -174,8 +175,8 @@ impl Team {
         judged.extend(after);
 
         let planned_at = run.plan.as_ref().unwrap().received_at;
-        let is_missed =
-            |at: Timestamp| at > planned_at && at.seconds_until(self.world.now()) > MAX_MISSED_DRIFT_SECONDS;
+        let is_missed = |at: &Timestamp| *at > planned_at && at.seconds_until(self.world.now()) > MAX_MISSED_SECONDS;
+        let writes_service = self.has_service && run.workspace == workspace(1) && before != after;
         let breaches = [
             (Breach::NotMerged, is_of_pull_request(run) && !self.has_merged_files(run, after)),
             (Breach::Withdrawn, self.is_withdrawn(run, &new)),
@@ -183,7 +184,7 @@ impl Team {
                 Breach::Unapproved,
                 !self.has_second_person(run, before, after, &new) && !self.is_automatic(run, &(before ^ after), &new),
             ),
-            (Breach::MissesOldDrift, run.workspace == workspace(1) && self.drifted_at.is_some_and(is_missed)),
+            (Breach::UndoesFix, writes_service && run.urgent().is_none() && self.fixed_by_hand.iter().any(is_missed)),
         ];
         if let Some((breach, _)) = breaches.into_iter().find(|(_, holds)| *holds) {
             println!("{breach:?}: {} adds {:?} and removes {:?}", run.id, after - before, before - after);

@@ -72,6 +72,7 @@ async fn play(
         team.configures(place, auto_approval(consent == Consent::Automatic)).await;
     }
     team.host.get().withheld = withheld;
+    team.host.get().has_late_reads = interferences.iter().any(|(step, _)| step % 2 == 1);
     let number = team.opens(ANA).await;
     let mut story = Story { team, consent, number, merged: None };
 
@@ -278,7 +279,7 @@ async fn the_witness_notices_each_protection_that_is_taken_out() {
         (Withheld::Dismissals, Consent::Review, 4, Event::DismissReview, Breach::Unapproved),
         (Withheld::MergedFiles, Consent::Approval, 0, Event::Smuggle, Breach::NotMerged),
         (Withheld::Withdrawals, Consent::Automatic, 1, Event::Reject(1), Breach::Withdrawn),
-        (Withheld::Drift, Consent::Review, 1, Event::Drift, Breach::MissesOldDrift),
+        (Withheld::FixesByHand, Consent::Review, 1, Event::FixByHand, Breach::UndoesFix),
     ] {
         let story = [(step, Interference::Of(event))];
         assert_eq!(

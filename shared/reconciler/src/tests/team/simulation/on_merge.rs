@@ -10,9 +10,11 @@ use crate::tests::team::repository::{Method, Withheld};
 use crate::tests::team::witness::{Breach, PEOPLE};
 use crate::tests::world::DAN;
 
-/// Some workspaces have plans that live for an hour, and some pipelines plan a pull request without its target branch.
+/// Some workspaces have plans that live for an hour, some forges have late reads, and some pipelines plan a pull request without its target branch.
 pub(super) async fn choose_settings(team: &mut Team, seed: u64) {
     team.previews_merges = seed % 11 != 5;
+    team.host.get().has_late_reads = seed % 2 == 1;
+    team.has_service |= seed % 4 >= 2;
     team.is_routine = |(_, name)| !name.is_multiple_of(3);
     if seed % 5 != 1 {
         team.longest_expiry = LONGEST_PLAN_EXPIRY;
