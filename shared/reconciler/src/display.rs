@@ -19,7 +19,7 @@ use serde_json::{Value, json};
 
 use crate::commands::FORK;
 use crate::merge_effect::MergeEffect;
-use crate::situation::Situation;
+use crate::situation::{MergeForecast, Situation};
 
 /// How long the pipeline has for its first report, in seconds. Then the pull request says what is missing.
 pub(crate) const REPORT_SECONDS: u32 = 15 * 60;
@@ -60,6 +60,7 @@ pub(crate) struct Row<'a> {
     is_beside: bool,
     /// Whether the merge will not propose the change.
     is_left_out: bool,
+    is_reviewed_too_early: bool,
 }
 
 impl Row<'_> {
@@ -174,6 +175,8 @@ impl<'a> PullRequestView<'a> {
                     outcome,
                     is_beside,
                     next,
+                    is_reviewed_too_early: situation.survey.merge_forecasts.get(id)
+                        == Some(&MergeForecast::ReviewedTooEarly),
                     is_left_out: is_left
                         && situation.awaits_merge(id)
                         && situation.merge_effect(id) != MergeEffect::Proposes,
@@ -383,6 +386,13 @@ fn of_rows(rows: &[Row<'_>]) -> Summary {
         return Summary::new(State::Passed, "No workspace is affected");
     }
     let summary = of_all(rows.iter().map(|row| (row.name, row.status().state)));
+    // This can be the only status, and a reviewed pull request that waits looks like a fault.
+    if summary.state == State::Waiting && rows.iter().any(|row| row.is_reviewed_too_early) {
+        return Summary::new(
+            State::Waiting,
+            format!("The review came before the plan: review again. {}", summary.text),
+        );
+    }
     let left_out = Vec::from_iter(rows.iter().filter(|row| row.is_left_out).map(|row| row.name));
     if summary.state != State::Passed || left_out.is_empty() {
         return summary;
@@ -399,6 +409,9 @@ fn before_merge(situation: &Situation, workspace: &WorkspaceId, outcome: Outcome
     let is_for_branch = situation.other_target(workspace).is_none();
     let effect = situation.merge_effect(workspace);
 
+    let forecast = situation.survey.merge_forecasts.get(workspace).filter(|_| effect == MergeEffect::Proposes);
+    let lacks_approval = matches!(forecast, Some(MergeForecast::NeedsApproval | MergeForecast::ReviewedTooEarly));
+
     let (state, end) = if effect == MergeEffect::OtherBranch {
         (State::Passed, effect.status())
     } else if is_for_branch && situation.has_too_few_approvers(workspace) {
@@ -408,17 +421,16 @@ fn before_merge(situation: &Situation, workspace: &WorkspaceId, outcome: Outcome
         };
         (State::Waiting, format!("Too few approvers{remedy}: see the comment"))
     } else if !situation.obstacles(workspace).is_empty() {
-        let blocks = is_for_branch && situation.misses_requirement(workspace);
+        let blocks = is_for_branch && (situation.misses_requirement(workspace) || lacks_approval);
         (if blocks { State::Waiting } else { State::Passed }, "Do not merge yet: see the comment".to_owned())
-    } else if let Some(run) = situation.newest_run(workspace).filter(|run| run.collects_approvals()) {
-        let end = match run.has_enough_approvals() {
-            _ if situation.survey.asks_after_merge.contains(workspace) => {
-                "Expect to approve after the merge: see the comment"
-            }
-            true => "Approved: the merge applies this plan",
-            false => "The merge applies this plan, once it is approved",
+    } else if situation.newest_run(workspace).is_some_and(Run::collects_approvals) {
+        let end = match forecast {
+            Some(MergeForecast::AsksAfterMerge) => "Expect to approve after the merge: see the comment",
+            Some(MergeForecast::Approved) => "Approved: the merge applies this plan",
+            Some(MergeForecast::ReviewedTooEarly) => "The review came before the plan: review again",
+            _ => "The merge applies this plan, once it is approved",
         };
-        (State::Passed, end.to_owned())
+        (if lacks_approval { State::Waiting } else { State::Passed }, end.to_owned())
     } else if situation.awaits_merge(workspace) {
         (State::Passed, effect.status())
     } else {

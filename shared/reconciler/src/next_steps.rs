@@ -11,16 +11,36 @@ use plangate_records::advice::{Adviser, NextStep};
 use plangate_records::pull_request::requirements::wrong_time;
 use plangate_records::pull_request::status::Outcome;
 use plangate_records::pull_request::{PullRequestId, Unapplied};
+use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
+use plangate_wire::ReportedResult;
 
 use crate::situation::Situation;
 
 /// Replaces each run of a record by its renewal, which can come from Slack or the command line. The forge has to verify that one, too.
+/// A run that only repeats an earlier one is replaced by that, also in the report.
 pub(crate) async fn follow_renewals(
     store: &dyn Store,
     record: &mut PullRequestRecord,
     situation: &mut Situation,
 ) -> Result<(), Error> {
+    let Situation { report, runs, .. } = situation;
+    let reported = report.iter_mut().flat_map(|report| &mut report.workspaces);
+    let reported = reported.filter_map(|one| match &mut one.result {
+        ReportedResult::Planned { run } => Some(run),
+        _ => None,
+    });
+    let mut kept_runs = Vec::new();
+    for id in record.runs.values_mut().chain(reported) {
+        if let Some(kept) = runs.get(id).and_then(Run::kept_run).cloned() {
+            kept_runs.push(kept.clone());
+            *id = kept;
+        }
+    }
+    for kept in kept_runs {
+        situation.refresh(RunRow::load(store, &kept).await?.run);
+    }
+
     for id in record.runs.values_mut() {
         while let Some(renewal) = situation.runs.get(id).and_then(|run| run.renewed_as.clone()) {
             situation.runs.insert(renewal.clone(), RunRow::load(store, &renewal).await?.run);
@@ -42,6 +62,7 @@ impl Situation {
             if !self.is_time_for(workspace)
                 || !self.is_unapplied(workspace)
                 || self.survey.ahead.contains_key(workspace)
+                || self.awaited_in_batch(workspace).is_some()
             {
                 continue;
             }
@@ -77,6 +98,7 @@ impl Situation {
                 _ if self.survey.ahead.contains_key(workspace) => Unapplied::InProgress {},
                 _ if self.has_failed_plan(workspace) => Unapplied::HeldBack {},
                 _ if !self.is_unapplied(workspace) => continue,
+                _ if self.awaited_in_batch(workspace).is_some() => Unapplied::InProgress {},
                 None if self.misses_requirement(workspace) => Unapplied::MissesRequirement {},
                 None if self.is_blocked(workspace) || self.has_partial_plan(workspace) => Unapplied::HeldBack {},
                 // The command for a later workspace is that for all.

@@ -36,7 +36,7 @@ impl Situation {
         let mut found = self.against(workspace, &self.requirements(workspace));
         found.extend(self.survey.lacks_approvers.get(workspace).map(|merge| {
             let why = match merge.unknown_person {
-                true => "needs two approvers, because a contributor's account has no principal. Add that account or another approver",
+                true => "needs two approvers, because an unknown account or a bot that writes on request has contributed. Add that account or another approver",
                 false => "too few people are allowed to approve. Add an approver",
             };
             format!("The apply includes {0}, which {why}, or revert {0}.", merge.name)
@@ -163,6 +163,9 @@ impl Situation {
         if stage == Stage::Closed || !self.is_unapplied(workspace) {
             return advice;
         }
+        if let Some(number) = self.awaited_in_batch(workspace).filter(|_| self.withdrawn_by(workspace).is_none()) {
+            advice.push(format!("#{number} was merged in the same push, and has the apply of this workspace."));
+        }
         if let Some(by) = self.withdrawn_by(workspace) {
             advice.push(format!("`{by}` withdrew this merge."));
         }
@@ -226,6 +229,14 @@ impl Situation {
                 needed => format!("{} must approve {apply}", names(needed)),
             };
             return Some(format!("{need}, so someone else must merge."));
+        }
+        let is_requested = self.survey.author.as_ref().is_some_and(|author| author.writes_on_request != Some(false));
+        if is_requested && !expected.approvers().is_empty() {
+            return Some(format!(
+                "Too few people can approve {apply}: {} writes what a person asks for, so two different people must approve. Ask an \
+                 administrator to add an approver, or to set `writes_on_request: false` if nobody can choose what this bot writes.",
+                listed(&[&self.facts.author.login])
+            ));
         }
         if expected.has_unknown_person() && !expected.approvers().is_empty() {
             let account = match self.survey.author {

@@ -63,7 +63,7 @@ use crate::survey::{ReconcileError, Surveyor};
 use crate::targets::{ReportMismatch, seen};
 use crate::unread_withdrawals::UnreadWithdrawals;
 use crate::withdrawal::Withdrawer;
-use crate::{changes, shown_plans, uploads};
+use crate::{changes, second_reads, shown_plans, uploads};
 
 /// How long a record is leased, in seconds: longer than the function can run.
 const LEASE_SECONDS: u32 = 300;
@@ -247,7 +247,8 @@ impl Worker<'_> {
                 }
                 let inbox =
                     Inbox::read(self.store, forge.as_ref(), &leased.record, self.console.is_some(), now).await?;
-                forge.pull_request(id.number).await?.map(|facts| (inbox, facts))
+                let pause = self.pauses.first().copied().unwrap_or_default();
+                second_reads::pull_request(forge.as_ref(), id.number, pause).await?.map(|facts| (inbox, facts))
             }
             None => None,
         };
@@ -257,12 +258,22 @@ impl Worker<'_> {
         };
         let context =
             StepContext { store: self.store, objects: self.objects, workflow: self.workflow, format: self.format, now };
-        let situation = self.read(&leased.record, facts, workspaces.clone(), now).await?;
+        let mut situation = self.read(&leased.record, facts, workspaces.clone(), now).await?;
+        // A cancel holds for the commit that is the newest one now, and the runs of any other one end.
+        let has_command = situation.stage() == Stage::Open && inbox.has_news(&leased.record);
+        if (has_command || second_reads::may_miss_push(&situation, &leased.record))
+            && let Some(facts) = forge.pull_request(id.number).await?.filter(|facts| *facts != situation.facts)
+        {
+            situation = self.read(&leased.record, facts, workspaces.clone(), now).await?;
+        }
         let (mut surveyor, mut reused_from) = (Surveyor::new(&context, forge.as_ref(), &id, &situation), None);
         if let Some(last) = last
             && last.suffices(self.store, leased, &inbox, &situation).await?
         {
             (surveyor, reused_from) = (surveyor.reusing(last.responses), Some(last.at));
+        }
+        if let Some(batch) = Box::pin(surveyor.merge_batch(&situation)).await? {
+            situation.join_batch(batch);
         }
         let mut reconciler = Reconciler {
             worker: self,
@@ -530,9 +541,9 @@ impl<'a> Reconciler<'a> {
             && newest.is_some_and(|newest| newest.since.seconds_until(self.situation.now) < MAX_MERGE_AGE_SECONDS)
     }
 
-    /// Whether the merge asks for applies. Of several merges in one push, the last one applies all.
-    fn merge_proposes(&self) -> bool {
-        self.situation.facts.merged_as.as_ref() == Some(self.situation.commit()) && self.is_recent_merge()
+    /// Whether the merge asks for an apply in a workspace.
+    fn merge_proposes(&self, workspace: &WorkspaceId) -> bool {
+        self.situation.is_own_to_propose(workspace) && self.is_recent_merge()
     }
 
     /// Decides once about each bundle that the job of the merge has uploaded. The job plans those that get no apply here.
@@ -541,8 +552,8 @@ impl<'a> Reconciler<'a> {
         let mut bundles = uploads::uploaded(&self.situation);
         bundles.retain(|workspace, _| !record.decided_uploads.contains(workspace));
         let decided: Vec<WorkspaceId> = bundles.keys().cloned().collect();
-        bundles.retain(|workspace, _| !record.proposed.contains(workspace));
-        if !bundles.is_empty() && self.merge_proposes() {
+        bundles.retain(|workspace, _| !record.proposed.contains(workspace) && self.merge_proposes(workspace));
+        if !bundles.is_empty() {
             let actions =
                 uploads::applies(self.context.store, &mut self.surveyor, &mut self.situation, &bundles).await?;
             self.propose_for_merger(actions).await?;
@@ -566,12 +577,13 @@ impl<'a> Reconciler<'a> {
         let record = &self.leased.record;
         let plan = |workspace| situation.newest_run(workspace).filter(|run| run.is_preview());
         // The runs begin together, so that they can be approved together.
-        if !self.merge_proposes() || situation.newest.keys().filter_map(plan).any(is_planning) {
+        if situation.newest.keys().filter_map(plan).any(is_planning) {
             return Ok(());
         }
         let (mut actions, mut ahead) = (BTreeMap::new(), BTreeMap::new());
         for workspace in situation.newest.keys().filter(|workspace| !record.proposed.contains(workspace)) {
             if let Some(plan) = plan(workspace)
+                && self.merge_proposes(workspace)
                 && !plan.options.is_partial()
                 && situation.proposes_on_merge(workspace)
                 && situation.is_unapplied(workspace)
@@ -830,12 +842,15 @@ impl<'a> Reconciler<'a> {
                 self.kept_plans.clone_from(&self.leased.record.shown_plans);
             }
             let places = Box::pin(ApprovalPlaces::load(store, &decisions, &self.situation)).await?;
-            let (comment, whole) = publisher.comment(&display, &places, record.comment).await?;
-            if comment != record.comment {
-                self.leased.record.comment = comment;
-                keep(store, self.leased, self.context.now).await?;
+            if let Some((written, whole)) = publisher.comment(&display, &places, record.comment).await? {
+                if self.leased.record.comment.replace(written.id) != Some(written.id) {
+                    if record.comment.is_some() {
+                        shown_plans::note_deletion(&mut self.leased.record);
+                    }
+                    keep(store, self.leased, self.context.now).await?;
+                }
+                shown_plans::note_written(&mut self.leased.record, &self.situation, &whole, written.at);
             }
-            shown_plans::note_written(&self.surveyor, &mut self.leased.record, &self.situation, &whole).await?;
         }
         if display.is_followed(record.comment.is_some())
             && !(display.expects_pipeline() && self.forge.awaits_pipeline(facts))

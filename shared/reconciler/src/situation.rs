@@ -104,8 +104,32 @@ pub(crate) struct Survey {
     pub(crate) unmerged: UnmergedRuns,
     /// Whether the apply will need an approval besides the review, where reviews can count or the merge applies the plan.
     pub(crate) second_approval: BTreeMap<WorkspaceId, String>,
-    /// Where no approval from before the merge is expected to be enough, although the merge can apply the plan.
-    pub(crate) asks_after_merge: BTreeSet<WorkspaceId>,
+    /// What the merge is expected to do with each plan that it can apply.
+    pub(crate) merge_forecasts: BTreeMap<WorkspaceId, MergeForecast>,
+    /// The merges that share the push of this one.
+    pub(crate) batch: Option<MergeBatch>,
+}
+
+/// Whether the plan of an open pull request has the approvals that its merge needs.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum MergeForecast {
+    Approved,
+    MayBeAutoApproved,
+    /// No approval from before the merge is expected to be enough.
+    AsksAfterMerge,
+    NeedsApproval,
+    /// The same, although the pull request has a review.
+    ReviewedTooEarly,
+}
+
+/// Several merges that share the report of one push.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct MergeBatch {
+    pub(crate) merges: BTreeSet<u64>,
+    /// The one that has the newest commit. It proposes every workspace without an owner.
+    pub(crate) last: u64,
+    /// The workspaces that only one of them changes. Their files are exactly those of its reviewed plan.
+    pub(crate) owners: BTreeMap<WorkspaceId, u64>,
 }
 
 /// Whether a run has not ended, and nobody has asked for its end.
@@ -178,9 +202,11 @@ impl Situation {
     }
 
     /// The runs of the pull request's last commit that were proposed for its merge, oldest first, whatever has become of them.
+    /// One that only repeats an earlier run is none of them.
     pub(crate) fn runs_for_merge(&self, workspace: &WorkspaceId) -> impl DoubleEndedIterator<Item = &Run> {
         let is_of_head = |run: &&Run| run.on_merge.as_ref().is_some_and(|on_merge| on_merge.commit == self.facts.head);
-        self.survey.unmerged.get(workspace).into_iter().flatten().filter(is_of_head)
+        let listed = self.survey.unmerged.get(workspace).into_iter().flatten();
+        listed.filter(is_of_head).filter(|run| run.kept_run().is_none())
     }
 
     /// The last of those.

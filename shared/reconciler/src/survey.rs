@@ -6,6 +6,8 @@ pub(crate) mod contents;
 mod first_pull_request;
 mod history;
 pub(crate) mod kept_history;
+mod merge_batch;
+mod merge_forecast;
 mod mergers;
 mod on_merge;
 mod outdated_previews;
@@ -20,6 +22,7 @@ mod upstream;
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::{Mutex, PoisonError};
+use std::time::Duration;
 
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::CommitId;
@@ -46,7 +49,8 @@ use self::cache::{AccountCache, CountedReviews, HistoryCache, unless_refused};
 use self::kept_history::KeptHistory;
 use self::update_scope::UpdateScope;
 use crate::requirements::ReviewState;
-use crate::situation::{Situation, reported_runs};
+use crate::second_reads;
+use crate::situation::{Situation, is_open_apply, reported_runs};
 
 /// Why a reconciliation has not come to its end.
 #[derive(Debug, thiserror::Error)]
@@ -129,6 +133,7 @@ impl<'a> Surveyor<'a> {
         Box::pin(self.read_applied_commits(situation)).await?;
         for workspace in &ids {
             self.compare(situation, workspace).await?;
+            self.find_earlier_inclusion(situation, workspace).await?;
             let Some(run) = situation.newest_run(workspace) else { continue };
             if run.status == Status::Queued {
                 match LockRow::load(self.store, workspace).await?.lock.lock {
@@ -250,6 +255,45 @@ impl<'a> Surveyor<'a> {
         Ok(())
     }
 
+    /// A merge that a later apply has included stays settled. A run without a commit, such as a hotfix, builds on that apply.
+    async fn find_earlier_inclusion(
+        &mut self,
+        situation: &mut Situation,
+        workspace: &WorkspaceId,
+    ) -> Result<(), ReconcileError> {
+        let own = situation.newest_run(workspace);
+        let is_settled = situation.survey.applied_with.contains_key(workspace) || own.is_some_and(Run::has_succeeded);
+        if situation.stage() != Stage::Merged || is_settled || own.is_some_and(is_open_apply) {
+            return Ok(());
+        }
+        let since = match own {
+            Some(own) => Some(own.proposed_at),
+            None => self.run(situation.survey.reviewed.get(workspace)).await?.map(|plan| plan.proposed_at),
+        };
+        let (Some(since), Some(history)) = (since, situation.survey.histories.get(workspace)) else { return Ok(()) };
+
+        let current = history.current.clone();
+        for id in history.newest_first().cloned().collect::<Vec<_>>() {
+            let Some(run) = self.run(Some(&id)).await?.filter(|run| run.ended_at >= Some(since)) else { break };
+            if !run.was_fully_applied() || !has_known_content(&run) {
+                continue;
+            }
+            let is_of_merge = run.pull_request().is_none_or(|source| source.merged);
+            let has_same_values = run.is_from_forge() || applied_commit(&run) != Some(situation.facts.newest_commit());
+            // The current one was compared already.
+            if current != Some(id)
+                && is_of_merge
+                && has_same_values
+                && !self.is_own(&run)
+                && self.has_applied(Some(&run), &situation.facts).await?
+            {
+                situation.survey.applied_with.insert(workspace.clone(), run);
+            }
+            break;
+        }
+        Ok(())
+    }
+
     /// Whether the commit that a run has applied contains a pull request, merged or not.
     async fn has_applied(&mut self, run: Option<&Run>, facts: &PullRequestFacts) -> Result<bool, CallError> {
         let Some(commit) = run.and_then(applied_commit) else { return Ok(false) };
@@ -333,7 +377,7 @@ impl<'a> Surveyor<'a> {
         if let Some(known) = self.others.get(&number) {
             return Ok(known.clone());
         }
-        let facts = self.forge.pull_request(number).await?;
+        let facts = second_reads::pull_request(self.forge, number, Duration::ZERO).await?;
         Ok(self.others.entry(number).or_insert(facts).clone())
     }
 

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::ids::RunId;
 use plangate_base::record_format::{Feature, RecordFormat};
+use plangate_base::time::Timestamp;
 use plangate_control::Error;
 use plangate_control::documents::known_workspace;
 use plangate_control::ports::store::{Key, MOST_KEYS, Store};
@@ -15,20 +16,30 @@ use plangate_control::table::rows::RunRow;
 use plangate_control::workspaces::pauses::merges_to_reconcile;
 use plangate_records::config::pull_requests::ApplyTime;
 use plangate_records::pull_request::PullRequestId;
-use plangate_records::run::Origin;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::run::{Origin, Run};
 
-/// The pull requests that need a reconciliation, each with the position of its first record. Runs lead to them by their purpose. The end of an
-/// apply concerns the pull requests that can be applied in its workspace, and the job of a push those that were merged with it.
-/// The set has those of them whose own runs have changed, without news from the forge.
+/// What a batch asks for.
+pub(crate) struct Concerned {
+    /// The pull requests that need a reconciliation, each with the position of its first record.
+    pub(crate) pull_requests: Vec<(usize, PullRequestId)>,
+    /// Those of them whose own runs have changed, without news from the forge.
+    pub(crate) progressed: BTreeSet<PullRequestId>,
+    /// The runs that need a check before their apply, and the checks that have ended.
+    pub(crate) checks: Vec<Run>,
+}
+
+/// Runs lead to pull requests by their purpose. The end of an apply concerns the pull requests that can be applied in its workspace, and
+/// the job of a push those that were merged with it.
 ///
 /// # Errors
 /// The table does not answer.
 pub(crate) async fn concerned<'a>(
     store: &dyn Store,
     format: RecordFormat,
+    now: Timestamp,
     written: impl Iterator<Item = (usize, &'a str)>,
-) -> Result<(Vec<(usize, PullRequestId)>, BTreeSet<PullRequestId>), Error> {
+) -> Result<Concerned, Error> {
     let mut found: BTreeMap<PullRequestId, usize> = BTreeMap::new();
     let mut runs: BTreeMap<RunId, usize> = BTreeMap::new();
     let (mut commits, mut applied, mut planned) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
@@ -53,6 +64,7 @@ pub(crate) async fn concerned<'a>(
     let mut planned_commits = BTreeSet::new();
     let mut planned_workspaces = BTreeSet::new();
     let mut may_resume = BTreeMap::new();
+    let mut checks = Vec::new();
     for runs in runs.chunks(MOST_KEYS) {
         let keys: Vec<Key> = runs.iter().map(|(run, _)| run_key(run)).collect();
         for ((run, position), item) in runs.iter().zip(store.get_all(&keys).await?) {
@@ -77,6 +89,10 @@ pub(crate) async fn concerned<'a>(
                         progressed.extend((has_only_runs && !with_events.contains(&id)).then(|| id.clone()));
                         let first = found.entry(id).or_insert(*position);
                         *first = (*first).min(*position);
+                    }
+                    let is_ended_check = run.checked_run().is_some() && run.status.is_terminal();
+                    if is_ended_check || (run.status == Status::Approved && run.needs_check(now)) {
+                        checks.push(run);
                     }
                 }
                 Err(error) => tracing::error!(%run, %error, "a run cannot be read"),
@@ -127,7 +143,7 @@ pub(crate) async fn concerned<'a>(
     }
     let mut found: Vec<_> = found.into_iter().map(|(id, position)| (position, id)).collect();
     found.sort();
-    Ok((found, progressed))
+    Ok(Concerned { pull_requests: found, progressed, checks })
 }
 
 /// The id as the keys of the table have it.

@@ -146,6 +146,7 @@ impl Surveyor<'_> {
             if !record.id.repository.is_same(&self.id.repository)
                 || number == self.id.number
                 || found.contains_key(&number)
+                || situation.survey.batch.as_ref().is_some_and(|batch| batch.leaves_alone(number, workspace))
             {
                 continue;
             }
@@ -262,7 +263,7 @@ impl Surveyor<'_> {
         let ContainedPullRequest { record, facts, plan, pushed_as } = other;
         let mut run = self.run(record.runs.get(workspace)).await?;
         // Its record follows a moment later.
-        if let Some(fresh) = run.as_ref().and_then(Run::fresh_run).cloned() {
+        while let Some(fresh) = run.as_ref().and_then(Run::fresh_run).cloned() {
             run = self.run(Some(&fresh)).await?;
         }
         let may_be_preview = facts.merged_as.is_some() && self.predates_merge(&record);

@@ -58,17 +58,27 @@ impl Surveyor<'_> {
         Ok(results.filter(|(_, result)| **result != ReportedResult::Unaffected {}).map(|(id, _)| id.clone()).collect())
     }
 
-    /// Whether a command has planned the files of `preview` again, after the apply of a merge that is newer than they are. This also
-    /// shows for a report without a base.
-    async fn has_replanned_after_merge(&self, situation: &Situation, preview: &Run) -> Result<bool, ReconcileError> {
+    /// Whether a command has planned the files of `preview` again, after the apply of a merge that they lack. Without a base in the
+    /// report, only the times can tell.
+    async fn has_replanned_after_merge(
+        &mut self,
+        situation: &Situation,
+        preview: &Run,
+    ) -> Result<bool, ReconcileError> {
         let Some(again) = situation.newest_run(&preview.workspace).filter(|run| run.id != preview.id) else {
             return Ok(false);
         };
         let current = situation.survey.histories.get(&preview.workspace).and_then(|history| history.current.as_ref());
-        Ok(self.run(current).await?.is_some_and(|current| {
-            current.pull_request().is_some_and(|source| source.merged)
-                && current.proposed_at > preview.proposed_at
-                && current.proposed_at <= again.proposed_at
-        }))
+        let is_in_between = |one: &Run| one.proposed_at > preview.proposed_at && one.proposed_at <= again.proposed_at;
+        let current = self.run(current).await?.filter(is_in_between);
+        let Some(merge) = current.as_ref().and_then(Run::pull_request).filter(|source| source.merged) else {
+            return Ok(false);
+        };
+
+        // The job can have had the merge before its apply was proposed.
+        match situation.report.as_ref().and_then(|report| report.base.as_ref()) {
+            Some(base) => Ok(!unless_refused(self.contains(base, &merge.commit).await)?.unwrap_or(false)),
+            None => Ok(true),
+        }
     }
 }
