@@ -69,7 +69,7 @@ def test_planning_a_commit_again_keeps_its_run_and_the_approvals(shop: TeamRepos
         repeated = shop.newest("test", runs + 1).ended_well("planned")
         assert repeated.record["on_merge"]["earlier"] == {"run": run.id, "comparison": "same"}
         assert run.status == "awaiting_approval"
-        shop.comment(change, run.id, f"Approved by {REVIEWER}")
+        shop.comment(change, run.id, f"Approved by `{REVIEWER}`")
         has_status(shop, change, "passed")
     merges_the_reviewed_plan(shop, change, run, REVIEWER)
 
@@ -97,7 +97,7 @@ def test_late_reads_neither_void_a_review_nor_let_an_early_one_count(world: Any,
                 reviews(shop, change)
             post.open()
             run.wait("awaiting_approval")
-        assert f"Approved by {REVIEWER}" not in shop.comment(change, run.id, "terraform_data.unseen will be")
+        assert f"Approved by `{REVIEWER}`" not in shop.comment(change, run.id, "terraform_data.unseen will be")
         waits_after_the_merge(shop, change, run)
 
 
@@ -179,6 +179,7 @@ def test_each_workspace_of_a_merge_queues_batch_applies_its_reviewed_plan(world:
     shop.pipeline.plans(changes[-1], "--plan-once", role=BRANCH)
     for name, change, run, artifact in zip(environments, changes, runs, reviewed, strict=True):
         record = run.ended_well("applied").record
-        assert (record["decision"]["by"]["person"], record["plan"]["artifact"], shop.runs(name)[-1].id) == (REVIEWER, artifact, run.id)
+        newest = [one.id for one in shop.runs(name) if one.record["kind"] == "applicable"][-1]
+        assert (record["decision"]["by"]["person"], record["plan"]["artifact"], newest) == (REVIEWER, artifact, run.id)
         comment = shop.comment(change, run.id, "✅ Applied")
         assert [each for each in environments if f"{shop.name}-{each}" in comment] == [name] and "/plangate apply" not in comment
