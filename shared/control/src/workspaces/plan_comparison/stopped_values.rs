@@ -48,10 +48,11 @@ fn returning_addresses<'a>(rejected: &ProjectionView<'a>, plan: &ProjectionView<
         by_address.entry(&resource.address).or_default().push(resource);
     }
     let is_other_change = |new: &Resource<'a>| match by_address.get(&*new.address).map(Vec::as_slice) {
-        Some([old]) if !cannot_be_paired(old) && !cannot_be_paired(new) => {
-            let keeps_it = old.actions == Actions::Delete && new.actions == Actions::Update;
-            keeps_it || !in_resource(old, StoppedSide::After, new)
-        }
+        Some([old]) if !cannot_be_paired(old) && !cannot_be_paired(new) => match old.actions {
+            Actions::Delete if new.actions == Actions::Update => true,
+            Actions::Update if new.actions.replaces() => !in_attributes(old, StoppedSide::After, new),
+            _ => !in_resource(old, StoppedSide::After, new),
+        },
         _ => false,
     };
 
@@ -106,7 +107,10 @@ fn in_resource<'a>(stopped: &Resource<'a>, side: StoppedSide, new: &Resource<'a>
     if !is_edit(new) || !(is_edit(stopped) || stopped.actions.replaces()) || new.details.import.is_some() {
         return true;
     }
+    in_attributes(stopped, side, new)
+}
 
+fn in_attributes<'a>(stopped: &Resource<'a>, side: StoppedSide, new: &Resource<'a>) -> bool {
     // A value that the provider computes follows from the others.
     let changed = stopped
         .attributes

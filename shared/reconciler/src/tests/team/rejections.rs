@@ -69,9 +69,18 @@ async fn other_values_pass_and_do_not_end_the_rejection() {
     team.lands(CLEO, DAN).await;
     assert!(team.approves(DAN).await);
 
-    for (change, may_return) in
-        [(update("4", "30", false), true), (update("4", "5", true), true), (update("4", "5", false), false)]
-    {
+    let replacement = |value: &str| {
+        let mut change = update("4", value, false);
+        change["actions"] = serde_json::json!(["delete", "create"]);
+        change
+    };
+    for (change, may_return) in [
+        (update("4", "30", false), true),
+        (update("4", "5", true), true),
+        (update("4", "5", false), false),
+        (replacement("30"), true),
+        (replacement("4"), false),
+    ] {
         team.service_change = Some(change.clone());
         let number = team.opens(CLEO).await;
         assert_eq!(names_bob(&team.plan_of(number)), may_return, "{change}");
