@@ -389,6 +389,11 @@ fn uploaded(situation: &Situation, workspace: &WorkspaceId, bundle: Digest) -> B
 fn text(action: &Action, run: Option<&Run>) -> &'static str {
     match action {
         _ if action.is_apply() && run.is_some_and(Run::has_merged_plan) => "The apply of this plan was proposed.",
+        Action::Plan { .. }
+            if run.is_some_and(|run| run.on_merge.as_ref().is_some_and(|one| one.earlier.is_some())) =>
+        {
+            "Started a new plan. If it is the same, the earlier run and its approvals stay."
+        }
         Action::Plan { .. } => "Started a new plan.",
         Action::Apply { .. } | Action::ApplyUpload { .. } => "An apply was proposed. It starts with a fresh plan.",
         Action::Renew { .. } => "Planning the apply again. It will require manual approval.",

@@ -60,7 +60,7 @@ impl Situation {
             MergeEffect::Proposes => "Will be applied after a merge by someone with the `propose` permission.".to_owned(),
             MergeEffect::NeedsCommand => "The merge starts no apply: comment `/plangate apply` after it.".to_owned(),
             MergeEffect::Canceled(by) => format!(
-                "`{}` canceled this commit, so its merge will not be applied. Push a new commit, or comment `/plangate apply` after the merge.",
+                "`{}` stopped this commit, so its merge will not be applied. Push a new commit, or comment `/plangate apply` after the merge.",
                 by.name()
             ),
             MergeEffect::OtherBranch => "A merge into this branch starts no apply.".to_owned(),

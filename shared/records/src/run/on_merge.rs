@@ -127,7 +127,7 @@ coded_enum! {
         /// The state has changed.
         OtherState = "other-state" => "the state has changed",
         /// The check before the apply failed, showed other changes, or had a new severe finding.
-        OtherChanges = "other-changes" => "the check before the apply did not confirm that plan",
+        OtherChanges = "other-changes" => "the check before the apply did not confirm the approved plan",
         /// The plan file was not made from the merged files and the current secrets.
         OtherPlanFile = "other-plan-file" => "the plan file does not match the merged files and the current secrets",
         /// A review that had approved the run stopped counting before the apply.
@@ -170,7 +170,7 @@ coded_enum! {
         /// The workspace is paused.
         Paused = "paused" => "the workspace is paused after a failed, canceled or rolled-back change",
         /// A finding is about history, a failed check or plangate itself.
-        OtherFinding = "other-finding" => "it has a finding that is not about the change itself",
+        OtherFinding = "other-finding" => "it has a finding that only an approval covers, such as a stopped change",
         /// The run also applies another merge or push.
         OtherMerge = "other-merge" => "it also applies another merge or push",
         /// A finding arose after the comment showed the plan.

@@ -66,6 +66,9 @@ impl Run {
     /// What the run is for, in one line, if its proposer or its kind tells. The text is not escaped.
     #[must_use]
     pub fn title(&self) -> Option<&str> {
+        if self.checked_run().is_some() {
+            return Some("Check an approved plan before its apply");
+        }
         if let Some(message) = self.urgent().or_else(|| self.purpose.as_ref()?.message.as_ref()) {
             return Some(message.subject());
         }
@@ -89,6 +92,9 @@ impl Run {
             Status::Proposed if !self.after.is_empty() => format!("waiting for {}", self.earlier_names()),
             Status::Planned if matches!(self.drift, Some(DriftStatus::Found { .. } | DriftStatus::Standing { .. })) => {
                 "drift found".to_owned()
+            }
+            Status::Approved if self.on_merge.as_ref().is_some_and(|on_merge| on_merge.recheck.is_some()) => {
+                "approved, being checked".to_owned()
             }
             _ if self.is_ready_for_merge() => "approved, waiting for the merge".to_owned(),
             _ if self.collects_approvals() => "awaiting approval and merge".to_owned(),
