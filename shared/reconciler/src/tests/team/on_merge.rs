@@ -657,7 +657,10 @@ async fn a_crash_during_the_merge_loses_nothing_and_proposes_nothing_twice() {
 
         assert_eq!(team.approves(BOB).await, is_outdated, "call {call}");
         assert_eq!(team.plan_of(number).status, Status::Applied, "call {call}");
-        assert_eq!(team.world.runs().len() - before, usize::from(is_outdated), "call {call}");
+        // Meanwhile, the plan of each of the two workspaces can have become old.
+        let checks = team.checks_before_applies().len();
+        assert!(checks <= 2, "call {call}: {checks} checks");
+        assert_eq!(team.world.runs().len() - before - checks, usize::from(is_outdated), "call {call}");
         if !has_died {
             assert!(call > 40, "{call} calls are too few for a merge");
             break;
