@@ -9,7 +9,7 @@ from collections.abc import Iterator
 import pytest
 
 from local.tools import CATALOG_MIRROR, CATALOG_PROVIDERS, PROVIDERS, source_of
-from tests import catalog
+from tests import catalog, catalog_secrets
 from tests.catalog import Catalog, Json
 from tests.catalog_schemas import Judge, Schemas
 from tests.real.newcomer import engine
@@ -25,7 +25,7 @@ NO_PROTECTION = {
 
 
 @pytest.fixture(scope="module")
-def schemas(tmp_path_factory: pytest.TempPathFactory) -> Schemas:
+def providers(tmp_path_factory: pytest.TempPathFactory) -> list[Json]:
     mirror = os.environ.get("PLANGATE_PROVIDER_MIRROR") or pytest.skip("PLANGATE_PROVIDER_MIRROR is not set: use `make test-catalog`")
     pins = {name: PROVIDERS[name] for name in ("aws", "random", "time", "tls")} | CATALOG_PROVIDERS
     required = {name: {"source": source_of(name), "version": version} for name, (version, _, _) in pins.items()}
@@ -33,8 +33,12 @@ def schemas(tmp_path_factory: pytest.TempPathFactory) -> Schemas:
     (directory / "main.tf.json").write_text(json.dumps({"terraform": {"required_providers": required}}))
 
     engine(directory, "init", f"-plugin-dir={pathlib.Path(mirror).resolve()}", f"-plugin-dir={CATALOG_MIRROR}")
-    providers = json.loads(engine(directory, "providers", "schema", "-json"))["provider_schemas"]
-    return {kind: schema for provider in providers.values() for kind, schema in provider["resource_schemas"].items()}
+    return list(json.loads(engine(directory, "providers", "schema", "-json"))["provider_schemas"].values())
+
+
+@pytest.fixture(scope="module")
+def schemas(providers: list[Json]) -> Schemas:
+    return {kind: schema for provider in providers for kind, schema in provider["resource_schemas"].items()}
 
 
 @pytest.fixture(scope="module")
@@ -103,3 +107,10 @@ def test_the_catalog_has_each_protection_of_the_provider(schemas: Schemas, known
         (kind, name) for kind, schema in schemas.items() if kind.startswith("aws_") for name, attribute in attributes(schema["block"])
         if PROTECTION.search(name) and (attribute.get("optional") or attribute.get("required"))}
     assert {kind for kind, _ in found - listed} == set(NO_PROTECTION)
+
+
+def test_the_catalog_has_each_argument_that_a_provider_keeps_secret(providers: list[Json]) -> None:
+    wanted = catalog_secrets.render(providers)
+    if os.environ.get("PLANGATE_RECORD") == "1":
+        catalog_secrets.FILE.write_text(wanted)
+    assert catalog_secrets.FILE.read_text() == wanted, "write it with `PLANGATE_RECORD=1 make test-catalog`"

@@ -16,10 +16,12 @@ pub mod harm;
 mod index;
 pub mod name;
 mod noun;
+mod secret_arguments;
 
 pub use entry::{ResourceType, SharedRules};
 pub use index::{canonical, common, digest, find, provider_of, types};
 pub use noun::noun;
+pub use secret_arguments::secret_arguments;
 
 use plangate_base::pattern::Pattern;
 
