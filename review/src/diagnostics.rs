@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use plangate_base::display::{inert, list_some};
 use plangate_files::FileError;
-use plangate_findings::quote;
+use plangate_findings::{code, quote};
 use plangate_overview::{Fact, FactKind, Weight};
 use plangate_plan::address::block_of_address;
 use plangate_secrets::Withholding;
@@ -35,6 +35,9 @@ pub(crate) struct Diagnostic {
     detail: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     withheld: Option<Withholding>,
+    /// The argument that a withheld text is about, if its provider marks that as sensitive.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    argument: Option<String>,
     /// The Terragrunt unit of an error, if only one fits.
     #[serde(skip_serializing_if = "Option::is_none")]
     unit: Option<String>,
@@ -62,6 +65,8 @@ pub(crate) fn redact(log: &EngineLog, roots: &[(PathBuf, bool)], rules: &FileRul
         if shown.withheld.is_none() {
             shown.title.clone_from(&raw.summary);
             shown.detail = Some(raw.detail.clone()).filter(|text| is_error && !text.is_empty());
+        } else {
+            shown.argument = fitting.iter().find_map(|(_, files)| files.secret_argument(raw));
         }
         if let [((root, _), _)] = fitting.as_slice()
             && is_error
@@ -85,7 +90,17 @@ impl Diagnostic {
         let address = address.as_ref().filter(|address| !address.is_empty()).map(|one| inert(&block_of_address(one)));
         let (file, line) = range.as_ref().map(|range| (inert(&range.filename), range.start.line)).unzip();
         let title = if is_public_title(summary) { summary } else { NOT_SHOWN }.to_owned();
-        Self { severity: *severity, title, address, file, line, detail: None, withheld: None, unit: None }
+        Self {
+            severity: *severity,
+            title,
+            address,
+            file,
+            line,
+            detail: None,
+            withheld: None,
+            argument: None,
+            unit: None,
+        }
     }
 
     pub(crate) fn is_in(&self, unit: &str) -> bool {
@@ -109,6 +124,12 @@ pub(crate) fn to_errors(path: &Path, diagnostics: &[Diagnostic]) -> Vec<FileErro
     let describe = |error: &Diagnostic| {
         let place = error.place().map(|place| format!(" (`{}`)", place.replace('`', "'"))).unwrap_or_default();
         let text = match (&error.detail, error.withheld) {
+            (_, Some(_)) if let Some(name) = &error.argument => {
+                format!(
+                    ". Its text is not shown, because it is about {}, which the provider marks as sensitive",
+                    code(name)
+                )
+            }
             (_, Some(why)) => format!(". Its text is not shown, because {}", explain(why)),
             (Some(detail), None) => format!(": {}", quote(detail)),
             (None, None) => String::new(),

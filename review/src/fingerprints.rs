@@ -9,7 +9,7 @@ use plangate_guardrails::completion::{Completion, EvaluatedPlan};
 use plangate_guardrails::unknown_values::UnknownValues;
 use plangate_guardrails::unset_values::{has_unreviewable_part, is_left_unset};
 use plangate_projection::Shown;
-use plangate_secrets::RedactionPolicy;
+use plangate_secrets::{DeclaredSecrets, RedactionPolicy};
 
 /// More are no exception that somebody accepts one by one.
 const MAX_VALUES: usize = 200;
@@ -50,7 +50,8 @@ pub(crate) fn of_unknown_values(
     let places = Vec::from_iter(places);
     let (modules, files) = (directory.definitions(), directory.to_configuration(redactions.secret_variables.clone()));
     let secrets = plan.projection.secrets(plan.document, redactions);
-    let sources = Sources { plan: plan.document, modules: &modules, files: &files, secrets: &secrets };
+    let declared = &DeclaredSecrets::from_plan(&files, redactions, plan.document, &secrets);
+    let sources = Sources { plan: plan.document, modules: &modules, files: &files, secrets: &secrets, declared };
     let mut by_address = BTreeMap::<&str, Vec<Option<Digest>>>::new();
     for ((address, _), digest) in places.iter().zip(fingerprints(sources, redactions, &places)) {
         by_address.entry(address).or_default().push(digest);

@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use plangate_bundle::WorkingDirectory;
+use plangate_hcl::Body;
 use plangate_secrets::{EngineError, ErrorTexts, RedactionPolicy, Withholding};
 
 use crate::engine_log::{EngineLog, RawDiagnostic};
@@ -55,13 +56,33 @@ impl PlannedFiles {
         let error = EngineError { title: &diagnostic.summary, detail: &diagnostic.detail };
         let Some(range) = &diagnostic.range else { return texts.why_withheld(&error) };
 
-        // Several calls can share a file, and a diagnostic does not name its module.
-        let path = self.directory.join(&range.filename);
-        let path = path.parent().and_then(|module| Some(module.canonicalize().ok()?.join(path.file_name()?)));
-        let calls = Vec::from_iter(files.files().filter(|(_, file, _)| Some(file) == path.as_ref()));
-        let line = (!range.filename.ends_with(".json")).then_some(range.start.line);
-
-        let why = calls.iter().filter_map(|(prefix, _, body)| texts.why_withheld_at(&error, prefix, body, line)).min();
+        let calls = self.calls(files, &range.filename);
+        let why = calls
+            .iter()
+            .filter_map(|(prefix, body)| texts.why_withheld_at(&error, prefix, body, line(diagnostic)))
+            .min();
         why.or(calls.is_empty().then_some(Withholding::NoFiles))
     }
+
+    /// Returns the argument that a diagnostic is about, if its provider marks that as sensitive.
+    pub(crate) fn secret_argument(&self, diagnostic: &RawDiagnostic) -> Option<String> {
+        let error = EngineError { title: &diagnostic.summary, detail: &diagnostic.detail };
+        let calls = self.calls(&self.analysis.as_ref()?.0, &diagnostic.range.as_ref()?.filename);
+        ErrorTexts::secret_argument(&error, calls.first()?.1, line(diagnostic))
+    }
+
+    /// Several calls can share a file, and a diagnostic does not name its module.
+    fn calls<'f>(&self, files: &'f WorkingDirectory, name: &str) -> Vec<(String, &'f Body)> {
+        let path = self.directory.join(name);
+        let path = path.parent().and_then(|module| Some(module.canonicalize().ok()?.join(path.file_name()?)));
+        files
+            .files()
+            .filter(|(_, file, _)| Some(file) == path.as_ref())
+            .map(|(prefix, _, body)| (prefix, &**body))
+            .collect()
+    }
+}
+
+fn line(diagnostic: &RawDiagnostic) -> Option<usize> {
+    diagnostic.range.as_ref().filter(|range| !range.filename.ends_with(".json")).map(|range| range.start.line)
 }

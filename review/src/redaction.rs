@@ -1,11 +1,12 @@
 //! Adds to a plan what a runner learns from the configuration, and finds its secrets.
 
 use plangate_bundle::WorkingDirectory;
-use plangate_completion::{Sources, predict};
+use plangate_completion::{Sources, omit_constants, predict};
+use plangate_guardrails::completion::is_judged;
 use plangate_plan::document::PlanDocument;
 use plangate_secrets::{
-    Configuration, FoundSecrets, PlanOutline, RedactionPolicy, RemoteOutputRule, SecretInputs, SecretSearch,
-    find_secrets,
+    Configuration, DeclaredSecrets, FoundSecrets, PlanOutline, RedactionPolicy, RemoteOutputRule, SecretInputs,
+    SecretSearch, find_secrets,
 };
 
 pub(crate) struct Redaction {
@@ -34,8 +35,7 @@ pub(crate) fn with_files(
     let secrets = find(plan, policy, files.as_ref(), RemoteOutputRule::FromPlan);
 
     if let Some(directory) = directory {
-        plan.set_proofs(directory.proofs(plan, &policy.secret_variables));
-        add_predictions(plan, policy, directory, &secrets.search);
+        complete(plan, policy, directory, &secrets.search, true);
     }
     secrets.search
 }
@@ -78,23 +78,30 @@ pub(crate) fn like_a_run(
 
     if let Some(directory) = directory {
         plan.set_dynamic_blocks(directory.dynamic_blocks());
-        plan.set_proofs(directory.proofs(plan, &policy.secret_variables));
         plan.add_programs(directory.programs());
-    }
-    if let Some(directory) = current {
-        add_predictions(plan, policy, directory, &secrets.search);
+        complete(plan, policy, directory, &secrets.search, !is_outdated);
     }
     Redaction { secrets, gap, has_all_files: has_all_modules && current.is_some() }
 }
 
-fn add_predictions(
+/// Adds the proofs, and the predictions if the files are those that were planned.
+fn complete(
     plan: &mut PlanDocument<'_>,
     policy: &RedactionPolicy,
     directory: &WorkingDirectory,
     secrets: &SecretSearch,
+    is_current: bool,
 ) {
-    let (modules, files) = (directory.definitions(), directory.to_configuration(policy.secret_variables.clone()));
-    plan.set_predictions(predict(Sources { plan, modules: &modules, files: &files, secrets }));
+    let files = directory.to_configuration(policy.secret_variables.clone());
+    let declared = DeclaredSecrets::from_plan(&files, policy, plan, secrets);
+    let mut proofs = directory.proofs(plan, &policy.secret_variables);
+    omit_constants(&mut proofs, plan, &declared);
+    plan.set_proofs(proofs);
+
+    if is_current {
+        let sources = Sources { plan, modules: &directory.definitions(), files: &files, secrets, declared: &declared };
+        plan.set_predictions(predict(sources, is_judged));
+    }
 }
 
 fn find(

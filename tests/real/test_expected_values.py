@@ -24,6 +24,7 @@ CASES = pathlib.Path(__file__).with_name("expected")
 LEAST = {"ordinary": (100, 90), "hostile": (15, 0), "rewritten": (1, 0)}
 SECRET = "planted-passphrase"
 HOLE = re.compile("⟨[^⟩]*⟩")
+OMITTED = re.compile(r"\((not shown \d+|sensitive value)\)")
 EMPTY = (None, "", [], {})
 CONTAINER_DEFAULTS = (("essential", True), ("protocol", "tcp"), ("cpu", 0), ("hostPort", 0))
 
@@ -59,7 +60,9 @@ def fillings(expected: Any, actual: Any, holes: Json) -> Iterator[Json]:
     """Each way to fill further holes so that the values are equal."""
     if type(expected) is not type(actual):
         return
-    if isinstance(expected, str) and (hole := HOLE.search(expected)):
+    if isinstance(expected, str) and OMITTED.fullmatch(expected):
+        yield holes
+    elif isinstance(expected, str) and (hole := HOLE.search(expected)):
         if actual.startswith(expected[:hole.start()]):
             rest = actual[hole.start():]
             for end in range(1, re.match("[^*?\"']*", rest).end() + 1):

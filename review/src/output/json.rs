@@ -129,11 +129,15 @@ fn to_plan<'a>(summary: &'a PlanSummary<'_>, plan: &'a JudgedPlan) -> JsonPlan<'
     }
 }
 
-/// A prediction that is redacted is left out.
+/// A prediction that is redacted as a whole is left out.
 fn to_expected(summary: &PlanSummary<'_>) -> Vec<Value> {
     let all = summary.plan.resources.iter().flat_map(|one| one.attributes.iter().map(move |part| (&one.address, part)));
     let expected = all.filter(|(_, part)| part.is_expected()).filter_map(|(address, part)| {
-        let Some(Shown::Known(value)) = &part.after else { return None };
+        let value = match (&part.after, &part.outline) {
+            (Some(Shown::Known(value)), _) => value,
+            (_, Some(outline)) if outline.is_partly_readable() => outline.after.as_ref()?,
+            _ => return None,
+        };
         Some(json!({ "address": address, "path": part.path, "value": serde_json::from_str::<Value>(&value.to_json()).ok()? }))
     });
     expected.collect()

@@ -1,12 +1,13 @@
 //! Values that are unknown until apply are predicted, shown and judged. tests/real/test_expected_values.py compares them with an apply.
 
+use plangate_plan::document::PredictionLimit;
 use serde_json::{Value, json};
 
 use crate::project::{FORMATS, Project, SECRET, create, plan, row};
 
-const GATE: &str = "- --configuration . --fail-on high";
+pub(crate) const GATE: &str = "- --configuration . --fail-on high";
 const USER: &str = "aws_s3_bucket_policy.new";
-const ROLE: &str = r#"{ AWS = "arn:aws:iam::111122223333:role/reports" }"#;
+pub(crate) const ROLE: &str = r#"{ AWS = "arn:aws:iam::111122223333:role/reports" }"#;
 const FILES: &str = r#"
     resource "aws_s3_bucket" "new" { bucket = "exports" }
     resource "aws_kms_key" "new" {}
@@ -17,13 +18,19 @@ const FILES: &str = r#"
     variable "team" {}
 "#;
 
-fn unknown(mut row: Value, names: &[&str]) -> Value {
+pub(crate) fn unknown(mut row: Value, names: &[&str]) -> Value {
     row["change"]["after_unknown"] = Value::from_iter(names.iter().map(|name| (*name, true)));
     row
 }
 
 /// A plan in which `attribute` of `user` is `expression`. `more` is further configuration.
-fn planned(user: Value, attribute: &str, expression: &str, more: &str, edit: impl FnOnce(&mut Value)) -> Project {
+pub(crate) fn planned(
+    user: Value,
+    attribute: &str,
+    expression: &str,
+    more: &str,
+    edit: impl FnOnce(&mut Value),
+) -> Project {
     let queue = json!({ "name": "jobs", "arn": "arn:aws:sqs:eu-west-1:111122223333:jobs", "note": "harbor-note" });
     let (kind, name) = user["address"].as_str().unwrap().split_once('.').unwrap();
     let files = format!("{FILES}{more}\nresource {kind} {name} {{\n {attribute} = {expression}\n}}\n");
@@ -53,11 +60,11 @@ fn planned(user: Value, attribute: &str, expression: &str, more: &str, edit: imp
     project
 }
 
-fn with_policy(expression: &str, more: &str) -> Project {
+pub(crate) fn with_policy(expression: &str, more: &str) -> Project {
     planned(create(USER, &json!({ "bucket": "exports" })), "policy", expression, more, |_| {})
 }
 
-fn allowing(principal: &str, resource: &str) -> String {
+pub(crate) fn allowing(principal: &str, resource: &str) -> String {
     format!(
         r#"jsonencode({{ Statement = [{{ Effect = "Allow", Action = "s3:GetObject", Principal = {principal}, Resource = "{resource}" }}] }})"#
     )
@@ -68,14 +75,14 @@ fn objects(principal: &str) -> String {
 }
 
 /// The worst severity, whether the plan is unreviewable, and the exit code.
-fn result(project: &Project) -> (String, bool, i32) {
+pub(crate) fn result(project: &Project) -> (String, bool, i32) {
     let review = project.json(GATE)["plans"][0].take();
     assert_eq!(review["verdict"], "needs-review");
     let worst = review["findings"][0]["severity"].as_str().unwrap_or_default().to_owned();
     (worst, review["unreviewable"] == true, project.review(GATE).code)
 }
 
-fn expected(project: &Project) -> String {
+pub(crate) fn expected(project: &Project) -> String {
     project.json(GATE)["plans"][0]["expected"][0]["value"].as_str().unwrap_or_default().to_owned()
 }
 
@@ -341,7 +348,40 @@ fn too_much_work_leaves_a_value_unknown() {
         let policy = format!(
             r#"jsonencode({{ Statement = [{{ Effect = "Deny", Action = "s3:*", Resource = flatten(local.l{level}) }}] }})"#
         );
-        assert_eq!(!expected(&with_policy(&policy, &locals)).is_empty(), is_predicted);
+        let project = with_policy(&policy, &locals);
+        assert_eq!(!expected(&project).is_empty(), is_predicted);
+        assert_eq!(project.review(GATE).out.contains(PredictionLimit::Nesting.name()), !is_predicted);
+    }
+}
+
+/// Forty resources with a document of 8 KB, and then a small policy.
+fn after_large_documents(kind: &str, attribute: &str) -> Project {
+    let paths =
+        Vec::from_iter((0..200).map(|number| format!(r#""${{aws_s3_bucket.new.arn}}/reports/number-{number}/*""#)));
+    let document =
+        format!(r#"{{ Statement = [{{ Effect = "Deny", Action = "s3:*", Resource = [{}] }}] }}"#, paths.join(","));
+    let more = format!("resource {kind} large {{\n count = 40\n {attribute} = jsonencode({document})\n}}");
+    let small = allowing(ROLE, &format!("${{aws_s3_bucket.new.arn}}/{}", "daily/".repeat(1500)));
+
+    planned(create(USER, &json!({})), "policy", &small, &more, |plan| {
+        let large = (0..40).map(|index| unknown(create(&format!("{kind}.large[{index}]"), &json!({})), &[attribute]));
+        drop(plan["resource_changes"].as_array_mut().unwrap().splice(..0, large));
+    })
+}
+
+#[test]
+fn documents_that_no_check_reads_take_no_room_and_a_full_room_is_named() {
+    let dashboards = after_large_documents("aws_cloudwatch_dashboard", "dashboard_body");
+    assert_eq!(result(&dashboards), ("medium".to_owned(), false, 0));
+    assert!(!dashboards.review(GATE).out.contains("limits.md"));
+
+    let policies = after_large_documents("aws_iam_policy", "policy");
+    assert!(result(&policies).1);
+    for format in ["", "--markdown", "--html -"] {
+        assert!(
+            policies.review(&format!("{GATE} {format}")).out.contains("because of the limit on the size of a plan"),
+            "{format}"
+        );
     }
 }
 

@@ -13,6 +13,7 @@ mod formats;
 mod hidden_values;
 mod inputs;
 mod messages;
+mod predicted_secrets;
 mod project;
 mod redaction;
 mod several_plans;

@@ -125,3 +125,29 @@ fn after_an_error_no_plan_is_read() {
     project.write("log", format!("Error: {SECRET}"));
     assert_eq!(project.json("plan.json --log log")["error"]["reason"], "file-invalid");
 }
+
+#[test]
+fn an_error_does_not_repeat_an_argument_that_its_provider_marks() {
+    for (kind, block, argument, is_shown) in [
+        ("aws_vpn_connection", "", "tunnel1_preshared_key", false),
+        ("aws_api_gateway_api_key", "", "value", false),
+        ("aws_mq_broker", "ldap_server_metadata", "service_account_password", false),
+        ("aws_sqs_queue", "", "delay_seconds", true),
+    ] {
+        let line = format!("{argument} = var.input");
+        let body = if block.is_empty() { format!("\n{line}") } else { format!("{block} {{\n{line}\n}}") };
+        let diagnostic = json!({
+            "severity": "error", "summary": format!("expected {argument} to be shorter, got Maple4711"), "detail": "",
+            "address": format!("{kind}.a"), "range": { "filename": "main.tf", "start": { "line": 3 } }, "snippet": { "code": line },
+        });
+        let project = Project::with_plan(&plan([]));
+        project.write("main.tf", format!("resource {kind} a {{\n{body}\n}}\nvariable input {{}}\n"));
+        project.write("log", json!({ "@level": "error", "diagnostic": diagnostic }).to_string());
+
+        for format in FORMATS {
+            let printed = project.review(&format!("plan.json --log log --configuration . {format}"));
+            assert!(printed.err.contains(argument) && printed.err.contains("main.tf:3"), "{printed:?}");
+            assert_eq!(printed.err.contains("Maple4711") || printed.out.contains("Maple4711"), is_shown, "{printed:?}");
+        }
+    }
+}

@@ -2,14 +2,15 @@
 
 use plangate_base::types::Phase;
 use plangate_bundle::Dialect;
-use plangate_completion::{Sources, predict};
+use plangate_completion::{Sources, omit_constants, predict};
+use plangate_guardrails::completion::is_judged;
 use plangate_plan::document::{
     FORMER_SECTION, NEW_ATTRIBUTES_SECTION, NewAttributes, ORIGIN_SECTION, PERMISSIONS_SECTION, PREDICTIONS_SECTION,
     PROGRAMS_SECTION, PROOFS_SECTION, PROVIDERS_SECTION, PlanDocument, PlanOrigin, REFERENCES_SECTION, is_aws_provider,
 };
 use plangate_plan::setup::{PlanSetup, SETUP_SECTION};
 use plangate_records::failure::FailureReason;
-use plangate_secrets::{RedactionPolicy, RulesVersion, SecretInputs, find_secrets};
+use plangate_secrets::{DeclaredSecrets, RedactionPolicy, RulesVersion, SecretInputs, find_secrets};
 use serde::Serialize;
 
 use crate::error::{Result, RunnerError};
@@ -56,6 +57,7 @@ pub(crate) fn add(
         apply_seconds,
         source_lines,
         directory: prepared.directory.clone(),
+        lacks_backend: prepared.modules.backends().next().is_none(),
         ..setup
     };
     sections.extend(section(SETUP_SECTION, &setup)?);
@@ -108,13 +110,15 @@ pub(crate) fn add(
 
     origin.copies.extend(plan.secret_texts().iter().cloned());
     let mut of_plan = section(REFERENCES_SECTION, &configuration.references_by_rules_4(&plan))?;
-    let proofs = configuration.proofs(&plan, &prepared.modules.secret_variables);
+    let declared = DeclaredSecrets::from_plan(&prepared.modules, &RedactionPolicy::default(), &plan, &secrets);
+    let mut proofs = configuration.proofs(&plan, &prepared.modules.secret_variables);
+    omit_constants(&mut proofs, &plan, &declared);
     of_plan.extend(section(PROOFS_SECTION, &proofs)?);
     if order.phase == Phase::Plan {
         plan.set_proofs(proofs);
-        let sources =
-            Sources { plan: &plan, modules: configuration.definitions(), files: &prepared.modules, secrets: &secrets };
-        of_plan.extend(section(PREDICTIONS_SECTION, &predict(sources))?);
+        let (modules, files) = (configuration.definitions(), &prepared.modules);
+        let sources = Sources { plan: &plan, modules, files, secrets: &secrets, declared: &declared };
+        of_plan.extend(section(PREDICTIONS_SECTION, &predict(sources, is_judged))?);
     }
     // While plangate only observes, its apply role is denied everything.
     if order.phase == Phase::Plan && order.beside.is_none() {

@@ -1,5 +1,6 @@
 //! A digest of everything that can decide an unknown value. While it stays the same, so does the value, generated parts aside.
 
+use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::digest::Digest;
@@ -10,7 +11,7 @@ use plangate_secrets::{RedactionPolicy, find_credentials};
 
 use crate::modules::{Definition, names_of, split_address};
 use crate::objects::{Object, Objects};
-use crate::predictions::{Sources, read_file, root_values};
+use crate::predictions::{Sources, read_file, root_value};
 use crate::steadiness::is_pure;
 
 /// The most variables, locals, outputs and blocks that one value may reach.
@@ -30,7 +31,7 @@ pub fn fingerprints(sources: Sources<'_>, policy: &RedactionPolicy, places: &[(&
     for (address, object) in Objects::of(sources.plan).iter() {
         instances.entry(block_of_address(address)).or_default().insert(address, object);
     }
-    let variables = root_values(sources);
+    let variables = BTreeMap::from_iter(sources.plan.sources().variables());
 
     let digest = |(address, attribute): &(&str, &str)| {
         let (calls, block, _) = split_address(address)?;
@@ -60,7 +61,7 @@ struct Walk<'w, 'p> {
     sources: Sources<'p>,
     policy: &'w RedactionPolicy,
     instances: &'w BTreeMap<String, BTreeMap<&'p str, Object<'p>>>,
-    variables: &'w BTreeMap<String, (Value<'p>, bool)>,
+    variables: &'w BTreeMap<Cow<'p, str>, Value<'p>>,
     /// What is hashed. It has no positions, so comments and other blocks do not count.
     text: String,
     open: Vec<Thing>,
@@ -73,7 +74,7 @@ impl<'p> Walk<'_, 'p> {
 
     fn write(&mut self, text: &str) -> Option<()> {
         self.text.push_str(&format!("{text:?} "));
-        (!self.sources.secrets.is_in(text) && find_credentials(text).is_empty()).then_some(())
+        (!self.sources.has_secret(text) && find_credentials(text).is_empty()).then_some(())
     }
 
     fn add_thing(&mut self, (module, name, attribute): &Thing) -> Option<()> {
@@ -98,7 +99,8 @@ impl<'p> Walk<'_, 'p> {
             definition.values(argument).try_for_each(|expression| self.add_syntax(expression))?;
         }
         if module.is_empty() {
-            let (value, _) = self.variables.get(name).filter(|(_, is_secret)| !is_secret)?;
+            let value = self.variables.get(name)?;
+            root_value(self.sources, name, value).filter(|value| !value.has_secret())?;
             return self.write(&value.to_json());
         }
         let (caller, call) = module.rsplit_once('.').unwrap_or(("", module));

@@ -2,10 +2,12 @@
 
 mod predictor;
 
-use plangate_hcl::exact::ExactValue;
+use std::collections::HashMap;
+
+use plangate_hcl::exact::{ExactValue, Limit};
 use plangate_plan::actions::Actions;
 use plangate_plan::address::is_managed;
-use plangate_plan::document::{PlanDocument, Prediction, Referred, Row};
+use plangate_plan::document::{PlanDocument, Prediction, PredictionLimit, Predictions, Referred, Row, Secrecy};
 use plangate_plan::mask::Mask;
 use plangate_plan::value::Value;
 use serde_json::Value as Json;
@@ -14,7 +16,7 @@ use self::predictor::site::Site;
 use self::predictor::{MAX_STEPS_PER_VALUE, Predictor};
 
 pub use self::predictor::Sources;
-pub(crate) use self::predictor::{read_file, root_values};
+pub(crate) use self::predictor::{read_file, root_value};
 
 const MAX_STEPS: usize = 20_000_000;
 /// Of all predictions, as JSON.
@@ -26,43 +28,65 @@ const MAX_OTHER_BYTES: usize = 2 * 1024;
 const MAX_BLOCKS: usize = 100;
 
 /// Returns the attributes that the configuration determines, holes aside. One that is proven to be a mere reference is left out.
+///
+/// `is_judged` says whether a check reads the value of a type at a path of names. Nothing else is predicted.
 #[must_use]
-pub fn predict(sources: Sources<'_>) -> Vec<Prediction> {
-    let rows = sources.plan.planned().rows.iter().filter(|row| !row.unknown().is_clear() && !row.is_deposed());
-    let rows = Vec::from_iter(rows.filter(|row| row.actions.creates() || row.actions == Actions::Update));
-    if rows.is_empty() {
-        return Vec::new();
+pub fn predict(sources: Sources<'_>, is_judged: fn(&str, &[&str]) -> bool) -> Predictions {
+    let wanted = wanted_attributes(sources.plan, is_judged);
+    let mut predictions = Predictions::default();
+    if wanted.is_empty() {
+        return predictions;
     }
 
     let settled = plangate_plan::references::SettledValues::of(sources.plan);
     let is_settled = |block: &str, attribute: Option<&str>| settled.is_settled(block, attribute);
     let predictor = Predictor::new(sources, &is_settled);
     let (mut steps_left, mut bytes_left) = (MAX_STEPS, MAX_BYTES);
-    let mut predictions = Vec::new();
-    for row in rows {
-        for (name, unknown) in row.unknown().keys().iter().filter(|(name, _)| !is_proven(sources.plan, row, name)) {
-            let steps = steps_left.min(MAX_STEPS_PER_VALUE);
-            predictor.budget.steps.set(steps);
-            let (value, taint) = predictor.with_taint(|| predict_attribute(&predictor, row, name, unknown));
-            steps_left -= steps - predictor.budget.steps.get();
+    for (row, name) in wanted {
+        let steps = steps_left.min(MAX_STEPS_PER_VALUE);
+        predictor.budget.steps.set(steps);
+        let predicted = predict_attribute(&predictor, row, name, &mut bytes_left);
+        steps_left -= steps - predictor.budget.steps.get();
 
-            let Some(value) = value else { continue };
-            let is_document = value.as_str().is_none_or(|text| text.trim_start().starts_with(['{', '[']));
-            let bytes = value.to_string().len();
-            if bytes <= bytes_left.min(if is_document { MAX_DOCUMENT_BYTES } else { MAX_OTHER_BYTES }) {
-                bytes_left -= bytes;
-                let (address, attribute) = (row.address.to_string(), name.to_string());
-                predictions.push(Prediction {
-                    address,
-                    attribute,
-                    value,
-                    is_secret: taint.is_secret,
-                    reads: taint.reads,
-                });
-            }
+        match predicted {
+            Ok(prediction) => predictions.values.push(prediction),
+            Err(Some(limit)) => predictions.limited.push((row.address.to_string(), name.to_owned(), limit)),
+            Err(None) => {}
         }
     }
     predictions
+}
+
+fn wanted_attributes<'p>(
+    plan: &'p PlanDocument<'p>,
+    is_judged: fn(&str, &[&str]) -> bool,
+) -> Vec<(&'p Row<'p>, &'p str)> {
+    // The resources of a type have the same unknown attributes.
+    let mut answers = HashMap::new();
+    let mut wanted = Vec::new();
+    for row in plan.planned().rows.iter().filter(|row| !row.is_deposed()) {
+        let changes = row.actions.creates() || row.actions == Actions::Update;
+        for (name, unknown) in row.unknown().keys().iter().filter(|_| changes) {
+            let is_read = marked_paths(unknown, vec![name])
+                .into_iter()
+                .any(|path| *answers.entry((&row.kind, path)).or_insert_with_key(|(kind, path)| is_judged(kind, path)));
+            if is_read && !is_proven(plan, row, name) {
+                wanted.push((row, name.as_ref()));
+            }
+        }
+    }
+    wanted
+}
+
+fn marked_paths<'m>(mask: &'m Mask<'_>, path: Vec<&'m str>) -> Vec<Vec<&'m str>> {
+    match mask {
+        Mask::Clear => Vec::new(),
+        Mask::Whole => vec![path],
+        Mask::Items(items) => items.iter().flat_map(|item| marked_paths(item, path.clone())).collect(),
+        Mask::Keys(fields) => {
+            fields.iter().flat_map(|(key, field)| marked_paths(field, [&path[..], &[key.as_ref()]].concat())).collect()
+        }
+    }
 }
 
 /// Whether a proof says it all. The address of a resource says more than its generated id.
@@ -76,18 +100,54 @@ fn is_proven(plan: &PlanDocument<'_>, row: &Row<'_>, name: &str) -> bool {
     })
 }
 
-fn predict_attribute(predictor: &Predictor<'_>, row: &Row<'_>, name: &str, unknown: &Mask<'_>) -> Option<Json> {
-    let site = Site::of_instance(predictor, &row.address)?;
-    let definition =
-        site.own_definition().filter(|one| row.actions == Actions::Create || !one.ignores_changes_of(name))?;
-    let evaluated = site.argument(definition.body_with(name)?, name)?;
+/// The error has the limit that is in the way, if it is one.
+fn predict_attribute(
+    predictor: &Predictor<'_>,
+    row: &Row<'_>,
+    name: &str,
+    bytes_left: &mut usize,
+) -> Result<Prediction, Option<PredictionLimit>> {
+    let (evaluated, trace) = predictor.traced(|| {
+        let site = Site::of_instance(predictor, &row.address)?;
+        let definition =
+            site.own_definition().filter(|one| row.actions == Actions::Create || !one.ignores_changes_of(name))?;
+        site.argument(definition.body_with(name)?, name)
+    });
+    let limit = trace.limit.map(|limit| match limit {
+        Limit::Steps => PredictionLimit::Steps,
+        Limit::Nesting => PredictionLimit::Nesting,
+        Limit::Size => PredictionLimit::ValueSize,
+    });
+    let evaluated = evaluated.ok_or(limit)?;
+    let has_many_blocks = evaluated.as_list().is_some_and(|list| list.items.len() > MAX_BLOCKS);
+    let value = to_attribute(predictor, row, name, &evaluated)
+        .ok_or(limit.or(has_many_blocks.then_some(PredictionLimit::Blocks)))?;
+
+    let is_document = value.as_str().is_none_or(|text| text.trim_start().starts_with(['{', '[']));
+    let bytes = value.to_string().len();
+    if bytes > if is_document { MAX_DOCUMENT_BYTES } else { MAX_OTHER_BYTES } {
+        return Err(Some(PredictionLimit::ValueSize));
+    }
+    *bytes_left = bytes_left.checked_sub(bytes).ok_or(Some(PredictionLimit::PlanSize))?;
+
+    let secrecy = match evaluated.has_secret() {
+        false => Secrecy::Public,
+        true if value.is_null() => Secrecy::Secret,
+        true => to_attribute(predictor, row, name, &evaluated.masked()).map_or(Secrecy::Secret, Secrecy::Masked),
+    };
+    Ok(Prediction { address: row.address.to_string(), attribute: name.to_owned(), value, secrecy, reads: trace.reads })
+}
+
+/// Converts the value of an argument to the one that the plan would have.
+fn to_attribute(predictor: &Predictor<'_>, row: &Row<'_>, name: &str, evaluated: &ExactValue) -> Option<Json> {
+    let unknown = row.unknown().field(name);
     let is_unset =
         matches!(evaluated, ExactValue::Null { .. }) || evaluated.as_list().is_some_and(|list| list.items.is_empty());
     if is_unset {
         return (row.actions.creates() && *unknown == Mask::Whole).then_some(Json::Null);
     }
     let planned = row.excerpt(|key| key == name).after?;
-    fill(predictor, planned.get(name), unknown, &evaluated)
+    fill(predictor, planned.get(name), unknown, evaluated)
 }
 
 /// Returns `planned` with `evaluated` in its unknown parts, if that has them all.

@@ -6,6 +6,7 @@
 //! data source that depends on a file or the environment gets no proof, because the apply evaluates its arguments again
 //! and does not compare them with the plan.
 
+mod constants;
 mod prover;
 
 use plangate_plan::document::{PlanDocument, Proofs, SoleReferences};
@@ -13,6 +14,8 @@ use plangate_plan::references::{self, SettledValues, Term};
 
 use crate::modules::Modules;
 use crate::proofs::prover::Prover;
+
+pub use constants::omit_constants;
 
 /// Proves what it can about the unknown values of `document`. Workspace secrets set the root variables `secret_variables`.
 pub fn prove(modules: &Modules, document: &PlanDocument<'_>, secret_variables: &[String]) -> Proofs {

@@ -71,6 +71,14 @@ pub fn is_about_access(kind: &str, path: &str) -> bool {
     by_type || (by_name && !is_credential)
 }
 
+/// Whether a resource of this type can have a finding as a whole, which is then about each of its attributes.
+pub(crate) fn is_only_for_access(kind: &str) -> bool {
+    match table::find(kind).or_else(|| table::find_additional(kind)) {
+        Some(entry) => entry.access_only || entry.presence != table::Presence::Object,
+        None => name_heuristics::is_access_type(kind) || table::has_provider_of(kind),
+    }
+}
+
 /// All tables as lines of text, for the digest of the rule set.
 pub(super) fn digest_lines() -> Vec<String> {
     let words = name_heuristics::digest_lines().chain(table::digest_lines()).chain(tags::DESCRIBING_TAGS);

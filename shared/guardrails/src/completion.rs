@@ -1,30 +1,39 @@
 //! Judges a plan again with what its redacted form lacks: the predicted values, and then the hidden ones.
 //!
 //! ```text
-//! plan ── predictions ── redaction ── checks ── expected values, and the records that people see
-//!   └──── all predictions, no redaction ── checks ── a code and a severity for each hidden change
+//! plan ── predictions, masks ── redaction ─┬─ checks ───────── the records that people see
+//!   │                                      └─ listed fields ── expected values
+//!   └──── real predictions, no redaction ──── checks ───────── a code and a severity for each change that is not all shown
 //! ```
 //!
 //! This only changes what people read. Eligibility, `approvals` and `forbid` follow from the plan as the engine has made it.
 
 mod holes;
+mod listed_fields;
+mod masks;
+mod selection;
 
+use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_findings::{Finding, FindingRecord, Reason, Severity, filter_path};
 use plangate_plan::address::type_of_address;
-use plangate_plan::document::{PlanDocument, Prediction};
+use plangate_plan::document::{PlanDocument, Prediction, PredictionLimit, Secrecy};
 use plangate_plan::path::is_name;
 use plangate_policy::Policy;
 use plangate_projection::{FORMAT, Projection, ProjectionView, Shown};
-use plangate_secrets::{RedactionPolicy, SecretSearch, is_withheld};
+use plangate_secrets::{PlainCredential, RedactionPolicy, SecretSearch, plain_credentials};
 
+use self::selection::{OpenValues, has_unknown_withheld, reads_withheld};
 use crate::access::definitions::{Definition, DefinitionKind};
 use crate::policy_documents::Resource;
 use crate::subject::in_use_by_address;
 use crate::unknown_values::UnknownValues;
 use crate::unset_values::{ConfigurationGaps, has_unreviewable_part};
-use crate::{GuardContext, Guardrails, describe, is_about_access};
+use crate::{GuardContext, Guardrails, describe, hidden_values, is_about_access};
+
+pub use listed_fields::ListedTexts;
+pub use selection::is_judged;
 
 /// The most bytes of the expected values, with those before the change.
 pub const MAX_EXPECTED_BYTES: usize = 768 * 1024;
@@ -67,6 +76,10 @@ pub struct Completion {
     reassessed: BTreeMap<FindingRecord, Reassessment>,
     /// The hidden attributes, each with whether the checks have seen all of it.
     hidden: BTreeMap<Place, bool>,
+    /// The added credentials that only a name suggests.
+    guessed_credentials: BTreeSet<FindingRecord>,
+    /// The addresses and attributes that stay unknown because of each limit.
+    pub limited: BTreeMap<PredictionLimit, BTreeSet<(String, String)>>,
 }
 
 impl Completion {
@@ -75,8 +88,10 @@ impl Completion {
     pub fn new(plan: EvaluatedPlan<'_>) -> Self {
         let records =
             Vec::from_iter(plan.findings.iter().map(FindingRecord::with_whole_address).filter(is_about_values));
+        let predictions = plan.document.predictions();
         let predicted =
-            plan.document.predictions().iter().map(|one| plan.projection.addresses().displayed(&one.address));
+            predictions.values.iter().map(|one| &one.address).chain(predictions.limited.iter().map(|one| &one.0));
+        let predicted = predicted.map(|address| plan.projection.addresses().displayed(address));
         let changes = plan.projection.redacted_changes().iter();
         let redacted = changes.filter(|one| one.paths.iter().any(|path| is_about_access(&one.kind, path)));
         let wanted = BTreeSet::from_iter(
@@ -89,18 +104,17 @@ impl Completion {
         let view = (!wanted.is_empty())
             .then(|| plan.projection.partial_view(|one| wanted.contains(&*one.address).then_some(one)));
         let (Some(Ok(view)), Ok(redactions)) = (view, plan.policy.withhold()) else { return completion };
-        let (secret, public): (Vec<_>, Vec<_>) =
-            useful_predictions(plan, &view, &records).into_iter().partition(|one| is_secret(one, &redactions));
+        let useful = completion.select(plan, &OpenValues::new(&view, &records, plan.gaps));
+        let (mut hidden, omitted) = completion.add_expected(plan, &view, &redactions, &useful, &records);
 
-        let public =
-            if completion.add_expected(plan, &redactions, &public, &records).is_some() { public } else { Vec::new() };
         let records = completion.records(&records);
         let expected = completion.expected.clone();
-        let mut hidden = hidden_places(&view.with_expected(&expected), &records);
-        hidden.extend(secret.iter().map(|one| place(plan.projection, one)));
-        if !hidden.is_empty() {
-            completion.add_grades(plan, &[public, secret].concat(), &hidden, &records);
+        hidden.extend(hidden_places(&view.with_expected(&expected), &records));
+        if !hidden.is_empty() || !omitted.is_empty() {
+            completion.hidden = hidden.iter().map(|place| (place.clone(), false)).collect();
+            completion.add_grades(plan, &useful, &(&hidden | &omitted), &records);
         }
+        completion.add_credentials(plan, &redactions, &useful);
         completion
     }
 
@@ -127,6 +141,12 @@ impl Completion {
         self.reassessed.get(record).copied()
     }
 
+    /// Whether only a name suggests that the predicted value behind a record is a credential.
+    #[must_use]
+    pub fn is_guessed_credential(&self, record: &FindingRecord) -> bool {
+        self.guessed_credentials.contains(record)
+    }
+
     /// Whether the value at `path` is hidden, and the checks have judged all of it.
     #[must_use]
     pub fn is_graded(&self, address: &str, path: &str) -> bool {
@@ -148,29 +168,100 @@ impl Completion {
         hidden.map(|((_, name), _)| name).any(|name| is_about_access(kind, name) || has_record(name))
     }
 
+    /// Returns the predictions that are of use, and notes the limits that have kept others from being made.
+    fn select<'e>(&mut self, plan: EvaluatedPlan<'e>, open: &OpenValues<'_, '_>) -> Vec<&'e Prediction> {
+        let predictions = plan.document.predictions();
+        for (address, name, limit) in &predictions.limited {
+            let address = plan.projection.addresses().displayed(address);
+            if open.contains(address, name) {
+                self.limited.entry(*limit).or_default().insert((address.to_owned(), name.clone()));
+            }
+        }
+
+        let rows = plan.document.planned().rows.iter().filter(|row| !row.is_deposed() && !row.unknown().is_clear());
+        let rows = BTreeMap::from_iter(rows.map(|row| (row.address.as_ref(), row)));
+        let is_useful = |prediction: &&Prediction| {
+            let (address, name) = place(plan.projection, prediction);
+            rows.get(prediction.address.as_str()).is_some_and(|row| {
+                let before = row.excerpt(|key| key == name).before;
+                open.takes(&address, prediction, before.as_ref().map(|before| before.get(&name)))
+            })
+        };
+        predictions.values.iter().filter(is_useful).collect()
+    }
+
+    /// Returns the places of the predictions with secrets, and of those with omitted texts.
     fn add_expected(
         &mut self,
         plan: EvaluatedPlan<'_>,
+        view: &ProjectionView<'_>,
         redactions: &RedactionPolicy,
         predictions: &[&Prediction],
         records: &[FindingRecord],
-    ) -> Option<()> {
-        predictions.first()?;
-        let objects = plan.document.complete_objects(predictions.iter().copied());
-        let document = plan.document.completed(&objects);
+    ) -> (BTreeSet<Place>, BTreeSet<Place>) {
+        if predictions.is_empty() {
+            return Default::default();
+        }
+        let secrets = plan.projection.secrets(plan.document, redactions);
+        let are_withheld = has_unknown_withheld(plan.document, redactions);
+        let (mut concealed, mut public, mut secret) = (Vec::new(), BTreeSet::new(), BTreeSet::new());
+        for prediction in predictions.iter().copied() {
+            let value = match &prediction.secrecy {
+                _ if are_withheld || reads_withheld(prediction, redactions) => None,
+                Secrecy::Public => Some(prediction.value.clone()),
+                Secrecy::Masked(masked) => Some(masks::conceal(&prediction.value, masked, &secrets)),
+                Secrecy::Secret => None,
+            };
+            let is_public = value.is_some() && prediction.secrecy == Secrecy::Public;
+            if is_public { &mut public } else { &mut secret }.insert(place(plan.projection, prediction));
+            concealed.extend(value.map(|value| Prediction { value, ..prediction.clone() }));
+        }
+        if concealed.is_empty() {
+            return (secret, BTreeSet::new());
+        }
+
+        let objects = plan.document.complete_objects(concealed.iter());
+        let mut document = plan.document.completed(&objects);
+        document.add_secret_texts((!secret.is_empty()).then(|| masks::STAND_IN.to_owned()));
         // A predicted value can have a credential that no other has.
-        let search = SecretSearch::from_plan(&document, redactions)
-            .with_newest(plan.projection.secrets(plan.document, redactions));
+        let search = SecretSearch::from_plan(&document, redactions).with_newest(secrets);
         let projection = Projection::new(&search, FORMAT, &document, redactions);
-        (projection.addresses() == plan.projection.addresses()).then_some(())?;
 
-        let places = BTreeSet::from_iter(predictions.iter().map(|one| place(plan.projection, one)));
-        let expected = projection.excerpt(|address, name| places.contains(&(address.to_owned(), name.to_owned())))?;
-        self.expected = Some(expected).filter(|expected| expected.len() <= MAX_EXPECTED_BYTES)?;
+        let places = BTreeSet::from_iter(concealed.iter().map(|one| place(plan.projection, one)));
+        let excerpt = projection.excerpt(|address, name| places.contains(&(address.to_owned(), name.to_owned())));
+        let excerpt = excerpt.filter(|_| projection.addresses() == plan.projection.addresses());
+        let Some(listed) = excerpt.and_then(|excerpt| ListedTexts::new(&excerpt, Some(view))) else {
+            return (&secret | &public, BTreeSet::new());
+        };
+        if listed.expected.len() > MAX_EXPECTED_BYTES {
+            self.limited.entry(PredictionLimit::PlanSize).or_default().extend(places);
+            return (&secret | &public, BTreeSet::new());
+        }
 
+        self.expected = listed.expected;
         let findings = evaluate(plan, &document, &projection, plan.policy.clone());
-        self.compare(records, &BTreeSet::from_iter(findings.iter().map(FindingRecord::with_whole_address)), &places);
-        Some(())
+        self.compare(records, &BTreeSet::from_iter(findings.iter().map(FindingRecord::with_whole_address)), &public);
+        (secret, listed.omitted.into_keys().collect())
+    }
+
+    /// Reports the credentials that the predicted values write in plain text.
+    fn add_credentials(&mut self, plan: EvaluatedPlan<'_>, redactions: &RedactionPolicy, predictions: &[&Prediction]) {
+        if predictions.is_empty() {
+            return;
+        }
+        let objects = plan.document.complete_objects(predictions.iter().copied());
+        let known = LazyCell::new(|| plain_credentials(plan.document, redactions));
+        let found = plain_credentials(&plan.document.completed(&objects), redactions);
+
+        let mut certain = BTreeSet::new();
+        for credential in found.into_iter().filter(|one| !known.contains(one)) {
+            let records = if credential.is_guess { &mut self.guessed_credentials } else { &mut certain };
+            let address = plan.projection.addresses().displayed(&credential.address).to_owned();
+            let finding = hidden_values::to_finding(PlainCredential { address, ..credential });
+            records.insert(FindingRecord::with_whole_address(&finding));
+        }
+        self.guessed_credentials.retain(|record| !certain.contains(record));
+        self.added.extend(certain.into_iter().chain(self.guessed_credentials.iter().cloned()));
     }
 
     fn add_grades(
@@ -180,7 +271,6 @@ impl Completion {
         places: &BTreeSet<Place>,
         records: &[FindingRecord],
     ) -> Option<()> {
-        self.hidden = places.iter().map(|place| (place.clone(), false)).collect();
         let objects = plan.document.complete_objects(predictions.iter().copied());
         let mut document = plan.document.completed(&objects);
         document.remove_marks();
@@ -288,47 +378,6 @@ fn is_at(record: &FindingRecord, places: &BTreeSet<Place>) -> bool {
 
 fn place(projection: &Projection, prediction: &Prediction) -> Place {
     (projection.addresses().displayed(&prediction.address).to_owned(), prediction.attribute.clone())
-}
-
-fn is_secret(prediction: &Prediction, redactions: &RedactionPolicy) -> bool {
-    let is_read = |(kind, attribute): &(String, String)| {
-        let paths = redactions.paths_for(kind);
-        if attribute.is_empty() { !paths.is_empty() } else { is_withheld(&paths, attribute) }
-    };
-    prediction.is_secret || prediction.reads.iter().any(is_read)
-}
-
-/// The predictions of documents, and of what a record finds unreviewable, if the checks can judge them.
-fn useful_predictions<'e>(
-    plan: EvaluatedPlan<'e>,
-    view: &ProjectionView<'_>,
-    records: &[FindingRecord],
-) -> Vec<&'e Prediction> {
-    let resources = in_use_by_address(view);
-    let recorded =
-        BTreeSet::from_iter(records.iter().filter_map(|one| Some((one.address.as_deref()?, one.attribute()))));
-    let rows = plan.document.planned().rows.iter().filter(|row| !row.is_deposed() && !row.unknown().is_clear());
-    let rows = BTreeMap::from_iter(rows.map(|row| (row.address.as_ref(), row)));
-
-    let is_useful = |prediction: &Prediction| {
-        let (address, name) = place(plan.projection, prediction);
-        let resource = resources.get(address.as_str())?;
-        let mut parts = resource.attributes.iter().filter(|part| {
-            part.name() == name && part.after.as_ref().is_some_and(|after| !matches!(after, Shown::Known(_)))
-        });
-        let kind =
-            parts.find_map(|part| Definition::from_path(&resource.kind, &part.path)).map(|definition| definition.kind);
-        let has_record =
-            [None, Some(name.clone())].into_iter().any(|attribute| recorded.contains(&(address.as_str(), attribute)));
-        let is_wanted = kind.is_some_and(|kind| kind != DefinitionKind::NetworkRule)
-            || (kind.is_some() || has_record) && has_unreviewable_part(resource, Some(&name), plan.gaps);
-        let before = rows.get(prediction.address.as_str())?.excerpt(|key| key == name).before;
-        Some(
-            is_wanted
-                && holes::can_judge(&name, &prediction.value, before.as_ref().map(|before| before.get(&name)), kind),
-        )
-    };
-    plan.document.predictions().iter().filter(|prediction| is_useful(prediction) == Some(true)).collect()
 }
 
 /// The redacted attributes that a record is about, or that change access.

@@ -4,6 +4,7 @@ use plangate_plan::address::{is_managed, type_of_address};
 use plangate_plan::document::{Reference, Referred};
 use plangate_plan::value::Value;
 use plangate_projection::Attribute;
+use plangate_secrets::free_text::has_omission;
 use serde_json::Value as Json;
 
 use crate::policy_documents::{PolicyDocuments, proven, render};
@@ -33,7 +34,7 @@ impl PolicyPreview {
 fn insert_placeholders(value: &mut Json, references: &[Reference]) -> bool {
     let visit = |is_complete: bool, child: &mut Json| insert_placeholders(child, references) && is_complete;
     match value {
-        Json::String(_) => true,
+        Json::String(text) => !has_omission(text),
         Json::Array(items) => items.iter_mut().fold(true, visit),
         Json::Object(fields) => fields.values_mut().fold(true, visit),
         Json::Null | Json::Bool(_) | Json::Number(_) => {

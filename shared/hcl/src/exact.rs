@@ -7,13 +7,18 @@
 //! - A *loose* number or boolean may have become a string. A loose string is a document whose layout may differ.
 //! - A list may have become a set, and then has an unknown order.
 //!
+//! Each value also says which of its parts come from a secret: see `secrecy`.
+//!
 //! The tests of [`crate::eval`] compare both evaluators with the engine, on the same generated expressions.
 
+mod budget;
 mod collections;
 mod scope;
+mod secrecy;
 mod strings;
 mod types;
 mod value;
 
-pub use scope::{Budget, ExactContext, ExactScope};
-pub use value::{ExactValue, Form, List, Scalar, ScalarKind, hole, hole_number};
+pub use budget::{Budget, Limit};
+pub use scope::{ExactContext, ExactScope};
+pub use value::{ExactValue, Form, List, MASK, Scalar, ScalarKind, hole, hole_number};

@@ -41,6 +41,7 @@ pub(crate) fn from_plan(plan: &ProjectionView<'_>, overview: &Overview, findings
         summary: _,
         counts: _,
         unknown: _,
+        prediction_limits: _,
         refreshes: _,
         unlocks: _,
         imports: _,

@@ -9,6 +9,7 @@
 //! The sentences come from the redacted plan alone. No release before 0.7 opens a judgement, and later ones skip unknown fields, so new
 //! data for display needs no record format.
 
+mod older_predictions;
 mod stored;
 
 use std::collections::{BTreeMap, HashMap, HashSet};
@@ -48,6 +49,9 @@ pub struct Judgement {
     /// The predicted values, for [`ProjectionView::with_expected`]. They are redacted, but not escaped.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub(crate) expected: String,
+    /// Whether `expected` has only listed fields as text. Release 0.7 has stored all of them.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) has_listed_texts: bool,
     /// The counts.
     pub verdict: VerdictLine,
     /// The findings, and the deletions that the policy allows. The most severe comes first.
@@ -83,7 +87,7 @@ impl Judgement {
         let verdicts = PlanVerdicts::from_explanation(planned, &records, &explanation, rules);
         let expected = judged.completion.map(|completion| completion.expected.clone()).unwrap_or_default();
         let judgement = Self::from_verdicts(&plan, &records, &explanation, &verdicts, judged.completion);
-        (Self { expected, ..judgement }, verdicts.summary().into_record())
+        (Self { has_listed_texts: !expected.is_empty(), expected, ..judgement }, verdicts.summary().into_record())
     }
 
     pub(crate) fn from_verdicts(

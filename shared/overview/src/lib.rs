@@ -139,6 +139,7 @@ impl Overview {
             unreadable,
             redactions: Vec::new(),
             unknown,
+            prediction_limits: Vec::new(),
             refreshes: view.resources.iter().filter_map(instance_refresh::of).collect(),
             moved_blocks: moved_blocks(findings, view),
             unlocks: plan.options.unlock.is_some(),

@@ -19,6 +19,8 @@ pub(crate) struct PlanWarnings {
     redacted_access: Option<String>,
     unknown_definitions: Option<UnreviewableWarning>,
     unknown_settings: Option<String>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    prediction_limits: Vec<String>,
     instance_refresh: Option<String>,
 }
 
@@ -28,6 +30,7 @@ impl PlanWarnings {
             redacted_access: overview.unreadable_access(),
             unknown_definitions: overview.unreviewable_warning(),
             unknown_settings: other_unreviewable(overview, explanation),
+            prediction_limits: overview.prediction_limits.clone(),
             instance_refresh: overview.instance_refresh(),
         }
     }
@@ -42,6 +45,7 @@ impl PlanWarnings {
             facts.extend(can_plan_again.then_some(remedy));
         }
         facts.extend(self.unknown_settings.iter().map(|text| row("unknown", text, Weight::Notice)));
+        facts.extend(self.prediction_limits.iter().map(|text| row("limit", text, Weight::Notice)));
         facts
     }
 
@@ -53,9 +57,13 @@ impl PlanWarnings {
     }
 
     pub(crate) fn texts_mut(&mut self) -> impl Iterator<Item = &mut String> {
-        let Self { redacted_access, unknown_definitions, unknown_settings, instance_refresh } = self;
+        let Self { redacted_access, unknown_definitions, unknown_settings, prediction_limits, instance_refresh } = self;
         let definitions = unknown_definitions.iter_mut().flat_map(|one| [&mut one.headline, &mut one.remedy]);
-        [redacted_access, unknown_settings, instance_refresh].into_iter().flatten().chain(definitions)
+        [redacted_access, unknown_settings, instance_refresh]
+            .into_iter()
+            .flatten()
+            .chain(definitions)
+            .chain(prediction_limits)
     }
 }
 

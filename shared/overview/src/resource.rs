@@ -193,18 +193,27 @@ fn name_origins(attributes: &[Attribute<Value<'_>>], lines: &mut [Line]) {
 /// Tells predictions from planned values. One that changes nothing gets a line too, because the plan does not promise that.
 fn mark_expected(attributes: &[Attribute<Value<'_>>], lines: &mut Vec<Line>) {
     let names = BTreeSet::from_iter(attributes.iter().filter(|one| one.is_expected()).map(|one| inert(one.name())));
+    let is_heading = |line: &Line| matches!(&line.content, Content::Value(text) if text == hidden::PARTLY);
     for name in names {
-        let mut own = lines.iter_mut().filter(|line| top(&line.path) == name).peekable();
-        if own.peek().is_none() {
+        if !lines.iter().any(|line| top(&line.path) == name) {
             lines.push(Line {
                 remark: Some("expected to stay the same".to_owned()),
                 ..Line::value(Mark::Change, &name, UNKNOWN)
             });
             continue;
         }
-        for line in own {
+
+        // One line says both, if the whole value follows its heading.
+        let heading = lines
+            .windows(2)
+            .position(|pair| matches!(pair, [one, next] if one.path == name && next.path == name && is_heading(one)));
+        let words = match heading.map(|position| lines.remove(position)) {
+            Some(_) => "expected, partly sensitive",
+            None => "expected",
+        };
+        for line in lines.iter_mut().filter(|line| top(&line.path) == name) {
             line.remark =
-                Some(line.remark.take().map_or_else(|| "expected".to_owned(), |remark| format!("expected, {remark}")));
+                Some(line.remark.take().map_or_else(|| words.to_owned(), |remark| format!("{words}, {remark}")));
         }
     }
 }

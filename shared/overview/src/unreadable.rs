@@ -54,6 +54,15 @@ impl Overview {
             one.is_access = !completion.is_graded(one.address.as_deref().unwrap_or_default(), &one.path);
         }
         self.unreadable.sort_by_key(|one| !one.is_access);
+
+        let limits = completion.limited.iter().map(|(limit, places)| {
+            let places = list_places(places.iter().map(|(address, name)| attribute_place(address, name)));
+            format!(
+                "not predicted, because of the limit on {} (docs/reference/limits.md#findings): {places}",
+                limit.name()
+            )
+        });
+        self.prediction_limits = limits.collect();
         self
     }
 

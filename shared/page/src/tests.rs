@@ -102,6 +102,7 @@ fn hostile() -> Overview {
         deferred: vec![text()],
         redactions: vec![text()],
         unknown: Default::default(),
+        prediction_limits: Vec::new(),
         variables: lines.clone(),
         unreadable: vec![plangate_overview::Unreadable { address: Some(text()), path: text(), is_access: true }],
         refreshes: vec![plangate_overview::InstanceRefresh { address: text(), causes: vec![text()], is_certain: true }],

@@ -45,7 +45,8 @@ pub use origin::{ORIGIN_SECTION, PlanOrigin};
 pub use origin::{ReadOrigin, Variable};
 pub use permissions::{PERMISSIONS_SECTION, RolePolicies, WORKSPACE_ROLE};
 pub use predictions::{
-    CompletedObjects, HOLE_BRACKETS, OWN_ACCOUNT, OWN_ACCOUNT_HOLE, PREDICTIONS_SECTION, Prediction, REGION_HOLE,
+    CompletedObjects, HOLE_BRACKETS, OWN_ACCOUNT, OWN_ACCOUNT_HOLE, PREDICTIONS_SECTION, Prediction, PredictionLimit,
+    Predictions, REGION_HOLE, Secrecy,
 };
 pub use providers::{CREDENTIAL_ARGUMENTS, OWN_CREDENTIALS, PROVIDERS_SECTION, ROLE_BLOCKS, is_aws_provider};
 pub use references::{PROOFS_SECTION, Proofs, REFERENCES_SECTION, Reference, Referred, SoleReferences};
@@ -137,7 +138,7 @@ pub struct PlanDocument<'a> {
     /// Absent unless the files of the configuration were read.
     sole_references: Option<SoleReferences>,
     proofs: Option<Proofs>,
-    predictions: Vec<Prediction>,
+    predictions: Predictions,
     /// Absent unless a runner of release 0.4 or later made the plan.
     new_attributes: Option<NewAttributes>,
     /// Absent unless a command has read the files of the configuration. A runner records them in its setup.
@@ -168,7 +169,7 @@ impl<'a> PlanDocument<'a> {
         let mut former_secrets = None;
         let mut sole_references = None;
         let mut proofs = None;
-        let mut predictions = Vec::new();
+        let mut predictions = Predictions::default();
         let mut new_attributes = None;
         let mut sources = Sources::default();
         let mut facts = GuardFacts::default();

@@ -37,6 +37,9 @@ pub struct PlanSetup {
     pub source_lines: SourceLines,
     /// The planned directory in the repository, if the bundle has kept its path.
     pub directory: Option<String>,
+    /// Whether the root module has neither a `backend` nor a `cloud` block.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub lacks_backend: bool,
     /// Present if the configuration can read any file of its repository.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub repository_files: Option<RepositoryFiles>,

@@ -38,17 +38,27 @@ impl Projection {
             let is_kept = resource.details.deposed.is_none() && !resource.attributes.is_empty();
             is_kept.then(|| ResourceChange { details: Details::default(), ..resource })
         });
-        String::from_utf8(view.ok()?.canonical_bytes()).ok()
+        view.ok()?.to_excerpt()
     }
 }
 
 impl<'a> ProjectionView<'a> {
+    /// Reads a [`Projection::excerpt`].
+    #[must_use]
+    pub fn from_excerpt(excerpt: &'a str) -> Option<Self> {
+        Self::read_resources(excerpt.as_bytes(), Some).ok()
+    }
+
+    /// Writes it as a [`Projection::excerpt`].
+    #[must_use]
+    pub fn to_excerpt(&self) -> Option<String> {
+        String::from_utf8(self.canonical_bytes()).ok()
+    }
+
     /// Returns it with the attributes of a [`Projection::excerpt`] in place of those that are unknown. The result is only for people.
     #[must_use]
     pub fn with_expected<'v>(&'v self, expected: &'v str) -> CompletedView<'v> {
-        let Ok(expected) = ProjectionView::read_resources(expected.as_bytes(), Some) else {
-            return CompletedView::Planned(self);
-        };
+        let Some(expected) = ProjectionView::from_excerpt(expected) else { return CompletedView::Planned(self) };
         let mut by_address =
             HashMap::<_, _>::from_iter(expected.resources.into_iter().map(|one| (one.address, one.attributes)));
         let mut view: ProjectionView<'v> = self.clone();

@@ -1,19 +1,17 @@
 //! Decides from the files alone whether the text of an engine's error may be shown. A failed plan has no values to search for, so a text
 //! is withheld if a secret can reach it, even unchanged.
 
-mod declared;
-
 use plangate_base::coded_enum;
 use plangate_hcl::{Attribute, Block, Body, Expression};
 
+use crate::declared::DeclaredSecrets;
+use crate::declared::arguments::SecretArgument;
 use crate::log::titles::{Repeats, classify};
 use crate::policy::RedactionPolicy;
 use crate::search::{SecretSearch, SensitiveText};
 use crate::sources::credentials::find_credentials;
 use crate::sources::provider_results::can_compute_anything;
 use crate::taint::{Configuration, Exposure, Reach, TaintAnalysis};
-use declared::DeclaredSecrets;
-pub use declared::has_secret_part;
 
 const ALL_LINES: [usize; 2] = [0, usize::MAX];
 /// These providers take no credentials from their environment.
@@ -58,7 +56,7 @@ impl ErrorTexts {
     #[must_use]
     pub fn new(configuration: Configuration, policy: &RedactionPolicy) -> Option<Self> {
         let declared = configuration.has_all_modules().then(|| DeclaredSecrets::new(&configuration, policy))?;
-        let literals = SecretSearch::from_texts(&Vec::from_iter(declared.literals.iter().map(SensitiveText::new)));
+        let literals = SecretSearch::from_texts(&Vec::from_iter(declared.texts.iter().map(SensitiveText::new)));
         let analyses = [(Reach::Declared, Withholding::Secret), (Reach::Possible, Withholding::UnseenValue)]
             .map(|(reach, why)| (TaintAnalysis::reach(&configuration, &declared.sources, reach), why));
         Some(Self { configuration, declared, literals, analyses })
@@ -79,7 +77,7 @@ impl ErrorTexts {
             "Inconsistent dependency lock file" | "Required plugins are not installed" => None,
             // The errors of other backends quote their URLs.
             "Error acquiring the state lock"
-                if self.backends().all(|one| matches!(one.label(), Some("s3" | "local"))) =>
+                if self.configuration.backends().all(|one| matches!(one.label(), Some("s3" | "local"))) =>
             {
                 self.reached("terraform", ALL_LINES)
             }
@@ -106,6 +104,14 @@ impl ErrorTexts {
         let why =
             blocks.iter().copied().chain(scoped).filter_map(|block| self.in_block(error, prefix, block, line)).min();
         why.or(blocks.is_empty().then_some(Withholding::NoPlace)).or_else(|| self.found_in(error))
+    }
+
+    /// Returns the name of the argument in `file` that an error is about, if its provider keeps that secret.
+    #[must_use]
+    pub fn secret_argument(error: &EngineError<'_>, file: &Body, line: Option<usize>) -> Option<String> {
+        let text = [error.title, error.detail].concat();
+        let mut arguments = file.blocks.iter().flat_map(|block| SecretArgument::of_block("", block));
+        arguments.find(|argument| argument.is_subject(line, &text)).map(|argument| argument.name)
     }
 
     fn in_block(
@@ -226,12 +232,6 @@ impl ErrorTexts {
     fn found_in(&self, error: &EngineError<'_>) -> Option<Withholding> {
         let has_secret = |text: &str| self.literals.is_in(text) || !find_credentials(text).is_empty();
         (has_secret(error.title) || has_secret(error.detail)).then_some(Withholding::Secret)
-    }
-
-    fn backends(&self) -> impl Iterator<Item = &Block> {
-        let files = self.configuration.modules.iter().flat_map(|module| &module.files);
-        let settings = files.flat_map(|file| file.blocks_of("terraform")).flat_map(|block| &block.body.blocks);
-        settings.filter(|block| matches!(&*block.kind, "backend" | "cloud"))
     }
 }
 

@@ -9,6 +9,7 @@ use plangate_plan::mask::Mask;
 use plangate_plan::state::State;
 use plangate_plan::value::Value;
 
+use crate::declared::arguments::SecretArgument;
 use crate::log::MessageFilter;
 use crate::outdated::find_outdated;
 use crate::policy::RedactionPolicy;
@@ -220,7 +221,8 @@ impl FoundSecrets {
         let documents = self.texts.iter().filter(|secret| !self.rendered.contains(&secret.text));
         let short = BTreeSet::from_iter(documents.flat_map(|secret| DocumentValues::from_text(&secret.text).short));
         let short = short.into_iter().filter(|text| !is_exempt(text)).map(|text| SensitiveText { text, is_word: true });
-        MessageFilter { json_fields: fields.chain(short).collect(), unmarked, marked: marked.blocks }
+        let arguments = SecretArgument::all(configuration).into_iter().collect();
+        MessageFilter { json_fields: fields.chain(short).collect(), unmarked, marked: marked.blocks, arguments }
     }
 
     /// Returns where `state` has secrets, for later plans.

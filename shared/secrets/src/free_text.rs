@@ -63,6 +63,12 @@ pub fn is_public_in_policy(key: &str, value: &str) -> bool {
     is_public(value) || prefixes.iter().any(|prefix| value.starts_with(prefix)) && !value.contains(char::is_whitespace)
 }
 
+/// Returns the placeholder for the text with this number.
+#[must_use]
+pub fn placeholder(number: usize) -> String {
+    format!("{OMITTED}{number})")
+}
+
 /// Whether `text` is or has a placeholder of [`TextOmitter`].
 #[must_use]
 pub fn has_omission(text: &str) -> bool {
@@ -110,9 +116,7 @@ impl TextOmitter {
                     },
                     None => {
                         let next = self.numbers.len() + 1;
-                        Value::String(
-                            format!("{OMITTED}{})", self.numbers.entry(text.to_string()).or_insert(next)).into(),
-                        )
+                        Value::String(placeholder(*self.numbers.entry(text.to_string()).or_insert(next)).into())
                     }
                 }
             }
@@ -121,12 +125,17 @@ impl TextOmitter {
     }
 
     fn is_kept(&self, element: Option<&str>, text: &str) -> bool {
-        let is_only_mask = is_mask(text) && text.find(')') == Some(text.len() - 1);
-        is_only_mask
+        is_only_mask(text)
             || self.printed.contains(text)
             || element
                 .map_or_else(|| is_public(text), |key| POLICY_GRAMMAR.contains(&key) || is_public_in_policy(key, text))
     }
+}
+
+/// Whether `text` is the mask of a redacted value, and nothing more.
+#[must_use]
+pub fn is_only_mask(text: &str) -> bool {
+    is_mask(text) && text.find(')') == Some(text.len() - 1)
 }
 
 fn as_policy(text: &str) -> Option<Value<'_>> {

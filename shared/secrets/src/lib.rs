@@ -42,6 +42,7 @@ mod addresses;
 mod cause;
 pub mod change;
 mod check_messages;
+mod declared;
 mod error_texts;
 mod explanation;
 mod find;
@@ -61,7 +62,8 @@ mod variables;
 
 pub use addresses::DisplayedAddresses;
 pub use check_messages::CheckMessages;
-pub use error_texts::{EngineError, ErrorTexts, Withholding, has_secret_part};
+pub use declared::{DeclaredSecrets, has_secret_part};
+pub use error_texts::{EngineError, ErrorTexts, Withholding};
 pub use explanation::{Explainer, RedactionNote, RedactionReason};
 pub use find::{FoundSecrets, SecretInputs, find_secrets};
 pub use plain_credentials::{PlainCredential, plain_credentials};

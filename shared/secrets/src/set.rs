@@ -3,7 +3,7 @@
 pub(crate) mod documents;
 pub(crate) mod exceptions;
 pub(crate) mod parts;
-mod vocabulary;
+pub(crate) mod vocabulary;
 
 use std::borrow::Cow;
 use std::collections::{BTreeSet, HashMap};

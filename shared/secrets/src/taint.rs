@@ -27,7 +27,7 @@ use plangate_plan::mask::Mask;
 use plangate_plan::value::Value;
 use serde::{Deserialize, Serialize};
 
-pub(crate) use blocks::{ComputingBlocks, Exposure};
+pub(crate) use blocks::{ComputingBlocks, Exposure, matches_header};
 pub use configuration::{Configuration, ModuleFiles, TemplateReader};
 pub(crate) use configuration::{Definition, DefinitionContent};
 pub(crate) use copies::TaintSources;

@@ -6,16 +6,18 @@ mod resources;
 pub(super) mod site;
 mod templates;
 
+use std::borrow::Cow;
 use std::cell::{OnceCell, RefCell};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::rc::Rc;
 
 use plangate_hcl::Expression;
-use plangate_hcl::exact::{Budget, ExactScope, ExactValue, Form};
+use plangate_hcl::exact::{Budget, ExactScope, ExactValue, Form, Limit};
 use plangate_plan::document::PlanDocument;
+use plangate_plan::mask::{CLEAR, Mask};
 use plangate_plan::references::SettledValues;
 use plangate_plan::value::Value;
-use plangate_secrets::{Configuration, SecretSearch};
+use plangate_secrets::{Configuration, DeclaredSecrets, SecretSearch};
 
 use self::holes::Holes;
 use self::site::Site;
@@ -34,20 +36,22 @@ pub struct Sources<'s> {
     pub modules: &'s Modules,
     pub files: &'s Configuration,
     pub secrets: &'s SecretSearch,
+    pub declared: &'s DeclaredSecrets,
 }
 
-/// What an evaluation has read. It covers every branch that was looked at, so a condition cannot leak a secret.
+/// What an evaluation has met, in any branch.
 #[derive(Clone, Default)]
-pub(super) struct Taint {
-    pub(super) is_secret: bool,
+pub(super) struct Trace {
+    /// The types and attributes of resources. Only the control plane knows which of them the policy withholds.
     pub(super) reads: BTreeSet<(String, String)>,
+    pub(super) limit: Option<Limit>,
 }
 
 /// What an [`ExactValue::Lazy`] stands for.
 #[derive(Clone)]
 pub(super) enum Lazy {
-    /// The object at this address, or the part of it at this path.
-    Object(String, Vec<String>),
+    /// The object at this address.
+    Object(String),
     Module(Calls),
 }
 
@@ -60,12 +64,12 @@ pub(super) struct Predictor<'p> {
     pub(super) common_account: OnceCell<Option<String>>,
     /// With `for_each`, one provider configuration acts in several places.
     pub(super) has_repeated_provider: bool,
-    root_values: OnceCell<BTreeMap<String, (Value<'p>, bool)>>,
+    root_values: OnceCell<BTreeMap<Cow<'p, str>, Value<'p>>>,
     written_files: OnceCell<Option<Vec<String>>>,
     templates: RefCell<HashMap<String, Option<Rc<Expression>>>>,
-    taint: RefCell<Taint>,
+    reads: RefCell<BTreeSet<(String, String)>>,
     lazies: RefCell<Vec<Lazy>>,
-    values: RefCell<HashMap<String, (ExactValue, Taint)>>,
+    values: RefCell<HashMap<String, (ExactValue, Trace)>>,
 }
 
 impl<'p> Predictor<'p> {
@@ -84,74 +88,62 @@ impl<'p> Predictor<'p> {
             root_values: OnceCell::new(),
             written_files: OnceCell::new(),
             templates: RefCell::default(),
-            taint: RefCell::default(),
+            reads: RefCell::default(),
             lazies: RefCell::default(),
             values: RefCell::default(),
         }
     }
 
-    pub(super) fn record_secret(&self) {
-        self.taint.borrow_mut().is_secret = true;
-    }
-
     pub(super) fn record_read(&self, kind: &str, attribute: &str) {
-        self.taint.borrow_mut().reads.insert((kind.to_owned(), attribute.to_owned()));
+        self.reads.borrow_mut().insert((kind.to_owned(), attribute.to_owned()));
     }
 
-    /// Returns what `work` has read beside its result, and not as a part of the present taint.
-    pub(super) fn with_taint<T>(&self, work: impl FnOnce() -> T) -> (T, Taint) {
-        let outer = self.taint.take();
+    /// Returns what `work` has met beside its result, and not as a part of the present trace.
+    pub(super) fn traced<T>(&self, work: impl FnOnce() -> T) -> (T, Trace) {
+        let (reads, limit) = (self.reads.take(), self.budget.reached.take());
         let result = work();
-        (result, self.taint.replace(outer))
+        (result, Trace { reads: self.reads.replace(reads), limit: self.budget.reached.replace(limit) })
     }
 
     /// Computes the value with this address once. One that depends on itself is unknown.
     pub(super) fn memoized(&self, address: String, compute: impl FnOnce() -> Option<ExactValue>) -> ExactValue {
         let known = self.values.borrow().get(&address).cloned();
-        let (value, taint) = known.unwrap_or_else(|| {
-            self.values.borrow_mut().insert(address.clone(), (ExactValue::Unknown, Taint::default()));
-            let (value, taint) = self.with_taint(|| self.budget.descend(compute));
+        let (value, trace) = known.unwrap_or_else(|| {
+            self.values.borrow_mut().insert(address.clone(), (ExactValue::Unknown, Trace::default()));
+            let (value, trace) = self.traced(|| self.budget.descend(compute));
             // No `try` catches an error in another block, so the engine has had none.
             let value = value.filter(|value| !matches!(value, ExactValue::Failed)).unwrap_or(ExactValue::Unknown);
-            self.values.borrow_mut().insert(address, (value.clone(), taint.clone()));
-            (value, taint)
+            self.values.borrow_mut().insert(address, (value.clone(), trace.clone()));
+            (value, trace)
         });
 
-        let mut present = self.taint.borrow_mut();
-        present.is_secret |= taint.is_secret;
-        present.reads.extend(taint.reads);
+        self.reads.borrow_mut().extend(trace.reads);
+        self.budget.reached.set(self.budget.reached.get().or(trace.limit));
         value
     }
 
     pub(super) fn lazy(&self, lazy: Lazy) -> ExactValue {
         let mut lazies = self.lazies.borrow_mut();
         lazies.push(lazy);
-        ExactValue::Lazy { id: lazies.len() - 1, is_loose: false }
+        ExactValue::Lazy { id: lazies.len() - 1, is_loose: false, is_secret: false }
     }
 
     pub(super) fn part_of_lazy(&self, id: usize, name: &str) -> Option<ExactValue> {
         let lazy = self.lazies.borrow().get(id).cloned()?;
-        match lazy {
-            Lazy::Object(address, path) if path.is_empty() => Some(self.attribute(&address, name)),
-            Lazy::Object(address, path) => self.planned_value(&address, &[path, vec![name.to_owned()]].concat()),
-            Lazy::Module(calls) => Some(Site::new(self, calls).output(name)),
-        }
+        Some(match lazy {
+            Lazy::Object(address) => self.attribute(&address, name),
+            Lazy::Module(calls) => Site::new(self, calls).output(name),
+        })
     }
 
     pub(super) fn text_of_plan(&self, text: &str) -> ExactValue {
-        if self.sources.secrets.is_in(text) {
-            self.record_secret();
-        }
-        ExactValue::from_text(text)
+        ExactValue::from_text(text).secret_if(self.sources.has_secret(text))
     }
 
     /// The plan file fixes it for the apply.
     pub(super) fn root_value(&self, name: &str) -> Option<ExactValue> {
-        let (value, is_secret) = self.root_values.get_or_init(|| root_values(self.sources)).get(name)?;
-        if *is_secret {
-            self.record_secret();
-        }
-        from_plan(value, Form::List)
+        let values = self.root_values.get_or_init(|| self.sources.plan.sources().variables().into_iter().collect());
+        self.sources.convert(values.get(name)?, &CLEAR, Form::List)
     }
 
     pub(super) fn template(&self, path: &str) -> Option<Rc<Expression>> {
@@ -176,20 +168,36 @@ pub(crate) fn read_file(sources: Sources<'_>, module: &str, path: &Expression) -
     predictor.template(&ExactScope::new(&site).evaluate(path).scalar()?.text)
 }
 
-pub(super) fn from_plan(value: &Value<'_>, form: Form) -> Option<ExactValue> {
-    Some(ExactValue::from_json(&serde_json::from_str(&value.to_json()).ok()?, form, ExactValue::from_text))
+impl Sources<'_> {
+    /// Whether the plan redacts a copy in `text`, or the files spell out a secret that it has.
+    pub(crate) fn has_secret(&self, text: &str) -> bool {
+        self.secrets.is_in(text) || self.declared.is_in(text)
+    }
+
+    /// Converts a value of the plan, in which all is secret that the plan redacts.
+    pub(super) fn convert(&self, value: &Value<'_>, marks: &Mask<'_>, form: Form) -> Option<ExactValue> {
+        let converted = match value {
+            Value::Array(items) => {
+                let items = items.iter().enumerate().map(|(at, item)| self.convert(item, marks.element(at), form));
+                ExactValue::list(items.collect::<Option<_>>()?, form, true)
+            }
+            Value::Object(fields) => {
+                let field = |(key, field): &(Cow<'_, str>, Value<'_>)| {
+                    Some((ExactValue::from_text(key).plain()?.to_owned(), self.convert(field, marks.field(key), form)?))
+                };
+                let has_secret_key = fields.iter().any(|(key, _)| self.secrets.is_in(key));
+                ExactValue::map(fields.iter().map(field).collect::<Option<Vec<_>>>()?).secret_if(has_secret_key)
+            }
+            scalar => {
+                ExactValue::from_json(&serde_json::from_str(&scalar.to_json()).ok()?, form, ExactValue::from_text)
+                    .secret_if(scalar.scalar().is_some_and(|text| self.has_secret(text)))
+            }
+        };
+        Some(converted.secret_if(marks.hides(Some(value))))
+    }
 }
 
-/// The root variables, each with whether it is a secret.
-pub(crate) fn root_values(sources: Sources<'_>) -> BTreeMap<String, (Value<'_>, bool)> {
-    let of_plan = sources.plan.sources();
-    let mut secret = of_plan.variables_of_sensitive_inputs();
-    secret.extend(
-        of_plan.sensitive_variables().into_iter().map(String::from).chain(sources.files.secret_variables.clone()),
-    );
-    let variables = of_plan.variables().into_iter().map(|(name, value)| {
-        let is_secret = secret.contains(name.as_ref()) || sources.secrets.is_in_value(&value);
-        (name.into_owned(), (value, is_secret))
-    });
-    variables.collect()
+/// Returns the `value` of the root variable `name`, with its secrets marked.
+pub(crate) fn root_value(sources: Sources<'_>, name: &str, value: &Value<'_>) -> Option<ExactValue> {
+    Some(sources.declared.mark(&format!("var.{name}"), sources.convert(value, &CLEAR, Form::List)?))
 }

@@ -73,11 +73,13 @@ async fn a_credential_that_only_its_name_suggests_is_medium_and_its_value_is_not
 async fn predicted(principal: &Value, is_secret: bool) -> (Run, Judgement, Projection) {
     let statement = json!({ "Effect": "Allow", "Action": "s3:GetObject", "Principal": principal, "Resource": "arn:aws:s3:::exports/daily/*" });
     let value = json!({ "Statement": [statement] }).to_string();
-    let prediction = json!({ "address": "aws_s3_bucket_policy.a", "attribute": "policy", "value": value, "is_secret": is_secret, "reads": [] });
+    let secrecy = if is_secret { json!({ "masked": value.replace("daily", "⟨⟩") }) } else { json!("public") };
+    let prediction = json!({ "address": "aws_s3_bucket_policy.a", "attribute": "policy", "value": value, "secrecy": secrecy, "reads": [] });
     let mut change = update("aws_s3_bucket_policy.a", json!({ "policy": "" }), json!({}));
     change["change"]["after_unknown"] = json!({ "policy": true });
     let document = json!({
-        "plangate_plan": { "projection": 7 }, "plangate_predictions": [prediction], "format_version": "1.2", "resource_changes": [change],
+        "plangate_plan": { "projection": 7 }, "plangate_predictions": { "values": [prediction], "limited": [] },
+        "format_version": "1.2", "resource_changes": [change],
     });
 
     let (world, document) = (World::new().await, document.to_string());
@@ -124,7 +126,7 @@ async fn a_run_shows_and_judges_a_prediction_and_its_records_stay() {
 }
 
 #[tokio::test]
-async fn a_secret_prediction_leaves_only_its_severity() {
+async fn a_secret_in_a_prediction_is_not_stored_and_decides_its_severity() {
     let (run, stored, _) = predicted(&json!("*"), true).await;
     assert_eq!(stored.verdict.worst(), Some(Severity::Critical));
     assert!(!json!([json!(run), json!(stored)]).to_string().contains("daily"));

@@ -4,12 +4,11 @@ use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
+use super::budget::Budget;
+use super::secrecy::{inspects_secret, moves_texts};
 use super::value::ExactValue::{Failed, Null, Unknown};
 use super::value::{ExactValue, Form, ScalarKind};
 use crate::syntax::{Expression, ForExpression, FunctionCall, Operator};
-
-/// Counts the expressions that a reference leads to as well.
-const MAX_NESTING_LEVELS: usize = 128;
 
 /// Supplies what an expression refers to.
 pub trait ExactContext {
@@ -28,33 +27,9 @@ pub trait ExactContext {
         None
     }
 
-    /// Called when the expression declares a value sensitive.
-    fn record_secret(&self) {}
-}
-
-/// The work that is left. Beyond it, every value is unknown.
-#[derive(Default)]
-pub struct Budget {
-    pub steps: Cell<usize>,
-    depth: Cell<usize>,
-}
-
-impl Budget {
-    /// Returns `None` if too few steps are left.
-    pub fn spend(&self, steps: usize) -> Option<()> {
-        let left = self.steps.get().checked_sub(steps);
-        self.steps.set(left.unwrap_or(0));
-        left.map(drop)
-    }
-
-    /// Runs `work` one level deeper, unless that is too deep.
-    pub fn descend(&self, work: impl FnOnce() -> Option<ExactValue>) -> Option<ExactValue> {
-        let depth = self.depth.get();
-        self.spend(1).filter(|()| depth < MAX_NESTING_LEVELS)?;
-        self.depth.set(depth + 1);
-        let value = work();
-        self.depth.set(depth);
-        value
+    /// Whether a literal has a secret.
+    fn is_secret(&self, _text: &str) -> bool {
+        false
     }
 }
 
@@ -69,11 +44,20 @@ pub struct ExactScope<'c> {
     is_guarded: bool,
     /// Set by each step at which the engine may fail although this evaluator does not.
     can_fail: Rc<Cell<bool>>,
+    /// Set by each step that inspects a secret, and so may fail because of it.
+    has_read_secret: Rc<Cell<bool>>,
 }
 
 impl<'c> ExactScope<'c> {
     pub fn new(context: &'c dyn ExactContext) -> Self {
-        Self { context, bindings: Rc::default(), is_template: false, is_guarded: false, can_fail: Rc::default() }
+        Self {
+            context,
+            bindings: Rc::default(),
+            is_template: false,
+            is_guarded: false,
+            can_fail: Rc::default(),
+            has_read_secret: Rc::default(),
+        }
     }
 
     /// Returns a child scope with additional variables.
@@ -96,13 +80,44 @@ impl<'c> ExactScope<'c> {
         self.can_fail.set(true);
     }
 
-    fn attempt(&self, expression: &Expression) -> ExactValue {
-        let inner = Self { is_guarded: true, can_fail: Rc::default(), ..self.clone() };
-        match inner.evaluate(expression) {
+    /// Makes `value` secret if a secret has decided it.
+    pub(super) fn decided(&self, value: ExactValue, is_by_secret: bool) -> Option<ExactValue> {
+        if !is_by_secret {
+            return Some(value);
+        }
+        self.has_read_secret.set(true);
+        self.charged(value).map(|value| value.secret_if(true))
+    }
+
+    /// Calls a function that moves texts. Where its result has the secrets is found by calling it with masks too.
+    fn moving(
+        &self,
+        arguments: &[ExactValue],
+        function: impl Fn(&[ExactValue]) -> Option<ExactValue>,
+    ) -> Option<ExactValue> {
+        let value = function(arguments)?;
+        if !arguments.iter().any(ExactValue::has_secret) {
+            return Some(value);
+        }
+        self.has_read_secret.set(true);
+        Some(value.with_masks(function(&Vec::from_iter(arguments.iter().map(ExactValue::masked))).as_ref()))
+    }
+
+    /// Evaluates as `try` does, and says whether a secret may have decided that it fails, or that it does not.
+    fn attempt(&self, expression: &Expression) -> (ExactValue, bool) {
+        let inner = Self { is_guarded: true, can_fail: Rc::default(), has_read_secret: Rc::default(), ..self.clone() };
+        let value = match inner.evaluate(expression) {
             Failed => Failed,
             _ if inner.can_fail.get() => Unknown,
             value => value,
-        }
+        };
+        (value, inner.has_read_secret.get())
+    }
+
+    /// A name is syntax, even if a secret has the same text.
+    pub(super) fn evaluate_key(&self, key: &Expression) -> ExactValue {
+        let name = key.as_str().and_then(|name| self.charged(ExactValue::from_text(name)));
+        name.unwrap_or_else(|| self.evaluate(key))
     }
 
     fn evaluate_all(&self, expressions: &[Expression]) -> Result<Vec<ExactValue>, ExactValue> {
@@ -114,27 +129,37 @@ impl<'c> ExactScope<'c> {
         Some(match expression {
             Expression::Null => ExactValue::NULL,
             Expression::Bool(flag) => ExactValue::from_bool(*flag),
-            Expression::Number(digits) => ExactValue::from_digits(digits),
-            Expression::String(text) => self.charged(ExactValue::from_text(text))?,
+            Expression::Number(digits) => ExactValue::from_digits(digits).secret_if(self.context.is_secret(digits)),
+            Expression::String(text) => {
+                self.charged(ExactValue::from_text(text))?.secret_if(self.context.is_secret(text))
+            }
             Expression::Template(parts) => match self.evaluate_all(parts).as_deref() {
                 // `"${a}"` is `a`, whatever its type is.
                 Ok([only]) => only.clone(),
-                Ok(parts) => self.concatenate(parts)?,
+                Ok(parts) => self.moving(parts, |parts| self.concatenate(parts))?,
                 Err(_) => Failed,
             },
             Expression::Array(items) => self.evaluate_all(items).map_or(Failed, ExactValue::tuple),
             Expression::Object(fields) => {
+                let mut has_secret_key = false;
                 let field = |(key, field): &(Expression, Expression)| {
-                    Some((self.evaluate(key).plain()?.to_owned(), self.evaluate(field)))
+                    let key = self.evaluate_key(key);
+                    has_secret_key |= key.has_secret();
+                    Some((key.plain()?.to_owned(), self.evaluate(field)))
                 };
-                ExactValue::map(Option::<Vec<_>>::from_iter(fields.iter().map(field))?)
+                let object = ExactValue::map(Option::<Vec<_>>::from_iter(fields.iter().map(field))?);
+                self.decided(object, has_secret_key)?
             }
             Expression::Variable(_) => self.evaluate_traversal(expression, &[])?,
             Expression::Traversal(start, keys, _) => self.evaluate_traversal(start, keys)?,
             Expression::Call(call) => self.evaluate_call(call)?,
             Expression::Conditional(parts) => self.evaluate_conditional(parts)?,
             Expression::Operation(operator, operands) => {
-                ExactValue::from_bool(self.evaluate_operation(*operator, operands)?)
+                let operands = Vec::from_iter(operands.iter().map(|operand| self.evaluate(operand)));
+                let result = ExactValue::from_bool(self.operate(*operator, &operands)?);
+                // Whatever the result is, an operand of another type is an error.
+                self.has_read_secret.update(|known| known || operands.iter().any(ExactValue::is_secret));
+                self.decided(result, is_decided_by_secret(*operator, &operands))?
             }
             Expression::For(each) => self.evaluate_for(each)?,
         })
@@ -147,6 +172,10 @@ impl<'c> ExactScope<'c> {
 
     fn evaluate_conditional(&self, [condition, then, otherwise]: &[Expression; 3]) -> Option<ExactValue> {
         let condition = self.evaluate(condition);
+        self.decided(self.choose(&condition, then, otherwise)?, condition.has_secret())
+    }
+
+    fn choose(&self, condition: &ExactValue, then: &Expression, otherwise: &Expression) -> Option<ExactValue> {
         if matches!(condition, Failed | Null { .. }) {
             return Some(Failed);
         }
@@ -156,22 +185,21 @@ impl<'c> ExactScope<'c> {
         if *other == Expression::Null || *chosen == Expression::Null {
             return Some(value);
         }
-        // No conversion changes a string. If the other branch stays unread, it cannot make the result a secret.
+        // No conversion changes a string.
         if value.is_string() {
             // A reference that fails has no type, and fits any.
             let fits =
                 |value: ExactValue| value.is_string() || matches!((value, other), (Failed, Expression::Traversal(..)));
-            if self.is_guarded && !fits(self.attempt(other)) {
+            if self.is_guarded && !fits(self.attempt(other).0) {
                 self.doubt();
             }
             return Some(value);
         }
-        self.unify(&value, &[self.attempt(other)])
+        self.unify(&value, &[self.attempt(other).0])
     }
 
-    fn evaluate_operation(&self, operator: Operator, operands: &[Expression]) -> Option<bool> {
-        let operands = Vec::from_iter(operands.iter().map(|operand| self.evaluate(operand)));
-        match (operator, operands.as_slice()) {
+    fn operate(&self, operator: Operator, operands: &[ExactValue]) -> Option<bool> {
+        match (operator, operands) {
             (Operator::Not, [operand]) => operand.to_bool().map(|flag| !flag),
             (Operator::And | Operator::Or, _) => {
                 let decisive = operator == Operator::Or;
@@ -208,31 +236,38 @@ impl<'c> ExactScope<'c> {
             self.doubt();
         }
 
+        let is_by_secret = Cell::new(collection.is_secret());
+        let inspect = |scope: &Self, expression: &Expression| {
+            let value = scope.evaluate(expression);
+            is_by_secret.set(is_by_secret.get() || value.has_secret());
+            value
+        };
         let mut items = Vec::new();
         let mut groups = BTreeMap::<String, Vec<ExactValue>>::new();
         for (key, item) in entries {
             let key = each.key_name.clone().map(|name| (name, key));
             let scope = self.with_bindings(key.into_iter().chain([(each.value_name.clone(), item)]));
             if let Some(condition) = &each.condition
-                && !scope.evaluate(condition).to_bool()?
+                && !inspect(&scope, condition).to_bool()?
             {
                 continue;
             }
             let list = match &each.key {
-                Some(key) => groups.entry(scope.evaluate(key).plain()?.to_owned()).or_default(),
+                Some(key) => groups.entry(inspect(&scope, key).plain()?.to_owned()).or_default(),
                 None => &mut items,
             };
             list.push(scope.evaluate(&each.value));
         }
 
-        if each.key.is_none() {
-            return Some(ExactValue::list(items, Form::List, is_ordered));
-        }
         let field = |(key, mut group): (String, Vec<ExactValue>)| match each.groups {
             true => Some((key, ExactValue::list(group, Form::List, is_ordered))),
             false => Some((key, group.pop().filter(|_| group.is_empty())?)),
         };
-        Option::<Vec<_>>::from_iter(groups.into_iter().map(field)).map(ExactValue::map)
+        let result = match each.key {
+            Some(_) => ExactValue::map(Option::<Vec<_>>::from_iter(groups.into_iter().map(field))?),
+            None => ExactValue::list(items, Form::List, is_ordered),
+        };
+        self.decided(result, is_by_secret.get())
     }
 
     fn evaluate_traversal(&self, start: &Expression, keys: &[Option<Expression>]) -> Option<ExactValue> {
@@ -249,8 +284,8 @@ impl<'c> ExactScope<'c> {
 
         let mut keys = keys.get(used..)?;
         while let Some((key, rest)) = keys.split_first() {
-            let Some(key) = key else { return self.evaluate_splat(&value, rest) };
-            value = self.index(&value, &self.evaluate(key))?;
+            let Some(key) = key else { return self.decided(self.evaluate_splat(&value, rest)?, value.is_secret()) };
+            value = self.index(&value, &self.evaluate_key(key))?;
             keys = rest;
         }
         Some(value)
@@ -258,10 +293,14 @@ impl<'c> ExactScope<'c> {
 
     /// Evaluates `collection[key]`.
     pub fn index(&self, collection: &ExactValue, key: &ExactValue) -> Option<ExactValue> {
+        self.decided(self.select(collection, key)?, collection.is_secret() || key.has_secret())
+    }
+
+    fn select(&self, collection: &ExactValue, key: &ExactValue) -> Option<ExactValue> {
         match collection {
             Failed | Null { .. } | ExactValue::Scalar(_) => Some(Failed),
             ExactValue::Map(map) => Some(map.fields.get(key.plain()?).cloned().unwrap_or(Failed)),
-            ExactValue::Lazy { id, is_loose } => {
+            ExactValue::Lazy { id, is_loose, .. } => {
                 let value = self.context.attribute(*id, key.plain()?);
                 if *is_loose { self.charged(value.loosen()) } else { Some(value) }
             }
@@ -309,38 +348,54 @@ impl<'c> ExactScope<'c> {
         match (call.name.as_str(), call.arguments.as_slice()) {
             ("try" | "can", _) if call.expands => return None,
             ("try", [attempts @ .., last]) => {
-                let mut results = attempts.iter().map(|argument| self.attempt(argument));
-                return Some(results.find(|result| !matches!(result, Failed)).unwrap_or_else(|| self.evaluate(last)));
+                let mut is_by_secret = false;
+                for argument in attempts {
+                    let (result, has_read_secret) = self.attempt(argument);
+                    is_by_secret |= has_read_secret;
+                    if !matches!(result, Failed) {
+                        return self.decided(result, is_by_secret);
+                    }
+                }
+                return self.decided(self.evaluate(last), is_by_secret);
             }
             ("can", [argument]) => {
-                let result = self.attempt(argument);
-                return (!matches!(result, Unknown)).then(|| ExactValue::from_bool(!matches!(result, Failed)));
+                let (result, has_read_secret) = self.attempt(argument);
+                let succeeds = ExactValue::from_bool(!matches!(result, Failed));
+                return (!matches!(result, Unknown)).then(|| self.decided(succeeds, has_read_secret))?;
             }
             _ => {}
         }
 
         let Ok(mut arguments) = self.evaluate_all(&call.arguments) else { return Some(Failed) };
+        let mut has_secret_count = false;
         if call.expands {
             let last = arguments.pop()?;
+            has_secret_count = last.is_secret();
             arguments.extend_from_slice(last.as_list()?.ordered()?);
         }
-        match (call.name.as_str(), arguments.as_slice()) {
-            ("sensitive", [value]) => {
-                self.context.record_secret();
-                Some(value.clone())
-            }
+        self.decided(self.call(&call.name, &arguments)?, has_secret_count)
+    }
+
+    fn call(&self, name: &str, arguments: &[ExactValue]) -> Option<ExactValue> {
+        let function = |arguments: &[ExactValue]| {
+            self.context.budget().spend(arguments.iter().map(ExactValue::size).fold(0, usize::saturating_add))?;
+            self.charged(self.call_for_strings(name, arguments).or_else(|| self.call_for_collections(name, arguments))?)
+        };
+        match (name, arguments) {
+            ("sensitive", [value]) => self.decided(value.clone(), true),
+            // The engine forgets the mark, and the value is still a secret.
             ("nonsensitive", [value]) => {
                 self.doubt();
                 Some(value.clone())
             }
-            ("templatefile", [path, variables]) => self.render_file(path, variables),
-            ("lookup", [map, key, default]) => self.lookup(map, key, default),
-            (name, arguments) => {
-                self.context.budget().spend(arguments.iter().map(ExactValue::size).sum())?;
-                self.charged(
-                    self.call_for_strings(name, arguments).or_else(|| self.call_for_collections(name, arguments))?,
-                )
+            ("templatefile", [path, variables]) => {
+                self.decided(self.render_file(path, variables)?, path.has_secret() || variables.is_secret())
             }
+            ("lookup", [map, key, default]) => {
+                self.decided(self.lookup(map, key, default)?, map.is_secret() || key.has_secret())
+            }
+            _ if moves_texts(name) => self.moving(arguments, function),
+            _ => self.decided(function(arguments)?, inspects_secret(name, arguments)),
         }
     }
 
@@ -351,6 +406,20 @@ impl<'c> ExactScope<'c> {
         self.context.budget().spend(variables.as_map()?.len())?;
         let bindings = Rc::new(variables.as_map()?.clone());
         Some(Self { bindings, is_template: true, ..self.clone() }.evaluate(&template))
+    }
+}
+
+fn is_decided_by_secret(operator: Operator, operands: &[ExactValue]) -> bool {
+    let mut public = operands.iter().filter(|operand| !operand.has_secret());
+    match operator {
+        Operator::And | Operator::Or if public.clone().any(|one| one.to_bool() == Some(operator == Operator::Or)) => {
+            false
+        }
+        // A text with a secret in it is not null, whatever the secret is.
+        Operator::Equal | Operator::NotEqual if public.any(|one| matches!(one, Null { .. })) => {
+            operands.iter().any(ExactValue::is_secret)
+        }
+        _ => operands.iter().any(ExactValue::is_secret_at_top),
     }
 }
 

@@ -2,7 +2,7 @@
 
 use super::scope::ExactScope;
 use super::value::ExactValue::{Failed, Null, Unknown};
-use super::value::{ExactValue, Form, ScalarKind};
+use super::value::{ExactValue, Form, Scalar, ScalarKind};
 use crate::syntax::Expression;
 
 impl ExactScope<'_> {
@@ -13,7 +13,7 @@ impl ExactScope<'_> {
             return Some(value.clone());
         }
 
-        let fits_string = |other: &ExactValue| other.is_string() || matches!(other, Null { is_scalar: true });
+        let fits_string = |other: &ExactValue| other.is_string() || matches!(other, Null { is_scalar: true, .. });
         if value.is_string() && others.iter().all(fits_string) {
             return Some(value.clone());
         }
@@ -23,7 +23,7 @@ impl ExactScope<'_> {
         let is_list = |one: &ExactValue| one.as_list().is_some_and(|list| list.form == Form::List);
         self.charged(match value {
             ExactValue::List(list) if is_list(value) && others.iter().all(is_list) => {
-                ExactValue::list(list.loose_items(), Form::List, list.is_ordered)
+                ExactValue::list(list.loose_items(), Form::List, list.is_ordered).secret_if(value.is_secret())
             }
             _ => value.loosen(),
         })
@@ -40,7 +40,10 @@ impl ExactScope<'_> {
 
     /// Converts `value` to a variable's type constraint, and fills in the defaults of optional attributes.
     pub fn convert(&self, value: &ExactValue, constraint: &Expression) -> ExactValue {
-        self.context.budget().descend(|| self.convert_node(value, constraint)).unwrap_or(Unknown)
+        self.context
+            .budget()
+            .descend(|| self.decided(self.convert_node(value, constraint)?, value.is_secret()))
+            .unwrap_or(Unknown)
     }
 
     fn convert_node(&self, value: &ExactValue, constraint: &Expression) -> Option<ExactValue> {
@@ -51,7 +54,7 @@ impl ExactScope<'_> {
             _ => return None,
         };
         if matches!(value, Null { .. }) && name != "any" {
-            return Some(Null { is_scalar: matches!(name, "string" | "number" | "bool") });
+            return Some(Null { is_scalar: matches!(name, "string" | "number" | "bool"), is_secret: false });
         }
         if name == "any" || matches!(value, Unknown | Failed) {
             return Some(value.clone());
@@ -80,7 +83,7 @@ impl ExactScope<'_> {
             }
             ("object", Expression::Object(attributes)) => {
                 let field = |(key, constraint): &(Expression, Expression)| {
-                    let key = self.evaluate(key);
+                    let key = self.evaluate_key(key);
                     Some((key.plain()?.to_owned(), self.convert_field(&self.index(value, &key)?, constraint)?))
                 };
                 Option::<Vec<_>>::from_iter(attributes.iter().map(field)).map(ExactValue::map)
@@ -96,28 +99,34 @@ impl ExactScope<'_> {
         }
         let default = || optional.arguments.get(1).map_or(ExactValue::NULL, |default| self.evaluate(default));
         let value = if matches!(given, Failed | Null { .. }) { default() } else { given.clone() };
-        Some(self.convert(&value, optional.arguments.first()?))
+        self.decided(self.convert(&value, optional.arguments.first()?), given.is_secret())
     }
 }
 
 /// Converts a scalar to the type with this name.
 pub(super) fn to_scalar(value: &ExactValue, name: &str) -> Option<ExactValue> {
     let scalar = value.scalar()?;
-    match name {
-        "string" => Some(ExactValue::with_holes(scalar.text.to_string(), scalar.is_document())),
-        "number" => value.plain().map(ExactValue::from_digits),
-        _ => value.to_bool().filter(|_| scalar.kind != ScalarKind::Number).map(ExactValue::from_bool),
-    }
+    let converted = match name {
+        "string" => {
+            let (kind, is_loose) = (ScalarKind::String, scalar.is_document());
+            return Some(ExactValue::Scalar(Scalar { kind, is_loose, ..scalar.clone() }));
+        }
+        "number" => ExactValue::from_digits(value.plain()?),
+        _ => ExactValue::from_bool(value.to_bool().filter(|_| scalar.kind != ScalarKind::Number)?),
+    };
+    Some(converted.secret_if(value.has_secret()))
 }
 
 /// Makes a set of items that have one type. Only strings have an order that is known here.
 pub(super) fn to_set(mut items: Vec<ExactValue>) -> ExactValue {
     let text = |item: &ExactValue| item.scalar().map(|scalar| scalar.text.clone());
     let are_strings = items.iter().all(ExactValue::is_string);
+    // The order tells how a secret compares with its neighbors.
+    let is_secret = items.iter().any(ExactValue::is_secret_at_top);
     if are_strings {
         items.sort_by_key(text);
         items.dedup_by_key(|item| text(item));
     }
     let is_ordered = are_strings && items.iter().all(|item| item.plain().is_some());
-    ExactValue::list(items, Form::Set, is_ordered)
+    ExactValue::list(items, Form::Set, is_ordered).secret_if(is_secret)
 }

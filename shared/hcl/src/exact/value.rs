@@ -7,13 +7,12 @@ use serde_json::Value as Json;
 
 use crate::eval::{Decimal, normalize_nfc};
 
-/// A value with more parts or levels is unknown. Values share their parts, so each local could double the last one.
-const MAX_SIZE: usize = 100_000;
-const MAX_LEVELS: usize = 32;
 /// This many bytes of a string count as one part.
 const BYTES_PER_PART: usize = 16;
 /// The last private use area. No string from outside may have these characters.
 const HOLES: std::ops::RangeInclusive<char> = '\u{100000}'..='\u{10fffd}';
+/// Stands for a secret. To the functions it is a hole, so they move it and never inspect it.
+pub const MASK: char = *HOLES.end();
 
 /// A value. The type has no `Debug` or `Display`, because it may hold a secret.
 #[derive(Clone)]
@@ -24,6 +23,7 @@ pub enum ExactValue {
     Null {
         /// Whether its type is known to convert to a string.
         is_scalar: bool,
+        is_secret: bool,
     },
     Scalar(Scalar),
     List(Rc<List>),
@@ -32,6 +32,7 @@ pub enum ExactValue {
     Lazy {
         id: usize,
         is_loose: bool,
+        is_secret: bool,
     },
 }
 
@@ -41,6 +42,8 @@ pub struct Scalar {
     pub text: Rc<str>,
     pub kind: ScalarKind,
     pub is_loose: bool,
+    /// If it has a secret, its text with a [`MASK`] in the place of each.
+    pub(super) masked: Option<Rc<str>>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -55,7 +58,7 @@ pub struct List {
     pub form: Form,
     /// If not, the engine may have reordered the items, and merged equal ones.
     pub is_ordered: bool,
-    extent: Extent,
+    pub(super) extent: Extent,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -68,18 +71,22 @@ pub enum Form {
 
 pub struct Map {
     pub fields: BTreeMap<String, ExactValue>,
-    extent: Extent,
+    pub(super) extent: Extent,
 }
 
 #[derive(Clone, Copy)]
-struct Extent {
+pub(super) struct Extent {
     size: usize,
-    levels: usize,
+    pub(super) levels: usize,
+    /// Whether a part has a secret.
+    pub(super) has_secret: bool,
+    /// Whether a secret decides which parts there are. Each of them is then a secret too.
+    pub(super) is_secret: bool,
 }
 
 /// The character that stands for the hole with this number. A hole is not empty, and has only letters, digits and `-.:`.
 pub fn hole(number: usize) -> Option<char> {
-    char::from_u32(u32::from(*HOLES.start()).checked_add(number.try_into().ok()?)?).filter(|one| HOLES.contains(one))
+    char::from_u32(u32::from(*HOLES.start()).checked_add(number.try_into().ok()?)?).filter(|one| *one < MASK)
 }
 
 /// The inverse of [`hole`].
@@ -93,7 +100,7 @@ pub(super) fn has_hole(text: &str) -> bool {
 
 impl ExactValue {
     /// A null of any type.
-    pub const NULL: Self = Self::Null { is_scalar: false };
+    pub const NULL: Self = Self::Null { is_scalar: false, is_secret: false };
 
     /// A string from a configuration or a plan.
     pub fn from_text(text: &str) -> Self {
@@ -102,19 +109,20 @@ impl ExactValue {
 
     /// A string that is made of other values.
     pub fn with_holes(text: String, is_loose: bool) -> Self {
-        if text.len() > MAX_SIZE * BYTES_PER_PART {
-            return Self::Unknown;
-        }
-        Self::Scalar(Scalar { text: normalize_nfc(text).into(), kind: ScalarKind::String, is_loose })
+        Self::Scalar(Scalar { text: normalize_nfc(text).into(), kind: ScalarKind::String, is_loose, masked: None })
     }
 
     pub fn from_bool(flag: bool) -> Self {
-        Self::Scalar(Scalar { text: flag.to_string().into(), kind: ScalarKind::Bool, is_loose: false })
+        Self::Scalar(Scalar { text: flag.to_string().into(), kind: ScalarKind::Bool, is_loose: false, masked: None })
     }
 
     pub fn from_digits(digits: &str) -> Self {
-        let number =
-            |number: Decimal| Scalar { text: number.as_str().into(), kind: ScalarKind::Number, is_loose: false };
+        let number = |number: Decimal| Scalar {
+            text: number.as_str().into(),
+            kind: ScalarKind::Number,
+            is_loose: false,
+            masked: None,
+        };
         Decimal::parse(digits).map(number).map_or(Self::Unknown, Self::Scalar)
     }
 
@@ -142,33 +150,44 @@ impl ExactValue {
         Self::list(items.into_iter().collect(), Form::List, true)
     }
 
-    pub(super) fn list(items: Vec<Self>, form: Form, is_ordered: bool) -> Self {
+    pub fn list(items: Vec<Self>, form: Form, is_ordered: bool) -> Self {
         let is_ordered = is_ordered || items.len() < 2;
-        match Extent::of(items.iter()) {
-            Ok(extent) => Self::List(Rc::new(List { items, form, is_ordered, extent })),
-            Err(instead) => instead,
-        }
+        Extent::of(items.iter())
+            .map_or(Self::Failed, |extent| Self::List(Rc::new(List { items, form, is_ordered, extent })))
     }
 
     /// Of equal keys, the last one wins.
     pub fn map(fields: impl IntoIterator<Item = (String, Self)>) -> Self {
         let fields = Vec::from_iter(fields);
-        match Extent::of(fields.iter().map(|(_, field)| field)) {
-            Ok(Extent { size, levels }) => {
-                let size = size + fields.iter().map(|(key, _)| key.len() / BYTES_PER_PART).sum::<usize>();
-                Self::Map(Rc::new(Map { fields: fields.into_iter().collect(), extent: Extent { size, levels } }))
+        let Some(mut extent) = Extent::of(fields.iter().map(|(_, field)| field)) else { return Self::Failed };
+        extent.size += fields.iter().map(|(key, _)| key.len() / BYTES_PER_PART).sum::<usize>();
+        Self::Map(Rc::new(Map { fields: fields.into_iter().collect(), extent }))
+    }
+
+    /// Returns a collection with other items or fields. `change` also gets the key of a field. Any other value stays as it is.
+    #[must_use]
+    pub fn map_parts(&self, change: impl Fn(Option<&str>, &Self) -> Self) -> Self {
+        match self {
+            Self::List(list) => {
+                Self::list(list.items.iter().map(|item| change(None, item)).collect(), list.form, list.is_ordered)
             }
-            Err(instead) => instead,
+            Self::Map(map) => Self::map(map.fields.iter().map(|(key, field)| (key.clone(), change(Some(key), field)))),
+            other => other.clone(),
         }
     }
 
-    fn extent(&self) -> Extent {
-        match self {
-            Self::List(list) => list.extent,
-            Self::Map(map) => map.extent,
-            Self::Scalar(scalar) => Extent { size: 1 + scalar.text.len() / BYTES_PER_PART, levels: 0 },
-            _ => Extent { size: 1, levels: 0 },
-        }
+    pub(super) fn extent(&self) -> Extent {
+        let (size, has_secret, is_secret) = match self {
+            Self::List(list) => return list.extent,
+            Self::Map(map) => return map.extent,
+            Self::Scalar(Scalar { text, masked, .. }) => {
+                let is_secret = masked.as_ref().is_some_and(|masked| masked.chars().eq([MASK]));
+                (1 + text.len() / BYTES_PER_PART, masked.is_some(), is_secret)
+            }
+            Self::Null { is_secret, .. } | Self::Lazy { is_secret, .. } => (1, *is_secret, *is_secret),
+            Self::Unknown | Self::Failed => (1, false, false),
+        };
+        Extent { size, levels: 0, has_secret, is_secret }
     }
 
     /// The number of its parts. A shared part counts each time.
@@ -208,12 +227,13 @@ impl ExactValue {
     /// The keys and values of a loop over it, and whether they come in this order.
     pub fn entries(&self) -> Option<(Vec<(Self, Self)>, bool)> {
         if let Some(fields) = self.as_map() {
-            return Some((fields.iter().map(|(key, field)| (Self::from_text(key), field.clone())).collect(), true));
+            let key = |key: &str| Self::from_text(key).secret_if(self.is_secret());
+            return Some((fields.iter().map(|(name, field)| (key(name), field.clone())).collect(), true));
         }
         let list = self.as_list()?;
         let key = |position, item: &Self| match list.form {
             Form::Set => item.clone(),
-            Form::List if list.is_ordered => Self::from_count(position),
+            Form::List if list.is_ordered => Self::from_count(position).secret_if(self.is_secret()),
             _ => Self::Unknown,
         };
         let entries = list.items.iter().enumerate().map(|(position, item)| (key(position, item), item.clone()));
@@ -222,16 +242,17 @@ impl ExactValue {
 
     /// Returns it as it is after a conversion to a type that is not known, but that it shares with other values.
     pub(super) fn loosen(&self) -> Self {
-        match self {
+        let loose = match self {
             Self::Scalar(scalar) if scalar.kind != ScalarKind::String => {
                 Self::Scalar(Scalar { is_loose: true, ..scalar.clone() })
             }
             Self::List(list) => Self::list(list.loose_items(), Form::Either, list.is_ordered && list.is_sorted()),
-            Self::Map(map) => Self::map(map.fields.iter().map(|(key, field)| (key.clone(), field.loosen()))),
-            Self::Lazy { id, .. } => Self::Lazy { id: *id, is_loose: true },
+            Self::Map(_) => self.map_parts(|_, field| field.loosen()),
+            Self::Lazy { id, .. } => Self::Lazy { id: *id, is_loose: true, is_secret: false },
             Self::Null { .. } => Self::NULL,
             other => other.clone(),
-        }
+        };
+        loose.secret_if(self.is_secret())
     }
 
     /// Encodes it as `jsonencode` does, and says whether the result is loose.
@@ -306,15 +327,18 @@ impl List {
 }
 
 impl Extent {
-    /// The error is the value of a collection with these parts.
-    fn of<'v>(parts: impl Iterator<Item = &'v ExactValue>) -> Result<Self, ExactValue> {
-        let mut all = Self { size: 1, levels: 1 };
+    /// Returns `None` if a part has failed.
+    fn of<'v>(parts: impl Iterator<Item = &'v ExactValue>) -> Option<Self> {
+        let mut all = Self { size: 1, levels: 1, has_secret: false, is_secret: false };
         for part in parts {
             if matches!(part, ExactValue::Failed) {
-                return Err(ExactValue::Failed);
+                return None;
             }
-            all = Self { size: all.size + part.size(), levels: all.levels.max(part.extent().levels + 1) };
+            let own = part.extent();
+            all.size = all.size.saturating_add(own.size);
+            all.levels = all.levels.max(own.levels + 1);
+            all.has_secret |= own.has_secret;
         }
-        if all.size > MAX_SIZE || all.levels > MAX_LEVELS { Err(ExactValue::Unknown) } else { Ok(all) }
+        Some(all)
     }
 }

@@ -20,6 +20,7 @@ pub(super) fn apply(
     let Some(subject) = finding.subjects.first_mut() else { return };
     let attribute = record.attribute();
     let reassessed = judged.completion.and_then(|completion| completion.reassess(record));
+    let is_complete = matches!(reassessed, Some(Reassessment::Graded { is_unreviewable: false, .. }));
     let grade = match reassessed {
         Some(Reassessment::Unfounded) => {
             (subject.is_unreviewable, finding.is_vague, finding.severity) = (false, true, Severity::Medium);
@@ -36,14 +37,19 @@ pub(super) fn apply(
         .attributes
         .iter()
         .filter(|part| attribute.as_deref().is_none_or(|name| [name, ""].contains(&part.name())));
-    let is_redacted = reassessed.is_some()
-        || parts.flat_map(|part| part.before.iter().chain(&part.after)).any(|side| *side == Shown::Sensitive);
+    let is_redacted =
+        parts.flat_map(|part| part.before.iter().chain(&part.after)).any(|side| *side == Shown::Sensitive);
     let ungraded = (subject.is_unreviewable && is_redacted).then_some(Severity::High);
-    let Some(severity) =
-        grade.into_iter().chain(ungraded).min().filter(|one| finding.is_vague || *one < finding.severity)
-    else {
+    let Some(severity) = grade.into_iter().chain(ungraded).min() else { return };
+
+    if !finding.is_vague && severity >= finding.severity {
+        // The headline has assumed the worst of what it cannot see.
+        if severity > finding.severity && is_complete {
+            finding.severity = severity;
+            finding.details.insert(0, DECIDED_BY_HIDDEN_VALUE.to_owned());
+        }
         return;
-    };
+    }
 
     let is_graded = grade == Some(severity);
     // Its headline already says what cannot be checked.

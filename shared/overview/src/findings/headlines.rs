@@ -28,7 +28,9 @@ pub(super) fn from_record(record: &FindingRecord, judged: &Judged<'_>) -> Findin
     let address = record.address.as_deref().filter(|_| !names_address);
     finding.resources.extend(place(address, record.path.as_deref().filter(|_| !names_detail)));
 
-    if judged.hidden.is_some_and(|hidden| hidden.is_guessed_credential(record)) {
+    if judged.hidden.is_some_and(|hidden| hidden.is_guessed_credential(record))
+        || judged.completion.is_some_and(|completion| completion.is_guessed_credential(record))
+    {
         finding.severity = Severity::Medium;
         "A value with the name of a credential is written in plain text".clone_into(&mut finding.headline);
     }

@@ -70,7 +70,7 @@ impl Judgement {
         // These are compared with the run and its plan, and are escaped when they are shown.
         let fields = json.as_object_mut().into_iter().flatten();
         fields.filter(|(name, _)| *name != "records" && *name != "expected").for_each(|(_, field)| escape(field));
-        Ok(serde_json::from_value(json).ok())
+        Ok(serde_json::from_value(json).ok().map(|judgement: Self| Box::new(judgement.with_listed_texts())))
     }
 }
 

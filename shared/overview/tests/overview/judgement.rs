@@ -189,3 +189,29 @@ fn imports_and_unchecked_changes_are_counted_beyond_the_record() {
     assert_eq!((json["unchecked"].as_array().unwrap().len(), &json["more_unchecked"]), (310, &json!(0)));
     insta::assert_snapshot!(json["other_counts"]);
 }
+
+#[test]
+fn what_release_0_7_has_predicted_is_filtered_as_it_is_read() {
+    let container = json!({
+        "name": "web", "image": "registry.example/web:2", "extraHosts": [{ "hostname": "maple-syrup" }], "privileged": true,
+        "environment": [{ "name": "STRIPE_KEY", "value": "walnut7-kettle" }, { "name": "STAGE", "value": "as-before" }],
+    });
+    let before = json!([{ "name": "web", "environment": [{ "name": "STAGE", "value": "as-before" }] }]);
+    let [before, after] = [before, json!([container])].map(|all| json!({ "container_definitions": all.to_string() }));
+    let planned = planned(&[update("aws_ecs_task_definition.web", before, after)]);
+
+    let mut old = stored(&planned, planned.run.findings());
+    old["expected"] = json!(planned.projection.excerpt(|_, _| true));
+    assert!(old["effects"].to_string().contains("maple-syrup") && old.to_string().contains("walnut7"));
+
+    let shown = json!(Judgement::read_untrusted(&old).unwrap());
+    let text = shown.to_string();
+    assert!(!text.contains("maple") && !text.contains("walnut"), "{text}");
+    assert!(
+        text.contains("registry.example/web:2")
+            && text.contains("STRIPE_KEY")
+            && text.matches("as-before").count() == 2
+    );
+    assert!(shown["effects"].to_string().contains("`web`"));
+    assert_eq!(json!(Judgement::read_untrusted(&shown).unwrap()), shown, "the API and the CLI both read it");
+}

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-use super::predictions::{CompletedObjects, Prediction};
+use super::predictions::{CompletedObjects, Prediction, Predictions};
 use super::{PlanDocument, Row};
 use crate::json::Reader;
 use crate::mask::Mask;
@@ -12,12 +12,12 @@ use crate::value::Value;
 impl<'a> PlanDocument<'a> {
     /// Returns what the unknown values are expected to be, if the files of the configuration were read.
     #[must_use]
-    pub fn predictions(&self) -> &[Prediction] {
+    pub const fn predictions(&self) -> &Predictions {
         &self.predictions
     }
 
     /// Sets the result of [`Self::predictions`].
-    pub fn set_predictions(&mut self, predictions: Vec<Prediction>) {
+    pub fn set_predictions(&mut self, predictions: Predictions) {
         self.predictions = predictions;
     }
 

@@ -2,14 +2,16 @@
 //! value before a plan or a state has it.
 
 use std::borrow::Cow;
+use std::collections::BTreeSet;
 
 use plangate_plan::address::{block_of_address, is_data_source};
 use serde_json::{Value, json};
 
+use crate::declared::arguments::SecretArgument;
 use crate::log::masker::Masker;
 use crate::log::titles::{Repeats, classify, is_fixed_headline};
 use crate::search::SensitiveText;
-use crate::taint::{ComputingBlocks, Exposure};
+use crate::taint::{ComputingBlocks, Exposure, matches_header};
 
 /// The fields in which messages name their object.
 const ADDRESSES: [&str; 3] = ["/diagnostic/address", "/hook/resource/addr", "/change/resource/addr"];
@@ -30,6 +32,8 @@ pub struct MessageFilter {
     pub(crate) marked: ComputingBlocks,
     /// The selected fields and the short values of JSON and YAML secrets, which an error can quote alone.
     pub(crate) json_fields: Vec<SensitiveText>,
+    /// A provider can reject the value of such an argument before any plan has marked it.
+    pub(crate) arguments: BTreeSet<SecretArgument>,
 }
 
 impl MessageFilter {
@@ -38,6 +42,7 @@ impl MessageFilter {
         self.unmarked.extend(other.unmarked);
         self.marked.extend(other.marked);
         self.json_fields.extend(other.json_fields);
+        self.arguments.extend(other.arguments);
     }
 
     /// Returns a JSON `line` as it may be passed to the `masker`, or `None` if it is dropped.
@@ -47,7 +52,8 @@ impl MessageFilter {
         let Some(mut message) = may_match.then(|| serde_json::from_str::<Value>(line).ok()).flatten() else {
             return Some(line.into());
         };
-        if self.repeats_unmarked(&message) || self.repeats_marked(&message) {
+        if self.repeats_unmarked(&message) || self.repeats_marked(&message) || self.secret_argument(&message).is_some()
+        {
             return Some(self.strip(&message)?.to_string().into());
         }
         if self.json_fields.is_empty() || message.get("diagnostic").is_none() {
@@ -99,6 +105,21 @@ impl MessageFilter {
         }
     }
 
+    /// Returns the name of the sensitive argument that a provider's diagnostic is about.
+    fn secret_argument(&self, message: &Value) -> Option<&str> {
+        let headline = text(message, "/diagnostic/summary").filter(|headline| classify(headline).is_none())?;
+        let words = [headline, text(message, "/diagnostic/detail").unwrap_or_default()].concat();
+        let line = header(message).and(message.pointer("/diagnostic/range/start/line")).and_then(Value::as_u64);
+
+        // While it validates the configuration, the engine can leave out the address.
+        let is_in_block = |argument: &&SecretArgument| match (address(message), header(message)) {
+            (Some(address), _) => argument.block == block_of_address(address),
+            (None, header) => header.is_none_or(|header| matches_header(&argument.block, header)),
+        };
+        let mut arguments = self.arguments.iter().filter(is_in_block);
+        arguments.find(|one| one.is_subject(line.map(|line| line as usize), &words)).map(|one| one.name.as_str())
+    }
+
     /// Reduces a message to its fixed words and its place.
     fn strip(&self, message: &Value) -> Option<Value> {
         let shown_address = address(message).map(|address| match self.unmarked.has_key_in(address) {
@@ -113,13 +134,17 @@ impl MessageFilter {
                 "No value for required variable" => Some(UNSET_VARIABLE),
                 _ => text(diagnostic, "/detail").filter(|_| classify(headline) == Some(Repeats::Nothing)),
             };
+            let reason = match self.secret_argument(message) {
+                Some(name) => format!("it can repeat `{name}`, which the provider marks as sensitive"),
+                None => REASON.to_owned(),
+            };
             return Some(json!({"@message": "", "diagnostic": {
                 "severity": diagnostic.get("severity"),
                 "summary": if is_fixed { headline } else { "(not shown)" },
                 "address": shown_address,
                 "range": diagnostic.get("range"),
                 "snippet": {"context": text(diagnostic, "/snippet/context")},
-                "detail": detail.map_or_else(|| format!("The text was omitted: {REASON}."), str::to_owned),
+                "detail": detail.map_or_else(|| format!("The text was omitted: {reason}."), str::to_owned),
             }}));
         }
 
@@ -162,6 +187,29 @@ fn progress(message: &Value) -> Option<&str> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_provider_does_not_repeat_an_argument_that_it_marks() {
+        let file =
+            plangate_hcl::parse(b"resource aws_vpn_connection a {\n type = var.a\n tunnel1_preshared_key = var.b\n}");
+        let arguments = SecretArgument::of_block("module.m.aws_vpn_connection.a", &file.unwrap().blocks[0]);
+        let filter = MessageFilter { arguments: arguments.into_iter().collect(), ..MessageFilter::default() };
+
+        for (line, argument, is_shown) in
+            [(2, "type", true), (3, "value", false), (1, "tunnel1_preshared_key", false), (1, "type", true)]
+        {
+            let message = json!({"diagnostic": {
+                "summary": format!("expected {argument} to be shorter, got hunter2"), "address": "module.m[0].aws_vpn_connection.a",
+                "range": {"filename": "main.tf", "start": {"line": line}}, "snippet": {"context": "resource \"aws_vpn_connection\" \"a\""},
+            }});
+            let shown = filter.apply(&message.to_string(), &Masker::default()).unwrap().into_owned();
+            assert_eq!(
+                (shown.contains("hunter2"), shown.contains("`tunnel1_preshared_key`")),
+                (is_shown, !is_shown),
+                "{shown}"
+            );
+        }
+    }
 
     #[test]
     fn an_unset_variable_gets_advice_instead_of_the_original_text() {

@@ -8,13 +8,13 @@ use crate::search::MIN_LONG_BYTES;
 use crate::search::encodings::url_password;
 
 /// A line or a JSON string of a secret is searched for alone if it has this many bytes.
-pub(super) const MIN_PART_BYTES: usize = 8;
+pub(crate) const MIN_PART_BYTES: usize = 8;
 /// A line with whitespace needs more bytes, because short settings and commands are in many files.
 const MIN_PHRASE_BYTES: usize = 16;
 /// Shorter strings count too if their field's name has one of these suffixes.
 pub(super) const CREDENTIAL_SUFFIXES: [&str; 6] = ["password", "pass", "pin", "secret", "token", "key"];
 /// These fields name what a credential is for, and so do the ids and policies that approvers have to read.
-pub(super) const NAME_FIELDS: [&str; 5] = ["name", "username", "dbname", "dbinstanceidentifier", "dbclusteridentifier"];
+pub(crate) const NAME_FIELDS: [&str; 5] = ["name", "username", "dbname", "dbinstanceidentifier", "dbclusteridentifier"];
 
 /// Whether a text is likely to be a part of other words or numbers by chance.
 pub(crate) fn is_word(text: &str) -> bool {

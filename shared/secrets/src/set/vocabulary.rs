@@ -46,13 +46,13 @@ const OPERATORS: [&str; 27] = [
 ];
 
 /// Whether `text` is a fixed word of the policy language. Unlike an action, it tells nothing about a particular policy.
-pub(super) fn is_iam_grammar(text: &str) -> bool {
+pub(crate) fn is_iam_grammar(text: &str) -> bool {
     let may_be_one = text.starts_with(|first: char| first.is_ascii_uppercase() || first == '2');
     may_be_one && (GRAMMAR.contains(&text) || is_operator(text) || ELEMENTS.split(' ').any(|name| name == text))
 }
 
 /// Whether the whole of `text` is an operator, a condition key, or an action such as `s3:GetObject` or `s3:Get*`.
-pub(super) fn is_iam_word(text: &str) -> bool {
+pub(crate) fn is_iam_word(text: &str) -> bool {
     GRAMMAR.contains(&text) || is_operator(text) || is_listed(text)
 }
 

@@ -63,7 +63,7 @@ impl<'d> ScannedObject<'d> {
 }
 
 /// The names of the resources of AWS, with the ids and URLs that end in them.
-pub(super) fn resource_names(objects: &[ScannedObject<'_>]) -> BTreeSet<String> {
+pub(crate) fn resource_names(objects: &[ScannedObject<'_>]) -> BTreeSet<String> {
     fn is_name(attribute: &str) -> bool {
         matches!(attribute, "name" | "bucket" | "family" | "identifier" | "cluster_identifier")
             || attribute.ends_with("_name")

@@ -74,7 +74,7 @@ impl ComputingBlocks {
 }
 
 /// The header of a module call also matches the blocks in that module.
-fn matches_header(block: &str, header: &str) -> bool {
+pub(crate) fn matches_header(block: &str, header: &str) -> bool {
     let name = match Vec::from_iter(header.split_whitespace().map(|word| word.trim_matches('"'))).as_slice() {
         ["locals"] => "local".to_owned(),
         ["provider", ..] => "provider".to_owned(),

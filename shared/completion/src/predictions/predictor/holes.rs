@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 use std::collections::HashMap;
 
-use plangate_hcl::exact::{ExactValue, hole, hole_number};
+use plangate_hcl::exact::{ExactValue, MASK, hole, hole_number};
 use plangate_plan::document::HOLE_BRACKETS;
 
 #[derive(Clone, PartialEq, Eq, Hash)]
@@ -31,13 +31,13 @@ impl Holes {
         hole(number).map_or(ExactValue::Unknown, |character| ExactValue::with_holes(character.into(), false))
     }
 
-    /// Writes each hole as `⟨name⟩`. `None` if another part of the text could be taken for a hole.
+    /// Writes each hole as `⟨name⟩`, and each mask as `⟨⟩`. `None` if another part of the text could be taken for a hole.
     pub(in crate::predictions) fn to_text(&self, text: &str) -> Option<String> {
         if text.contains(HOLE_BRACKETS) || text.to_ascii_lowercase().contains("\\u27e") {
             return None;
         }
         let [open, close] = HOLE_BRACKETS;
-        self.replace(text, |number, hole| {
+        self.replace(&text.replace(MASK, &format!("{open}{close}")), |number, hole| {
             let Hole::Generated { name, .. } = hole else { return None };
             let mut shown = self.shown.borrow_mut();
             let namesakes = shown.entry(name.clone()).or_default();

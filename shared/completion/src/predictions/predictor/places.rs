@@ -31,7 +31,7 @@ impl Predictor<'_> {
     pub(in crate::predictions) fn region(&self, address: &str) -> Option<ExactValue> {
         let own = self.objects.get(address)?.values(|name| name == "region").0;
         if own.get("region").text().is_some() {
-            return self.planned_value(address, &["region".to_owned()]);
+            return self.planned_value(address, "region");
         }
         // With an argument that is unknown, the region is not that of the provider.
         self.is_unset(address, "region").then_some(())?;

@@ -3,16 +3,15 @@
 use plangate_catalog::conditions::{Conditions, Expected};
 use plangate_hcl::exact::{ExactValue, Form};
 use plangate_plan::actions::Actions;
-use plangate_plan::address::AddressParts;
+use plangate_plan::address::{AddressParts, block_of_address};
 use plangate_plan::document::Row;
-use plangate_plan::mask::Mask;
 use plangate_plan::references::{NAMING_ATTRIBUTES, is_renamed};
 use plangate_plan::value::Value;
 use serde_json::Value as Json;
 
+use super::Predictor;
 use super::holes::Hole;
 use super::site::{Site, argument_names};
-use super::{Lazy, Predictor, from_plan};
 use crate::policy_document;
 
 const META_ARGUMENTS: [&str; 5] = ["count", "depends_on", "for_each", "lifecycle", "provider"];
@@ -20,38 +19,30 @@ const META_ARGUMENTS: [&str; 5] = ["count", "depends_on", "for_each", "lifecycle
 impl Predictor<'_> {
     pub(super) fn attribute(&self, address: &str, name: &str) -> ExactValue {
         self.memoized(format!("{address} {name}"), || match self.objects.get(address)?.change() {
-            None => self.planned_value(address, &[name.to_owned()]),
+            None => self.planned_value(address, name),
             Some(row) if row.actions == Actions::Read => self.deferred_result(row, name),
             Some(row)
                 if (row.kind.as_ref(), name) == ("aws_iam_policy", "policy") && row.actions == Actions::Create =>
             {
-                Some(ExactValue::with_holes(self.name_or_result(row, name)?.scalar()?.text.to_string(), true))
+                let to_document =
+                    |text: &ExactValue| Some(ExactValue::with_holes(text.scalar()?.text.to_string(), true));
+                keeping_secrets(&self.name_or_result(row, name)?, to_document)
             }
             // An engine lets a provider return another value than it has planned, such as `""` for null. A name stays.
             Some(row) => is_naming(&row.kind, name).then(|| self.name_or_result(row, name))?,
         })
     }
 
-    /// A value that the plan has. Of an object with a secret somewhere, only the fields that are used count.
-    pub(super) fn planned_value(&self, address: &str, path: &[String]) -> Option<ExactValue> {
-        let (object, name) = (self.objects.get(address)?, path.first()?);
-        let (values, mut marks) = object.values(|key| key == name);
-        let mut value = &values;
-        for key in path {
-            marks = if marks.hides(Some(value)) { &Mask::Whole } else { marks.field(key) };
-            value = value.field(key)?;
-        }
-
-        // The control plane knows which paths the policy withholds.
-        let is_scalar = path.len() == 1 && value.children().next().is_none();
+    /// A value that the plan has.
+    pub(super) fn planned_value(&self, address: &str, name: &str) -> Option<ExactValue> {
+        let object = self.objects.get(address)?;
+        let (values, marks) = object.values(|key| key == name);
+        let is_scalar = values.field(name)?.children().next().is_none();
         self.record_read(object.kind(), if is_scalar { name } else { "" });
-        if !marks.is_clear() || self.sources.secrets.is_in_value(value) {
-            if matches!(value, Value::Object(_)) {
-                return Some(self.lazy(Lazy::Object(address.to_owned(), path.to_vec())));
-            }
-            self.record_secret();
-        }
-        from_plan(value, Form::Either).filter(|value| self.budget.spend(value.size()).is_some())
+
+        let attributes = self.sources.convert(&values, marks, Form::Either)?;
+        let attributes = self.sources.declared.mark(&block_of_address(address), attributes);
+        attributes.as_map()?.get(name).cloned().filter(|value| self.budget.spend(value.size()).is_some())
     }
 
     /// Whether the configuration is certain to leave an argument out, or to make it null.
@@ -67,17 +58,17 @@ impl Predictor<'_> {
 
     /// A string attribute of a resource that changes: as planned, as configured, or as the catalog composes it.
     fn name_or_result(&self, row: &Row<'_>, name: &str) -> Option<ExactValue> {
-        let is_text = |value: &ExactValue| value.scalar().is_some_and(|scalar| !scalar.text.is_empty());
         if row.unknown().field(name).is_clear() {
             // After a new name, the ARN and the id of the plan can be the old ones.
             let is_stale = row.actions == Actions::Update && is_renamed(row);
-            return self.planned_value(&row.address, &[name.to_owned()]).filter(|value| is_text(value) && !is_stale);
+            return self.planned_value(&row.address, name).filter(|value| is_text(value) && !is_stale);
         }
 
         self.record_read(&row.kind, name);
-        if row.excerpt(|_| false).after_sensitive.marks_field(name) {
-            self.record_secret();
-        }
+        Some(self.unknown_name(row, name)?.secret_if(row.excerpt(|_| false).after_sensitive.marks_field(name)))
+    }
+
+    fn unknown_name(&self, row: &Row<'_>, name: &str) -> Option<ExactValue> {
         let configured = self.configured(&row.address, name)?;
         if !matches!(configured, ExactValue::Null { .. }) {
             let is_ignored = Site::of_instance(self, &row.address)?.own_definition()?.ignores_changes_of(name);
@@ -100,7 +91,7 @@ impl Predictor<'_> {
     /// Fills in a template of [`plangate_catalog::ResourceType::results`].
     fn compose(&self, row: &Row<'_>, name: &str, template: &str) -> Option<ExactValue> {
         let address = row.address.as_ref();
-        let (mut text, mut rest) = (String::new(), template);
+        let (mut text, mut rest, mut is_secret) = (String::new(), template, false);
         while let Some((before, after)) = rest.split_once('{') {
             let (token, after) = after.split_once('}')?;
             let (start, token) = token.split_at(token.rfind('/').map_or(0, |slash| slash + 1));
@@ -120,20 +111,18 @@ impl Predictor<'_> {
                     optional => self.part(row, optional.unwrap_or(token)),
                 },
             };
+            is_secret |= value.has_secret();
             let value = &value.scalar().filter(|scalar| !scalar.is_loose)?.text;
             text.extend([before, value.strip_prefix(start).unwrap_or(value)]);
             rest = after;
         }
-        Some(ExactValue::with_holes(text + rest, false))
+        Some(ExactValue::with_holes(text + rest, false).secret_if(is_secret))
     }
 
     /// The result of a data source that the apply reads. Its planned arguments are no promise, so they are evaluated again.
     fn deferred_result(&self, row: &Row<'_>, name: &str) -> Option<ExactValue> {
         let address = row.address.as_ref();
         self.record_read(&row.kind, "");
-        if row.is_masked() {
-            self.record_secret();
-        }
         let site = Site::of_instance(self, address)?;
         let [body] = site.own_definition()?.0.as_slice() else { return None };
         let names = Vec::from_iter(argument_names(body).filter(|name| !META_ARGUMENTS.contains(name)));
@@ -144,11 +133,16 @@ impl Predictor<'_> {
                     let value = site.argument(body, name)?;
                     // The last of these documents wins.
                     let needs_order = name == "override_policy_documents";
-                    Some((name.to_owned(), to_strings(&value)?))
-                        .filter(|_| !needs_order || value.as_list().is_none_or(|list| list.is_ordered))
+                    let has_order = !needs_order || value.as_list().is_none_or(|list| list.is_ordered);
+                    has_order.then(|| (name.to_owned(), value))
                 };
-                let arguments = Json::Object(names.into_iter().map(argument).collect::<Option<_>>()?).to_string();
-                Some(ExactValue::with_holes(policy_document::render(&Value::of_document(&arguments)?)?, true))
+                let arguments = ExactValue::map(names.into_iter().map(argument).collect::<Option<Vec<_>>>()?);
+                let policy = keeping_secrets(&arguments, |arguments| {
+                    let arguments = to_strings(arguments)?.to_string();
+                    Some(ExactValue::with_holes(policy_document::render(&Value::of_document(&arguments)?)?, true))
+                })?;
+                // The engine knows of a secret that no argument has.
+                Some(policy.secret_if(row.is_masked() && !arguments.has_secret()))
             }
             _ if !names.iter().all(|name| self.is_unset(address, name)) => None,
             ("aws_caller_identity", "account_id" | "id") => self.account(address),
@@ -158,6 +152,16 @@ impl Predictor<'_> {
             _ => None,
         }
     }
+}
+
+fn is_text(value: &ExactValue) -> bool {
+    value.scalar().is_some_and(|scalar| !scalar.text.is_empty())
+}
+
+/// Calls a `function` that only moves the texts of `value`, so that its result has the secrets in the same texts.
+fn keeping_secrets(value: &ExactValue, function: impl Fn(&ExactValue) -> Option<ExactValue>) -> Option<ExactValue> {
+    let result = function(value)?;
+    Some(if value.has_secret() { result.with_masks(function(&value.masked()).as_ref()) } else { result })
 }
 
 fn is_naming(kind: &str, name: &str) -> bool {

@@ -41,6 +41,16 @@ impl<'s, 'p> Site<'s, 'p> {
         self.calls.iter().map(|(call, key)| format!("module.{call}{key}.")).chain([name.to_owned()]).collect()
     }
 
+    /// The beginning of the addresses in its module, without instance keys.
+    fn prefix(&self) -> String {
+        self.calls.iter().map(|(call, _)| format!("module.{call}.")).collect()
+    }
+
+    /// Marks the secrets in the value of a variable, a local or an output.
+    fn marked(&self, name: &str, value: ExactValue) -> ExactValue {
+        self.predictor.sources.declared.mark(&(self.prefix() + name), value)
+    }
+
     /// In JSON, only the provider's schema tells a block from an object, so such a module has no predictions.
     fn definition(&self, name: &str) -> Option<&'p Definition> {
         self.predictor.sources.modules.get(&self.module_key()).filter(|module| !module.has_json)?.get(name)
@@ -64,6 +74,7 @@ impl<'s, 'p> Site<'s, 'p> {
             return Some(scope.evaluate(expression));
         }
         let mut blocks = Vec::new();
+        let mut has_secret_count = false;
         for block in body.blocks.iter().filter(|block| type_of(block) == name) {
             if block.kind != "dynamic" {
                 blocks.push(self.object_in(scope, &block.body)?);
@@ -71,12 +82,14 @@ impl<'s, 'p> Site<'s, 'p> {
             }
             let iterator = block.body.value("iterator").map_or_else(|| name.to_owned(), Expression::address);
             let content = block.body.blocks_of("content").next()?;
-            for (key, value) in scope.evaluate(block.body.value("for_each")?).entries()?.0 {
+            let collection = scope.evaluate(block.body.value("for_each")?);
+            has_secret_count |= collection.is_secret();
+            for (key, value) in collection.entries()?.0 {
                 let entry = ExactValue::map([("key".to_owned(), key), ("value".to_owned(), value)]);
                 blocks.push(self.object_in(&scope.with_bindings([(iterator.clone(), entry)]), &content.body)?);
             }
         }
-        Some(ExactValue::tuple(blocks))
+        Some(ExactValue::tuple(blocks).secret_if(has_secret_count))
     }
 
     fn object_in(&self, scope: &ExactScope<'_>, body: &Body) -> Option<ExactValue> {
@@ -93,11 +106,7 @@ impl<'s, 'p> Site<'s, 'p> {
     /// Evaluates a local or an output.
     fn named_value(&self, name: &str) -> ExactValue {
         self.predictor.memoized(self.address(name), || {
-            let definition = self.definition(name)?;
-            if definition.is_secret() {
-                self.predictor.record_secret();
-            }
-            Some(self.in_module().evaluate(definition.argument("value")??))
+            Some(self.marked(name, self.in_module().evaluate(self.definition(name)?.argument("value")??)))
         })
     }
 
@@ -105,21 +114,21 @@ impl<'s, 'p> Site<'s, 'p> {
         let block = format!("var.{name}");
         self.predictor.memoized(self.address(&block), || {
             let variable = self.definition(&block)?;
-            if variable.is_secret() {
-                self.predictor.record_secret();
-            }
-
             let module = self.in_module();
             let default = variable.argument("default")?;
             let is_nullable =
                 variable.argument("nullable")?.map_or(Some(true), |flag| module.evaluate(flag).to_bool())?;
             let value = match self.given_value(name)? {
-                Some(ExactValue::Null { .. }) if !is_nullable => module.evaluate(default?),
+                Some(ExactValue::Null { is_secret, .. }) if !is_nullable => {
+                    module.evaluate(default?).secret_if(is_secret)
+                }
                 Some(given) => given,
                 None => module.evaluate(default?),
             };
+            // A conversion can inspect a secret, and can fill in a default that is one.
+            let value = self.marked(&block, value);
             Some(match variable.argument("type")? {
-                Some(constraint) => ExactScope::new(&module).convert(&value, constraint),
+                Some(constraint) => self.marked(&block, ExactScope::new(&module).convert(&value, constraint)),
                 None => value,
             })
         })
@@ -143,16 +152,15 @@ impl<'s, 'p> Site<'s, 'p> {
     }
 
     fn own_key(&self) -> Option<ExactValue> {
+        // An address shows its key, unless the plan redacts that.
         let key = parse_key(&self.key)?;
-        if key.as_str().is_some_and(|text| self.predictor.sources.secrets.is_in(text)) {
-            self.predictor.record_secret();
-        }
-        Some(ExactValue::from_json(&key, Form::List, ExactValue::from_text))
+        let is_secret = key.as_str().is_some_and(|text| self.predictor.sources.has_secret(text));
+        Some(ExactValue::from_json(&key, Form::List, ExactValue::from_text).secret_if(is_secret))
     }
 
     fn each_value(&self) -> Option<ExactValue> {
         match self.repetition(&self.block, "for_each") {
-            ExactValue::List(_) => self.own_key(),
+            set @ ExactValue::List(_) => Some(self.own_key()?.secret_if(set.is_secret())),
             map => map.as_map()?.get(self.own_key()?.plain()?).cloned(),
         }
     }
@@ -170,6 +178,7 @@ impl<'s, 'p> Site<'s, 'p> {
         if definition.argument("count")?.is_some() {
             let count: usize = self.repetition(&block, "count").plain()?.parse().ok()?;
             self.predictor.budget.spend(count)?;
+            // The plan shows how many there are.
             return Some(ExactValue::tuple((0..count).map(|index| instance(format!("[{index}]")))));
         }
         let collection = self.repetition(&block, "for_each");
@@ -177,13 +186,19 @@ impl<'s, 'p> Site<'s, 'p> {
             let key = if collection.as_list().is_some() { item } else { key };
             Some((key.plain()?.to_owned(), instance(format!("[{}]", serde_json::Value::from(key.plain()?)))))
         };
-        Option::<Vec<_>>::from_iter(collection.entries()?.0.into_iter().map(field)).map(ExactValue::map)
+        let instances = Option::<Vec<_>>::from_iter(collection.entries()?.0.into_iter().map(field))?;
+        Some(self.by_keys(instances).secret_if(collection.is_secret()))
+    }
+
+    fn by_keys(&self, instances: Vec<(String, ExactValue)>) -> ExactValue {
+        let has_secret_key = instances.iter().any(|(key, _)| self.predictor.sources.has_secret(key));
+        ExactValue::map(instances).secret_if(has_secret_key)
     }
 
     /// The instances of a resource or a data source. The plan lists them, and the apply counts them again.
     fn instances(&self, block: &str) -> Option<ExactValue> {
         let (definition, address) = (self.definition(block)?, self.address(block));
-        let instance = |key: &str| self.predictor.lazy(Lazy::Object(format!("{address}{key}"), Vec::new()));
+        let instance = |key: &str| self.predictor.lazy(Lazy::Object(format!("{address}{key}")));
         self.predictor.steadiness.borrow_mut().has_steady_instances(&self.module_key(), block).then_some(())?;
         if !definition.is_repeated() {
             return self.predictor.objects.get(&address).map(|_| instance(""));
@@ -194,13 +209,13 @@ impl<'s, 'p> Site<'s, 'p> {
         for key in self.predictor.objects.keys(&address) {
             match parse_key(key)? {
                 serde_json::Value::String(name) => {
-                    by_name.push((self.predictor.text_of_plan(&name).plain()?.to_owned(), instance(key)))
+                    by_name.push((ExactValue::from_text(&name).plain()?.to_owned(), instance(key)))
                 }
                 index => drop(by_index.insert(index.as_u64()?, instance(key))),
             }
         }
         if definition.argument("count")?.is_none() {
-            return by_index.is_empty().then(|| ExactValue::map(by_name));
+            return by_index.is_empty().then(|| self.by_keys(by_name));
         }
         let is_complete = by_name.is_empty() && by_index.keys().copied().eq(0..by_index.len() as u64);
         is_complete.then(|| ExactValue::tuple(by_index.into_values()))
@@ -229,9 +244,7 @@ impl ExactContext for Site<'_, '_> {
             ("module", [call, ..]) => memoized(format!("module.{call}"), &|_| self.module_call(call)),
             ("data", [kind, name, ..]) => memoized(format!("data.{kind}.{name}"), &|block| self.instances(block)),
             ("path", ["root", ..]) => self.directory(""),
-            ("path", ["module", ..]) => {
-                self.directory(&self.calls.iter().map(|(call, _)| format!("module.{call}.")).collect::<String>())
-            }
+            ("path", ["module", ..]) => self.directory(&self.prefix()),
             // The name of a resource type has a `_`, and no keyword has.
             (kind, [name, ..]) if kind.contains('_') => {
                 memoized(format!("{kind}.{name}"), &|block| self.instances(block))
@@ -249,8 +262,8 @@ impl ExactContext for Site<'_, '_> {
         self.predictor.template(path)
     }
 
-    fn record_secret(&self) {
-        self.predictor.record_secret();
+    fn is_secret(&self, text: &str) -> bool {
+        self.predictor.sources.has_secret(text)
     }
 }
 

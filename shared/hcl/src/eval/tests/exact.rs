@@ -165,3 +165,74 @@ fn a_value_that_doubles_ends_as_unknown() {
         assert!(value.to_json().is_none(), "{doubled}");
     }
 }
+
+/// Gives every input a secret, or a secret part. The two contexts differ only in those.
+struct SecretContext {
+    plain: TestContext,
+    is_other: bool,
+}
+
+impl ExactContext for SecretContext {
+    fn budget(&self) -> &Budget {
+        &self.plain.budget
+    }
+
+    fn resolve(&self, name: &str, keys: &[&str]) -> (ExactValue, usize) {
+        let [one, other] = match (name, keys) {
+            ("local", ["a", ..]) => [r#"sensitive("a")"#, r#"sensitive("c/d")"#],
+            ("local", ["path", ..]) => [r#""../${sensitive("x")}/""#, r#""../${sensitive("")}/""#],
+            ("local", ["empty", ..]) => [r#"sensitive("")"#, r#"sensitive("b")"#],
+            ("local", ["number", ..]) => ["sensitive(1)", "sensitive(0)"],
+            ("local", ["flag", ..]) => ["sensitive(true)", "sensitive(false)"],
+            ("local", ["none", ..]) => ["sensitive(null)", r#"sensitive("a")"#],
+            ("local", ["list", ..]) => [r#"["b", sensitive("a")]"#, r#"["b", sensitive("b")]"#],
+            ("local", ["set", ..]) => [r#"toset(["b", sensitive("a")])"#, r#"toset(["b", sensitive("c")])"#],
+            ("local", ["map", ..]) => [r#"{ a = "x", c = sensitive("y") }"#, r#"{ a = "x", c = sensitive("") }"#],
+            ("var", ["texts", ..]) => [r#"sensitive(["b", "a"])"#, "sensitive([])"],
+            ("var", ["map", ..]) => ["sensitive({ a = 1 })", "sensitive({ b = 1, c = 2 })"],
+            _ => return self.plain.resolve(name, keys),
+        };
+        (ExactScope::new(self).evaluate(&parse_expression(if self.is_other { other } else { one })), 1)
+    }
+}
+
+/// The JSON of what is shown, if the expression has a value.
+fn shown(expression: &str, is_other: bool) -> Option<String> {
+    let context = SecretContext { plain: context(), is_other };
+    let value = ExactScope::new(&context).evaluate(&parse_expression(expression));
+    value.to_json()?;
+    Some(filled(&value.masked().to_json()?.0, "?"))
+}
+
+#[test]
+fn what_is_not_masked_is_the_same_for_every_secret() {
+    let mut generator = ExpressionGenerator::new(7);
+    let (mut leaks, mut partly_shown) = (Vec::new(), 0);
+    for expression in (0..15_000).map(|_| generator.expression()) {
+        for expression in [format!("try({expression}, \"fallback\")"), expression] {
+            let Some((one, other)) = shown(&expression, false).zip(shown(&expression, true)) else { continue };
+            partly_shown += usize::from(one.contains('?') && one != "\"?\"");
+            leaks.extend((one != other).then(|| format!("{expression} is {one} or {other}")));
+        }
+    }
+    leaks.sort_by_key(String::len);
+    assert!(leaks.is_empty(), "{} differ:\n{}", leaks.len(), leaks[..leaks.len().min(30)].join("\n"));
+    assert!(partly_shown > 300, "{partly_shown}");
+}
+
+#[test]
+fn the_neighbors_of_a_secret_stay_readable() {
+    for (expression, expected) in [
+        ("local.map.a", r#""x""#),
+        (r#"try(merge(local.map, { d = "z" }).a, "none")"#, r#""x""#),
+        (r#"lookup(local.map, "a", local.a)"#, r#""x""#),
+        ("[for key, value in local.map : key]", r#"["a","c"]"#),
+        (r#"flatten([{ a = local.a }, ["b"]])"#, r#"[{"a":"?"},"b"]"#),
+        (r#"local.map != null ? "set" : local.a"#, r#""set""#),
+        (r#"jsondecode(trimspace(jsonencode({ a = "b", c = format("%s/d", local.a) })))"#, r#"{"a":"b","c":"?/d"}"#),
+        (r#"{ (local.a) = "b" }"#, r#""?""#),
+        (r#"[for one in ["a", "b"] : one if one != local.a]"#, r#""?""#),
+    ] {
+        assert_eq!(shown(expression, false).as_deref(), Some(expected), "{expression}");
+    }
+}
