@@ -25,8 +25,10 @@ mkdir -p corpus/state corpus/decoders
 cp state.json corpus/state/
 cp state.json corpus/decoders/
 gzip <state.json >corpus/decoders/gzip
+mkdir -p corpus/evaluator
+cp expressions.hcl corpus/evaluator/
 
-for target in document state decoders verdict policy bundle approval; do
+for target in document state decoders verdict policy bundle approval evaluator; do
     echo "== $target, $seconds s"
     cargo fuzz run --sanitizer none "$target" -- -max_total_time="$seconds" -max_len=65536 -timeout=10 -rss_limit_mb=2048 -verbosity=0 -print_final_stats=1
 done
