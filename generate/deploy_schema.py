@@ -133,6 +133,8 @@ def schema(schemas: dict[str, Schema]) -> Schema:
     actions = [each for each in schemas["common.v1.json"]["$defs"]["action"]["enum"] if each != "configure"]
     fields = _workspace_fields(workspace["properties"])
     renamed = about("The workspace's previous name in this file. The workspace keeps its ID and its state.", STRING)
+    empty = about("Whether the workspace's root module is new, although it has no backend. The installer then starts it empty.", {"type": "boolean"})
+    own_fields = {"renamed_from": renamed, "starts_empty": empty}
     underived = {"not": {"enum": list(workspace_fields.DERIVED)}, "errorMessage": "is set by the installer, so leave it out"}
     own_parameters = {**underived, "not": {"enum": OWN_PARAMETERS}}
     tags = text("(?!plangate).*", "is reserved, because plangate's IAM policies rely on tags that start with `plangate`")
@@ -148,7 +150,7 @@ def schema(schemas: dict[str, Schema]) -> Schema:
         "image": about("The contents of the runner image.", _image()),
         "workspace_defaults": about("Settings for all workspaces that do not override them.", record({name: ref(name) for name in fields})),
         "workspaces": about("The workspaces, by name. `engine` and `policy` are required, here or in `workspace_defaults`.",
-                            by_name({**record({name: ref(name) for name in fields} | {"renamed_from": renamed}), "propertyNames": underived})),
+                            by_name({**record({name: ref(name) for name in fields} | own_fields), "propertyNames": underived})),
         "repositories": about("The repositories that the installer connects.", _repositories()),
         "people": about("The people who use plangate, by name.", by_name(_person(), principal_name)),
         "bots": about("The bots that open pull requests, such as Dependabot, by name. They get no permissions.", by_name(_bot(), principal_name)),

@@ -118,6 +118,8 @@ impl Copier<'_> {
             Err(Obstacle::NoOldState | Obstacle::EmptyOldState) if workspace.starts_empty(top) => {
                 workspace.report(self.console, Ok((Status::Skipped, "skipped, because it starts empty".to_owned())))
             }
+            Err(Obstacle::NoOldState) if workspace.may_be_new(top) => workspace
+                .report(self.console, Ok((Status::Skipped, format!("skipped: {}", workspace.new_or_elsewhere())))),
             Err(obstacle) => advice::report(self.console, workspace, obstacle),
         }
     }

@@ -6,6 +6,7 @@ use std::path::Path;
 
 use plangate_base::purpose::RepositoryName;
 use plangate_records::config::workspace::{Engine, EngineName, NO_REGION, StateLocation};
+use plangate_records::migration::UNKNOWN_LOCATION;
 use serde::Deserialize;
 use serde_json::json;
 
@@ -84,6 +85,8 @@ impl RecordedLocation {
 #[derive(Debug)]
 pub(super) struct Common<'a> {
     pub(super) top: &'a Path,
+    /// What a person has said about the root modules that have neither a backend nor a state.
+    pub(super) are_new: Option<bool>,
     /// The corrected locations, by the names of their workspaces.
     pub(super) corrections: &'a BTreeMap<String, RecordedLocation>,
     pub(super) repository: Option<&'a RepositoryName>,
@@ -206,6 +209,10 @@ impl<'p> Deployment<'p> {
             file.add(&settings, "beside", json!(workspace.beside()?))?;
         } else if let Some(location) = workspace.old_state(common.top) {
             file.add(&settings, "old_state", json!(location))?;
+        } else if common.are_new == Some(true) {
+            file.add(&settings, "starts_empty", json!(true))?;
+        } else if common.are_new == Some(false) {
+            file.add(&settings, "old_state", json!(UNKNOWN_LOCATION))?;
         }
         if let Some(engine_workspace) = &workspace.engine_workspace {
             file.add(&settings, "engine_workspace", json!(engine_workspace))?;

@@ -2,6 +2,7 @@
 
 mod accounts;
 mod locations;
+mod new_roots;
 mod report;
 mod survey;
 mod unused;
@@ -107,7 +108,14 @@ pub(crate) fn init(console: &Console, args: &RepoInit) -> Result<Exit, CliError>
     unused.extend(unused::of_atlantis(&survey));
     unused.extend(unused::value_files(&inputs, &survey));
 
+    let roots = new_roots::find(&inputs, &by_name);
+    let are_new = if args.dry_run { None } else { new_roots::ask(console, &roots)? };
+    for root in roots.iter().filter(|_| are_new.is_none()) {
+        readers.notes.insert((shown(&root.folder).to_owned(), new_roots::UNANSWERED.to_owned()));
+    }
+
     let common = Common {
+        are_new,
         top: &top,
         corrections: &survey.corrections,
         repository: repository.as_ref(),
@@ -121,7 +129,7 @@ pub(crate) fn init(console: &Console, args: &RepoInit) -> Result<Exit, CliError>
         [(top.join(&file.name), assignments_text(&top, &file, &survey.new)?), (args.settings.clone(), settings)];
     let changed = files.into_iter().filter_map(|(path, text)| Some((path, text?)));
     let written = if args.dry_run { Vec::new() } else { write_all(changed)? };
-    report::Report::new(&survey, &readers, &unused, &written).print(console, args, deployment.is_complete())?;
+    report::Report::new(&top, &survey, &readers, &unused, &written).print(console, args, deployment.is_complete())?;
     Ok(if is_complete { Exit::Success } else { Exit::Refused })
 }
 

@@ -88,8 +88,7 @@ impl LocalWorkspace {
         let has = |path: &str| top.join(folder).join(path).exists();
         let may_hide_backend = unit.as_ref().is_some_and(|unit| unit.may_hide_backend() || has(".terragrunt-cache"))
             || !backend_config.is_empty()
-            || has(".terraform/terraform.tfstate")
-            || has_backend_file(&top.join(folder));
+            || has(".terraform/terraform.tfstate");
         let defaults = unit.iter().flat_map(TerragruntUnit::location_defaults);
         let is_assigned = |setting: &str| {
             assignment
@@ -183,11 +182,4 @@ pub(super) fn by_location<'m>(
 /// Names in a message.
 pub(super) fn listed<'n>(names: impl IntoIterator<Item = &'n str>) -> String {
     format!("`{}`", Vec::from_iter(BTreeSet::from_iter(names)).join("`, `"))
-}
-
-/// Whether `folder` has a file from which a pipeline may make the backend, such as `backend.tf.tpl` or `prod.tfbackend`.
-fn has_backend_file(folder: &Path) -> bool {
-    let files = std::fs::read_dir(folder).into_iter().flatten().flatten().filter(|entry| entry.path().is_file());
-    let mut names = files.map(|entry| entry.file_name().to_string_lossy().into_owned());
-    names.any(|name| name.contains("backend") && Path::new(&name).extension().is_none_or(|end| end != "tf"))
 }

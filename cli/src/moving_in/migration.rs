@@ -7,6 +7,7 @@ use plangate_base::ordering::Graph;
 use plangate_bundle::{Limits, configuration_folders};
 use plangate_records::config::repository::{Assignment, RepositorySettings};
 use plangate_records::migration::{MigrationRecord, is_unique_location};
+use plangate_wire::MigrationAnswer;
 
 use super::local_workspace::{LocalWorkspace, ONCE_PER_ACCOUNT, Setup, by_location, listed};
 use super::outcome::{Outcome, Status};
@@ -31,6 +32,8 @@ pub(super) struct Workspace {
     pub(super) record: MigrationRecord,
     /// Whether plangate may then have held the only current copy of its state.
     pub(super) has_only_copy: bool,
+    /// Whether it then had no state, awaited none, and was not started empty.
+    pub(super) is_undecided: bool,
     /// Its directory, as a word for the caller's shell.
     pub(super) directory: String,
     is_chosen: bool,
@@ -47,9 +50,24 @@ impl Workspace {
         self.record.is_verified() || self.record.status.is_none() && has_applied
     }
 
-    /// Whether it needs no old state: it was started empty, or its root module has neither a backend nor a state.
+    /// Whether it was started empty, or has created its own state where no other was found.
     pub(super) fn starts_empty(&self, top: &Path) -> bool {
-        self.record.status.is_none() && (self.remote.spec.old_state.is_some() || self.local.old_state(top).is_none())
+        let has_no_other = self.remote.spec.old_state.is_some() || self.local.old_state(top).is_none();
+        self.record.status.is_none() && has_no_other && !self.may_be_new(top)
+    }
+
+    /// Whether only a person can tell if its root module is new: it has neither a backend nor a state.
+    pub(super) fn may_be_new(&self, top: &Path) -> bool {
+        self.is_undecided && self.local.old_state(top).is_none()
+    }
+
+    /// What to do about that.
+    pub(super) fn new_or_elsewhere(&self) -> String {
+        format!(
+            "its root module has no backend and no state here. If a pipeline keeps one elsewhere, copy it with `plangate state adopt {0} \
+             FILE`. If it is new, run `plangate state adopt {0} --empty`",
+            shell_word(self.name())
+        )
     }
 
     /// Requires that the configuration names the `recorded` state, as far as both are known.
@@ -131,10 +149,11 @@ impl Migration {
             let remote = RemoteWorkspace::read(api, &assignment.workspace)?;
             let setup = Setup::of(&remote.spec, is_chosen.then(local_terragrunt));
             let local = LocalWorkspace::read(&repository.top, folder, assignment.clone(), setup)?;
-            let (record, has_only_copy) = own_state::holder(api, &remote.id)?;
+            let MigrationAnswer { migration: record, only_copy, undecided } = own_state::holder(api, &remote.id)?;
+            let (has_only_copy, is_undecided) = (only_copy == Some(true), undecided);
             let path = repository.top.join(folder);
             let directory = shell_word(shown(&path.strip_prefix(&current).unwrap_or(&path).to_string_lossy()));
-            Ok::<_, CliError>(Workspace { local, remote, record, has_only_copy, directory, is_chosen })
+            Ok::<_, CliError>(Workspace { local, remote, record, has_only_copy, is_undecided, directory, is_chosen })
         });
 
         let mut workspaces = Vec::new();

@@ -151,15 +151,15 @@ pub(super) fn refuse_quarantined(workspace: &RemoteWorkspace) -> Result<(), Stri
 }
 
 pub(super) fn migration(api: &Api<'_>, id: &WorkspaceId) -> Result<MigrationRecord, CliError> {
-    Ok(holder(api, id)?.0)
+    Ok(holder(api, id)?.migration)
 }
 
 /// Returns the migration, and whether plangate may hold the only current copy of its state.
-pub(super) fn holder(api: &Api<'_>, id: &WorkspaceId) -> Result<(MigrationRecord, bool), CliError> {
-    let MigrationAnswer { migration, only_copy } = api.get(&["v1", "workspaces", id.as_str(), "migration"], &[])?;
+pub(super) fn holder(api: &Api<'_>, id: &WorkspaceId) -> Result<MigrationAnswer, CliError> {
+    let mut answer: MigrationAnswer = api.get(&["v1", "workspaces", id.as_str(), "migration"], &[])?;
     // Release 0.6 does not tell.
-    let only_copy = only_copy.unwrap_or_else(|| migration.holds_only_copy(false));
-    Ok((migration, only_copy))
+    answer.only_copy.get_or_insert_with(|| answer.migration.holds_only_copy(false));
+    Ok(answer)
 }
 
 pub(super) fn record(api: &Api<'_>, id: &WorkspaceId, step: MigrationStep) -> Result<MigrationAnswer, CliError> {

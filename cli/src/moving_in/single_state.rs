@@ -6,7 +6,7 @@ use plangate_base::digest::Digest;
 use plangate_base::display::shell_word;
 use plangate_base::ids::WorkspaceId;
 use plangate_records::migration::{MigrationStatus, MigrationStep};
-use plangate_wire::{AdoptRequest, MigrationAnswer, Reason};
+use plangate_wire::{AdoptRequest, Reason};
 
 use super::advice::list_differences;
 use super::handover::{self, NewHolder as _, Obstacle};
@@ -100,11 +100,11 @@ pub(crate) fn leave(api: &Api<'_>, console: &Console, workspace: &str, is_moved:
 /// # Errors
 /// The API refuses or does not respond.
 pub(crate) fn show_holder(api: &Api<'_>, console: &Console, workspace: &str) -> Result<Exit, CliError> {
-    let (migration, only_copy) = own_state::holder(api, &workspace_id(api, workspace)?)?;
+    let holder = own_state::holder(api, &workspace_id(api, workspace)?)?;
     if console.json {
-        console.out_json(&MigrationAnswer { migration, only_copy: Some(only_copy) })?;
+        console.out_json(&holder)?;
     } else {
-        let answer = if only_copy { "may hold" } else { "does not hold" };
+        let answer = if holder.only_copy == Some(true) { "may hold" } else { "does not hold" };
         console.out(&format!("{}: plangate {answer} the only current copy of a migrated state\n", inert(workspace)))?;
     }
     Ok(Exit::Success)

@@ -50,7 +50,10 @@ pub(super) fn start(
         0 => "No workspace awaits a state.",
         _ => "Their first runs create everything.",
     };
-    outcomes.extend(others.iter().map(|one| one.outcome(Status::Skipped, "does not await a state".to_owned())));
+    outcomes.extend(others.iter().map(|one| match one.may_be_new(&migration.repository.top) {
+        true => one.report(console, Ok((Status::Skipped, format!("skipped: {}", one.new_or_elsewhere())))),
+        false => one.outcome(Status::Skipped, "does not await a state".to_owned()),
+    }));
     summarize(console, &outcomes, &LeftBehind::default(), (Status::Complete, "started empty"), next)
 }
 

@@ -3,11 +3,12 @@
 use plangate_wire::Reason;
 use serde_json::{Value, json};
 
-use crate::gate::{Gate, Said, ok, refuse, write};
+use crate::gate::{Gate, Said, ok, prepared, refuse, write};
 use crate::moving_in::{backend, init, repository, state, text, workspaces};
 use crate::purposes::Repository;
 use crate::repositories::repo;
 use crate::runs::workspace_id;
+use crate::terminal::Terminal;
 
 const ROOT: &str = "provider \"aws\" {}\n";
 
@@ -53,9 +54,57 @@ fn only_a_root_with_neither_a_backend_nor_a_state_awaits_nothing() {
     let expected = json!({
         "s3": "s3://old/s3", "gcs": "gs://old/default.tfstate", "http": "unknown", "file": "local:file/terraform.tfstate",
         "elsewhere": "local:/srv/a.tfstate", "injected": "unknown", "computed": "unknown", "remote": "unknown", "new": null,
-        "templated": "unknown",
+        "templated": null,
     });
     assert_eq!(Value::Object(found.collect()), expected);
+}
+
+fn without_backends() -> Repository {
+    repository(&[
+        ("mail/main.tf", ROOT),
+        ("mail/state.tf.j2", ""),
+        ("queue/main.tf", ROOT),
+        ("net/main.tf", &in_s3("net")),
+    ])
+}
+
+/// What the settings say about the states of `mail`, `queue` and `net`.
+fn answers(repository: &Repository) -> Vec<Value> {
+    let all = workspaces(repository);
+    ["mail", "queue", "net"].map(|name| json!([all[name]["old_state"], all[name]["starts_empty"]])).to_vec()
+}
+
+#[test]
+fn without_a_terminal_nothing_is_assumed_of_a_root_module_without_a_backend() {
+    let repository = without_backends();
+    let said = init(&repository, &["--json"]);
+    assert_eq!(answers(&repository), [json!([null, null]), json!([null, null]), json!(["s3://old/net", null])]);
+
+    let report = said.json();
+    let roots = report["workspaces"].as_array().unwrap().iter().filter(|root| root["without_state"] == true);
+    assert_eq!(
+        Vec::from_iter(roots.map(|root| json!([root["name"], root["state"]]))),
+        [json!(["mail", null]), json!(["queue", null])]
+    );
+    let notes = report["notes"].as_array().unwrap().iter().filter(|note| note.to_string().contains("#start-empty"));
+    assert_eq!((said.code, notes.count()), (0, 2));
+}
+
+#[test]
+fn a_person_answers_once_for_all_root_modules_without_a_backend() {
+    for (typed, expected) in [("yes", json!([null, true])), ("no", json!(["unknown", null])), ("", json!([null, null]))]
+    {
+        let (repository, home) = (without_backends(), tempfile::tempdir().unwrap());
+        let variables = [("PATH", repository.programs.path().to_str().unwrap()), ("TERM", "xterm")];
+        let mut command = prepared(None, &["repo", "init"], &variables, home.path());
+        command.current_dir(repository.folder.path());
+
+        let mut terminal = Terminal::of(command);
+        terminal.wait_for("`mail`, `queue`");
+        terminal.enter(typed);
+        assert_eq!(terminal.end().1, Some(0));
+        assert_eq!(answers(&repository), [expected.clone(), expected, json!(["s3://old/net", null])]);
+    }
 }
 
 #[test]

@@ -95,6 +95,7 @@ pub enum Feature {
     Revocations,
     RepeatedPlans,
     RedactedReviews,
+    FirstApplies,
 }
 
 impl Feature {
@@ -169,6 +170,7 @@ impl Feature {
             Self::DiscountedReviews => (RecordFormat::V7, "recording why the review of a merge does not count"),
             Self::RepeatedPlans => (RecordFormat::V8, "recording how two plans of one commit compare"),
             Self::RedactedReviews => (RecordFormat::V8, "a review that covers redacted values"),
+            Self::FirstApplies => (RecordFormat::V8, "the finding `state-may-exist`"),
             Self::Readers => (RecordFormat::V4, "recording which workspaces read changed outputs"),
             Self::Layers => (RecordFormat::V3, "sharing outputs between workspaces, or a dependency order"),
             Self::Targets => (RecordFormat::V4, "recording the target branch of a pull request's plans"),

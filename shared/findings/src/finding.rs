@@ -64,11 +64,11 @@ impl Finding {
         }
     }
 
-    /// Undoes [`Self::use_code_of`] for an outage, which is described and selected alike in every record format.
+    /// Undoes [`Self::use_code_of`] for the findings that are described and selected alike in every record format.
     #[must_use]
     pub fn without_stand_in(self) -> Self {
         match self.detail {
-            Some(Detail::StandsFor(reason, detail)) if reason.is_outage() => {
+            Some(Detail::StandsFor(reason, detail)) if reason.is_outage() || reason == Reason::StateMayExist => {
                 Self { reason, detail: detail.map(|detail| *detail), ..self }
             }
             _ => self,

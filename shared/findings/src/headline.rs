@@ -172,6 +172,8 @@ fn from_reason(reason: Reason) -> Headline {
         Reason::MadeCurrent => medium("No resource changes, but drift checks and break-glass will use this configuration"),
         Reason::EngineChanged => medium("The migrated state was written by another engine than this workspace uses")
             .with_remedy("Unless you mean to switch, correct the workspace's `engine` before you approve"),
+        Reason::StateMayExist => high("This creates everything, but the root module may have a state elsewhere")
+            .with_remedy("It has no backend. If a pipeline adds one, migrate that state before you approve (docs/guides/migrating.md#start-empty)"),
         Reason::ReplacementRequested => medium("The proposer requested a replacement"),
         Reason::RefreshOnly => medium("The state will accept changes that were made outside the configuration"),
         Reason::PartialPlan => medium("This partial plan applies only a part of the configuration"),

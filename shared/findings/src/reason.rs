@@ -109,6 +109,9 @@ coded_enum! {
         /// The run verifies a migrated state that Terraform wrote while the workspace uses OpenTofu, or the reverse. Its
         /// apply converts the state.
         EngineChanged = "engine-changed" => None,
+        /// The first apply of a committed root module that has no backend. A pipeline may add one, and keep a state there. See
+        /// docs/guides/migrating.md#start-empty.
+        StateMayExist = "state-may-exist" => None,
         /// The proposer requested the replacement of a resource with `--replace`.
         ReplacementRequested = "replacement-requested" => None,
         /// The run is refresh-only: its apply updates the state to accept changes that were made outside the
@@ -171,6 +174,7 @@ impl Reason {
             _ if self.is_about_objects() => (Feature::Objects, Self::ProtectedChanged),
             Self::ProviderChanged => (Feature::ProviderTargets, Self::ProviderNotAllowed),
             Self::OutputRemoved => (Feature::Readers, Self::OutputChanged),
+            Self::StateMayExist => (Feature::FirstApplies, Self::DriftPresent),
             _ => return None,
         })
     }
@@ -255,6 +259,7 @@ impl Reason {
             | Self::WorkspacePaused
             | Self::MadeCurrent
             | Self::EngineChanged
+            | Self::StateMayExist
             | Self::RefreshOnly
             | Self::PartialPlan
             | Self::UnlockRequested => false,

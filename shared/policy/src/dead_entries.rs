@@ -76,6 +76,7 @@ const fn is_about_the_plan(reason: Reason) -> bool {
                 | Reason::StoppedChange
                 | Reason::MadeCurrent
                 | Reason::EngineChanged
+                | Reason::StateMayExist
                 | Reason::RefreshOnly
                 | Reason::PartialPlan
                 | Reason::CheckFailed

@@ -110,6 +110,9 @@ pub struct MigrationAnswer {
     /// into side-by-side mode. Only `GET` returns it.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub only_copy: Option<bool>,
+    /// Whether the workspace has no state, awaits none, and was not started empty. Only `GET` returns it.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub undecided: bool,
 }
 
 /// How to write the state.

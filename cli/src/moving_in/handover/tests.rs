@@ -49,6 +49,8 @@ struct Situation {
     is_beside: bool,
     /// A deleted workspace keeps its record and its bucket.
     is_deleted: bool,
+    /// Without a control plane, only the installer and the old tool do anything.
+    is_gone: bool,
     is_frozen: bool,
     has_seen_state: bool,
     own: Option<Stored>,
@@ -73,6 +75,7 @@ impl Situation {
             record: MigrationRecord::default(),
             is_beside: false,
             is_deleted: false,
+            is_gone: false,
             is_frozen: false,
             has_seen_state: false,
             own: None,
@@ -97,6 +100,16 @@ impl Situation {
             return Err(Obstacle::NotGivenBack);
         }
         assert!(self.has_everything(self.old.as_ref()), "the only current copy is given up");
+        Ok(())
+    }
+
+    /// What the installer asks if the control plane is gone. deploy/tests/test_migrated_states.py holds it to this rule.
+    fn require_other_copy_by_record(&self) -> Result<(), Obstacle> {
+        let is_back = self.old.is_some() && self.old == self.own;
+        if self.record.holds_only_copy(false) && !is_back {
+            return Err(Obstacle::NotGivenBack);
+        }
+        assert!(self.has_everything(self.old.as_ref()), "the only current copy is deleted");
         Ok(())
     }
 
@@ -231,6 +244,12 @@ enum Step {
     Restore,
     /// The team later installs plangate again.
     Uninstall,
+    /// The stacks are deleted, and the states kept.
+    Destroy,
+    /// It breaks, or somebody deletes its stack.
+    LoseControlPlane,
+    /// The steps that `destroy` prints, and an upload to the old location.
+    CopyBack,
     /// The directory is moved, and a second workspace for its state is asked for.
     MoveDirectory,
     Adopt,
@@ -248,7 +267,7 @@ enum Step {
     OldToolApplies,
 }
 
-const STEPS: [Step; 16] = {
+const STEPS: [Step; 19] = {
     use Step::*;
     [
         EndBeside,
@@ -256,6 +275,9 @@ const STEPS: [Step; 16] = {
         Delete,
         Restore,
         Uninstall,
+        Destroy,
+        LoseControlPlane,
+        CopyBack,
         MoveDirectory,
         Adopt,
         Replace,
@@ -278,8 +300,26 @@ impl World {
     /// Takes a step, and checks what it reports against the resources that exist.
     fn take(&self, step: Step) -> Result<(), Obstacle> {
         let (is_deleted, is_unmigrated) = (self.now.borrow().is_deleted, self.now.borrow().has_unmigrated_state());
+        let is_gone = self.now.borrow().is_gone;
         match step {
-            Step::SetBeside | Step::Delete | Step::Uninstall if is_unmigrated => Ok(()),
+            Step::SetBeside | Step::Delete | Step::Uninstall | Step::Destroy if is_unmigrated => Ok(()),
+            Step::LoseControlPlane if is_unmigrated => Ok(()),
+            Step::Uninstall if is_gone => {
+                self.write(|now| now.require_other_copy_by_record().map(|()| now.start_over()))
+            }
+            // Whoever uploads a state checks first that the old tool has applied nothing of its own.
+            Step::CopyBack => self.write(|now| {
+                if is_gone && now.has_everything(now.own.as_ref()) {
+                    now.old.clone_from(&now.own);
+                }
+                Ok(())
+            }),
+            _ if is_gone && step != Step::OldToolApplies => Ok(()),
+            Step::Destroy => self.write(|now| now.require_other_copy().map(|()| now.is_gone = true)),
+            Step::LoseControlPlane => self.write(|now| {
+                now.is_gone = true;
+                Ok(())
+            }),
             Step::Restore => self.write(|now| {
                 now.is_deleted = false;
                 Ok(())
@@ -430,6 +470,16 @@ fn check(situation: &Situation) {
         return;
     }
 
+    if situation.is_gone {
+        let world = World::new(situation, usize::MAX);
+        let is_removed = [Step::CopyBack, Step::Uninstall].into_iter().all(|step| world.take(step).is_ok());
+        assert!(
+            is_removed || !situation.has_everything(situation.own.as_ref()),
+            "copying the state back is the advice"
+        );
+        return;
+    }
+
     for goal in [&[Step::Retire][..], &[Step::Adopt, Step::Verify, Step::Retire]] {
         let world = World::new(situation, usize::MAX);
         world.follow_advice(goal);
@@ -465,8 +515,17 @@ fn explore(max_changes: usize, gives_up: bool) {
         check(&situation);
         statuses.insert(situation.record.status);
 
-        let is_giving_up =
-            |step: &Step| matches!(step, Step::SetBeside | Step::Delete | Step::Uninstall | Step::MoveDirectory);
+        let is_giving_up = |step: &Step| {
+            matches!(
+                step,
+                Step::SetBeside
+                    | Step::Delete
+                    | Step::Uninstall
+                    | Step::Destroy
+                    | Step::LoseControlPlane
+                    | Step::MoveDirectory
+            )
+        };
         for step in STEPS.into_iter().filter(|step| gives_up || steps.is_empty() || !is_giving_up(step)) {
             for writes in 1.. {
                 path.1 = Some((step, writes));
@@ -496,4 +555,23 @@ fn no_order_of_steps_loses_a_state_and_the_advice_leads_to_one_live_state() {
 fn with_a_third_change_no_order_of_steps_loses_a_state_either() {
     explore(3, false);
     explore(2, true);
+}
+
+/// The installer has the rule in Python, and its tests read this snapshot.
+#[test]
+fn the_records_of_an_only_copy() {
+    use MigrationStatus::*;
+    let mut lines = Vec::new();
+    for status in [None, Some(Beside), Some(AwaitingState), Some(Adopted), Some(Verified), Some(Retired), Some(Left)] {
+        for bits in 0..16 {
+            let [adopted, replaceable, has_changes, awaits_export] = [1, 2, 4, 8].map(|bit| bits & bit != 0);
+            let [adopted, replaceable] = [adopted, replaceable].map(|is_set| is_set.then(|| Digest::of(b"")));
+            let replaceable = Vec::from_iter(replaceable);
+            let record =
+                MigrationRecord { status, adopted, replaceable, has_changes, awaits_export, ..Default::default() };
+            let short = json!([record.holds_only_copy(false), record]).to_string();
+            lines.push(short.replace(&Digest::of(b"").to_string(), "digest"));
+        }
+    }
+    insta::assert_snapshot!(lines.join("\n"));
 }

@@ -25,7 +25,7 @@ impl Inputs<'_> {
     }
 
     /// Whether the command would add a workspace of `plangate.yaml` to the settings. One that is assigned by its id exists.
-    fn lacks(&self, workspace: &LocalWorkspace) -> bool {
+    pub(super) fn lacks(&self, workspace: &LocalWorkspace) -> bool {
         self.deployment.engine(workspace.name()).is_none() && workspace.name().parse::<WorkspaceId>().is_err()
     }
 }

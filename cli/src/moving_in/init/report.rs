@@ -1,7 +1,7 @@
 //! What `plangate repo init` has found and written.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use plangate_records::config::workspace::Engine;
 use plangate_terminal::style::Tone;
@@ -40,6 +40,8 @@ struct Workspace<'a> {
     new: bool,
     /// Where its state is now.
     state: Option<String>,
+    /// Whether its root module has neither a backend nor a state here.
+    without_state: bool,
     reads: BTreeSet<&'a str>,
     /// Absent for a workspace that is assigned by its id.
     engine: Option<&'a Engine>,
@@ -53,14 +55,21 @@ struct Note<'a> {
 }
 
 impl<'a> Report<'a> {
-    pub(super) fn new(survey: &'a Survey, readers: &'a Readers, unused: &'a [Unused], written: &'a [PathBuf]) -> Self {
+    pub(super) fn new(
+        top: &Path,
+        survey: &'a Survey,
+        readers: &'a Readers,
+        unused: &'a [Unused],
+        written: &'a [PathBuf],
+    ) -> Self {
         let workspace = |local: &'a LocalWorkspace, new| Workspace {
             folder: shown(&local.folder),
             name: local.name(),
             new,
             engine: survey.engine_choices.get(local.name()).map(|(engine, _)| engine),
             engine_reason: survey.engine_choices.get(local.name()).map(|(_, reason)| reason.as_str()),
-            state: local.location().ok(),
+            state: local.old_state(top).and(local.location().ok()),
+            without_state: local.old_state(top).is_none(),
             reads: readers.reads.get(local.name()).into_iter().flatten().map(|read| read.workspace.as_str()).collect(),
         };
         let assigned = survey.assigned.iter().map(|local| workspace(local, false));
@@ -84,7 +93,8 @@ impl<'a> Report<'a> {
         }
         let row = |one: &Workspace<'_>| {
             let reads = Vec::from_iter(one.reads.iter().copied()).join(", ");
-            [one.folder, one.name, one.state.as_deref().unwrap_or("(not known)"), &reads].map(inert).to_vec()
+            let state = one.state.as_deref().unwrap_or(if one.without_state { "(none found)" } else { "(not known)" });
+            [one.folder, one.name, state, &reads].map(inert).to_vec()
         };
         let rows: Vec<Vec<String>> = self.workspaces.iter().map(row).collect();
         let (cell, heading) = (|_, _, cell: &str| cell.to_owned(), |name: &str| console.paint.tone(Tone::Dim, name));
@@ -98,7 +108,7 @@ impl<'a> Report<'a> {
         }
         for (title, notes) in [("Needs your attention:", &self.notes), ("Left out:", &self.left_out)] {
             text.extend((!notes.is_empty()).then(|| format!("\n{}\n", console.paint.tone(Tone::Bad, title))));
-            text.extend(notes.iter().map(|note| format!("  {}: {}\n", inert(note.place), inert(note.message))));
+            text.extend(merged(notes));
         }
         if !self.unused.is_empty() {
             text += "\nNot used:\n";
@@ -156,4 +166,15 @@ fn next_steps(args: &RepoInit, is_installed: bool) -> String {
         String::from_iter(missing),
         inert(&shell_word(&settings.to_string_lossy()))
     )
+}
+
+/// One line for each message, with all its places.
+fn merged(notes: &[Note<'_>]) -> Vec<String> {
+    let mut places = BTreeMap::<&str, Vec<&str>>::new();
+    notes.iter().for_each(|note| places.entry(note.message).or_default().push(note.place));
+
+    let line = |note: &Note<'_>| {
+        Some(format!("  {}: {}\n", inert(&places.remove(note.message)?.join(", ")), inert(note.message)))
+    };
+    notes.iter().filter_map(line).collect()
 }

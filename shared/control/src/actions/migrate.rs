@@ -33,7 +33,8 @@ pub async fn read(store: &dyn Store, caller: &Caller, workspace: &WorkspaceId) -
     let (_, known, mut row) = MigrationRow::load_with_sources(store, workspace).await?;
     let only_copy = Some(row.holds_only_copy(store, &known.tracker).await?);
     show_beside(&spec, &mut row.migration);
-    Ok(MigrationAnswer { migration: row.migration, only_copy })
+    let undecided = row.is_undecided() && known.tracker.seen_digest().is_none();
+    Ok(MigrationAnswer { migration: row.migration, only_copy, undecided })
 }
 
 /// Records a step on behalf of `caller`. Once a workspace has left, no further apply is ordered there.

@@ -6,6 +6,7 @@
 use plangate_base::ids::WorkspaceId;
 use plangate_base::record_format::{Feature, RecordFormat};
 use plangate_findings::{Detail, Finding, Reason};
+use plangate_plan::setup::PlanSetup;
 use plangate_records::audit::{AuditEvent, Chain, EventKind};
 use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::failure::FailureReason;
@@ -121,6 +122,19 @@ impl MigrationRow {
             false => FailureReason::ApplyNotStarted,
         };
         Ok(result.err().map(|error| failure(reason, error.to_string())))
+    }
+
+    /// Whether nobody has said where the workspace's first state comes from. Starting empty stores a migration without a status.
+    pub(crate) const fn is_undecided(&self) -> bool {
+        !self.is_stored() && self.migration.status.is_none()
+    }
+
+    /// The finding of a first apply. A root module that is in a repository has probably been applied before.
+    pub(crate) fn first_apply_finding(&self, run: &Run, spec: &WorkspaceSpec, setup: &PlanSetup) -> Option<Finding> {
+        let has_no_state = run.plan.as_ref()?.state.digest().is_none() && spec.beside.is_none();
+        let creates = run.projection.as_ref()?.counts.create > 0;
+        let may_exist = has_no_state && creates && setup.lacks_backend && run.commit().is_some() && self.is_undecided();
+        may_exist.then(|| Finding::plan(Reason::StateMayExist))
     }
 
     /// The finding of a run that verifies a state of the other engine.

@@ -47,6 +47,7 @@ const RELATIVES: &[(&str, &str)] = &[
     ("pull-request-bypassed", "drift-present"),
     ("workspace-paused", "drift-present"),
     ("engine-changed", "drift-present"),
+    ("state-may-exist", "drift-present"),
     ("rollback", "drift-present"),
     ("made-current", "drift-present"),
     ("partial-plan", "plan-incomplete"),

@@ -102,6 +102,7 @@ pub(super) async fn evaluate(
     provider_findings.extend(providers::version_findings(&setup.providers, context.format));
     let mut history_findings = history.findings(store, run, context.format).await?;
     history_findings.extend(migration.engine_finding(&pinned.spec, context.format));
+    history_findings.extend(migration.first_apply_finding(run, &pinned.spec, &setup));
     let (mut shown, mut is_paused) = (ShownReasons::default(), false);
     if run.kind == Kind::Applicable {
         let mut stops = Stops::load(store, &run.workspace).await?;
