@@ -10,8 +10,8 @@ import argparse
 from . import DeployError, changes, errors, guardduty
 from .account import Account, agreed, say
 from .in_flight import InFlight
-from .journal import Journal
 from .kept import kept, removal
+from .leaving import States
 from .onboard import NAME, stacks
 from .settings import load, parser_for_make
 
@@ -19,7 +19,7 @@ from .settings import load, parser_for_make
 KEPT = "kept/"
 
 
-def destroy(account, settings, confirm=None, quiet=False):
+def destroy(account, settings, confirm=None, quiet=False, states=None):
     """The whole of `make destroy`; gives what is kept, by stack."""
     cloudformation = account.client("cloudformation")
     gate = changes.describe(cloudformation, settings.stack)
@@ -32,6 +32,7 @@ def destroy(account, settings, confirm=None, quiet=False):
     if flying.runs:
         raise DeployError(f"{len(flying.runs)} runs are in progress: {', '.join(flying.runs[:5])}. Block new runs with `plangate freeze --gate`, then wait for "
                           "these runs to finish or cancel them")
+    states = states or States.read(account, settings, gate)
     workspaces = [(tags[NAME], found["StackName"]) for tags, found in stacks(cloudformation, settings.stack)]
     order = [*(stack for _, stack in sorted(workspaces)), settings.stack]
     stays = {stack: kept(cloudformation, stack) for stack in order}
@@ -40,14 +41,16 @@ def destroy(account, settings, confirm=None, quiet=False):
     say("\nThese resources are deleted afterwards:" if quiet else "\nThese resources are retained:")
     for stack, things in stays.items():
         say("\n".join(f"  {stack}: {kind} {physical}" for _, kind, physical in things))
+    states.tell_how_to_read()
     if confirm is None:
         confirm = settings.stack if agreed("\nDelete these stacks?", settings.stack) else ""
     if confirm != settings.stack:
         raise DeployError(f"nothing was deleted: the confirmation does not match the stack name `{settings.stack}`")
     if settings.trial:
+        states.remember()
         things = [(kind, name) for each in stays.values() for _, kind, name in each if kind != "AWS::S3::BucketPolicy"]
         # Keys last, because a table cannot be changed without its key.
-        Journal(account, settings.stack).write({KEPT + name: kind for kind, name in sorted(things, key=lambda each: each[0] == "AWS::KMS::Key")})
+        states.journal.write({KEPT + name: kind for kind, name in sorted(things, key=lambda each: each[0] == "AWS::KMS::Key")})
     guardduty.clear(account, settings.stack)
     for stack in order:
         delete(cloudformation, stack, account.pause)
@@ -55,8 +58,8 @@ def destroy(account, settings, confirm=None, quiet=False):
     if quiet:
         return stays
     say("\nThese resources were retained. To delete them permanently:")
-    for things in stays.values():
-        say(removal(things))
+    for stack, things in stays.items():
+        say(f"  Keep those of {stack} until you have downloaded its state." if states.protects(stack) else removal(things))
     say("docs/operate/install.md explains how to import them into a new installation.")
     return stays
 

@@ -55,8 +55,11 @@ class Checkout:
 
     def root_modules(self, settings: dict[str, Any]) -> list[dict[str, Any]]:
         """The workspaces that `add_workspaces` would add to these settings."""
-        report, _ = self._init(settings, "--dry-run")
-        return [each for each in report["workspaces"] if each["name"] not in settings.get("workspaces", {})]
+        return [each for each in self.all_root_modules(settings) if each["name"] not in settings.get("workspaces", {})]
+
+    def all_root_modules(self, settings: dict[str, Any]) -> list[dict[str, Any]]:
+        """Also those that the settings have."""
+        return list(self._init(settings, "--dry-run")[0]["workspaces"])
 
     def add_workspaces(self, settings: dict[str, Any], is_beside: bool) -> dict[str, Any]:
         """Adds the root modules to `plangate.yaml`. Returns the settings with their workspaces."""

@@ -4,13 +4,12 @@ import argparse
 import contextlib
 from typing import Any
 
-from .. import DeployError, changes, destroy, dist, errors, onboard
+from .. import DeployError, changes, destroy, errors, migrated_states, onboard
 from ..account import Account, agreed, say
 from ..journal import Journal
+from ..leaving import States
 from ..settings import Settings, load, parser_for_make
 from . import administrator, github, gitlab, roles, sign_in, slack
-
-LEAVING = "Give the states back first with `plangate repo leave` (docs/guides/migrating.md#leave-plangate)"
 
 
 class StillLocked(DeployError):
@@ -23,7 +22,9 @@ def uninstall(account: Account, settings: Settings, confirm: str | None) -> None
     if not settings.trial or (gate and changes.parameters(gate)["ArchiveDays"] != "1"):
         raise DeployError(f"`{settings.stack}` is not a trial installation. Use `plangate-install destroy`, which deletes its stacks and keeps the state, "
                           "audit log and KMS keys")
-    lines = _still_managed(account, settings, gate) if gate and gate.get("Outputs") else []
+    states = States.read(account, settings, gate, _removed_workspaces(account, Journal(account, settings.stack)))
+    states.require_all_safe()
+    lines = _still_managed(migrated_states.caller_of(account, settings, gate), states.holders) if gate and states.holders else []
     say(f"This permanently deletes the installation `{settings.stack}` in the account {account.number}, including its audit log, its secrets and the state of "
         "every workspace.\nThe infrastructure that the workspaces manage is not deleted.")
     for line in lines:
@@ -31,7 +32,9 @@ def uninstall(account: Account, settings: Settings, confirm: str | None) -> None
     if not (confirm == settings.stack if confirm else agreed("Delete everything?", settings.stack)):
         raise DeployError("nothing was deleted")
     if gate:
-        destroy.destroy(account, settings, settings.stack, quiet=True)
+        destroy.destroy(account, settings, settings.stack, quiet=True, states=states)
+    else:
+        states.remember()
     journal, locked = Journal(account, settings.stack), []
     for key, kind in list(journal.entries.items()):
         if key.startswith(destroy.KEPT):
@@ -47,36 +50,30 @@ def uninstall(account: Account, settings: Settings, confirm: str | None) -> None
     say("everything is deleted. KMS removes the disabled keys after 30 days")
 
 
-def _still_managed(account: Account, settings: Settings, gate: dict[str, Any]) -> list[str]:
-    """A line for each workspace that has resources, or of which that is not known. Refuses if a migrated state could be lost."""
-    try:
-        role, api = changes.parameters(gate)["AdministratorRoleArn"], changes.outputs(gate)["ApiUrl"]
-        caller = onboard.Administrator(account, role, api, dist.any_program(), settings)
-        documents = caller.ask("workspace", "list")["documents"]
-        holders = [caller.ask("state", "leave", document["id"], "--dry-run") for document in documents]
-    except DeployError as error:
-        # A broken control plane can still be removed.
-        if any(map(_may_be_migrated, map(settings.workspace, settings.workspaces))):
-            raise DeployError(f"nothing was deleted, because plangate may hold the only current copy of a migrated state, and could not be asked: {error}\n"
-                              f"{LEAVING}. If plangate is broken, `plangate-install destroy` removes it and keeps the states") from None
-        return [f"the workspaces could not be listed, so they may still manage resources: {error}"]
+def _removed_workspaces(account: Account, journal: Journal) -> tuple[str, ...]:
+    """The ids of the workspaces whose deleted stacks have left a bucket."""
+    kept = [key.removeprefix(destroy.KEPT) for key in journal.entries if key.startswith(f"{destroy.KEPT}plangate-ws-")]
+    if not kept:
+        return ()
+    existing = {each["Name"] for page in account.client("s3").get_paginator("list_buckets").paginate() for each in page["Buckets"]}
+    return tuple(_workspace_of(bucket) for bucket in kept if bucket in existing)
 
-    if kept := [f"`{document['spec']['name']}`" for document, holder in zip(documents, holders, strict=True) if holder["only_copy"]]:
-        raise DeployError(f"nothing was deleted, because plangate may hold the only current copy of the migrated state of {', '.join(kept)}. {LEAVING}")
+
+def _workspace_of(bucket: str) -> str:
+    return bucket.removeprefix("plangate-").rpartition("-")[0]
+
+
+def _still_managed(caller: onboard.Administrator, holders: dict[str, migrated_states.Holder]) -> list[str]:
+    """A line for each workspace that has resources, or of which that is not known."""
     # The resources of a workspace with a migration status belong to the previous tool.
-    own = [document for document, holder in zip(documents, holders, strict=True) if not holder["migration"].get("status")]
-    return [line for document in own if (line := _resources(caller, document))]
+    own = {identity: holder.name for identity, holder in holders.items() if not holder.migration.get("status")}
+    return [line for identity, name in own.items() if (line := _resources(caller, identity, name))]
 
 
-def _may_be_migrated(told: dict[str, Any]) -> bool:
-    return not told.get("beside") and bool("beside" in told or told.get("old_state") or told.get("parameters", {}).get("AdoptPrincipalArns"))
-
-
-def _resources(caller: onboard.Administrator, document: dict[str, Any]) -> str | None:
-    name = document["spec"]["name"]
+def _resources(caller: onboard.Administrator, identity: str, name: str) -> str | None:
     try:
         # The administrator role may not read what a workspace has published.
-        addresses = caller.ask("state", "list", document["id"], as_deployer=True)
+        addresses = caller.ask("state", "list", identity, as_deployer=True)
     except onboard.CommandFailed as error:
         return f"`{name}` may still manage resources: {error}"
     destroying = f"plangate propose DIRECTORY --workspace {name} --destroy"
@@ -86,7 +83,7 @@ def _resources(caller: onboard.Administrator, document: dict[str, Any]) -> str |
 def _remove(account: Account, kind: str, name: str) -> bool:
     if kind == "AWS::S3::Bucket":
         if name.startswith("plangate-ws-"):
-            workspace, ssm = name.removeprefix("plangate-").rpartition("-")[0], account.client("ssm")
+            workspace, ssm = _workspace_of(name), account.client("ssm")
             for path in (f"/plangate/{workspace}", f"/plangate/{workspace}-apply", f"/plangate/reviewer/{workspace}"):
                 pages = ssm.get_paginator("get_parameters_by_path").paginate(Path=path, Recursive=True)
                 for parameter in [each for page in pages for each in page["Parameters"]]:

@@ -1,12 +1,12 @@
 """The roles that the installer creates outside of stacks. Each trusts one identity or one repository, and may call the API."""
 
 import contextlib
-import json
 import time
 from typing import Any
 
 from .. import errors
 from ..account import Account
+from ..identity import allow
 from ..onboard import GATE
 from ..settings import Settings
 
@@ -91,8 +91,3 @@ def remove(account: Account, settings: Settings, name: str) -> None:
 def _trust(trusted: str) -> str:
     # A session with a source identity passes it on, and needs the second action for that.
     return allow(Principal={"AWS": trusted}, Action=["sts:AssumeRole", "sts:SetSourceIdentity"])
-
-
-def allow(**statement: Any) -> str:
-    """A policy with this one statement."""
-    return json.dumps({"Version": "2012-10-17", "Statement": [{"Effect": "Allow", **statement}]})

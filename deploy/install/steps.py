@@ -6,21 +6,23 @@ import sys
 import time
 from typing import Any
 
-from .. import DeployError, changes, citations, control_planes, dist, gate, image, onboard, record_format
+from .. import DeployError, changes, citations, control_planes, dist, gate, image, migrated_states, onboard, record_format, workspace_fields
 from ..account import Account, agreed, say
 from ..container import engines
 from ..journal import Journal
 from ..preflight import checks, uploads
-from ..settings import Settings, save
+from ..settings import Settings, read, save
 from ..try_out.steps import NeedsSecondPerson, try_out
 from . import (
     administrator,
     bots,
+    checkout,
     ci_warnings,
     environment,
     github,
     logins,
     mistakes,
+    new_roots,
     people,
     processors,
     renames,
@@ -205,6 +207,7 @@ def install(account: Account, settings: Settings, options: Options) -> dict[str,
         _sample_run(one)
     _record_format(one, options)
     _answer_for_bots(one, options)
+    _settle_states(one, options)
     return _conclude(one, is_new)
 
 
@@ -240,6 +243,31 @@ def _answer_for_bots(one: Installation, options: Options) -> None:
         step(f"bots: {some_of(names)}")
         bots.write(one.settings, caller, one.journal, stored_format, names)
         one.waiting += due()
+
+
+def _settle_states(one: Installation, options: Options) -> None:
+    """Records the migrated states, and asks about the root modules in which none was found."""
+    caller = one.administrator()
+    holders = migrated_states.ask(caller)
+    migrated_states.record(one.journal, holders)
+
+    undecided = {each.name: identity for identity, each in holders.items() if each.is_undecided and each.name in one.settings.workspaces}
+    here = checkout.find(one.settings.repositories) if undecided else None
+    try:
+        roots = here.all_root_modules(read(one.path)) if here else []
+    except DeployError:  # `plangate repo check` names what cannot be read
+        roots = []
+    names = new_roots.find(roots, {name: one.settings.workspaces[name] for name in undecided}, one.settings.workspace_defaults)
+
+    if names and not options.yes and sys.stdin.isatty() and (answer := new_roots.ask(names)):
+        for name in names:
+            one.settings.workspaces[name].update(answer)
+            if workspace_fields.in_format(answer, record_format.of_stack(one.stack())).get("old_state"):
+                caller.set_fields(undecided[name], answer)
+        one.save()
+        names = []
+    new_roots.start_empty(caller, one.settings, holders)
+    one.to_do += new_roots.left_to_do(names)
 
 
 def _conclude(one: Installation, is_new: bool) -> dict[str, Any]:

@@ -1,7 +1,6 @@
 """Removes the stack of a workspace that was deleted through the API: `plangate-install remove-workspace`."""
 
 import argparse
-import shlex
 from typing import Any
 
 from .. import DeployError, changes, destroy, dist, onboard
@@ -9,10 +8,7 @@ from ..account import Account, agreed, say
 from ..journal import Journal
 from ..kept import kept
 from ..settings import Settings, load
-from . import administrator, roles
-
-# The profile of the AWS CLI that the printed steps use for the account with the state.
-TARGET_PROFILE = "TARGET_ACCOUNT"
+from ..state_download import reading_steps
 
 
 def remove_workspace(account: Account, settings: Settings, name: str, confirm: str | None) -> None:
@@ -63,33 +59,6 @@ def _require_unused(settings: Settings, caller: onboard.Administrator, tags: dic
         if identity in changes.parameters(stack).get("StateReaderArns", ""):
             raise DeployError(f"the workspace `{other[onboard.NAME]}` lists a role of `{name}` in StateReaderArns: remove that entry, and run "
                               "`plangate-install`")
-
-
-def reading_steps(account: Account, stack: dict[str, str]) -> str:
-    """Shell commands that write the state to a file. The policies of bucket and key name the plan role, so they create it again for a moment."""
-    role = stack["PlanRoleArn"]
-    path, _, name = role.partition(":role")[2].rpartition("/")
-    is_elsewhere = stack.get("EstateStateBucket", "none") != "none"
-    bucket = stack["EstateStateBucket"] if is_elsewhere else stack["StateBucket"]
-    states = f"arn:{account.partition}:s3:::{bucket}/state/*"
-    trust = roles.allow(Principal={"AWS": administrator.deployer(account)}, Action=["sts:AssumeRole", "sts:SetSourceIdentity"])
-    rights = roles.allow(Action=["s3:GetObject", "kms:Decrypt"], Resource=[states, stack["SealedKeyArn"]])
-    boundary = f" --permissions-boundary {arn}" if (arn := stack.get("PermissionsBoundaryArn")) else ""
-    # That bucket has the deleted role as a principal, which a new role of the same name does not inherit.
-    opening = shlex.quote(roles.allow(Principal={"AWS": role}, Action="s3:GetObject", Resource=states))
-    lines = [
-        f"aws iam create-role --role-name {name} --path {path}/ --tags Key=plangate-workspace,Value={stack['WorkspaceId']}{boundary} \\",
-        f"    --assume-role-policy-document {shlex.quote(trust)}",
-        f"aws iam put-role-policy --role-name {name} --policy-name read-state --policy-document {shlex.quote(rights)}",
-        "sleep 15    # wait for the new role to propagate",
-        *([f"aws s3api put-bucket-policy --profile {TARGET_PROFILE} --bucket {bucket} --policy {opening}"] if is_elsewhere else []),
-        f"aws sts assume-role --role-arn {role} --role-session-name read-state \\",
-        "    --query 'Credentials.[AccessKeyId,SecretAccessKey,SessionToken]' --output text | (",
-        "  read -r AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY AWS_SESSION_TOKEN && export AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY AWS_SESSION_TOKEN &&",
-        f"  umask 077 && aws s3api get-object --region {account.region} --bucket {bucket} --key {stack['StateKey']} {stack['WorkspaceId']}.tfstate)",
-        f"aws iam delete-role-policy --role-name {name} --policy-name read-state",
-        f"aws iam delete-role --role-name {name}"]
-    return "\n".join(f"  {line}" for line in lines)
 
 
 def main(parser: argparse.ArgumentParser) -> None:

@@ -9,7 +9,7 @@ import sys
 
 import pytest
 
-from deploy import DeployError, changes, dist, onboard
+from deploy import DeployError, changes, dist, onboard, state_download
 from deploy.account import Account
 from deploy.install import workspace_removal
 from deploy.settings import parse
@@ -50,7 +50,7 @@ def test_the_roles_go_and_the_printed_commands_read_the_state(world, workspace, 
         shop.change(state={"bucket": bucket, "key": shop.state_key, "region": REGION})
         (tmp_path / ".aws").mkdir()
         (tmp_path / ".aws/credentials").write_text(
-            f"[{workspace_removal.TARGET_PROFILE}]\naws_access_key_id = {keys.access_key}\naws_secret_access_key = {keys.secret_key}\n"
+            f"[{state_download.TARGET_PROFILE}]\naws_access_key_id = {keys.access_key}\naws_secret_access_key = {keys.secret_key}\n"
             f"aws_session_token = {keys.token}\n")
     run, stack = shop.applied(), tag(world, shop)
     world.admin.cli("workspace", "delete", shop.id, "--yes")

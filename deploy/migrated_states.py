@@ -1,0 +1,124 @@
+"""The migrated states that plangate has not given back. No command deletes their buckets or keys.
+
+A control plane that responds knows them. Without one, the record is its table, which outlives its stack and changes in one transaction with each step of a
+migration. For migrations before 0.6, which have no item there, the installer keeps the control plane's answer in the journal.
+"""
+
+import concurrent.futures
+import dataclasses
+import hashlib
+import json
+from typing import Any
+
+from . import DeployError, changes, dist, errors, onboard
+from .account import Account
+from .journal import Journal
+from .settings import Settings
+
+LEAVING = "Give the states back first with `plangate repo leave` (docs/guides/migrating.md#leave-plangate)"
+GUIDE = "docs/operate/install.md#if-plangate-is-broken-or-gone"
+# Begins the entries of the journal, which end with the id of a workspace.
+ENTRY = "migration/"
+AT_A_TIME = 8
+
+
+@dataclasses.dataclass(frozen=True)
+class Holder:
+    """What the control plane says about the state of a workspace."""
+
+    name: str
+    migration: dict[str, Any]
+    has_only_copy: bool
+    # It has no state, awaits none, and was not started empty.
+    is_undecided: bool
+
+
+def ask(caller: onboard.Administrator) -> dict[str, Holder]:
+    """Asks about each workspace. The keys are their ids."""
+    def holder(document: dict[str, Any]) -> Holder:
+        answer = caller.ask("state", "leave", document["id"], "--dry-run")
+        return Holder(document["spec"]["name"], answer["migration"], answer["only_copy"], answer.get("undecided", False))
+
+    documents = caller.ask("workspace", "list")["documents"]
+    with concurrent.futures.ThreadPoolExecutor(AT_A_TIME) as pool:
+        return dict(zip([each["id"] for each in documents], pool.map(holder, documents), strict=True))
+
+
+def caller_of(account: Account, settings: Settings, gate: dict[str, Any]) -> onboard.Administrator:
+    """The administrator of the control plane with this stack."""
+    return onboard.Administrator(account, changes.parameters(gate)["AdministratorRoleArn"], changes.outputs(gate)["ApiUrl"], dist.any_program(), settings)
+
+
+def record(journal: Journal, holders: dict[str, Holder]) -> None:
+    """Keeps the answers of a control plane that goes on working."""
+    journal.write({ENTRY + identity: {"migration": each.migration} if each.migration.get("status") else None for identity, each in holders.items()})
+
+
+def release(journal: Journal, identities: list[str]) -> None:
+    """Notes that these workspaces had no only copy when the deletion of their control plane began."""
+    journal.write({ENTRY + identity: journal.entries.get(ENTRY + identity, {}) | {"released": True} for identity in identities})
+
+
+def keep_reading_steps(journal: Journal, steps: dict[str, str]) -> None:
+    """They follow from stacks that are about to be deleted."""
+    for identity, text in steps.items():
+        migration = journal.entries.get(ENTRY + identity, {}).get("migration", {})
+        journal.write({ENTRY + identity: {"migration": migration, "steps": text}})
+
+
+def refuse_only_copies(holders: dict[str, Holder]) -> None:
+    """Ends the command while `plangate repo leave` has something to give back."""
+    if names := [f"`{each.name}`" for each in holders.values() if each.has_only_copy]:
+        raise DeployError(f"nothing was deleted, because plangate may hold the only current copy of the migrated state of {', '.join(names)}. {LEAVING}")
+
+
+def not_given_back(account: Account, journal: Journal, gate: dict[str, Any] | None, identities: list[str]) -> dict[str, str]:
+    """By the record: those of the workspaces whose state may have no other current copy, each with the reason."""
+    is_deleted = gate is None or gate["StackStatus"].startswith("DELETE_")
+    found = {}
+    for identity in identities:
+        try:
+            entry = journal.entries.get(ENTRY + identity, {})
+            if entry.get("released") and is_deleted:
+                continue
+            known = _item(account, journal.stack, identity, "KNOWN") or {}
+            migration = _item(account, journal.stack, identity, "MIGRATION")
+            if migration is None:
+                migration = entry.get("migration") or ({"status": "verified"} if known.get("adopted") else {})
+            if may_be_only_copy(migration) and not _is_back(account, migration, known):
+                found[identity] = f"its state was migrated from {migration.get('source', 'another backend')}, and has not been given back"
+        except (*errors.AWS, KeyError, ValueError) as error:
+            found[identity] = f"the record of its migration cannot be read ({errors.code(error)})"
+    return found
+
+
+def may_be_only_copy(migration: dict[str, Any]) -> bool:
+    """The rule of `MigrationRecord::holds_only_copy`. A state that is only adopted counts until its old location is seen to have it."""
+    status = migration.get("status")
+    has_unexported_changes = migration.get("adopted") and migration.get("has_changes") and not migration.get("replaceable")
+    return status in ("adopted", "verified", "retired") or bool(status and (migration.get("awaits_export") or has_unexported_changes))
+
+
+def _item(account: Account, table: str, identity: str, key: str) -> dict[str, Any] | None:
+    answer = account.client("dynamodb").get_item(TableName=table, Key={"pk": {"S": f"WS#{identity}"}, "sk": {"S": key}}, ConsistentRead=True)
+    return dict(json.loads(answer["Item"]["body"]["S"])) if "Item" in answer else None
+
+
+def _is_back(account: Account, migration: dict[str, Any], known: dict[str, Any]) -> bool:
+    """Whether the old location has all that plangate has last seen in its own state. What cannot be read proves nothing."""
+    scheme, _, path = migration.get("source", "").partition("://")
+    bucket, _, key = path.partition("/")
+    if scheme != "s3" or known.get("unsettled"):
+        return False
+    try:
+        content = account.client("s3").get_object(Bucket=bucket, Key=key)["Body"].read()
+        state = dict(json.loads(content))
+    except (*errors.AWS, TypeError, ValueError):
+        return False
+
+    seen, digest = known.get("seen", {}).get("state", {}), f"sha256:{hashlib.sha256(content).hexdigest()}"
+    if migration["status"] == "adopted" and not migration.get("has_changes"):
+        return bool(digest == migration.get("adopted"))
+    # Only where the marker has stood can a later serial not come from the old tool's own applies.
+    is_later = migration["status"] == "retired" and state.get("lineage") == seen.get("lineage", "") and state.get("serial", -1) >= seen["serial"]
+    return bool(digest == seen.get("digest") or is_later)
