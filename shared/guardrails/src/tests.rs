@@ -537,7 +537,7 @@ fn a_changed_table_changes_the_digest_of_the_rule_set() {
     let in_code = Guardrails::rules_in_code();
     assert_eq!(
         Digest::of(in_code.as_bytes()).to_string(),
-        "sha256:eddbe2b0fa5fd01d442e803980c9c7f7427e780ac480bc3368c67c1dd176cee0"
+        "sha256:e3a3a249f06d962c27a881a3d972ed76a2577e741f5b42fe94a4fe4ca799617e"
     );
 
     let rules = Guardrails::rule_set();
