@@ -57,7 +57,6 @@ pub(crate) fn add(
         apply_seconds,
         source_lines,
         directory: prepared.directory.clone(),
-        lacks_backend: prepared.modules.backends().next().is_none(),
         ..setup
     };
     sections.extend(section(SETUP_SECTION, &setup)?);

@@ -40,6 +40,7 @@ pub struct CheckedConfiguration {
     pub(crate) copies: Vec<(String, String)>,
     notes: Notes,
     reads_own_path: bool,
+    has_backend: bool,
     dynamic_blocks: BTreeSet<String>,
     definitions: Modules,
     lock: Option<LockFile>,
@@ -78,6 +79,7 @@ impl CheckedConfiguration {
             providers: providers.collect(),
             top_folder: self.notes.top_folder.clone(),
             reads_own_path: self.reads_own_path,
+            lacks_backend: !self.has_backend,
             dynamic_blocks: Some(self.dynamic_blocks.clone()),
             repository_files: self.repository_files,
             ..PlanSetup::default()
@@ -286,6 +288,7 @@ impl CheckedConfiguration {
             copies,
             notes: Notes::read(tree, limits)?,
             reads_own_path: walked.reads_own_path,
+            has_backend: walked.has_backend,
             dynamic_blocks: walked.dynamic_blocks,
             definitions: walked.definitions,
             providers: providers.into_keys().collect(),
@@ -372,6 +375,7 @@ pub(crate) struct Configuration {
     /// Each with its version constraints.
     pub(crate) providers: BTreeMap<String, BTreeSet<String>>,
     reads_own_path: bool,
+    has_backend: bool,
     dynamic_blocks: BTreeSet<String>,
     definitions: Modules,
     /// The blocks of AWS providers, by the address of their module.
@@ -465,6 +469,7 @@ pub(crate) fn walk(
     Ok(Configuration {
         modules,
         reads_own_path,
+        has_backend: cache.get(&tree.planned).is_some_and(|root| root.has_backend),
         dynamic_blocks: cache.values().flat_map(|module| module.dynamic_blocks.iter().cloned()).collect(),
         definitions,
         providers,
@@ -615,6 +620,7 @@ pub(crate) struct Module {
     files: usize,
     pub(crate) calls: BTreeMap<String, Call>,
     reads_own_path: bool,
+    has_backend: bool,
     dynamic_blocks: BTreeSet<String>,
     definitions: Arc<Definitions>,
     /// Addresses with version constraints.
@@ -657,6 +663,7 @@ impl Module {
             if let (true, Some(block), None) = (is_override, state_block, package(dir)) {
                 return Err(BundleError::BackendInOverride { path, block });
             }
+            module.has_backend |= state_block.is_some();
             for call in modules {
                 if call.name.is_empty() || call.name.contains(['.', '/']) {
                     let detail = "a module name is not a valid identifier".to_owned();

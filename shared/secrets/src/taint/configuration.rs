@@ -32,7 +32,7 @@ impl Configuration {
     }
 
     /// Iterates over the `backend` and `cloud` blocks of the root module.
-    pub fn backends(&self) -> impl Iterator<Item = &Block> {
+    pub(crate) fn backends(&self) -> impl Iterator<Item = &Block> {
         let files = self.modules.iter().filter(|module| module.prefix.is_empty()).flat_map(|module| &module.files);
         let settings = files.flat_map(|file| file.blocks_of("terraform")).flat_map(|block| &block.body.blocks);
         settings.filter(|block| matches!(&*block.kind, "backend" | "cloud"))
