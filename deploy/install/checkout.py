@@ -89,10 +89,21 @@ class Checkout:
             return report, json.loads(copy.read_text())
 
 
+def root_modules_here(settings: dict[str, Any]) -> list[dict[str, Any]]:
+    """All root modules of the checkout around the working directory, which needs no remote."""
+    top = _top()
+    return Checkout(pathlib.Path(top), "", "").all_root_modules(settings) if top else []
+
+
+def _top() -> str:
+    top = _output("git", "rev-parse", "--show-toplevel")
+    return top if top and not dist.checkout(top) else ""
+
+
 def find(connected: Iterable[str] = ()) -> Checkout | None:
     """The checkout around the working directory, if it has a remote and is not plangate's own. `connected` are the repositories of the settings."""
-    top = _output("git", "rev-parse", "--show-toplevel")
-    remote = REMOTE.fullmatch(_output("git", "ls-remote", "--get-url")) if top and not dist.checkout(top) else None
+    top = _top()
+    remote = REMOTE.fullmatch(_output("git", "ls-remote", "--get-url")) if top else None
     if not remote:
         return None
     host, path = remote["host"].lower(), remote["path"]

@@ -252,9 +252,8 @@ def _settle_states(one: Installation, options: Options) -> None:
     migrated_states.record(one.journal, holders)
 
     undecided = {each.name: identity for identity, each in holders.items() if each.is_undecided and each.name in one.settings.workspaces}
-    here = checkout.find(one.settings.repositories) if undecided else None
     try:
-        roots = here.all_root_modules(read(one.path)) if here else []
+        roots = checkout.root_modules_here(read(one.path)) if undecided else []
     except DeployError:  # `plangate repo check` names what cannot be read
         roots = []
     names = new_roots.find(roots, {name: one.settings.workspaces[name] for name in undecided}, one.settings.workspace_defaults)
