@@ -220,7 +220,7 @@ fn a_text_in_a_field_that_is_not_listed_is_in_no_output() {
     for (address, attribute, document, listed) in [
         (TASK, "container_definitions", container, "registry.example/web:1.4"),
         ("aws_s3_bucket_policy.new", "policy", conditions, "arn:aws:s3:::exports"),
-        ("aws_s3_bucket_policy.new", "policy", format!("trimspace({named})"), "role/reports"),
+        ("aws_s3_bucket_policy.new", "policy", named, "role/reports"),
     ] {
         for number in 0..document.matches("\"?\"").count() {
             let word = String::from_iter((0..rng.usize(8..20)).map(|_| rng.lowercase()));
@@ -238,6 +238,36 @@ fn a_text_in_a_field_that_is_not_listed_is_in_no_output() {
             assert_shows_nowhere(&project, "", &word, &format!("{attribute} {number}"));
         }
     }
+}
+
+#[test]
+fn the_constants_of_a_policy_in_the_redacted_plan_have_no_other_fields_either() {
+    for (top, inner) in [("Id", "Other"), ("Other", "Sid")] {
+        let statement =
+            format!(r#"{inner} = "{PLANTED}", Effect = "Allow", Action = "kms:Sign", Resource = aws_kms_key.new.arn"#);
+        let project =
+            policy(&format!(r#"jsonencode({{ {top} = "{PLANTED}", Statement = [{{ {statement} }}] }})"#), "", |_| {});
+        assert!(project.review("- --configuration . --json").out.contains("policy (made from)"));
+        assert_shows_nowhere(&project, "", PLANTED, inner);
+    }
+}
+
+#[test]
+fn a_new_arn_beside_a_secret_in_a_marked_document_stays_readable_elsewhere() {
+    let containers = r#"jsonencode([{ name = "a", environment = [{ name = "A", value = var.s }, { name = "B", value = aws_kms_key.new.arn }] }])"#;
+    let more = format!(
+        "variable s {{ sensitive = true }}\nresource aws_ecs_task_definition new {{ container_definitions = {containers} }}"
+    );
+    let allowing =
+        r#"jsonencode({ Statement = [{ Effect = "Allow", Action = "kms:Sign", Resource = aws_kms_key.new.arn }] })"#;
+    let project = policy(allowing, &more, |plan| {
+        let mut task = unknown(create(TASK, &json!({ "family": "a" })), &["container_definitions"]);
+        task["change"]["after_sensitive"] = json!({ "container_definitions": true });
+        plan["resource_changes"].as_array_mut().unwrap().push(task);
+        plan["variables"]["s"] = json!({ "value": PLANTED });
+    });
+    assert!(expected(&project).contains("aws_kms_key.new.key_id"), "{}", expected(&project));
+    assert_shows_nowhere(&project, "", PLANTED, "");
 }
 
 #[test]

@@ -223,6 +223,11 @@ impl Completion {
         let objects = plan.document.complete_objects(concealed.iter());
         let mut document = plan.document.completed(&objects);
         document.add_secret_texts((!secret.is_empty()).then(|| masks::STAND_IN.to_owned()));
+        // A known ARN inside a marked value hides none of its copies, so a predicted one must not either.
+        let mut redactions = redactions.clone();
+        let arns = concealed.iter().flat_map(|one| listed_fields::new_identifiers(&one.value));
+        redactions.public_values.extend(BTreeSet::from_iter(arns.filter(|arn| !secrets.is_in(arn))));
+        let redactions = &redactions;
         // A predicted value can have a credential that no other has.
         let search = SecretSearch::from_plan(&document, redactions).with_newest(secrets);
         let projection = Projection::new(&search, FORMAT, &document, redactions);

@@ -8,7 +8,10 @@ use plangate_secrets::DeclaredSecrets;
 use plangate_secrets::free_text::{is_public_in_policy, placeholder};
 use serde_json::Value as Json;
 
-/// Removes the declared secrets from `proofs`, and the free text of conditions that the present policy does not have.
+/// The fields whose texts stay, and those above them.
+const LISTED: &str = "Action AWS CanonicalUser Effect Federated NotAction NotPrincipal NotResource Principal Resource Service Statement Version";
+
+/// Removes the declared secrets from `proofs`, and the free text of other fields, unless the present policy has it.
 pub fn omit_constants(proofs: &mut Proofs, plan: &PlanDocument<'_>, declared: &DeclaredSecrets) {
     for row in plan.planned().rows.iter().filter(|row| !row.is_deposed()) {
         let proven = proofs.references.0.get_mut(row.address.as_ref()).into_iter().flat_map(BTreeMap::values_mut);
@@ -33,16 +36,17 @@ struct Omitter<'o> {
 
 impl Omitter<'_> {
     /// `key` is the nearest one above `value`. Null stands for a part that is not constant.
-    fn omit(&mut self, value: &mut Json, key: &str, is_condition: bool) {
+    fn omit(&mut self, value: &mut Json, key: &str, is_free: bool) {
         match value {
-            Json::Array(items) => items.iter_mut().for_each(|item| self.omit(item, key, is_condition)),
+            Json::Array(items) => items.iter_mut().for_each(|item| self.omit(item, key, is_free)),
             Json::Object(fields) if fields.keys().any(|key| self.declared.is_in(key)) => *value = Json::Null,
             Json::Object(fields) => {
-                fields.iter_mut().for_each(|(key, field)| self.omit(field, key, is_condition || key == "Condition"));
+                fields.iter_mut().for_each(|(key, field)| {
+                    self.omit(field, key, is_free || !LISTED.split(' ').any(|one| one == key))
+                });
             }
             Json::String(text) if self.declared.is_in(text) => *value = Json::Null,
-            Json::String(text) if !is_condition || is_public_in_policy(key, text) || self.present.contains(&**text) => {
-            }
+            Json::String(text) if !is_free || is_public_in_policy(key, text) || self.present.contains(&**text) => {}
             // A placeholder would be graded as one value, and a pattern can admit anybody.
             Json::String(text) if text.contains(['*', '?', '$']) => *value = Json::Null,
             Json::String(text) => {

@@ -79,6 +79,14 @@ impl ListedTexts {
     }
 }
 
+/// The texts in a prediction that have a hole, and will be an ARN or an id.
+pub(super) fn new_identifiers(prediction: &serde_json::Value) -> Vec<String> {
+    let json = prediction.to_string();
+    let mut texts = Value::of_document(&format!("[{json}]")).map(|value| all_texts(&value)).unwrap_or_default();
+    texts.retain(|text| text.contains(HOLE_BRACKETS) && is_public(&fill_holes(text, "0123456789abcdef0")));
+    texts
+}
+
 /// What can be read of an attribute before and after the change.
 fn sides<'v, 'd>(part: &'v Attribute<Value<'d>>) -> (Option<&'v Value<'d>>, Option<&'v Value<'d>>) {
     let known =
