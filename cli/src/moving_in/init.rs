@@ -110,8 +110,8 @@ pub(crate) fn init(console: &Console, args: &RepoInit) -> Result<Exit, CliError>
 
     let roots = new_roots::find(&inputs, &by_name);
     let are_new = if args.dry_run { None } else { new_roots::ask(console, &roots)? };
-    for root in roots.iter().filter(|_| are_new.is_none()) {
-        readers.notes.insert((shown(&root.folder).to_owned(), new_roots::UNANSWERED.to_owned()));
+    for root in &roots {
+        readers.notes.insert((shown(&root.folder).to_owned(), new_roots::note(are_new).to_owned()));
     }
 
     let common = Common {

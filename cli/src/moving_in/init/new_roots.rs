@@ -9,8 +9,20 @@ use crate::moving_in::local_workspace::{LocalWorkspace, listed};
 use crate::output::console::Console;
 use crate::repository::shown;
 
-pub(super) const UNANSWERED: &str = "no backend and no state found. If a pipeline keeps the state elsewhere, migrate it. Until an \
-    administrator starts the workspace empty, its first apply has a high finding (docs/guides/migrating.md#start-empty)";
+/// Says what follows from the answer.
+pub(super) const fn note(are_new: Option<bool>) -> &'static str {
+    match are_new {
+        Some(true) => "new, so the installer starts the workspace empty",
+        Some(false) => {
+            "nothing can be applied until you copy its state with `plangate state adopt WORKSPACE FILE`, or start it empty \
+             (docs/guides/migrating.md#start-empty)"
+        }
+        None => {
+            "no backend and no state found, so its first apply has a high finding. The installer asks whether it is new \
+             (docs/guides/migrating.md#start-empty)"
+        }
+    }
+}
 
 /// Returns those of the `workspaces` that the settings lack.
 pub(super) fn find<'w>(inputs: &Inputs<'_>, workspaces: &[&'w LocalWorkspace]) -> Vec<&'w LocalWorkspace> {
@@ -28,8 +40,9 @@ pub(super) fn ask(console: &Console, roots: &[&LocalWorkspace]) -> Result<Option
     console
         .note("If a pipeline adds their backend, their states must be migrated, or an apply creates everything again.");
     loop {
-        let answer = console
-            .answer("Are all of them new, and never applied? Type yes or no, or press Enter to answer later: ")?;
+        let answer = console.answer(
+            "Are all of them new, and never applied? Type yes or no, or press Enter to answer in the installer: ",
+        )?;
         match answer.trim().to_ascii_lowercase().as_str() {
             "y" | "yes" => return Ok(Some(true)),
             "n" | "no" => return Ok(Some(false)),
