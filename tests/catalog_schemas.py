@@ -11,7 +11,7 @@ from tests.catalog import Catalog, Json, Word
 # The schema of each resource type.
 Schemas = dict[str, Json]
 # The engine prints no schema for these unless the configuration has one.
-BUILT_IN_TYPES = {"terraform_data"}
+BUILT_IN_TYPES = {"terraform_data", "local_*"}
 # What a template of `results` inserts besides attributes.
 PLACEHOLDERS = {"account", "dns_suffix", "generated", "partition", "region"}
 
@@ -48,6 +48,7 @@ def paths_of_rule(rule: Json) -> Iterator[tuple[Word, str]]:
     """The patterns of a harm, a sentence, an owner or a case of a deletion, each with the scalar that has it. `keys` are in no schema."""
     yield from ((path, path) for path in rule.get("paths", []))
     yield from from_top([*rule.get("if", {}), *([rule["attribute"]] if "attribute" in rule else [])])
+    yield from from_top([word for field in ("described_by", "part_of", "variants") for word in rule.get(field, [])])
     if "text" in rule:
         yield from inserted(rule["text"])
     if isinstance(rule.get("change"), dict) and "keys" not in rule:
@@ -109,7 +110,7 @@ class Judge:
     def check_shared(self, provider: str, shared: Json) -> Iterator[str]:
         own = tuple(kind for kind in self.paths if provider in ("", kind.partition("_")[0]))
         uses = [(own, *use) for use in paths_of_entry({"access_rules": shared.get("access_rules", {})})]
-        for rule in (rule for field in ("owners", "access_sentences", "harms") for rule in shared.get(field, [])):
+        for rule in (rule for field in ("owners", "summaries", "access_sentences", "harms") for rule in shared.get(field, [])):
             matched = {pattern: fnmatch.filter(own, pattern) for pattern in rule.get("types", [])}
             unmatched = [pattern for pattern, kinds in matched.items() if not kinds and pattern not in BUILT_IN_TYPES]
             yield from (f"{pattern.place}: no type matches {pattern}" for pattern in unmatched)

@@ -10,6 +10,7 @@ use crate::conditions::Conditions;
 use crate::deletion::Deletion;
 use crate::harm::{HarmRule, SettingOf};
 use crate::name::{NameRule, Owner};
+use crate::summary::SummaryRule;
 
 /// Everything that is known about one resource type. Each field is optional.
 #[derive(Debug, Default, PartialEq, Deserialize)]
@@ -87,6 +88,8 @@ pub struct SharedRules {
     pub foreign_attributes: Vec<String>,
     /// The types that sentences call by the object that they configure.
     pub owners: Vec<Owner>,
+    /// How a summary names the types.
+    pub summaries: Vec<SummaryRule>,
     /// The types that are [`Deletion::disposable`].
     pub disposable: Vec<Pattern>,
     /// The attributes that have one meaning everywhere. Only `_common.yaml` has them.

@@ -17,6 +17,7 @@ mod index;
 pub mod name;
 mod noun;
 mod secret_arguments;
+pub mod summary;
 
 pub use entry::{ResourceType, SharedRules};
 pub use index::{canonical, common, digest, find, provider_of, types};
@@ -28,6 +29,7 @@ use plangate_base::pattern::Pattern;
 use crate::access::Sentence;
 use crate::harm::HarmRule;
 use crate::name::Owner;
+use crate::summary::SummaryRule;
 
 /// The rules about harmful changes of a type. The most specific come first.
 pub fn harms(kind: &str) -> impl Iterator<Item = &'static HarmRule> {
@@ -47,6 +49,12 @@ pub fn access_sentences(kind: &str) -> impl Iterator<Item = &'static Sentence> {
 #[must_use]
 pub fn owner(kind: &str) -> Option<&'static Owner> {
     shared(kind).flat_map(|rules| &rules.owners).find(|owner| covers(&owner.types, canonical(kind)))
+}
+
+/// The rule by which a summary names a type, with its position among all rules.
+#[must_use]
+pub fn summary_rule(kind: &str) -> Option<(usize, &'static SummaryRule)> {
+    shared(kind).flat_map(|rules| &rules.summaries).enumerate().find(|(_, rule)| covers(&rule.types, canonical(kind)))
 }
 
 /// Whether a type holds no data, serves no traffic and grants nothing, so that the configuration can create it again.

@@ -4,6 +4,7 @@ use crate::index::{canonical, find};
 
 /// These say too little without the word before them, as in `security_group`.
 const VAGUE_NOUNS: [&str; 9] = ["account", "acl", "cluster", "filter", "gateway", "group", "instance", "plan", "vault"];
+const ACRONYMS: &str = "acl api cors dhcp dns ec2 ecs eks iam ip kms msk rds saml sql ssh url vpc vpn";
 
 /// The `noun` of a type, or else its name without the provider and the service: `aws_cloudwatch_log_group` is a `log group`.
 /// It is safe to print.
@@ -14,7 +15,7 @@ pub fn noun(kind: &str) -> String {
     }
 
     let words = Vec::from_iter(canonical(kind).split(|c: char| !c.is_ascii_alphanumeric()).take(8));
-    match words.as_slice() {
+    let plain = match words.as_slice() {
         ["github", words @ ..] if !words.is_empty() => words.join(" "),
         ["kubernetes", words @ .., "v1" | "v2"] | ["kubernetes", words @ ..] if !words.is_empty() => words.join(" "),
         [_, "data" | "resource"] | [_] | [] => "resource".to_owned(),
@@ -22,5 +23,9 @@ pub fn noun(kind: &str) -> String {
             [&[*next], rest].concat().join(" ")
         }
         [_, rest @ ..] => rest.join(" "),
-    }
+    };
+    let spelled = |word: &str| {
+        if ACRONYMS.split(' ').any(|known| known == word) { word.to_ascii_uppercase() } else { word.to_owned() }
+    };
+    plain.split(' ').map(spelled).collect::<Vec<_>>().join(" ")
 }

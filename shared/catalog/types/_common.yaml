@@ -7,6 +7,12 @@ foreign_attributes: [backups, deletion_protection*.enabled, assign_public_ip, en
 
 disposable: ["*_dashboard", "*_log_metric_filter", "*_metric_alarm", "*_query_definition"]
 
+summaries:
+  - {types: [terraform_data, null_resource], importance: low}
+  - {types: [random_*], noun: random value, importance: minor}
+  - {types: [time_*, tls_*, local_*], importance: minor}
+  - {types: [helm_release], noun: Helm release, importance: high, described_by: [chart]}
+
 # `attributes` have the same meaning in every type, except in types that have no other purpose than access.
 access_rules:
   targets: [region]

@@ -18,13 +18,104 @@ owners:
   - {types: [aws_kms_key_*], attribute: key_id, noun: key}
   - {types: [aws_secretsmanager_secret_policy*], attribute: secret_arn, noun: secret}
 
+summaries:
+  - {types: [aws_db_instance], importance: high, described_by: [instance_class], variants: {engine: {
+      postgres: PostgreSQL database, mysql: MySQL database, mariadb: MariaDB database}}}
+  - {types: [aws_rds_cluster], noun: database cluster, importance: high, variants: {engine: {
+      aurora-postgresql: Aurora PostgreSQL cluster, aurora-mysql: Aurora MySQL cluster}}}
+  - {types: [aws_eks_cluster], noun: EKS cluster, importance: high, described_by: [version]}
+  - {types: [aws_dynamodb_table], importance: high}
+  - {types: [aws_elasticache_replication_group, aws_elasticache_cluster, aws_elasticache_serverless_cache], noun: cache, importance: high}
+  - {types: [aws_opensearch_domain, aws_elasticsearch_domain], noun: OpenSearch domain, importance: high}
+  - {types: [aws_msk_cluster], noun: Kafka cluster, importance: high}
+  - {types: [aws_redshift_cluster, aws_docdb_cluster, aws_neptune_cluster, aws_efs_file_system], importance: high}
+  - {types: [aws_ecs_service], noun: ECS service, importance: high}
+  - {types: [aws_lambda_function], noun: function, importance: high, described_by: [runtime]}
+  - {types: [aws_instance], noun: EC2 instance, importance: high, described_by: [instance_type]}
+  - {types: [aws_autoscaling_group], noun: Auto Scaling group, importance: high}
+  - {types: [aws_lb, aws_elb], importance: high}
+  - {types: [aws_cloudfront_distribution], noun: CloudFront distribution, importance: high}
+  - {types: [aws_apigatewayv2_api, aws_api_gateway_rest_api], noun: API, importance: high}
+  - {types: [aws_s3_bucket, aws_s3_directory_bucket, aws_sqs_queue, aws_sns_topic, aws_ebs_volume], importance: high}
+  - {types: [aws_ecs_cluster], noun: ECS cluster, importance: high}
+  - {types: [aws_vpc], importance: high, described_by: [cidr_block]}
+  - {types: [aws_ecs_task_definition, aws_ecr_repository, aws_route53_zone, aws_acm_certificate, aws_launch_template]}
+  - {types: [aws_wafv2_web_acl], noun: firewall}
+  - {types: [aws_cloudwatch_metric_alarm, aws_cloudwatch_composite_alarm], noun: alarm}
+  - {types: [aws_cloudwatch_event_rule], noun: event rule}
+  - {types: [aws_secretsmanager_secret, aws_ssm_parameter]}
+  - {types: [aws_iam_role, aws_iam_user, aws_kms_key, aws_security_group, aws_lb_target_group], importance: low}
+  - {types: [aws_iam_group], noun: IAM group, importance: low}
+  - {types: [aws_iam_policy], importance: low}
+  - {types: [aws_iam_openid_connect_provider, aws_iam_saml_provider], noun: identity provider, importance: low}
+  - {types: [aws_ec2_managed_prefix_list], noun: prefix list, importance: low}
+  - {types: [aws_cloudwatch_log_group], importance: low}
+  - {types: [aws_db_parameter_group, aws_db_option_group, aws_db_subnet_group, aws_rds_cluster_parameter_group,
+             aws_elasticache_subnet_group, aws_elasticache_parameter_group, aws_iam_instance_profile, aws_eip], importance: minor}
+
+  - {types: [aws_subnet], part_of: {vpc_id: aws_vpc}, is_counted: true, described_by: [cidr_block]}
+  - {types: [aws_nat_gateway], part_of: {subnet_id: aws_subnet}, is_counted: true}
+  - {types: [aws_eks_node_group], noun: node group, part_of: {cluster_name: aws_eks_cluster}, is_counted: true, importance: high}
+  - {types: [aws_rds_cluster_instance], noun: instance, part_of: {cluster_identifier: aws_rds_cluster}, is_counted: true, importance: high}
+  - {types: [aws_route53_record], part_of: {zone_id: aws_route53_zone}, is_counted: true}
+  - {types: [aws_lb_listener], part_of: {load_balancer_arn: aws_lb}, described_by: [port]}
+  - {types: [aws_lb_listener_rule], noun: rule, part_of: {listener_arn: aws_lb_listener}}
+  - {types: [aws_lb_listener_certificate], noun: certificate, part_of: {listener_arn: aws_lb_listener}}
+  - {types: [aws_lb_target_group_attachment], noun: target, part_of: {target_group_arn: aws_lb_target_group}}
+  - {types: [aws_route_table, aws_internet_gateway, aws_egress_only_internet_gateway, aws_network_acl, aws_default_security_group,
+             aws_vpc_dhcp_options_association, aws_vpc_ipv4_cidr_block_association, aws_flow_log], part_of: {vpc_id: aws_vpc}, importance: low}
+  - {types: [aws_default_network_acl], noun: default network ACL, part_of: {default_network_acl_id: aws_vpc}, importance: low}
+  - {types: [aws_default_route_table], noun: default route table, part_of: {default_route_table_id: aws_vpc}, importance: low}
+  - {types: [aws_route], part_of: {route_table_id: aws_route_table}, described_by: [destination_cidr_block]}
+  - {types: [aws_route_table_association], noun: route table association, part_of: {subnet_id: aws_subnet}}
+  - {types: [aws_network_acl_rule], noun: rule, part_of: {network_acl_id: aws_network_acl}}
+  - {types: [aws_vpc_security_group_ingress_rule], noun: ingress rule, part_of: {security_group_id: aws_security_group}, described_by: [from_port]}
+  - {types: [aws_vpc_security_group_egress_rule], noun: egress rule, part_of: {security_group_id: aws_security_group}, described_by: [from_port]}
+  - {types: [aws_security_group_rule], noun: rule, part_of: {security_group_id: aws_security_group}, described_by: [from_port],
+     variants: {type: {ingress: ingress rule, egress: egress rule}}}
+  - {types: [aws_ec2_tag], noun: tag, part_of: {resource_id: aws_security_group}, importance: minor}
+  - {types: [aws_eks_addon], noun: add-on, part_of: {cluster_name: aws_eks_cluster}, described_by: [addon_name]}
+  - {types: [aws_eks_access_entry, aws_eks_access_policy_association, aws_eks_fargate_profile, aws_eks_pod_identity_association],
+     part_of: {cluster_name: aws_eks_cluster}}
+  - {types: [aws_ecs_cluster_capacity_providers], noun: list of capacity providers, part_of: {cluster_name: aws_ecs_cluster}}
+  - {types: [aws_autoscaling_policy, aws_autoscaling_schedule, aws_autoscaling_lifecycle_hook], part_of: {autoscaling_group_name: aws_autoscaling_group}}
+  - {types: [aws_iam_role_policy_attachment], noun: policy, part_of: {role: aws_iam_role}, described_by: [policy_arn]}
+  - {types: [aws_iam_user_policy_attachment], noun: policy, part_of: {user: aws_iam_user}, described_by: [policy_arn]}
+  - {types: [aws_iam_group_policy_attachment], noun: policy, part_of: {group: aws_iam_group}, described_by: [policy_arn]}
+  - {types: [aws_iam_role_policy], noun: inline policy, part_of: {role: aws_iam_role}}
+  - {types: [aws_iam_user_policy], noun: inline policy, part_of: {user: aws_iam_user}}
+  - {types: [aws_iam_group_policy], noun: inline policy, part_of: {group: aws_iam_group}}
+  - {types: [aws_iam_access_key, aws_iam_user_login_profile], part_of: {user: aws_iam_user}}
+  - {types: [aws_s3_bucket_acl], noun: ACL, part_of: {bucket: aws_s3_bucket}}
+  - {types: [aws_s3_bucket_public_access_block], noun: public access block, part_of: {bucket: aws_s3_bucket}}
+  - {types: [aws_s3_bucket_versioning], noun: versioning setting, part_of: {bucket: aws_s3_bucket}}
+  - {types: [aws_s3_bucket_logging], noun: logging setting, part_of: {bucket: aws_s3_bucket}}
+  - {types: [aws_s3_bucket_ownership_controls], noun: ownership setting, part_of: {bucket: aws_s3_bucket}}
+  - {types: [aws_s3_object, aws_s3_bucket_object], noun: object, part_of: {bucket: aws_s3_bucket}, is_counted: true}
+  - {types: [aws_s3_bucket_*], part_of: {bucket: aws_s3_bucket}}
+  - {types: [aws_sqs_queue_*], part_of: {queue_url: aws_sqs_queue}}
+  - {types: [aws_sns_topic_policy, aws_sns_topic_data_protection_policy], noun: policy, part_of: {arn: aws_sns_topic}}
+  - {types: [aws_sns_topic_subscription], noun: subscription, part_of: {topic_arn: aws_sns_topic}, described_by: [protocol]}
+  - {types: [aws_dynamodb_resource_policy], part_of: {resource_arn: aws_dynamodb_table}}
+  - {types: [aws_db_instance_automated_backups_replication], noun: backup replication, part_of: {source_db_instance_arn: aws_db_instance}}
+  - {types: [aws_kms_alias], part_of: {target_key_id: aws_kms_key}}
+  - {types: [aws_kms_key_policy, aws_kms_grant], part_of: {key_id: aws_kms_key}}
+  - {types: [aws_secretsmanager_secret_version], noun: secret value, part_of: {secret_id: aws_secretsmanager_secret}}
+  - {types: [aws_secretsmanager_secret_rotation], noun: rotation, part_of: {secret_id: aws_secretsmanager_secret}}
+  - {types: [aws_secretsmanager_secret_policy], noun: policy, part_of: {secret_arn: aws_secretsmanager_secret}}
+  - {types: [aws_lambda_permission, aws_lambda_alias, aws_lambda_function_url, aws_lambda_event_source_mapping,
+             aws_lambda_function_event_invoke_config, aws_lambda_provisioned_concurrency_config], part_of: {function_name: aws_lambda_function}}
+  - {types: [aws_ecr_repository_policy, aws_ecr_lifecycle_policy], part_of: {repository: aws_ecr_repository}}
+  - {types: [aws_cloudwatch_event_target], noun: target, part_of: {rule: aws_cloudwatch_event_rule}}
+  - {types: [aws_cloudwatch_log_metric_filter, aws_cloudwatch_log_subscription_filter], part_of: {log_group_name: aws_cloudwatch_log_group}}
+
 access_sentences:
-  - {attribute: role_arn, may_be: administrative, text: "Acts with the role {role_arn}"}
-  - {attribute: service_role, may_be: administrative, text: "Acts with the role {service_role}"}
-  - {attribute: iam_role_arn, may_be: administrative, text: "Acts with the role {iam_role_arn}"}
-  - {attribute: execution_role_arn, may_be: administrative, text: "Acts with the role {execution_role_arn}"}
+  - {attribute: role_arn, may_be: administrative, text: "Uses role {role_arn}"}
+  - {attribute: service_role, may_be: administrative, text: "Uses role {service_role}"}
+  - {attribute: iam_role_arn, may_be: administrative, text: "Uses role {iam_role_arn}"}
+  - {attribute: execution_role_arn, may_be: administrative, text: "Uses role {execution_role_arn}"}
   - {attribute: monitoring_role_arn, may_be: administrative, text: "Sends metrics with the role {monitoring_role_arn}"}
-  - {types: [aws_elasticache_*], attribute: security_group_ids, may_be: public, text: "Admits to the cache what the groups {security_group_ids} admit"}
+  - {types: [aws_elasticache_*], attribute: security_group_ids, may_be: public, text: "Puts the cache into security group {security_group_ids}"}
 
 # The `ignored` rules are for names that have another meaning.
 harms:

@@ -65,7 +65,7 @@ aws_api_gateway_method:
   access_rules: {attributes: {api_key_required: closes, authorization: exact, authorization_scopes: exact, authorizer_id: exact}}
   access_sentences:
     - {attribute: authorization, if: {authorization: [COGNITO_USER_POOLS, CUSTOM, AWS_IAM]}, may_be: public,
-       text: "Lets those who pass the check {authorization} call[ {http_method} of] the API"}
+       text: "Adds an API method[ {http_method}] with authorization {authorization}"}
     - {attribute: authorizer_id, may_be: public, text: "Lets the authorizer {authorizer_id} decide who may call it"}
 
 aws_api_gateway_method_response:
@@ -110,13 +110,13 @@ aws_api_gateway_stage:
 aws_api_gateway_usage_plan:
   access: grant
   access_sentences:
-    - {may_be: other-account, text: Lets the keys of a usage plan call its stages}
+    - {may_be: other-account, text: Lets a usage plan's API keys call its stages}
 
 aws_api_gateway_usage_plan_key:
   name: {scope: region, attributes: [usage_plan_id, key_id], second_creation: fails}
   access: grant
   access_sentences:
-    - {may_be: other-account, text: Lets the keys of a usage plan call its stages}
+    - {may_be: other-account, text: Lets a usage plan's API keys call its stages}
 
 aws_api_gateway_vpc_link:
   access: grant

@@ -51,7 +51,7 @@ aws_apigatewayv2_route:
   access_rules: {attributes: {api_key_required: closes, authorization_scopes: exact, authorization_type: exact, authorizer_id: exact}}
   access_sentences:
     - {attribute: authorization_type, if: {authorization_type: [JWT, CUSTOM, AWS_IAM]}, may_be: public,
-       text: "Lets those who pass the check {authorization_type} call[ {route_key} of] the API"}
+       text: "Adds an API route[ {route_key}] with authorization {authorization_type}"}
     - {attribute: authorizer_id, may_be: public, text: "Lets the authorizer {authorizer_id} decide who may call it"}
   harms:
     - {reason: service-disrupted, subject: "{} will send its traffic elsewhere", change: {loses: []}, paths: [.target]}

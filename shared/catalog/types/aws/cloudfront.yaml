@@ -59,7 +59,7 @@ aws_cloudfront_origin_access_identity:
   results: {id: "{generated}", iam_arn: "arn:{partition}:iam::cloudfront:user/CloudFront Origin Access Identity {id}"}
   access: grant
   access_sentences:
-    - {grade: further-actions, text: Creates an identity of CloudFront that bucket policies can admit}
+    - {grade: further-actions, text: Creates a CloudFront origin access identity}
 
 aws_cloudfront_origin_request_policy:
   name: {scope: account, attributes: [name], second_creation: fails}

@@ -297,5 +297,5 @@ aws_volume_attachment:
   name: {scope: global, attributes: [device_name, instance_id, volume_id], second_creation: either}
   access: grant
   access_sentences:
-    - {grade: further-actions, text: "Gives an instance[, {instance_id},] the data of a volume[, {volume_id}]"}
+    - {grade: further-actions, text: "Attaches a volume[ {volume_id}] to an instance[ {instance_id}]"}
   deletion: {skipped_by: skip_destroy}

@@ -23,7 +23,7 @@ aws_ecs_service:
   access: attributes
   access_sentences:
     - {attribute: network_configuration, if: {network_configuration.assign_public_ip: true}, grade: public, may_be: any, text: Gives the tasks public addresses}
-    - {attribute: network_configuration, may_be: public, text: "Admits to the tasks what the groups {network_configuration.security_groups} admit"}
+    - {attribute: network_configuration, may_be: public, text: "Puts the tasks into security group {network_configuration.security_groups}"}
     - {attribute: enable_execute_command, if: {enable_execute_command: true}, may_be: administrative, text: Allows opening a shell in its containers}
   unset: [iam_role]
   harms:

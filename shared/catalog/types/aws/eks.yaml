@@ -2,7 +2,7 @@ aws_eks_access_entry:
   name: {scope: region, attributes: [cluster_name, principal_arn], second_creation: fails}
   access: grant
   access_sentences:
-    - {may_be: any, text: "Lets a principal[, {principal_arn},] sign in to the cluster[, in the groups {kubernetes_groups}]"}
+    - {may_be: any, text: "Gives[ {principal_arn}] access to the cluster[, in the groups {kubernetes_groups}]"}
 
 aws_eks_access_policy_association:
   name: {scope: region, attributes: [cluster_name, principal_arn, policy_arn], second_creation: overwrites}

@@ -24,7 +24,7 @@ aws_iam_group_membership:
   access: either
   access_rules: {targets: [group, name], attributes: {users: exact}}
   access_sentences:
-    - {may_be: any, text: "Gives users[, {users},] the rights of a group[, {group}]"}
+    - {may_be: any, text: "Adds users[ {users}] to a group[ {group}]"}
 
 aws_iam_group_policies_exclusive:
   name: {scope: account, attributes: [group_name], ignore_case: [group_name], second_creation: overwrites}
@@ -64,7 +64,7 @@ aws_iam_openid_connect_provider:
   access: grant
   access_rules: {targets: [url], attributes: {client_id_list: members, thumbprint_list: members}}
   access_sentences:
-    - {may_be: any, text: "Lets roles trust the tokens of an identity provider[, {url}]"}
+    - {may_be: any, text: "Adds an OIDC identity provider[, {url}]"}
   harms:
     - {reason: access-lost, subject: "{} no longer accepts the tokens of a client", change: {loses: []}, paths: [.client_id_list]}
 
@@ -134,7 +134,7 @@ aws_iam_saml_provider:
   access: grant
   access_rules: {targets: [name], attributes: {saml_metadata_document: exact}, harmless: [valid_until]}
   access_sentences:
-    - {may_be: any, text: "Lets roles trust the sign-ins of an identity provider[, {name}]"}
+    - {may_be: any, text: "Adds a SAML identity provider[, {name}]"}
 
 aws_iam_security_token_service_preferences:
   name: {scope: account, attributes: [], second_creation: overwrites}
@@ -149,7 +149,7 @@ aws_iam_service_linked_role:
   access: grant
   access_rules: {targets: [aws_service_name, custom_suffix], harmless: [name, path]}
   access_sentences:
-    - {may_be: administrative, text: "Lets a service of AWS[, {aws_service_name},] act in the account"}
+    - {may_be: administrative, text: "Adds a service-linked role[ for {aws_service_name}]"}
 
 aws_iam_service_specific_credential: {access: grant}
 aws_iam_signing_certificate: {access: grant}
@@ -165,7 +165,7 @@ aws_iam_user_group_membership:
   access: either
   access_rules: {targets: [user], attributes: {groups: exact}}
   access_sentences:
-    - {may_be: any, text: "Gives a user[, {user},] the rights of groups[: {groups}]"}
+    - {may_be: any, text: "Adds a user[ {user}] to groups[: {groups}]"}
 
 aws_iam_user_login_profile:
   name: {scope: account, attributes: [user], ignore_case: [user], second_creation: fails}

@@ -18,7 +18,7 @@ aws_lambda_function:
   access: attributes
   access_sentences:
     - {attribute: role, may_be: administrative, text: "Runs the function with the role {role}"}
-    - {attribute: vpc_config, grade: further-actions, text: "Lets the function reach what the groups {vpc_config.security_group_ids} may reach"}
+    - {attribute: vpc_config, grade: further-actions, text: "Puts the function into security group {vpc_config.security_group_ids}"}
   harms:
     - {reason: service-stopped, subject: Memory, change: {falls: 10}, paths: [.memory_size]}
     - {reason: service-stopped, subject: Time limit, change: {falls: 10}, paths: [.timeout]}
@@ -41,7 +41,7 @@ aws_lambda_function_url:
     attributes: {authorization_type: {closed: [AWS_IAM]}, cors: exact}
     harmless: [function_arn, function_url, invoke_mode, url_id]
   access_sentences:
-    - {attribute: authorization_type, if: {authorization_type: NONE}, grade: public, text: Lets everybody call it without signing in}
+    - {attribute: authorization_type, if: {authorization_type: NONE}, grade: public, text: Lets anyone call it without signing in}
 
 aws_lambda_invocation:
   access: none

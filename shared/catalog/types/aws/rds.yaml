@@ -16,7 +16,7 @@ aws_db_instance:
   results: {resource_id: "db-{generated}", id: "{resource_id}", address: "{generated}", endpoint: "{generated}"}
   access: attributes
   access_sentences:
-    - {attribute: vpc_security_group_ids, may_be: public, text: "Admits to the database what the groups {vpc_security_group_ids} admit"}
+    - {attribute: vpc_security_group_ids, may_be: public, text: "Puts the database into security group {vpc_security_group_ids}"}
     - {attribute: iam_database_authentication_enabled, if: {iam_database_authentication_enabled: true}, may_be: any,
        text: Lets IAM principals sign in to the database}
   unset: [monitoring_role_arn]
@@ -107,7 +107,7 @@ aws_rds_cluster:
   results: {cluster_resource_id: "cluster-{generated}", endpoint: "{generated}", reader_endpoint: "{generated}"}
   access: attributes
   access_sentences:
-    - {attribute: vpc_security_group_ids, may_be: public, text: "Admits to the database what the groups {vpc_security_group_ids} admit"}
+    - {attribute: vpc_security_group_ids, may_be: public, text: "Puts the database into security group {vpc_security_group_ids}"}
     - {attribute: iam_database_authentication_enabled, if: {iam_database_authentication_enabled: true}, may_be: any,
        text: Lets IAM principals sign in to the database}
   unset: [iam_roles, monitoring_role_arn]

@@ -56,7 +56,7 @@ aws_s3_bucket_cors_configuration:
   name: {scope: global, attributes: [bucket], second_creation: overwrites}
   access: either
   access_sentences:
-    - {may_be: public, text: "Lets pages[ of {cors_rule.allowed_origins}] send[ {cors_rule.allowed_methods}] requests to the bucket"}
+    - {may_be: public, text: "Allows cross-origin requests to the bucket[ ({cors_rule.allowed_methods})][, from {cors_rule.allowed_origins}]"}
 
 aws_s3_bucket_intelligent_tiering_configuration:
   name: {scope: global, attributes: [bucket, name], second_creation: overwrites}
@@ -115,7 +115,7 @@ aws_s3_bucket_ownership_controls:
   access_rules: {targets: [bucket], attributes: {rule: exact}}
   access_sentences:
     - {attribute: rule, if: {rule.object_ownership: [BucketOwnerPreferred, ObjectWriter]}, may_be: any,
-       text: "Lets access lists of the bucket and its objects take effect ({rule.object_ownership})"}
+       text: "Enables ACLs on the bucket ({rule.object_ownership})"}
 
 aws_s3_bucket_policy:
   name: {scope: global, attributes: [bucket], second_creation: overwrites}

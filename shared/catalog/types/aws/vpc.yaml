@@ -65,7 +65,7 @@ aws_main_route_table_association:
   name: {scope: global, attributes: [vpc_id], second_creation: overwrites}
   access: either
   access_sentences:
-    - {may_be: public, text: "Gives all subnets without their own table the routes of another one[, {route_table_id}]"}
+    - {may_be: public, text: "Changes the main route table of the VPC[ to {route_table_id}]"}
 
 aws_nat_gateway:
   noun: NAT gateway
@@ -135,7 +135,7 @@ aws_route_table_association:
   name: {scope: global, attributes: [subnet_id, gateway_id], defaults: {subnet_id: "", gateway_id: ""}, second_creation: either}
   access: either
   access_sentences:
-    - {may_be: public, text: "Gives a subnet or gateway[, {subnet_id,gateway_id},] the routes of a table[, {route_table_id}]"}
+    - {may_be: public, text: "Associates a route table[ {route_table_id}] with a subnet or gateway[ {subnet_id,gateway_id}]"}
 
 aws_security_group:
   name: {scope: global, attributes: [name, vpc_id], ignore_case: [name], second_creation: fails}
@@ -181,7 +181,7 @@ aws_vpc_endpoint:
   access: attributes
   access_rules: {attributes: {policy: {document: everything}, security_group_ids: groups}, harmless: [cidr_blocks]}
   access_sentences:
-    - {attribute: security_group_ids, may_be: public, text: "Admits to the endpoint what the groups {security_group_ids} admit"}
+    - {attribute: security_group_ids, may_be: public, text: "Puts the endpoint into security group {security_group_ids}"}
   harms:
     - {reason: access-lost, subject: "{} loses a network", change: {loses: []}, paths: [.route_table_ids]}
 
@@ -201,7 +201,7 @@ aws_vpc_endpoint_route_table_association:
   name: {scope: global, attributes: [vpc_endpoint_id, route_table_id], second_creation: either}
   access: grant
   access_sentences:
-    - {grade: further-actions, text: "Routes traffic for a service of AWS through an endpoint[, {vpc_endpoint_id}]"}
+    - {grade: further-actions, text: "Routes traffic for an AWS service through an endpoint[, {vpc_endpoint_id}]"}
 
 aws_vpc_endpoint_security_group_association:
   name: {scope: global, attributes: [vpc_endpoint_id, security_group_id], second_creation: either}

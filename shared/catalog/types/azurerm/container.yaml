@@ -13,8 +13,8 @@ azurerm_container_group: {access: exposes}
 azurerm_container_registry:
   access: attributes
   access_sentences:
-    - {attribute: admin_enabled, if: {admin_enabled: true}, grade: administrative, may_be: any, text: Switches on the registry's shared administrator}
-    - {attribute: anonymous_pull_enabled, if: {anonymous_pull_enabled: true}, grade: public, may_be: any, text: Lets everybody pull its images}
+    - {attribute: admin_enabled, if: {admin_enabled: true}, grade: administrative, may_be: any, text: Enables the registry's admin user}
+    - {attribute: anonymous_pull_enabled, if: {anonymous_pull_enabled: true}, grade: public, may_be: any, text: Lets anyone pull its images}
   deletion:
     remains:
       - {data: unknown}

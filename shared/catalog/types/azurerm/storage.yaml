@@ -28,8 +28,8 @@ azurerm_storage_blob_inventory_policy: {access: none}
 azurerm_storage_container:
   access: attributes
   access_sentences:
-    - {attribute: container_access_type, if: {container_access_type: blob}, grade: public, may_be: any, text: Lets everybody read the blobs}
-    - {attribute: container_access_type, if: {container_access_type: container}, grade: public, may_be: any, text: Lets everybody list and read the blobs}
+    - {attribute: container_access_type, if: {container_access_type: blob}, grade: public, may_be: any, text: Lets anyone read the blobs}
+    - {attribute: container_access_type, if: {container_access_type: container}, grade: public, may_be: any, text: Lets anyone list and read the blobs}
   deletion:
     remains:
       - {data: unknown}

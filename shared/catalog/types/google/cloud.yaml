@@ -18,7 +18,7 @@ google_cloud_run_v2_job_iam_policy: {access: either}
 google_cloud_run_v2_service:
   access: exposes
   access_sentences:
-    - {attribute: invoker_iam_disabled, if: {invoker_iam_disabled: true}, grade: public, may_be: any, text: Lets everybody call it without signing in}
+    - {attribute: invoker_iam_disabled, if: {invoker_iam_disabled: true}, grade: public, may_be: any, text: Lets anyone call it without signing in}
     - {attribute: ingress, if: {ingress: INGRESS_TRAFFIC_ALL}, grade: public, may_be: any, text: Makes it reachable from the internet}
 
 google_cloud_run_v2_service_iam_binding: {access: grant}

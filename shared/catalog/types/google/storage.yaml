@@ -5,7 +5,7 @@ google_storage_bucket:
   access: attributes
   access_sentences:
     - {attribute: public_access_prevention, if: {public_access_prevention: inherited}, may_be: public, text: Does not prevent public access to the bucket}
-    - {attribute: uniform_bucket_level_access, if: {uniform_bucket_level_access: false}, may_be: public, text: Lets access lists of single objects take effect}
+    - {attribute: uniform_bucket_level_access, if: {uniform_bucket_level_access: false}, may_be: public, text: Enables ACLs on single objects}
   harms:
     - {reason: safeguard-removed, subject: Retention, severity: critical, change: expiry, paths: [.lifecycle_rule]}
   deletion:
