@@ -169,7 +169,7 @@ fn from_reason(reason: Reason) -> Headline {
         Reason::MergedByBot => medium("A bot opened and merged a pull request in this run"),
         Reason::PullRequestBypassed => high("This run may contain files that nobody reviewed or merged"),
         Reason::WorkspacePaused => medium("Auto-approval is paused in this workspace"),
-        Reason::MadeCurrent => medium("No resource changes, but drift checks and break-glass will use this configuration"),
+        Reason::MadeCurrent => medium("No resource changes. Drift checks and break-glass will use this configuration"),
         Reason::EngineChanged => medium("The migrated state was written by another engine than this workspace uses")
             .with_remedy("Unless you mean to switch, correct the workspace's `engine` before you approve"),
         Reason::StateMayExist => high("This creates everything, but the root module may have a state elsewhere")

@@ -8,6 +8,8 @@ use plangate_findings::{Grade, Severity, code};
 /// Stands for the resource in a sentence until [`Description::name_object`] replaces it. Text from a plan is escaped, so it
 /// cannot contain this.
 pub(super) const OBJECT: &str = "\u{1}";
+/// Stands before a policy in a sentence about what it grants. People read the roles that have it instead, if the workspace has some.
+pub const ANY_HOLDER: &str = "any identity with";
 
 /// What happens at the place of a finding. It is made of the projection only, and no record stores it.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -16,6 +18,8 @@ pub struct Description {
     pub text: String,
     /// Further sentences of the same form.
     pub details: Vec<String>,
+    /// Those of the `details` that would be critical or high by themselves.
+    pub severe_details: Vec<String>,
     /// What to do about it.
     pub remedy: Option<String>,
     /// Whether any other sentence about the same resource makes this one unnecessary.
@@ -49,6 +53,7 @@ impl Description {
         Self {
             text: text.into(),
             details: Vec::new(),
+            severe_details: Vec::new(),
             remedy: None,
             is_minor: false,
             severity: None,
@@ -102,8 +107,8 @@ impl Description {
     /// Takes the sentences and the severity of `words`. The grades stay here too.
     pub(super) fn reworded(self, words: Self) -> Self {
         let severity = words.severity().or(Some(Severity::Medium));
-        let Self { text, details, is_vague, is_website, is_minor, .. } = words;
-        Self { text, details, severity, is_vague, is_website, is_minor, ..self }
+        let Self { text, details, severe_details, is_vague, is_website, is_minor, .. } = words;
+        Self { text, details, severe_details, severity, is_vague, is_website, is_minor, ..self }
     }
 
     pub(super) fn into_website(self) -> Self {
@@ -147,7 +152,7 @@ impl Description {
     }
 
     pub(super) fn replace(&mut self, from: &str, to: &str) {
-        for text in std::iter::once(&mut self.text).chain(&mut self.details) {
+        for text in std::iter::once(&mut self.text).chain(&mut self.details).chain(&mut self.severe_details) {
             *text = capital(&text.replace(from, to));
         }
     }
@@ -165,7 +170,10 @@ impl Description {
         });
         let mut seen = BTreeSet::new();
         let mut texts = all.iter().flat_map(Self::sentences).filter(|text| seen.insert(*text)).cloned();
+        let severe = all.iter().filter(|one| one.severity().is_some_and(|severity| severity <= Severity::High));
+        let severe = severe.flat_map(|one| std::iter::once(&one.text).chain(&one.severe_details));
         Some(Self {
+            severe_details: severe.skip(1).cloned().collect(),
             is_of_references: all.iter().all(|one| one.is_of_references),
             is_certain: all.iter().any(|one| one.is_certain),
             has_unseen_part: all.iter().any(|one| one.has_unseen_part),

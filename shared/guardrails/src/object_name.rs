@@ -67,7 +67,7 @@ impl fmt::Display for ObjectName {
 }
 
 /// Only a bucket's object has its name in `key`. Elsewhere that can be a credential.
-fn name_attributes(kind: &str) -> impl Iterator<Item = &'static str> {
+pub(crate) fn name_attributes(kind: &str) -> impl Iterator<Item = &'static str> {
     let is_object = kind.starts_with("aws_s3_") && kind.contains("_object");
     NAME_ATTRIBUTES.into_iter().filter(move |name| *name != "key" || is_object)
 }
@@ -76,7 +76,7 @@ fn latest_text<'v>(attribute: &'v Attribute<Value<'_>>) -> Option<&'v str> {
     visible_text(attribute.after.as_ref().or(attribute.before.as_ref())?)
 }
 
-fn visible_text<'v>(side: &'v Shown<Value<'_>>) -> Option<&'v str> {
+pub(crate) fn visible_text<'v>(side: &'v Shown<Value<'_>>) -> Option<&'v str> {
     let Shown::Known(value) = side else { return None };
     value.text().filter(|text| !text.is_empty())
 }

@@ -204,7 +204,6 @@ fn graded(text: String) -> Description {
 }
 
 fn unseen(name: &str) -> Description {
-    let text =
-        format!("May give containers privileges, secrets or mounts, because {} is unknown or redacted", code(name));
+    let text = format!("May give containers privileges, secrets or mounts: {} is unknown or redacted", code(name));
     Description { is_certain: false, has_unseen_part: true, ..Description::ungraded(text) }
 }

@@ -13,7 +13,7 @@ use crate::access::row_shape::permission;
 use crate::access::step_budget::StepBudget;
 use crate::access::table::{AccessType, AttributeRule, RowShape};
 use crate::access::{iam, network, table};
-use crate::description::{Description, OBJECT, codes};
+use crate::description::{ANY_HOLDER, Description, OBJECT, codes};
 use crate::sides::{Change, has_unseen, is_hidden, is_unseen, without_unseen};
 
 /// Attributes with the ARNs of attached policies.
@@ -188,8 +188,7 @@ impl Subject<'_> {
             return Some(vec![unseen()]);
         }
         let [old, new] = [before, after].map(|side| side.texts().collect::<BTreeSet<_>>());
-        let holder =
-            if self.kind == "aws_iam_policy" { format!("any identity with {OBJECT}") } else { OBJECT.to_owned() };
+        let holder = if self.kind == "aws_iam_policy" { format!("{ANY_HOLDER} {OBJECT}") } else { OBJECT.to_owned() };
         let gains =
             |[old, new]: [Option<IamPolicy>; 2]| Some(iam::gains([&old?, &new?], &holder, self.account, self.budget));
         let public = |text: &str| Description::graded(text, [Grade::Public]);

@@ -100,6 +100,8 @@ fn lead_with(found: Description, mut words: Description) -> Description {
 
     if !found.is_vague || found.has_unseen_part {
         words.details.extend(found.sentences().cloned());
+        words.severe_details.extend((severity(&found) <= Severity::High).then(|| found.text.clone()));
+        words.severe_details.extend_from_slice(&found.severe_details);
     }
     found.reworded(words)
 }

@@ -81,7 +81,7 @@ fn revert(drift: &Resource<'_>, planned: &Resource<'_>) -> Option<Description> {
         .iter()
         .any(|(_, [former, _, _, next])| short(former).zip(short(next)).is_some_and(|(old, new)| old != new));
     let verb = if has_third_value { "overwrites" } else { "reverts" };
-    let text = format!("This apply {verb} a change made outside the configuration to {OBJECT}");
+    let text = format!("This apply {verb} an outside change to {OBJECT}");
     (!details.is_empty()).then(|| Description { details, ..Description::graded(text, []) })
 }
 

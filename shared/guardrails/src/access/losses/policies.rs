@@ -18,7 +18,7 @@ use crate::access::losses::visible_texts;
 use crate::access::row_shape::permission;
 use crate::access::step_budget::StepBudget;
 use crate::access::table::{self, AccessType, AttributeRule, Presence, RowShape, WithoutPolicy};
-use crate::description::{Description, OBJECT};
+use crate::description::{ANY_HOLDER, Description, OBJECT};
 use crate::sides::has_unseen;
 
 const ROLE: &str = "aws_iam_role";
@@ -181,7 +181,7 @@ impl Holder {
     fn in_words(&self) -> String {
         let noun = match self.kind.as_str() {
             _ if self.is_resource || self.name.is_empty() => return OBJECT.to_owned(),
-            ANYONE => return format!("any identity with {OBJECT}"),
+            ANYONE => return format!("{ANY_HOLDER} {OBJECT}"),
             "aws_organizations_policy" => return format!("every account with {OBJECT}"),
             UNIT => "every identity in",
             PERMISSION_SET => "permission set",

@@ -40,7 +40,12 @@ pub(in crate::access) fn openings(
         }
         let ports = ports(rule);
         let verb = if ports.contains("ports") { "open" } else { "opens" };
-        let opening = Description { possible, ..Description::graded(format!("{ports} {verb} to {peer}"), [grade]) };
+        // Only with both groups can a reader see that a rule is the wrong way round.
+        let text = match &rule.peer {
+            Peer::Named(_) => format!("The security group admits {peer} on {ports}"),
+            Peer::Addresses(_) => format!("{ports} {verb} to {peer}"),
+        };
+        let opening = Description { possible, ..Description::graded(text, [grade]) };
         let is_icmp = matches!(&rule.protocol, Protocol::One(protocol) if protocol == "1" || protocol == "58");
         match is_web(rule) && grade != Grade::FurtherActions {
             true if !was_website => opening.into_website(),

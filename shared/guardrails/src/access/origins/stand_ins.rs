@@ -46,7 +46,7 @@ impl<'s> StandIns<'s> {
             references.iter().map(|one| self.add("sg-", code(&one.address))).collect()
         } else {
             self.has_unproven_group = true;
-            vec![self.add("sg-", format!("a security group {}", made_from(attribute)))]
+            vec![self.add("sg-", format!("a group {}", made_from(attribute)))]
         };
         if is_list(&attribute.path) { Value::Array(ids.into()) } else { ids.pop().unwrap_or(Value::Null) }
     }
