@@ -602,3 +602,11 @@ impl Forge for Host {
         Ok(())
     }
 }
+
+impl Pull {
+    /// Whether a diff of its comment has the resource with this number.
+    pub(super) fn shows(&self, name: usize) -> bool {
+        let diffs = self.shown.split("```").filter(|block| block.starts_with("diff"));
+        diffs.flat_map(|diff| diff.split([' ', '\n', ':'])).any(|word| word == format!("terraform_data.r{name}"))
+    }
+}

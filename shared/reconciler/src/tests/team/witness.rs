@@ -148,7 +148,7 @@ impl Witness {
     /// Who has reviewed the pull request after its comment showed this plan, which brings nothing else.
     fn reviewer_of(&self, run: &Run, pull: &Pull, before: &Resources, after: &Resources) -> Option<u64> {
         let review = self.review_of(pull).filter(|review| self.is_approver(review.by) && review.has_target_of(pull))?;
-        let is_shown = |(_, name): &(u64, usize)| review.pull.shown.contains(&format!("terraform_data.r{name} "));
+        let is_shown = |(_, name): &(u64, usize)| review.pull.shows(*name);
         let has_seen_it = review.at > run.plan.as_ref()?.received_at
             && review.pull.last_edit.is_some_and(|edit| edit.is_by_author)
             && before.symmetric_difference(after).all(is_shown);

@@ -36,8 +36,7 @@ impl Day {
     async fn review(&mut self, number: u64, person: u64) {
         let pull = self.team.host.get().pull(number).clone();
         if self.planned.contains(&number) && pull.last_edit.is_some_and(|edit| edit.is_by_author) {
-            self.seen
-                .extend(pull.own.iter().filter(|(_, name)| pull.shown.contains(&format!("terraform_data.r{name} "))));
+            self.seen.extend(pull.own.iter().filter(|(_, name)| pull.shows(*name)));
         }
         self.team.reviews(number, writer(&pull).map_or(person, other)).await;
     }
