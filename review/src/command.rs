@@ -184,6 +184,7 @@ fn summarize<'a>(judge: &Judge, plan: &'a JudgedPlan, view: &'a ProjectionView<'
         gaps: Some(&plan.gaps),
         hidden: Some(&plan.hidden),
         completion: Some(&plan.completion),
+        unchanged: Some(&plan.unchanged),
     };
 
     let rules = || if plan.has_ignored_files { Vec::new() } else { judge.accepted(plan, view) };

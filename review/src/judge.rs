@@ -9,6 +9,7 @@ use plangate_bundle::WorkingDirectory;
 use plangate_files::FileError;
 use plangate_findings::{Detail, Finding, FindingRecord, ForbidMatch, Reason, filter_path};
 use plangate_guardrails::completion::{Completion, EvaluatedPlan};
+use plangate_guardrails::index::UnchangedResources;
 use plangate_guardrails::unset_values::ConfigurationGaps;
 use plangate_guardrails::users::PlanUsage;
 use plangate_guardrails::{GuardContext, Guardrails, HiddenValues, providers};
@@ -64,6 +65,7 @@ pub(crate) struct JudgedPlan {
     pub(crate) gaps: ConfigurationGaps,
     pub(crate) hidden: HiddenValues,
     pub(crate) completion: Completion,
+    pub(crate) unchanged: UnchangedResources,
     /// For the unreviewable values whose sources are known, by their addresses and attributes.
     pub(crate) fingerprints: Fingerprints,
     pub(crate) facts: Vec<Fact>,
@@ -188,6 +190,7 @@ impl Judge {
             has_ignored_files: why_ignored.is_some(),
             gaps,
             completion,
+            unchanged: UnchangedResources::new(&plan, &projection, &self.redactions),
             fingerprints: fingerprints.unwrap_or_default(),
             hidden: HiddenValues::new(&plan, &projection, &self.redactions, outcome.findings(), account.as_deref()),
             redactions: redaction_notes(&projection, &plan, &self.redactions, note_count),

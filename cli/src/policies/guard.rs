@@ -85,6 +85,7 @@ pub(crate) fn guard(console: &Console, args: &Guard) -> Result<Exit, CliError> {
         gaps: gaps.as_ref(),
         hidden: hidden.as_ref(),
         completion: completion.as_ref(),
+        unchanged: None,
     };
     let warning = view.as_ref().and_then(UnreviewableWarning::from_plan);
     let notes = record.forbid.iter().map(ToString::to_string).chain(warning.map(|warning| warning.to_note()));

@@ -6,7 +6,7 @@ use std::time::Duration;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::types::Kind;
 use plangate_comment::{PullRequestComment, Section, SectionContent, of_pull_request};
-use plangate_overview::{FactKind, GroupSummary, RunContext, RunSummary};
+use plangate_overview::{GroupSummary, RunContext, RunSummary};
 use plangate_projection::ProjectionView;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
@@ -354,11 +354,7 @@ impl Results<'_> {
         }));
         let mut sheet = Sheet::new(paint, facts::LABELS);
         let group = GroupSummary::new(&Vec::from_iter(&summaries));
-        group
-            .facts
-            .iter()
-            .filter(|fact| fact.is_prose() || fact.kind == FactKind::Unchecked)
-            .for_each(|fact| sheet.add_fact(fact));
+        group.facts.iter().filter(|fact| fact.is_prose()).for_each(|fact| sheet.add_fact(fact));
         text += &sheet.into_text();
 
         let untouched = count(self.unaffected.len() as u64, "workspace");

@@ -78,16 +78,16 @@ fn a_run_that_waits_for_approval_ends_the_watch_with_what_is_to_be_decided() {
 Plan: 1 to add, 0 to change, 0 to destroy.
 
 {workspace}: 1 to add
-  creates        terraform_data.greeting
+  summary        Adds resource `terraform_data.greeting`. Nothing existing changes.
   redacted       1 change is redacted: terraform_data.greeting (input)
   account        123456789012, unless a provider assumes a role
   proposed by    ana
   expires        2026-11-30 06:00:00 UTC
 
-  unknown        an access setting cannot be reviewed, because it is unknown until apply or redacted: terraform_data.greeting (input)
   HIGH           A redacted change to `input` of resource `terraform_data.greeting` may widen access
                  terraform_data.greeting (input)
                  plangate cannot check the redacted value.
+  unknown        an access setting cannot be reviewed, because it is unknown until apply or redacted: terraform_data.greeting (input)
 
 To decide (usually not the proposer):
   plangate approve {run} --projection {digest}

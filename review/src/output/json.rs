@@ -46,6 +46,8 @@ struct JsonPlan<'a> {
     file: String,
     verdict: Verdict,
     changes: Value,
+    /// What changes, in at most three lines.
+    summary: Vec<&'a String>,
     /// Also true for what `changes` does not count, such as outputs, moves and imports.
     has_changes: bool,
     unreviewable: bool,
@@ -108,6 +110,7 @@ fn to_plan<'a>(summary: &'a PlanSummary<'_>, plan: &'a JudgedPlan) -> JsonPlan<'
             false => Verdict::NeedsReview,
         },
         changes: json!({ "add": counts.add, "change": counts.change, "destroy": counts.destroy }),
+        summary: summary.judgement.what_changes.lines().collect(),
         has_changes: line.resources.is_none_or(|resources| (resources + line.outputs + line.others).total() > 0),
         unreviewable: !summary.unreviewable.is_empty(),
         unreviewable_changes: Vec::from_iter(summary.unreviewable.iter().map(|(address, change)| {

@@ -1,7 +1,7 @@
 //! The diff first, and the findings last, next to the prompt.
 
 use plangate_base::display::capital;
-use plangate_overview::{Fact, Marks, NOT_CHECKED, ReviewSummary, TextStyle};
+use plangate_overview::{Fact, FactKind, Marks, NOT_CHECKED, ReviewSummary, TextStyle};
 use plangate_terminal::sheet::{Sheet, is_narrow};
 use plangate_terminal::style::{Paint, Tone};
 use plangate_terminal::width::stdout_width;
@@ -26,7 +26,10 @@ pub(crate) fn write(review: &ReviewSummary<'_>) -> String {
 
     let rows = |facts: Vec<&Fact>| {
         let mut sheet = Sheet::new(paint, NOT_CHECKED.len()).within(width);
-        facts.into_iter().for_each(|fact| sheet.add_fact(fact));
+        for (position, fact) in facts.into_iter().enumerate() {
+            let continues = position > 0 && fact.kind == FactKind::Summary;
+            sheet.add_fact(&Fact { label: if continues { "" } else { fact.label }, ..fact.clone() });
+        }
         sheet.into_text()
     };
     // The errors follow on standard error.

@@ -48,7 +48,7 @@ fn a_finding_points_at_its_argument_or_at_the_call_of_a_downloaded_module() {
     };
     assert_eq!(locations("--configuration app"), ["my%20app/main.tf:2", "m/main.tf:2", "my%20app/main.tf:5"]);
     assert_eq!(locations(""), ["plan.json:1"]);
-    assert!(project.review("plan.json --configuration app").out.contains("at my app/main.tf:2, m/main.tf:2"));
+    assert!(project.review("plan.json --configuration app").out.contains("at my app/main.tf:2, id "));
 }
 
 #[test]

@@ -18,5 +18,6 @@ mod project;
 mod redaction;
 mod several_plans;
 mod severities;
+mod summary;
 mod unmarked;
 mod verdicts;

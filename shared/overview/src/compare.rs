@@ -19,10 +19,10 @@ use plangate_secrets::decode_user_data;
 
 use crate::model::{Content, Line, Mark, Row};
 
-pub(super) use pairing::keeps_positions;
-use pairing::{Pair, content, name, pairs, says_something};
-use parts::{SENSITIVE, is_hidden};
-pub(super) use parts::{UNKNOWN, has_hidden, joined};
+use pairing::{Pair, content, says_something};
+pub(super) use pairing::{keeps_positions, name, pairs};
+use parts::is_hidden;
+pub(super) use parts::{SENSITIVE, UNKNOWN, has_hidden, joined};
 use sequence::gaps;
 
 /// A hidden value of which the projection does not say whether it changes.

@@ -19,7 +19,6 @@ use plangate_records::run::provenance::PullRequestSource;
 use plangate_records::run::rollback::UNREVIEWED;
 use plangate_records::run::{CancelRecord, Run};
 
-use crate::counts::Tense;
 use crate::coverage::NOT_COMPARED;
 use crate::fact::{Fact, FactKind, Weight};
 use crate::findings::to_facts;
@@ -43,17 +42,16 @@ pub struct Waiting {
     pub frozen: bool,
 }
 
-/// The facts of a decision about `run`, in the order in which people need them: what is lost or dangerous, what else changes,
+/// The facts of a decision about `run`, in the order in which people need them: what changes, what is lost or dangerous,
 /// where, who and why, and what a decision means.
 #[must_use]
 pub fn facts(run: &Run, overview: Option<&Overview>, judgement: &Judgement, waiting: Waiting) -> Vec<Fact> {
     let urgent = |reason: &Message| Fact::new("urgent", inert(reason.subject()), Weight::Danger);
-    let mut facts = Vec::from_iter(missing_state(run));
+    let mut facts = judgement.what_changes.to_facts();
+    facts.extend(missing_state(run));
     facts.extend(run.guardrails.iter().flat_map(|outcome| &outcome.forbid).map(Fact::from));
     facts.extend(partial(run));
     facts.extend(run.urgent().map(urgent));
-    let can_plan_again = !matches!(run.status, Status::Applying | Status::Applied);
-    facts.extend(judgement.warnings.unreviewable(can_plan_again));
     facts.extend(dangers(run, judgement));
     facts.extend(apply_warnings::facts(run));
     facts.extend(run.guardrails.iter().flat_map(|outcome| Fact::from_rule_warnings(&outcome.rule_warnings)));
@@ -61,7 +59,7 @@ pub fn facts(run: &Run, overview: Option<&Overview>, judgement: &Judgement, wait
     facts.extend(interruption(run));
     facts.extend(provenance(run, overview));
     facts.extend(on_merge::facts(run));
-    facts.extend(overview.into_iter().flat_map(|overview| plan_facts::changes(overview, Tense::of(run))));
+    facts.extend(overview.and_then(plan_facts::redactions));
     facts.extend(accounts(run).into_iter().map(|fact| fact.with_kind(FactKind::Account)));
     facts.extend(default_region::to_fact(run));
     facts.extend(layers(run));
@@ -83,7 +81,6 @@ pub fn facts(run: &Run, overview: Option<&Overview>, judgement: &Judgement, wait
     }
     facts.extend(people(run));
     facts.extend(consequences(run, waiting));
-    unchecked::drop_repeated_highlights(&mut facts);
     facts
 }
 
@@ -114,7 +111,11 @@ fn missing_state(run: &Run) -> Option<Fact> {
 fn dangers(run: &Run, judgement: &Judgement) -> Vec<Fact> {
     let mut facts = to_facts(judgement.effects.iter().map(|finding| (finding.clone(), String::new())).collect());
     facts.extend(Judgement::omitted_facts(judgement.omitted));
-    facts.extend(unchecked::to_facts(&judgement.unchecked, judgement.more_unchecked));
+    facts.sort_by_key(|fact| !fact.is_severe());
+    let severe = facts.iter().take_while(|fact| fact.is_severe()).count();
+    let can_plan_again = !matches!(run.status, Status::Applying | Status::Applied);
+    facts.splice(severe..severe, judgement.warnings.unreviewable(can_plan_again));
+    facts.extend(unchecked::to_fact([judgement.unchecked.as_slice()].into_iter(), judgement.more_unchecked));
     // A stored judgement has counted the findings before they were cut.
     let more = if judgement.projection.is_some() { 0 } else { run.unrecorded_findings() };
     facts.extend(

@@ -33,8 +33,8 @@ pub enum FactKind {
     RuleWarning,
     /// How the plan compares with those of other workspaces.
     Comparison,
-    /// One of the most common changes.
-    Highlight,
+    /// A line that says what changes. It comes before all other facts.
+    Summary,
     /// The plan covers only a part of the configuration.
     Partial,
     /// Running instances are replaced.
@@ -82,6 +82,10 @@ pub struct Fact {
     pub links: Vec<(String, String)>,
     /// Further sentences, with names in backticks.
     pub detail: String,
+    /// The start of `detail` that must not be folded.
+    pub open_detail: String,
+    /// What stays where the rest is folded: the one place of a finding, or a warning without its addresses.
+    pub place: String,
     /// The workspaces that it holds for, in a summary of several runs.
     pub workspaces: String,
     /// How many findings it stands for.
@@ -105,6 +109,8 @@ impl Fact {
             addresses: Vec::new(),
             links: Vec::new(),
             detail: String::new(),
+            open_detail: String::new(),
+            place: String::new(),
             workspaces: String::new(),
             finding_count: 0,
             weight,
@@ -132,10 +138,31 @@ impl Fact {
         matches!(self.kind, FactKind::Finding(_))
     }
 
+    /// Whether it is a critical or high finding.
+    #[must_use]
+    pub const fn is_severe(&self) -> bool {
+        matches!(self.kind, FactKind::Finding(Severity::Critical | Severity::High))
+    }
+
+    /// Returns it without what an interface may fold: details, and lists of addresses.
+    #[must_use]
+    pub fn to_brief(&self) -> Self {
+        let mut brief = self.clone();
+        match self.kind {
+            FactKind::Finding(_) => (brief.resources, brief.detail) = (self.place.clone(), self.open_detail.clone()),
+            FactKind::Unreviewable if !self.place.is_empty() => {
+                (brief.text, brief.detail) = (self.place.clone(), String::new())
+            }
+            _ => {}
+        }
+        brief
+    }
+
     /// Whether it belongs to the summary, and so must not be folded away.
     #[must_use]
     pub fn needs_attention(&self) -> bool {
         match self.kind {
+            FactKind::Summary => false,
             FactKind::Background => self.weight == Weight::Danger,
             FactKind::Comparison => self.weight != Weight::Plain,
             _ => self.weight != Weight::Plain || self.is_prose(),
@@ -148,6 +175,8 @@ impl Fact {
         matches!(
             self.kind,
             FactKind::Finding(_)
+                | FactKind::Summary
+                | FactKind::Unchecked
                 | FactKind::Forbidden
                 | FactKind::RuleWarning
                 | FactKind::Comparison

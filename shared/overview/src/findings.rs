@@ -1,17 +1,22 @@
 //! Turns the recorded findings of a run into what people read.
 //!
 //! A record has only a reason code, an address and a path. [`causes`] gets the sentences from the redacted plan and joins those about
-//! one cause. This module then merges equal findings of different resources.
+//! one cause. This module then merges equal findings of different resources. Only after that do they get their [`names`] and short
+//! headlines, because ids and counts depend on what is merged.
 
 mod causes;
 mod grades;
 mod headlines;
+mod merging;
 mod model;
+mod names;
+mod shortening;
 
 use std::collections::BTreeMap;
 
 use plangate_base::display::inert;
 use plangate_findings::{FindingRecord, Reason, Severity, SeverityCounts};
+use plangate_guardrails::index::WorkspaceIndex;
 
 use crate::fact::Fact;
 use crate::group::split;
@@ -53,13 +58,19 @@ pub fn explain_all(records: &[FindingRecord], judged: &Judged<'_>) -> Vec<Findin
 impl Explanation {
     fn completed(records: &[FindingRecord], judged: &Judged<'_>) -> Self {
         let Some((plan, records)) = judged.change.map(|plan| judged.complete(plan, records)) else {
-            return Self::new(records, judged, &[]);
+            return Self::new(records, judged, &[], &WorkspaceIndex::default());
         };
-        Self::new(&records, &Judged { change: Some(&plan), ..*judged }, &[])
+        let index = judged.change.map(|planned| WorkspaceIndex::new(planned, judged.unchanged)).unwrap_or_default();
+        Self::new(&records, &Judged { change: Some(&plan), ..*judged }, &[], &index)
     }
 
     /// No finding is less severe than what is `known` about one of its subjects.
-    pub(crate) fn new(records: &[FindingRecord], judged: &Judged<'_>, known: &[KnownSeverity]) -> Self {
+    pub(crate) fn new(
+        records: &[FindingRecord],
+        judged: &Judged<'_>,
+        known: &[KnownSeverity],
+        index: &WorkspaceIndex<'_>,
+    ) -> Self {
         let mut by_subject = BTreeMap::<_, Vec<_>>::new();
         known.iter().for_each(|one| by_subject.entry((&one.address, &one.path)).or_default().push(one));
 
@@ -78,7 +89,10 @@ impl Explanation {
             }
         }
         findings.sort_by_key(|finding| finding.severity);
-        let (vague, effects) = merge(findings).into_iter().partition(|finding| finding.is_vague);
+        let (vague, effects) = merge(findings)
+            .into_iter()
+            .map(|finding| finding.into_readable(index))
+            .partition(|finding| finding.is_vague);
         Self { effects, vague }
     }
 
@@ -92,24 +106,31 @@ fn merge(findings: Vec<Finding>) -> Vec<Finding> {
     split(findings, Finding::merge_key).into_iter().filter_map(Finding::merge).collect()
 }
 
-/// Converts findings, each with the names of its workspaces, to the rows of a first screen. Many similar ones share a row, unless they
-/// are critical or high. Such a row keeps their severity, number and resources.
+/// Converts findings, each with the names of its workspaces, to the rows of a first screen. Equal headlines share a row. So do many similar ones,
+/// unless they are critical or high. Such a row keeps their severity, number and resources.
 pub(crate) fn to_facts(findings: Vec<(Finding, String)>) -> Vec<Fact> {
-    let kind = |(finding, workspaces): &(Finding, String)| {
+    let equal = split(findings, |(finding, workspaces)| (finding.headline_key(), workspaces.clone()));
+    let findings = equal.into_iter().filter_map(|same| {
+        let (findings, mut workspaces): (Vec<_>, Vec<_>) = same.into_iter().unzip();
+        let number = severities(findings.iter().filter(|finding| finding.is_recorded())).total();
+        Some((Finding::merge_headlines(findings)?, (workspaces.pop()?, number)))
+    });
+
+    let kind = |(finding, (workspaces, _)): &(Finding, (String, u64))| {
         (finding.severity, finding.reasons.first().cloned(), workspaces.clone(), finding.acceptance.clone())
     };
     let mut seen = BTreeMap::<_, usize>::new();
-    let (kept, folded): (Vec<_>, Vec<_>) = findings.into_iter().partition(|one| {
+    let (kept, folded): (Vec<_>, Vec<_>) = findings.partition(|one| {
         let count = seen.entry(kind(one)).or_default();
         *count += 1;
         one.0.severity <= Severity::High || one.0.is_unverified || *count <= MAX_SIMILAR_FINDINGS
     });
 
     let rows = kept.into_iter().map(|one| vec![one]).chain(split(folded, kind)).filter_map(|similar| {
-        let (findings, mut workspaces): (Vec<_>, Vec<_>) = similar.into_iter().unzip();
-        let finding_count = severities(findings.iter().filter(|finding| finding.is_recorded())).total();
+        let (findings, mut places): (Vec<_>, Vec<_>) = similar.into_iter().unzip();
+        let finding_count = places.iter().map(|(_, number)| number).sum();
         let finding = Finding::summarize(findings)?;
-        Some((finding.severity, Fact { workspaces: workspaces.pop()?, finding_count, ..finding.to_fact() }))
+        Some((finding.severity, Fact { workspaces: places.pop()?.0, finding_count, ..finding.to_fact() }))
     });
     let mut rows = Vec::from_iter(rows);
     rows.sort_by_key(|(severity, _)| *severity);

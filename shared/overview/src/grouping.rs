@@ -14,7 +14,9 @@ mod shared;
 mod workspace_names;
 
 use std::cmp::Reverse;
+use std::hash::Hash;
 
+use plangate_base::display::count;
 use plangate_findings::{Severity, SeverityCounts};
 
 use crate::fact::{Fact, FactKind};
@@ -23,8 +25,8 @@ use crate::group::split;
 use crate::judgement::Judgement;
 use crate::plan_summary::PlanSummary;
 use crate::run_summary::RunSummary;
-use crate::unchecked::{self, UncheckedChange};
 use crate::verdict_line::VerdictLine;
+use crate::{unchecked, what_changes};
 use input::GroupInput;
 pub use sections::{DiffSection, ValueRow, ValueTable};
 use workspace_names::WorkspaceNames;
@@ -69,9 +71,8 @@ impl GroupSummary {
 
     fn from_inputs(runs: &[GroupInput<'_>], Comparison { sections, differences }: Comparison) -> Self {
         let names = WorkspaceNames::new(runs.iter().map(|run| run.workspace).collect());
-        let findings = merged_findings(runs);
-        let recorded = findings.iter().filter(|merged| merged.finding.is_recorded());
-        let recorded = Vec::from_iter(recorded.cloned());
+        let findings = merged_findings(runs, |_| ());
+        let recorded = Vec::from_iter(findings.into_iter().filter(|merged| merged.finding.is_recorded()));
         let judgements = || runs.iter().map(|run| run.judgement);
         let unlisted = judgements().map(|one| one.verdict.severities.beyond(severities(one.findings())));
         let all = unlisted.fold(severities(recorded.iter().map(|merged| &merged.finding)), SeverityCounts::plus);
@@ -80,13 +81,15 @@ impl GroupSummary {
 
         let workspaces =
             |at: &[usize]| if runs.len() > 1 { names.list(at, MAX_NAMED_WORKSPACES) } else { String::new() };
-        let mut facts =
-            to_facts(findings.into_iter().map(|merged| (merged.finding, workspaces(&merged.runs))).collect());
+        // Findings that count as one can have other names in each workspace.
+        let rows = merged_findings(runs, Finding::templates).into_iter();
+        let mut facts = merged_summaries(runs, &names);
+        facts.extend(to_facts(rows.map(|merged| (merged.finding, workspaces(&merged.runs))).collect()));
         facts.extend(Judgement::omitted_facts(omitted));
         facts.extend(differences.facts);
-        facts.extend(merged_unchecked(runs, workspaces));
+        let unlisted = judgements().map(|one| one.more_unchecked).sum();
+        facts.extend(unchecked::to_fact(judgements().map(|one| one.unchecked.as_slice()), unlisted));
         facts.extend(merged_facts(runs, &names));
-        unchecked::drop_repeated_highlights(&mut facts);
         facts.sort_by_key(position);
 
         Self { facts, findings: recorded, verdict, sections, outliers: differences.outliers }
@@ -116,26 +119,38 @@ fn compare(runs: &[GroupInput<'_>]) -> Comparison {
         items.extend(shared);
     }
     differences.outliers.sort_unstable();
-    Comparison { sections: sections::build(&items, &differences.outliers, &names), differences }
+    let mut sections = sections::build(&items, &differences.outliers, &names);
+    for section in &mut sections {
+        let overviews = section.runs.iter().filter_map(|position| runs.get(*position)?.overview);
+        let addresses = section.overview.groups.iter().flat_map(|group| &group.members).map(|member| &member.address);
+        let unchecked =
+            addresses.filter(|address| overviews.clone().any(|overview| overview.unchecked.contains(*address)));
+        section.overview.unchecked = unchecked.cloned().collect();
+    }
+    Comparison { sections, differences }
 }
 
 fn position(fact: &Fact) -> (u8, Option<Severity>) {
     match fact.kind {
-        FactKind::Forbidden | FactKind::Partial | FactKind::Unreviewable => (0, None),
-        FactKind::Finding(severity) => (1, Some(severity)),
-        _ if fact.needs_attention() => (2, None),
-        _ => (3, None),
+        FactKind::Summary => (0, None),
+        FactKind::Forbidden | FactKind::Partial => (1, None),
+        FactKind::Finding(severity) if fact.is_severe() => (2, Some(severity)),
+        FactKind::Unreviewable | FactKind::Limitation => (3, None),
+        FactKind::Finding(severity) => (4, Some(severity)),
+        _ if fact.needs_attention() => (5, None),
+        _ => (6, None),
     }
 }
 
 /// Within a severity, the finding of the fewest workspaces comes first.
-fn merged_findings(runs: &[GroupInput<'_>]) -> Vec<SharedFinding> {
+fn merged_findings<K: Eq + Hash>(runs: &[GroupInput<'_>], further_key: impl Fn(&Finding) -> K) -> Vec<SharedFinding> {
     let all = runs
         .iter()
         .enumerate()
         .flat_map(|(index, run)| run.judgement.effects.iter().map(move |one| (index, one.clone())));
     // With other addresses, the row would claim resources for workspaces that do not have them.
-    let mut equal = split(all.collect(), |(_, finding)| (finding.merge_key(), finding.resources.clone()));
+    let mut equal =
+        split(all.collect(), |(_, finding)| (finding.merge_key(), finding.resources.clone(), further_key(finding)));
     equal.sort_by_key(|same| (same.first().map(|(_, finding)| finding.severity), same.len()));
 
     let merged = equal.into_iter().filter_map(|same| {
@@ -145,29 +160,32 @@ fn merged_findings(runs: &[GroupInput<'_>]) -> Vec<SharedFinding> {
     merged.collect()
 }
 
-fn merged_unchecked(runs: &[GroupInput<'_>], workspaces: impl Fn(&[usize]) -> String) -> Vec<Fact> {
-    let all = runs
-        .iter()
-        .enumerate()
-        .flat_map(|(index, run)| run.judgement.unchecked.iter().map(move |change| (index, change)));
-    let mut equal = split(all.collect(), |&(_, change)| &change.place);
-    equal.sort_by_key(|same| (same.first().map(|(_, change)| change.place.path.is_none()), same.len()));
+/// Each line is that of the most workspaces, and counts those with another.
+fn merged_summaries(runs: &[GroupInput<'_>], names: &WorkspaceNames<'_>) -> Vec<Fact> {
+    let line = |(number, other): (usize, &str)| {
+        let lines =
+            runs.iter().enumerate().filter_map(|(index, run)| Some((index, run.judgement.what_changes.0.get(number)?)));
+        let lines: Vec<_> = lines.filter(|(_, line)| !line.is_empty()).collect();
+        let total = lines.len();
+        let common = split(lines, |&(_, line)| line).into_iter().min_by_key(|same| Reverse(same.len()))?;
 
-    let merged = equal.into_iter().filter_map(|same| {
-        let (positions, changes): (Vec<_>, Vec<_>) = same.into_iter().unzip();
-        UncheckedChange::merge(&changes, workspaces(&positions))
-    });
-    let unlisted = runs.iter().map(|run| run.judgement.more_unchecked);
-    unchecked::to_facts(&Vec::from_iter(merged), unlisted.sum())
+        let positions: Vec<usize> = common.iter().map(|(index, _)| *index).collect();
+        let mut text = common.first()?.1.clone();
+        if positions.len() < runs.len() {
+            text = format!("In {}: {text}", names.list(&positions, MAX_NAMED_WORKSPACES));
+        }
+        if let others @ 1.. = total - positions.len() {
+            text += &format!(" {other} in {} too.", count(others as u64, "other workspace"));
+        }
+        Some(what_changes::to_fact(&text))
+    };
+    ["Deletions or replacements", "Updates", "Additions"].into_iter().enumerate().filter_map(line).collect()
 }
 
 fn merged_facts(runs: &[GroupInput<'_>], names: &WorkspaceNames<'_>) -> Vec<Fact> {
     let all = runs.iter().enumerate().flat_map(|(index, run)| run.facts.iter().map(move |fact| (index, fact)));
-    let all = all.filter(|(_, fact)| match fact.kind {
-        FactKind::Finding(_) | FactKind::Unchecked => false,
-        FactKind::Highlight => runs.len() == 1,
-        _ => true,
-    });
+    let all =
+        all.filter(|(_, fact)| !matches!(fact.kind, FactKind::Finding(_) | FactKind::Unchecked | FactKind::Summary));
 
     let mut merged = Vec::new();
     for with_label in split(all.collect(), |(_, fact)| fact.label) {

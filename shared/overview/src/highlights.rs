@@ -1,4 +1,4 @@
-//! What changes besides the losses, in a few lines for the first screen: `100 × memory 512 → 1024`.
+//! The most common changes in a folded diff, for its title: `100 × memory 512 → 1024`.
 
 use std::cmp::Reverse;
 use std::collections::HashSet;
@@ -10,8 +10,6 @@ use crate::group::split;
 use crate::hidden::PARTLY;
 use crate::model::{Content, Effect, Group, Line, Mark, Overview};
 
-/// The most changes of values, and the most types of new resources, that are named.
-const NAMED: usize = 3;
 /// The most characters of the values of a change. Of a longer one, only the path is named.
 const VALUES: usize = 50;
 /// The same for an image, which is what a release is about. Its tag can be the id of a commit.
@@ -25,24 +23,9 @@ impl Overview {
         self.groups.iter().filter(move |group| group.effect == effect)
     }
 
-    /// The most common changes of the resources with an effect. The last text counts the others.
-    pub(super) fn common_changes(&self, effect: Effect) -> Vec<String> {
-        let (kinds, silent) = self.kinds_of_change(&[effect]);
-        let mut texts: Vec<String> = kinds.iter().take(NAMED).filter_map(|kind| in_words(kind)).collect();
-        let more = kinds.iter().skip(NAMED).map(|kind| kind.len()).sum::<usize>() + silent;
-        // A text of its own, because these changes need not be of the resource that was named last.
-        match more {
-            0 => {}
-            _ if texts.is_empty() => texts.push(format!("{more} × no value that can be shown")),
-            1 => texts.push("1 more change in this plan".to_owned()),
-            _ => texts.push(format!("{more} more changes in this plan")),
-        }
-        texts
-    }
-
     /// Names what the configuration changes in the resources with these effects, on one line.
     pub(super) fn main_changes(&self, effects: &[Effect]) -> Option<String> {
-        let (mut kinds, _) = self.kinds_of_change(effects);
+        let mut kinds = self.kinds_of_change(effects);
         let is_set = |kind: &Vec<Changed<'_>>| kind.iter().any(|(_, line)| !line.is_side_effect());
         if kinds.iter().any(is_set) {
             kinds.retain(is_set);
@@ -50,9 +33,9 @@ impl Overview {
         Some(list_some(kinds.iter().filter_map(|kind| in_words(kind)), 2)).filter(|text| !text.is_empty())
     }
 
-    /// Returns equal changes together, the most common first, and the number of resources that have none to show.
-    fn kinds_of_change(&self, effects: &[Effect]) -> (Vec<Vec<Changed<'_>>>, usize) {
-        let (mut changed, mut silent) = (Vec::<Changed<'_>>::new(), 0);
+    /// Returns equal changes together, the most common first.
+    fn kinds_of_change(&self, effects: &[Effect]) -> Vec<Vec<Changed<'_>>> {
+        let mut changed = Vec::<Changed<'_>>::new();
         for group in effects.iter().flat_map(|effect| self.with_effect(*effect)) {
             for member in &group.members {
                 let lines = group.lines.iter().chain(&member.lines).filter(|line| line.mark != Mark::None);
@@ -62,7 +45,6 @@ impl Overview {
                     lines.partition(|line| line.is_side_effect() && !is_cause(line));
                 let mut lines = if set.is_empty() { following } else { set };
                 lines.sort_by_key(|line| !is_image(line));
-                silent += usize::from(lines.is_empty());
                 changed.extend(lines.into_iter().map(|line| (member.address.as_str(), line)));
             }
         }
@@ -81,27 +63,7 @@ impl Overview {
         let mut kinds: Vec<_> = kinds.into_iter().map(|kind| (repeats(&kind), kind)).collect();
         kinds.sort_by_key(|(repeats, kind)| (Reverse(kind.len()), *repeats));
 
-        (kinds.into_iter().map(|(_, kind)| kind).collect(), silent)
-    }
-
-    /// The new resources: the most common types, and the address of a resource that is the only one of its type.
-    pub(super) fn common_creations(&self) -> Option<String> {
-        let created =
-            self.with_effect(Effect::Create).flat_map(|group| group.members.iter().map(|one| (&group.kind, one)));
-        let mut kinds = split(created.collect(), |&(kind, _)| kind);
-        kinds.sort_by_key(|members| Reverse(members.len()));
-        let named = kinds.iter().take(NAMED).filter_map(|members| match members.as_slice() {
-            [(_, member)] => Some(member.address.clone()),
-            several => several.first().map(|(kind, _)| format!("{} × {kind}", several.len())),
-        });
-        let more: usize = kinds.iter().skip(NAMED).map(Vec::len).sum();
-        let mut texts: Vec<String> = named.collect();
-        match more {
-            0 => {}
-            1 => texts.push("and 1 other resource".to_owned()),
-            _ => texts.push(format!("and {more} other resources")),
-        }
-        (!texts.is_empty()).then(|| texts.join(", "))
+        kinds.into_iter().map(|(_, kind)| kind).collect()
     }
 }
 
@@ -120,7 +82,7 @@ fn without_registry(before: &str, after: &str) -> [String; 2] {
 }
 
 /// Changes at one path.
-pub(crate) fn in_words(changes: &[Changed<'_>]) -> Option<String> {
+fn in_words(changes: &[Changed<'_>]) -> Option<String> {
     let ((address, line), others) = changes.split_first()?;
     let is_one_resource = others.iter().all(|(other, _)| other == address);
     let subject = if is_one_resource { format!("{address}:") } else { format!("{} ×", changes.len()) };

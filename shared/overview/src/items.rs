@@ -44,6 +44,7 @@ pub(crate) fn from_plan(plan: &ProjectionView<'_>, overview: &Overview, findings
         prediction_limits: _,
         refreshes: _,
         unlocks: _,
+        unchecked: _,
         imports: _,
         moves: _,
     } = overview;

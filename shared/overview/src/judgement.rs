@@ -12,13 +12,14 @@
 mod older_predictions;
 mod stored;
 
-use std::collections::{BTreeMap, HashMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 use plangate_auto_approval::rules::Acceptance;
 use plangate_base::digest::Digest;
 use plangate_base::display::inert;
 use plangate_findings::{ChangeVerdicts, FindingRecord, SeverityCounts};
 use plangate_guardrails::completion::{Completion, MAX_EXPECTED_BYTES};
+use plangate_guardrails::index::WorkspaceIndex;
 use plangate_guardrails::subject_key;
 use plangate_plan::actions::Actions;
 use plangate_plan::address::is_data_source;
@@ -33,6 +34,7 @@ use crate::plan_facts::PlanWarnings;
 use crate::unchecked::UncheckedChange;
 use crate::verdict_line::VerdictLine;
 use crate::verdicts::{PlanVerdicts, Verdict, is_policy_document};
+use crate::what_changes::WhatChanges;
 
 /// The most bytes of a stored judgement. Quoting can double those of the expected values.
 pub const MAX_JUDGEMENT_BYTES: u64 = 1024 * 1024 + 2 * MAX_EXPECTED_BYTES as u64;
@@ -52,6 +54,9 @@ pub struct Judgement {
     /// Whether `expected` has only listed fields as text. Release 0.7 has stored all of them.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(crate) has_listed_texts: bool,
+    /// Empty in one that release 0.7 has stored.
+    #[serde(skip_serializing_if = "WhatChanges::is_empty")]
+    pub what_changes: WhatChanges,
     /// The counts.
     pub verdict: VerdictLine,
     /// The findings, and the deletions that the policy allows. The most severe comes first.
@@ -83,11 +88,17 @@ impl Judgement {
         rules: impl FnOnce() -> Vec<Acceptance>,
     ) -> (Self, ChangeVerdicts) {
         let (planned, (plan, records)) = (plan, judged.complete(plan, records));
-        let explanation = Explanation::new(&records, &Judged { change: Some(&plan), ..judged }, &[]);
+        let index = WorkspaceIndex::new(planned, judged.unchanged);
+        let explanation = Explanation::new(&records, &Judged { change: Some(&plan), ..judged }, &[], &index);
         let verdicts = PlanVerdicts::from_explanation(planned, &records, &explanation, rules);
         let expected = judged.completion.map(|completion| completion.expected.clone()).unwrap_or_default();
-        let judgement = Self::from_verdicts(&plan, &records, &explanation, &verdicts, judged.completion);
-        (Self { has_listed_texts: !expected.is_empty(), expected, ..judgement }, verdicts.summary().into_record())
+        let judgement = Self {
+            has_listed_texts: !expected.is_empty(),
+            expected,
+            what_changes: WhatChanges::new(planned, &plan, &index, &records),
+            ..Self::from_verdicts(&plan, &records, &explanation, &verdicts, judged.completion)
+        };
+        (judgement, verdicts.summary().into_record())
     }
 
     pub(crate) fn from_verdicts(
@@ -99,14 +110,11 @@ impl Judgement {
     ) -> Self {
         let mut changes = verdicts.summary();
         changes.unchecked.truncate(MAX_UNCHECKED_CHANGES);
-        let listed = HashSet::<&str>::from_iter(changes.unchecked.iter().map(|place| place.address.as_str()));
-        let overview = Overview::of_some(plan, records, |one| {
-            listed.contains(&*one.address) || one.actions.counted().is_none() || one.actions.forgets()
-        });
+        let overview = Overview::of_some(plan, records, |one| one.actions.counted().is_none() || one.actions.forgets());
         Self::from_overview(plan, explanation, verdicts, &changes, &overview.with_grades(completion))
     }
 
-    /// `overview` has at least the resources that `changes` lists, and those that the engine does not count.
+    /// `overview` has at least the resources that the engine does not count.
     pub(crate) fn from_overview(
         plan: &ProjectionView<'_>,
         explanation: &Explanation,
@@ -116,7 +124,7 @@ impl Judgement {
     ) -> Self {
         let mut judgement = Self {
             effects: explanation.effects.clone(),
-            unchecked: UncheckedChange::all(&changes.unchecked, Some(overview)),
+            unchecked: UncheckedChange::all(&changes.unchecked),
             more_unchecked: changes.unchecked_total.saturating_sub(changes.unchecked.len() as u64),
             warnings: PlanWarnings::new(overview, explanation),
             other_counts: [Tense::Planned, Tense::Done].map(|tense| overview.other_counts(tense)),
@@ -124,6 +132,13 @@ impl Judgement {
         };
         judgement.count(plan, verdicts);
         judgement
+    }
+
+    /// The printable addresses with a change that was not checked.
+    pub(crate) fn unchecked_addresses(&self) -> BTreeSet<String> {
+        let whole = self.resources.iter().filter(|(_, verdict)| **verdict == Verdict::NotChecked);
+        let listed = self.unchecked.iter().map(|change| inert(&change.place.address));
+        whole.map(|(address, _)| address.clone()).chain(listed).collect()
     }
 
     /// Gives each resource its worst verdict. A deposed object is a resource of its own, as it is to the engine.

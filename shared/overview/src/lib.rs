@@ -1,7 +1,7 @@
 //! What people read of a change. The terminal, Slack, comments, pages and the console only lay it out.
 //!
 //! - [`Overview`] is the diff of one redacted plan. Resources with the same change are one group.
-//! - [`Judgement`] has its [`Finding`]s, and says of each resource whether it has one, is routine, or was not checked.
+//! - [`Judgement`] has [`WhatChanges`] and its [`Finding`]s, and says of each resource whether it has one, is routine, or was not checked.
 //! - [`RunSummary`] adds the context of a run, as rows of a first screen ([`Fact`]).
 //! - [`PlanSummary`] is the summary of a plan that belongs to no run.
 //! - [`GroupSummary`] shows what the runs of several workspaces have in common once.
@@ -36,6 +36,7 @@ mod losses;
 mod members;
 mod model;
 mod notes;
+mod nouns;
 mod on_merge;
 mod outline;
 mod places;
@@ -58,6 +59,9 @@ mod unreviewable;
 mod upstream;
 mod verdict_line;
 mod verdicts;
+mod what_changes;
+
+use std::collections::BTreeSet;
 
 use plangate_base::parallel;
 use plangate_findings::FindingRecord;
@@ -92,6 +96,7 @@ pub use unreviewable::UnreviewableWarning;
 pub use upstream::{already_followed, upstream_differences};
 pub use verdict_line::{VerdictCounts, VerdictLine};
 pub use verdicts::{PlanVerdicts, Verdict};
+pub use what_changes::WhatChanges;
 
 impl Overview {
     /// The overview of a projection that was not judged.
@@ -143,6 +148,7 @@ impl Overview {
             refreshes: view.resources.iter().filter_map(instance_refresh::of).collect(),
             moved_blocks: moved_blocks(findings, view),
             unlocks: plan.options.unlock.is_some(),
+            unchecked: BTreeSet::new(),
         }
     }
 }

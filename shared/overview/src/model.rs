@@ -1,5 +1,7 @@
 //! The parts of an overview. All text in them is [`inert`](plangate_base::display::inert).
 
+use std::collections::BTreeSet;
+
 use plangate_guardrails::objects::Remains;
 use plangate_guardrails::unknown_values::UnknownValues;
 use plangate_projection::Users;
@@ -272,6 +274,8 @@ pub struct Overview {
     pub moved_blocks: Vec<String>,
     /// Whether the run removes the lock of the state.
     pub unlocks: bool,
+    /// The addresses of the resources that were not checked.
+    pub unchecked: BTreeSet<String>,
 }
 
 impl Overview {

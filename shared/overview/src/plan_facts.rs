@@ -5,12 +5,11 @@ use std::collections::HashSet;
 use serde::{Deserialize, Serialize};
 
 use crate::compare::top;
-use crate::counts::Tense;
 use crate::fact::{Fact, FactKind, Weight};
 use crate::findings::{Explanation, Finding};
-use crate::model::{Effect, Overview};
+use crate::model::Overview;
 use crate::places::{attribute_place, list_places};
-use crate::unreviewable::UnreviewableWarning;
+use crate::unreviewable::{UnreviewableWarning, to_fact};
 
 /// What a reader has to know of a plan, even without its diff.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -37,15 +36,15 @@ impl PlanWarnings {
 
     /// The access changes that are redacted or unknown until apply.
     pub(crate) fn unreviewable(&self, can_plan_again: bool) -> Vec<Fact> {
-        let row = |label, text: &String, weight| Fact::new(label, text, weight).with_kind(FactKind::Unreviewable);
-        let mut facts = Vec::from_iter(self.redacted_access.iter().map(|text| row("redacted", text, Weight::Danger)));
+        let mut facts =
+            Vec::from_iter(self.redacted_access.iter().map(|text| to_fact("redacted", text, Weight::Danger)));
         if let Some(warning) = &self.unknown_definitions {
             let [headline, remedy] = warning.to_facts();
             facts.push(headline);
             facts.extend(can_plan_again.then_some(remedy));
         }
-        facts.extend(self.unknown_settings.iter().map(|text| row("unknown", text, Weight::Notice)));
-        facts.extend(self.prediction_limits.iter().map(|text| row("limit", text, Weight::Notice)));
+        facts.extend(self.unknown_settings.iter().map(|text| to_fact("unknown", text, Weight::Notice)));
+        facts.extend(self.prediction_limits.iter().map(|text| to_fact("limit", text, Weight::Notice)));
         facts
     }
 
@@ -93,24 +92,9 @@ fn other_unreviewable(overview: &Overview, explanation: &Explanation) -> Option<
     (!places.is_empty()).then_some(text)
 }
 
-/// The most common changes, and the redacted ones.
-pub(crate) fn changes(overview: &Overview, tense: Tense) -> Vec<Fact> {
+/// The redacted changes, unless all of them are about access.
+pub(crate) fn redactions(overview: &Overview) -> Option<Fact> {
     let has_other_redactions = overview.unreadable.iter().any(|change| !change.is_access);
-    let redacted = overview.unreadable_changes().filter(|_| has_other_redactions);
-
-    let mut facts = highlights(overview, tense);
-    facts.extend(redacted.map(|text| Fact::new("redacted", text, Weight::Notice).with_kind(FactKind::Background)));
-    facts
-}
-
-fn highlights(overview: &Overview, tense: Tense) -> Vec<Fact> {
-    let mut rows = Vec::new();
-    for (effect, label) in [(Effect::Revise, "new revision"), (Effect::Update, "changes")] {
-        rows.extend(overview.common_changes(effect).into_iter().map(|text| (label, text)));
-    }
-    rows.extend(overview.common_creations().map(|text| ("creates", text)));
-    rows.push(("also", overview.other_counts(tense)));
-
-    let rows = rows.into_iter().filter(|(_, text)| !text.is_empty());
-    rows.map(|(label, text)| Fact::new(label, text, Weight::Plain).with_kind(FactKind::Highlight)).collect()
+    let text = overview.unreadable_changes().filter(|_| has_other_redactions)?;
+    Some(Fact::new("redacted", text, Weight::Notice).with_kind(FactKind::Background))
 }

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use plangate_auto_approval::rules::Acceptance;
 use plangate_base::display::inert;
 use plangate_findings::{ChangeVerdicts, FindingRecord, SeverityCounts};
+use plangate_guardrails::index::WorkspaceIndex;
 use plangate_projection::{CompletedView, ProjectionView};
 use plangate_secrets::RedactionNote;
 
@@ -15,6 +16,7 @@ use crate::judgement::Judgement;
 use crate::model::Overview;
 use crate::plan_facts;
 use crate::verdicts::PlanVerdicts;
+use crate::what_changes::WhatChanges;
 
 /// The summary of a plan. Its text is safe to print.
 #[derive(Debug, Clone)]
@@ -62,17 +64,20 @@ impl<'a> PlanSummary<'a> {
     ) -> Self {
         let (completed, shown) = judged.complete(plan, records);
         let (planned, plan, records) = (plan, &*completed, &*shown);
-        let overview =
+        let mut overview =
             Overview::with_findings(plan, records).with_redaction_notes(redactions).with_grades(judged.completion);
 
-        let explanation = Explanation::new(records, &Judged { change: Some(plan), ..judged }, known);
+        let index = WorkspaceIndex::new(planned, judged.unchanged);
+        let explanation = Explanation::new(records, &Judged { change: Some(plan), ..judged }, known, &index);
         let all = PlanVerdicts::from_explanation(planned, records, &explanation, rules);
         let (verdicts, is_routine) = (all.summary(), all.is_routine);
-        let judgement = Judgement::from_overview(plan, &explanation, &all, &verdicts, &overview);
+        let mut judgement = Judgement::from_overview(plan, &explanation, &all, &verdicts, &overview);
+        judgement.what_changes = WhatChanges::new(planned, plan, &index, records);
+        overview.unchecked = judgement.unchecked_addresses();
 
         let mut facts = judgement.warnings.unreviewable(true);
         facts.extend(judgement.warnings.instance_refresh());
-        facts.extend(plan_facts::changes(&overview, Tense::Planned));
+        facts.extend(plan_facts::redactions(&overview));
         let vague = explanation.vague;
         let unreviewable = BTreeMap::new();
         let mut summary = Self {

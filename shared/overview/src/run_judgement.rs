@@ -3,6 +3,7 @@
 use std::collections::{BTreeSet, HashSet};
 
 use plangate_findings::{FindingRecord, Reason, Severity};
+use plangate_guardrails::index::WorkspaceIndex;
 use plangate_projection::ProjectionView;
 use plangate_records::run::Run;
 
@@ -13,6 +14,7 @@ use crate::source_links::files_url;
 use crate::unchecked::UncheckedChange;
 use crate::verdict_line::VerdictLine;
 use crate::verdicts::{PlanVerdicts, Verdict};
+use crate::what_changes::WhatChanges;
 
 const UNVERIFIED: &str = "Unverified: plangate has stored this finding, and this CLI cannot derive it from the plan";
 
@@ -31,6 +33,9 @@ impl Judgement {
             (None, None) => Self::without_plan(run, context),
         };
 
+        if let Some(plan) = plan.filter(|_| judgement.what_changes.is_empty()) {
+            judgement.what_changes = WhatChanges::new(plan, plan, &WorkspaceIndex::new(plan, None), run.findings());
+        }
         context.directory.into_iter().for_each(|directory| judgement.root_at(directory));
         judgement.link(files_url(run).as_deref());
         for finding in judgement.effects.iter_mut().filter(|_| run.looks_for_drift()) {
@@ -73,7 +78,12 @@ impl Judgement {
         for stored in self.findings() {
             if !own.findings().any(|one| is_about_same(one, stored) && one.severity <= stored.severity) {
                 let details = [UNVERIFIED.to_owned()].into_iter().chain(stored.details.clone()).collect();
-                unverified.push(Finding { details, is_unverified: true, ..stored.clone() });
+                unverified.push(Finding {
+                    details,
+                    severe_details: stored.severe_details + 1,
+                    is_unverified: true,
+                    ..stored.clone()
+                });
             }
         }
         own.effects.extend(unverified);
@@ -99,7 +109,9 @@ impl Judgement {
     }
 
     fn derived(run: &Run, records: &[FindingRecord], plan: &ProjectionView<'_>, context: RunContext<'_>) -> Self {
-        let explanation = Explanation::new(records, &Judged { change: Some(plan), ..judged(run, context) }, &[]);
+        let index = WorkspaceIndex::new(plan, None);
+        let explanation =
+            Explanation::new(records, &Judged { change: Some(plan), ..judged(run, context) }, &[], &index);
         let mut verdicts = PlanVerdicts::from_explanation(plan, records, &explanation, Vec::new);
         // The rule sets have accepted what a complete list in the record leaves out. Any other run has met none.
         if let Some(recorded) = &run.verdicts
@@ -118,6 +130,7 @@ impl Judgement {
         }
 
         let mut judgement = Self::from_verdicts(plan, records, &explanation, &verdicts, None);
+        judgement.what_changes = WhatChanges::new(plan, plan, &index, records);
         judgement.locate(plan, |address, _| run.source_lines.locate(address).cloned());
         judgement
     }
@@ -137,7 +150,7 @@ impl Judgement {
         Self {
             verdict: VerdictLine { severities, unrated, ..VerdictLine::default() },
             effects,
-            unchecked: UncheckedChange::all(&changes.unchecked, None),
+            unchecked: UncheckedChange::all(&changes.unchecked),
             more_unchecked: changes.unchecked_total.saturating_sub(changes.unchecked.len() as u64),
             ..Self::default()
         }

@@ -6,7 +6,7 @@ use plangate_records::run::Run;
 
 use crate::counts::Tense;
 use crate::decision::facts;
-use crate::fact::Fact;
+use crate::fact::{Fact, FactKind};
 use crate::findings::Finding;
 use crate::judgement::Judgement;
 use crate::model::Overview;
@@ -37,7 +37,10 @@ impl<'a> RunSummary<'a> {
     #[must_use]
     pub fn new(run: &'a Run, plan: Option<&'a ProjectionView<'a>>, context: RunContext<'_>) -> Self {
         let judgement = Judgement::of_run(run, plan, context);
-        let overview = plan.map(|plan| Overview::from_run(&plan.with_expected(&judgement.expected), run));
+        let overview = plan.map(|plan| Overview {
+            unchecked: judgement.unchecked_addresses(),
+            ..Overview::from_run(&plan.with_expected(&judgement.expected), run)
+        });
         let facts = facts(run, overview.as_ref(), &judgement, context.waiting);
 
         let findings = judgement.findings().cloned().collect();
@@ -50,7 +53,8 @@ impl<'a> RunSummary<'a> {
 
     /// Adds rows that only some readers get.
     pub fn insert_after_findings(&mut self, facts: impl IntoIterator<Item = Fact>) {
-        let leading = self.facts.iter().take_while(|fact| fact.needs_attention()).count();
+        let leading =
+            self.facts.iter().take_while(|fact| fact.needs_attention() || fact.kind == FactKind::Summary).count();
         self.facts.splice(leading..leading, facts);
     }
 

@@ -318,28 +318,6 @@ fn a_member_of_a_group_keeps_the_lines_of_a_text_and_its_marks() {
 }
 
 #[test]
-fn the_most_common_changes_are_named_and_all_others_counted() {
-    let service = |n: usize| {
-        let after = json!({"memory": if n == 7 { 0 } else { 1024 }, "image": n, "port": 80 + n / 9});
-        update(&format!("r[{n}]"), r#"{"memory":512,"image":"a","port":80}"#, &after.to_string())
-    };
-    let document = plan(&(0..10).map(service).collect::<Vec<_>>().join(","));
-    let projection = Projection::from_plan(
-        &PlanDocument::parse_untrusted(document.as_bytes()).unwrap(),
-        &RedactionPolicy::default(),
-    );
-    assert_eq!(
-        Overview::of(&ProjectionView::parse(projection.bytes()).unwrap()).common_changes(Effect::Update),
-        [
-            "10 × image (values differ)",
-            "9 × memory 512 → 1024",
-            "aws_x.r[7]: memory 512 → 0",
-            "1 more change in this plan"
-        ]
-    );
-}
-
-#[test]
 fn a_long_policy_in_a_new_element_is_unfolded() {
     let policy = json!({"Action": "s3:*", "Resource": "x".repeat(100)}).to_string();
     let lines = lines_of(json!({"before": {"inline": []}, "after": {"inline": [{"policy": policy}]}}));

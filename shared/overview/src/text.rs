@@ -2,9 +2,10 @@
 
 use plangate_base::parallel;
 
+use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
-use crate::members::addresses;
+use crate::members::{addresses, some_addresses};
 use crate::model::{Content, Effect, Group, Line, Mark, Member, Overview, Row};
 
 /// The columns of addresses and rows of a group.
@@ -43,7 +44,7 @@ impl Overview {
     /// Like [`Self::text`], without the number of changes.
     #[must_use]
     pub fn diff(&self, style: &TextStyle<'_>) -> String {
-        let mut writer = Writer { out: String::new(), style };
+        let mut writer = Writer { out: String::new(), style, unchecked: &self.unchecked };
         writer.everything(self);
         writer.out.trim_end().to_owned()
     }
@@ -51,7 +52,7 @@ impl Overview {
     /// The overview as text. The last line is the number of changes.
     #[must_use]
     pub fn text(&self, style: &TextStyle<'_>) -> String {
-        let mut writer = Writer { out: String::new(), style };
+        let mut writer = Writer { out: String::new(), style, unchecked: &self.unchecked };
         if style.only.is_empty() {
             writer.everything(self);
         } else {
@@ -105,6 +106,7 @@ impl Group {
 struct Writer<'s> {
     out: String,
     style: &'s TextStyle<'s>,
+    unchecked: &'s BTreeSet<String>,
 }
 
 impl Writer<'_> {
@@ -122,7 +124,7 @@ impl Writer<'_> {
             self.out.push('\n');
         }
         let halves = parallel::map_halves(&overview.groups, |groups| {
-            let mut writer = Writer { out: String::new(), style: self.style };
+            let mut writer = Writer { out: String::new(), style: self.style, unchecked: self.unchecked };
             groups.iter().for_each(|group| writer.group(group));
             vec![writer.out]
         });
@@ -164,7 +166,7 @@ impl Writer<'_> {
 
     fn group(&mut self, group: &Group) {
         let mark = self.coloured(group.mark, 3);
-        let _ = writeln!(self.out, "{mark} {}", group.title());
+        let _ = writeln!(self.out, "{mark} {}{}", group.title(), self.verdict(group));
         if let Some(reason) = &group.reason {
             let _ = writeln!(self.out, "    {reason}");
         }
@@ -184,6 +186,16 @@ impl Writer<'_> {
             self.members(group);
         }
         self.out.push('\n');
+    }
+
+    fn verdict(&self, group: &Group) -> String {
+        let addresses = group.members.iter().map(|member| &member.address);
+        let unchecked: Vec<String> = addresses.filter(|address| self.unchecked.contains(*address)).cloned().collect();
+        match unchecked.len() {
+            0 => String::new(),
+            all if all == group.members.len() => "  # not checked".to_owned(),
+            _ => format!("  # not checked: {}", some_addresses(&unchecked)),
+        }
     }
 
     /// The members of a group: their addresses, each with the lines of its own.

@@ -59,10 +59,7 @@ impl UnreviewableWarning {
     /// The headline and the remedy, as lines of a first screen.
     #[must_use]
     pub fn to_facts(&self) -> [Fact; 2] {
-        [
-            Fact::new("unknown", &self.headline, Weight::Notice).with_kind(FactKind::Unreviewable),
-            Fact::new("to review", &self.remedy, Weight::Plain).with_kind(FactKind::Unreviewable),
-        ]
+        [to_fact("unknown", &self.headline, Weight::Notice), to_fact("to review", &self.remedy, Weight::Plain)]
     }
 
     /// The warning as one paragraph.
@@ -70,6 +67,12 @@ impl UnreviewableWarning {
     pub fn to_note(&self) -> String {
         format!("Warning: {}. {}.", self.headline, self.remedy)
     }
+}
+
+/// The addresses of a warning follow its colon, and can be folded.
+pub(crate) fn to_fact(label: &'static str, text: &str, weight: Weight) -> Fact {
+    let place = text.split_once(": ").map(|(warning, _)| warning.to_owned()).unwrap_or_default();
+    Fact { place, ..Fact::new(label, text, weight).with_kind(FactKind::Unreviewable) }
 }
 
 /// `2 policies and 1 network rule cannot be reviewed`, unless `values` is empty.

@@ -6,6 +6,7 @@ use plangate_auto_approval::changes::{self, Change, Subject};
 use plangate_auto_approval::rules::Acceptance;
 use plangate_findings::{ChangePlace, ChangeVerdicts, FindingRecord, Reason};
 use plangate_guardrails::SubjectKey;
+use plangate_guardrails::index::WorkspaceIndex;
 use plangate_guardrails::policy_documents;
 use plangate_plan::address::{is_data_source, type_of_address};
 use plangate_projection::ProjectionView;
@@ -43,7 +44,8 @@ impl PlanVerdicts {
     pub fn new(records: &[FindingRecord], judged: &Judged<'_>, rules: impl FnOnce() -> Vec<Acceptance>) -> Self {
         let Some(planned) = judged.change else { return Self::default() };
         let (plan, records) = judged.complete(planned, records);
-        let explanation = Explanation::new(&records, &Judged { change: Some(&plan), ..*judged }, &[]);
+        let explanation =
+            Explanation::new(&records, &Judged { change: Some(&plan), ..*judged }, &[], &WorkspaceIndex::default());
         Self::from_explanation(planned, &records, &explanation, rules)
     }
 

@@ -90,7 +90,7 @@ fn a_comment_shows_the_change_and_how_to_decide_on_it() {
         "\n1 to add\n",
         &format!("\n- Run: `{id}`, `awaiting_approval`, applicable\n"),
         "\n- Expires: 2026-11-30 06:00:00 UTC\n",
-        "+   terraform_data.note[0] will be created\n",
+        "+   terraform_data.note[0] will be created  # not checked\n",
         "+       input = \"hello\"\n",
         "secret = (sensitive value)\n",
         &format!("\nplangate approve {id} --projection sha256:"),

@@ -114,10 +114,9 @@ fn assert_review_counts(plans: &[[usize; 3]]) {
 
     for (number, [critical, high, medium]) in plans.iter().enumerate() {
         let own = [*critical, *high, *medium, 0].map(|count| count as u64);
-        let row = outputs["--markdown"]
-            .lines()
-            .find(|line| line.starts_with(&format!("| `w{number}")) || line.starts_with("| `/w0"));
-        assert_eq!([in_json(&json["plans"][number]), stated(row.unwrap().split('|').nth(3).unwrap())], [own; 2]);
+        assert_eq!(in_json(&json["plans"][number]), own);
+        let row = outputs["--markdown"].lines().find(|line| line.starts_with(&format!("| `w{number}")));
+        assert_eq!(row.map(|row| stated(row.split('|').nth(3).unwrap())), (plans.len() > 1).then_some(own));
     }
 }
 

@@ -8,7 +8,7 @@ use plangate_base::ids::RunId;
 use plangate_base::purpose::PullRequestId;
 use plangate_control::Error;
 use plangate_control::access::not_permitted;
-use plangate_overview::{FactKind, GroupSummary, RunSummary};
+use plangate_overview::{GroupSummary, RunSummary};
 use plangate_page::{Badge, ContextFacts, Findings, GroupedDiff, ResourceLinks, VerdictBar};
 use plangate_projection::ProjectionView;
 use plangate_records::run::Run;
@@ -119,7 +119,7 @@ async fn of_runs(visit: &Visit<'_>, id: Option<PullRequestId>, runs: Vec<RunView
     }
 
     let mut group = GroupSummary::new(&Vec::from_iter(shown.iter().map(|one| &one.summary)));
-    group.facts.retain(|fact| fact.needs_attention() || fact.text != title && fact.kind != FactKind::Highlight);
+    group.facts.retain(|fact| fact.needs_attention() || fact.text != title);
     let workspaces = document_list::workspaces(visit.api, visit.caller).await?;
     let (failed, others): (Vec<_>, Vec<_>) = others.into_iter().partition(|one| one.view.run.status == Status::Failed);
     // An address can be in several sections, and has its finding only in those of some runs.

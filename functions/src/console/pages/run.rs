@@ -106,10 +106,8 @@ pub(in crate::console) async fn page(visit: &Visit<'_>, id: &str) -> Result<Answ
     let title = title(run);
     let comparisons = summary.facts.extract_if(.., |fact| fact.kind == FactKind::Comparison);
     let comparisons = comparisons.flat_map(|fact| [fact.text, fact.detail]).map(|text| Prose::new(&text)).collect();
-    // The heading and the diff have these.
-    summary.facts.retain(|fact| {
-        fact.needs_attention() || fact.text != title && !matches!(fact.kind, FactKind::Highlight | FactKind::Proposer)
-    });
+    // The heading has these.
+    summary.facts.retain(|fact| fact.needs_attention() || fact.text != title && fact.kind != FactKind::Proposer);
     let links = summary
         .overview
         .as_ref()

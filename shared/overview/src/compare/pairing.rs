@@ -19,15 +19,15 @@ const NEIGHBOURS: usize = 100;
 
 /// The same element before and after the change.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Pair {
-    pub(super) from: usize,
-    pub(super) to: usize,
+pub(crate) struct Pair {
+    pub(crate) from: usize,
+    pub(crate) to: usize,
     /// Whether it has passed other elements. That matters if the list is no set.
-    pub(super) moved: bool,
+    pub(crate) moved: bool,
 }
 
 /// The elements that exist on both sides, in their former order. All others are removed or added.
-pub(super) fn pairs(old: &[Value<'_>], new: &[Value<'_>]) -> Vec<Pair> {
+pub(crate) fn pairs(old: &[Value<'_>], new: &[Value<'_>]) -> Vec<Pair> {
     let [old_texts, new_texts] = [old, new].map(|side| side.iter().map(content).collect::<Vec<_>>());
     let differences = gaps(&old_texts, &new_texts);
     let gone: BTreeSet<usize> = differences.iter().flat_map(|(gone, _)| gone.clone()).collect();
@@ -191,7 +191,7 @@ pub(super) fn content(value: &Value<'_>) -> String {
 }
 
 /// The field that names an element.
-pub(super) fn name<'v, 'd>(element: &'v Value<'d>) -> Option<(&'static str, &'v Value<'d>)> {
+pub(crate) fn name<'v, 'd>(element: &'v Value<'d>) -> Option<(&'static str, &'v Value<'d>)> {
     let mut named = NAMES.iter().filter_map(|key| Some((*key, element.field(key)?)));
     named.find(|(_, value)| says_something(value))
 }

@@ -9,7 +9,7 @@ use plangate_projection::{Attribute, Shown};
 /// How a value is shown that the engine does not know yet.
 pub(crate) const UNKNOWN: &str = "(known after apply)";
 /// How a secret is shown.
-pub(super) const SENSITIVE: &str = "(sensitive value)";
+pub(crate) const SENSITIVE: &str = "(sensitive value)";
 
 /// Whether a value stands for a part that is not shown. It is a number, because those are written without quotes, and no
 /// number of a plan has such digits.

@@ -28,6 +28,8 @@ struct Part<'a> {
     is_implied: bool,
     /// The attribute of a new object about which nothing specific can be said.
     unassessed: Option<String>,
+    /// Its details that would be critical or high by themselves.
+    severe_details: Vec<String>,
 }
 
 /// Returns one finding for each cause, the most severe first.
@@ -77,6 +79,7 @@ fn add_users(findings: &mut Vec<Finding>, users: impl Iterator<Item = Finding>) 
             continue;
         };
         finding.severity = finding.severity.min(used.severity);
+        finding.severe_positions.extend((used.severity <= Severity::High).then_some(finding.details.len()));
         finding.details.push(used.headline.clone());
         if let Some(joined) = Finding::union(vec![finding.clone(), used]) {
             *finding = joined;
@@ -98,12 +101,23 @@ fn join(parts: Vec<Part<'_>>) -> Option<Finding> {
     let remedy =
         distinct(stated().filter_map(|one| one.remedy.clone())).into_iter().reduce(|all, next| all + ". " + &next);
 
+    let severe = parts.iter().filter(|part| !part.is_implied && part.finding.severity <= Severity::High);
+    let severe: BTreeSet<&String> =
+        severe.flat_map(|part| part.severe_details.iter().chain([&part.finding.headline])).collect();
+    let severe_positions = sentences
+        .iter()
+        .skip(1)
+        .enumerate()
+        .filter(|(_, one)| severe.contains(one))
+        .map(|(position, _)| position)
+        .collect();
+
     let joined = Finding::union(parts.into_iter().map(|part| part.finding).collect())?;
     if joined.is_vague {
         let place = |one: &Subject| attribute_place(&one.address, one.path.as_deref().unwrap_or_default());
         return Some(Finding { resources: distinct(joined.subjects.iter().map(place)), ..joined });
     }
-    Some(Finding { details: sentences.into_iter().skip(1).collect(), remedy, ..joined })
+    Some(Finding { details: sentences.into_iter().skip(1).collect(), severe_positions, remedy, ..joined })
 }
 
 /// Names an object as the engine does, safe to print.
@@ -149,7 +163,13 @@ impl<'a> PlanIndex<'a> {
         let finding =
             Finding { resources: vec![label(subject)], ..from_description(severity, description, Some(object)) };
         let cause = if owner.is_some() { self.owner(subject) } else { subject };
-        Part { cause: Some((cause, None)), finding, is_implied: owner.is_some(), unassessed: None }
+        Part {
+            cause: Some((cause, None)),
+            finding,
+            is_implied: owner.is_some(),
+            unassessed: None,
+            severe_details: description.severe_details.clone(),
+        }
     }
 
     fn record_part(&self, described: &Described<'a>, judged: &Judged<'_>) -> Part<'a> {
@@ -165,8 +185,9 @@ impl<'a> PlanIndex<'a> {
                 ..from_description(described.severity(), description, object.as_ref())
             };
         }
+        let severe_details = description.iter().flat_map(|one| &one.severe_details).cloned().collect();
         let Some(subject @ (address, _)) = record.object() else {
-            return Part { cause: None, finding, is_implied: false, unassessed: None };
+            return Part { cause: None, finding, is_implied: false, unassessed: None, severe_details };
         };
 
         let is_about_access = matches!(reason, Some(Reason::AccessWidened | Reason::AccessNotUnderstood));
@@ -232,7 +253,7 @@ impl<'a> PlanIndex<'a> {
             }
             Some(_) => Some((subject, None)),
         };
-        Part { cause, finding, is_implied, unassessed }
+        Part { cause, finding, is_implied, unassessed, severe_details }
     }
 }
 

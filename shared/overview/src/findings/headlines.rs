@@ -54,7 +54,7 @@ pub(super) fn join_verification(findings: &mut Vec<Finding>, records: &[FindingR
 
     if let Some((state, made_current)) = position(findings, outside).zip(made_current).filter(|_| is_migrated) {
         if let Some(finding) = findings.get_mut(state) {
-            "No resource changes. A person must confirm the first run on a migrated or repaired state"
+            "No resource changes. A person must confirm this migrated or repaired state"
                 .clone_into(&mut finding.headline);
             finding.reasons.push(Reason::MadeCurrent.code().to_owned());
         }

@@ -4,10 +4,12 @@ use std::borrow::Cow;
 use std::collections::{BTreeSet, HashSet};
 use std::hash::Hash;
 
-use plangate_base::display::{capital, inert, list_some};
+use plangate_base::digest::Digest;
+use plangate_base::display::{and_more, capital, inert, list_some};
 use plangate_findings::FindingRecord;
 use plangate_findings::{Grade, Severity, quote};
 use plangate_guardrails::completion::Completion;
+use plangate_guardrails::index::UnchangedResources;
 use plangate_guardrails::unset_values::ConfigurationGaps;
 use plangate_guardrails::{HiddenValues, ObjectName};
 pub use plangate_plan::source_lines::SourceLine;
@@ -17,10 +19,11 @@ use serde::{Deserialize, Serialize};
 
 use crate::fact::{Fact, FactKind, NOT_CHECKED, Weight};
 use crate::members::some_addresses;
+use crate::nouns::plural;
 use crate::source_links::line_url;
 
 /// Stands for the object while findings are compared. Escaped text cannot contain it.
-const PLACEHOLDER: &str = "\u{1}";
+pub(super) const PLACEHOLDER: &str = "\u{1}";
 const MAX_NAMED_OBJECTS: usize = 3;
 const MAX_NAMED_IDS: usize = 30;
 
@@ -41,6 +44,8 @@ pub struct Judged<'a> {
     pub hidden: Option<&'a HiddenValues>,
     /// What the checks say with the predicted and the hidden values. Without it, no redacted change has a grade.
     pub completion: Option<&'a Completion>,
+    /// The resources that the plan leaves alone, for their names.
+    pub unchanged: Option<&'a UnchangedResources>,
 }
 
 impl<'a> Judged<'a> {
@@ -71,6 +76,9 @@ pub struct Finding {
     pub resources: Vec<String>,
     /// Further sentences.
     pub details: Vec<String>,
+    /// How many of the first `details` are critical or high by themselves.
+    #[serde(skip_serializing_if = "is_zero", default)]
+    pub severe_details: usize,
     /// What to do about it.
     pub remedy: Option<String>,
     /// The reason codes of the records behind it.
@@ -107,6 +115,17 @@ pub struct Finding {
     pub(crate) files_url: Option<String>,
     /// What the sentences call the resources.
     pub(crate) objects: Vec<ObjectName>,
+    /// The digest of its sentences before they got names and were shortened, and the number of `details` that they have become.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub(crate) statement: Option<(Digest, usize)>,
+    /// Where the severe `details` are, until they are moved to the front.
+    #[serde(skip)]
+    pub(crate) severe_positions: Vec<usize>,
+}
+
+#[allow(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]
+const fn is_zero(number: &usize) -> bool {
+    *number == 0
 }
 
 /// What `--accept` calls a finding of one plan.
@@ -169,6 +188,9 @@ impl Finding {
             is_unverified: false,
             files_url: None,
             objects: Vec::new(),
+            severe_details: 0,
+            statement: None,
+            severe_positions: Vec::new(),
         }
     }
 
@@ -194,24 +216,25 @@ impl Finding {
         };
 
         let fact = Fact::new(label, &self.headline, weight).with_kind(FactKind::Finding(self.severity));
-        let sources = distinct(self.subjects.iter().filter_map(|subject| subject.source.as_ref()));
-        let place = |one: &SourceLine| format!("{}:{}", inert(&one.file), one.line);
-        let links = sources
-            .iter()
-            .take(MAX_NAMED_OBJECTS)
-            .filter_map(|one| Some((place(one), line_url(self.files_url.as_ref()?, one)?)));
-        let links = Vec::from_iter(links);
-        let sources = list_some(sources.into_iter().map(place), MAX_NAMED_OBJECTS);
-        let resources = match self.unnamed_resources() {
-            resources if resources.is_empty() || sources.is_empty() => resources + &sources,
-            resources => format!("{resources} at {sources}"),
+        let source = self.source();
+        let place = source.map(|one| format!("{}:{}", inert(&one.file), one.line));
+        let url = source.zip(self.files_url.as_ref()).and_then(|(one, files)| line_url(files, one));
+        let links = Vec::from_iter(place.clone().zip(url));
+        let resources = match (self.unnamed_resources(), &place) {
+            (resources, Some(place)) if !resources.is_empty() => format!("{resources} at {place}"),
+            (resources, place) => place.clone().unwrap_or(resources),
         };
+        let is_named = self.objects.first().is_some_and(|object| self.headline.contains(&object.name));
+        let first = self.resources.first().filter(|_| !is_named && !self.unnamed_resources().is_empty());
+        let place = place.or_else(|| Some(and_more(first?, self.resources.len() - 1))).unwrap_or_default();
         let resources = Vec::from_iter([resources, self.named_ids()].into_iter().filter(|part| !part.is_empty()));
         let addresses = distinct(self.subjects.iter().map(|subject| &subject.address));
         Fact {
             resources: resources.join(", "),
             addresses: addresses.into_iter().map(|address| inert(address)).collect(),
             detail: self.detail(),
+            open_detail: with_periods(self.accepted().iter().chain(self.details.iter().take(self.severe_details))),
+            place,
             links,
             finding_count: (self.is_recorded() && !self.is_unrated).into(),
             ..fact
@@ -255,13 +278,29 @@ impl Finding {
         format!("{}: {}", self.codes(), self.to_line())
     }
 
-    fn detail(&self) -> String {
-        let accepted = self.acceptance.as_deref().map(|reason| match reason {
+    /// The one line that the author can edit: the first of its main resource.
+    fn source(&self) -> Option<&SourceLine> {
+        let main = self.subjects.iter().find(|subject| subject.source.is_some())?;
+        let own = self.subjects.iter().filter(|subject| subject.address == main.address);
+        own.filter_map(|subject| subject.source.as_ref()).min_by_key(|source| source.line)
+    }
+
+    fn accepted(&self) -> Option<String> {
+        self.acceptance.as_deref().map(|reason| match reason {
             "" => "Accepted, without a reason".to_owned(),
             reason => format!("Accepted: {}", quote(reason)),
-        });
-        let sentences = accepted.iter().chain(&self.details).chain(&self.remedy);
-        Vec::from_iter(sentences.map(|sentence| format!("{sentence}."))).join(" ")
+        })
+    }
+
+    fn detail(&self) -> String {
+        with_periods(self.accepted().iter().chain(&self.details).chain(&self.names_of_objects()).chain(&self.remedy))
+    }
+
+    /// A headline only counts several objects.
+    fn names_of_objects(&self) -> Option<String> {
+        let [first, _, ..] = self.objects.as_slice() else { return None };
+        let names = list_some(self.objects.iter().map(|object| &object.name), MAX_NAMED_OBJECTS);
+        self.templates().first()?.contains(PLACEHOLDER).then(|| format!("{}: {names}", capital(&plural(&first.noun))))
     }
 
     /// Returns `id 3f9a…`, with the plans if there are several.
@@ -280,29 +319,6 @@ impl Finding {
         if are_named { String::new() } else { some_addresses(&self.resources) }
     }
 
-    /// Findings with equal keys say the same about different objects.
-    pub(crate) fn merge_key(&self) -> impl Eq + Hash + use<> {
-        let noun = self.objects.first().map(|object| object.noun.clone());
-        let texts = (self.templates(), self.remedy.clone(), self.acceptance.clone());
-        (self.severity, self.is_recorded(), self.is_vague, self.is_unrated, noun, texts)
-    }
-
-    /// Merges findings that have the same [`Self::merge_key`].
-    pub(crate) fn merge(findings: Vec<Self>) -> Option<Self> {
-        let templates = findings.first()?.templates();
-        let objects = distinct(findings.iter().flat_map(|finding| finding.objects.iter().cloned()));
-        let mut merged = Self { objects, ..Self::union(findings)? };
-
-        let subject = merged.subject();
-        let mut sentences = templates.iter().map(|template| match template.strip_prefix(PLACEHOLDER) {
-            Some(rest) => capital(&subject) + &rest.replace(PLACEHOLDER, &subject),
-            None => template.replace(PLACEHOLDER, &subject),
-        });
-        merged.headline = sentences.next()?;
-        merged.details = sentences.collect();
-        Some(merged)
-    }
-
     /// Replaces several findings with one that counts them.
     pub(super) fn summarize(findings: Vec<Self>) -> Option<Self> {
         let count = findings.len();
@@ -313,7 +329,7 @@ impl Finding {
 
         let headline = format!("{count} more of this kind, which the diff shows");
         let details = vec![format!("The first: {}", all.headline)];
-        Some(Self { headline, details, remedy: None, objects: Vec::new(), ..all })
+        Some(Self { headline, details, severe_details: 0, remedy: None, objects: Vec::new(), ..all })
     }
 
     /// Returns the first finding with the resources, codes and settings of all.
@@ -338,32 +354,13 @@ impl Finding {
             ..findings.into_iter().next()?
         })
     }
-
-    /// Names the objects. The result is always singular, so that the verbs of the sentences fit.
-    fn subject(&self) -> String {
-        match self.objects.as_slice() {
-            [] => PLACEHOLDER.to_owned(),
-            [object] => object.to_string(),
-            all @ [first, ..] => {
-                let names = list_some(all.iter().map(|object| &object.name), MAX_NAMED_OBJECTS);
-                format!("each of {} {} ({names})", all.len(), plural(&first.noun))
-            }
-        }
-    }
-
-    fn templates(&self) -> Vec<String> {
-        let subject = self.subject();
-        let sentences = std::iter::once(&self.headline).chain(&self.details);
-        sentences.map(|text| text.replace(&subject, PLACEHOLDER).replace(&capital(&subject), PLACEHOLDER)).collect()
-    }
 }
 
-fn plural(noun: &str) -> String {
-    match noun.strip_suffix('y').filter(|stem| !stem.ends_with(['a', 'e'])) {
-        Some(stem) => format!("{stem}ies"),
-        None if noun.ends_with(['s', 'x']) => format!("{noun} resources"),
-        None => format!("{noun}s"),
-    }
+fn with_periods<'s>(sentences: impl Iterator<Item = &'s String>) -> String {
+    Vec::from_iter(
+        sentences.map(|sentence| if sentence.ends_with('…') { sentence.clone() } else { format!("{sentence}.") }),
+    )
+    .join(" ")
 }
 
 /// Keeps the first of equal items.

@@ -99,7 +99,9 @@ fn section(shared: &[&SharedItem], outliers: &[usize], names: &WorkspaceNames<'_
         [only] => (format!("Only in {}", names.get(*only)), String::new()),
         _ => (format!("{same} in {} workspaces", runs.len()), names.list(&runs, usize::MAX)),
     };
-    Some(DiffSection { title: format!("{title}: {}", gist(&overview)), runs, workspaces, overview, tables })
+    // The summary of a single plan has said what changes.
+    let gist = if names.len() == 1 { count(changed_resources(&overview), "resource") } else { gist(&overview) };
+    Some(DiffSection { title: format!("{title}: {gist}"), runs, workspaces, overview, tables })
 }
 
 /// Moves the values that differ from an item into `tables`.
@@ -135,7 +137,6 @@ fn without_varying_values(shared: &SharedItem, names: &WorkspaceNames<'_>, table
 
 /// Names what changes, because a comment shows only the title of a folded diff.
 fn gist(overview: &Overview) -> String {
-    let resources: usize = overview.groups.iter().map(|group| group.members.len()).sum();
     let in_place = [Effect::Revise, Effect::Update];
     let named = overview.main_changes(&in_place).or_else(|| overview.main_changes(&[Effect::Replace]));
 
@@ -144,8 +145,17 @@ fn gist(overview: &Overview) -> String {
         ([group], Some(changes)) if in_place.contains(&group.effect) => changes,
         ([group], _) => group.title(),
         ([first, ..], changes) => {
-            format!("{}, including {}", count(resources as u64, "resource"), changes.unwrap_or_else(|| first.title()))
+            format!(
+                "{}, including {}",
+                count(changed_resources(overview), "resource"),
+                changes.unwrap_or_else(|| first.title())
+            )
         }
     };
     truncate(&text, MAX_GIST_CHARS)
+}
+
+/// A data source is no resource in any other count.
+fn changed_resources(overview: &Overview) -> u64 {
+    overview.groups.iter().filter(|group| group.effect != Effect::Read).map(|group| group.members.len() as u64).sum()
 }

@@ -1,5 +1,6 @@
 //! Equal changes of several workspaces are shown once, and no difference is lost.
 
+use plangate_overview::FactKind;
 use plangate_overview::{GroupSummary, TextStyle};
 use plangate_policy::Policy;
 use plangate_test_inputs::files::fifty_workspaces;
@@ -16,7 +17,12 @@ fn workspaces(count: usize, resources: impl Fn(usize) -> Vec<Value>) -> GroupSum
 }
 
 fn first_screen(group: &GroupSummary) -> Vec<&str> {
-    group.facts.iter().filter(|fact| fact.is_prose()).map(|fact| fact.text.as_str()).collect()
+    group
+        .facts
+        .iter()
+        .filter(|fact| fact.is_prose() && !matches!(fact.kind, FactKind::Summary | FactKind::Unchecked))
+        .map(|fact| fact.text.as_str())
+        .collect()
 }
 
 fn usual() -> Value {
@@ -97,7 +103,7 @@ fn redacted_values_are_not_compared_and_the_summary_says_so() {
     let equal = with(|_| "Vq7Zk2Lw9Xp4".to_owned());
 
     assert_eq!(format!("{equal:?}"), format!("{:?}", with(|number| format!("Vq7Zk2Lw9Xp{number}"))));
-    let comparison = equal.facts.iter().find(|fact| fact.kind == plangate_overview::FactKind::Comparison).unwrap();
+    let comparison = equal.facts.iter().find(|fact| fact.kind == FactKind::Comparison).unwrap();
     assert_eq!(comparison.detail, "Unknown or redacted values could not be compared: a.x (pin).");
 }
 

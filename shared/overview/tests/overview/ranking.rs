@@ -57,8 +57,7 @@ fn first_screen(rows: &[Value]) -> Vec<String> {
     let view = ProjectionView::parse(projection.bytes()).unwrap();
     let facts =
         RunSummary::new(&run, Some(&view), RunContext { limits: Some(policy.limits()), ..RunContext::default() }).facts;
-    let facts =
-        facts.iter().filter(|fact| fact.is_finding() || ["instances", "new revision", "changes"].contains(&fact.label));
+    let facts = facts.iter().filter(|fact| fact.is_finding() || fact.label == "instances");
     facts.map(|fact| format!("{}: {}", fact.label, fact.text)).collect()
 }
 
@@ -92,22 +91,14 @@ fn task_definition(family: &str, image: &str) -> Value {
 }
 
 #[test]
-fn a_new_revision_is_calm_and_begins_with_its_image() {
+fn a_new_revision_is_calm() {
     let release = [task_definition("api", "registry.example/team/api:8")];
-    assert_eq!(
-        first_screen(&release),
-        [
-            "LOW: A new revision of task definition `api` requires manual approval",
-            r#"new revision: aws_ecs_task_definition.x: container_definitions[0].image "…/api:7" → "…/api:8""#
-        ]
-    );
+    assert_eq!(first_screen(&release), ["LOW: A new revision of task definition `api` requires manual approval",]);
     let overview = overview_with(&release, &[]);
     assert_eq!(overview.tally(Tense::Planned), "1 to add, 1 to destroy");
     assert_eq!(paths(&overview.groups[0]), ["container_definitions[0].name", "container_definitions[0].image"]);
     assert!(!overview.text(&TextStyle::default()).contains("destroyed"));
 
-    let elsewhere = first_screen(&[task_definition("api", "other.example/team/api:8")]);
-    assert!(elsewhere[1].ends_with(r#""registry.example/team/api:7" → "other.example/team/api:8""#), "{elsewhere:#?}");
     assert_eq!(
         first_screen(&[task_definition("other", "registry.example/team/api:8")]),
         ["MEDIUM: Task definition `api` is destroyed before its replacement exists"]

@@ -92,7 +92,7 @@ fn taking_over_a_workload_is_administrative_only_on_a_wildcard() {
 
 #[test]
 fn equal_findings_of_several_resources_are_one() {
-    let expected = "medium: Retention will be reduced for each of 2 log groups (`a`, `b`): 90 days → 7 days";
+    let expected = "medium: Retention will be reduced for 2 log groups: 90 days → 7 days";
     assert_eq!(headlines(&["a", "b"].map(shorter_retention)), [expected]);
 }
 
@@ -145,7 +145,7 @@ fn an_apply_that_reverts_drift_says_so() {
         explained(&planned).iter().map(Finding::to_line).collect::<String>()
     };
 
-    let expected = "This apply reverts a change made outside the configuration to queue `jobs`, in aws_sqs_queue.x. `delay_seconds` goes from `5` to `1`.";
+    let expected = "This apply reverts an outside change to queue `jobs`, in aws_sqs_queue.x. `delay_seconds` goes from `5` to `1`.";
     assert_eq!(lines(json!({"name": "jobs", "delay_seconds": 1, "max_message_size": 1024})), expected);
     assert!(!lines(json!({"name": "jobs", "delay_seconds": 5, "max_message_size": 2048})).contains("reverts"));
 }
@@ -183,7 +183,7 @@ fn a_deletion_that_the_policy_allows_is_a_note_and_no_finding() {
 
     assert_eq!(summary.findings, []);
     assert_eq!(
-        (summary.facts[0].label, summary.facts[0].text.as_str()),
+        (summary.facts[1].label, summary.facts[1].text.as_str()),
         ("note", "All data in table `ledger` will be lost")
     );
 }
@@ -242,6 +242,6 @@ fn drift_is_reverted_only_if_the_former_value_returns() {
         let run = PlannedRun::new("shop", &plan.to_string(), &Policy::default());
         let plan = run.projection.view().unwrap();
         let headline = plangate_guardrails::consequences::consequences(&plan, None).remove(0).description.text;
-        assert!(headline.starts_with(&format!("This apply {verb} a change")), "{headline}");
+        assert!(headline.starts_with(&format!("This apply {verb} an outside change")), "{headline}");
     }
 }

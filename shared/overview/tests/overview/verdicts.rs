@@ -71,7 +71,7 @@ fn the_rules_are_skipped_if_every_change_has_a_record() {
 }
 
 #[test]
-fn a_long_list_is_grouped_by_type_with_updates_first() {
+fn one_line_counts_what_was_not_checked_and_names_the_updates() {
     let created = (0..3)
         .map(|number| resource(&format!("acme_app.a{number}"), &["create"], Value::Null, json!({ "size": number })));
     let updated =

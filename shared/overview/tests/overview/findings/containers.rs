@@ -2,7 +2,7 @@
 
 use super::*;
 
-const UNSEEN: &str = "May give containers privileges, secrets or mounts, because";
+const UNSEEN: &str = "May give containers privileges, secrets or mounts:";
 
 fn container(changes: &str) -> Value {
     let mut container = json!({

@@ -16,10 +16,13 @@ fn graded(row: Value, mut policy: Value) -> (String, String) {
 
 #[test]
 fn a_finding_says_what_happens_and_approvals_follow_its_grade() {
+    let mut wrong = Vec::new();
     for [kind, before, after, text, groups] in table(include_str!("grades.txt")) {
         let found = graded(row(kind, parsed(before), parsed(after)), json!({}));
-        assert_eq!(found, (text.to_owned(), groups.trim_matches('-').to_owned()));
+        assert_eq!(found.1, groups.trim_matches('-'), "{text}");
+        wrong.extend((found.0 != text).then(|| format!("{text}\n{}", found.0)));
     }
+    assert!(wrong.is_empty(), "{}", wrong.join("\n\n"));
 }
 
 #[test]

@@ -126,16 +126,17 @@ fn a_deletion_that_fails_says_what_is_gone_by_then() {
     let bucket =
         |force: bool| gone("aws_s3_bucket.x", json!({ "id": "logs", "bucket": "logs", "force_destroy": force }));
     let block = gone("aws_s3_bucket_public_access_block.x", json!({ "id": "logs", "bucket": "logs" }));
-    let expected = "Deleting bucket `logs` will fail unless it is empty. By then, `aws_s3_bucket_public_access_block.x` will be gone. \
-        Empty it, or set `force_destroy` in an earlier apply";
+    let expected = "By then, `aws_s3_bucket_public_access_block.x` will be gone. Empty it, or set `force_destroy` in an earlier apply";
+    assert!(sentence([bucket(false), block.clone()]).contains("Deleting bucket `logs` will fail unless it is empty"));
     assert!(sentence([bucket(false), block.clone()]).ends_with(expected));
     assert_eq!(found([bucket(true), block]), [""; 0]);
 
     // The provider deletes by the stored values, so the same plan cannot lift the protection.
     let table = |protected: bool| json!({ "name": "a", "deletion_protection_enabled": protected });
     let replaced = doing(&["delete", "create"], at("aws_dynamodb_table.x", table(true), table(false)));
-    let expected = "Deleting table `a` will fail, because it is protected. Turn off `deletion_protection_enabled` in an earlier apply";
-    assert!(sentence([replaced]).ends_with(expected));
+    let said = sentence([replaced]);
+    assert!(said.contains("Deleting table `a` will fail, because it is protected"), "{said}");
+    assert!(said.ends_with("Turn off `deletion_protection_enabled` in an earlier apply"), "{said}");
     assert_eq!(found([at("aws_dynamodb_table.x", table(true), table(false))]), [""; 0]);
 
     let database = |snapshot: Value| {

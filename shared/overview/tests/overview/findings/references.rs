@@ -168,6 +168,7 @@ fn a_document_with_new_resources_names_them_and_keeps_the_grades_of_what_is_open
 
 #[test]
 fn a_finding_names_the_resource_that_a_value_is() {
+    let mut wrong = Vec::new();
     for [kind, after, expressions, text, groups] in table(include_str!("references.txt")) {
         let address = format!("aws_{kind}.x");
         let rows = [
@@ -178,8 +179,11 @@ fn a_finding_names_the_resource_that_a_value_is() {
             new(&address, parsed(after)),
         ];
         let plan = of_run(rows, &json!({ &address: parsed(expressions) }));
-        assert_eq!(graded(&plan, &address), (text.to_owned(), groups.trim_matches('-').to_owned()));
+        let found = graded(&plan, &address);
+        assert_eq!(found.1, groups.trim_matches('-'), "{text}");
+        wrong.extend((found.0 != text).then(|| format!("{text}\n{}", found.0)));
     }
+    assert!(wrong.is_empty(), "{}", wrong.join("\n\n"));
 }
 
 #[test]
