@@ -33,7 +33,7 @@ pub(crate) fn fitting_rows(facts: &[&Fact], room: usize) -> (String, bool) {
     }
 }
 
-/// Writes one item of a list.
+/// Writes one item of a list. One without a label has the details of an earlier one.
 pub(crate) fn fact_row(fact: &Fact) -> String {
     let text = match fact.at {
         Some(at) => sentences(&format!("{} {}", fact.text, moment_utc(at))),
@@ -49,7 +49,10 @@ pub(crate) fn fact_row(fact: &Fact) -> String {
         .take_if(|_| fact.kind == FactKind::Comparison)
         .map(|place| format!(" ({place})"))
         .unwrap_or_default();
-    let mut row = format!("- {}{}{place}: {text}", fact.sign(), capital(&fact.label.to_lowercase()));
+    let mut row = match fact.label {
+        "" => format!("- **{text}**"),
+        label => format!("- {}{}{place}: {text}", fact.sign(), capital(&label.to_lowercase())),
+    };
 
     let location = Vec::from_iter(workspaces.into_iter().chain((!fact.resources.is_empty()).then(|| resources(fact))));
     if !location.is_empty() {
@@ -81,7 +84,7 @@ pub(crate) fn is_unfolded(fact: &Fact) -> bool {
 
 /// Folds the comparisons of workspaces below their result and the rarest difference. Also returns the other folded facts.
 pub(crate) fn fold_comparisons<'f>(facts: impl IntoIterator<Item = &'f Fact>, room: usize) -> (String, Vec<&'f Fact>) {
-    let folded = facts.into_iter().filter(|fact| !is_unfolded(fact));
+    let folded = facts.into_iter().filter(|fact| !is_unfolded(fact) && fact.kind != FactKind::Summary);
     let (comparisons, others): (Vec<_>, _) = folded.partition(|fact| fact.kind == FactKind::Comparison);
     let Some((first, rest)) = comparisons.split_first() else { return (String::new(), others) };
 

@@ -2,6 +2,7 @@
 
 mod diffs;
 mod facts;
+mod first_screen;
 mod markdown;
 mod pull_request;
 mod review;

@@ -83,7 +83,7 @@ fn push_word(out: &mut String, word: &str) {
 /// Whether no forge gives a word a meaning: it has only letters, or is a short number, a date or a time.
 fn is_plain(word: &str) -> bool {
     let digits = |part: &str, most| part.len() <= most && part.bytes().all(|byte| byte.is_ascii_digit());
-    word.chars().all(|c| c.is_alphabetic() || "-/'".contains(c))
+    word.chars().all(|c| c.is_alphabetic() || "-/'→…".contains(c))
         || word.split('-').all(|part| digits(part, 4))
         || word.split(':').all(|part| digits(part, 2))
 }

@@ -14,10 +14,10 @@ use plangate_records::run::lifecycle::Status;
 use self::model::{Entry, TEXT};
 pub use self::model::{PullRequestComment, Section, SectionContent};
 use self::next_steps::NextSteps;
-use crate::LIMIT;
 use crate::diffs::{diffs, fold};
-use crate::facts::{fact_row, fitting_rows, fold_comparisons, is_unfolded, settings_line, summarize};
+use crate::facts::{fact_row, fold_comparisons, settings_line, summarize};
 use crate::markdown::{code, length, link, sentences, take_fitting};
+use crate::{LIMIT, first_screen};
 
 /// The hidden beginning. `ci/propose.py` replaces the comment that begins with its first line. This is also the case for a comment about
 /// one run, which an earlier release has written.
@@ -50,11 +50,13 @@ pub fn with_whole_plans(comment: &PullRequestComment<'_>) -> (String, Vec<RunId>
     // The pull request itself shows the commit, and the next step has the expiry.
     let facts = group.facts.iter().filter(|fact| !matches!(fact.kind, FactKind::Source | FactKind::Expiry));
     let (comparisons, context) = fold_comparisons(facts.clone(), LIMIT / 16);
-    let (alerts, has_all_alerts) = fitting_rows(&Vec::from_iter(facts.filter(|fact| is_unfolded(fact))), LIMIT / 4);
+    let (alerts, has_all_alerts) = first_screen::alerts(facts, LIMIT / 3);
     let is_judged = summaries.iter().flatten().map(|summary| summary.verdict().is_some()).min() == Some(true);
     let verdict = if is_judged { format!("{}\n\n", group.verdict) } else { String::new() };
     let table = table::write(&entries, LIMIT / 8);
-    let top = [head(comment, &group), verdict, table, alerts, redaction_notice(comment), comparisons].concat();
+    let what_changes = first_screen::summary(&group.facts);
+    let top =
+        [head(comment, &group), what_changes, verdict, table, alerts, redaction_notice(comment), comparisons].concat();
 
     let steps = NextSteps::new(comment);
     let findings = Vec::from_iter(summaries.iter().flatten().flat_map(|summary| summary.findings.iter().cloned()));

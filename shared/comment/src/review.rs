@@ -5,10 +5,10 @@ use std::cmp::Reverse;
 use plangate_base::display::{capital, count};
 use plangate_overview::{PlanSummary, ReviewSummary};
 
-use crate::LIMIT;
 use crate::diffs::{diffs, fold};
-use crate::facts::{findings_cell, fitting_rows, fold_comparisons, is_unfolded};
+use crate::facts::{findings_cell, fitting_rows, fold_comparisons};
 use crate::markdown::{cell, code, length, take_fitting};
+use crate::{LIMIT, first_screen};
 
 /// Room for the lines that say what is left out, and for a marker or a heading that a pipeline adds.
 const MARGIN: usize = 1_000;
@@ -20,14 +20,14 @@ const MAX_OPEN_ROWS: usize = 5;
 /// Writes the review in Markdown. It is never longer than [`LIMIT`].
 #[must_use]
 pub fn of_review(review: &ReviewSummary<'_>) -> String {
-    let mut text = format!("### plangate review: {}\n\n{}", review.verdict(), table(&review.plans));
+    let mut text = format!("### plangate review: {}\n\n", review.verdict());
+    text += &(first_screen::summary(&review.group.facts) + &table(&review.plans));
 
     let (comparisons, context) = fold_comparisons(&review.group.facts, LIMIT / 16);
     let context =
-        if context.is_empty() { String::new() } else { fold("Details", false, &fitting_rows(&context, LIMIT / 16).0) };
+        if context.is_empty() { String::new() } else { fold("Context", false, &fitting_rows(&context, LIMIT / 16).0) };
     let room = LIMIT.saturating_sub(MARGIN + MIN_DIFF_LENGTH + length(&text) + length(&comparisons) + length(&context));
-    let (facts, has_all_facts) =
-        fitting_rows(&Vec::from_iter(review.group.facts.iter().filter(|fact| is_unfolded(fact))), room);
+    let (facts, has_all_facts) = first_screen::alerts(&review.group.facts, room);
     text += &(facts + &comparisons);
 
     let diffs = diffs(&review.sections(), LIMIT.saturating_sub(MARGIN + length(&text) + length(&context)));
@@ -40,6 +40,9 @@ pub fn of_review(review: &ReviewSummary<'_>) -> String {
 }
 
 fn table(plans: &[PlanSummary<'_>]) -> String {
+    if let [only] = plans {
+        return format!("{}: {}\n\n", code(&only.name), only.tally());
+    }
     let mut sorted = Vec::from_iter(plans.iter().map(|plan| (plan.severities(), plan)));
     sorted.sort_by_key(|(severities, plan)| Reverse((*severities, plan.verdicts.unchecked_total)));
 

@@ -1,16 +1,16 @@
 //! The comment about one run, which a pipeline writes.
 
 use plangate_base::display::{capital, inert};
-use plangate_overview::{Fact, Marks, Overview, RunSummary, TextStyle};
+use plangate_overview::{Fact, FactKind, Marks, Overview, RunSummary, TextStyle};
 use plangate_projection::ProjectionView;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_wire::RunView;
 
-use crate::LIMIT;
 use crate::diffs::fold;
-use crate::facts::{fitting_rows, settings_line, summarize};
+use crate::facts::{fitting_rows, is_unfolded, settings_line, summarize};
 use crate::markdown::{code, fenced, length, link};
+use crate::{LIMIT, first_screen};
 
 /// The maximum number of lines in the summary of a long change.
 const OUTLINE: usize = 40;
@@ -27,8 +27,9 @@ fn marker(run: &Run) -> String {
 #[must_use]
 pub fn of_run(view: &RunView, change: Option<&ProjectionView<'_>>) -> String {
     let summary = summarize(view, change, None);
-    let (alerts, context): (Vec<_>, Vec<_>) = summary.facts.iter().partition(|fact| fact.needs_attention());
-    let (facts, has_all_facts) = fitting_rows(&alerts, LIMIT / 2);
+    let context = summary.facts.iter().filter(|fact| !is_unfolded(fact) && fact.kind != FactKind::Summary);
+    let context: Vec<&Fact> = context.collect();
+    let (facts, has_all_facts) = first_screen::alerts(&summary.facts, LIMIT / 2);
     let head = head(view, &summary, &facts) + &details(view, &context);
     let RunSummary { overview: Some(overview), findings, .. } = summary else { return bounded(&head, "") };
     let text = overview.text(&TextStyle { marks: Marks::Diff, narrow: true, ..TextStyle::default() });
@@ -48,7 +49,9 @@ fn head(view: &RunView, summary: &RunSummary<'_>, facts: &str) -> String {
         text += &format!("{}\n\n", summary.tally());
     }
     text.extend(summary.verdict().map(|verdict| format!("{verdict}\n\n")));
+    text += &first_screen::summary(&summary.facts);
     text += facts;
+    text += if facts.ends_with("</details>\n") { "\n" } else { "" };
     let mut row = |label: &str, value: &str| text += &format!("- {}: {value}\n", capital(label));
     if let Some(failure) = &run.failure {
         row("failure", &format!("{} {}", code(failure.reason.code()), code(&inert(&failure.detail))));
@@ -70,7 +73,7 @@ fn details(view: &RunView, context: &[&Fact]) -> String {
     let mut text = fitting_rows(context, LIMIT / 8).0;
     text += &format!("- Run: {}, {}, {}\n", code(run.id.as_str()), code(run.status.as_str()), run.kind);
     text.extend(view.projection_digest().map(|digest| format!("- Projection: {}\n", code(&digest.to_string()))));
-    fold("Details", false, &text)
+    fold("Context", false, &text)
 }
 
 /// The change in a block, which is folded if it is long.

@@ -2,15 +2,16 @@
 
 use askama::Template;
 use askama::filters::HtmlSafe;
-use plangate_overview::{Fact, Finding};
+use plangate_overview::{Fact, FactKind, Finding};
 
 use crate::inline::{Pill, Prose, Time};
 use crate::resource_links::{NO_LINKS, ResourceLinks};
 
-/// The findings, and whatever else needs attention.
+/// What changes, the findings, and whatever else needs attention.
 #[derive(Debug, Template)]
 #[template(path = "findings.html")]
 pub struct Findings<'a> {
+    summary: Vec<&'a Fact>,
     facts: Vec<&'a Fact>,
     links: &'a ResourceLinks,
 }
@@ -20,7 +21,11 @@ impl HtmlSafe for Findings<'_> {}
 impl<'a> Findings<'a> {
     #[must_use]
     pub fn new(facts: &'a [Fact]) -> Self {
-        Self { facts: facts.iter().filter(|fact| fact.needs_attention()).collect(), links: &NO_LINKS }
+        Self {
+            summary: facts.iter().filter(|fact| fact.kind == FactKind::Summary).collect(),
+            facts: facts.iter().filter(|fact| fact.needs_attention()).collect(),
+            links: &NO_LINKS,
+        }
     }
 
     /// Links to a diff that has the same `links`.
@@ -31,7 +36,7 @@ impl<'a> Findings<'a> {
 
     #[must_use]
     pub const fn is_empty(&self) -> bool {
-        self.facts.is_empty()
+        self.facts.is_empty() && self.summary.is_empty()
     }
 
     /// The resources of a fact, each with the number of its place in the diff.
@@ -70,7 +75,7 @@ impl HtmlSafe for ContextFacts<'_> {}
 impl<'a> ContextFacts<'a> {
     #[must_use]
     pub fn new(facts: &'a [Fact]) -> Self {
-        Self { facts: facts.iter().filter(|fact| !fact.needs_attention()).collect() }
+        Self { facts: facts.iter().filter(|fact| !fact.needs_attention() && fact.kind != FactKind::Summary).collect() }
     }
 
     #[must_use]

@@ -109,6 +109,7 @@ fn hostile() -> Overview {
         counts: Default::default(),
         moved_blocks: Vec::new(),
         unlocks: false,
+        unchecked: Default::default(),
         imports: 0,
         moves: 0,
     }

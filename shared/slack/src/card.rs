@@ -19,7 +19,8 @@ pub(crate) const PRESS_REVIEW: &str = "This is only a summary. Press Review to r
 const MAX_TITLE_CHARS: usize = 150;
 const MAX_NAMED_AUTHORS: usize = 3;
 /// For each part of a row of a summary.
-const MAX_SUMMARY_CHARS: usize = 200;
+const MAX_SUMMARY_CHARS: usize = 300;
+const MAX_SEVERE_ROWS: usize = 8;
 
 /// Returns the parts of the first line: the title, which is `fallback` for a run without one, and the pull request.
 pub(crate) fn heading(run: &Run, fallback: &str) -> Vec<Value> {
@@ -86,6 +87,8 @@ pub(crate) fn drop_repeated(facts: &mut Vec<Fact>, run: &Run) {
 ///
 /// Without review links a card is all that some approvers get. It then has the whole context too, and can be as long as Slack allows.
 pub(crate) fn whole(facts: &[Fact], change: Vec<Value>, route: ApprovalRoute) -> Option<Vec<Value>> {
+    // The diff says what changes.
+    let facts = &Vec::from_iter(facts.iter().filter(|fact| fact.kind != FactKind::Summary).cloned());
     if route != ApprovalRoute::ReviewLink {
         return Some([facts::complete_blocks(facts)?, change].concat());
     }
@@ -114,7 +117,9 @@ fn lines_on_phone(block: &Value) -> usize {
 /// The kinds of rows in a summary. Each has its own room, so that many rows of one kind do not hide another.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum RowKind {
+    Summary,
     Warning,
+    Severe,
     Finding,
     Unchecked,
     Notice,
@@ -124,7 +129,10 @@ enum RowKind {
 impl RowKind {
     fn of(fact: &Fact) -> Option<Self> {
         match fact.kind {
+            FactKind::Summary => Some(Self::Summary),
+            _ if fact.is_severe() => Some(Self::Severe),
             FactKind::Finding(_) => Some(Self::Finding),
+            FactKind::Unreviewable if fact.weight == Weight::Plain => None,
             FactKind::Unchecked => Some(Self::Unchecked),
             FactKind::Forbidden | FactKind::Unreviewable => Some(Self::Warning),
             _ if fact.weight == Weight::Danger => Some(Self::Warning),
@@ -133,9 +141,12 @@ impl RowKind {
         }
     }
 
-    const fn max_rows(self) -> usize {
+    /// `severe` is the number of critical and high headlines.
+    const fn max_rows(self, severe: usize) -> usize {
         match self {
-            Self::Warning | Self::Finding => 3,
+            Self::Severe => MAX_SEVERE_ROWS,
+            Self::Summary | Self::Warning => 3,
+            Self::Finding => 3_usize.saturating_sub(severe),
             Self::Unchecked | Self::Notice | Self::Context => 2,
         }
     }
@@ -145,9 +156,12 @@ impl RowKind {
 pub(crate) fn summary(facts: &[Fact]) -> Vec<Value> {
     let mut shown = Vec::new();
     let mut omitted = Vec::new();
+    let severe = facts.iter().filter(|fact| fact.is_severe()).count();
     for (fact, kind) in facts.iter().filter_map(|fact| Some((fact, RowKind::of(fact)?))) {
-        if shown.iter().filter(|earlier| RowKind::of(earlier) == Some(kind)).count() < kind.max_rows() {
-            shown.push(Fact { detail: String::new(), links: Vec::new(), ..fact.clone() });
+        if shown.iter().filter(|earlier| RowKind::of(earlier) == Some(kind)).count() < kind.max_rows(severe) {
+            let brief = fact.to_brief();
+            let detail = if fact.is_finding() { brief.detail.clone() } else { String::new() };
+            shown.push(Fact { detail, links: Vec::new(), ..brief });
         } else {
             omitted.push(fact);
         }

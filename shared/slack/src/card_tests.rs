@@ -154,10 +154,9 @@ fn a_summary_has_room_for_each_kind_of_row_and_counts_the_rest() {
         Vec::from_iter(kinds.iter().flat_map(|&(kind, weight)| (0..9).map(move |number| row(kind, weight, number))));
     let text = json!(summary(&facts)).to_string();
 
-    assert!(
-        kinds.iter().all(|(kind, _)| text.contains(&format!("{kind:?} 0.")) && !text.contains(&format!("{kind:?} 3.")))
-    );
-    assert!(text.contains("6 findings (6 critical) and 20 other lines"), "{text}");
+    let shown = kinds.map(|(kind, _)| (0..9).filter(|number| text.contains(&format!("{kind:?} {number}."))).count());
+    assert_eq!(shown, [8, 2, 3, 2]);
+    assert!(text.contains("1 finding (1 critical) and 20 other lines"), "{text}");
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! The facts of a decision as lines below each other, which a phone can show. Slack reads no markup in rich text.
 
 use plangate_base::display::{capital, truncate};
-use plangate_overview::Fact;
+use plangate_overview::{Fact, FactKind};
 use serde_json::{Value, json};
 
 use crate::text::{TEXT_LIMIT, date, length};
@@ -13,7 +13,8 @@ const ROOM: usize = 7_000;
 
 /// The blocks with `facts`, each part of which is cut after `max_chars`. Those that need attention come first.
 pub(crate) fn blocks(facts: &[Fact], max_chars: usize) -> Vec<Value> {
-    let (alerts, context) = facts.iter().cloned().partition::<Vec<_>, _>(Fact::needs_attention);
+    let (alerts, context) =
+        facts.iter().cloned().partition::<Vec<_>, _>(|fact| fact.needs_attention() || fact.kind == FactKind::Summary);
     let paragraphs = [alerts, context].into_iter().filter(|facts| !facts.is_empty());
     paragraphs.map(|facts| rich_text(&paragraph(&facts, max_chars))).collect()
 }
@@ -40,7 +41,11 @@ fn paragraph(facts: &[Fact], max_chars: usize) -> Vec<Value> {
     for fact in facts {
         let start = if parts.is_empty() { "" } else { "\n" };
         let label = format!("{start}{}{}: ", fact.sign(), capital(&fact.label.to_lowercase()));
-        parts.push(if fact.label == last && !fact.is_finding() { text("\n• ") } else { bold(&label) });
+        match fact.kind {
+            FactKind::Summary => parts.extend((!start.is_empty()).then(|| text(start))),
+            _ if fact.label == last && !fact.is_finding() => parts.push(text("\n• ")),
+            _ => parts.push(bold(&label)),
+        }
         last = fact.label;
 
         let value = truncate(&fact.text, max_chars);

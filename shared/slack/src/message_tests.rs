@@ -155,9 +155,9 @@ fn a_waiting_run_is_shown_whole_with_what_is_needed_to_decide() {
         run.id.as_str(),
         "ana",
         "2 to add",
-        "+ terraform_data.x will be created\n      + input = \"one\"",
-        "+ terraform_data.y will be created\n      + input = \"two\"",
-        "Not checked: terraform_data.x will be created",
+        "+ terraform_data.x will be created  # not checked\n      + input = \"one\"",
+        "+ terraform_data.y will be created  # not checked\n      + input = \"two\"",
+        "Not checked: 2 changes",
         "Expires: ",
     ] {
         assert!(text.contains(part), "`{part}` is missing in\n{text}");
@@ -229,7 +229,7 @@ fn what_does_not_fit_is_summed_up_and_can_only_be_rejected() {
         within_limits(&message);
         assert_eq!(actions(&message), ["reject"]);
         let text = all(&message);
-        assert!(text.contains(" will be created"), "{text}");
+        assert!(text.contains("Adds "), "{text}");
         assert!(!text.contains("xxx"), "a value of the change: {text}");
         assert!(
             text.contains("This is only a summary") && text.contains(&format!("plangate approve {}", run.id)),

@@ -155,7 +155,11 @@ fn check(text: &str) -> Result<(), TestCaseError> {
                     title.and_then(|title| title.strip_prefix("<summary><code>")?.strip_suffix("</code></summary>"));
                 prop_assert!(
                     html == "</details>"
-                        || title == Some("<summary>Runs and commands</summary>")
+                        || title.is_some_and(|title| title
+                            .trim_start_matches("<summary>")
+                            .chars()
+                            .all(|c| c.is_ascii_alphanumeric() || " ,</>".contains(c))
+                            && title.matches('<').count() == 2)
                         || name.is_some_and(|name| !name.contains(['<', '>'])),
                     "{html}"
                 );
