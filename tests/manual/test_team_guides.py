@@ -93,7 +93,7 @@ def test_a_team_works_as_the_guides_say(laptop, tmp_path):
         change_shop(administrator, json.loads(blocks("operate/install.md", "json")[0])["workspaces"]["shop"])
         edit("Summer sale", "Autumn sale")
         propose(expect=0)
-        examples.console("automatic", excerpt(alice.run("plangate show latest"), "  status", "  changes", "  decided"))
+        examples.console("automatic", excerpt(alice.run("plangate show latest"), "  status", "  summary", "  decided"))
         examples.console("report", auditor.run("plangate audit report > report.csv"), auditor.run("cut -d , -f 1-3,6,7,10 report.csv").replace("\ufeff", ""))
 
         edit("shop:1.4.2", "shop:2.0.0")
