@@ -12,7 +12,7 @@ from local.lint.sources import SEPARATE_PACKAGES
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 # Each may import those before it.
-CORE = ["base", "plan", "hcl", "secrets", "findings", "catalog", "completion", "projection", "policy", "records", "guardrails", "auto-approval", "overview"]
+CORE = ["base", "plan", "hcl", "findings", "catalog", "secrets", "completion", "projection", "policy", "records", "guardrails", "auto-approval", "overview"]
 
 
 @pytest.fixture(scope="module")
