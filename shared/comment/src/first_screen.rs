@@ -32,7 +32,10 @@ pub(crate) fn alerts<'f>(facts: impl IntoIterator<Item = &'f Fact>, room: usize)
         let brief = (!is_folded).then(|| fact.to_brief());
         match &brief {
             Some(brief) if brief == fact => {}
-            Some(_) => folded.push(Fact { label: "", finding_count: 0, weight: Weight::Plain, ..fact.clone() }),
+            Some(brief) => {
+                let detail = fact.detail.strip_prefix(&brief.detail).unwrap_or(&fact.detail).trim_start().to_owned();
+                folded.push(Fact { label: "", detail, finding_count: 0, weight: Weight::Plain, ..fact.clone() });
+            }
             None => folded.push(fact.clone()),
         }
         open.extend(brief);

@@ -1,5 +1,7 @@
 //! Makes a sentence fit into a headline. What it loses becomes a detail.
 
+use plangate_base::display::and_more;
+
 /// Apart from its longest name.
 const MAX_CHARS: usize = 80;
 const LONG_NAME_CHARS: usize = 24;
@@ -100,10 +102,7 @@ fn with_counted_lists(sentence: &str) -> String {
         let (more, after) = counted.and_then(|(number, rest)| Some((number.parse().ok()?, rest))).unwrap_or((0, after));
         let only_reads = |name: &str| [":Describe", ":Get", ":List"].iter().any(|verb| name.contains(verb));
         let first = list.iter().min_by_key(|name| (only_reads(name), !name.contains('*'), !name.starts_with("iam:")));
-        text += &format!("`{}`", first.unwrap_or(&name));
-        if let others @ 1.. = list.len() - 1 + more {
-            text += &format!(" and {others} more");
-        }
+        text += &and_more(&format!("`{}`", first.unwrap_or(&name)), list.len() - 1 + more);
         text += after;
         list.clear();
     }

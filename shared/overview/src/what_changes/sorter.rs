@@ -2,6 +2,7 @@
 
 use std::collections::HashMap;
 
+use plangate_base::display::and_more;
 use plangate_guardrails::index::{Entry, Owner, WorkspaceIndex};
 use plangate_plan::value::Value;
 use plangate_projection::Shown;
@@ -95,11 +96,8 @@ impl<'s> Sorter<'s> {
     /// Writes who has a policy: " of role `web`".
     fn holders(&self, policy: &Entry) -> Option<String> {
         let holders = self.index.holders(policy)?.into_iter().map(|holder| nouns::owner(holder, self.index));
-        match holders.collect::<Option<Vec<_>>>()?.as_slice() {
-            [only] => Some(format!(" of {only}")),
-            [first, others @ ..] => Some(format!(" of {first} and {} more", others.len())),
-            [] => None,
-        }
+        let holders: Vec<_> = holders.collect::<Option<_>>()?;
+        Some(and_more(&format!(" of {}", holders.first()?), holders.len() - 1))
     }
 
     /// Writes "removes an ingress rule (port 22)".
