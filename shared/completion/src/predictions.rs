@@ -54,7 +54,7 @@ pub fn predict(sources: Sources<'_>, is_judged: fn(&str, &[&str]) -> bool) -> Pr
             Err(None) => {}
         }
     }
-    predictions
+    Predictions { holes: predictor.holes.addresses(), ..predictions }
 }
 
 fn wanted_attributes<'p>(

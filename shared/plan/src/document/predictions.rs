@@ -21,6 +21,9 @@ pub struct Predictions {
     pub values: Vec<Prediction>,
     /// The addresses and attributes that stay unknown because of a limit.
     pub limited: Vec<(String, String, PredictionLimit)>,
+    /// For the name of each hole, the address of the resource that it is a part of.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub holes: BTreeMap<String, String>,
 }
 
 /// The expected value of an attribute that is unknown, or has unknown parts. There is no debug output, because it may be a secret.

@@ -1,14 +1,15 @@
 //! What each hole stands for.
 
 use std::cell::RefCell;
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 
 use plangate_hcl::exact::{ExactValue, MASK, hole, hole_number};
 use plangate_plan::document::HOLE_BRACKETS;
 
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub(in crate::predictions) enum Hole {
-    /// A part that AWS or a provider chooses. People read its `name`, and its `owner` tells equal names apart.
+    /// A part that AWS or a provider chooses. People read its `name`, and its `owner` tells equal names apart: a provider, or an address and
+    /// an attribute with a space between them.
     Generated { name: String, owner: String },
     /// `path.module` or `path.root`. The engine spells it in its own way, so it only serves to find a template.
     Directory(String),
@@ -44,11 +45,18 @@ impl Holes {
             if !namesakes.contains(&number) {
                 namesakes.push(number);
             }
-            Some(match namesakes.iter().position(|one| *one == number)? {
-                0 => format!("{open}{name}{close}"),
-                position => format!("{open}{name}#{}{close}", position + 1),
-            })
+            Some(format!("{open}{}{close}", numbered(name, namesakes.iter().position(|one| *one == number)?)))
         })
+    }
+
+    /// The resource behind each hole that a prediction has shown.
+    pub(in crate::predictions) fn addresses(&self) -> BTreeMap<String, String> {
+        let (all, shown) = (self.all.borrow(), self.shown.borrow());
+        let holes = shown.values().flat_map(|numbers| numbers.iter().enumerate()).filter_map(|(position, number)| {
+            let Hole::Generated { name, owner } = all.get(*number)? else { return None };
+            Some((numbered(name, position), owner.rsplit_once(' ')?.0.to_owned()))
+        });
+        holes.collect()
     }
 
     pub(in crate::predictions) fn to_path(&self, text: &str) -> Option<String> {
@@ -68,4 +76,8 @@ impl Holes {
         }
         Some(result)
     }
+}
+
+fn numbered(name: &str, position: usize) -> String {
+    if position == 0 { name.to_owned() } else { format!("{name}#{}", position + 1) }
 }
