@@ -46,7 +46,7 @@ macro_rules! coded_enum {
             /// The variant with this code.
             #[must_use]
             pub fn of_code(code: &str) -> Option<Self> {
-                Self::ALL.iter().find(|each| each.code() == code).copied()
+                match code { $($code => Some(Self::$name),)* _ => None }
             }
 
             /// The meaning, in words for people.

@@ -4,7 +4,10 @@ use crate::index::{canonical, find};
 
 /// These say too little without the word before them, as in `security_group`.
 const VAGUE_NOUNS: [&str; 9] = ["account", "acl", "cluster", "filter", "gateway", "group", "instance", "plan", "vault"];
-const ACRONYMS: &str = "acl api cors dhcp dns ec2 ecs eks iam ip kms msk rds saml sql ssh url vpc vpn";
+const ACRONYMS: [&str; 19] = [
+    "acl", "api", "cors", "dhcp", "dns", "ec2", "ecs", "eks", "iam", "ip", "kms", "msk", "rds", "saml", "sql", "ssh",
+    "url", "vpc", "vpn",
+];
 
 /// The `noun` of a type, or else its name without the provider and the service: `aws_cloudwatch_log_group` is a `log group`.
 /// It is safe to print.
@@ -25,7 +28,7 @@ pub fn noun(kind: &str) -> String {
         [_, rest @ ..] => rest.join(" "),
     };
     let spelled = |word: &str| {
-        if ACRONYMS.split(' ').any(|known| known == word) { word.to_ascii_uppercase() } else { word.to_owned() }
+        if ACRONYMS.contains(&word) { word.to_ascii_uppercase() } else { word.to_owned() }
     };
     plain.split(' ').map(spelled).collect::<Vec<_>>().join(" ")
 }

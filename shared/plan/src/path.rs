@@ -126,7 +126,13 @@ pub fn is_name(key: &str) -> bool {
 
 /// The value with these parts at these paths. `None` if the paths do not fit together.
 pub fn join<'p, 'd>(parts: impl Iterator<Item = (&'p str, Value<'d>)>) -> Option<Value<'d>> {
-    let parsed = parts.map(|(path, part)| Some((parse(path).filter(|steps| steps.len() <= MAX_DEPTH)?, part)));
+    let parts: Vec<_> = parts.collect();
+    // Most resources have only whole attributes, which a redacted plan lists in the order of an object.
+    if parts.iter().all(|(path, _)| is_name(path)) && parts.is_sorted_by(|one, next| one.0 < next.0) {
+        return Some(Value::Object(parts.into_iter().map(|(name, part)| (name.to_owned().into(), part)).collect()));
+    }
+    let parsed =
+        parts.into_iter().map(|(path, part)| Some((parse(path).filter(|steps| steps.len() <= MAX_DEPTH)?, part)));
     let parsed: Vec<_> = parsed.collect::<Option<_>>()?;
     join_steps(&Vec::from_iter(parsed.iter().map(|(steps, part)| (steps.as_slice(), part))))
 }
