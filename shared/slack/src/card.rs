@@ -20,7 +20,10 @@ const MAX_TITLE_CHARS: usize = 150;
 const MAX_NAMED_AUTHORS: usize = 3;
 /// For each part of a row of a summary.
 const MAX_SUMMARY_CHARS: usize = 300;
-const MAX_SEVERE_ROWS: usize = 8;
+/// About as many as Slack takes. Only the first have their place.
+const MAX_SEVERE_ROWS: usize = 30;
+const MAX_DETAILED_ROWS: usize = 4;
+const MAX_WARNING_ROWS: usize = 6;
 
 /// Returns the parts of the first line: the title, which is `fallback` for a run without one, and the pull request.
 pub(crate) fn heading(run: &Run, fallback: &str) -> Vec<Value> {
@@ -141,11 +144,17 @@ impl RowKind {
         }
     }
 
-    /// `severe` is the number of critical and high headlines.
+    /// Whether such a row gives way before any severe headline or warning does.
+    const fn is_minor(self) -> bool {
+        matches!(self, Self::Finding | Self::Unchecked | Self::Notice)
+    }
+
+    /// `severe` is the number of critical and high headlines that are shown.
     const fn max_rows(self, severe: usize) -> usize {
         match self {
-            Self::Severe => MAX_SEVERE_ROWS,
-            Self::Summary | Self::Warning => 3,
+            Self::Severe => severe,
+            Self::Warning => MAX_WARNING_ROWS,
+            Self::Summary => 3,
             Self::Finding => 3_usize.saturating_sub(severe),
             Self::Unchecked | Self::Notice | Self::Context => 2,
         }
@@ -154,17 +163,30 @@ impl RowKind {
 
 /// Returns the blocks with the first rows of each kind, for a card that does not have the whole change. The others are counted.
 pub(crate) fn summary(facts: &[Fact]) -> Vec<Value> {
+    let severe = facts.iter().filter(|fact| fact.is_severe()).count();
+    let mut attempts = (1..=severe.min(MAX_SEVERE_ROWS)).rev().map(|shown| summary_with(facts, shown, shown < severe));
+    attempts.find(|blocks| facts::fit(blocks)).unwrap_or_else(|| summary_with(facts, severe.min(1), severe > 1))
+}
+
+fn summary_with(facts: &[Fact], severe: usize, is_cut: bool) -> Vec<Value> {
+    let cuts_warnings =
+        facts.iter().filter(|fact| RowKind::of(fact) == Some(RowKind::Warning)).count() > MAX_WARNING_ROWS;
     let mut shown = Vec::new();
     let mut omitted = Vec::new();
-    let severe = facts.iter().filter(|fact| fact.is_severe()).count();
     for (fact, kind) in facts.iter().filter_map(|fact| Some((fact, RowKind::of(fact)?))) {
-        if shown.iter().filter(|earlier| RowKind::of(earlier) == Some(kind)).count() < kind.max_rows(severe) {
-            let brief = fact.to_brief();
-            let detail = if fact.is_finding() { brief.detail.clone() } else { String::new() };
-            shown.push(Fact { detail, links: Vec::new(), ..brief });
-        } else {
+        let position = shown.iter().filter(|earlier| RowKind::of(earlier) == Some(kind)).count();
+        if position >= kind.max_rows(severe) || ((is_cut || cuts_warnings) && kind.is_minor()) {
             omitted.push(fact);
+            continue;
         }
+        let mut row = Fact { links: Vec::new(), ..fact.to_brief() };
+        if position >= MAX_DETAILED_ROWS {
+            row.resources.clear();
+        }
+        if !fact.is_finding() || (is_cut && position >= MAX_DETAILED_ROWS) {
+            row.detail.clear();
+        }
+        shown.push(row);
     }
 
     shown.extend((!omitted.is_empty()).then(|| Fact::new("not shown", describe_omitted(&omitted), Weight::Notice)));

@@ -139,7 +139,7 @@ fn a_notification_has_the_worst_severity_and_the_title_as_text() {
 }
 
 #[test]
-fn a_summary_has_room_for_each_kind_of_row_and_counts_the_rest() {
+fn a_summary_that_cuts_warnings_has_no_lesser_rows_and_counts_the_rest() {
     let row = |kind, weight, number| Fact {
         finding_count: u64::from(matches!(kind, FactKind::Finding(_))),
         ..Fact::new("row", format!("{kind:?} {number}."), weight).with_kind(kind)
@@ -155,8 +155,8 @@ fn a_summary_has_room_for_each_kind_of_row_and_counts_the_rest() {
     let text = json!(summary(&facts)).to_string();
 
     let shown = kinds.map(|(kind, _)| (0..9).filter(|number| text.contains(&format!("{kind:?} {number}."))).count());
-    assert_eq!(shown, [8, 2, 3, 2]);
-    assert!(text.contains("1 finding (1 critical) and 20 other lines"), "{text}");
+    assert_eq!(shown, [9, 0, 6, 0]);
+    assert!(text.contains("21 lines"), "{text}");
 }
 
 #[test]
@@ -250,4 +250,19 @@ fn the_words_of_cards_before_and_at_the_merge() {
     let confirmation = &cards[0].blocks.last().unwrap()["elements"][0]["confirm"];
     let confirmation = format!("{} {}", confirmation["text"]["text"], confirmation["confirm"]["text"]);
     insta::assert_snapshot!(format!("{confirmation}\n\n{}", words(&cards)));
+}
+
+#[test]
+fn severe_headlines_are_cut_last() {
+    let card = |severe: usize| {
+        let headline = |number| {
+            Fact::new("HIGH", format!("headline-{number}."), Weight::Danger)
+                .with_kind(FactKind::Finding(Severity::High))
+        };
+        let unchecked = Fact::new("not checked", "minor-row", Weight::Notice).with_kind(FactKind::Unchecked);
+        let text = json!(summary(&Vec::from_iter((0..severe).map(headline).chain([unchecked])))).to_string();
+        (text.matches("headline-").count(), text.contains("minor-row"))
+    };
+    assert_eq!(card(20), (20, true));
+    assert_eq!(card(200), (MAX_SEVERE_ROWS, false));
 }

@@ -21,7 +21,12 @@ pub(crate) fn blocks(facts: &[Fact], max_chars: usize) -> Vec<Value> {
 
 /// The blocks with all of `facts`, if they fit.
 pub(crate) fn complete_blocks(facts: &[Fact]) -> Option<Vec<Value>> {
-    LENGTHS.into_iter().map(|max| blocks(facts, max)).find(|blocks| length(&json!(blocks).to_string()) <= ROOM)
+    LENGTHS.into_iter().map(|max| blocks(facts, max)).find(|blocks| fit(blocks))
+}
+
+/// Whether the blocks of facts leave room for the rest of a message.
+pub(crate) fn fit(blocks: &[Value]) -> bool {
+    length(&json!(blocks).to_string()) <= ROOM
 }
 
 /// A line of links. As buttons, each click on them would be sent to plangate.
@@ -48,7 +53,8 @@ fn paragraph(facts: &[Fact], max_chars: usize) -> Vec<Value> {
         }
         last = fact.label;
 
-        let value = truncate(&fact.text, max_chars);
+        // A summary ends with the count of what it leaves out.
+        let value = truncate(&fact.text, if fact.kind == FactKind::Summary { 2 * max_chars } else { max_chars });
         match value.split_once("://").filter(|_| fact.is_link) {
             // The proposer names this URL, so the text shows where it leads.
             Some((_, shown)) => parts.push(link(&fact.text, shown)),
