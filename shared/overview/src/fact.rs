@@ -158,6 +158,15 @@ impl Fact {
         brief
     }
 
+    /// Splits `detail` into what stays open, and what is folded.
+    #[must_use]
+    pub fn split_detail(&self) -> (&str, &str) {
+        match self.detail.strip_prefix(&self.open_detail) {
+            Some(rest) if self.is_finding() => (&self.open_detail, rest.trim_start()),
+            _ => (&self.detail, ""),
+        }
+    }
+
     /// Whether it belongs to the summary, and so must not be folded away.
     #[must_use]
     pub fn needs_attention(&self) -> bool {
