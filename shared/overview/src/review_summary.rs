@@ -49,7 +49,8 @@ impl<'a> ReviewSummary<'a> {
 
     /// Adds rows after those that need attention.
     pub fn add_alerts(&mut self, rows: impl IntoIterator<Item = Fact>) {
-        let position = self.group.facts.iter().take_while(|fact| fact.needs_attention()).count();
+        let position =
+            self.group.facts.iter().take_while(|fact| fact.needs_attention() || fact.kind == FactKind::Summary).count();
         self.group.facts.splice(position..position, rows);
     }
 
