@@ -14,7 +14,6 @@ use plangate_guardrails::users::in_other_plans;
 use plangate_overview::{Judged, PlanSummary, ReviewSummary};
 use plangate_policy::never_applies;
 use plangate_projection::ProjectionView;
-use plangate_records::rule_sets::ReviewRules;
 
 use crate::arguments::ReviewArguments;
 use crate::batch::{Batch, LoadedInput};
@@ -145,7 +144,7 @@ fn new_judge(arguments: &ReviewArguments) -> Result<Judge, FileError> {
         has_configuration_flag: arguments.configuration.is_some(),
         has_several_plans: false,
         outputs: SharedOutputs::default(),
-        routine_rules: ReviewRules::for_routine(&arguments.sets),
+        routine_sets: arguments.sets.clone(),
     })
 }
 

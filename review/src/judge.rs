@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
-use plangate_auto_approval::rules;
-use plangate_auto_approval::rules::{Acceptance, Circumstances};
+use plangate_auto_approval::routine;
+use plangate_auto_approval::rules::Acceptance;
 use plangate_bundle::WorkingDirectory;
 use plangate_files::FileError;
 use plangate_findings::{Detail, Finding, FindingRecord, ForbidMatch, Reason, filter_path};
@@ -18,7 +18,7 @@ use plangate_plan::document::PlanDocument;
 use plangate_plan::provider_target::{ProviderTarget, Setting};
 use plangate_policy::{MaxChanges, Policy};
 use plangate_projection::{FORMAT, Projection, ProjectionView, own_account};
-use plangate_records::rule_sets::ReviewRules;
+use plangate_records::rule_sets::NamedSet;
 use plangate_rules::{ExplainingEngine, Explanation, Sandbox};
 use plangate_secrets::{CheckMessages, PlanOutline, RedactionNote, RedactionPolicy};
 
@@ -44,7 +44,7 @@ pub(crate) struct Judge {
     pub(crate) has_several_plans: bool,
     pub(crate) outputs: SharedOutputs,
     /// The rule sets that decide which changes are routine.
-    pub(crate) routine_rules: ReviewRules,
+    pub(crate) routine_sets: Vec<NamedSet>,
 }
 
 /// A plan without its secrets.
@@ -223,8 +223,12 @@ impl Judge {
 
     /// Returns what the rule sets accept of a plan: nothing, if they fail.
     pub(crate) fn accepted(&self, plan: &JudgedPlan, view: &ProjectionView<'_>) -> Vec<Acceptance> {
-        let circumstances = Circumstances { policy: "", account: plan.rules_account.as_deref().unwrap_or_default() };
-        rules::evaluate(&Sandbox::of_this_program(), &self.routine_rules, view, circumstances).unwrap_or_default()
+        routine::accepted(
+            &Sandbox::of_this_program(),
+            &self.routine_sets,
+            view,
+            plan.rules_account.as_deref().unwrap_or_default(),
+        )
     }
 
     /// Judges the plan with only its known secrets redacted. Custom rules do not run, because their findings can repeat a value.

@@ -5,6 +5,7 @@ mod acceptance;
 mod assessment;
 pub mod changes;
 mod proof;
+pub mod routine;
 pub mod rules;
 pub mod sample;
 

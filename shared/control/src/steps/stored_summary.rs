@@ -1,6 +1,7 @@
 //! What the step `guard` stores for display, so that lists and messages need no plan. No decision depends on it.
 
-use plangate_auto_approval::rules::{self, AcceptanceEngine, Circumstances};
+use plangate_auto_approval::routine;
+use plangate_auto_approval::rules::AcceptanceEngine;
 use plangate_base::record_format::Feature;
 use plangate_findings::{ChangeVerdicts, FindingRecord, GuardrailRecord, SeverityCounts};
 use plangate_guardrails::completion::{Completion, EvaluatedPlan};
@@ -11,7 +12,6 @@ use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
 use plangate_projection::{Projection, ProjectionView};
 use plangate_records::audit::ShownFindings;
-use plangate_records::rule_sets::ReviewRules;
 use plangate_records::run::Run;
 use plangate_records::run::apply_warnings::ApplyWarnings;
 use plangate_records::run::upstream_comparison::UpstreamComparison;
@@ -106,9 +106,8 @@ impl JudgedPlan<'_, '_> {
     ) -> (Judgement, ChangeVerdicts) {
         let sets = run.pinned.as_ref().map_or(&[][..], |pinned| pinned.spec.reviewer.sets());
         let account = self.context.account.as_deref();
-        let circumstances = Circumstances { policy: "", account: account.unwrap_or_default() };
         let rules = || match self.is_small() {
-            true => rules::evaluate(engine, &ReviewRules::for_routine(sets), view, circumstances).unwrap_or_default(),
+            true => routine::accepted(engine, sets, view, account.unwrap_or_default()),
             false => Vec::new(),
         };
 
