@@ -175,7 +175,9 @@ impl Writer<'_> {
             _ => self.lines(&group.lines, 7),
         }
         if let Some(folded) = group.folded.text() {
-            let _ = writeln!(self.out, "        # {}", self.shortened(&folded));
+            for line in comment_lines(&self.shortened(&folded)) {
+                let _ = writeln!(self.out, "        # {line}");
+            }
         }
         if group.unchanged > 0 {
             let plural = if group.unchanged == 1 { "" } else { "s" };
@@ -331,4 +333,18 @@ fn wrapped(text: &str) -> Vec<String> {
     }
     rows.push(row);
     rows.iter().map(|row| row.trim_end().to_owned()).collect()
+}
+
+/// Breaks a list of attributes after its commas, because a diff in a comment scrolls and does not wrap.
+fn comment_lines(list: &str) -> Vec<String> {
+    const MAX_CHARS: usize = 110;
+    let mut lines = Vec::<String>::new();
+    for item in list.split_inclusive(", ") {
+        match lines.last_mut() {
+            Some(line) if line.len() + item.len() <= MAX_CHARS => line.push_str(item),
+            Some(_) => lines.push(format!("  {item}")),
+            None => lines.push(item.to_owned()),
+        }
+    }
+    lines.iter().map(|line| line.trim_end().to_owned()).collect()
 }
