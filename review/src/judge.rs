@@ -150,7 +150,7 @@ impl Judge {
             facts.push(Fact::new("note", text, Weight::Notice).with_kind(FactKind::Limitation));
         }
         facts.extend(Fact::from_rule_warnings(outcome.rule_warnings()));
-        facts.extend(self.target_facts(&targets));
+        facts.extend(self.target_facts(&providers::targets_in_use(&targets, &plan, &projection)));
 
         // The notes would call a guess "marked as sensitive".
         let note_count = if redaction.gap.is_some() { 0 } else { MAX_REDACTION_NOTES };
@@ -274,6 +274,9 @@ impl Judge {
     fn target_facts(&self, targets: &[ProviderTarget]) -> Vec<Fact> {
         let places = targets.iter().filter_map(|target| match (&target.account, &target.region) {
             (Setting::Known(account), Setting::Known(region)) => Some(format!("{account} in {region}")),
+            (Setting::Known(account), _) if targets.len() > 1 => {
+                Some(format!("{account} in a region that the plan does not show"))
+            }
             (Setting::Known(account), _) => Some(account.clone()),
             _ if self.has_several_plans => {
                 Some("unknown, so overwrites between plans are found only for globally unique names".to_owned())

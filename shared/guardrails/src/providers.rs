@@ -4,10 +4,14 @@ use std::collections::BTreeSet;
 
 use plangate_base::record_format::{Feature, RecordFormat};
 use plangate_findings::{Detail, Finding, FindingRecord, Reason, VersionChange};
+use plangate_plan::address::block_of_address;
 use plangate_plan::document::PlanDocument;
-use plangate_plan::provider_target::{MAX_TARGETS, ProviderTarget, Setting, account_of};
+use plangate_plan::provider_target::{MAX_TARGETS, ProviderTarget, Setting, account_of, is_region};
 use plangate_plan::setup::ProviderVersion;
+use plangate_projection::Projection;
 use plangate_secrets::{RedactionPolicy, SecretSearch};
+
+use crate::object_name::visible_text;
 
 /// The first version of the rule set with this rule.
 pub const SINCE: u32 = 7;
@@ -56,6 +60,39 @@ pub fn targets_without(
         targets.push(target("(others)", &Setting::Unknown, &Setting::Unknown));
     }
     targets
+}
+
+/// For display: those of the `targets` that resources use. Where an expression sets the region, each region that their resources show.
+#[must_use]
+pub fn targets_in_use(
+    targets: &[ProviderTarget],
+    document: &PlanDocument<'_>,
+    projection: &Projection,
+) -> Vec<ProviderTarget> {
+    let providers = &document.facts().aws.of_blocks;
+    let mut used: Vec<_> =
+        targets.iter().filter(|target| providers.values().any(|one| *one == target.provider)).collect();
+    if used.is_empty() {
+        used.extend(targets);
+    }
+
+    let view = used.iter().any(|target| target.region == Setting::Unknown).then(|| projection.view().ok()).flatten();
+    let shown = view.iter().flat_map(|view| &view.resources).filter_map(|resource| {
+        let region = resource.attributes.iter().find(|one| one.path == "region")?;
+        let region = visible_text(region.after.as_ref().or(region.before.as_ref())?).filter(|text| is_region(text))?;
+        Some((providers.get(&block_of_address(&resource.address))?, region))
+    });
+    let shown: BTreeSet<_> = shown.collect();
+
+    let with_regions = |target: &ProviderTarget| {
+        let own =
+            shown.iter().filter(|(provider, _)| **provider == target.provider && target.region == Setting::Unknown);
+        let own: Vec<_> = own
+            .map(|(_, region)| ProviderTarget { region: Setting::Known((*region).to_owned()), ..target.clone() })
+            .collect();
+        if own.is_empty() { vec![target.clone()] } else { own }
+    };
+    used.into_iter().flat_map(with_regions).collect()
 }
 
 /// Compares `targets` with those of the last applied run. `applied` is empty if there is nothing to compare with.
