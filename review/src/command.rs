@@ -183,7 +183,7 @@ fn summarize<'a>(judge: &Judge, plan: &'a JudgedPlan, view: &'a ProjectionView<'
         gaps: Some(&plan.gaps),
         hidden: Some(&plan.hidden),
         completion: Some(&plan.completion),
-        unchanged: Some(&plan.unchanged),
+        supplement: Some(&plan.supplement),
     };
 
     let rules = || if plan.has_ignored_files { Vec::new() } else { judge.accepted(plan, view) };

@@ -9,7 +9,7 @@ use plangate_bundle::WorkingDirectory;
 use plangate_files::FileError;
 use plangate_findings::{Detail, Finding, FindingRecord, ForbidMatch, Reason, filter_path};
 use plangate_guardrails::completion::{Completion, EvaluatedPlan};
-use plangate_guardrails::index::UnchangedResources;
+use plangate_guardrails::index::IndexSupplement;
 use plangate_guardrails::unset_values::ConfigurationGaps;
 use plangate_guardrails::users::PlanUsage;
 use plangate_guardrails::{GuardContext, Guardrails, HiddenValues, providers};
@@ -65,7 +65,7 @@ pub(crate) struct JudgedPlan {
     pub(crate) gaps: ConfigurationGaps,
     pub(crate) hidden: HiddenValues,
     pub(crate) completion: Completion,
-    pub(crate) unchanged: UnchangedResources,
+    pub(crate) supplement: IndexSupplement,
     /// For the unreviewable values whose sources are known, by their addresses and attributes.
     pub(crate) fingerprints: Fingerprints,
     pub(crate) facts: Vec<Fact>,
@@ -190,7 +190,7 @@ impl Judge {
             has_ignored_files: why_ignored.is_some(),
             gaps,
             completion,
-            unchanged: UnchangedResources::new(&plan, &projection, &self.redactions),
+            supplement: IndexSupplement::new(&plan, &projection, &self.redactions),
             fingerprints: fingerprints.unwrap_or_default(),
             hidden: HiddenValues::new(&plan, &projection, &self.redactions, outcome.findings(), account.as_deref()),
             redactions: redaction_notes(&projection, &plan, &self.redactions, note_count),
@@ -300,7 +300,7 @@ fn limitations(why_ignored: Option<&str>, lacks_files: bool, redaction: &Redacti
         ignored.or_else(|| lacks_files.then(|| "The configuration files of this plan were not found".to_owned()));
     let redacted = redaction.gap.map(|gap| {
         let remedy = match gap {
-            ConfigurationGap::AllFiles => "If you have the files that were planned, passing them with `--configuration DIRECTORY` shows more",
+            ConfigurationGap::AllFiles => "With the planned files, `--configuration DIRECTORY` shows more",
             ConfigurationGap::OutdatedFiles => {
                 "The configuration files are newer than the plan. If they are the files that were planned, `--configuration DIRECTORY` shows more"
             }

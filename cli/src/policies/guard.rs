@@ -8,6 +8,7 @@ use plangate_findings::{
     Finding, FindingRecord, Grade, GuardrailRecord, Reason, RequiredApproval, Severity, SeverityCounts,
 };
 use plangate_guardrails::completion::{Completion, EvaluatedPlan};
+use plangate_guardrails::index::WorkspaceIndex;
 use plangate_guardrails::objects::moved_blocks;
 use plangate_guardrails::unset_values::ConfigurationGaps;
 use plangate_guardrails::{Described, GuardContext, Guardrails, HiddenValues, describe, providers};
@@ -85,7 +86,7 @@ pub(crate) fn guard(console: &Console, args: &Guard) -> Result<Exit, CliError> {
         gaps: gaps.as_ref(),
         hidden: hidden.as_ref(),
         completion: completion.as_ref(),
-        unchanged: None,
+        supplement: None,
     };
     let warning = view.as_ref().and_then(UnreviewableWarning::from_plan);
     let notes = record.forbid.iter().map(ToString::to_string).chain(warning.map(|warning| warning.to_note()));
@@ -93,7 +94,7 @@ pub(crate) fn guard(console: &Console, args: &Guard) -> Result<Exit, CliError> {
     let findings = plangate_overview::explain_all(&record.findings, &judged);
     if console.json {
         let approvals = Some(outcome.approvals()).filter(|approvals| !approvals.is_empty());
-        let mut described = describe(&record.findings, judged.change, judged.account);
+        let mut described = describe(&record.findings, judged.change.map(WorkspaceIndex::new).as_ref(), judged.account);
         described.sort_by_key(Described::rank);
         let described = described.into_iter().filter_map(|one| {
             let severity = one.severity();

@@ -2,24 +2,26 @@
 
 use serde_json::{Value, json};
 
-use crate::project::{FORMATS, Project, SECRET, create, plan, row};
+use crate::project::{FORMATS, Project, SECRET, create, open_ssh, plan, row};
 
-fn unchanged(address: &str, values: &Value) -> Value {
+const FUNCTION: &str = "arn:aws:lambda:eu-west-1:111122223333:function:f";
+
+pub(crate) fn unchanged(address: &str, values: &Value) -> Value {
     row(address, "no-op", values, values)
 }
 
-fn update(address: &str, before: &Value, changes: &Value) -> Value {
+pub(crate) fn update(address: &str, before: &Value, changes: &Value) -> Value {
     let mut after = before.clone();
     after.as_object_mut().unwrap().extend(changes.as_object().unwrap().clone());
     row(address, "update", before, &after)
 }
 
-fn with(mut row: Value, field: &str, value: Value) -> Value {
+pub(crate) fn with(mut row: Value, field: &str, value: Value) -> Value {
     row["change"][field] = value;
     row
 }
 
-fn group(label: &str, name: &str) -> Value {
+pub(crate) fn group(label: &str, name: &str) -> Value {
     unchanged(&format!("aws_security_group.{label}"), &json!({ "id": format!("sg-0{}", label.len()), "name": name }))
 }
 
@@ -33,7 +35,7 @@ fn allowing(actions: &[&str]) -> String {
     json!({ "Statement": [{ "Effect": "Allow", "Action": actions, "Resource": "*" }] }).to_string()
 }
 
-fn task(flag: &str, more: &[&str]) -> String {
+pub(crate) fn task(flag: &str, more: &[&str]) -> String {
     let variables = more.iter().map(|name| json!({ "name": name, "value": "1" }));
     let variables: Vec<Value> = variables.chain([json!({ "name": "ANALYTICS", "value": flag })]).collect();
     json!([{ "name": "app", "image": "shop:1", "environment": variables }]).to_string()
@@ -64,6 +66,12 @@ fn cases() -> Vec<(&'static str, Vec<Value>)> {
     let release = |image| {
         let before = json!({ "function_name": "api", "image_uri": "registry.example/team/api:7" });
         update("aws_lambda_function.api", &before, &json!({ "image_uri": image }))
+    };
+    let ingress = |first, last| json!({ "name": "web", "ingress": [{ "protocol": "tcp", "from_port": first, "to_port": last, "cidr_blocks": ["10.0.0.0/8"] }] });
+    let trust = |key: &str, values: &[&str]| {
+        let issuer = json!({ "Federated": "arn:aws:iam::111122223333:oidc-provider/issuer.example" });
+        let statement = json!({ "Effect": "Allow", "Principal": issuer, "Action": "sts:AssumeRoleWithWebIdentity", "Condition": { "StringLike": { key: values } } });
+        json!({ "name": "ci-20270103174328527900000001", "name_prefix": "ci-", "assume_role_policy": json!({ "Statement": [statement] }).to_string() })
     };
     let cluster = |name| {
         let network = json!([{ "endpoint_public_access": true, "public_access_cidrs": ["0.0.0.0/0"] }]);
@@ -119,19 +127,55 @@ fn cases() -> Vec<(&'static str, Vec<Value>)> {
                 .chain([database("new"), row("aws_sqs_queue.old", "delete", &json!({ "name": "old" }), &Value::Null)])
                 .collect(),
         ),
+        ("a narrower range of ports", vec![update("aws_security_group.web", &ingress(80, 82), &ingress(80, 81))]),
+        ("a wider range of ports", vec![update("aws_security_group.web", &ingress(81, 81), &ingress(80, 83))]),
+        (
+            "the tag of a part",
+            vec![update(
+                "aws_route_table.a",
+                &json!({ "vpc_id": "vpc-1", "tags": { "Tier": "a" } }),
+                &json!({ "tags": { "Tier": "b" } }),
+            )],
+        ),
+        ("a new parameter", vec![create("aws_ssm_parameter.a", &json!({ "name": "/a", "overwrite": false }))]),
+        (
+            "a parameter that overwrites",
+            vec![create("aws_ssm_parameter.a", &json!({ "name": "/a", "overwrite": true }))],
+        ),
+        (
+            "a further OIDC subject",
+            vec![update(
+                "aws_iam_role.ci",
+                &trust("issuer.example:sub", &["repo:acme/a:*"]),
+                &trust("issuer.example:sub", &["repo:acme/a:*", "repo:acme/b:main"]),
+            )],
+        ),
+        (
+            "a further external id",
+            vec![update(
+                "aws_iam_role.ci",
+                &trust("sts:ExternalId", &["first-word"]),
+                &trust("sts:ExternalId", &["first-word", "second-word"]),
+            )],
+        ),
         ("equal headlines", vec![cluster("blue"), cluster("green")]),
     ]
 }
 
-#[test]
-fn a_review_begins_with_what_changes() {
-    let texts = cases().into_iter().map(|(name, rows)| {
+/// What the comment of each plan has between its heading and its first fold.
+pub(crate) fn first_screens(cases: Vec<(&str, Vec<Value>)>) -> String {
+    let texts = cases.into_iter().map(|(name, rows)| {
         let markdown = Project::with_plan(&plan(rows)).review("plan.json --markdown").out;
         let open =
             markdown.lines().skip(1).take_while(|line| !line.starts_with("<details")).filter(|line| !line.is_empty());
         format!("# {name}\n{}\n", open.collect::<Vec<_>>().join("\n"))
     });
-    insta::assert_snapshot!(texts.collect::<Vec<_>>().join("\n"));
+    texts.collect::<Vec<_>>().join("\n")
+}
+
+#[test]
+fn a_review_begins_with_what_changes() {
+    insta::assert_snapshot!(first_screens(cases()));
 }
 
 #[test]
@@ -228,4 +272,93 @@ fn an_update_that_follows_a_replacement_is_folded_unless_it_can_be_more() {
     assert!(!summary("kms_master_key_id", replaced()).contains("kms_master_key_id"));
     assert!(summary("kms_master_key_id", json!(["create"])).contains("kms_master_key_id"));
     assert!(summary("policy", replaced()).contains("`policy`"));
+}
+
+#[test]
+fn a_new_group_of_another_module_has_its_own_name() {
+    let group = |name: &str| {
+        let new = create(&format!("module.{name}.aws_security_group.this"), &json!({ "name": name }));
+        with(new, "after_unknown", json!({ "id": true }))
+    };
+    let rule = create(
+        "module.db.aws_vpc_security_group_ingress_rule.this[0]",
+        &json!({ "ip_protocol": "tcp", "from_port": 5432, "to_port": 5432 }),
+    );
+    let rule = with(rule, "after_unknown", json!({ "security_group_id": true, "referenced_security_group_id": true }));
+    let project = Project::with_plan(&plan([group("app"), group("db"), rule]));
+    project.write("main.tf", "module app {\n source = \"./group\"\n peers = []\n}\nmodule db {\n source = \"./group\"\n peers = [module.app.id]\n}");
+
+    let own = r#"join("", [aws_security_group.this.id])"#;
+    for (owner, peer, names) in [(own, "var.peers[0]", ["db", "app"]), ("var.peers[0]", own, ["app", "db"])] {
+        let rule =
+            format!("count = length(var.peers)\n security_group_id = {owner}\n referenced_security_group_id = {peer}");
+        let blocks = format!(
+            "resource aws_security_group this {{}}\nresource aws_vpc_security_group_ingress_rule this {{\n{rule}\n}}"
+        );
+        project.write("group/main.tf", format!("variable peers {{}}\noutput id {{ value = {own} }}\n{blocks}"));
+
+        let review = project.json("plan.json --configuration .");
+        let headline = review["findings"][0]["headline"].as_str().unwrap_or_default();
+        assert_eq!(headline.split('`').skip(1).step_by(2).collect::<Vec<_>>(), names, "{review}");
+    }
+}
+
+#[test]
+fn a_provisioner_that_the_policy_allows_may_still_change_what_exists() {
+    let summary = |provisioners: Value| {
+        let mut whole = plan([create("terraform_data.a", &json!({}))]);
+        whole["configuration"]["root_module"]["resources"] = json!([{ "address": "terraform_data.a", "mode": "managed", "type": "terraform_data", "name": "a", "provisioners": provisioners }]);
+        let project = Project::with_plan(&whole);
+        project.write("policy.json", r#"{"schema": "plangate.policy.v1", "deny_program_execution": false}"#);
+        let review = project.json("plan.json --policy policy.json");
+        assert_eq!(review["findings"], json!([]), "{review}");
+        review["plans"][0]["summary"][0].as_str().unwrap().to_owned()
+    };
+    let (plain, provisioned) = (summary(json!([])), summary(json!([{ "type": "local-exec" }])));
+    assert!(plain.starts_with(&provisioned) && plain != provisioned);
+}
+
+#[test]
+fn the_region_is_that_of_the_resources_and_not_of_an_unused_alias() {
+    let queue = json!({ "arn": "arn:aws:sqs:eu-west-2:111122223333:a", "region": "eu-west-2", "delay_seconds": 0 });
+    let mut whole = plan([update("aws_sqs_queue.a", &queue, &json!({ "delay_seconds": 1 }))]);
+    let provider = |region| json!({ "name": "aws", "full_name": "registry.opentofu.org/hashicorp/aws", "expressions": { "region": region } });
+    whole["configuration"] = json!({
+        "provider_config": { "aws": provider(json!({ "references": ["var.region"] })), "aws.east": provider(json!({ "constant_value": "us-east-1" })) },
+        "root_module": { "resources": [{ "address": "aws_sqs_queue.a", "mode": "managed", "type": "aws_sqs_queue", "provider_config_key": "aws" }] },
+    });
+    let text = Project::with_plan(&whole).review("plan.json").out;
+    assert!(text.contains(" eu-west-2\n") && !text.contains("us-east-1"), "{text}");
+}
+
+#[test]
+fn equal_updates_have_the_verdicts_that_each_has_alone() {
+    let retention = |(number, days): (usize, u32)| {
+        let before = json!({ "id": number.to_string(), "name": number.to_string(), "retention_in_days": 30 });
+        update(&format!("aws_cloudwatch_log_group.a[{number}]"), &before, &json!({ "retention_in_days": days }))
+    };
+    let unchecked = |rows: &[Value]| {
+        Project::with_plan(&plan(rows.to_vec())).json("plan.json")["plans"][0]["unchecked"].as_array().unwrap().clone()
+    };
+
+    let mut rows: Vec<Value> = [90, 3653, 90, 3653, 90].into_iter().enumerate().map(retention).collect();
+    rows[4]["change"]["after"]["name"] = json!("renamed");
+    let alone: Vec<Value> = rows.chunks(1).flat_map(unchecked).collect();
+    assert_eq!(alone.len(), 3);
+    assert_eq!(unchecked(&rows), alone);
+}
+
+#[test]
+fn why_a_review_fails_comes_after_its_findings() {
+    let text = Project::with_plan(&plan([open_ssh("aws_security_group.a")])).review("plan.json --fail-on high").out;
+    assert!(text.find("CRITICAL").unwrap() < text.find("FAILED").unwrap(), "{text}");
+}
+
+#[test]
+fn a_function_is_no_user_of_its_event_target() {
+    let project = Project::with_plan(&plan([
+        unchanged("aws_lambda_function.f", &json!({ "arn": FUNCTION, "function_name": "f" })),
+        row("aws_cloudwatch_event_target.t", "delete", &json!({ "arn": FUNCTION, "rule": "nightly" }), &Value::Null),
+    ]));
+    insta::assert_snapshot!(project.review("plan.json").out);
 }

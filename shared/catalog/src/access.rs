@@ -180,8 +180,10 @@ pub struct Sentence {
     /// The grade that cannot be excluded.
     pub may_be: Option<PossibleGrade>,
     /// `{a,b}` has the values of the first path that is set and visible. Without one the sentence does not fit, or only
-    /// its part in `[ ]` is left out.
+    /// its part in `[ ]` is left out. `<the bucket>` becomes the name of the resource, or of the bucket that it belongs to.
     pub text: String,
+    /// Sentences with the same claim and values say the same, so their findings count as one. Without it, only one sentence's findings do.
+    pub claim: Option<String>,
 }
 
 /// A grade that a plan cannot exclude.

@@ -90,6 +90,8 @@ pub struct SharedRules {
     pub owners: Vec<Owner>,
     /// How a summary names the types.
     pub summaries: Vec<SummaryRule>,
+    /// The fields by which blocks are paired before and after a change. Only `_common.yaml` has them.
+    pub block_keys: Vec<String>,
     /// The types that are [`Deletion::disposable`].
     pub disposable: Vec<Pattern>,
     /// The attributes that have one meaning everywhere. Only `_common.yaml` has them.

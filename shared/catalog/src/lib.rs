@@ -57,6 +57,18 @@ pub fn summary_rule(kind: &str) -> Option<(usize, &'static SummaryRule)> {
     shared(kind).flat_map(|rules| &rules.summaries).enumerate().find(|(_, rule)| covers(&rule.types, canonical(kind)))
 }
 
+/// The fields that name an element of a list. The first that an element has is its key.
+#[must_use]
+pub fn block_keys() -> &'static [String] {
+    common().map_or(&[], |rules| &rules.block_keys)
+}
+
+/// Whether the `arn` of a type is that of another object.
+#[must_use]
+pub fn has_foreign_arn(kind: &str) -> bool {
+    find(kind).is_some_and(|entry| entry.arn_is_argument)
+}
+
 /// Whether a type holds no data, serves no traffic and grants nothing, so that the configuration can create it again.
 #[must_use]
 pub fn is_disposable(kind: &str) -> bool {

@@ -7,11 +7,13 @@ foreign_attributes: [backups, deletion_protection*.enabled, assign_public_ip, en
 
 disposable: ["*_dashboard", "*_log_metric_filter", "*_metric_alarm", "*_query_definition"]
 
+block_keys: [name, id, key, Sid, sid, rule_number, rule_no, rule_name, device_name, origin_id, path_pattern, region_name]
+
 summaries:
-  - {types: [terraform_data, null_resource], importance: low}
+  - {types: [terraform_data, null_resource, time_*, local_*], importance: minor, is_helper: true}
   - {types: [random_*], noun: random value, importance: minor}
-  - {types: [time_*, tls_*, local_*], importance: minor}
-  - {types: [helm_release], noun: Helm release, importance: high, described_by: [chart]}
+  - {types: [tls_*], importance: minor}
+  - {types: [helm_release], noun: Helm release, importance: high, described_by: [chart, version]}
 
 # `attributes` have the same meaning in every type, except in types that have no other purpose than access.
 access_rules:
@@ -33,7 +35,7 @@ harms:
   - {reason: safeguard-removed, subject: Deletion protection, change: turned-off,
      paths: ["*deletion_protection*", delete_protection, "*termination_protection*", deletion_protection*.enabled]}
   - {reason: safeguard-removed, subject: Purge protection, change: turned-off, paths: [purge_protection*]}
-  - {reason: safeguard-removed, subject: Keeping data on deletion, change: turned-on, paths: [force_destroy, force_delete]}
+  - {reason: safeguard-removed, subject: Data retention on deletion, change: turned-on, paths: [force_destroy, force_delete]}
   - {reason: safeguard-removed, subject: Final snapshot, change: turned-on, paths: [skip_final_snapshot]}
   - {reason: safeguard-removed, subject: Backups, change: turned-off,
      paths: [backup, backups, "*backup*_enabled", enable*_backup, backup*.enabled, "*_backup_*.enabled", point_in_time_recovery*]}

@@ -45,9 +45,11 @@ use crate::access::unset::Unset;
 use crate::description::{Description, OBJECT};
 use crate::plangate_resources::GuardContext;
 use crate::resolved_policies::ResolvedPolicies;
+use crate::sentence::say;
 use crate::sides::Change;
 
 pub(super) use iam::AllowedActions;
+pub use iam::{ALL_RESOURCES, sort_actions};
 pub(super) use origins::{Origins, PLACEMENT};
 pub(super) use redacted_policies::describe_visible_part;
 pub(super) use sentences::describe;
@@ -151,8 +153,13 @@ pub(super) fn widenings(change: Change<'_>, account: Option<&str>, budget: &Step
         let description = with_context(describe(change, path, account, budget), change, path, account, budget);
         // The change can be only a part of a rule, without its ports.
         match path.filter(|name| description.is_vague && diff.attribute(name).opens_to_all()) {
-            Some(name) => Description::ungraded(format!("{OBJECT} opens to all addresses by {}", code(name)))
-                .with_severity(Severity::High),
+            Some(name) => Description::ungraded(say!(
+                "all-addresses",
+                "{OBJECT} opens to all addresses ({name})",
+                OBJECT,
+                name = code(name)
+            ))
+            .with_severity(Severity::High),
             None => description,
         }
     });

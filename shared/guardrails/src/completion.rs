@@ -26,8 +26,8 @@ use plangate_secrets::{PlainCredential, RedactionPolicy, SecretSearch, plain_cre
 
 use self::selection::{OpenValues, has_unknown_withheld, reads_withheld};
 use crate::access::definitions::{Definition, DefinitionKind};
-use crate::policy_documents::Resource;
-use crate::subject::in_use_by_address;
+use crate::index::WorkspaceIndex;
+use crate::subject::Resource;
 use crate::unknown_values::UnknownValues;
 use crate::unset_values::{ConfigurationGaps, has_unreviewable_part};
 use crate::{GuardContext, Guardrails, describe, hidden_values, is_about_access};
@@ -290,13 +290,13 @@ impl Completion {
             real.filter(|one| one.address.as_deref().is_some_and(|own| addresses.contains(&displayed(own)))),
         );
         let view = unredacted.view().ok()?;
-        let resources = in_use_by_address(&view);
+        let resources = WorkspaceIndex::new(&view);
 
         let mut grades = BTreeMap::new();
-        for one in describe(&real, Some(&view), plan.context.account.as_deref()) {
+        for one in describe(&real, Some(&resources), plan.context.account.as_deref()) {
             let (record, attribute) = (one.finding, one.finding.attribute());
             let address = record.address.as_deref()?;
-            let is_unknown = resources.get(address).is_some_and(|resource| {
+            let is_unknown = resources.in_use(address).is_some_and(|resource| {
                 one.description.as_ref().is_none_or(|description| description.has_unseen_part)
                     && has_unreviewable_part(resource, attribute.as_deref(), plan.gaps)
             });

@@ -7,15 +7,15 @@ mod deletions;
 mod reverted_drift;
 pub(crate) mod staying_drift;
 
-use plangate_projection::ProjectionView;
+use crate::index::WorkspaceIndex;
 
 pub use consequence::{Consequence, ConsequenceKind};
 
 /// Describes the consequences of a plan. `account` is the one in which it acts, if that is known.
 #[must_use]
-pub fn consequences<'v>(plan: &'v ProjectionView<'_>, account: Option<&str>) -> Vec<Consequence<'v>> {
-    let mut all = deletions::describe(plan);
-    all.extend(reverted_drift::describe(plan));
-    all.extend(staying_drift::describe(plan, account));
+pub fn consequences<'v>(index: &WorkspaceIndex<'v, '_>, account: Option<&str>) -> Vec<Consequence<'v>> {
+    let mut all = deletions::describe(index);
+    all.extend(reverted_drift::describe(index));
+    all.extend(staying_drift::describe(index, account));
     all
 }

@@ -4,18 +4,17 @@ use std::cell::LazyCell;
 
 use plangate_findings::{Detail, FindingRecord, Grade, Reason, Severity, other_workspaces_use};
 use plangate_plan::actions::Actions;
-use plangate_projection::ProjectionView;
 
 use crate::access::losses::Losses;
 use crate::access::{Origins, StepBudget};
 use crate::description::{Description, OBJECT};
+use crate::index::WorkspaceIndex;
 use crate::object_name::ObjectName;
 use crate::objects::Sentences;
 use crate::revisions::reads_as_revision;
-use crate::subject::by_subject;
+use crate::sentence::{Sentence, say};
 use crate::{access, harm, permissions, sides};
 
-const PLAN_ROLE: &str = "The plan role gains permissions, which every plan can use before it is reviewed";
 const PLAN_ROLE_REMEDY: &str = "Name the apply role or your administrators instead of `aws_caller_identity`";
 const EKS: &str = " (EKS module: `enable_cluster_creator_admin_permissions = false`, `access_entries`, \
     `kms_key_administrators`)";
@@ -37,23 +36,25 @@ pub struct Described<'f> {
 #[must_use]
 pub fn describe<'f>(
     findings: &'f [FindingRecord],
-    view: Option<&ProjectionView<'_>>,
+    index: Option<&WorkspaceIndex<'_, '_>>,
     account: Option<&str>,
 ) -> Vec<Described<'f>> {
-    let resources = view.map(by_subject).unwrap_or_default();
     let resource_of = |finding: &'f FindingRecord| {
         let subject = finding.object()?;
-        let mut at_address = resources.range((subject.0, None)..).take_while(|((address, _), _)| *address == subject.0);
-        // Before 0.7, most findings about a deposed object lack its key.
-        let only = at_address.next().filter(|_| subject.1.is_none() && at_address.next().is_none());
-        resources.get(&subject).or(only.map(|(_, resource)| resource)).copied()
+        let mut at_address = index?.at_address(subject.0);
+        match (at_address.next(), at_address.next()) {
+            // Before 0.7, most findings about a deposed object lack its key.
+            (only, None) if subject.1.is_none() => only,
+            _ => index?.resource(subject),
+        }
     };
-    let has_cluster = resources.values().any(|one| one.kind.starts_with("aws_eks_"));
+    let has_cluster =
+        index.is_some_and(|index| index.plan.resources.iter().any(|one| one.kind.starts_with("aws_eks_")));
     // Better words must not use up the steps on which grades depend.
     let (budget, budget_for_words) = (StepBudget::new(), StepBudget::new());
-    let origins = view.map(|view| Origins::of(view, account, &budget));
-    let objects = view.map(Sentences::of);
-    let losses = LazyCell::new(|| view.map(Losses::from_view).unwrap_or_default());
+    let origins = index.map(|index| Origins::of(index, account, &budget));
+    let objects = index.map(Sentences::of);
+    let losses = LazyCell::new(|| index.map(Losses::from_index).unwrap_or_default());
     let mut tables = harm::Tables::default();
     let mut last = None;
     let mut description = |finding: &'f FindingRecord| {
@@ -62,14 +63,25 @@ pub fn describe<'f>(
             .filter(|real| !matches!(real.detail, Some(Detail::UsedBy(_) | Detail::WritesMetricOf(_))))?;
         let reason = Some(real.reason).filter(|reason| reason.is_described())?;
         if reason == Reason::PlanRoleGranted {
+            let text = say!("plan-role", "Unreviewed plans gain access to the resource, through the plan role");
+            let text = text.about(Sentence::ANY_OWNER);
             let remedy = [PLAN_ROLE_REMEDY, if has_cluster { EKS } else { "" }].concat();
-            return Some(Description::ungraded(PLAN_ROLE).with_remedy(remedy));
+            return Some(Description::ungraded(text).with_remedy(Sentence::new(
+                "name-apply-role",
+                &[&has_cluster],
+                remedy,
+            )));
         }
         let subject = finding.object()?;
         let resource = resource_of(finding)?;
         let is_in_use = resource.details.deposed.is_none();
         if let Some(Detail::UsedElsewhere(count)) = real.detail {
-            return Some(Description::ungraded(format!("{} {OBJECT}", other_workspaces_use(count))));
+            return Some(Description::ungraded(say!(
+                "used-elsewhere",
+                "{users} {OBJECT}",
+                users = other_workspaces_use(count),
+                OBJECT
+            )));
         }
         if real.detail == Some(Detail::UnknownName) {
             return Some(Description::unseen("name an existing object").with_severity(Severity::Medium));
@@ -95,9 +107,12 @@ pub fn describe<'f>(
                 return Some(Description::unseen("take access away"));
             }
             // The policy that an attachment brings can be an unchanged resource.
-            let what =
-                if resource.actions.creates() { "brings a policy with new denials" } else { "takes access away" };
-            let lost = lost.unwrap_or_else(|| Description::loss(format!("{OBJECT} {what}")));
+            let general = if resource.actions.creates() {
+                say!("brings-denials", "{OBJECT} gets a policy with new denials", OBJECT)
+            } else {
+                say!("takes-access", "{OBJECT} takes access away", OBJECT)
+            };
+            let lost = lost.unwrap_or_else(|| Description::loss(general));
             let is_minor = matches!(real.detail, Some(Detail::MinorLoss | Detail::MinorLossIn(_)));
             return Some(if is_minor { lost.with_severity(Severity::Medium) } else { lost });
         }
@@ -124,7 +139,7 @@ pub fn describe<'f>(
         let resource = resource_of(finding);
         let is_replaced = finding.reason == Reason::ProtectedReplaced.code() && finding.path.is_none();
         let description = if is_replaced && resource.is_some_and(reads_as_revision) {
-            let text = format!("A new revision of {OBJECT} requires manual approval");
+            let text = say!("new-revision", "A new revision of {OBJECT} requires manual approval", OBJECT);
             Some(Description::graded(text, []).with_severity(Severity::Low))
         } else {
             permissions::describe(finding).or_else(|| description(finding))

@@ -2,8 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use plangate_base::display::{and_more, capital};
+use plangate_base::display::and_more;
 use plangate_findings::{Grade, Severity, code};
+
+use crate::sentence::{Sentence, say};
 
 /// Stands for the resource in a sentence until [`Description::name_object`] replaces it. Text from a plan is escaped, so it
 /// cannot contain this.
@@ -14,14 +16,11 @@ pub const ANY_HOLDER: &str = "any identity with";
 /// What happens at the place of a finding. It is made of the projection only, and no record stores it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Description {
-    /// A sentence without a full stop, safe to print.
-    pub text: String,
-    /// Further sentences of the same form.
-    pub details: Vec<String>,
-    /// Those of the `details` that would be critical or high by themselves.
-    pub severe_details: Vec<String>,
+    pub text: Sentence,
+    /// Further sentences.
+    pub details: Vec<Sentence>,
     /// What to do about it.
-    pub remedy: Option<String>,
+    pub remedy: Option<Sentence>,
     /// Whether any other sentence about the same resource makes this one unnecessary.
     pub is_minor: bool,
     /// The severity, unless it follows from the grades or the reason.
@@ -48,12 +47,12 @@ pub struct Description {
 const MAX_LISTED: usize = 3;
 
 impl Description {
-    pub(super) fn graded(text: impl Into<String>, grades: impl IntoIterator<Item = Grade>) -> Self {
+    pub(super) fn graded(text: Sentence, grades: impl IntoIterator<Item = Grade>) -> Self {
         let grades = grades.into_iter().collect();
         Self {
-            text: text.into(),
+            text,
             details: Vec::new(),
-            severe_details: Vec::new(),
+
             remedy: None,
             is_minor: false,
             severity: None,
@@ -69,12 +68,12 @@ impl Description {
     }
 
     /// An effect that can have any grade.
-    pub(super) fn ungraded(text: impl Into<String>) -> Self {
+    pub(super) fn ungraded(text: Sentence) -> Self {
         Self { possible: Grade::ALL, ..Self::graded(text, []) }
     }
 
     /// Lost access, which is a likely outage.
-    pub(super) fn loss(text: impl Into<String>) -> Self {
+    pub(super) fn loss(text: Sentence) -> Self {
         Self::graded(text, []).with_severity(Severity::High)
     }
 
@@ -89,26 +88,27 @@ impl Description {
             is_certain: false,
             has_unseen_part: true,
             is_vague: true,
-            ..Self::ungraded(format!("An unknown or redacted value may {effect}"))
+            ..Self::ungraded(say!("unseen", "An unknown or redacted value may {effect}", effect))
         }
     }
 
     /// A change that no sentence fits.
     pub(super) fn not_understood() -> Self {
-        Self::ungraded("").into_vague()
+        Self::ungraded(Sentence::default()).into_vague()
     }
 
     /// Takes back the words. The grades stay, because approvals and `forbid` depend on them.
     pub(super) fn into_vague(self) -> Self {
-        let text = format!("Access settings of {OBJECT} change in a way that plangate cannot assess");
+        let text =
+            say!("not-understood", "Access settings of {OBJECT} change in a way that plangate cannot assess", OBJECT);
         Self { text, details: Vec::new(), severity: Some(Severity::Medium), is_vague: true, is_website: false, ..self }
     }
 
     /// Takes the sentences and the severity of `words`. The grades stay here too.
     pub(super) fn reworded(self, words: Self) -> Self {
         let severity = words.severity().or(Some(Severity::Medium));
-        let Self { text, details, severe_details, is_vague, is_website, is_minor, .. } = words;
-        Self { text, details, severe_details, severity, is_vague, is_website, is_minor, ..self }
+        let Self { text, details, is_vague, is_website, is_minor, .. } = words;
+        Self { text, details, severity, is_vague, is_website, is_minor, ..self }
     }
 
     pub(super) fn into_website(self) -> Self {
@@ -124,8 +124,8 @@ impl Description {
         Self { severity: Some(severity), ..self }
     }
 
-    pub(super) fn with_remedy(self, remedy: impl Into<String>) -> Self {
-        Self { remedy: Some(remedy.into()), ..self }
+    pub(super) fn with_remedy(self, remedy: Sentence) -> Self {
+        Self { remedy: Some(remedy), ..self }
     }
 
     /// Returns `None` if the finding's reason decides the severity.
@@ -140,21 +140,19 @@ impl Description {
     }
 
     /// Iterates over the headline and the details.
-    pub fn sentences(&self) -> impl Iterator<Item = &String> {
+    pub fn sentences(&self) -> impl Iterator<Item = &Sentence> {
         std::iter::once(&self.text).chain(&self.details)
     }
 
     /// Writes the first sentences and the remedy on one line.
     #[must_use]
     pub fn to_line(&self) -> String {
-        let sentences = listed(&Vec::from_iter(self.sentences().cloned()), "; ");
+        let sentences = listed(&Vec::from_iter(self.sentences().map(ToString::to_string)), "; ");
         self.remedy.iter().fold(sentences, |line, remedy| format!("{line}. {remedy}"))
     }
 
     pub(super) fn replace(&mut self, from: &str, to: &str) {
-        for text in std::iter::once(&mut self.text).chain(&mut self.details).chain(&mut self.severe_details) {
-            *text = capital(&text.replace(from, to));
-        }
+        std::iter::once(&mut self.text).chain(&mut self.details).for_each(|sentence| sentence.replace(from, to));
     }
 
     pub(super) fn name_object(mut self, object: &impl ToString) -> Self {
@@ -168,12 +166,12 @@ impl Description {
             let grade = one.grades.first().copied().unwrap_or(Grade::FurtherActions);
             (one.severity().unwrap_or(Severity::Medium), one.is_vague, !one.is_certain, grade, !one.is_unlimited)
         });
+        for one in &mut all {
+            one.text.is_severe = one.severity().is_some_and(|severity| severity <= Severity::High);
+        }
         let mut seen = BTreeSet::new();
-        let mut texts = all.iter().flat_map(Self::sentences).filter(|text| seen.insert(*text)).cloned();
-        let severe = all.iter().filter(|one| one.severity().is_some_and(|severity| severity <= Severity::High));
-        let severe = severe.flat_map(|one| std::iter::once(&one.text).chain(&one.severe_details));
+        let mut texts = all.iter().flat_map(Self::sentences).filter(|text| seen.insert(&text.claim)).cloned();
         Some(Self {
-            severe_details: severe.skip(1).cloned().collect(),
             is_of_references: all.iter().all(|one| one.is_of_references),
             is_certain: all.iter().any(|one| one.is_certain),
             has_unseen_part: all.iter().any(|one| one.has_unseen_part),

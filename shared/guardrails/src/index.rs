@@ -1,198 +1,122 @@
-//! The resources of a workspace before and after the apply, by their addresses, ids, ARNs and names. It has only redacted values, and no decision
-//! depends on it.
+//! The one place that finds the resources of a workspace, before and after the apply. It has only redacted values.
+//!
+//! | from | to | |
+//! |---|---|---|
+//! | the subject of a finding, or a reference | its change | [`WorkspaceIndex::resource`], [`WorkspaceIndex::in_use`] |
+//! | the values of a resource | the destroyed objects that they name | `destroyed_named_by` |
+//! | a type and a name, or an ARN | whether that object comes or goes | `Lifetimes` |
+//! | an id, an ARN or a name | any resource, its owner and its parts | [`Directory`] |
+//!
+//! Each part is built when it is first asked, so a small question stays cheap.
 
+mod directory;
 mod entry;
+mod lifetimes;
+mod supplement;
 
-use std::collections::{HashMap, HashSet};
+use std::cell::OnceCell;
+use std::collections::BTreeSet;
 
-use plangate_plan::address::{AddressParts, is_data_source};
-use plangate_projection::ProjectionView;
+use plangate_projection::{NameSearch, Names, ProjectionView};
 
-pub use entry::{Entry, UnchangedResources};
-use entry::{Link, Rules};
+use crate::subject::{Resource, SubjectKey, subject_key};
+pub use directory::{Directory, Owner};
+pub use entry::Entry;
+pub(crate) use lifetimes::Lifetimes;
+pub use supplement::IndexSupplement;
 
-/// What a supporting resource, such as a rule or an attachment, belongs to.
-#[derive(Debug, Clone, Copy)]
-pub enum Owner<'i> {
-    Known(&'i Entry),
-    /// This new resource, or another new one of its type.
-    Likely(&'i Entry),
-    /// An object that the workspace does not manage: its type, and its name or id.
-    Outside(&'static str, &'i str),
+/// Answers questions about the resources of one redacted plan.
+pub struct WorkspaceIndex<'v, 'a> {
+    pub plan: &'v ProjectionView<'a>,
+    unpredicted: &'v ProjectionView<'a>,
+    supplement: Option<&'v IndexSupplement>,
+    /// Positions in the plan, sorted by their subjects.
+    subjects: OnceCell<Vec<usize>>,
+    destroyed: OnceCell<Option<NameSearch>>,
+    lifetimes: OnceCell<Lifetimes>,
+    directory: OnceCell<Directory>,
 }
 
-/// Finds resources by what other resources and sentences call them.
-#[derive(Default)]
-pub struct WorkspaceIndex<'u> {
-    /// In the order of the redacted plan.
-    changed: Vec<Entry>,
-    unchanged: &'u [Entry],
-    by_address: HashMap<String, usize>,
-    by_identifier: HashMap<String, usize>,
-    /// By type and name.
-    by_name: HashMap<(String, String), Vec<usize>>,
-    /// The resources that the apply creates, by their type and each module around them.
-    new_in_module: HashMap<(String, String), Vec<usize>>,
-    /// The same by their type and label, which is how predictions name them.
-    new_by_block: HashMap<String, Vec<usize>>,
-    /// The attachments that remain of each policy.
-    attachments: HashMap<String, Vec<usize>>,
-    /// The types of the data sources that the apply reads.
-    read_types: HashSet<String>,
-}
-
-impl<'u> WorkspaceIndex<'u> {
-    /// `plan` must not have its predictions, because those replace the origins of unknown values.
+impl<'v, 'a> WorkspaceIndex<'v, 'a> {
     #[must_use]
-    pub fn new(plan: &ProjectionView<'_>, unchanged: Option<&'u UnchangedResources>) -> Self {
-        let mut rules = Rules::default();
-        let changed: Vec<Entry> = plan.resources.iter().map(|one| Entry::new(one, &one.address, &mut rules)).collect();
-        let unchanged = unchanged.map_or(&[][..], UnchangedResources::as_slice);
-
-        let mut index = Self { unchanged, ..Self::default() };
-        for (position, entry) in changed.iter().chain(unchanged).enumerate() {
-            index.insert(position, entry);
-        }
-        index.changed = changed;
-
-        let mut attachments = HashMap::<_, Vec<_>>::new();
-        for (position, entry) in index.changed.iter().chain(unchanged).enumerate().filter(|(_, one)| !one.ends) {
-            if let Some(policy) = entry.policy.as_ref().and_then(|link| index.follow(link, "aws_iam_policy")) {
-                attachments.entry(policy.address.clone()).or_default().push(position);
-            }
-        }
-        Self { attachments, ..index }
+    pub const fn new(plan: &'v ProjectionView<'a>) -> Self {
+        Self::with_predictions(plan, plan, None)
     }
 
-    fn insert(&mut self, position: usize, entry: &Entry) {
-        if is_data_source(&entry.address) {
-            self.read_types.insert(entry.kind.clone());
-            return;
-        }
-        if entry.is_deposed {
-            return;
-        }
-
-        self.by_address.insert(entry.address.clone(), position);
-        for identifier in &entry.identifiers {
-            // The policy of a bucket has the id of the bucket.
-            if entry.link.is_none() || !self.by_identifier.contains_key(identifier) {
-                self.by_identifier.insert(identifier.clone(), position);
-            }
-        }
-        if let Some(name) = &entry.name {
-            self.by_name.entry((entry.kind.clone(), name.clone())).or_default().push(position);
-        }
-        if let Some(parts) = AddressParts::of(&entry.address).filter(|_| entry.is_created) {
-            self.new_by_block.entry(format!("{}.{}", parts.kind, parts.name)).or_default().push(position);
-            for module in modules_around(&entry.address) {
-                self.new_in_module.entry((entry.kind.clone(), module.to_owned())).or_default().push(position);
-            }
+    /// `plan` has the predictions, which replace the origins of the unknown values in `unpredicted`.
+    #[must_use]
+    pub const fn with_predictions(
+        plan: &'v ProjectionView<'a>,
+        unpredicted: &'v ProjectionView<'a>,
+        supplement: Option<&'v IndexSupplement>,
+    ) -> Self {
+        Self {
+            plan,
+            unpredicted,
+            supplement,
+            subjects: OnceCell::new(),
+            destroyed: OnceCell::new(),
+            lifetimes: OnceCell::new(),
+            directory: OnceCell::new(),
         }
     }
 
-    /// The resources of the redacted plan, in its order.
-    #[must_use]
-    pub fn changed(&self) -> &[Entry] {
-        &self.changed
+    /// Iterates over the object in use and the deposed ones.
+    pub(crate) fn at_address(&self, address: &str) -> impl Iterator<Item = &'v Resource<'a>> {
+        let all = &self.plan.resources;
+        let subjects = self.subjects.get_or_init(|| {
+            let mut positions: Vec<usize> = (0..all.len()).collect();
+            positions.sort_by_key(|position| all.get(*position).map(subject_key));
+            positions
+        });
+        let first = subjects.partition_point(|position| all.get(*position).is_some_and(|one| *one.address < *address));
+        subjects
+            .iter()
+            .skip(first)
+            .filter_map(|position| all.get(*position))
+            .take_while(move |one| one.address == address)
     }
 
-    /// The object in use at a displayed address.
+    /// `None` also if two resources have this key, which no engine writes.
     #[must_use]
-    pub fn at(&self, address: &str) -> Option<&Entry> {
-        self.get(*self.by_address.get(address)?)
-    }
-
-    /// The resource with this generated id, ARN or URL.
-    #[must_use]
-    pub fn identified_by(&self, text: &str) -> Option<&Entry> {
-        self.get(*self.by_identifier.get(text)?)
-    }
-
-    /// The only new resource with this type and label, or else the only one in the module of the resource at `near`.
-    #[must_use]
-    pub fn new_block(&self, block: &str, near: &str) -> Option<&Entry> {
-        const MAX_CANDIDATES: usize = 100;
-        let all = self.new_by_block.get(block).filter(|all| all.len() <= MAX_CANDIDATES)?;
-        let module = modules_around(near).next();
-        let neighbors = all.iter().filter_map(|one| self.get(*one));
-        match (
-            all.as_slice(),
-            neighbors.filter(|one| modules_around(&one.address).next() == module).collect::<Vec<_>>().as_slice(),
-        ) {
-            ([only], _) => self.get(*only),
-            (_, [only]) => Some(only),
+    pub fn resource(&self, subject: SubjectKey<'_>) -> Option<&'v Resource<'a>> {
+        let mut found = self.at_address(subject.0).filter(|one| subject_key(one) == subject);
+        match (found.next(), found.next()) {
+            (only, None) => only,
             _ => None,
         }
     }
 
-    /// The name of a resource, unless another one of its type has it too.
+    /// The object in use, which is what a reference means.
     #[must_use]
-    pub fn unique_name<'e>(&self, entry: &'e Entry) -> Option<&'e str> {
-        let name = entry.name.as_ref()?;
-        let namesakes = self.by_name.get(&(entry.kind.clone(), name.clone()));
-        namesakes.is_none_or(|all| all.len() == 1).then_some(name)
+    pub fn in_use(&self, address: &str) -> Option<&'v Resource<'a>> {
+        self.resource((address, None))
     }
 
-    /// `None` for a resource that supports no other, and if the plan does not tell which.
-    #[must_use]
-    pub fn owner<'i>(&'i self, entry: &'i Entry) -> Option<Owner<'i>> {
-        let (kind, link) = entry.link.as_ref()?;
-        if let Some(owner) = self.follow(link, kind) {
-            return Some(Owner::Known(owner));
-        }
-        match link {
-            Link::Text(text) => Some(Owner::Outside(kind, text)),
-            // The apply can look up an existing object.
-            _ if self.read_types.contains(*kind) || !entry.is_created => None,
-            Link::Reference(_) | Link::Unknown | Link::Redacted => {
-                let mut modules = modules_around(&entry.address);
-                let all =
-                    modules.find_map(|module| self.new_in_module.get(&((*kind).to_owned(), module.to_owned())))?;
-                let first = self.get(*all.first()?)?;
-                Some(if all.len() == 1 && *link != Link::Redacted { Owner::Known(first) } else { Owner::Likely(first) })
+    /// The destroyed objects whose id or ARN `user` has before its change, each with its position in the plan.
+    pub(crate) fn destroyed_named_by(
+        &self,
+        user: &Resource<'_>,
+    ) -> impl Iterator<Item = (usize, &'v Resource<'a>)> + use<'v, 'a> {
+        let all = &self.plan.resources;
+        let search = self.destroyed.get_or_init(|| {
+            let mut names = Names::default();
+            for (position, resource) in all.iter().enumerate().filter(|(_, one)| one.actions.destroys()) {
+                names.add(position, &resource.kind, &resource.attributes);
             }
-        }
+            names.into_search()
+        });
+        let used = search
+            .as_ref()
+            .map_or_else(BTreeSet::new, |search| search.used_in(&user.attributes, |one| one.before.as_ref()));
+        used.into_iter().filter_map(|position| Some((position, all.get(position)?)))
     }
 
-    /// The roles, users and groups to which the workspace attaches a policy after the apply. `None` if one of them is not known.
-    #[must_use]
-    pub fn holders(&self, policy: &Entry) -> Option<Vec<Owner<'_>>> {
-        let owners = self.attachments.get(&policy.address)?.iter().map(|position| self.owner(self.get(*position)?));
-        owners.map(|owner| owner.filter(|owner| !matches!(owner, Owner::Likely(_)))).collect()
+    pub(crate) fn lifetimes(&self) -> &Lifetimes {
+        self.lifetimes.get_or_init(|| Lifetimes::new(self.plan))
     }
 
-    /// The policy of an attachment, if the workspace manages it.
-    #[must_use]
-    pub fn attached_by(&self, attachment: &Entry) -> Option<&Entry> {
-        self.follow(attachment.policy.as_ref()?, "aws_iam_policy")
+    pub fn directory(&self) -> &Directory {
+        self.directory.get_or_init(|| Directory::new(self.unpredicted, self.supplement.cloned().unwrap_or_default()))
     }
-
-    fn follow(&self, link: &Link, kind: &str) -> Option<&Entry> {
-        let by_name = |name: &String| match self.by_name.get(&(kind.to_owned(), name.clone()))?.as_slice() {
-            [only] => self.get(*only),
-            _ => None,
-        };
-        let is_of_kind = |entry: &&Entry| entry.kind == kind;
-        match link {
-            Link::Text(text) => self.identified_by(text).filter(is_of_kind).or_else(|| by_name(text)),
-            Link::Reference(addresses) => {
-                let mut found = addresses.iter().filter_map(|address| self.at(address)).filter(is_of_kind);
-                found.next().filter(|first| found.all(|other| other.address == first.address))
-            }
-            Link::Unknown | Link::Redacted => None,
-        }
-    }
-
-    fn get(&self, position: usize) -> Option<&Entry> {
-        self.changed.get(position).or_else(|| self.unchanged.get(position.checked_sub(self.changed.len())?))
-    }
-}
-
-/// The modules that contain a resource, the innermost first. The root module is empty.
-fn modules_around(address: &str) -> impl Iterator<Item = &str> {
-    let own = AddressParts::of(address).and_then(|parts| parts.module).unwrap_or_default();
-    std::iter::successors(Some(own), |module| {
-        (!module.is_empty()).then(|| module.rsplit_once(".module.").map_or("", |(parent, _)| parent))
-    })
 }

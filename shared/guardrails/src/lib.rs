@@ -34,6 +34,7 @@ mod reference_types;
 mod resolved_policies;
 pub mod revisions;
 mod selection;
+mod sentence;
 pub mod shared_objects;
 mod sides;
 mod subject;
@@ -56,11 +57,12 @@ use plangate_policy::{Policy, useless_patterns};
 use plangate_projection::{Excerpts, Projection};
 use plangate_secrets::plain_credentials;
 
+use crate::index::WorkspaceIndex;
 use crate::resolved_policies::ResolvedPolicies;
 use crate::selection::Found;
 
-pub use access::is_about_access;
 pub use access::tags::DESCRIBING_TAGS;
+pub use access::{ALL_RESOURCES, is_about_access, sort_actions};
 pub use approvals::{add_required_approvals, are_recorded};
 pub use change_limits::{ExceededLimit, kept_replacements};
 pub use custom_rules::{Denial, NoRuleEngine, RuleEngine, RuleResult};
@@ -69,6 +71,7 @@ pub use description::{ANY_HOLDER, Description};
 pub use hidden_values::HiddenValues;
 pub use object_name::ObjectName;
 pub use plangate_resources::{GuardContext, Installation};
+pub use sentence::Sentence;
 pub use subject::{SubjectKey, subject_key};
 
 const RULE_SET_ID: &str = "plangate.guardrails";
@@ -298,16 +301,18 @@ fn ineligible(
     let shown: Vec<Finding> = shown.collect();
 
     let is_graded = !policy.forbid.is_empty() || policy.approvals.iter().any(|rule| !rule.grades.is_empty());
-    let is_ranked = GuardrailRecord::may_cut(&shown);
+    // Ranking describes every finding, and only serves a record that must drop some.
+    let is_ranked = !context.is_standalone && GuardrailRecord::may_cut(&shown);
     let needs_view =
         is_ranked || is_graded && shown.iter().any(|one| one.clone().without_stand_in().reason.is_described());
     let view = projection.filter(|_| needs_view).and_then(|made| made.view().ok());
     let records: Vec<FindingRecord> = shown.iter().map(FindingRecord::with_whole_address).collect();
-    let described = describe(&records, view.as_ref(), context.account.as_deref());
-    let consequences = view
+    let index = view.as_ref().map(WorkspaceIndex::new);
+    let described = describe(&records, index.as_ref(), context.account.as_deref());
+    let consequences = index
         .as_ref()
         .filter(|_| is_ranked)
-        .map(|view| consequences::consequences(view, context.account.as_deref()))
+        .map(|index| consequences::consequences(index, context.account.as_deref()))
         .unwrap_or_default();
     let hidden = document.zip(projection).filter(|_| is_ranked).map(|(document, projection)| {
         let redactions = policy.withhold().unwrap_or_default();

@@ -7,7 +7,8 @@ use plangate_findings::code;
 use plangate_plan::value::Value;
 use plangate_projection::{Attribute, Shown};
 
-use crate::policy_documents::{Resource, proven};
+use crate::policy_documents::proven;
+use crate::subject::Resource;
 
 const NAME_ATTRIBUTES: [&str; 10] = [
     "name",

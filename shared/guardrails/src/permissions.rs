@@ -15,6 +15,7 @@ use plangate_plan::provider_target::Setting;
 
 use crate::access::{AllowedActions, StepBudget};
 use crate::description::Description;
+use crate::sentence::{Sentence, say};
 
 pub(crate) use needs::digest_lines;
 
@@ -139,6 +140,11 @@ pub(crate) fn describe(finding: &FindingRecord) -> Option<Description> {
     };
     let action = Vec::from_iter(actions.iter().map(name)).join(" or ");
 
-    let text = format!("The apply role cannot call {action}, which {} needs", code(finding.address.as_deref()?));
-    Some(Description::graded(text, []).with_remedy(remedy))
+    let text = say!(
+        "missing-permission",
+        "The apply role cannot call {action}, which {address} needs",
+        action,
+        address = code(finding.address.as_deref()?)
+    );
+    Some(Description::graded(text, []).with_remedy(Sentence::new("allow", &[&(obstacle as u8)], remedy)))
 }

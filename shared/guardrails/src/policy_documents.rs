@@ -13,7 +13,8 @@ use plangate_plan::path;
 use plangate_plan::value::Value;
 use plangate_projection::{Attribute, Origin, ProjectionView, Proof, ResourceChange, Shown};
 
-use crate::subject::in_use_by_address;
+use crate::index::WorkspaceIndex;
+use crate::subject::Resource;
 
 pub use plangate_completion::policy_document::{KIND, render};
 
@@ -21,8 +22,6 @@ pub use plangate_completion::policy_document::{KIND, render};
 const RESULTS: [&str; 2] = ["json", "minified_json"];
 /// The longest chain of documents in which each is a source of the next.
 const MAX_DEPTH: usize = 8;
-
-pub(crate) type Resource<'a> = ResourceChange<'a, Value<'a>>;
 
 /// The documents of a projection.
 #[derive(Debug)]
@@ -37,8 +36,12 @@ impl<'v, 'a> PolicyDocuments<'v, 'a> {
     /// Finds the documents that are read at the apply.
     #[must_use]
     pub fn of(view: &'v ProjectionView<'a>) -> Self {
-        let mut reads = in_use_by_address(view);
-        reads.retain(|_, resource| resource.kind == KIND && resource.actions == Actions::Read);
+        let index = WorkspaceIndex::new(view);
+        let reads = view
+            .resources
+            .iter()
+            .filter(|one| one.kind == KIND && one.actions == Actions::Read && one.details.deposed.is_none());
+        let reads = reads.filter_map(|one| Some((one.address.as_ref(), index.in_use(&one.address)?))).collect();
         let origins = view.resources.iter().flat_map(|resource| &resource.attributes).filter_map(proven);
         let referred = origins.flat_map(|origin| origin.referred.all()).map(|one| one.address.as_str()).collect();
         Self { reads, referred, rendered: RefCell::default() }

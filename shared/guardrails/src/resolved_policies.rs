@@ -9,9 +9,9 @@ use plangate_plan::mask::Mask;
 use plangate_plan::value::Value;
 use plangate_projection::{Projection, ProjectionView};
 
+use crate::index::WorkspaceIndex;
 use crate::policy_documents::{KIND, PolicyDocuments};
 use crate::revisions;
-use crate::subject::in_use_by_address;
 
 /// The policies of a plan that its documents give.
 #[derive(Default)]
@@ -38,8 +38,8 @@ impl<'m, 'd> ResolvedPolicies<'m, 'd> {
             return resolved;
         }
         let Ok(view) = ProjectionView::parse(projection.bytes()) else { return resolved };
-        let (resources, documents) = (in_use_by_address(&view), PolicyDocuments::of(&view));
-        let shown = |row: &Row<'_>| resources.get(projection.addresses().displayed(&row.address)).copied();
+        let (resources, documents) = (WorkspaceIndex::new(&view), PolicyDocuments::of(&view));
+        let shown = |row: &Row<'_>| resources.in_use(projection.addresses().displayed(&row.address));
         let mut has_unknown_policy = false;
         for row in rows.iter().filter(|row| !row.is_unchanged() && !row.is_deposed() && !is_read(row)) {
             let mut policies = BTreeMap::new();

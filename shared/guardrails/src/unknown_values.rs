@@ -14,10 +14,11 @@ use plangate_projection::{Attribute, ProjectionView, Proof, Shown};
 
 use crate::access::definitions::Definition;
 pub use crate::access::definitions::DefinitionKind;
-use crate::policy_documents::{PolicyDocuments, Resource, proven};
+use crate::index::WorkspaceIndex;
+use crate::policy_documents::{PolicyDocuments, proven};
 use crate::policy_preview::identifier_placeholders;
 use crate::reference_types::fits;
-use crate::subject::in_use_by_address;
+use crate::subject::Resource;
 
 /// An attribute of a resource. Both texts come from the plan, and must be escaped for display.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -94,25 +95,24 @@ impl UnknownValues {
 
 /// An index of the resources that a plan changes or reads.
 struct ChangedResources<'v, 'a> {
-    by_address: BTreeMap<&'v str, &'v Resource<'a>>,
+    index: WorkspaceIndex<'v, 'a>,
     addresses_by_arn: BTreeMap<&'v str, &'v str>,
 }
 
 impl<'v, 'a> ChangedResources<'v, 'a> {
     fn new(plan: &'v ProjectionView<'a>) -> Self {
-        let by_address = in_use_by_address(plan);
+        let index = WorkspaceIndex::new(plan);
         let arns = plan.resources.iter().filter_map(|resource| {
             let arn = resource.attributes.iter().find(|attribute| attribute.path == "arn")?;
             Some((known_text(arn.after.as_ref())?, resource.address.as_ref()))
         });
-        Self { by_address, addresses_by_arn: arns.collect() }
+        Self { index, addresses_by_arn: arns.collect() }
     }
 
     /// The resources that a value references, directly or through a data source, or that its current policy names.
     fn dependencies(&self, resource: &Resource<'_>, attribute: &Attribute<Value<'_>>) -> BTreeSet<String> {
         let data_sources = referenced_addresses(attribute).filter(|address| !is_managed(address));
-        let arguments =
-            data_sources.filter_map(|address| self.by_address.get(address)).flat_map(|read| &read.attributes);
+        let arguments = data_sources.filter_map(|address| self.index.in_use(address)).flat_map(|read| &read.attributes);
 
         let policy = known_text(attribute.before.as_ref()).unwrap_or_default();
         let named = policy.split('"').filter_map(|text| self.addresses_by_arn.get(text.trim_end_matches("/*")));
@@ -120,7 +120,7 @@ impl<'v, 'a> ChangedResources<'v, 'a> {
         referenced_addresses(attribute)
             .chain(arguments.flat_map(referenced_addresses))
             .chain(named.copied())
-            .filter(|address| is_managed(address) && self.by_address.contains_key(address))
+            .filter(|address| is_managed(address) && self.index.in_use(address).is_some())
             .filter(|address| *address != resource.address)
             .map(str::to_owned)
             .collect()

@@ -10,8 +10,10 @@ use plangate_projection::{Attribute, Projection, Shown};
 use crate::access::PLACEMENT;
 use crate::access::definitions::{Definition, DefinitionKind};
 use crate::object_name::ObjectName;
-use crate::policy_documents::{Resource, proven};
+use crate::policy_documents::proven;
 use crate::reference_types::fits;
+use crate::sentence::Sentence;
+use crate::subject::Resource;
 
 /// What a plan that no runner has made leaves open about its configuration. Its redacted form shows such values as unset.
 #[derive(Debug, Clone, Default)]
@@ -59,7 +61,7 @@ pub fn has_unreviewable_part(resource: &Resource<'_>, name: Option<&str>, gaps: 
 
 /// Says what follows if the configuration leaves the whole attribute `name` unset, where that is the risk.
 #[must_use]
-pub fn risk_of_default(resource: &Resource<'_>, name: &str, gaps: Option<&ConfigurationGaps>) -> Option<String> {
+pub fn risk_of_default(resource: &Resource<'_>, name: &str, gaps: Option<&ConfigurationGaps>) -> Option<Sentence> {
     parts(resource, Some(name)).find(|part| part.path == name && is_unset(resource, part, gaps))?;
     let is_launched = parts(resource, Some("launch_template")).any(|part| !is_empty(part));
     let has_groups =
@@ -77,8 +79,9 @@ pub fn risk_of_default(resource: &Resource<'_>, name: &str, gaps: Option<&Config
         ("aws_vpc_endpoint", "policy") => "lets every caller in its VPC use the whole service",
         _ => return None,
     };
-    let object = plangate_base::display::capital(&ObjectName::from_resource(resource).to_string());
-    Some(format!("{object} does not set `{name}`, so it {risk}"))
+    let object = ObjectName::from_resource(resource).to_string();
+    let effect = plangate_base::display::capital(&format!("{object} {risk}"));
+    Some(Sentence::new("unset", &[&object, &name], format!("{effect}: `{name}` is not set")))
 }
 
 /// A gateway endpoint, which is the default, is only a target of routes.

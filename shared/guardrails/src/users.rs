@@ -76,8 +76,9 @@ impl PlanUsage {
             let excerpt = excerpts.row(row, |_| true);
             let address = projection.addresses().displayed(&row.address).to_owned();
             usage.managed.extend(identity(&excerpt).filter(|_| !row.is_deposed()));
-            if row.actions.destroys() && !plangate_catalog::is_disposable(&row.kind) || disabled.contains(&row.object())
-            {
+            let can_be_used =
+                !plangate_catalog::is_disposable(&row.kind) && !plangate_catalog::has_foreign_arn(&row.kind);
+            if (row.actions.destroys() && can_be_used) || disabled.contains(&row.object()) {
                 usage.names.add(usage.removed.len(), &row.kind, &excerpt.attributes);
                 usage.removed.push((address.clone(), row.object().1.map(str::to_owned), identity(&excerpt)));
             }

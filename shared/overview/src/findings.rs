@@ -1,23 +1,26 @@
 //! Turns the recorded findings of a run into what people read.
 //!
 //! A record has only a reason code, an address and a path. [`causes`] gets the sentences from the redacted plan and joins those about
-//! one cause. This module then merges equal findings of different resources. Only after that do they get their [`names`] and short
+//! one cause. This module then merges findings with the same claims. Only after that do they get their [`names`] and short
 //! headlines, because ids and counts depend on what is merged.
 
 mod causes;
+mod draft;
 mod grades;
 mod headlines;
 mod merging;
 mod model;
 mod names;
 mod shortening;
+mod subjects;
 
 use std::collections::BTreeMap;
 
 use plangate_base::display::inert;
 use plangate_findings::{FindingRecord, Reason, Severity, SeverityCounts};
-use plangate_guardrails::index::WorkspaceIndex;
+use plangate_guardrails::index::{Directory, WorkspaceIndex};
 
+use self::draft::Draft;
 use crate::fact::Fact;
 use crate::group::split;
 pub(crate) use causes::names_users;
@@ -57,11 +60,10 @@ pub fn explain_all(records: &[FindingRecord], judged: &Judged<'_>) -> Vec<Findin
 
 impl Explanation {
     fn completed(records: &[FindingRecord], judged: &Judged<'_>) -> Self {
-        let Some((plan, records)) = judged.change.map(|plan| judged.complete(plan, records)) else {
-            return Self::new(records, judged, &[], &WorkspaceIndex::default());
-        };
-        let index = judged.change.map(|planned| WorkspaceIndex::new(planned, judged.unchanged)).unwrap_or_default();
-        Self::new(&records, &Judged { change: Some(&plan), ..*judged }, &[], &index)
+        let Some(planned) = judged.change else { return Self::new(records, judged, &[], None) };
+        let (plan, records) = judged.complete(planned, records);
+        let index = WorkspaceIndex::with_predictions(&plan, planned, judged.supplement);
+        Self::new(&records, &Judged { change: Some(&plan), ..*judged }, &[], Some(&index))
     }
 
     /// No finding is less severe than what is `known` about one of its subjects.
@@ -69,13 +71,13 @@ impl Explanation {
         records: &[FindingRecord],
         judged: &Judged<'_>,
         known: &[KnownSeverity],
-        index: &WorkspaceIndex<'_>,
+        index: Option<&WorkspaceIndex<'_, '_>>,
     ) -> Self {
         let mut by_subject = BTreeMap::<_, Vec<_>>::new();
         known.iter().for_each(|one| by_subject.entry((&one.address, &one.path)).or_default().push(one));
 
-        let mut findings = causes::describe(records, judged);
-        for finding in &mut findings {
+        let mut findings = causes::describe(records, judged, index);
+        for Draft { finding, details, .. } in &mut findings {
             let own = finding.subjects.iter().filter_map(|subject| by_subject.get(&(&subject.address, &subject.path)));
             let own = Vec::from_iter(own.flatten());
             finding.is_over_budget |= own.iter().any(|one| one.is_over_budget);
@@ -85,13 +87,15 @@ impl Explanation {
             let severity = own.iter().filter_map(|one| one.severity).chain(of_drift).min();
             if let Some(severity) = severity.filter(|severity| finding.is_vague || *severity < finding.severity) {
                 (finding.severity, finding.is_vague) = (severity, false);
-                finding.details.push(grades::DECIDED_BY_HIDDEN_VALUE.to_owned());
+                details.push(grades::decided_by_hidden_value());
             }
         }
-        findings.sort_by_key(|finding| finding.severity);
-        let (vague, effects) = merge(findings)
+        findings.sort_by_key(|one| one.finding.severity);
+
+        let empty = Directory::default();
+        let (vague, effects) = split(findings, Draft::merge_key)
             .into_iter()
-            .map(|finding| finding.into_readable(index))
+            .filter_map(|same| Draft::finish(same, index.map_or(&empty, WorkspaceIndex::directory)))
             .partition(|finding| finding.is_vague);
         Self { effects, vague }
     }
@@ -100,10 +104,6 @@ impl Explanation {
     pub(crate) fn recorded(&self) -> impl Iterator<Item = &Finding> {
         self.effects.iter().filter(|effect| effect.is_recorded()).chain(&self.vague)
     }
-}
-
-fn merge(findings: Vec<Finding>) -> Vec<Finding> {
-    split(findings, Finding::merge_key).into_iter().filter_map(Finding::merge).collect()
 }
 
 /// Converts findings, each with the names of its workspaces, to the rows of a first screen. Equal headlines share a row. So do many similar ones,

@@ -72,6 +72,8 @@ impl GroupSummary {
     fn from_inputs(runs: &[GroupInput<'_>], Comparison { sections, differences }: Comparison) -> Self {
         let names = WorkspaceNames::new(runs.iter().map(|run| run.workspace).collect());
         let findings = merged_findings(runs, |_| ());
+        // Findings that count as one can have other names in each workspace.
+        let rows = if runs.len() > 1 { merged_findings(runs, Finding::templates) } else { findings.clone() };
         let recorded = Vec::from_iter(findings.into_iter().filter(|merged| merged.finding.is_recorded()));
         let judgements = || runs.iter().map(|run| run.judgement);
         let unlisted = judgements().map(|one| one.verdict.severities.beyond(severities(one.findings())));
@@ -81,10 +83,9 @@ impl GroupSummary {
 
         let workspaces =
             |at: &[usize]| if runs.len() > 1 { names.list(at, MAX_NAMED_WORKSPACES) } else { String::new() };
-        // Findings that count as one can have other names in each workspace.
-        let rows = merged_findings(runs, Finding::templates).into_iter();
+
         let mut facts = merged_summaries(runs, &names);
-        facts.extend(to_facts(rows.map(|merged| (merged.finding, workspaces(&merged.runs))).collect()));
+        facts.extend(to_facts(rows.into_iter().map(|merged| (merged.finding, workspaces(&merged.runs))).collect()));
         facts.extend(Judgement::omitted_facts(omitted));
         facts.extend(differences.facts);
         let unlisted = judgements().map(|one| one.more_unchecked).sum();

@@ -88,14 +88,14 @@ impl Judgement {
         rules: impl FnOnce() -> Vec<Acceptance>,
     ) -> (Self, ChangeVerdicts) {
         let (planned, (plan, records)) = (plan, judged.complete(plan, records));
-        let index = WorkspaceIndex::new(planned, judged.unchanged);
-        let explanation = Explanation::new(&records, &Judged { change: Some(&plan), ..judged }, &[], &index);
+        let index = WorkspaceIndex::with_predictions(&plan, planned, judged.supplement);
+        let explanation = Explanation::new(&records, &Judged { change: Some(&plan), ..judged }, &[], Some(&index));
         let verdicts = PlanVerdicts::from_explanation(planned, &records, &explanation, rules);
         let expected = judged.completion.map(|completion| completion.expected.clone()).unwrap_or_default();
         let judgement = Self {
             has_listed_texts: !expected.is_empty(),
             expected,
-            what_changes: WhatChanges::new(planned, &plan, &index, &records),
+            what_changes: WhatChanges::new(planned, &index, &records),
             ..Self::from_verdicts(&plan, &records, &explanation, &verdicts, judged.completion)
         };
         (judgement, verdicts.summary().into_record())

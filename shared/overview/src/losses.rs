@@ -1,23 +1,28 @@
 //! What a deletion leaves: whether its data remains, and which resources still use the object.
 
 use plangate_base::display::{and_more, inert};
+use plangate_guardrails::index::WorkspaceIndex;
 use plangate_guardrails::objects::{Remains, remains};
 use plangate_guardrails::revisions::reads_as_revision;
 use plangate_plan::value::Value;
-use plangate_projection::{ResourceChange, Users};
+use plangate_projection::{ProjectionView, ResourceChange, Users};
 
 use crate::model::{Line, Loss, Mark};
 
 /// For each resource, `None` if there is nothing to add about it.
-pub(super) fn of<'a>(resources: &[ResourceChange<'a, Value<'a>>]) -> Vec<Option<Loss>> {
-    let all = resources.iter().zip(remains(resources));
+pub(super) fn of(plan: &ProjectionView<'_>) -> Vec<Option<Loss>> {
+    let all = plan.resources.iter().zip(remains(&WorkspaceIndex::new(plan)));
     all.map(|(resource, remains)| loss(resource, remains.filter(|_| !reads_as_revision(resource)))).collect()
 }
 
 fn loss(resource: &ResourceChange<'_, Value<'_>>, remains: Option<Remains>) -> Option<Loss> {
     let inert_addresses =
         |users: &Users| Users { addresses: users.addresses.iter().map(|one| inert(one)).collect(), ..*users };
-    let users = resource.details.users.as_ref().map(inert_addresses);
+    // The redacted plan takes whatever has the same ARN for a user, also the function of an event target.
+    let users = match &resource.details.users {
+        Some(users) if !plangate_catalog::has_foreign_arn(&resource.kind) => Some(inert_addresses(users)),
+        _ => None,
+    };
     if remains.is_none() && users.is_none() {
         return None;
     }
@@ -35,7 +40,7 @@ fn in_words(users: &Users) -> String {
 impl Loss {
     /// The lines among those of the resource.
     pub(super) fn lines(&self) -> Vec<Line> {
-        let remains = self.remains.iter().map(|remains| Line::value(Mark::None, "(remains)", remains.text()));
+        let remains = self.remains.iter().map(|remains| Line::value(Mark::None, "(data)", remains.to_remark()));
         remains
             .chain(self.users.iter().map(|users| Line::value(Mark::None, "(still used by)", in_words(users))))
             .collect()

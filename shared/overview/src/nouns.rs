@@ -2,7 +2,7 @@
 
 use plangate_findings::code;
 use plangate_guardrails::ObjectName;
-use plangate_guardrails::index::{Entry, Owner, WorkspaceIndex};
+use plangate_guardrails::index::{Directory, Entry, Owner};
 use plangate_plan::address::steps_of_address;
 
 /// These begin with a consonant when they are spoken.
@@ -18,18 +18,18 @@ pub(crate) fn of_entry(entry: &Entry) -> String {
 }
 
 /// The name of a resource in backticks, or else a short form of its address.
-pub(crate) fn name(entry: &Entry, index: &WorkspaceIndex<'_>) -> String {
-    index.unique_name(entry).map_or_else(|| code(&short_address(&entry.address)), code)
+pub(crate) fn name(entry: &Entry, directory: &Directory) -> String {
+    directory.unique_name(entry).map_or_else(|| code(&short_address(&entry.address)), code)
 }
 
-pub(crate) fn object(entry: &Entry, index: &WorkspaceIndex<'_>) -> ObjectName {
-    ObjectName { noun: of_entry(entry), name: name(entry, index) }
+pub(crate) fn object(entry: &Entry, directory: &Directory) -> ObjectName {
+    ObjectName { noun: of_entry(entry), name: name(entry, directory) }
 }
 
 /// `None` if the owner is one of several.
-pub(crate) fn owner(owner: Owner<'_>, index: &WorkspaceIndex<'_>) -> Option<ObjectName> {
+pub(crate) fn owner(owner: Owner<'_>, directory: &Directory) -> Option<ObjectName> {
     match owner {
-        Owner::Known(entry) => Some(object(entry, index)),
+        Owner::Known(entry) => Some(object(entry, directory)),
         Owner::Likely(_) => None,
         Owner::Outside(kind, text) => Some(ObjectName { noun: of_type(kind), name: code(last_segment(text)) }),
     }
@@ -63,6 +63,10 @@ pub(crate) fn plural(noun: &str) -> String {
 
 /// Writes `a role`, `an EKS cluster` or `2 policies`.
 pub(crate) fn counted(number: usize, noun: &str) -> String {
+    // "DHCP options" takes no article.
+    if number == 1 && plural(noun).strip_prefix(noun) == Some(" resources") {
+        return noun.to_owned();
+    }
     if number != 1 {
         return format!("{number} {}", plural(noun));
     }

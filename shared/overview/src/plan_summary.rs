@@ -67,12 +67,12 @@ impl<'a> PlanSummary<'a> {
         let mut overview =
             Overview::with_findings(plan, records).with_redaction_notes(redactions).with_grades(judged.completion);
 
-        let index = WorkspaceIndex::new(planned, judged.unchanged);
-        let explanation = Explanation::new(records, &Judged { change: Some(plan), ..judged }, known, &index);
+        let index = WorkspaceIndex::with_predictions(plan, planned, judged.supplement);
+        let explanation = Explanation::new(records, &Judged { change: Some(plan), ..judged }, known, Some(&index));
         let all = PlanVerdicts::from_explanation(planned, records, &explanation, rules);
         let (verdicts, is_routine) = (all.summary(), all.is_routine);
         let mut judgement = Judgement::from_overview(plan, &explanation, &all, &verdicts, &overview);
-        judgement.what_changes = WhatChanges::new(planned, plan, &index, records);
+        judgement.what_changes = WhatChanges::new(planned, &index, records);
         overview.unchecked = judgement.unchecked_addresses();
 
         let mut facts = judgement.warnings.unreviewable(true);

@@ -57,8 +57,7 @@ pub(super) fn some_planned(
     is_wanted: impl Fn(&ResourceChange<'_, Value<'_>>) -> bool,
 ) -> Vec<Resource> {
     let found = Found::of(findings);
-    let resources =
-        Vec::from_iter(plan.resources.iter().zip(losses::of(&plan.resources)).filter(|(one, _)| is_wanted(one)));
+    let resources = Vec::from_iter(plan.resources.iter().zip(losses::of(plan)).filter(|(one, _)| is_wanted(one)));
     parallel::map(&resources, |(resource, loss)| planned(resource, loss.as_ref(), &found))
 }
 

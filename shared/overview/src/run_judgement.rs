@@ -34,7 +34,7 @@ impl Judgement {
         };
 
         if let Some(plan) = plan.filter(|_| judgement.what_changes.is_empty()) {
-            judgement.what_changes = WhatChanges::new(plan, plan, &WorkspaceIndex::new(plan, None), run.findings());
+            judgement.what_changes = WhatChanges::new(plan, &WorkspaceIndex::new(plan), run.findings());
         }
         context.directory.into_iter().for_each(|directory| judgement.root_at(directory));
         judgement.link(files_url(run).as_deref());
@@ -109,9 +109,9 @@ impl Judgement {
     }
 
     fn derived(run: &Run, records: &[FindingRecord], plan: &ProjectionView<'_>, context: RunContext<'_>) -> Self {
-        let index = WorkspaceIndex::new(plan, None);
+        let index = WorkspaceIndex::new(plan);
         let explanation =
-            Explanation::new(records, &Judged { change: Some(plan), ..judged(run, context) }, &[], &index);
+            Explanation::new(records, &Judged { change: Some(plan), ..judged(run, context) }, &[], Some(&index));
         let mut verdicts = PlanVerdicts::from_explanation(plan, records, &explanation, Vec::new);
         // The rule sets have accepted what a complete list in the record leaves out. Any other run has met none.
         if let Some(recorded) = &run.verdicts
@@ -130,7 +130,7 @@ impl Judgement {
         }
 
         let mut judgement = Self::from_verdicts(plan, records, &explanation, &verdicts, None);
-        judgement.what_changes = WhatChanges::new(plan, plan, &index, records);
+        judgement.what_changes = WhatChanges::new(plan, &index, records);
         judgement.locate(plan, |address, _| run.source_lines.locate(address).cloned());
         judgement
     }

@@ -44,8 +44,12 @@ impl PlanVerdicts {
     pub fn new(records: &[FindingRecord], judged: &Judged<'_>, rules: impl FnOnce() -> Vec<Acceptance>) -> Self {
         let Some(planned) = judged.change else { return Self::default() };
         let (plan, records) = judged.complete(planned, records);
-        let explanation =
-            Explanation::new(&records, &Judged { change: Some(&plan), ..*judged }, &[], &WorkspaceIndex::default());
+        let explanation = Explanation::new(
+            &records,
+            &Judged { change: Some(&plan), ..*judged },
+            &[],
+            Some(&WorkspaceIndex::new(&plan)),
+        );
         Self::from_explanation(planned, &records, &explanation, rules)
     }
 

@@ -5,23 +5,28 @@
 //!                                        └── edits of existing objects ─── updates ──┘
 //! ```
 
-mod edits;
+mod changes;
+mod comparison;
+mod edit;
 mod lists;
+mod resources;
 mod sorter;
+mod statements;
+mod traffic;
 mod updates;
-mod verb;
+mod values;
 
-use std::collections::HashMap;
+use std::collections::BTreeSet;
 
 use plangate_base::display::count;
-use plangate_findings::{FindingRecord, Reason};
-use plangate_guardrails::index::WorkspaceIndex;
+use plangate_findings::{Detail, FindingRecord, Reason};
+use plangate_guardrails::index::{Owner, WorkspaceIndex};
 use plangate_projection::ProjectionView;
 use serde::{Deserialize, Serialize};
 
+use self::changes::{Changed, Changes, Resource, Verb};
+use self::lists::{Item, List};
 use self::sorter::Sorter;
-use self::updates::Updates;
-use self::verb::Verb;
 use crate::fact::{Fact, FactKind, Weight};
 
 /// The lines, each empty or with whole sentences. They are safe to print, and have names in backticks.
@@ -29,39 +34,42 @@ use crate::fact::{Fact, FactKind, Weight};
 pub struct WhatChanges(pub [String; 3]);
 
 impl WhatChanges {
-    /// `planned` is the redacted plan of `index`, and `completed` the same with its predictions.
-    pub(crate) fn new(
-        planned: &ProjectionView<'_>,
-        completed: &ProjectionView<'_>,
-        index: &WorkspaceIndex<'_>,
-        records: &[FindingRecord],
-    ) -> Self {
-        let all = planned.resources.iter().zip(&completed.resources).zip(index.changed());
-        let all: Vec<_> = all.filter_map(|((one, shown), entry)| Some((one, shown, entry, Verb::of(one)?))).collect();
-        let in_use = all.iter().filter(|(_, _, entry, _)| !entry.is_deposed);
-        let verbs = in_use.map(|(_, _, entry, verb)| (entry.address.as_str(), *verb)).collect();
-
-        let mut sorter = Sorter { index, verbs, lists: HashMap::new(), updates: Updates::default(), is_all_new: true };
-        for (resource, shown, entry, verb) in &all {
-            sorter.add(resource, shown, entry, *verb);
-        }
-
-        let Sorter { mut lists, updates, is_all_new, .. } = sorter;
+    /// `planned` is the plan of `index` without its predictions.
+    pub(crate) fn new(planned: &ProjectionView<'_>, index: &WorkspaceIndex<'_, '_>, records: &[FindingRecord]) -> Self {
+        let changes = &Changes::new(planned, index);
+        let Sorter { mut lists, updates, mut followers, .. } = Sorter::new(changes);
         let mut sentence =
-            |verb, words: &str| lists.remove(&verb).map(|list| format!("{words} {}.", list.into_words(verb)));
-        let endings =
-            [(Verb::Destroy, "Destroys"), (Verb::Replace, "Replaces"), (Verb::Forget, "Keeps, but no longer manages,")];
-        let endings: Vec<String> = endings.into_iter().filter_map(|(verb, words)| sentence(verb, words)).collect();
+            |verb, words: &str| lists.remove(&verb).map(|list| format!("{words} {}.", list.into_words(verb, changes)));
+        let mut following = |cause| {
+            followers.remove(&cause).into_iter().flatten().map(|(verb, list)| {
+                match (verb, list.into_words(Verb::Update, changes)) {
+                    (Some(verb), objects) => format!("{verb} {objects}."),
+                    (None, objects) => format!("Updates {objects} to match."),
+                }
+            })
+        };
 
-        let others = other_effects(planned);
-        let only_adds = is_all_new
-            && !records.iter().any(may_affect_existing_objects)
-            && !all.is_empty()
-            && others.is_empty()
-            && planned.plan.drift.is_empty();
-        let last = sentence(Verb::Create, "Adds").into_iter().chain(others);
-        let last: Vec<String> = last.chain(only_adds.then(|| "Nothing existing changes.".to_owned())).collect();
-        let mut lines = [endings, updates.into_sentences(), last].map(|sentences| sentences.join(" "));
+        let mut endings: Vec<String> = sentence(Verb::Destroy, "Destroys").into_iter().collect();
+        endings.extend(sentence(Verb::Replace, "Replaces"));
+        let replaced = changes.all.iter().filter(|one| one.verb == Verb::Replace);
+        let effects: BTreeSet<_> = replaced.filter_map(|one| one.by_value(&one.rule()?.if_replaced)).collect();
+        endings.extend(effects.into_iter().map(|effect| format!("{effect}.")));
+        endings.extend(following(Verb::Replace));
+        endings.extend(sentence(Verb::Forget, "Stops managing"));
+
+        let mut updates = updates.into_sentences(changes);
+        updates.extend(following(Verb::Update));
+
+        let others = other_effects(planned, changes);
+        let outputs = planned.outputs.iter().filter(|output| !output.actions.is_no_op()).count();
+        if changes.all.is_empty() && outputs > 0 {
+            updates.push(format!("Changes {}.", count(outputs as u64, "output")));
+        }
+        let only_adds = others.is_empty() && planned.plan.drift.is_empty() && only_creates_objects(changes, records);
+        let mut additions: Vec<String> = sentence(Verb::Create, "Adds").into_iter().chain(others).collect();
+        additions.extend(only_adds.then(|| "Nothing existing changes.".to_owned()));
+
+        let mut lines = [endings, updates, additions].map(|sentences| sentences.join(" "));
         if let Some(first) = lines.iter_mut().find(|line| !line.is_empty() && planned.plan.options.is_partial()) {
             first.insert_str(0, "Partial plan. ");
         }
@@ -86,20 +94,45 @@ pub(crate) fn to_fact(line: &str) -> Fact {
     Fact::new("summary", line, Weight::Plain).with_kind(FactKind::Summary)
 }
 
-fn other_effects(plan: &ProjectionView<'_>) -> Vec<String> {
-    let details = || plan.resources.iter().map(|one| &one.details);
+fn other_effects(plan: &ProjectionView<'_>, changes: &Changes<'_>) -> Vec<String> {
+    let named = |is_wanted: fn(&Resource<'_>) -> bool| {
+        let wanted = plan.resources.iter().zip(changes.directory.entries()).filter(|(one, _)| is_wanted(one));
+        let items: Vec<_> = wanted.map(|(_, entry)| Item::of_owner(Owner::Known(entry))).collect();
+        (!items.is_empty()).then(|| List::from_iter(items).into_words(Verb::Update, changes))
+    };
+    let counted = |number: usize, noun| (number > 0).then(|| count(number as u64, noun));
     let effects = [
-        ("Imports", details().filter(|one| one.import.is_some()).count(), "resource"),
-        ("Moves", details().filter(|one| one.previous_address.is_some()).count(), "resource"),
-        ("Runs", plan.plan.invocations.len(), "provider action"),
-        ("Defers", plan.plan.deferred.len(), "change"),
+        ("Imports", named(|one| one.details.import.is_some())),
+        ("Changes the address of", named(|one| one.details.previous_address.is_some())),
+        ("Runs", counted(plan.plan.invocations.len(), "provider action")),
+        ("Defers", counted(plan.plan.deferred.len(), "change")),
     ];
-    let effects = effects.into_iter().filter(|(_, number, _)| *number > 0);
-    effects.map(|(verb, number, noun)| format!("{verb} {}.", count(number as u64, noun))).collect()
+    effects.into_iter().filter_map(|(verb, objects)| Some(format!("{verb} {}.", objects?))).collect()
 }
 
-/// A creation can run a program, take over an object, or deny access to one.
-fn may_affect_existing_objects(record: &FindingRecord) -> bool {
-    let reason = record.to_real_finding().map(|finding| finding.reason);
-    reason.is_none_or(|reason| reason.is_harm() || matches!(reason, Reason::SameObject | Reason::ProgramExecution))
+/// A creation can also run a program, take over an object, or configure one.
+fn only_creates_objects(changes: &Changes<'_>, records: &[FindingRecord]) -> bool {
+    let directory = changes.directory;
+    let is_new_object = |Changed { entry, verb, .. }: &Changed<'_>| {
+        let has_new_owner =
+            matches!(directory.owner(entry), Some(Owner::Known(one) | Owner::Likely(one)) if one.is_created);
+        // A type that the catalog does not know can be a setting of the account.
+        *verb == Verb::Create && entry.rule.is_some() && (!entry.is_part() || (has_new_owner && !entry.hides_owner()))
+    };
+    let is_first_plan = directory.is_all_new();
+    let reaches_further = |record: &FindingRecord| {
+        let Some(finding) = record.to_real_finding() else { return true };
+        let is_part =
+            record.address.as_deref().and_then(|address| directory.at(address)).is_some_and(|one| one.is_part());
+        match (finding.reason, finding.detail) {
+            // The unknown name is the id of its new owner.
+            (_, Some(Detail::UnknownName)) => !(is_part && is_first_plan),
+            (Reason::SameObject | Reason::ProgramExecution, _) | (_, Some(Detail::WritesMetricOf(_))) => true,
+            (reason, _) => reason.is_harm() && !is_part,
+        }
+    };
+    !changes.all.is_empty()
+        && changes.all.iter().all(|one| is_new_object(one) && !one.reaches_existing())
+        && !directory.runs_provisioner()
+        && !records.iter().any(reaches_further)
 }

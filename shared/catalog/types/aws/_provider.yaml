@@ -19,9 +19,9 @@ owners:
   - {types: [aws_secretsmanager_secret_policy*], attribute: secret_arn, noun: secret}
 
 summaries:
-  - {types: [aws_db_instance], importance: high, described_by: [instance_class], variants: {engine: {
+  - {types: [aws_db_instance], importance: high, described_by: [engine_version, instance_class], variants: {engine: {
       postgres: PostgreSQL database, mysql: MySQL database, mariadb: MariaDB database}}}
-  - {types: [aws_rds_cluster], noun: database cluster, importance: high, variants: {engine: {
+  - {types: [aws_rds_cluster], noun: database cluster, importance: high, described_by: [engine_version], variants: {engine: {
       aurora-postgresql: Aurora PostgreSQL cluster, aurora-mysql: Aurora MySQL cluster}}}
   - {types: [aws_eks_cluster], noun: EKS cluster, importance: high, described_by: [version]}
   - {types: [aws_dynamodb_table], importance: high}
@@ -29,55 +29,71 @@ summaries:
   - {types: [aws_opensearch_domain, aws_elasticsearch_domain], noun: OpenSearch domain, importance: high}
   - {types: [aws_msk_cluster], noun: Kafka cluster, importance: high}
   - {types: [aws_redshift_cluster, aws_docdb_cluster, aws_neptune_cluster, aws_efs_file_system], importance: high}
-  - {types: [aws_ecs_service], noun: ECS service, importance: high}
-  - {types: [aws_lambda_function], noun: function, importance: high, described_by: [runtime]}
-  - {types: [aws_instance], noun: EC2 instance, importance: high, described_by: [instance_type]}
-  - {types: [aws_autoscaling_group], noun: Auto Scaling group, importance: high}
+  - {types: [aws_ecs_service], noun: ECS service, importance: high, follows_as: Redeploys, reaches_existing_by: [load_balancer]}
   - {types: [aws_lb, aws_elb], importance: high}
   - {types: [aws_cloudfront_distribution], noun: CloudFront distribution, importance: high}
   - {types: [aws_apigatewayv2_api, aws_api_gateway_rest_api], noun: API, importance: high}
+  - {types: [aws_lambda_function], noun: function, importance: high, described_by: [runtime], edits: {source_code_hash: new code, filename: new code}}
+  - {types: [aws_instance], noun: EC2 instance, importance: high, described_by: [instance_type]}
+  - {types: [aws_autoscaling_group], noun: Auto Scaling group, importance: high, reaches_existing_by: [target_group_arns, load_balancers]}
   - {types: [aws_s3_bucket, aws_s3_directory_bucket, aws_sqs_queue, aws_sns_topic, aws_ebs_volume], importance: high}
   - {types: [aws_ecs_cluster], noun: ECS cluster, importance: high}
   - {types: [aws_vpc], importance: high, described_by: [cidr_block]}
-  - {types: [aws_ecs_task_definition, aws_ecr_repository, aws_route53_zone, aws_acm_certificate, aws_launch_template]}
+  - {types: [aws_ecs_task_definition, aws_ecr_repository, aws_route53_zone, aws_acm_certificate, aws_cognito_user_pool, aws_sfn_state_machine]}
+  - {types: [aws_customer_gateway, aws_lambda_layer_version]}
   - {types: [aws_wafv2_web_acl], noun: firewall}
-  - {types: [aws_cloudwatch_metric_alarm, aws_cloudwatch_composite_alarm], noun: alarm}
-  - {types: [aws_cloudwatch_event_rule], noun: event rule}
-  - {types: [aws_secretsmanager_secret, aws_ssm_parameter]}
+  - {types: [aws_cloudwatch_metric_alarm, aws_cloudwatch_composite_alarm], noun: alarm, described_by: [metric_name]}
+  - {types: [aws_cloudwatch_event_rule], noun: event rule, described_by: [schedule_expression]}
+  - {types: [aws_secretsmanager_secret]}
+  - {types: [aws_ssm_parameter], reaches_existing_by: [overwrite]}
   - {types: [aws_iam_role, aws_iam_user, aws_kms_key, aws_security_group, aws_lb_target_group], importance: low}
   - {types: [aws_iam_group], noun: IAM group, importance: low}
   - {types: [aws_iam_policy], importance: low}
+  - {types: [aws_iam_policy_attachment], described_by: [policy_arn, roles, users, groups], reaches_existing_by: [policy_arn, roles, users, groups]}
   - {types: [aws_iam_openid_connect_provider, aws_iam_saml_provider], noun: identity provider, importance: low}
   - {types: [aws_ec2_managed_prefix_list], noun: prefix list, importance: low}
-  - {types: [aws_cloudwatch_log_group], importance: low}
+  - {types: [aws_launch_template], noun: launch template, importance: low}
+  - {types: [aws_cloudwatch_log_group, aws_service_discovery_*_namespace], importance: low}
   - {types: [aws_db_parameter_group, aws_db_option_group, aws_db_subnet_group, aws_rds_cluster_parameter_group,
-             aws_elasticache_subnet_group, aws_elasticache_parameter_group, aws_iam_instance_profile, aws_eip], importance: minor}
+             aws_elasticache_subnet_group, aws_elasticache_parameter_group, aws_iam_instance_profile, aws_redshift_subnet_group,
+             aws_vpc_dhcp_options], importance: minor}
+  - {types: [aws_eip], noun: Elastic IP, importance: minor, reaches_existing_by: [instance, network_interface]}
 
   - {types: [aws_subnet], part_of: {vpc_id: aws_vpc}, is_counted: true, described_by: [cidr_block]}
   - {types: [aws_nat_gateway], part_of: {subnet_id: aws_subnet}, is_counted: true}
-  - {types: [aws_eks_node_group], noun: node group, part_of: {cluster_name: aws_eks_cluster}, is_counted: true, importance: high}
+  - {types: [aws_vpc_endpoint], noun: VPC endpoint, part_of: {vpc_id: aws_vpc}, is_counted: true, described_by: [service_name]}
+  - {types: [aws_vpn_gateway], part_of: {vpc_id: aws_vpc}, is_counted: true}
+  - {types: [aws_eks_node_group], noun: node group, part_of: {cluster_name: aws_eks_cluster}, is_counted: true, importance: high, described_by: [instance_types]}
   - {types: [aws_rds_cluster_instance], noun: instance, part_of: {cluster_identifier: aws_rds_cluster}, is_counted: true, importance: high}
   - {types: [aws_route53_record], part_of: {zone_id: aws_route53_zone}, is_counted: true}
   - {types: [aws_lb_listener], part_of: {load_balancer_arn: aws_lb}, described_by: [port]}
-  - {types: [aws_lb_listener_rule], noun: rule, part_of: {listener_arn: aws_lb_listener}}
+  - {types: [aws_lb_listener_rule], noun: listener rule, part_of: {listener_arn: aws_lb_listener},
+     described_by: [condition.host_header.values, condition.path_pattern.values]}
   - {types: [aws_lb_listener_certificate], noun: certificate, part_of: {listener_arn: aws_lb_listener}}
   - {types: [aws_lb_target_group_attachment], noun: target, part_of: {target_group_arn: aws_lb_target_group}}
-  - {types: [aws_route_table, aws_internet_gateway, aws_egress_only_internet_gateway, aws_network_acl, aws_default_security_group,
+  - {types: [aws_route_table, aws_internet_gateway, aws_egress_only_internet_gateway, aws_network_acl,
              aws_vpc_dhcp_options_association, aws_vpc_ipv4_cidr_block_association, aws_flow_log], part_of: {vpc_id: aws_vpc}, importance: low}
+  - {types: [aws_default_security_group], noun: default security group, part_of: {vpc_id: aws_vpc}, importance: low}
   - {types: [aws_default_network_acl], noun: default network ACL, part_of: {default_network_acl_id: aws_vpc}, importance: low}
   - {types: [aws_default_route_table], noun: default route table, part_of: {default_route_table_id: aws_vpc}, importance: low}
   - {types: [aws_route], part_of: {route_table_id: aws_route_table}, described_by: [destination_cidr_block]}
   - {types: [aws_route_table_association], noun: route table association, part_of: {subnet_id: aws_subnet}}
-  - {types: [aws_network_acl_rule], noun: rule, part_of: {network_acl_id: aws_network_acl}}
+  - {types: [aws_network_acl_rule], noun: rule, part_of: {network_acl_id: aws_network_acl}, described_by: [rule_action, from_port, cidr_block],
+     variants: {egress: {"false": ingress rule, "true": egress rule}}}
   - {types: [aws_vpc_security_group_ingress_rule], noun: ingress rule, part_of: {security_group_id: aws_security_group}, described_by: [from_port]}
   - {types: [aws_vpc_security_group_egress_rule], noun: egress rule, part_of: {security_group_id: aws_security_group}, described_by: [from_port]}
   - {types: [aws_security_group_rule], noun: rule, part_of: {security_group_id: aws_security_group}, described_by: [from_port],
      variants: {type: {ingress: ingress rule, egress: egress rule}}}
-  - {types: [aws_ec2_tag], noun: tag, part_of: {resource_id: aws_security_group}, importance: minor}
+  - {types: [aws_ec2_tag], noun: tag, part_of: {resource_id: aws_security_group|aws_eks_cluster|aws_subnet|aws_vpc}, importance: minor}
   - {types: [aws_eks_addon], noun: add-on, part_of: {cluster_name: aws_eks_cluster}, described_by: [addon_name]}
   - {types: [aws_eks_access_entry, aws_eks_access_policy_association, aws_eks_fargate_profile, aws_eks_pod_identity_association],
      part_of: {cluster_name: aws_eks_cluster}}
   - {types: [aws_ecs_cluster_capacity_providers], noun: list of capacity providers, part_of: {cluster_name: aws_ecs_cluster}}
+  - {types: [aws_appautoscaling_target], noun: autoscaling target, part_of: {resource_id: aws_ecs_service|aws_dynamodb_table|aws_rds_cluster}}
+  - {types: [aws_appautoscaling_policy], noun: autoscaling policy, part_of: {resource_id: aws_ecs_service|aws_dynamodb_table|aws_rds_cluster}}
+  - {types: [aws_acm_certificate_validation], noun: validation, part_of: {certificate_arn: aws_acm_certificate}}
+  - {types: [aws_cognito_user_pool_client, aws_cognito_user_pool_domain], part_of: {user_pool_id: aws_cognito_user_pool}}
+  - {types: [aws_volume_attachment], noun: volume attachment, part_of: {instance_id: aws_instance}}
   - {types: [aws_autoscaling_policy, aws_autoscaling_schedule, aws_autoscaling_lifecycle_hook], part_of: {autoscaling_group_name: aws_autoscaling_group}}
   - {types: [aws_iam_role_policy_attachment], noun: policy, part_of: {role: aws_iam_role}, described_by: [policy_arn]}
   - {types: [aws_iam_user_policy_attachment], noun: policy, part_of: {user: aws_iam_user}, described_by: [policy_arn]}
@@ -88,20 +104,22 @@ summaries:
   - {types: [aws_iam_access_key, aws_iam_user_login_profile], part_of: {user: aws_iam_user}}
   - {types: [aws_s3_bucket_acl], noun: ACL, part_of: {bucket: aws_s3_bucket}}
   - {types: [aws_s3_bucket_public_access_block], noun: public access block, part_of: {bucket: aws_s3_bucket}}
-  - {types: [aws_s3_bucket_versioning], noun: versioning setting, part_of: {bucket: aws_s3_bucket}}
+  - {types: [aws_s3_bucket_versioning], noun: versioning setting, part_of: {bucket: aws_s3_bucket}, described_by: [versioning_configuration.status]}
+  - {types: [aws_s3_bucket_lifecycle_configuration], noun: lifecycle configuration, part_of: {bucket: aws_s3_bucket}, described_by: [rule.id]}
   - {types: [aws_s3_bucket_logging], noun: logging setting, part_of: {bucket: aws_s3_bucket}}
   - {types: [aws_s3_bucket_ownership_controls], noun: ownership setting, part_of: {bucket: aws_s3_bucket}}
   - {types: [aws_s3_object, aws_s3_bucket_object], noun: object, part_of: {bucket: aws_s3_bucket}, is_counted: true}
   - {types: [aws_s3_bucket_*], part_of: {bucket: aws_s3_bucket}}
   - {types: [aws_sqs_queue_*], part_of: {queue_url: aws_sqs_queue}}
   - {types: [aws_sns_topic_policy, aws_sns_topic_data_protection_policy], noun: policy, part_of: {arn: aws_sns_topic}}
-  - {types: [aws_sns_topic_subscription], noun: subscription, part_of: {topic_arn: aws_sns_topic}, described_by: [protocol]}
+  - {types: [aws_sns_topic_subscription], noun: subscription, part_of: {topic_arn: aws_sns_topic}, described_by: [protocol],
+     if_replaced: {protocol: {email: Replaced subscriptions must be confirmed again, https: Replaced subscriptions must be confirmed again}}}
   - {types: [aws_dynamodb_resource_policy], part_of: {resource_arn: aws_dynamodb_table}}
   - {types: [aws_db_instance_automated_backups_replication], noun: backup replication, part_of: {source_db_instance_arn: aws_db_instance}}
   - {types: [aws_kms_alias], part_of: {target_key_id: aws_kms_key}}
   - {types: [aws_kms_key_policy, aws_kms_grant], part_of: {key_id: aws_kms_key}}
   - {types: [aws_secretsmanager_secret_version], noun: secret value, part_of: {secret_id: aws_secretsmanager_secret}}
-  - {types: [aws_secretsmanager_secret_rotation], noun: rotation, part_of: {secret_id: aws_secretsmanager_secret}}
+  - {types: [aws_secretsmanager_secret_rotation], noun: secret rotation, part_of: {secret_id: aws_secretsmanager_secret|aws_db_instance|aws_rds_cluster}}
   - {types: [aws_secretsmanager_secret_policy], noun: policy, part_of: {secret_arn: aws_secretsmanager_secret}}
   - {types: [aws_lambda_permission, aws_lambda_alias, aws_lambda_function_url, aws_lambda_event_source_mapping,
              aws_lambda_function_event_invoke_config, aws_lambda_provisioned_concurrency_config], part_of: {function_name: aws_lambda_function}}
@@ -110,12 +128,13 @@ summaries:
   - {types: [aws_cloudwatch_log_metric_filter, aws_cloudwatch_log_subscription_filter], part_of: {log_group_name: aws_cloudwatch_log_group}}
 
 access_sentences:
-  - {attribute: role_arn, may_be: administrative, text: "Uses role {role_arn}"}
-  - {attribute: service_role, may_be: administrative, text: "Uses role {service_role}"}
-  - {attribute: iam_role_arn, may_be: administrative, text: "Uses role {iam_role_arn}"}
-  - {attribute: execution_role_arn, may_be: administrative, text: "Uses role {execution_role_arn}"}
-  - {attribute: monitoring_role_arn, may_be: administrative, text: "Sends metrics with the role {monitoring_role_arn}"}
-  - {types: [aws_elasticache_*], attribute: security_group_ids, may_be: public, text: "Puts the cache into security group {security_group_ids}"}
+  - {attribute: role_arn, may_be: administrative, claim: role, text: "<The object> uses role {role_arn}"}
+  - {attribute: service_role, may_be: administrative, claim: role, text: "<The object> uses role {service_role}"}
+  - {attribute: iam_role_arn, may_be: administrative, claim: role, text: "<The object> uses role {iam_role_arn}"}
+  - {attribute: execution_role_arn, may_be: administrative, claim: role, text: "<The object> uses role {execution_role_arn}"}
+  - {attribute: monitoring_role_arn, may_be: administrative, claim: monitoring-role, text: "<The database> uses monitoring role {monitoring_role_arn}"}
+  - {types: [aws_elasticache_*], attribute: security_group_ids, may_be: public, claim: cache-groups,
+     text: "<The cache> joins security group {security_group_ids}"}
 
 # The `ignored` rules are for names that have another meaning.
 harms:
@@ -126,28 +145,28 @@ harms:
   - {types: [aws_*_organizations_access, aws_datazone_*, aws_servicecatalog_*, aws_securityhub_automation_rule*], change: ignored,
      paths: [.enabled, .status, .active, .rule_status]}
 
-  - {reason: access-widened, subject: Tokens for instance metadata, change: {down: [[required], [optional, no-preference]]}, paths: [http_tokens]}
+  - {reason: access-widened, subject: The IMDSv2 requirement, change: {down: [[required], [optional, no-preference]]}, paths: [http_tokens]}
 
   - {reason: safeguard-removed, subject: Deletion protection, change: turned-off, paths: [disable_api_termination]}
-  - {reason: safeguard-removed, subject: Protection against changes, change: turned-off, paths: ["*_change_protection", mutation_protection]}
+  - {reason: safeguard-removed, subject: Change protection, change: turned-off, paths: ["*_change_protection", mutation_protection]}
   - {reason: safeguard-removed, subject: Transfer lock, change: turned-off, paths: [transfer_lock]}
-  - {reason: safeguard-removed, subject: MFA for deletions, change: turned-off, paths: [mfa_delete]}
-  - {reason: safeguard-removed, subject: Behaviour at shutdown, change: {down: [[stop], [terminate]]}, paths: [instance_initiated_shutdown_behavior]}
-  - {reason: safeguard-removed, subject: Protection against stopping, change: turned-off, paths: [disable_api_stop, protect_from_scale_in]}
-  - {types: [aws_gamelift_*], reason: safeguard-removed, subject: Protection against stopping,
+  - {reason: safeguard-removed, subject: MFA delete, change: turned-off, paths: [mfa_delete]}
+  - {reason: safeguard-removed, subject: Shutdown behavior, change: {down: [[stop], [terminate]]}, paths: [instance_initiated_shutdown_behavior]}
+  - {reason: safeguard-removed, subject: Stop protection, change: turned-off, paths: [disable_api_stop, protect_from_scale_in]}
+  - {types: [aws_gamelift_*], reason: safeguard-removed, subject: Stop protection,
      change: {down: [[FullProtection, FULL_PROTECTION], [NoProtection, NO_PROTECTION]]}, paths: ["*_protection_policy"]}
-  - {reason: safeguard-removed, subject: Keeping data on deletion, change: turned-on,
+  - {reason: safeguard-removed, subject: Data retention on deletion, change: turned-on,
      paths: [delete_automated_backups, delete_reports, delete_data_in_filesystem, delete_associated_resources, delete_model_packages_on_destroy,
      skip_deletion_check, enforce_consumer_deletion]}
-  - {reason: safeguard-removed, subject: Keeping data on deletion, change: turned-off,
+  - {reason: safeguard-removed, subject: Data retention on deletion, change: turned-off,
      paths: [skip_destroy, retain_on_delete, retain_stack*, retain_physical_resources]}
-  - {reason: safeguard-removed, subject: Deleting data with its owner, change: {down: [["false"], ["true"]]}, paths: [delete_on_termination]}
-  - {reason: safeguard-removed, subject: Deleting data with its owner, change: {down: [[RETAIN, PRESERVE], [DELETE, REMOVE]]},
+  - {reason: safeguard-removed, subject: Data deletion, change: {down: [["false"], ["true"]]}, paths: [delete_on_termination]}
+  - {reason: safeguard-removed, subject: Data deletion, change: {down: [[RETAIN, PRESERVE], [DELETE, REMOVE]]},
      paths: [data_deletion_policy, preserve_deleted_files, home_efs_file_system]}
   - {reason: safeguard-removed, subject: Final snapshot, change: turned-on, paths: [skip_final_backup]}
   - {reason: safeguard-removed, subject: Final snapshot, change: turned-off, paths: [final_snapshot]}
-  - {types: [aws_kms_*], reason: safeguard-removed, subject: Time to undo a deletion, change: sooner, paths: [deletion_window_in_days]}
-  - {reason: safeguard-removed, subject: Time to undo a deletion, change: lower,
+  - {types: [aws_kms_*], reason: safeguard-removed, subject: The recovery window, change: sooner, paths: [deletion_window_in_days]}
+  - {reason: safeguard-removed, subject: The recovery window, change: lower,
      paths: [recovery_window_in_days, deletion_window_in_days, permanent_deletion_time_in_days]}
   - {reason: safeguard-removed, subject: Backups, wording: off-at-zero, change: lower, unit: days,
      paths: ["*backup_retention_*", "*snapshot_retention_*", recovery_period_in_days]}
@@ -193,9 +212,9 @@ harms:
   - {reason: safeguard-removed, subject: Encryption, change: emptied,
      paths: ["*kms_key", "*kms_key_arn", "*kms_key_id", "*kms_key_identifier", kms_master_key_id, "*encryption_key", "*encryption_key_arn",
      "*encryption_config*", encryption_at_rest*, "*side_encryption", sse_configuration, sse_specification]}
-  - {reason: safeguard-removed, subject: Enforcement of TLS, change: turned-off, paths: [enforce_https, require_tls, tls_enabled, tls.enforce],
+  - {reason: safeguard-removed, subject: TLS enforcement, change: turned-off, paths: [enforce_https, require_tls, tls_enabled, tls.enforce],
      keys: ["*force_ssl", require_ssl, require_secure_transport, parameter.tls]}
-  - {reason: safeguard-removed, subject: Enforcement of TLS, change: turned-on, paths: [insecure_ssl, insecure_skip_verification]}
+  - {reason: safeguard-removed, subject: TLS enforcement, change: turned-on, paths: [insecure_ssl, insecure_skip_verification]}
   - {reason: safeguard-removed, subject: Rotation, change: turned-off, paths: [enable_key_rotation]}
   - {reason: safeguard-removed, subject: Redundancy, change: turned-off,
      paths: [multi_az*, automatic_failover_enabled, zone_awareness_enabled, standby_replicas, dedicated_master_enabled]}
@@ -209,28 +228,28 @@ harms:
      paths: [deployment_circuit_breaker.*, auto_rollback, auto_rollback_configuration.enabled, alarms.rollback]}
   - {reason: safeguard-removed, subject: Rollback, change: turned-on, paths: [disable_rollback]}
   - {reason: safeguard-removed, subject: Web firewall, change: emptied, paths: [.web_acl_id]}
-  - {reason: safeguard-removed, subject: Healthy share during a deployment, change: zero, paths: [deployment_minimum_healthy_percent, min_healthy_percentage]}
+  - {reason: safeguard-removed, subject: Minimum healthy percent, change: zero, paths: [deployment_minimum_healthy_percent, min_healthy_percentage]}
   - {reason: safeguard-removed, subject: Code signing, change: emptied, paths: [.code_signing_config_arn]}
   - {reason: safeguard-removed, subject: Automatic renewal, change: turned-off, paths: [.auto_renew]}
   - {reason: safeguard-removed, subject: DNSSEC, change: turned-off, paths: [.signing_status]}
 
-  - {reason: monitoring-reduced, subject: Alarms, change: turned-off, paths: [actions_enabled, alarms.enable, alarm_configuration.enabled]}
-  - {reason: monitoring-reduced, subject: Alarms, change: fewer,
+  - {reason: monitoring-reduced, subject: Alerting, change: turned-off, paths: [actions_enabled, alarms.enable, alarm_configuration.enabled]}
+  - {reason: monitoring-reduced, subject: Alerting, change: fewer,
      paths: [alarm_actions, ok_actions, insufficient_data_actions, alarm_names, alarms, "*_alarms", .monitor]}
-  - {reason: monitoring-reduced, subject: Alarms, change: {down: [[breaching], [missing, ignore], [notBreaching]]}, paths: [treat_missing_data]}
-  - {types: [aws_cloudwatch_*_alarm, aws_ce_anomaly_*], reason: monitoring-reduced, subject: Alarms, change: deleted}
+  - {reason: monitoring-reduced, subject: Alerting, change: {down: [[breaching], [missing, ignore], [notBreaching]]}, paths: [treat_missing_data]}
+  - {types: [aws_cloudwatch_*_alarm, aws_ce_anomaly_*], reason: monitoring-reduced, subject: Alerting, change: deleted}
   - {reason: monitoring-reduced, subject: Exclusions, change: more,
      paths: [exclude_management_event_sources, actions_suppressor, exclude_filter, exclusion_by_resource_types.resource_types]}
-  - {types: [aws_cloudtrail*, aws_config_*], reason: monitoring-reduced, subject: Recording of all regions and accounts, change: turned-off,
+  - {types: [aws_cloudtrail*, aws_config_*], reason: monitoring-reduced, subject: Global recording, change: turned-off,
      paths: [is_*_trail, multi_region_enabled, organization_enabled, all_regions, include_global_*]}
-  - {types: [aws_config_*], reason: monitoring-reduced, subject: Recording of all resource types, change: turned-off, paths: [all_supported]}
-  - {types: [aws_cloudtrail*], reason: monitoring-reduced, subject: Recording of management events, change: turned-off, paths: [include_management_events]}
-  - {types: [aws_cloudtrail*], reason: monitoring-reduced, subject: Audit trail, severity: high, change: fewer,
+  - {types: [aws_config_*], reason: monitoring-reduced, subject: Full recording, change: turned-off, paths: [all_supported]}
+  - {types: [aws_cloudtrail*], reason: monitoring-reduced, subject: Management event logging, change: turned-off, paths: [include_management_events]}
+  - {types: [aws_cloudtrail*], reason: monitoring-reduced, subject: Audit logging, severity: high, change: fewer,
      paths: ["*_selector", data_resource, data_resource.values]}
-  - {types: [aws_config_*], reason: monitoring-reduced, subject: Audit trail, severity: high, change: turned-off, paths: [.is_enabled]}
-  - {types: [aws_config_*], reason: monitoring-reduced, subject: Audit trail, severity: high, change: {down: [[CONTINUOUS], [DAILY]]},
+  - {types: [aws_config_*], reason: monitoring-reduced, subject: Audit logging, severity: high, change: turned-off, paths: [.is_enabled]}
+  - {types: [aws_config_*], reason: monitoring-reduced, subject: Audit logging, severity: high, change: {down: [[CONTINUOUS], [DAILY]]},
      paths: [recording_frequency]}
-  - {types: [aws_config_configuration_*, aws_config_*_rule, aws_config_*conformance_pack], reason: monitoring-reduced, subject: Audit trail, severity: high,
+  - {types: [aws_config_configuration_*, aws_config_*_rule, aws_config_*conformance_pack], reason: monitoring-reduced, subject: Audit logging, severity: high,
      change: deleted}
   - {types: [aws_guardduty_*], reason: monitoring-reduced, subject: Detection, severity: high, change: {down: [[ALL], [NEW], [NONE]]}, paths: [auto_enable*]}
   - {reason: monitoring-reduced, subject: Detection, severity: high, change: {down: [[FIFTEEN_MINUTES], [ONE_HOUR], [SIX_HOURS]]},
@@ -298,7 +317,7 @@ harms:
   - {reason: service-stopped, subject: Service, disables: true, change: turned-on, paths: [.disabled, .is_disabled, blackhole, pause_replication_tasks]}
   - {reason: service-stopped, subject: Sending, change: turned-off, paths: [sending_enabled]}
   - {reason: service-stopped, subject: Calls, change: turned-off, paths: ["*_calls_enabled"]}
-  - {reason: service-stopped, subject: Stream of changes, change: turned-off, paths: [stream_enabled]}
+  - {reason: service-stopped, subject: The change stream, change: turned-off, paths: [stream_enabled]}
   - {reason: service-stopped, subject: DNS resolution, change: turned-off, paths: [enable_dns_support, enable_dns_hostnames, private_dns_enabled]}
   - {reason: service-stopped, subject: Default endpoint, change: turned-on, paths: [disable_execute_api_endpoint]}
   - {reason: service-stopped, subject: Instance size, severity: medium, wording: resize, change: {falls: 4}, paths: [instance_class, instance_type, node_type]}
@@ -317,7 +336,7 @@ harms:
   - {reason: service-stopped, subject: Capacity, change: {falls: 3}, paths: [maximum_concurrency, num_node_groups, num_shards, base_capacity]}
   - {reason: service-stopped, subject: Traffic, change: {steep: 10}, paths: [throttling_*_limit, throttle*.*_limit, quota_settings.limit]}
   - {reason: service-stopped, subject: Traffic, change: zero, paths: [traffic_dial_percentage, weighted_routing_policy.weight]}
-  - {types: [aws_*_target_group_attachment], reason: service-stopped, subject: Traffic from a load balancer, change: deleted}
+  - {types: [aws_*_target_group_attachment], reason: service-stopped, subject: Load balancing, change: deleted}
   - {types: [aws_*route_table], reason: service-stopped, subject: Routes, is_minor: true, change: emptied, paths: [.route]}
   - {reason: service-stopped, subject: Scaling, change: turned-on, paths: [dynamic_scaling_out_suspended, scheduled_scaling_suspended]}
   - {reason: service-stopped, subject: Access, change: lockout, paths: [.policy, .access_policies, .access_policy, .resource_policy, .assume_role_policy]}
@@ -325,7 +344,7 @@ harms:
   - {reason: access-lost, subject: "{} leaves a security group, and loses what that allows", change: fewer,
      paths: [security_group_ids, vpc_security_group_ids, network_configuration.security_groups, .security_groups]}
   - {reason: access-lost, subject: "{} loses a role", change: fewer, paths: [.iam_roles]}
-  - {types: [aws_*route_table_association], reason: access-lost, subject: "{} gives its subnets the routes of another table", change: changes,
+  - {types: [aws_*route_table_association], reason: access-lost, subject: "{} switches to another route table", change: changes,
      paths: [.route_table_id]}
 
   - {types: [aws_rds_*cluster, aws_elasticache_*], reason: service-disrupted, subject: Major upgrade, change: upgrade, paths: [.engine_version]}

@@ -7,12 +7,12 @@ aws_api_gateway_account:
 aws_api_gateway_api_key:
   access: grant
   access_sentences:
-    - {may_be: other-account, text: "Creates a key[, {name},] for callers of APIs"}
+    - {may_be: other-account, text: "Creates an API key[, {name}]"}
 
 aws_api_gateway_authorizer:
   access: either
   access_sentences:
-    - {may_be: public, text: "Lets an authorizer[ of the type {type}] decide who may call the API"}
+    - {may_be: public, text: "Adds an API authorizer[ ({type})]"}
 
 aws_api_gateway_base_path_mapping:
   name:
@@ -23,7 +23,7 @@ aws_api_gateway_base_path_mapping:
     second_creation: either
   access: grant
   access_sentences:
-    - {may_be: public, text: "Publishes a stage of an API under a domain[, {domain_name}]"}
+    - {may_be: public, text: "Maps an API stage to a custom domain[, {domain_name}]"}
   harms:
     - {reason: service-disrupted, subject: "{} will send its traffic elsewhere", change: {loses: []}, paths: [.stage_name]}
 
@@ -39,7 +39,7 @@ aws_api_gateway_documentation_version: {access: none, deletion: {disposable: tru
 aws_api_gateway_domain_name:
   access: exposes
   access_sentences:
-    - {may_be: public, text: "Makes APIs reachable under a domain[, {domain_name}]"}
+    - {may_be: public, claim: api-domain, text: "Adds a custom domain for APIs[, {domain_name}]"}
 
 aws_api_gateway_domain_name_access_association: {access: grant}
 
@@ -51,7 +51,7 @@ aws_api_gateway_integration:
   name: {scope: region, attributes: [rest_api_id, resource_id, http_method], second_creation: overwrites}
   access: grant
   access_sentences:
-    - {may_be: any, text: "Passes[ {http_method}] requests of an API to a backend[ of the type {type}][, {uri}]"}
+    - {may_be: any, text: "Adds an API integration[ for {http_method}][ ({type})][ with {uri}]"}
   harms:
     - {reason: service-disrupted, subject: "{} will send its traffic elsewhere", change: {loses: []}, paths: [.uri]}
 
@@ -66,7 +66,7 @@ aws_api_gateway_method:
   access_sentences:
     - {attribute: authorization, if: {authorization: [COGNITO_USER_POOLS, CUSTOM, AWS_IAM]}, may_be: public,
        text: "Adds an API method[ {http_method}] with authorization {authorization}"}
-    - {attribute: authorizer_id, may_be: public, text: "Lets the authorizer {authorizer_id} decide who may call it"}
+    - {attribute: authorizer_id, may_be: public, text: "Authorizes callers with {authorizer_id}"}
 
 aws_api_gateway_method_response:
   name: {scope: region, attributes: [rest_api_id, resource_id, http_method, status_code], second_creation: either}
@@ -105,7 +105,7 @@ aws_api_gateway_stage:
   name: {scope: region, attributes: [rest_api_id, stage_name], second_creation: fails}
   access: exposes
   access_sentences:
-    - {may_be: public, text: "Publishes the methods of an API[ as the stage {stage_name}]"}
+    - {may_be: public, text: "Publishes an API[ as stage {stage_name}]"}
 
 aws_api_gateway_usage_plan:
   access: grant
@@ -121,4 +121,4 @@ aws_api_gateway_usage_plan_key:
 aws_api_gateway_vpc_link:
   access: grant
   access_sentences:
-    - {may_be: public, text: Lets APIs reach backends inside a VPC}
+    - {may_be: public, claim: vpc-link, text: Lets APIs reach backends inside a VPC}

@@ -13,14 +13,14 @@ aws_apigatewayv2_api_mapping:
   name: {scope: region, attributes: [domain_name, api_mapping_key], ignore_case: [domain_name], defaults: {api_mapping_key: ""}, second_creation: either}
   access: grant
   access_sentences:
-    - {may_be: public, text: "Publishes a stage of an API under a domain[, {domain_name}]"}
+    - {may_be: public, text: "Maps an API stage to a custom domain[, {domain_name}]"}
   harms:
     - {reason: service-disrupted, subject: "{} will send its traffic elsewhere", change: {loses: []}, paths: [.stage]}
 
 aws_apigatewayv2_authorizer:
   access: either
   access_sentences:
-    - {may_be: public, text: "Lets an authorizer[ of the type {authorizer_type}] decide who may call the API[, with tokens of {jwt_configuration.issuer}]"}
+    - {may_be: public, text: "Adds an API authorizer[ ({authorizer_type})][, for tokens from {jwt_configuration.issuer}]"}
 
 aws_apigatewayv2_deployment:
   access: none
@@ -30,12 +30,12 @@ aws_apigatewayv2_domain_name:
   name: {scope: region, attributes: [domain_name], ignore_case: [domain_name], second_creation: fails}
   access: exposes
   access_sentences:
-    - {may_be: public, text: "Makes APIs reachable under a domain[, {domain_name}]"}
+    - {may_be: public, claim: api-domain, text: "Adds a custom domain for APIs[, {domain_name}]"}
 
 aws_apigatewayv2_integration:
   access: grant
   access_sentences:
-    - {may_be: any, text: "Passes requests of an API to a backend[ of the type {integration_type}][, {integration_uri}]"}
+    - {may_be: any, text: "Adds an API integration[ ({integration_type})][ with {integration_uri}]"}
   harms:
     - {reason: service-disrupted, subject: "{} will send its traffic elsewhere", change: {loses: []}, paths: [.integration_uri]}
 
@@ -52,7 +52,7 @@ aws_apigatewayv2_route:
   access_sentences:
     - {attribute: authorization_type, if: {authorization_type: [JWT, CUSTOM, AWS_IAM]}, may_be: public,
        text: "Adds an API route[ {route_key}] with authorization {authorization_type}"}
-    - {attribute: authorizer_id, may_be: public, text: "Lets the authorizer {authorizer_id} decide who may call it"}
+    - {attribute: authorizer_id, may_be: public, text: "Authorizes callers with {authorizer_id}"}
   harms:
     - {reason: service-disrupted, subject: "{} will send its traffic elsewhere", change: {loses: []}, paths: [.target]}
 
@@ -63,9 +63,9 @@ aws_apigatewayv2_stage:
   name: {scope: region, attributes: [api_id, name], second_creation: fails}
   access: exposes
   access_sentences:
-    - {may_be: public, text: "Publishes the routes of an API[ as the stage {name}]"}
+    - {may_be: public, text: "Publishes an API[ as stage {name}]"}
 
 aws_apigatewayv2_vpc_link:
   access: grant
   access_sentences:
-    - {may_be: public, text: Lets APIs reach backends inside a VPC}
+    - {may_be: public, claim: vpc-link, text: Lets APIs reach backends inside a VPC}

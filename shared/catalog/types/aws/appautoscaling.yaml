@@ -14,4 +14,4 @@ aws_appautoscaling_target:
   access: attributes
   unset: [role_arn]
   harms:
-    - {reason: service-stopped, subject: Least capacity, change: {falls: 3}, paths: [min_capacity]}
+    - {reason: service-stopped, subject: Minimum capacity, change: {falls: 3}, paths: [min_capacity]}

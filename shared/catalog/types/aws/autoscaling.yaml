@@ -6,9 +6,9 @@ aws_autoscaling_attachment:
     second_creation: overwrites
   access: grant
   access_sentences:
-    - {may_be: public, text: "Sends traffic of a load balancer to the instances of a group[, {autoscaling_group_name}]"}
+    - {may_be: public, text: "Attaches a load balancer to an Auto Scaling group[, {autoscaling_group_name}]"}
   harms:
-    - {reason: service-stopped, subject: Traffic from a load balancer, change: deleted}
+    - {reason: service-stopped, subject: Load balancing, change: deleted}
 
 aws_autoscaling_group:
   name: {scope: region, attributes: [name], second_creation: fails}
@@ -17,10 +17,10 @@ aws_autoscaling_group:
   harms:
     - {reason: safeguard-removed, subject: Redundancy, change: fewer, paths: [.vpc_zone_identifier, .availability_zones]}
     - {reason: monitoring-reduced, subject: Health checks, change: {down: [[ELB], [EC2]]}, paths: [.health_check_type]}
-    - {reason: service-stopped, subject: Least capacity, change: {falls: 3}, paths: [min_size]}
-    - {reason: service-stopped, subject: Traffic from a load balancer, change: fewer, paths: [.load_balancers, .target_group_arns, .traffic_source]}
+    - {reason: service-stopped, subject: Minimum capacity, change: {falls: 3}, paths: [min_size]}
+    - {reason: service-stopped, subject: Load balancing, change: fewer, paths: [.load_balancers, .target_group_arns, .traffic_source]}
     - {reason: service-stopped, subject: Suspended processes, change: more, paths: [.suspended_processes]}
-    - {reason: service-disrupted, subject: "{} will get other requests", change: {loses: []}, paths: [.target_group_arns]}
+    - {reason: service-disrupted, subject: "{} will match different requests", change: {loses: []}, paths: [.target_group_arns]}
 
 aws_autoscaling_group_tag:
   access: none
@@ -49,6 +49,6 @@ aws_autoscaling_schedule:
 aws_autoscaling_traffic_source_attachment:
   access: grant
   access_sentences:
-    - {may_be: public, text: "Sends traffic of a load balancer to the instances of a group[, {autoscaling_group_name}]"}
+    - {may_be: public, text: "Attaches a load balancer to an Auto Scaling group[, {autoscaling_group_name}]"}
   harms:
-    - {reason: service-stopped, subject: Traffic from a load balancer, change: deleted}
+    - {reason: service-stopped, subject: Load balancing, change: deleted}

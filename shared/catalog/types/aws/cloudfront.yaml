@@ -19,7 +19,7 @@ aws_cloudfront_distribution:
     - {reason: access-lost, subject: "{} no longer signs its requests to an origin", change: emptied, paths: [origin_access_control_id]}
     - {reason: service-disrupted, subject: "{} will send its traffic elsewhere", change: {loses: [domain_name, origin_path]}, paths: [.origin]}
     - {reason: service-disrupted, subject: "{} will send its traffic elsewhere", change: {loses: []}, paths: [target_origin_id]}
-    - {reason: service-disrupted, subject: "{} will get other requests", change: {loses: []}, paths: [.aliases]}
+    - {reason: service-disrupted, subject: "{} will match different requests", change: {loses: []}, paths: [.aliases]}
 
 aws_cloudfront_distribution_tenant: {access: exposes, keeps_manual_approval: true}
 aws_cloudfront_field_level_encryption_config: {access: none}
@@ -53,7 +53,7 @@ aws_cloudfront_origin_access_control:
   name: {scope: account, attributes: [name], second_creation: fails}
   access: grant
   access_sentences:
-    - {grade: further-actions, text: "Lets CloudFront sign its requests to origins[ of the type {origin_access_control_origin_type}]"}
+    - {grade: further-actions, text: "Lets CloudFront sign its requests to[ {origin_access_control_origin_type}] origins"}
 
 aws_cloudfront_origin_access_identity:
   results: {id: "{generated}", iam_arn: "arn:{partition}:iam::cloudfront:user/CloudFront Origin Access Identity {id}"}

@@ -3,18 +3,18 @@ aws_cloudtrail:
   results: {arn: "arn:{partition}:cloudtrail:{region}:{account}:trail/{name}"}
   access: attributes
   harms:
-    - {reason: monitoring-reduced, subject: Validation of log files, change: turned-off, paths: [enable_log_file_validation]}
-    - {reason: monitoring-reduced, subject: Audit trail, severity: high, change: turned-off, paths: [enable_logging]}
-    - {reason: monitoring-reduced, subject: Audit trail, severity: high, change: {down: [[All], [WriteOnly, ReadOnly]]}, paths: [read_write_type]}
-    - {reason: monitoring-reduced, subject: Audit trail, severity: high, change: emptied, paths: [.sns_topic_name]}
-    - {reason: monitoring-reduced, subject: Audit trail, severity: high, change: deleted}
+    - {reason: monitoring-reduced, subject: Log file validation, change: turned-off, paths: [enable_log_file_validation]}
+    - {reason: monitoring-reduced, subject: Audit logging, severity: high, change: turned-off, paths: [enable_logging]}
+    - {reason: monitoring-reduced, subject: Audit logging, severity: high, change: {down: [[All], [WriteOnly, ReadOnly]]}, paths: [read_write_type]}
+    - {reason: monitoring-reduced, subject: Audit logging, severity: high, change: emptied, paths: [.sns_topic_name]}
+    - {reason: monitoring-reduced, subject: Audit logging, severity: high, change: deleted}
 
 aws_cloudtrail_event_data_store:
   name: {scope: region, attributes: [name], second_creation: fails}
   access: none
   harms:
-    - {reason: monitoring-reduced, subject: Audit trail, severity: high, change: turned-on, paths: [.suspend]}
-    - {reason: monitoring-reduced, subject: Audit trail, severity: high, change: deleted}
+    - {reason: monitoring-reduced, subject: Audit logging, severity: high, change: turned-on, paths: [.suspend]}
+    - {reason: monitoring-reduced, subject: Audit logging, severity: high, change: deleted}
   deletion:
     fails:
       - {because: protected, if: {termination_protection_enabled: true}}

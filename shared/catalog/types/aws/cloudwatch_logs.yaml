@@ -55,7 +55,7 @@ aws_cloudwatch_log_metric_filter:
   name: {scope: region, attributes: [log_group_name, name], second_creation: overwrites}
   access: none
   harms:
-    - {reason: monitoring-reduced, subject: Alarms, change: deleted}
+    - {reason: monitoring-reduced, subject: Alerting, change: deleted}
 
 aws_cloudwatch_log_resource_policy:
   name: {scope: region, attributes: [policy_name, resource_arn], defaults: {policy_name: "", resource_arn: ""}, second_creation: overwrites}

@@ -52,8 +52,8 @@ aws_cognito_user_pool:
   access: exposes
   access_sentences:
     - {if: {admin_create_user_config.allow_admin_create_user_only: true}, may_be: public,
-       text: "Creates a user pool[, {name},] in which only administrators create users"}
-    - {may_be: public, text: "Creates a user pool[, {name},] in which everybody can sign up, unless that is switched off"}
+       text: "Creates a user pool[ {name}] without self sign-up"}
+    - {may_be: public, text: "Creates a user pool[ {name}], where anyone can sign up by default"}
   harms:
     - {reason: access-widened, subject: Multi-factor authentication, change: {down: [["ON"], [OPTIONAL], ["OFF", "-"]]}, paths: [.mfa_configuration]}
     - {reason: safeguard-removed, subject: Threat protection, change: {down: [[ENFORCED], [AUDIT], ["OFF", "-"]]}, paths: [advanced_security_mode]}
@@ -67,7 +67,7 @@ aws_cognito_user_pool_client:
   results: {id: "{generated}"}
   access: grant
   access_sentences:
-    - {may_be: public, text: "Lets an application[, {name},] sign in the users of a pool"}
+    - {may_be: public, text: "Adds an app client[ {name}] to a user pool"}
 
 aws_cognito_user_pool_domain:
   name: {scope: region, attributes: [domain], second_creation: either}

@@ -24,7 +24,7 @@ aws_config_delivery_channel:
   name: {scope: region, attributes: [name], defaults: {name: default}, second_creation: overwrites}
   access: none
   harms:
-    - {reason: monitoring-reduced, subject: Audit trail, severity: high, change: deleted}
+    - {reason: monitoring-reduced, subject: Audit logging, severity: high, change: deleted}
 
 aws_config_organization_conformance_pack:
   name: {scope: region, attributes: [name], second_creation: overwrites}

@@ -36,7 +36,7 @@ aws_dynamodb_table:
     stream_arn: "{arn}/stream/{stream_label}"
   access: none
   harms:
-    - {reason: safeguard-removed, subject: Keeping expired items, change: turned-on, paths: [ttl.enabled]}
+    - {reason: safeguard-removed, subject: Retention of expired items, change: turned-on, paths: [ttl.enabled]}
     - {reason: service-stopped, subject: Indexes, change: fewer, paths: [.global_secondary_index]}
   deletion:
     fails:

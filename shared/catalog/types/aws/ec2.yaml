@@ -209,7 +209,7 @@ aws_ec2_transit_gateway_route_table_propagation:
 aws_ec2_transit_gateway_vpc_attachment:
   access: grant
   access_sentences:
-    - {may_be: public, text: "Connects the VPC[ {vpc_id}] to the networks of a transit gateway[, {transit_gateway_id}]"}
+    - {may_be: public, text: "Attaches the VPC[ {vpc_id}] to a transit gateway[, {transit_gateway_id}]"}
   harms:
     - {reason: access-lost, subject: "{} loses a network", change: fewer, paths: [.subnet_ids]}
 
@@ -234,7 +234,7 @@ aws_instance:
   results: {id: "i-{generated}", arn: "arn:{partition}:ec2:{region}:{account}:instance/{id}"}
   access: attributes
   access_sentences:
-    - {attribute: iam_instance_profile, may_be: administrative, text: "Gives the instance the role of the profile {iam_instance_profile}"}
+    - {attribute: iam_instance_profile, may_be: administrative, text: "<The instance> uses instance profile {iam_instance_profile}"}
   unset_with: {iam_instance_profile: [launch_template], security_groups: [launch_template]}
   harms:
     - {reason: access-lost, subject: "{} loses a role", change: emptied, paths: [.iam_instance_profile]}
@@ -265,7 +265,7 @@ aws_launch_template:
   access: attributes
   access_sentences:
     - {attribute: iam_instance_profile, may_be: administrative,
-       text: "Gives the instances the role of the profile {iam_instance_profile.name,iam_instance_profile.arn}"}
+       text: "<The template> uses instance profile {iam_instance_profile.name,iam_instance_profile.arn}"}
   harms:
     - {reason: access-lost, subject: "{} loses a role", change: emptied, paths: [.iam_instance_profile]}
 
@@ -284,7 +284,7 @@ aws_spot_datafeed_subscription:
 aws_spot_fleet_request:
   access: attributes
   harms:
-    - {reason: service-stopped, subject: Traffic from a load balancer, change: fewer, paths: [.load_balancers, .target_group_arns]}
+    - {reason: service-stopped, subject: Load balancing, change: fewer, paths: [.load_balancers, .target_group_arns]}
 
 aws_spot_instance_request:
   access: attributes

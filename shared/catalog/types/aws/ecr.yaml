@@ -35,7 +35,7 @@ aws_ecr_replication_configuration:
   name: {scope: region, attributes: [], second_creation: overwrites}
   access: grant
   access_sentences:
-    - {may_be: other-account, text: "Copies images to further registries[ in {replication_configuration.rule.destination.region}]"}
+    - {may_be: other-account, text: "Replicates images to other registries[ in {replication_configuration.rule.destination.region}]"}
 
 aws_ecr_repository:
   name: {scope: region, attributes: [name], second_creation: fails}

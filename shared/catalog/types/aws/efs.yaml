@@ -2,7 +2,7 @@ aws_efs_access_point:
   results: {id: "fsap-{generated}", arn: "arn:{partition}:elasticfilesystem:{region}:{account}:access-point/{id}"}
   access: exposes
   access_sentences:
-    - {grade: further-actions, text: "Lets clients of a file system use a directory[, {root_directory.path},][ as the user {posix_user.uid}]"}
+    - {grade: further-actions, text: "Adds an EFS access point[ for {root_directory.path}][ as user {posix_user.uid}]"}
 
 aws_efs_backup_policy:
   name: {scope: global, attributes: [file_system_id], second_creation: overwrites}

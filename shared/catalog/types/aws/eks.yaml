@@ -2,7 +2,7 @@ aws_eks_access_entry:
   name: {scope: region, attributes: [cluster_name, principal_arn], second_creation: fails}
   access: grant
   access_sentences:
-    - {may_be: any, text: "Gives[ {principal_arn}] access to the cluster[, in the groups {kubernetes_groups}]"}
+    - {may_be: any, text: "Gives[ {principal_arn}] access to <the cluster>[, in groups {kubernetes_groups}]"}
 
 aws_eks_access_policy_association:
   name: {scope: region, attributes: [cluster_name, principal_arn, policy_arn], second_creation: overwrites}
@@ -41,14 +41,14 @@ aws_eks_node_group:
   name: {scope: region, attributes: [cluster_name, node_group_name], second_creation: fails}
   access: attributes
   access_sentences:
-    - {attribute: node_role_arn, may_be: administrative, text: "Gives the nodes the role {node_role_arn}"}
+    - {attribute: node_role_arn, may_be: administrative, text: "<The node group> uses role {node_role_arn}"}
   harms:
-    - {reason: safeguard-removed, subject: Capacity that AWS cannot take back, change: {down: [[ON_DEMAND, FARGATE], [SPOT, FARGATE_SPOT]]},
+    - {reason: safeguard-removed, subject: On-demand capacity, change: {down: [[ON_DEMAND, FARGATE], [SPOT, FARGATE_SPOT]]},
        paths: [.capacity_type]}
-    - {reason: service-stopped, subject: Least capacity, change: {falls: 3}, paths: [min_size]}
+    - {reason: service-stopped, subject: Minimum capacity, change: {falls: 3}, paths: [min_size]}
 
 aws_eks_pod_identity_association:
   name: {scope: region, attributes: [cluster_name, namespace, service_account], second_creation: fails}
   access: grant
   access_sentences:
-    - {may_be: administrative, text: "Gives the pods of a service account[, {service_account},] a role[, {role_arn}]"}
+    - {may_be: administrative, text: "Pods[ of service account {service_account}] get an IAM role[, {role_arn}]"}

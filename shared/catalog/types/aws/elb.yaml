@@ -5,19 +5,19 @@ aws_elb:
   name: {scope: region, attributes: [name], second_creation: either}
   access: exposes
   access_sentences:
-    - {if: {internal: false}, grade: public, text: Puts a load balancer on the internet}
-    - {if: {internal: true}, grade: further-actions, text: "Creates an internal load balancer[, {name}]"}
-    - {may_be: public, text: "Creates a load balancer[, {name},] that is on the internet unless `internal` is set"}
+    - {if: {internal: false}, grade: public, claim: public-balancer, text: <The load balancer> is reachable from the internet}
+    - {if: {internal: true}, grade: further-actions, claim: internal-balancer, text: "Creates an internal load balancer[, {name}]"}
+    - {may_be: public, claim: balancer, text: "Creates a load balancer[ {name}], which is public unless `internal` is set"}
   harms:
     - {reason: safeguard-removed, subject: Encryption, change: {down: [[HTTPS, TLS, SSL], [HTTP, TCP]]}, paths: [lb_protocol]}
     - {reason: safeguard-removed, subject: Redundancy, change: fewer, paths: [.availability_zones, .subnets]}
-    - {reason: service-stopped, subject: Traffic from a load balancer, change: fewer, paths: [.instances, .listener]}
+    - {reason: service-stopped, subject: Load balancing, change: fewer, paths: [.instances, .listener]}
 
 aws_elb_attachment:
   name: {scope: region, attributes: [elb, instance], second_creation: overwrites}
   access: grant
   harms:
-    - {reason: service-stopped, subject: Traffic from a load balancer, change: deleted}
+    - {reason: service-stopped, subject: Load balancing, change: deleted}
 
 aws_lb:
   aliases: [aws_alb]
@@ -27,9 +27,9 @@ aws_lb:
   results: {dns_name: "{generated}"}
   access: exposes
   access_sentences:
-    - {if: {internal: false}, grade: public, text: Puts a load balancer on the internet}
-    - {if: {internal: true}, grade: further-actions, text: "Creates an internal load balancer[, {name}]"}
-    - {may_be: public, text: "Creates a load balancer[, {name},] that is on the internet unless `internal` is set"}
+    - {if: {internal: false}, grade: public, claim: public-balancer, text: <The load balancer> is reachable from the internet}
+    - {if: {internal: true}, grade: further-actions, claim: internal-balancer, text: "Creates an internal load balancer[, {name}]"}
+    - {may_be: public, claim: balancer, text: "Creates a load balancer[ {name}], which is public unless `internal` is set"}
   harms:
     - {reason: safeguard-removed, subject: Redundancy, change: fewer, paths: [.subnets]}
   deletion:
@@ -44,13 +44,14 @@ aws_lb_listener:
   id_repeats: arn
   access: grant
   access_sentences:
-    - {if: {default_action.type: redirect}, may_be: public, text: "Listens[ on port {port}], and redirects requests[ to port {default_action.redirect.port}]"}
-    - {may_be: public, text: "Lets the load balancer accept[ {protocol}] traffic[ on port {port}][, with the action {default_action.type}]"}
+    - {if: {default_action.type: redirect}, may_be: public,
+       text: "<The load balancer> redirects requests[ on port {port}][ to port {default_action.redirect.port}]"}
+    - {may_be: public, text: "<The load balancer> accepts[ {protocol}] traffic[ on port {port}][, with action {default_action.type}]"}
   harms:
     - {reason: safeguard-removed, subject: Encryption, change: {down: [[HTTPS, TLS, SSL], [HTTP, TCP]]}, paths: [.protocol]}
     - {reason: service-stopped, subject: Traffic, change: {down: [[forward], [fixed-response]]}, paths: ["*action.type"]}
     - {reason: service-disrupted, subject: "{} will send its traffic elsewhere", change: {loses: [arn, target_group_arn]}, paths: [.default_action]}
-    - {reason: service-disrupted, subject: "{} will get other requests", change: changes, paths: [.port]}
+    - {reason: service-disrupted, subject: "{} will match different requests", change: changes, paths: [.port]}
 
 aws_lb_listener_certificate:
   aliases: [aws_alb_listener_certificate]
@@ -62,11 +63,11 @@ aws_lb_listener_rule:
   access: grant
   access_sentences:
     - {may_be: public,
-       text: "Adds a rule[ with the action {action.type}] to a listener[, for the hosts {condition.host_header.values}][, for the paths {condition.path_pattern.values}]"}
+       text: "Adds a listener rule[ ({action.type})][ for host {condition.host_header.values}][ at path {condition.path_pattern.values}]"}
   harms:
     - {reason: service-stopped, subject: Traffic, change: {down: [[forward], [fixed-response]]}, paths: ["*action.type"]}
     - {reason: service-disrupted, subject: "{} will send its traffic elsewhere", change: {loses: [arn, target_group_arn]}, paths: [.action]}
-    - {reason: service-disrupted, subject: "{} will get other requests", change: {loses: [values]}, paths: [.condition]}
+    - {reason: service-disrupted, subject: "{} will match different requests", change: {loses: [values]}, paths: [.condition]}
 
 aws_lb_ssl_negotiation_policy: {access: none}
 
@@ -76,7 +77,7 @@ aws_lb_target_group:
   id_repeats: arn
   access: none
   harms:
-    - {reason: service-disrupted, subject: "{} checks its targets in another way", change: changes, paths: [health_check.port, health_check.protocol]}
+    - {reason: service-disrupted, subject: "{} gets a different health check", change: changes, paths: [health_check.port, health_check.protocol]}
 
 aws_lb_target_group_attachment:
   aliases: [aws_alb_target_group_attachment]
@@ -87,7 +88,7 @@ aws_lb_target_group_attachment:
     second_creation: overwrites
   access: grant
   access_sentences:
-    - {may_be: public, text: "Sends traffic of a load balancer to a further target[, {target_id}][, on port {port}]"}
+    - {may_be: public, text: "<The target group> gets a new target[, {target_id}][, on port {port}]"}
 
 aws_lb_trust_store:
   name: {scope: region, attributes: [name], second_creation: either}

@@ -2,7 +2,7 @@ aws_iam_access_key:
   access: grant
   access_rules: {targets: [user, pgp_key], attributes: {status: {closed: [Inactive]}}}
   access_sentences:
-    - {may_be: any, text: Creates credentials for a user}
+    - {may_be: any, claim: credentials, text: Creates credentials for <the user>}
   deletion: {secret_only_in_state: true}
 
 aws_iam_account_alias:
@@ -54,7 +54,7 @@ aws_iam_instance_profile:
   access: object
   access_rules: {targets: [name, name_prefix, path], attributes: {role: grant}}
   access_sentences:
-    - {attribute: role, may_be: administrative, text: "Gives instances with this profile the role {role}"}
+    - {attribute: role, may_be: administrative, text: "<The instance profile> gives instances role {role}"}
   harms:
     - {reason: access-lost, subject: "{} loses a role", change: emptied, paths: [.role]}
 
@@ -172,7 +172,7 @@ aws_iam_user_login_profile:
   access: grant
   access_rules: {targets: [user, pgp_key]}
   access_sentences:
-    - {may_be: any, text: Creates credentials for a user}
+    - {may_be: any, claim: credentials, text: Creates credentials for <the user>}
   deletion: {secret_only_in_state: true}
 
 aws_iam_user_policies_exclusive:

@@ -17,11 +17,11 @@ aws_lambda_function:
     invoke_arn: "arn:{partition}:apigateway:{region}:lambda:path/2015-03-31/functions/{arn}/invocations"
   access: attributes
   access_sentences:
-    - {attribute: role, may_be: administrative, text: "Runs the function with the role {role}"}
-    - {attribute: vpc_config, grade: further-actions, text: "Puts the function into security group {vpc_config.security_group_ids}"}
+    - {attribute: role, may_be: administrative, text: "<The function> runs as role {role}"}
+    - {attribute: vpc_config, grade: further-actions, text: "<The function> joins security group {vpc_config.security_group_ids}"}
   harms:
     - {reason: service-stopped, subject: Memory, change: {falls: 10}, paths: [.memory_size]}
-    - {reason: service-stopped, subject: Time limit, change: {falls: 10}, paths: [.timeout]}
+    - {reason: service-stopped, subject: The timeout, change: {falls: 10}, paths: [.timeout]}
     - {reason: service-stopped, subject: Connection to the VPC, change: emptied, paths: [.vpc_config, vpc_config.subnet_ids]}
   deletion: {skipped_by: skip_destroy}
 
@@ -41,7 +41,7 @@ aws_lambda_function_url:
     attributes: {authorization_type: {closed: [AWS_IAM]}, cors: exact}
     harmless: [function_arn, function_url, invoke_mode, url_id]
   access_sentences:
-    - {attribute: authorization_type, if: {authorization_type: NONE}, grade: public, text: Lets anyone call it without signing in}
+    - {attribute: authorization_type, if: {authorization_type: NONE}, grade: public, text: Anyone can call <the resource> without authentication}
 
 aws_lambda_invocation:
   access: none

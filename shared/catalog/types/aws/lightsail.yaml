@@ -62,7 +62,7 @@ aws_lightsail_lb:
 aws_lightsail_lb_attachment:
   access: grant
   harms:
-    - {reason: service-stopped, subject: Traffic from a load balancer, change: deleted}
+    - {reason: service-stopped, subject: Load balancing, change: deleted}
 
 aws_lightsail_lb_certificate: {access: none}
 aws_lightsail_lb_certificate_attachment: {access: none}

@@ -16,16 +16,16 @@ aws_db_instance:
   results: {resource_id: "db-{generated}", id: "{resource_id}", address: "{generated}", endpoint: "{generated}"}
   access: attributes
   access_sentences:
-    - {attribute: vpc_security_group_ids, may_be: public, text: "Puts the database into security group {vpc_security_group_ids}"}
+    - {attribute: vpc_security_group_ids, may_be: public, text: "<The database> joins security group {vpc_security_group_ids}"}
     - {attribute: iam_database_authentication_enabled, if: {iam_database_authentication_enabled: true}, may_be: any,
-       text: Lets IAM principals sign in to the database}
+       text: Enables IAM authentication for <the database>}
   unset: [monitoring_role_arn]
   unset_with: {vpc_security_group_ids: [publicly_accessible, replicate_source_db, restore_to_point_in_time, s3_import, snapshot_identifier]}
   harms:
-    - {reason: safeguard-removed, subject: Growth of storage, change: zero, paths: [.max_allocated_storage]}
+    - {reason: safeguard-removed, subject: Storage autoscaling, change: zero, paths: [.max_allocated_storage]}
     - {reason: service-stopped, subject: Major upgrade with downtime, change: major, paths: [.engine_version]}
     - {reason: access-lost, subject: "{} no longer lets IAM identities sign in", change: turned-off, paths: [.iam_database_authentication_enabled]}
-    - {reason: service-disrupted, subject: "{} gets another endpoint", change: changes, paths: [.identifier]}
+    - {reason: service-disrupted, subject: "{} gets a new endpoint", change: changes, paths: [.identifier]}
     - {reason: service-disrupted, subject: Major upgrade, change: upgrade, paths: [.engine_version]}
     - {reason: service-disrupted, subject: Restart, change: restarts,
        paths: [.instance_class, .engine_version, .port, .ca_cert_identifier, .db_subnet_group_name]}
@@ -107,9 +107,9 @@ aws_rds_cluster:
   results: {cluster_resource_id: "cluster-{generated}", endpoint: "{generated}", reader_endpoint: "{generated}"}
   access: attributes
   access_sentences:
-    - {attribute: vpc_security_group_ids, may_be: public, text: "Puts the database into security group {vpc_security_group_ids}"}
+    - {attribute: vpc_security_group_ids, may_be: public, text: "<The database> joins security group {vpc_security_group_ids}"}
     - {attribute: iam_database_authentication_enabled, if: {iam_database_authentication_enabled: true}, may_be: any,
-       text: Lets IAM principals sign in to the database}
+       text: Enables IAM authentication for <the database>}
   unset: [iam_roles, monitoring_role_arn]
   unset_with: {vpc_security_group_ids: [db_cluster_instance_class, global_cluster_identifier, replication_source_identifier, restore_to_point_in_time,
     s3_import, snapshot_identifier]}

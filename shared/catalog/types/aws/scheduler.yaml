@@ -2,7 +2,7 @@ aws_scheduler_schedule:
   name: {scope: region, attributes: [name, group_name], defaults: {group_name: default}, second_creation: fails}
   access: attributes
   access_sentences:
-    - {attribute: target, may_be: any, text: "Calls {target.arn} with the role {target.role_arn}"}
+    - {attribute: target, may_be: any, text: "Calls {target.arn} as role {target.role_arn}"}
   harms:
     - {reason: service-disrupted, subject: "{} will send its traffic elsewhere", change: {loses: []}, paths: [.arn, target.arn]}
 

@@ -32,4 +32,4 @@ aws_sns_topic_subscription:
   access: grant
   access_sentences:
     - {may_be: other-account, text: "Topic {topic_arn} will send its messages to {endpoint}"}
-    - {may_be: other-account, text: "Sends the messages of a topic[ by {protocol}] to a subscriber[, {endpoint}]"}
+    - {may_be: other-account, text: "<The topic> gets a new[ {protocol}] subscriber[, {endpoint}]"}

@@ -11,11 +11,11 @@ aws_default_route_table:
   access_rules: {attributes: {propagating_vgws: members, route: members}}
   access_sentences:
     - {attribute: route, may_be: public,
-       text: "Has routes for {route.cidr_block}, at least one through {route.gateway_id,route.transit_gateway_id,route.vpc_peering_connection_id,route.nat_gateway_id}"}
+       claim: routes, text: "<The route table> has routes to {route.cidr_block}, including one through {route.gateway_id,route.transit_gateway_id,route.vpc_peering_connection_id,route.nat_gateway_id}"}
   unset: [route]
   setting_of: {attribute: default_route_table_id}
   harms:
-    - {reason: service-stopped, subject: Rules that the configuration lacks, change: created}
+    - {reason: service-stopped, subject: Unmanaged rules, change: created}
 
 aws_default_security_group:
   name: {scope: global, attributes: [vpc_id], second_creation: overwrites}
@@ -24,7 +24,7 @@ aws_default_security_group:
   unset: [egress, ingress]
   setting_of: {attribute: vpc_id}
   harms:
-    - {reason: service-stopped, subject: Rules that the configuration lacks, change: created}
+    - {reason: service-stopped, subject: Unmanaged rules, change: created}
 
 aws_default_subnet:
   name: {scope: region, attributes: [availability_zone], second_creation: overwrites}
@@ -87,7 +87,7 @@ aws_network_acl_association:
   access: either
   access_rules: {targets: [network_acl_id, subnet_id]}
   access_sentences:
-    - {may_be: public, text: "Gives a subnet[, {subnet_id},] the rules of another network ACL[, {network_acl_id}]"}
+    - {may_be: public, text: "Associates a network ACL[ {network_acl_id}] with a subnet[ {subnet_id}]"}
 
 aws_network_acl_rule:
   name: {scope: global, attributes: [network_acl_id, rule_number, egress], defaults: {egress: "false"}, second_creation: either}
@@ -116,7 +116,7 @@ aws_route:
     - {if: {transit_gateway_id: set}, may_be: public,
        text: "Routes traffic[ for {destination_cidr_block,destination_ipv6_cidr_block,destination_prefix_list_id}] through a transit gateway[, {transit_gateway_id}]"}
     - {if: {vpc_peering_connection_id: set}, may_be: other-account,
-       text: "Routes traffic[ for {destination_cidr_block,destination_ipv6_cidr_block,destination_prefix_list_id}] to a peered VPC[, by {vpc_peering_connection_id}]"}
+       text: "Routes traffic[ for {destination_cidr_block,destination_ipv6_cidr_block,destination_prefix_list_id}] to a peered VPC[, through {vpc_peering_connection_id}]"}
     - {if: {nat_gateway_id: set}, grade: further-actions,
        text: "Routes outgoing traffic[ for {destination_cidr_block,destination_ipv6_cidr_block,destination_prefix_list_id}] through a NAT gateway[, {nat_gateway_id}]"}
     - {if: {egress_only_gateway_id: set}, grade: further-actions, text: "Routes outgoing traffic[ for {destination_ipv6_cidr_block}] to the internet"}
@@ -128,7 +128,7 @@ aws_route_table:
   access_rules: {attributes: {propagating_vgws: members, route: members}}
   access_sentences:
     - {attribute: route, may_be: public,
-       text: "Has routes for {route.cidr_block}, at least one through {route.gateway_id,route.transit_gateway_id,route.vpc_peering_connection_id,route.nat_gateway_id}"}
+       claim: routes, text: "<The route table> has routes to {route.cidr_block}, including one through {route.gateway_id,route.transit_gateway_id,route.vpc_peering_connection_id,route.nat_gateway_id}"}
   unset: [propagating_vgws, route]
 
 aws_route_table_association:
@@ -181,7 +181,7 @@ aws_vpc_endpoint:
   access: attributes
   access_rules: {attributes: {policy: {document: everything}, security_group_ids: groups}, harmless: [cidr_blocks]}
   access_sentences:
-    - {attribute: security_group_ids, may_be: public, text: "Puts the endpoint into security group {security_group_ids}"}
+    - {attribute: security_group_ids, may_be: public, text: "<The endpoint> joins security group {security_group_ids}"}
   harms:
     - {reason: access-lost, subject: "{} loses a network", change: {loses: []}, paths: [.route_table_ids]}
 
@@ -244,12 +244,12 @@ aws_vpc_network_performance_metric_subscription: {access: none}
 aws_vpc_peering_connection:
   access: grant
   access_sentences:
-    - {may_be: other-account, text: "Connects the VPC to another one[, {peer_vpc_id}][, of the account {peer_owner_id}]"}
+    - {may_be: other-account, text: "Peers the VPC with another[, {peer_vpc_id}][, in account {peer_owner_id}]"}
 
 aws_vpc_peering_connection_accepter:
   access: grant
   access_sentences:
-    - {may_be: other-account, text: "Accepts a connection from another VPC[, {vpc_peering_connection_id}]"}
+    - {may_be: other-account, text: "Accepts a VPC peering connection[, {vpc_peering_connection_id}]"}
 
 aws_vpc_peering_connection_options: {access: either}
 aws_vpc_route_server: {access: none}
@@ -281,7 +281,7 @@ aws_vpn_concentrator: {access: none}
 aws_vpn_connection:
   access: grant
   access_sentences:
-    - {may_be: other-account, text: "Connects an outside network by VPN[, at {customer_gateway_id}]"}
+    - {may_be: other-account, text: "Adds a VPN connection to an outside network[, through {customer_gateway_id}]"}
 
 aws_vpn_connection_route:
   name: {scope: global, attributes: [vpn_connection_id, destination_cidr_block], second_creation: either}

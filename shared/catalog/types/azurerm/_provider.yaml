@@ -4,14 +4,16 @@
 complete: true
 
 access_sentences:
-  - {attribute: network_acls, if: {network_acls.default_action: Allow}, grade: public, may_be: any, text: Admits traffic from all networks}
-  - {attribute: network_rule_set, if: {network_rule_set.default_action: Allow}, grade: public, may_be: any, text: Admits traffic from all networks}
+  - {attribute: network_acls, if: {network_acls.default_action: Allow}, grade: public, may_be: any, claim: all-networks,
+     text: <The resource> admits traffic from all networks}
+  - {attribute: network_rule_set, if: {network_rule_set.default_action: Allow}, grade: public, may_be: any, claim: all-networks,
+     text: <The resource> admits traffic from all networks}
 
 harms:
-  - {reason: safeguard-removed, subject: Time to undo a deletion, change: turned-off, paths: [soft_delete_enabled]}
-  - {reason: safeguard-removed, subject: Time to undo a deletion, change: lower, unit: days,
+  - {reason: safeguard-removed, subject: The recovery window, change: turned-off, paths: [soft_delete_enabled]}
+  - {reason: safeguard-removed, subject: The recovery window, change: lower, unit: days,
      paths: [soft_delete_retention_days, "*delete_retention_policy.days"]}
-  - {reason: safeguard-removed, subject: Time to undo a deletion, change: turned-on, paths: [permanent_delete_enabled]}
+  - {reason: safeguard-removed, subject: The recovery window, change: turned-on, paths: [permanent_delete_enabled]}
   - {reason: safeguard-removed, subject: Backups, change: turned-off, paths: [geo_backup_policy_enabled]}
   - {reason: safeguard-removed, subject: Backups, wording: off-at-zero, change: lower,
      paths: [retention_daily.count, retention_weekly.count, retention_monthly.count, retention_yearly.count, "*_backups_to_keep", restore_policy.days]}
@@ -32,10 +34,10 @@ harms:
   - {reason: safeguard-removed, subject: Encryption, change: tls, paths: [min_protocol_version, minimal_tls_version, ssl_minimal_tls_version_enforced]}
   - {reason: safeguard-removed, subject: Encryption, change: emptied, paths: [.customer_managed_key, "*key_vault_key_id", disk_encryption_set_id]}
   - {types: [azurerm_*_customer_managed_key], reason: safeguard-removed, subject: Encryption, change: deleted}
-  - {reason: safeguard-removed, subject: Enforcement of TLS, change: turned-off,
+  - {reason: safeguard-removed, subject: TLS enforcement, change: turned-off,
      paths: [https_only, https_only_enabled, https_traffic_only_enabled, ssl_enforcement_enabled, require_https, https_redirect_enabled]}
-  - {reason: safeguard-removed, subject: Enforcement of TLS, change: turned-on, paths: [non_ssl_port_enabled]}
-  - {reason: safeguard-removed, subject: Enforcement of TLS, change: {down: [[Disabled], [FtpsOnly], [AllAllowed]]}, paths: [ftps_state]}
+  - {reason: safeguard-removed, subject: TLS enforcement, change: turned-on, paths: [non_ssl_port_enabled]}
+  - {reason: safeguard-removed, subject: TLS enforcement, change: {down: [[Disabled], [FtpsOnly], [AllAllowed]]}, paths: [ftps_state]}
   - {reason: safeguard-removed, subject: Redundancy, change: {down: [[GeoZone], [Geo, GeoRedundant], [Zone, ZoneRedundant], [Local, LocallyRedundant]]},
      paths: [storage_account_type, storage_mode_type, storage_redundancy, .redundancy]}
   - {types: [azurerm_*_flexible_server], reason: safeguard-removed, subject: Redundancy, change: {down: [[ZoneRedundant], [SameZone]]},
@@ -44,7 +46,7 @@ harms:
      paths: [zone_redundant, zone_redundancy_enabled, zone_balancing_enabled, automatic_failover_enabled, cross_region_restore_enabled]}
   - {types: [azurerm_*_flexible_server], reason: safeguard-removed, subject: Redundancy, change: emptied, paths: [.high_availability]}
   - {reason: safeguard-removed, subject: Redundancy, change: fewer, paths: [.geo_location, .georeplications, .zones]}
-  - {reason: safeguard-removed, subject: Growth of storage, change: turned-off, paths: [auto_grow_enabled]}
+  - {reason: safeguard-removed, subject: Storage autoscaling, change: turned-off, paths: [auto_grow_enabled]}
   - {reason: safeguard-removed, subject: Dead-letter queue, change: turned-off, paths: [dead_lettering_on_message_expiration]}
   - {types: [azurerm_*firewall_policy], reason: safeguard-removed, subject: Web firewall, change: {down: [[Prevention], [Detection]]},
      paths: [.mode, policy_settings.mode]}
@@ -55,13 +57,13 @@ harms:
   - {reason: safeguard-removed, subject: Threat protection, change: turned-off,
      paths: [threat_detection_policy.state, ddos_protection_plan.enable, azure_policy_enabled]}
 
-  - {types: [azurerm_monitor_*alert*], reason: monitoring-reduced, subject: Alarms, change: turned-off, paths: [.enabled]}
-  - {types: [azurerm_monitor_*alert*], reason: monitoring-reduced, subject: Alarms, change: fewer, paths: [.action, action.action_group*]}
-  - {types: [azurerm_monitor_*_alert, azurerm_monitor_scheduled_query_rules_alert*, azurerm_consumption_budget_*], reason: monitoring-reduced, subject: Alarms,
+  - {types: [azurerm_monitor_*alert*], reason: monitoring-reduced, subject: Alerting, change: turned-off, paths: [.enabled]}
+  - {types: [azurerm_monitor_*alert*], reason: monitoring-reduced, subject: Alerting, change: fewer, paths: [.action, action.action_group*]}
+  - {types: [azurerm_monitor_*_alert, azurerm_monitor_scheduled_query_rules_alert*, azurerm_consumption_budget_*], reason: monitoring-reduced, subject: Alerting,
      change: deleted}
-  - {types: [azurerm_*_auditing_policy], reason: monitoring-reduced, subject: Audit trail, severity: high, change: turned-off,
+  - {types: [azurerm_*_auditing_policy], reason: monitoring-reduced, subject: Audit logging, severity: high, change: turned-off,
      paths: [.enabled, .log_monitoring_enabled]}
-  - {types: [azurerm_*_auditing_policy], reason: monitoring-reduced, subject: Audit trail, severity: high, change: deleted}
+  - {types: [azurerm_*_auditing_policy], reason: monitoring-reduced, subject: Audit logging, severity: high, change: deleted}
   - {types: [azurerm_monitor_*diagnostic_setting], reason: monitoring-reduced, subject: Logging, change: fewer, paths: [.enabled_log]}
   - {reason: monitoring-reduced, subject: Logging, change: turned-off,
      paths: ["*_logs_enabled", "*_log_enabled", logging_enabled, logging.read, logging.write, logging.delete]}
@@ -72,7 +74,7 @@ harms:
   - {reason: service-stopped, subject: Service, disables: true, change: turned-off, paths: [.enabled, .status]}
   - {reason: service-stopped, subject: Capacity, change: {steep: 3}, paths: [.instances, sku.capacity, capacity.maximum, capacity.default, worker_count]}
   - {reason: service-stopped, subject: Capacity, change: {falls: 3}, paths: [max_count, throughput, max_throughput, .capacity]}
-  - {reason: service-stopped, subject: Traffic from a load balancer, change: fewer,
+  - {reason: service-stopped, subject: Load balancing, change: fewer,
      paths: ["*_backend_address_pool_ids", backend_address_pool.fqdns, backend_address_pool.ip_addresses]}
-  - {types: [azurerm_*_backend_address_pool_association], reason: service-stopped, subject: Traffic from a load balancer, change: deleted}
+  - {types: [azurerm_*_backend_address_pool_association], reason: service-stopped, subject: Load balancing, change: deleted}
   - {types: [azurerm_*_flexible_server], reason: service-stopped, subject: Major upgrade with downtime, change: major, paths: [.version]}

@@ -7,7 +7,7 @@ azurerm_application_gateway:
 azurerm_application_insights:
   access: attributes
   harms:
-    - {reason: monitoring-reduced, subject: Daily gigabytes of logs, change: {falls: 10}, paths: [.daily_data_cap_in_gb]}
+    - {reason: monitoring-reduced, subject: The daily log quota, change: {falls: 10}, paths: [.daily_data_cap_in_gb]}
 
 azurerm_application_insights_analytics_item: {access: none}
 azurerm_application_insights_api_key: {access: grant}

@@ -13,8 +13,8 @@ azurerm_container_group: {access: exposes}
 azurerm_container_registry:
   access: attributes
   access_sentences:
-    - {attribute: admin_enabled, if: {admin_enabled: true}, grade: administrative, may_be: any, text: Enables the registry's admin user}
-    - {attribute: anonymous_pull_enabled, if: {anonymous_pull_enabled: true}, grade: public, may_be: any, text: Lets anyone pull its images}
+    - {attribute: admin_enabled, if: {admin_enabled: true}, grade: administrative, may_be: any, text: Enables the admin user of <the registry>}
+    - {attribute: anonymous_pull_enabled, if: {anonymous_pull_enabled: true}, grade: public, may_be: any, text: Anyone can pull images from <the registry>}
   deletion:
     remains:
       - {data: unknown}

@@ -67,7 +67,7 @@ azurerm_data_protection_backup_policy_postgresql_flexible_server: {access: none}
 azurerm_data_protection_backup_vault:
   access: attributes
   harms:
-    - {reason: safeguard-removed, subject: Time to undo a deletion, change: {down: [[AlwaysOn], ["On"], ["Off"]]}, paths: [.soft_delete]}
+    - {reason: safeguard-removed, subject: The recovery window, change: {down: [[AlwaysOn], ["On"], ["Off"]]}, paths: [.soft_delete]}
 
 azurerm_data_protection_backup_vault_customer_managed_key: {access: none}
 azurerm_data_protection_resource_guard: {access: limits}

@@ -2,10 +2,10 @@ azurerm_kubernetes_cluster:
   access: exposes
   access_sentences:
     - {attribute: role_based_access_control_enabled, if: {role_based_access_control_enabled: false}, grade: administrative, may_be: any,
-       text: Gives all users of the cluster all rights}
-    - {attribute: private_cluster_enabled, if: {private_cluster_enabled: false}, may_be: any, text: Gives the API of the cluster a public address}
+       text: Every user of <the cluster> becomes an administrator}
+    - {attribute: private_cluster_enabled, if: {private_cluster_enabled: false}, may_be: any, text: The API of <the cluster> gets a public address}
   harms:
-    - {reason: safeguard-removed, subject: Sign-in by Entra ID alone, change: turned-off, paths: [.local_account_disabled]}
+    - {reason: safeguard-removed, subject: Entra-only authentication, change: turned-off, paths: [.local_account_disabled]}
     - {reason: safeguard-removed, subject: Threat protection, change: emptied, paths: [.microsoft_defender]}
 
 azurerm_kubernetes_cluster_deployment_safeguard: {access: limits}

@@ -14,7 +14,7 @@ azurerm_log_analytics_storage_insights: {access: none}
 azurerm_log_analytics_workspace:
   access: attributes
   harms:
-    - {reason: monitoring-reduced, subject: Daily gigabytes of logs, change: {falls: 10}, paths: [.daily_quota_gb]}
+    - {reason: monitoring-reduced, subject: The daily log quota, change: {falls: 10}, paths: [.daily_quota_gb]}
   deletion:
     remains:
       - {data: unknown}

@@ -3,9 +3,9 @@ azurerm_monitor_aad_diagnostic_setting: {access: attributes}
 azurerm_monitor_action_group:
   access: attributes
   harms:
-    - {reason: monitoring-reduced, subject: Alarms, change: turned-off, paths: [.enabled]}
-    - {reason: monitoring-reduced, subject: Alarms, change: fewer, paths: [.*_receiver]}
-    - {reason: monitoring-reduced, subject: Alarms, change: deleted}
+    - {reason: monitoring-reduced, subject: Alerting, change: turned-off, paths: [.enabled]}
+    - {reason: monitoring-reduced, subject: Alerting, change: fewer, paths: [.*_receiver]}
+    - {reason: monitoring-reduced, subject: Alerting, change: deleted}
 
 azurerm_monitor_activity_log_alert: {access: none}
 azurerm_monitor_alert_processing_rule_action_group: {access: none}

@@ -2,9 +2,11 @@ azurerm_storage_account:
   access: attributes
   access_sentences:
     - {attribute: allow_nested_items_to_be_public, if: {allow_nested_items_to_be_public: true}, grade: public, may_be: any,
-       text: Allows containers with blobs that everybody can read}
-    - {attribute: shared_access_key_enabled, if: {shared_access_key_enabled: true}, may_be: any, text: Gives full access to holders of the account's keys}
-    - {attribute: network_rules, if: {network_rules.default_action: Allow}, grade: public, may_be: any, text: Admits traffic from all networks}
+       text: <The account> allows public containers}
+    - {attribute: shared_access_key_enabled, if: {shared_access_key_enabled: true}, may_be: any,
+       text: <The account> gives full access to holders of its keys}
+    - {attribute: network_rules, if: {network_rules.default_action: Allow}, grade: public, may_be: any, claim: all-networks,
+       text: <The resource> admits traffic from all networks}
   harms:
     - {reason: safeguard-removed, subject: Redundancy, change: {down: [[RAGZRS, GZRS], [RAGRS, GRS], [ZRS], [LRS]]}, paths: [.account_replication_type]}
   deletion:
@@ -17,8 +19,9 @@ azurerm_storage_account_local_user: {access: grant}
 azurerm_storage_account_network_rules:
   access: either
   access_sentences:
-    - {if: {default_action: Allow}, grade: public, may_be: any, text: Admits traffic from all networks}
-    - {attribute: default_action, if: {default_action: Allow}, grade: public, may_be: any, text: Admits traffic from all networks}
+    - {if: {default_action: Allow}, grade: public, may_be: any, claim: all-networks, text: <The resource> admits traffic from all networks}
+    - {attribute: default_action, if: {default_action: Allow}, grade: public, may_be: any, claim: all-networks,
+       text: <The resource> admits traffic from all networks}
 
 azurerm_storage_account_queue_properties: {access: attributes}
 azurerm_storage_account_static_website: {access: exposes}
@@ -28,8 +31,9 @@ azurerm_storage_blob_inventory_policy: {access: none}
 azurerm_storage_container:
   access: attributes
   access_sentences:
-    - {attribute: container_access_type, if: {container_access_type: blob}, grade: public, may_be: any, text: Lets anyone read the blobs}
-    - {attribute: container_access_type, if: {container_access_type: container}, grade: public, may_be: any, text: Lets anyone list and read the blobs}
+    - {attribute: container_access_type, if: {container_access_type: blob}, grade: public, may_be: any, text: Anyone can read the blobs in <the container>}
+    - {attribute: container_access_type, if: {container_access_type: container}, grade: public, may_be: any,
+       text: Anyone can list and read the blobs in <the container>}
   deletion:
     remains:
       - {data: unknown}

@@ -37,6 +37,6 @@ azurerm_virtual_network_gateway_nat_rule: {access: grant}
 azurerm_virtual_network_peering:
   access: grant
   access_sentences:
-    - {may_be: other-account, text: "Connects the network to another one[, {remote_virtual_network_id}]"}
+    - {may_be: other-account, claim: peering, text: "Peers the network with another[, {remote_virtual_network_id}]"}
 
 azurerm_virtual_wan: {access: attributes}

@@ -292,7 +292,7 @@ cloudflare_zone_setting:
 cloudflare_zone_settings_override:
   harms:
     - {reason: safeguard-removed, subject: Encryption, change: {down: [[strict, origin_pull], [full], [flexible], ["off"]]}, paths: [settings.ssl, .value]}
-    - {reason: safeguard-removed, subject: Enforcement of TLS, change: turned-off, paths: [settings.always_use_https]}
+    - {reason: safeguard-removed, subject: TLS enforcement, change: turned-off, paths: [settings.always_use_https]}
     - {reason: safeguard-removed, subject: Web firewall, change: turned-off, paths: [rules.enabled, settings.waf]}
 
 cloudflare_zone_subscription: {access: none}

@@ -13,17 +13,17 @@ datadog_downtime_schedule:
 datadog_logs_index:
   harms:
     - {reason: monitoring-reduced, subject: Exclusions, change: more, paths: [.exclusion_filter]}
-    - {reason: service-stopped, subject: Volume of logs, change: {steep: 10}, paths: [.daily_limit]}
+    - {reason: service-stopped, subject: Log volume, change: {steep: 10}, paths: [.daily_limit]}
   deletion:
     remains:
       - {data: unknown}
 
 datadog_monitor:
   harms:
-    - {reason: monitoring-reduced, subject: "{} no longer notifies anybody", severity: high, change: emptied, keys: [.message.recipients]}
-    - {reason: monitoring-reduced, subject: "{} no longer notifies anybody", severity: high, change: {down: [[published, "-"], [draft]]},
+    - {reason: monitoring-reduced, subject: "{} no longer notifies anyone", severity: high, change: emptied, keys: [.message.recipients]}
+    - {reason: monitoring-reduced, subject: "{} no longer notifies anyone", severity: high, change: {down: [[published, "-"], [draft]]},
        paths: [.draft_status]}
-    - {reason: monitoring-reduced, subject: Alarms, change: turned-off, paths: [.notify_no_data]}
+    - {reason: monitoring-reduced, subject: Alerting, change: turned-off, paths: [.notify_no_data]}
 
 datadog_security_monitoring_rule:
   harms:
@@ -31,4 +31,4 @@ datadog_security_monitoring_rule:
 
 datadog_synthetics_test:
   harms:
-    - {reason: monitoring-reduced, subject: Alarms, change: {down: [[live], [paused]]}, paths: [.status]}
+    - {reason: monitoring-reduced, subject: Alerting, change: {down: [[live], [paused]]}, paths: [.status]}

@@ -84,7 +84,7 @@ github_release: {access: none}
 github_repository:
   access: attributes
   harms:
-    - {reason: safeguard-removed, subject: Keeping data on deletion, change: turned-off, paths: [.archive_on_destroy]}
+    - {reason: safeguard-removed, subject: Data retention on deletion, change: turned-off, paths: [.archive_on_destroy]}
     - {reason: monitoring-reduced, subject: Detection, severity: high, change: turned-off, paths: [secret_scanning*.status]}
     - {reason: service-stopped, subject: "{} is archived, and becomes read-only", change: turned-on, paths: [.archived]}
   deletion:

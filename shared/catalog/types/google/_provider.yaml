@@ -5,12 +5,12 @@ complete: true
 
 access_sentences:
   - {types: [google_compute_*firewall_policy_rule], if: {action: allow}, may_be: any,
-     text: "Allows[ {direction}] traffic[ from {match.src_ip_ranges}][ on the ports {match.layer4_configs.ports}]"}
-  - {types: [google_logging_*_sink], may_be: other-account, text: "Sends logs to a destination[, {destination}]"}
+     claim: policy-rule, text: "Allows[ {direction}] traffic[ from {match.src_ip_ranges}][ on ports {match.layer4_configs.ports}]"}
+  - {types: [google_logging_*_sink], may_be: other-account, claim: sink, text: "Sends logs to a destination[, {destination}]"}
   - {types: [google_compute_*instance_template], attribute: network_interface, if: {network_interface.access_config: set}, may_be: any,
-     text: Gives the instance a public address}
+     claim: instance-address, text: <The instance> gets a public IP address}
   - {types: [google_compute_*instance_template], attribute: service_account, may_be: any,
-     text: "Runs the instance as {service_account.email}[, with the scopes {service_account.scopes}]"}
+     claim: instance-account, text: "<The instance> runs as {service_account.email}[, with scopes {service_account.scopes}]"}
 
 # The `ignored` rules are for names that have another meaning.
 harms:
@@ -19,12 +19,12 @@ harms:
   - {reason: safeguard-removed, subject: Deletion protection, change: turned-off, paths: [enable_drop_protection]}
   - {reason: safeguard-removed, subject: Deletion protection,
      change: {down: [[PROTECTED, DELETE_PROTECTION_ENABLED], [UNPROTECTED, DELETE_PROTECTION_DISABLED]]}, paths: [deletion_protection, delete_protection_state]}
-  - {reason: safeguard-removed, subject: Behaviour at deletion, change: {down: [[PREVENT], [ABANDON], [DELETE, DEFAULT], [FORCE]]}, paths: [.deletion_policy]}
-  - {reason: safeguard-removed, subject: Keeping data on deletion, change: turned-on, paths: [delete_contents_on_destroy]}
-  - {reason: safeguard-removed, subject: Keeping data on deletion, change: turned-off, paths: [retain_backups_on_delete, final_backup_config.enabled]}
-  - {types: [google_compute_*], reason: safeguard-removed, subject: Deleting data with its owner,
+  - {reason: safeguard-removed, subject: Deletion behavior, change: {down: [[PREVENT], [ABANDON], [DELETE, DEFAULT], [FORCE]]}, paths: [.deletion_policy]}
+  - {reason: safeguard-removed, subject: Data retention on deletion, change: turned-on, paths: [delete_contents_on_destroy]}
+  - {reason: safeguard-removed, subject: Data retention on deletion, change: turned-off, paths: [retain_backups_on_delete, final_backup_config.enabled]}
+  - {types: [google_compute_*], reason: safeguard-removed, subject: Data deletion,
      change: {down: [["false", NEVER], ["true", ON_PERMANENT_INSTANCE_DELETION]]}, paths: [auto_delete, delete_rule]}
-  - {reason: safeguard-removed, subject: Time to undo a deletion, change: lower,
+  - {reason: safeguard-removed, subject: The recovery window, change: lower,
      paths: [soft_delete_policy.retention_duration_seconds, destroy_scheduled_duration, version_destroy_ttl, max_time_travel_hours]}
   - {reason: safeguard-removed, subject: Point-in-time recovery, change: turned-off,
      paths: [point_in_time_recovery_enabled, binary_log_enabled, continuous_backup_config.enabled]}
@@ -44,21 +44,21 @@ harms:
      paths: [transit_encryption_mode, database_encryption.state]}
   - {reason: safeguard-removed, subject: Encryption, change: emptied,
      paths: ["*kms_key_name", kms_key, kms_key_self_link, encryption_key_name, customer_managed_key]}
-  - {reason: safeguard-removed, subject: Enforcement of TLS, change: turned-off, paths: [require_ssl, https_redirect]}
+  - {reason: safeguard-removed, subject: TLS enforcement, change: turned-off, paths: [require_ssl, https_redirect]}
   - {types: [google_redis_*], reason: safeguard-removed, subject: Redundancy, change: zero, paths: [.replica_count]}
   - {types: [google_container_*], reason: safeguard-removed, subject: Redundancy, change: fewer, paths: [.node_locations, .cluster]}
   - {types: [google_compute_*backend_*], reason: safeguard-removed, subject: Web firewall, change: emptied, paths: [.security_policy, .edge_security_policy]}
-  - {reason: safeguard-removed, subject: Protection of nodes, change: turned-off,
+  - {reason: safeguard-removed, subject: Node protection, change: turned-off,
      paths: [enable_shielded_nodes, enable_secure_boot, enable_vtpm, enable_integrity_monitoring]}
-  - {types: [google_compute_*], reason: safeguard-removed, subject: Sign-in by IAM, change: turned-off, keys: [metadata.enable-oslogin]}
+  - {types: [google_compute_*], reason: safeguard-removed, subject: IAM authentication, change: turned-off, keys: [metadata.enable-oslogin]}
   - {reason: safeguard-removed, subject: Automatic repair, change: turned-off, paths: [auto_repair, automatic_restart]}
   - {reason: safeguard-removed, subject: Automatic repair, change: emptied, paths: [.auto_healing_policies]}
 
   - {types: [google_logging_*_sink, google_*_iam_audit_config], reason: monitoring-reduced, subject: Exclusions, change: more,
      paths: [.exclusions, exempted_members]}
   - {types: [google_logging_*_exclusion], reason: monitoring-reduced, subject: Log entries that match its filter, change: created}
-  - {types: [google_*_iam_audit_config], reason: monitoring-reduced, subject: Audit trail, severity: high, change: fewer, paths: [.audit_log_config]}
-  - {types: [google_*_iam_audit_config], reason: monitoring-reduced, subject: Audit trail, severity: high, change: deleted}
+  - {types: [google_*_iam_audit_config], reason: monitoring-reduced, subject: Audit logging, severity: high, change: fewer, paths: [.audit_log_config]}
+  - {types: [google_*_iam_audit_config], reason: monitoring-reduced, subject: Audit logging, severity: high, change: deleted}
   - {types: [google_logging_*_sink], reason: monitoring-reduced, subject: Logging, change: turned-on, paths: [.disabled]}
   - {reason: monitoring-reduced, subject: Logging, change: turned-off, paths: [enable_*logging, log_config.enable, "*logging_config.enable*"],
      keys: [cloudsql.enable_pgaudit, log_connections, log_disconnections]}
@@ -78,6 +78,6 @@ harms:
   - {reason: service-stopped, subject: Capacity, change: {falls: 3}, paths: [num_nodes, processing_units]}
   - {types: [google_compute_*autoscaler], reason: service-stopped, subject: Scaling, change: {down: [["ON"], [ONLY_SCALE_OUT, ONLY_UP], ["OFF"]]},
      paths: [autoscaling_policy.mode]}
-  - {types: [google_compute_*backend_service], reason: service-stopped, subject: Traffic from a load balancer, change: fewer, paths: [.backend]}
-  - {types: [google_compute_*instance_group_manager], reason: service-stopped, subject: Traffic from a load balancer, change: fewer, paths: [.target_pools]}
-  - {types: [google_compute_*backend_service], reason: service-stopped, subject: Traffic from a load balancer, change: zero, paths: [capacity_scaler]}
+  - {types: [google_compute_*backend_service], reason: service-stopped, subject: Load balancing, change: fewer, paths: [.backend]}
+  - {types: [google_compute_*instance_group_manager], reason: service-stopped, subject: Load balancing, change: fewer, paths: [.target_pools]}
+  - {types: [google_compute_*backend_service], reason: service-stopped, subject: Load balancing, change: zero, paths: [capacity_scaler]}

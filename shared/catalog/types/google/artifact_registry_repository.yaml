@@ -1,7 +1,7 @@
 google_artifact_registry_repository:
   access: attributes
   harms:
-    - {reason: safeguard-removed, subject: Keeping images, change: turned-off, paths: [.cleanup_policy_dry_run]}
+    - {reason: safeguard-removed, subject: Image retention, change: turned-off, paths: [.cleanup_policy_dry_run]}
   deletion:
     remains:
       - {data: unknown}

@@ -5,7 +5,7 @@ google_billing_account_iam_policy: {access: either}
 google_billing_budget:
   access: none
   harms:
-    - {reason: monitoring-reduced, subject: Alarms, change: deleted}
+    - {reason: monitoring-reduced, subject: Alerting, change: deleted}
 
 google_billing_project_info:
   access: grant

@@ -42,8 +42,10 @@ google_compute_instance:
   access: attributes
   access_rules: {attributes: {tags: members}}
   access_sentences:
-    - {attribute: network_interface, if: {network_interface.access_config: set}, may_be: any, text: Gives the instance a public address}
-    - {attribute: service_account, may_be: any, text: "Runs the instance as {service_account.email}[, with the scopes {service_account.scopes}]"}
+    - {attribute: network_interface, if: {network_interface.access_config: set}, may_be: any, claim: instance-address,
+       text: <The instance> gets a public IP address}
+    - {attribute: service_account, may_be: any, claim: instance-account,
+       text: "<The instance> runs as {service_account.email}[, with scopes {service_account.scopes}]"}
   deletion:
     remains:
       - {data: unknown}
@@ -88,7 +90,7 @@ google_compute_network_firewall_policy_with_rules: {access: either}
 google_compute_network_peering:
   access: grant
   access_sentences:
-    - {may_be: other-account, text: "Connects the network to another one[, {peer_network}]"}
+    - {may_be: other-account, claim: peering, text: "Peers the network with another[, {peer_network}]"}
 
 google_compute_network_peering_routes_config: {access: grant}
 google_compute_node_group: {access: attributes}
@@ -177,7 +179,7 @@ google_compute_target_instance: {access: grant}
 google_compute_target_pool:
   access: grant
   harms:
-    - {reason: service-stopped, subject: Traffic from a load balancer, change: fewer, paths: [.instances]}
+    - {reason: service-stopped, subject: Load balancing, change: fewer, paths: [.instances]}
 
 google_compute_target_ssl_proxy: {access: attributes}
 google_compute_target_tcp_proxy: {access: none}

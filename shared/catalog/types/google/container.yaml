@@ -14,13 +14,13 @@ google_container_cluster:
   access: attributes
   access_sentences:
     - {attribute: private_cluster_config, if: {private_cluster_config.enable_private_nodes: false}, grade: public, may_be: any,
-       text: Gives the nodes public addresses}
+       text: The nodes of <the cluster> get public IP addresses}
     - {attribute: private_cluster_config, if: {private_cluster_config.enable_private_endpoint: false}, may_be: any,
-       text: Gives the API of the cluster a public address}
+       text: The API of <the cluster> gets a public address}
   harms:
-    - {reason: safeguard-removed, subject: Separate identities of pods, change: emptied, paths: [.workload_identity_config]}
-    - {reason: safeguard-removed, subject: Access control by roles alone, change: turned-on, paths: [.enable_legacy_abac]}
-    - {reason: safeguard-removed, subject: Verification of images, change: {down: [[PROJECT_SINGLETON_POLICY_ENFORCE], [DISABLED]]}, paths: [evaluation_mode]}
+    - {reason: safeguard-removed, subject: Workload identity, change: emptied, paths: [.workload_identity_config]}
+    - {reason: safeguard-removed, subject: Role-only access control, change: turned-on, paths: [.enable_legacy_abac]}
+    - {reason: safeguard-removed, subject: Image verification, change: {down: [[PROJECT_SINGLETON_POLICY_ENFORCE], [DISABLED]]}, paths: [evaluation_mode]}
     - {reason: monitoring-reduced, subject: Logging, change: {down: [[logging.googleapis.com/kubernetes], [none]]}, paths: [.logging_service]}
     - {reason: monitoring-reduced, subject: Metrics, change: {down: [[monitoring.googleapis.com/kubernetes], [none]]}, paths: [.monitoring_service]}
     - {reason: monitoring-reduced, subject: Metrics, change: fewer, paths: [monitoring_config.enable_components]}

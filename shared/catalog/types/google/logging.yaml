@@ -23,7 +23,7 @@ google_logging_log_view_iam_policy: {access: either}
 google_logging_metric:
   access: none
   harms:
-    - {reason: monitoring-reduced, subject: Alarms, change: deleted}
+    - {reason: monitoring-reduced, subject: Alerting, change: deleted}
     - {reason: monitoring-reduced, subject: Logging, change: turned-on, paths: [.disabled]}
   deletion: {disposable: true}
 

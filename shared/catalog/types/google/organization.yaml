@@ -5,7 +5,7 @@ google_organization_iam_binding: {access: grant}
 google_organization_iam_custom_role:
   access: either
   access_sentences:
-    - {may_be: any, text: "Defines a role[ with {permissions}]"}
+    - {may_be: any, claim: custom-role, text: "Defines a role[ with {permissions}]"}
 
 google_organization_iam_member: {access: grant}
 google_organization_iam_policy: {access: either}

@@ -14,7 +14,7 @@ google_project_iam_binding: {access: grant}
 google_project_iam_custom_role:
   access: either
   access_sentences:
-    - {may_be: any, text: "Defines a role[ with {permissions}]"}
+    - {may_be: any, claim: custom-role, text: "Defines a role[ with {permissions}]"}
 
 google_project_iam_member: {access: grant}
 google_project_iam_member_remove: {access: either}

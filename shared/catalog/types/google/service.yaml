@@ -6,7 +6,7 @@ google_service_account_iam_policy: {access: either}
 google_service_account_key:
   access: grant
   access_sentences:
-    - {may_be: any, text: "Creates a key with which its holder acts as a service account[, {service_account_id}]"}
+    - {may_be: any, text: "Creates a key for a service account[, {service_account_id}]"}
 
 google_service_networking_connection: {access: grant}
 google_service_networking_peered_dns_domain: {access: grant}

@@ -9,10 +9,10 @@ google_sql_database_instance:
   access: attributes
   access_rules: {harmless: [public_ip_address]}
   access_sentences:
-    - {attribute: settings, if: {settings.ip_configuration.ipv4_enabled: true}, grade: public, may_be: any, text: Gives the database a public address}
+    - {attribute: settings, if: {settings.ip_configuration.ipv4_enabled: true}, grade: public, may_be: any, text: <The database> gets a public IP address}
   harms:
     - {reason: safeguard-removed, subject: Redundancy, change: {down: [[REGIONAL, STANDARD_HA], [ZONAL, BASIC]]}, paths: [availability_type]}
-    - {reason: safeguard-removed, subject: Growth of storage, change: turned-off, paths: [disk_autoresize]}
+    - {reason: safeguard-removed, subject: Storage autoscaling, change: turned-off, paths: [disk_autoresize]}
     - {reason: service-stopped, subject: Instance, change: {down: [[ALWAYS], [ON_DEMAND], [NEVER]]}, paths: [activation_policy]}
     - {reason: service-stopped, subject: Major upgrade with downtime, change: major, paths: [.database_version]}
   deletion:
@@ -25,4 +25,4 @@ google_sql_ssl_cert: {access: grant}
 google_sql_user:
   access: grant
   access_sentences:
-    - {may_be: any, text: "Creates a user[, {name},] of a database"}
+    - {may_be: any, text: "Creates a database user[, {name}]"}

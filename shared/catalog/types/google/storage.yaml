@@ -4,7 +4,8 @@ google_storage_batch_operations_job: {access: either}
 google_storage_bucket:
   access: attributes
   access_sentences:
-    - {attribute: public_access_prevention, if: {public_access_prevention: inherited}, may_be: public, text: Does not prevent public access to the bucket}
+    - {attribute: public_access_prevention, if: {public_access_prevention: inherited}, may_be: public,
+       text: Public access prevention is not enforced for <the bucket>}
     - {attribute: uniform_bucket_level_access, if: {uniform_bucket_level_access: false}, may_be: public, text: Enables ACLs on single objects}
   harms:
     - {reason: safeguard-removed, subject: Retention, severity: critical, change: expiry, paths: [.lifecycle_rule]}
@@ -28,7 +29,7 @@ google_storage_folder: {access: none}
 google_storage_hmac_key:
   access: grant
   access_sentences:
-    - {may_be: any, text: "Creates a key with which its holder uses storage as a service account[, {service_account_email}]"}
+    - {may_be: any, text: "Creates an HMAC key for a service account[, {service_account_email}]"}
 
 google_storage_insights_dataset_config: {access: none}
 google_storage_insights_report_config: {access: none}

@@ -40,7 +40,7 @@ kubernetes_deployment_v1:
   access: attributes
   harms:
     - {reason: service-stopped, subject: Rollouts, change: turned-on, paths: [spec.paused]}
-    - {reason: service-stopped, subject: Deployment without downtime, change: {down: [[RollingUpdate], [Recreate]]}, paths: [strategy.type]}
+    - {reason: service-stopped, subject: Zero-downtime deployment, change: {down: [[RollingUpdate], [Recreate]]}, paths: [strategy.type]}
 
 kubernetes_endpoint_slice_v1: {access: grant}
 
@@ -62,7 +62,7 @@ kubernetes_ingress_class_v1:
 kubernetes_ingress_v1:
   access: grant
   access_sentences:
-    - {may_be: public, text: "Passes requests from outside the cluster[ for {spec.rule.host}] to services[: {spec.rule.http.path.backend.service.name}]"}
+    - {may_be: public, text: "Routes outside requests[ for {spec.rule.host}] to services[: {spec.rule.http.path.backend.service.name}]"}
 
 kubernetes_job_v1:
   aliases: [kubernetes_job]
@@ -74,23 +74,23 @@ kubernetes_limit_range_v1:
   aliases: [kubernetes_limit_range]
   access: none
   harms:
-    - {reason: safeguard-removed, subject: Limits of resources, change: deleted}
+    - {reason: safeguard-removed, subject: Resource limits, change: deleted}
 
 kubernetes_manifest:
   access: either
   # The keys have the names of the Kubernetes API.
   harms:
     - {change: ignored, paths: [.object], keys: [data, stringData]}
-    - {reason: safeguard-removed, subject: Deleting data with its owner, change: {down: [[Retain], [Delete, Recycle]]},
+    - {reason: safeguard-removed, subject: Data deletion, change: {down: [[Retain], [Delete, Recycle]]},
        keys: ["*eclaimPolicy", whenDeleted, whenScaled]}
-    - {reason: safeguard-removed, subject: Pods that stay during maintenance, change: zero, keys: [minAvailable]}
+    - {reason: safeguard-removed, subject: The disruption budget, change: zero, keys: [minAvailable]}
     - {reason: safeguard-removed, subject: Encryption, change: fewer, keys: [spec.tls]}
-    - {reason: safeguard-removed, subject: Running without root, change: turned-off, keys: [runAsNonRoot]}
+    - {reason: safeguard-removed, subject: Non-root enforcement, change: turned-off, keys: [runAsNonRoot]}
     - {reason: safeguard-removed, subject: Read-only root file system, change: turned-off, keys: [readOnlyRootFilesystem]}
     - {reason: monitoring-reduced, subject: Health checks, change: emptied, keys: [livenessProbe, readinessProbe]}
     - {reason: service-stopped, subject: Schedule, change: turned-on, keys: [spec.suspend]}
     - {reason: service-stopped, subject: Rollouts, change: turned-on, keys: [spec.paused]}
-    - {reason: service-stopped, subject: Deployment without downtime, change: {down: [[RollingUpdate], [Recreate]]}, keys: [strategy.type]}
+    - {reason: service-stopped, subject: Zero-downtime deployment, change: {down: [[RollingUpdate], [Recreate]]}, keys: [strategy.type]}
     - {reason: service-stopped, subject: Capacity, change: {steep: 3}, keys: [maxReplicas, spec.instances]}
 
 kubernetes_mutating_webhook_configuration: {access: either}
@@ -101,7 +101,7 @@ kubernetes_namespace_v1:
   access: attributes
   harms:
     - {change: searched, paths: [.metadata.labels]}
-    - {reason: safeguard-removed, subject: Security standard of pods, change: {down: [[restricted], [baseline], [privileged, "-"]]},
+    - {reason: safeguard-removed, subject: The pod security standard, change: {down: [[restricted], [baseline], [privileged, "-"]]},
        keys: [pod-security*/enforce]}
   deletion:
     remains:
@@ -111,7 +111,7 @@ kubernetes_network_policy_v1:
   aliases: [kubernetes_network_policy]
   access: either
   access_sentences:
-    - {may_be: any, text: "Decides which[ {spec.policy_types}] traffic the selected pods allow"}
+    - {may_be: any, text: "Adds a network policy[ for {spec.policy_types} traffic]"}
   harms:
     - {reason: access-lost, subject: "{} admits less traffic", change: fewer, paths: [spec.ingress, spec.egress, ingress.from, egress.to]}
 
@@ -152,7 +152,7 @@ kubernetes_resource_quota_v1:
   aliases: [kubernetes_resource_quota]
   access: none
   harms:
-    - {reason: safeguard-removed, subject: Limits of resources, change: deleted}
+    - {reason: safeguard-removed, subject: Resource limits, change: deleted}
     - {reason: service-stopped, subject: Quota, change: {steep: 10}, keys: [hard.*]}
 
 kubernetes_role_binding_v1:
@@ -188,8 +188,8 @@ kubernetes_service_v1:
     - {reason: service-stopped, subject: Traffic, change: fewer, paths: [spec.port]}
     - {reason: service-disrupted, subject: "{} will send its traffic elsewhere", change: {loses: []},
        paths: [spec.selector, spec.external_name, port.target_port]}
-    - {reason: service-disrupted, subject: "{} will get other requests", change: {loses: [port]}, paths: [spec.port]}
-    - {reason: service-disrupted, subject: "{} will get other requests", change: {down: [[LoadBalancer], [NodePort], [ClusterIP]]}, paths: [spec.type]}
+    - {reason: service-disrupted, subject: "{} will match different requests", change: {loses: [port]}, paths: [spec.port]}
+    - {reason: service-disrupted, subject: "{} will match different requests", change: {down: [[LoadBalancer], [NodePort], [ClusterIP]]}, paths: [spec.type]}
 
 kubernetes_stateful_set_v1:
   aliases: [kubernetes_stateful_set]

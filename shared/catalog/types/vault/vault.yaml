@@ -1,6 +1,6 @@
 vault_audit:
   harms:
-    - {reason: monitoring-reduced, subject: Audit trail, severity: high, change: deleted}
+    - {reason: monitoring-reduced, subject: Audit logging, severity: high, change: deleted}
 
 vault_auth_backend:
   harms:
@@ -44,7 +44,7 @@ vault_policy:
 
 vault_transit_secret_backend_key:
   harms:
-    - {reason: safeguard-removed, subject: Keeping data on deletion, change: turned-on, paths: [.deletion_allowed]}
+    - {reason: safeguard-removed, subject: Data retention on deletion, change: turned-on, paths: [.deletion_allowed]}
     - {reason: safeguard-removed, subject: "The key material of {} can be read, which cannot be undone", severity: critical, change: turned-on,
        paths: [.exportable, .allow_plaintext_backup]}
     - {reason: access-lost, subject: "{} no longer decrypts older data", change: changes, paths: [.min_decryption_version]}

@@ -5,7 +5,7 @@ use plangate_auto_approval::rules::AcceptanceEngine;
 use plangate_base::record_format::Feature;
 use plangate_findings::{ChangeVerdicts, FindingRecord, GuardrailRecord, SeverityCounts};
 use plangate_guardrails::completion::{Completion, EvaluatedPlan};
-use plangate_guardrails::index::UnchangedResources;
+use plangate_guardrails::index::IndexSupplement;
 use plangate_guardrails::{GuardContext, HiddenValues, Outcome};
 use plangate_overview::{Judged, Judgement};
 use plangate_plan::document::PlanDocument;
@@ -121,7 +121,7 @@ impl JudgedPlan<'_, '_> {
             account,
             hidden: Some(&HiddenValues::new(self.document, self.projection, &withhold, findings, account)),
             completion: Some(&completion),
-            unchanged: Some(&UnchangedResources::new(document, projection, &withhold)),
+            supplement: Some(&IndexSupplement::new(document, projection, &withhold)),
             ..Judged::default()
         };
         // These are all findings, also those that do not fit into the record.

@@ -9,6 +9,7 @@ use plangate_plan::value::Value;
 use serde_json::{Map, Value as Json};
 
 use crate::description::{Description, codes};
+use crate::sentence::{Sentence, say};
 use crate::sides::{Change, has_unseen, is_unseen};
 
 /// The types, and their attributes that define containers.
@@ -49,10 +50,10 @@ pub(super) fn privileges(change: Change<'_>, name: &str) -> Vec<Description> {
         new.privileges.into_iter().filter(|(key, _)| !old.privileges.contains_key(key)).map(|(_, one)| one).collect();
     // A new name must not hide a loss, so a new container succeeds all that are gone.
     let gone = old.confinements.iter().filter(|(container, _)| !new.confinements.contains_key(*container));
-    let of_gone: BTreeSet<String> = gone.flat_map(|(_, losses)| losses).cloned().collect();
+    let of_gone: BTreeSet<Sentence> = gone.flat_map(|(_, losses)| losses).cloned().collect();
     for (container, kept) in &new.confinements {
         let mut lost = old.confinements.get(container).unwrap_or(&of_gone).iter().filter(|one| !kept.contains(*one));
-        all.extend(lost.next().map(|loss| graded(format!("{loss}{}", place(container)))));
+        all.extend(lost.next().map(|loss| graded(of_container(container, loss.clone()))));
     }
     all
 }
@@ -75,7 +76,7 @@ struct Settings {
     /// By container, name and value.
     privileges: BTreeMap<String, Description>,
     /// By container, each as the sentence for its loss.
-    confinements: BTreeMap<String, BTreeSet<String>>,
+    confinements: BTreeMap<String, BTreeSet<Sentence>>,
 }
 
 impl Settings {
@@ -96,11 +97,16 @@ impl Settings {
             let is_root = matches!(text.split(':').next(), Some("0" | "root"));
             match key.as_str() {
                 _ if is_unseen(one) => self.allow(container, &key, one, unseen(name)),
-                "readonlyrootfilesystem" => self.confine(container, "Makes the root file system writable".to_owned()),
-                "drop" => self.confine(container, format!("Stops dropping the capability {}", code(&text))),
-                "runasnonroot" => self.confine(container, "Allows running as root".to_owned()),
+                "readonlyrootfilesystem" => {
+                    self.confine(container, say!("root-writable", "Makes the root file system writable"))
+                }
+                "drop" => self.confine(
+                    container,
+                    say!("undropped", "Stops dropping capability {capability}", capability = code(&text)),
+                ),
+                "runasnonroot" => self.confine(container, say!("allows-root", "Allows running as root")),
                 "user" | "runasuser" if !is_root => {
-                    self.confine(container, "Stops setting a user other than root".to_owned())
+                    self.confine(container, say!("unset-user", "No longer sets a non-root user"))
                 }
                 "networkmode" | "pidmode" | "ipcmode" if ["awsvpc", "bridge", "none", "task"].contains(&&*text) => {}
                 _ => self.allow(container, &key, one, privilege(container, name, &key, one)),
@@ -116,7 +122,10 @@ impl Settings {
         }
         let description = match driver.text().filter(|_| !is_unseen(driver)) {
             Some(name) => {
-                let text = format!("Sends the logs elsewhere by the driver {}{}", code(name), place(container));
+                let text = of_container(
+                    container,
+                    say!("log-driver", "Sends logs elsewhere with driver {driver}", driver = code(name)),
+                );
                 Description::graded(text, [Grade::OtherAccount])
             }
             None => unseen("logDriver"),
@@ -146,7 +155,7 @@ impl Settings {
         self.privileges.insert(format!("{container:?} {key} {}", without_defaults(value)), description);
     }
 
-    fn confine(&mut self, container: &str, loss: String) {
+    fn confine(&mut self, container: &str, loss: Sentence) {
         self.confinements.entry(container.to_owned()).or_default().insert(loss);
     }
 }
@@ -172,38 +181,45 @@ fn privilege(container: &str, name: &str, key: &str, value: &Value<'_>) -> Descr
     let all = codes(value.texts());
     let field = |name: &str| value.get(name).text().map_or_else(|| all.clone(), code);
     let text = match key {
-        "privileged" => "Runs with all privileges of the host".to_owned(),
-        "user" | "runasuser" => "Runs as root".to_owned(),
-        "add" => format!("Adds the capability {all}"),
-        "secrets" | "secretoptions" => format!("Passes the secret {}", field("valueFrom")),
-        "repositorycredentials" => format!("Signs in to the registry with {all}"),
-        "environmentfiles" => format!("Reads variables from {}", field("value")),
-        "hostpath" | "host" => format!("Mounts the host's path {all}"),
-        "mountpoints" => format!("Mounts the volume {}", field("sourceVolume")),
-        "volumesfrom" => format!("Mounts the volumes of {all}"),
-        "efsvolumeconfiguration" => format!("Mounts the file system {}", field("file_system_id")),
-        "devices" => format!("Passes the host's device {}", field("hostPath")),
-        "networkmode" | "hostnetwork" => "Shares the network of the host".to_owned(),
-        "pidmode" => "Shares the processes of the host".to_owned(),
-        "ipcmode" => "Shares the memory of the host's processes".to_owned(),
-        "jobrolearn" | "taskrolearn" => format!("Runs with the role {all}"),
-        "executionrolearn" => format!("Fetches images and secrets with the role {all}"),
-        _ if all.is_empty() => format!("Sets {}", code(name)),
-        _ => format!("Sets {} to {all}", code(name)),
+        "privileged" => say!("privileged", "Enables privileged mode"),
+        "user" | "runasuser" => say!("root", "Sets the user to root"),
+        "add" => say!("capability", "Adds capability {all}", all),
+        "secrets" | "secretoptions" => say!("secret", "Reads secret {secret}", secret = field("valueFrom")),
+        "repositorycredentials" => say!("registry", "Signs in to the registry with {all}", all),
+        "environmentfiles" => say!("variables", "Reads variables from {file}", file = field("value")),
+        "hostpath" | "host" => say!("host-path", "Mounts host path {all}", all),
+        "mountpoints" => say!("volume", "Mounts volume {volume}", volume = field("sourceVolume")),
+        "volumesfrom" => say!("volumes-from", "Mounts the volumes of {all}", all),
+        "efsvolumeconfiguration" => say!("file-system", "Mounts file system {id}", id = field("file_system_id")),
+        "devices" => say!("device", "Exposes host device {device}", device = field("hostPath")),
+        "networkmode" | "hostnetwork" => say!("host-network", "Uses the host's network"),
+        "pidmode" => say!("host-pid", "Uses the host's PID namespace"),
+        "ipcmode" => say!("host-ipc", "Uses the host's IPC namespace"),
+        "jobrolearn" | "taskrolearn" => say!("job-role", "Uses role {all}", all),
+        "executionrolearn" => say!("job-execution-role", "Uses execution role {all}", all),
+        _ if all.is_empty() => say!("sets", "Sets {name}", name = code(name)),
+        _ => say!("sets-to", "Sets {name} to {all}", name = code(name), all),
     };
-    graded(text + &place(container))
+    graded(of_container(container, text))
 }
 
-fn place(container: &str) -> String {
-    if container.is_empty() { String::new() } else { format!(" for {}", code(container)) }
+fn of_container(container: &str, mut text: Sentence) -> Sentence {
+    if !container.is_empty() {
+        text.append(&say!("container", " for {name}", name = code(container)));
+    }
+    text
 }
 
 /// A host or a secret can have any rights.
-fn graded(text: String) -> Description {
+fn graded(text: Sentence) -> Description {
     Description::graded(text, [Grade::FurtherActions]).possibly(&[Grade::Administrative])
 }
 
 fn unseen(name: &str) -> Description {
-    let text = format!("May give containers privileges, secrets or mounts: {} is unknown or redacted", code(name));
+    let text = say!(
+        "unseen-containers",
+        "May give containers privileges, secrets or mounts: {name} is unknown or redacted",
+        name = code(name)
+    );
     Description { is_certain: false, has_unseen_part: true, ..Description::ungraded(text) }
 }

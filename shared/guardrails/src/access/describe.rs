@@ -14,6 +14,7 @@ use crate::access::step_budget::StepBudget;
 use crate::access::table::{AccessType, AttributeRule, RowShape};
 use crate::access::{iam, network, table};
 use crate::description::{ANY_HOLDER, Description, OBJECT, codes};
+use crate::sentence::say;
 use crate::sides::{Change, has_unseen, is_hidden, is_unseen, without_unseen};
 
 /// Attributes with the ARNs of attached policies.
@@ -66,7 +67,13 @@ pub(crate) fn describe(
     let has_new_target = entry.is_some_and(|entry| before.differing(after).iter().any(|name| entry.is_target(name)));
     if *actions != Actions::Create && *actions != Actions::Delete && (has_new_target || actions.forgets()) {
         let mut all = described(&Value::Null, after)?;
-        all.extend(described(before, &Value::Null)?);
+        let mut former = described(before, &Value::Null)?;
+        if has_new_target && let Some(owner) = plangate_catalog::owner(kind) {
+            // The finding is named after the new target.
+            let texts = former.iter_mut().flat_map(|one| one.text.texts_mut());
+            texts.for_each(|text| *text = text.replace(OBJECT, &format!("the former {}", owner.noun)));
+        }
+        all.extend(former);
         return Description::joined(all);
     }
     Description::joined(described(before, after)?)
@@ -122,7 +129,7 @@ impl Subject<'_> {
                 let widest = self.permission(&Value::Null, &without_unseen(after)).and_then(Description::joined);
                 let Some(mut widest) = widest else { return Some(vec![graded]) };
                 let how = if is_hidden(after.get("source_arn")) { "redacted" } else { "unknown until apply" };
-                widest.text += &format!(", for a source that is {how}");
+                widest.text.append(&say!("unseen-source", ", for a source that is {how}", how));
                 let has_unseen_part = widest.severity().is_some_and(|severity| severity < Severity::Medium);
                 Some(vec![Description { has_unseen_part, ..graded.reworded(widest) }])
             }
@@ -172,7 +179,10 @@ impl Subject<'_> {
             kind if after.is_empty()
                 && (kind.contains("public_access_block") || kind.contains("block_public_access")) =>
             {
-                Description::graded(format!("{OBJECT} no longer blocks public access"), [Grade::Public])
+                Description::graded(
+                    say!("unblocked", "{OBJECT} no longer blocks public access", OBJECT),
+                    [Grade::Public],
+                )
             }
             _ => return None,
         };
@@ -191,7 +201,7 @@ impl Subject<'_> {
         let holder = if self.kind == "aws_iam_policy" { format!("{ANY_HOLDER} {OBJECT}") } else { OBJECT.to_owned() };
         let gains =
             |[old, new]: [Option<IamPolicy>; 2]| Some(iam::gains([&old?, &new?], &holder, self.account, self.budget));
-        let public = |text: &str| Description::graded(text, [Grade::Public]);
+        let public = |text| Description::graded(text, [Grade::Public]);
         let one = match (rule, after.text()) {
             (Some(AttributeRule::Document(_)), _) => return gains([before, after].map(IamPolicy::of_attribute)),
             (Some(AttributeRule::Documents), _) => {
@@ -200,41 +210,47 @@ impl Subject<'_> {
             _ if ATTACHED.contains(&name) => {
                 let detached = old.difference(&new).map(|arn| Description {
                     possible: &[Grade::Administrative],
-                    ..Description::graded(
-                        format!("{OBJECT} loses policy {}, with its permissions and denials", code(policy_name(arn))),
-                        [],
-                    )
+                    ..Description::graded(iam::lost_policy(OBJECT, arn), [])
                 });
                 return Some(new.difference(&old).map(|arn| attached(arn)).chain(detached).collect());
             }
             _ if GRANTEES.contains(&name) => return Some(new.difference(&old).map(|who| self.shared(who)).collect()),
             (Some(AttributeRule::Closes), _) if name.contains("public") => {
-                public(&format!("{OBJECT} no longer blocks public access"))
+                public(say!("unblocked", "{OBJECT} no longer blocks public access", OBJECT))
             }
             (Some(AttributeRule::Limit), None) if name == "permissions_boundary" && after.is_empty() => {
-                Description::graded(format!("{OBJECT} loses its permissions boundary"), [Grade::Administrative])
+                Description::graded(
+                    say!("no-boundary", "{OBJECT} loses its permissions boundary", OBJECT),
+                    [Grade::Administrative],
+                )
             }
             _ if after.is_empty() && rule != Some(AttributeRule::Exact) => return None,
             (Some(AttributeRule::Opens), _) if name == "map_public_ip_on_launch" => {
-                public(&format!("Instances that start in {OBJECT} get a public IP address"))
+                public(say!("public-subnet", "New instances in {OBJECT} get a public IP address", OBJECT))
                     .with_severity(Severity::Medium)
             }
             (Some(AttributeRule::Opens), _) if name.contains("public_ip") => {
-                public(&format!("{OBJECT} gets a public IP address")).into_website()
+                public(say!("public-address", "{OBJECT} gets a public IP address", OBJECT)).into_website()
             }
             (Some(AttributeRule::Opens), _) if name.contains("public") => {
-                public(&format!("{OBJECT} becomes reachable from the internet"))
+                public(say!("reachable", "{OBJECT} becomes reachable from the internet", OBJECT))
             }
-            (_, Some("public-read")) => public(&format!("Anyone can read {OBJECT}")),
-            (_, Some("public-read-write")) => public(&format!("Anyone can read and write {OBJECT}")),
-            (_, Some("authenticated-read")) => public(&format!("Every AWS account can read {OBJECT}")),
+            (_, Some("public-read")) => public(say!("public-read", "Anyone can read {OBJECT}", OBJECT)),
+            (_, Some("public-read-write")) => {
+                public(say!("public-write", "Anyone can read and write {OBJECT}", OBJECT))
+            }
+            (_, Some("authenticated-read")) => {
+                public(say!("authenticated-read", "Every AWS account can read {OBJECT}", OBJECT))
+            }
             (_, Some("NONE")) if name.starts_with("authorization") => {
-                public(&format!("Anyone can call {OBJECT} without authentication"))
+                public(say!("no-authorization", "Anyone can call {OBJECT} without authentication", OBJECT))
             }
             _ if self.kind.starts_with("aws_") && matches!(name, "tags" | "tags_all") => {
-                let text = format!(
-                    "Tags of {OBJECT} change ({}), which matters if a policy selects by them",
-                    codes(before.differing(after))
+                let text = say!(
+                    "tags",
+                    "Tags of {OBJECT} change ({keys}), which matters if a policy selects by them",
+                    OBJECT,
+                    keys = codes(before.differing(after))
                 );
                 // Who can use a new role is the finding about its trust policy.
                 let tags = if self.is_new {
@@ -244,12 +260,18 @@ impl Subject<'_> {
                 };
                 Description { is_certain: false, is_minor: self.is_new, ..tags }
             }
-            (Some(AttributeRule::Groups), _) => {
-                Description::ungraded(format!("{OBJECT} joins {}", codes(new.difference(&old))))
-            }
-            (Some(AttributeRule::Grant), Some(what)) => {
-                Description::ungraded(format!("{OBJECT} gets the permissions of {}", code(what)))
-            }
+            (Some(AttributeRule::Groups), _) => Description::ungraded(say!(
+                "joins",
+                "{OBJECT} joins {groups}",
+                OBJECT,
+                groups = codes(new.difference(&old))
+            )),
+            (Some(AttributeRule::Grant), Some(what)) => Description::ungraded(say!(
+                "permissions-of",
+                "{OBJECT} is associated with {grant}",
+                OBJECT,
+                grant = code(what)
+            )),
             _ => return None,
         };
         Some(vec![one])
@@ -257,13 +279,19 @@ impl Subject<'_> {
 
     fn shared(&self, grantee: &str) -> Description {
         if matches!(grantee, "*" | "all") {
-            return Description::graded(format!("{OBJECT} is shared with everyone"), [Grade::Public]);
+            return Description::graded(
+                say!("shared-with-all", "{OBJECT} is shared with everyone", OBJECT),
+                [Grade::Public],
+            );
         }
         let is_own =
             self.account.is_some_and(|own| !own.is_empty() && grantee.split(':').nth(4).unwrap_or(grantee) == own);
         let grade =
             if is_own && !grantee.contains(":organizations:") { Grade::FurtherActions } else { Grade::OtherAccount };
-        Description::graded(format!("{OBJECT} is shared with {}", code(grantee)), [grade])
+        Description::graded(
+            say!("shared", "{OBJECT} is shared with {grantee}", OBJECT, grantee = code(grantee)),
+            [grade],
+        )
     }
 }
 
@@ -280,6 +308,9 @@ fn attached(arn: &str) -> Description {
     Description {
         possible: if has(&["ReadOnly", "View", "BasicExecution"]) { &[] } else { &[Grade::Administrative] },
         is_unlimited: is_of_aws && name == "AdministratorAccess",
-        ..Description::graded(format!("{OBJECT} gains policy {}", code(name)), [grade])
+        ..Description::graded(
+            say!("gains-policy", "{OBJECT} gains policy {policy}", OBJECT, policy = code(name)),
+            [grade],
+        )
     }
 }

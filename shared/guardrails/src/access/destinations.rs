@@ -14,6 +14,7 @@ use plangate_projection::{Excerpts, Shown};
 use crate::access::outsiders;
 use crate::description::Description;
 use crate::reference_types::is_proven_to_fit;
+use crate::sentence::say;
 use crate::sides::{Change, is_hidden};
 
 const NOTIFICATIONS: &str = "notifications";
@@ -69,7 +70,7 @@ pub(super) fn describe(change: Change<'_>, name: &str, account: Option<&str>) ->
     }
     let new = outsiders::new_in(change, name, account);
     if !new.is_empty() {
-        let text = format!("Sends {what} to {}", outsiders::in_words(&new));
+        let text = say!("sends", "Sends {what} to {outsiders}", what, outsiders = outsiders::in_words(&new));
         return Some(Description::graded(text, [Grade::OtherAccount]).possibly(Grade::ALL));
     }
     let is_new_and_hidden = !hidden(change.after.get(name)).is_subset(&hidden(change.before.get(name)));

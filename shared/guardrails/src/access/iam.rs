@@ -20,5 +20,6 @@ pub(super) use gains::{REDACTED, gains, lockout, new_callers};
 pub(super) use losses::{LossContext, allows_all, ends_full_access, is_person, losses, new_denials};
 pub(super) use name_set::Unclear;
 pub(super) use policy::IamPolicy;
-pub(super) use sentences::ALL_RESOURCES;
+pub(super) use sentences::lost_policy;
+pub use sentences::{ALL_RESOURCES, sort_actions};
 pub(super) use severity::UNKNOWN_ACCOUNT;

@@ -23,14 +23,17 @@ use plangate_findings::{Detail, Finding, Reason, Severity};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::{PlanDocument, Row as PlanRow};
 use plangate_plan::value::Value;
-use plangate_projection::{Excerpts, Projection, ProjectionView};
+use plangate_projection::{Excerpts, Projection};
 
 use crate::access::losses::ledger::{Comparison, Place};
-use crate::access::losses::row::{NAMES, Objects, Row};
+use crate::access::losses::row::Row;
 use crate::access::step_budget::StepBudget;
 use crate::description::Description;
-use crate::policy_documents::{self, PolicyDocuments, Resource};
+use crate::index::{Lifetimes, WorkspaceIndex};
+use crate::policy_documents::{self, PolicyDocuments};
+use crate::sentence::say;
 use crate::sides::{self, Change};
+use crate::subject::Resource;
 
 /// What the changed resources of a plan take away.
 #[derive(Default)]
@@ -45,24 +48,25 @@ pub(crate) struct Losses<'r> {
 }
 
 impl<'r> Losses<'r> {
-    pub(crate) fn from_view(view: &'r ProjectionView<'r>) -> Self {
-        Self::new(view, [])
+    pub(crate) fn from_index(index: &WorkspaceIndex<'r, 'r>) -> Self {
+        Self::new(index, [])
     }
 
-    fn new(view: &'r ProjectionView<'r>, unchanged: impl IntoIterator<Item = Row<'r>>) -> Self {
-        let changed = || view.resources.iter().filter(|one| one.details.deposed.is_none() && !one.actions.is_no_op());
-        let documents = PolicyDocuments::of(view);
-        let resources = changed().filter(|one| gives_access(&one.kind) && !one.actions.only_reads());
+    fn new(index: &WorkspaceIndex<'r, 'r>, unchanged: impl IntoIterator<Item = Row<'r>>) -> Self {
+        let changed =
+            index.plan.resources.iter().filter(|one| one.details.deposed.is_none() && !one.actions.is_no_op());
+        let documents = PolicyDocuments::of(index.plan);
+        let resources = changed.filter(|one| gives_access(&one.kind) && !one.actions.only_reads());
         let rows = Vec::from_iter(resources.map(|one| Row::new(one, &documents)).chain(unchanged));
-        Self::from_rows(&rows, &Objects::new(changed()))
+        Self::from_rows(&rows, index.lifetimes())
     }
 
     /// Compares one change without the rest of its plan.
     pub(crate) fn from_change(address: &'r str, change: Change<'r>) -> Self {
-        Self::from_rows(&[Row::from_change(address, change)], &Objects::default())
+        Self::from_rows(&[Row::from_change(address, change)], &Lifetimes::default())
     }
 
-    fn from_rows(rows: &[Row<'r>], objects: &Objects<'_>) -> Self {
+    fn from_rows(rows: &[Row<'r>], objects: &Lifetimes) -> Self {
         let (mut losses, budget) = (Self::default(), StepBudget::new());
         let mut add = |comparison| losses.add(comparison);
         policies::compare(rows, objects, &budget, &mut add);
@@ -108,7 +112,9 @@ impl<'r> Losses<'r> {
             let is_kept = resource.kind.ends_with("_attachment")
                 && self.is_dispensable(&resource.address)
                 && self.describe(&resource.address, None).is_none();
-            description.details.extend(is_kept.then(|| "What it allows stays allowed, by another resource".to_owned()));
+            description
+                .details
+                .extend(is_kept.then(|| say!("kept-elsewhere", "Another resource still grants the same access")));
             return description;
         }
 
@@ -120,7 +126,7 @@ impl<'r> Losses<'r> {
             return description;
         }
         if traffic::is_group_type(&resource.kind) {
-            let text = "An existing security group rule moves to another address, and opens nothing new".to_owned();
+            let text = say!("rule-moves", "A security group rule moves to another address, and opens nothing new");
             return Description { text, details: Vec::new(), is_vague: false, ..description }
                 .with_severity(Severity::Low);
         }
@@ -128,7 +134,7 @@ impl<'r> Losses<'r> {
             return description;
         }
 
-        description.details.push("This access exists already, by another resource".to_owned());
+        description.details.push(say!("granted-elsewhere", "Another resource already grants this access"));
         description.with_severity(Severity::Medium)
     }
 }
@@ -182,7 +188,8 @@ pub(crate) fn check<'d>(
     }
 
     let Ok(view) = projection.partial_view(essential_part) else { return };
-    let losses = Losses::new(&view, unchanged.into_iter().map(|row| Row::from_unchanged(row, excerpts)));
+    let index = WorkspaceIndex::new(&view);
+    let losses = Losses::new(&index, unchanged.into_iter().map(|row| Row::from_unchanged(row, excerpts)));
     let displayed = |address| projection.addresses().displayed(address);
 
     findings.retain(|finding| {
@@ -201,7 +208,7 @@ pub(crate) fn check<'d>(
         findings.extend(redacted_losses(row, projection.addresses().displayed(&row.address), &losses, excerpts));
     }
 
-    let visible = LazyCell::new(|| Losses::from_view(&view));
+    let visible = LazyCell::new(|| Losses::from_index(&index));
     let removals =
         findings.iter_mut().filter(|one| matches!(one.reason, Reason::ProtectedDeleted | Reason::ProtectedReplaced));
     for removal in removals.filter(|one| one.detail.is_none()) {
@@ -242,7 +249,7 @@ fn essential_part(mut resource: Resource<'_>) -> Option<Resource<'_>> {
     if gives_access(&resource.kind) || resource.kind == policy_documents::KIND {
         return Some(resource);
     }
-    resource.attributes.retain(|attribute| NAMES.contains(&attribute.path.as_str()));
+    resource.attributes.retain(|attribute| Lifetimes::NAMES.contains(&attribute.path.as_str()));
     resource.attributes.shrink_to_fit();
     (resource.actions.creates() || resource.actions.destroys()).then_some(resource)
 }

@@ -13,7 +13,7 @@ use plangate_findings::{Grade, code};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::Reference;
 use plangate_plan::value::Value;
-use plangate_projection::{Attribute, ProjectionView, Shown};
+use plangate_projection::{Attribute, Shown};
 
 use crate::access::describe::describe;
 use crate::access::origins::open_policy::OldArn;
@@ -22,11 +22,13 @@ use crate::access::step_budget::StepBudget;
 use crate::access::table;
 use crate::access::table::{AttributeRule, RowShape};
 use crate::description::{Description, OBJECT, codes};
+use crate::index::WorkspaceIndex;
 use crate::objects::arn_of_namesake;
-use crate::policy_documents::{PolicyDocuments, Resource, proven};
+use crate::policy_documents::{PolicyDocuments, proven};
+use crate::sentence::{Sentence, say};
 use crate::sides;
 use crate::sides::Change;
-use crate::subject::in_use_by_address;
+use crate::subject::Resource;
 
 /// Blocks that connect a workload to a network. Their flags open access only while they are true.
 const NETWORK_BLOCKS: [&str; 4] = ["network_configuration", "network_interfaces", "vpc_config", "vpc_options"];
@@ -37,15 +39,15 @@ type Unknown<'r, 'a> = &'r Attribute<Value<'a>>;
 
 /// The resources of a projection, as the targets of references.
 pub(crate) struct Origins<'v, 'a> {
-    resources: BTreeMap<&'v str, &'v Resource<'a>>,
+    index: &'v WorkspaceIndex<'v, 'a>,
     documents: PolicyDocuments<'v, 'a>,
     account: Option<&'v str>,
     budget: &'v StepBudget,
 }
 
 impl<'v, 'a> Origins<'v, 'a> {
-    pub(crate) fn of(view: &'v ProjectionView<'a>, account: Option<&'v str>, budget: &'v StepBudget) -> Self {
-        Self { resources: in_use_by_address(view), documents: PolicyDocuments::of(view), account, budget }
+    pub(crate) fn of(index: &'v WorkspaceIndex<'v, 'a>, account: Option<&'v str>, budget: &'v StepBudget) -> Self {
+        Self { index, documents: PolicyDocuments::of(index.plan), account, budget }
     }
 
     /// Both sides of a resource, with the policies that documents give.
@@ -86,7 +88,11 @@ impl<'v, 'a> Origins<'v, 'a> {
         specific.map(|one| Description { is_of_references: true, ..one }).or_else(|| {
             let ordinary = describe(change, name, self.account, self.budget);
             let unseen = Description::unseen("widen access");
-            if ordinary.is_some_and(|one| one.sentences().eq(unseen.sentences())) { only_names(&unknown) } else { None }
+            if ordinary.is_some_and(|one| one.text.claim == unseen.text.claim && one.details.is_empty()) {
+                only_names(&unknown)
+            } else {
+                None
+            }
         })
     }
 
@@ -94,7 +100,7 @@ impl<'v, 'a> Origins<'v, 'a> {
     fn policy(&self, resource: &Resource<'a>, attribute: Unknown<'_, 'a>, change: Change<'_>) -> Option<Description> {
         let followed = RefCell::new(BTreeSet::new());
         let old_arn = |reference: &Reference| {
-            let target = self.resources.get(reference.address.as_str()).filter(|_| reference.attribute == "arn")?;
+            let target = self.index.in_use(&reference.address).filter(|_| reference.attribute == "arn")?;
             let arn = arn_of_namesake(target, self.account)?;
             followed.borrow_mut().insert(reference.address.clone());
             Some(arn.to_owned())
@@ -103,7 +109,7 @@ impl<'v, 'a> Origins<'v, 'a> {
             open_policy::gains(&self.documents, resource, attribute, change, old_arn, self.account, self.budget)
         };
         let or_only_denials = |gains: Option<Description>| {
-            gains.unwrap_or_else(|| further("Sets a policy whose new statements only deny".to_owned()))
+            gains.unwrap_or_else(|| further(say!("only-denials", "The policy only gains denials")))
         };
 
         let real = gains(&old_arn);
@@ -116,9 +122,11 @@ impl<'v, 'a> Origins<'v, 'a> {
         let graded = or_only_denials(gains(&|_| None)?);
         let Some(real) = real else { return Some(graded) };
         let words = real.unwrap_or_else(|| {
-            further(format!(
-                "The policy of {OBJECT} refers to the replacement of {}, which has the same name",
-                codes(followed)
+            further(say!(
+                "follows-replacement",
+                "The policy of {OBJECT} follows the replacement of {replaced}, which keeps its name",
+                OBJECT,
+                replaced = codes(followed)
             ))
         });
         Some(graded.reworded(words))
@@ -164,7 +172,10 @@ impl<'v, 'a> Origins<'v, 'a> {
         }
         // A new policy has a finding of its own, with the grades of what it permits.
         let possible: &[Grade] = if self.is_new(only) { &[] } else { &[Grade::Administrative] };
-        Some(Description { possible, ..further(format!("{OBJECT} gains policy {}", code(&only.address))) })
+        Some(Description {
+            possible,
+            ..further(say!("gains-policy", "{OBJECT} gains policy {policy}", OBJECT, policy = code(&only.address)))
+        })
     }
 
     /// An attribute or a block that names the roles or the security groups of a resource.
@@ -193,10 +204,17 @@ impl<'v, 'a> Origins<'v, 'a> {
         if !others.is_empty() {
             all.push(if others == ["assign_public_ip"] || others == ["associate_public_ip_address"] {
                 let is_public = change.after.get(name).leaves().contains(&&Value::Bool(true));
-                let verb = if is_public { "gets a" } else { "has no" };
-                Description { possible: Grade::ALL, ..further(format!("{OBJECT} {verb} public IP address")) }
+                let text = if is_public {
+                    say!("public-address", "{OBJECT} gets a public IP address", OBJECT)
+                } else {
+                    say!("no-public-address", "{OBJECT} has no public IP address", OBJECT)
+                };
+                Description { possible: Grade::ALL, ..further(text) }
             } else {
-                Description { is_vague: true, ..Description::ungraded(format!("Not checked: {}", codes(others))) }
+                Description {
+                    is_vague: true,
+                    ..Description::ungraded(say!("not-checked", "Not checked: {others}", others = codes(others)))
+                }
             });
         }
         Description::joined(all)
@@ -207,28 +225,44 @@ impl<'v, 'a> Origins<'v, 'a> {
             // The rules of a new group have findings of their own.
             Some(groups) => Description {
                 possible: if groups.iter().all(|group| self.is_new(group)) { &[] } else { &[Grade::OtherAccount] },
-                ..further(format!("{OBJECT} joins {}", codes(groups.iter().map(|group| &group.address))))
+                ..further(say!(
+                    "joins",
+                    "{OBJECT} joins {groups}",
+                    OBJECT,
+                    groups = codes(groups.iter().map(|group| &group.address))
+                ))
             },
-            None => unproven(format!("{OBJECT} joins a security group {}", made_from(attribute))),
+            None => unproven(say!(
+                "joins-unknown",
+                "{OBJECT} joins a security group {origin}",
+                OBJECT,
+                origin = made_from(attribute)
+            )),
         }
     }
 
     fn runs_as(&self, kind: &str, attribute: Unknown<'_, 'a>) -> Description {
         let verb = match (kind, attribute.path.as_str()) {
-            ("aws_iam_instance_profile", _) => "lets instances run as",
+            ("aws_iam_instance_profile", _) => "gives instances",
             (_, "iam_instance_profile" | "role" | "task_role_arn") => "runs as",
             // The provider also computes an optional role that is not configured.
-            _ if attribute.origin.as_ref().is_none_or(|origin| origin.referred.all().is_empty()) => "may act as",
-            _ => "acts as",
+            _ if attribute.origin.as_ref().is_none_or(|origin| origin.referred.all().is_empty()) => "may use",
+            _ => "uses",
         };
         let role = self.referred(attribute, "aws_iam_role", &["arn", "id", "name"]);
         match (role, self.referred(attribute, "aws_iam_instance_profile", &["arn", "id", "name"])) {
             // The rights of a new role have findings of their own, and so has the role of a new profile.
             (Some([only]), _) | (_, Some([only])) => Description {
                 possible: if self.is_new(only) { &[] } else { &[Grade::Administrative] },
-                ..further(format!("{OBJECT} {verb} {}", code(&only.address)))
+                ..further(say!("runs-as", "{OBJECT} {verb} {role}", OBJECT, verb, role = code(&only.address)))
             },
-            _ => unproven(format!("{OBJECT} {verb} a role {}", made_from(attribute))),
+            _ => unproven(say!(
+                "runs-as-unknown",
+                "{OBJECT} {verb} a role {origin}",
+                OBJECT,
+                verb,
+                origin = made_from(attribute)
+            )),
         }
     }
 
@@ -239,16 +273,16 @@ impl<'v, 'a> Origins<'v, 'a> {
     }
 
     fn is_new(&self, reference: &Reference) -> bool {
-        self.resources.get(reference.address.as_str()).is_some_and(|resource| resource.actions == Actions::Create)
+        self.index.in_use(&reference.address).is_some_and(|resource| resource.actions == Actions::Create)
     }
 }
 
-fn further(text: String) -> Description {
+fn further(text: Sentence) -> Description {
     Description::graded(text, [Grade::FurtherActions])
 }
 
 /// A sentence that cannot say which group or role it is about.
-fn unproven(text: String) -> Description {
+fn unproven(text: Sentence) -> Description {
     Description { possible: Grade::ALL, is_vague: true, ..further(text) }
 }
 
@@ -298,6 +332,11 @@ fn only_names(unknown: &[Unknown<'_, '_>]) -> Option<Description> {
         is_certain: false,
         has_unseen_part: true,
         is_vague: true,
-        ..Description::ungraded(format!("An unknown value that {how} {} may widen access", codes(addresses)))
+        ..Description::ungraded(say!(
+            "unseen-origin",
+            "An unknown value that {how} {origins} may widen access",
+            how,
+            origins = codes(addresses)
+        ))
     })
 }

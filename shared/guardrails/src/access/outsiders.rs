@@ -33,7 +33,7 @@ impl Outsider {
 
 pub(super) fn in_words(all: &BTreeSet<Outsider>) -> String {
     let words = all.iter().map(|one| match one {
-        Outsider::Account(id) => format!("the account {}", code(id)),
+        Outsider::Account(id) => format!("account {}", code(id)),
         Outsider::Address(address) => format!("the address {}", code(address)),
     });
     listed(&words.collect::<Vec<_>>(), ", ")

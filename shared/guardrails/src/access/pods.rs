@@ -6,6 +6,7 @@ use plangate_findings::{Grade, code};
 use plangate_plan::value::Value;
 
 use crate::description::Description;
+use crate::sentence::say;
 use crate::sides::{is_hidden, is_unseen};
 
 const TYPES: [&str; 7] =
@@ -19,9 +20,9 @@ pub(super) fn has_type(kind: &str) -> bool {
 }
 
 pub(super) fn gains_privileges(before: &Value<'_>, after: &Value<'_>) -> bool {
-    let old: BTreeSet<String> = privileges(before).into_iter().map(|one| one.text).collect();
+    let old: BTreeSet<String> = privileges(before).into_iter().map(|one| one.text.claim).collect();
     let is_user_hidden = !hidden_users(after).is_subset(&hidden_users(before));
-    is_user_hidden || privileges(after).iter().any(|one| !old.contains(&one.text))
+    is_user_hidden || privileges(after).iter().any(|one| !old.contains(&one.text.claim))
 }
 
 /// The placeholders of hidden users. Each can be root.
@@ -49,27 +50,35 @@ fn search(value: &Value<'_>, subject: &str, all: &mut Vec<Description>) {
         for (name, field) in block.fields() {
             let visible = || field.leaves().into_iter().filter(|leaf| !is_unseen(leaf) && !leaf.is_empty());
             let is_on = *field == Value::Bool(true);
-            let of_node = |text: String| Description::graded(text, [Grade::Administrative]).possibly(Grade::ALL);
+            let of_node = |text| Description::graded(text, [Grade::Administrative]).possibly(Grade::ALL);
             match name.to_lowercase().replace('_', "").as_str() {
-                "privileged" if is_on => all.push(of_node(format!("Runs {subject} with all privileges of the node"))),
-                "hostnetwork" if is_on => all.push(of_node("Lets pods share the network of the node".to_owned())),
-                "hostpid" if is_on => all.push(of_node("Lets pods share the processes of the node".to_owned())),
-                "hostipc" if is_on => {
-                    all.push(of_node("Lets pods share the memory of the node's processes".to_owned()))
+                "privileged" if is_on => {
+                    all.push(of_node(say!("privileged", "Runs {subject} in privileged mode", subject)))
                 }
+                "hostnetwork" if is_on => all.push(of_node(say!("host-network", "Pods use the node's network"))),
+                "hostpid" if is_on => all.push(of_node(say!("host-pid", "Pods use the node's PID namespace"))),
+                "hostipc" if is_on => all.push(of_node(say!("host-ipc", "Pods use the node's IPC namespace"))),
                 "hostpath" => {
                     let paths = visible().filter_map(Value::text).filter(|text| text.starts_with('/'));
-                    all.extend(paths.map(|path| of_node(format!("Mounts the node's path {}", code(path)))));
+                    all.extend(
+                        paths.map(|path| of_node(say!("host-path", "Pods mount host path {path}", path = code(path)))),
+                    );
                 }
                 "add" => {
                     let added = visible().filter_map(Value::text).map(code);
-                    all.extend(added.map(|one| Description::ungraded(format!("Gives {subject} the capability {one}"))));
+                    all.extend(added.map(|one| {
+                        Description::ungraded(say!("capability", "Gives {subject} the capability {one}", subject, one))
+                    }));
                 }
                 "runasuser" if field.text() == Some("0") || field.number() == Some(0.0) => {
-                    all.push(Description::ungraded(format!("Runs {subject} as root")));
+                    all.push(Description::ungraded(say!("root", "Runs {subject} as root", subject)));
                 }
                 "hostport" if field.number().is_some_and(|port| port > 0.0) => {
-                    all.push(Description::ungraded(format!("Opens port {} of the node", field.to_json())));
+                    all.push(Description::ungraded(say!(
+                        "host-port",
+                        "Port {port} opens on the node",
+                        port = field.to_json()
+                    )));
                 }
                 _ => search(field, &subject, all),
             }

@@ -14,9 +14,10 @@ use crate::access::step_budget::StepBudget;
 use crate::access::table;
 use crate::access::table::AttributeRule;
 use crate::description::Description;
-use crate::policy_documents::Resource;
+use crate::sentence::say;
 use crate::sides;
 use crate::sides::Change;
+use crate::subject::Resource;
 
 /// Describes what the policy in the attribute `name` visibly gains. `None` if nothing of it is redacted, or if the
 /// visible part gains nothing.
@@ -44,7 +45,7 @@ pub(crate) fn describe_visible_part(
     let [before, after] = &sides::of_projection(&visible);
     let change = Change { kind: &resource.kind, actions: &resource.actions, before, after };
     let mut description = describe(change, Some(name), account, budget).filter(|found| found.is_certain)?;
-    description.details.insert(0, "Part of the policy is redacted".to_owned());
+    description.details.insert(0, say!("partly-redacted", "Part of the policy is redacted"));
 
     // The redacted part can grant anything, so every approval rule still applies.
     Some(description.possibly(Grade::ALL))

@@ -18,6 +18,7 @@ use crate::access::outsiders::Outsider;
 use crate::access::step_budget::StepBudget;
 use crate::access::{containers, describe as by_rules, destinations, outsiders, table};
 use crate::description::{Description, OBJECT};
+use crate::sentence::say;
 use crate::sides::{Change, is_unseen};
 
 pub(super) use sources::ADDRESS_LISTS;
@@ -62,7 +63,8 @@ fn without_sentence(change: Change<'_>, path: Option<&str>, account: Option<&str
 
     let names = attributes(change, path);
     let new = names.iter().flat_map(|name| outsiders::new_in(change, name, account)).collect();
-    let text = format!("The settings of {OBJECT} newly name {}", outsiders::in_words(&new));
+    let text =
+        say!("names-outsiders", "{OBJECT} now refers to {outsiders}", OBJECT, outsiders = outsiders::in_words(&new));
     found.reworded(Description::graded(text, [Grade::OtherAccount]))
 }
 
@@ -91,8 +93,9 @@ fn of_grants(change: Change<'_>, path: Option<&str>) -> Option<Description> {
         }
         all
     };
-    let old: BTreeSet<String> = grants(change.before).into_iter().map(|one| one.text).collect();
-    let new = Description::joined(grants(change.after).into_iter().filter(|one| !old.contains(&one.text)).collect())?;
+    let old: BTreeSet<String> = grants(change.before).into_iter().map(|one| one.text.claim).collect();
+    let new =
+        Description::joined(grants(change.after).into_iter().filter(|one| !old.contains(&one.text.claim)).collect())?;
     // Only of a new resource are the grants all that happens. A rule can also get another priority, for example.
     let is_complete = *change.actions == Actions::Create && path.is_none();
     let new = if is_complete { new } else { new.possibly(Grade::ALL) };
@@ -135,15 +138,18 @@ fn with_outsiders(
     }
 
     // An account is easy to overlook inside an ARN.
-    let in_arn =
-        new.iter().find(|one| matches!(one, Outsider::Account(id) if description.text.contains(&format!(":{id}:"))));
+    let in_arn = new
+        .iter()
+        .find(|one| matches!(one, Outsider::Account(id) if description.text.claim.contains(&format!(":{id}:"))));
     if let Some(other) = in_arn.filter(|_| account.is_some()) {
-        description.details.insert(0, format!("{} is another account", other.name()));
+        description.details.insert(0, say!("other-account", "{account} is another account", account = other.name()));
     }
 
-    new.retain(|one| !description.sentences().any(|text| text.contains(one.name())));
+    new.retain(|one| !description.sentences().any(|text| text.claim.contains(one.name())));
     if !new.is_empty() {
-        description.details.insert(0, format!("It involves {}", outsiders::in_words(&new)));
+        description
+            .details
+            .insert(0, say!("outsiders", "It involves {outsiders}", outsiders = outsiders::in_words(&new)));
         description.is_minor = false;
     }
     description

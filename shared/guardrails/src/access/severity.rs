@@ -8,6 +8,7 @@ use plangate_plan::value::Value;
 use crate::access::sentences::{self, exposures};
 use crate::access::step_budget::StepBudget;
 use crate::description::Description;
+use crate::sentence::Sentence;
 use crate::sides::{Change, UNKNOWN, has_unseen, is_unseen, without_unseen};
 
 /// Types whose purpose is to take requests from the internet.
@@ -99,9 +100,8 @@ fn lead_with(found: Description, mut words: Description) -> Description {
     }
 
     if !found.is_vague || found.has_unseen_part {
-        words.details.extend(found.sentences().cloned());
-        words.severe_details.extend((severity(&found) <= Severity::High).then(|| found.text.clone()));
-        words.severe_details.extend_from_slice(&found.severe_details);
+        words.details.push(Sentence { is_severe: severity(&found) <= Severity::High, ..found.text.clone() });
+        words.details.extend_from_slice(&found.details);
     }
     found.reworded(words)
 }

@@ -11,7 +11,7 @@ use plangate_projection::{Attribute, ProjectionView, Shown};
 use plangate_secrets::free_text::{is_only_mask, is_public, is_public_in_policy, placeholder};
 
 use crate::access::definitions::{Definition, DefinitionKind};
-use crate::subject::in_use_by_address;
+use crate::index::WorkspaceIndex;
 
 const POLICY: &str = "policy";
 const CONTAINER: &str = "container";
@@ -57,12 +57,15 @@ impl ListedTexts {
     /// Puts placeholders into `expected`. A text stays if the attribute has it before the change, or in the redacted `plan`.
     #[must_use]
     pub fn new(expected: &str, plan: Option<&ProjectionView<'_>>) -> Option<Self> {
-        let planned = plan.map(in_use_by_address).unwrap_or_default();
+        let planned = plan.map(WorkspaceIndex::new);
         let mut view = ProjectionView::from_excerpt(expected)?;
         let mut omitted = BTreeMap::new();
 
         for resource in &mut view.resources {
-            let planned = planned.get(&*resource.address).map_or(&[][..], |planned| &planned.attributes);
+            let planned = planned
+                .as_ref()
+                .and_then(|index| index.in_use(&resource.address))
+                .map_or(&[][..], |planned| &planned.attributes);
             for parts in resource.attributes.chunk_by_mut(|one, next| one.name() == next.name()) {
                 let name = parts.first()?.name().to_owned();
                 let known = planned.iter().filter(|part| part.name() == name).flat_map(|part| sides(part).1);

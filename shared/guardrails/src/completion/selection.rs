@@ -1,6 +1,6 @@
 //! Which unknown values are worth a prediction, and which of those a policy withholds.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use plangate_findings::FindingRecord;
 use plangate_plan::address::block_of_address;
@@ -12,8 +12,7 @@ use plangate_secrets::{RedactionPolicy, is_withheld};
 use super::holes;
 use crate::access::definitions::{Definition, DefinitionKind};
 use crate::access::{is_about_access, is_only_for_access};
-use crate::policy_documents::Resource;
-use crate::subject::in_use_by_address;
+use crate::index::WorkspaceIndex;
 use crate::unset_values::{ConfigurationGaps, has_unreviewable_part};
 
 /// Whether a check can have something to say about an unknown value at this `path` of names, with any policy.
@@ -27,7 +26,7 @@ pub fn is_judged(kind: &str, path: &[&str]) -> bool {
 
 /// The unknown values that people cannot review as the plan has them.
 pub(super) struct OpenValues<'v, 'a> {
-    resources: BTreeMap<&'v str, &'v Resource<'a>>,
+    resources: WorkspaceIndex<'v, 'a>,
     /// The addresses and attributes with a record.
     recorded: BTreeSet<(&'v str, Option<String>)>,
     gaps: Option<&'v ConfigurationGaps>,
@@ -40,12 +39,12 @@ impl<'v, 'a> OpenValues<'v, 'a> {
         gaps: Option<&'v ConfigurationGaps>,
     ) -> Self {
         let recorded = records.iter().filter_map(|one| Some((one.address.as_deref()?, one.attribute()))).collect();
-        Self { resources: in_use_by_address(view), recorded, gaps }
+        Self { resources: WorkspaceIndex::new(view), recorded, gaps }
     }
 
     /// Whether the attribute `name` at a displayed `address` is a document, or one that a record finds unreviewable.
     pub(super) fn contains(&self, address: &str, name: &str) -> bool {
-        let Some(resource) = self.resources.get(address) else { return false };
+        let Some(resource) = self.resources.in_use(address) else { return false };
         let kind = self.kind(address, name);
         let has_record = [None, Some(name.to_owned())].into_iter().any(|one| self.recorded.contains(&(address, one)));
         kind.is_some_and(|kind| kind != DefinitionKind::NetworkRule)
@@ -59,7 +58,7 @@ impl<'v, 'a> OpenValues<'v, 'a> {
     }
 
     fn kind(&self, address: &str, name: &str) -> Option<DefinitionKind> {
-        let resource = self.resources.get(address)?;
+        let resource = self.resources.in_use(address)?;
         let mut parts = resource.attributes.iter().filter(|part| {
             part.name() == name && part.after.as_ref().is_some_and(|after| !matches!(after, Shown::Known(_)))
         });

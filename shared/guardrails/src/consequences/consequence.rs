@@ -4,6 +4,7 @@ use plangate_findings::Severity;
 
 use crate::description::Description;
 use crate::object_name::ObjectName;
+use crate::sentence::say;
 use crate::subject::SubjectKey;
 
 /// What kind of thing happens.
@@ -45,7 +46,7 @@ impl<'v> Consequence<'v> {
     pub fn keep_access(&mut self) {
         if self.kind == ConsequenceKind::Removal {
             self.description.severity = Some(Severity::Medium);
-            self.description.details.push("No workload loses access with it".to_owned());
+            self.description.details.push(say!("access-stays", "No workload loses access with it"));
         }
     }
 }

@@ -8,27 +8,27 @@ use plangate_catalog::canonical;
 use plangate_catalog::deletion::Fate;
 use plangate_findings::{Severity, code};
 use plangate_plan::actions::Actions;
-use plangate_projection::{Names, ProjectionView};
 
 use super::consequence::{Consequence, ConsequenceKind};
 use crate::access::losses::{Losses, gives_access};
 use crate::description::{Description, OBJECT, codes};
+use crate::index::WorkspaceIndex;
 use crate::object_name::ObjectName;
 use crate::objects::{Remains, is_deletion_skipped, remains};
-use crate::policy_documents::Resource;
 use crate::revisions::{is_release_replacement, reads_as_revision};
+use crate::sentence::{Sentence, say};
 use crate::sides;
-use crate::subject::subject_key;
+use crate::subject::{Resource, subject_key};
 
 const RULE_PEERS: &str = "cidr_blocks cidr_ipv4 cidr_ipv6 ipv6_cidr_blocks prefix_list_id prefix_list_ids \
     referenced_security_group_id source_security_group_id";
 const MAX_NAMED_USERS: usize = 3;
 
-pub(super) fn describe<'v>(plan: &'v ProjectionView<'_>) -> Vec<Consequence<'v>> {
-    let resources = &plan.resources;
-    let losses = LazyCell::new(|| Losses::from_view(plan));
-    let Dependencies { users, owners } = Dependencies::new(resources);
-    let all = resources.iter().zip(remains(resources)).enumerate();
+pub(super) fn describe<'v>(workspace: &WorkspaceIndex<'v, '_>) -> Vec<Consequence<'v>> {
+    let resources = &workspace.plan.resources;
+    let losses = LazyCell::new(|| Losses::from_index(workspace));
+    let Dependencies { users, owners } = Dependencies::new(workspace);
+    let all = resources.iter().zip(remains(workspace)).enumerate();
     let removed =
         all.filter(|(_, (one, _))| (one.actions.destroys() || one.actions.forgets()) && !reads_as_revision(one));
 
@@ -63,19 +63,15 @@ struct Dependencies<'v> {
 }
 
 impl<'v> Dependencies<'v> {
-    fn new(resources: &'v [Resource<'_>]) -> Self {
-        let mut names = Names::default();
-        for (index, resource) in resources.iter().enumerate() {
-            if resource.actions.destroys() && resource.details.deposed.is_none() {
-                names.add(index, &resource.kind, &resource.attributes);
-            }
-        }
+    fn new(workspace: &WorkspaceIndex<'v, '_>) -> Self {
         let mut found = Self::default();
-        let Some(search) = names.into_search() else { return found };
-
-        for (index, user) in resources.iter().enumerate().filter(|(_, one)| one.details.deposed.is_none()) {
-            for target in search.used_in(&user.attributes, |attribute| attribute.before.as_ref()) {
-                let Some(used) = resources.get(target).filter(|used| used.address != user.address) else { continue };
+        for (index, user) in
+            workspace.plan.resources.iter().enumerate().filter(|(_, one)| one.details.deposed.is_none())
+        {
+            let named = workspace.destroyed_named_by(user);
+            for (target, used) in
+                named.filter(|(_, used)| used.details.deposed.is_none() && used.address != user.address)
+            {
                 let is_setting =
                     canonical(&user.kind).strip_prefix(canonical(&used.kind)).is_some_and(|rest| rest.starts_with('_'));
                 if is_setting && (user.actions == used.actions || user.actions.replaces() && used.actions.replaces()) {
@@ -92,24 +88,27 @@ impl<'v> Dependencies<'v> {
 fn removal(resource: &Resource<'_>, changed_users: &[&str]) -> Description {
     let details = &resource.details;
     let is_destroyed = is_destroyed(resource);
-    let what = match resource.actions {
-        Actions::Delete | Actions::Forget if !is_destroyed => "will be removed from the state, but not destroyed",
-        _ if !is_destroyed => "will be replaced, and the old one stays behind unmanaged",
-        Actions::Delete => "will be destroyed",
-        Actions::DeleteThenCreate => "is destroyed before its replacement exists",
-        _ => "will be replaced",
+    let (claim, what) = match resource.actions {
+        Actions::Delete | Actions::Forget if !is_destroyed => {
+            ("forgotten", "will be removed from the state, but not destroyed")
+        }
+        _ if !is_destroyed => ("left-behind", "will be replaced, and the old one stays behind unmanaged"),
+        Actions::Delete => ("destroyed", "will be destroyed"),
+        Actions::DeleteThenCreate => ("destroyed-first", "is destroyed before its replacement exists"),
+        _ => ("replaced", "will be replaced"),
     };
     let leftover = if details.deposed.is_some() { "is deposed (left over), and " } else { "" };
-    let mut description = Description::graded(format!("{OBJECT} {leftover}{what}"), []);
+    let text = Sentence::new(claim, &[&OBJECT, &details.deposed.is_some()], format!("{OBJECT} {leftover}{what}"));
+    let mut description = Description::graded(text, []);
 
     description.details.extend(match (details.replaced_by.as_slice(), details.reason.as_deref()) {
-        ([], Some("replace_because_tainted")) => Some("It is tainted".to_owned()),
+        ([], Some("replace_because_tainted")) => Some(say!("tainted", "It is tainted")),
         ([], _) => None,
-        (causes, _) => Some(format!("Changing {} forces the replacement", codes(causes))),
+        (causes, _) => Some(say!("replaced-by", "Changing {causes} forces the replacement", causes = codes(causes))),
     });
 
     if let Some(traffic) = allowed_traffic(resource).filter(|_| resource.actions == Actions::Delete) {
-        description.text += &format!(": it allows {traffic}");
+        description.text.append(&say!("allowed", ": it allows {traffic}", traffic));
     }
 
     let users = users_sentence(resource, changed_users);
@@ -120,9 +119,9 @@ fn removal(resource: &Resource<'_>, changed_users: &[&str]) -> Description {
         && plangate_catalog::find(&resource.kind).is_some_and(|entry| entry.deletion.secret_only_in_state);
     if is_lost {
         description.text =
-            format!("{OBJECT} will be removed from the state, which is the only place that has its secret");
+            say!("secret-forgotten", "The secret of {OBJECT} will be lost: only the state has it", OBJECT);
         description.remedy =
-            Some("Move its state entry instead (docs/guides/drift.md#move-keys-and-passwords)".to_owned());
+            Some(say!("move-entry", "Move its state entry instead (docs/guides/drift.md#move-keys-and-passwords)"));
     }
     description.with_severity(if is_outage || is_lost { Severity::High } else { Severity::Medium })
 }
@@ -164,7 +163,7 @@ fn allowed_traffic(resource: &Resource<'_>) -> Option<String> {
     })
 }
 
-fn users_sentence(resource: &Resource<'_>, changed_users: &[&str]) -> Option<String> {
+fn users_sentence(resource: &Resource<'_>, changed_users: &[&str]) -> Option<Sentence> {
     let recorded = resource.details.users.as_ref();
     let named = recorded.map_or(&[][..], |users| &users.addresses);
     let unnamed = recorded.map_or(0, |users| usize::try_from(users.total).unwrap_or(0).saturating_sub(named.len()));
@@ -177,29 +176,44 @@ fn users_sentence(resource: &Resource<'_>, changed_users: &[&str]) -> Option<Str
 
     match (staying.is_empty(), changed.is_empty()) {
         (true, true) => None,
-        (false, false) => Some(format!("It is still used by {staying}. This plan changes how it is used by {changed}")),
-        _ => Some(format!("It is used by {staying}{changed}")),
+        // They have the ARN that it points to, as a function has that in its event target.
+        _ if plangate_catalog::has_foreign_arn(&resource.kind) => {
+            let others = list_some([staying, changed].into_iter().filter(|list| !list.is_empty()), 2);
+            Some(say!("same-target", "It refers to the same object as {others}", others))
+        }
+        (false, false) => Some(say!(
+            "old-and-changed-users",
+            "It is still used by {staying}. This plan changes how it is used by {changed}",
+            staying,
+            changed
+        )),
+        _ => Some(say!("users", "It is used by {users}", users = staying + &changed)),
     }
 }
 
 /// Makes lost data the headline.
 fn with_data_loss(mut removal: Description, remains: Option<Remains>) -> Description {
     let Some(remains) = remains else { return removal };
-    let what_remains = format!("What remains: {}", remains.text());
+    let what_remains = say!("remains", "What remains: {what}", what = remains.words);
     let (headline, detail) = match remains.fate {
         Fate::Recoverable | Fate::NamedSnapshot | Fate::Kept => {
             removal.details.push(what_remains);
             return removal.with_severity(if remains.fate == Fate::Kept { Severity::Medium } else { Severity::High });
         }
-        Fate::Unknown => {
-            (format!("Data in {OBJECT} may be lost"), "The plan does not show whether a backup exists".to_owned())
-        }
-        Fate::PartlyLost => (format!("Data in {OBJECT} will be lost"), what_remains),
-        Fate::Lost => (format!("All data in {OBJECT} will be lost"), capital(&remains.words)),
+        Fate::Unknown => (
+            say!("data-at-risk", "Data in {OBJECT} may be lost", OBJECT),
+            say!("backup-unknown", "The plan does not show whether a backup exists"),
+        ),
+        Fate::PartlyLost => (say!("some-data-lost", "Data in {OBJECT} will be lost", OBJECT), what_remains),
+        Fate::Lost => (
+            say!("all-data-lost", "All data in {OBJECT} will be lost", OBJECT),
+            say!("nothing-remains", "{why}", why = capital(&remains.words)),
+        ),
     };
 
-    let what = std::mem::replace(&mut removal.text, headline);
-    removal.details.insert(0, what.strip_prefix(OBJECT).map_or_else(|| what.clone(), |rest| format!("It{rest}")));
+    let mut what = std::mem::replace(&mut removal.text, headline);
+    what.replace(OBJECT, "it");
+    removal.details.insert(0, what);
     removal.details.push(detail);
     removal.with_severity(Severity::Critical)
 }

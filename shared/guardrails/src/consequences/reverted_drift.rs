@@ -6,28 +6,23 @@ use plangate_findings::{Severity, code};
 use plangate_plan::actions::Actions;
 use plangate_plan::path::{self, PathStep};
 use plangate_plan::value::Value;
-use plangate_projection::ProjectionView;
 use plangate_secrets::free_text::is_public;
 
 use super::consequence::{Consequence, ConsequenceKind};
 use crate::description::{Description, OBJECT};
+use crate::index::WorkspaceIndex;
 use crate::object_name::ObjectName;
-use crate::policy_documents::Resource;
+use crate::sentence::say;
 use crate::sides;
 use crate::sides::{has_unseen, is_unseen};
-use crate::subject::{by_subject, subject_key};
+use crate::subject::{Resource, subject_key};
 
 /// A longer value is left to the diff.
 const MAX_VALUE_BYTES: usize = 60;
 
-pub(super) fn describe<'v>(plan: &'v ProjectionView<'_>) -> Vec<Consequence<'v>> {
-    if plan.plan.drift.is_empty() {
-        return Vec::new();
-    }
-
-    let planned = by_subject(plan);
-    let consequences = plan.plan.drift.iter().filter_map(|drift| {
-        let resource = planned.get(&subject_key(drift))?;
+pub(super) fn describe<'v>(index: &WorkspaceIndex<'v, '_>) -> Vec<Consequence<'v>> {
+    let consequences = index.plan.plan.drift.iter().filter_map(|drift| {
+        let resource = index.resource(subject_key(drift))?;
         let object = ObjectName::from_resource(resource);
         let description =
             revert(&drift.with_placeholders(), resource)?.with_severity(Severity::Medium).name_object(&object);
@@ -45,7 +40,8 @@ pub(super) fn describe<'v>(plan: &'v ProjectionView<'_>) -> Vec<Consequence<'v>>
 
 fn revert(drift: &Resource<'_>, planned: &Resource<'_>) -> Option<Description> {
     if drift.actions == Actions::Delete {
-        let text = format!("This apply creates {OBJECT} again, which was deleted outside the configuration");
+        let text =
+            say!("recreates", "This apply recreates {OBJECT}, which was deleted outside the configuration", OBJECT);
         return (planned.actions == Actions::Create).then(|| Description::graded(text, []));
     }
     if planned.actions != Actions::Update && !planned.actions.replaces() {
@@ -72,16 +68,21 @@ fn revert(drift: &Resource<'_>, planned: &Resource<'_>) -> Option<Description> {
         // The engine does not print the elements that stay.
         let is_printed = || current.texts().all(|text| is_public(text) || next.texts().all(|other| other != text));
         match (short(current), short(next)) {
-            (Some(current), Some(next)) if is_printed() => format!("{} goes from {current} to {next}", code(path)),
-            _ => format!("{} is overwritten", code(path)),
+            (Some(current), Some(next)) if is_printed() => {
+                say!("reverted-value", "{path} goes from {current} to {next}", path = code(path), current, next)
+            }
+            _ => say!("overwritten", "{path} is overwritten", path = code(path)),
         }
     });
     let details = Vec::from_iter(details);
     let has_third_value = parts
         .iter()
         .any(|(_, [former, _, _, next])| short(former).zip(short(next)).is_some_and(|(old, new)| old != new));
-    let verb = if has_third_value { "overwrites" } else { "reverts" };
-    let text = format!("This apply {verb} an outside change to {OBJECT}");
+    let text = if has_third_value {
+        say!("overwrites-drift", "This apply overwrites an outside change to {OBJECT}", OBJECT)
+    } else {
+        say!("reverts-drift", "This apply reverts an outside change to {OBJECT}", OBJECT)
+    };
     (!details.is_empty()).then(|| Description { details, ..Description::graded(text, []) })
 }
 

@@ -5,41 +5,37 @@ use std::collections::{BTreeMap, BTreeSet};
 use plangate_findings::Severity;
 use plangate_plan::actions::Actions;
 use plangate_plan::value::Value;
-use plangate_projection::ProjectionView;
 use plangate_secrets::free_text::has_omission;
 
 use super::consequence::{Consequence, ConsequenceKind};
 use crate::access::StepBudget;
 use crate::access::losses::Losses;
 use crate::description::Description;
+use crate::index::WorkspaceIndex;
 use crate::object_name::ObjectName;
-use crate::policy_documents::Resource;
+use crate::sentence::say;
 use crate::sides::{self, Change, has_unseen};
-use crate::subject::{by_subject, subject_key};
+use crate::subject::{Resource, subject_key};
 use crate::{access, harm};
 
-const CAUSE: &str = "This was changed outside the configuration, and the apply leaves it that way";
-
-pub(super) fn describe<'v>(plan: &'v ProjectionView<'_>, account: Option<&str>) -> Vec<Consequence<'v>> {
-    if plan.plan.drift.is_empty() {
-        return Vec::new();
-    }
-
-    let (planned, budget, mut tables) = (by_subject(plan), StepBudget::new(), harm::Tables::default());
-    let consequences = plan.plan.drift.iter().filter(|drift| drift.actions == Actions::Update).filter_map(|drift| {
-        let planned = planned.get(&subject_key(drift)).copied().filter(|one| !one.actions.is_no_op());
-        let description = describe_one(&drift.with_placeholders(), planned, account, &budget, tables.of(&drift.kind))?;
-        let object = ObjectName::from_target(planned.unwrap_or(drift));
-        let description = description.name_object(&object);
-        Some(Consequence {
-            address: &drift.address,
-            deposed: subject_key(drift).1,
-            kind: ConsequenceKind::StayingDrift,
-            object,
-            description,
-            owner: None,
-        })
-    });
+pub(super) fn describe<'v>(index: &WorkspaceIndex<'v, '_>, account: Option<&str>) -> Vec<Consequence<'v>> {
+    let (budget, mut tables) = (StepBudget::new(), harm::Tables::default());
+    let consequences =
+        index.plan.plan.drift.iter().filter(|drift| drift.actions == Actions::Update).filter_map(|drift| {
+            let planned = index.resource(subject_key(drift)).filter(|one| !one.actions.is_no_op());
+            let description =
+                describe_one(&drift.with_placeholders(), planned, account, &budget, tables.of(&drift.kind))?;
+            let object = ObjectName::from_target(planned.unwrap_or(drift));
+            let description = description.name_object(&object);
+            Some(Consequence {
+                address: &drift.address,
+                deposed: subject_key(drift).1,
+                kind: ConsequenceKind::StayingDrift,
+                object,
+                description,
+                owner: None,
+            })
+        });
     consequences.collect()
 }
 
@@ -58,13 +54,15 @@ pub(crate) fn describe_one<'a>(
     all.extend(Losses::from_change(&drift.address, change).descriptions().cloned());
     all.extend(harm::describe_all(change, entries, budget));
     // A sentence about placeholders can be wrong. `HiddenValues` has the severity by their texts.
-    all.retain(|one| !one.is_vague && one.is_certain && !has_omission(&one.text));
+    all.retain(|one| !one.is_vague && one.is_certain && !has_omission(&one.text.claim));
 
     // Grades are for `approvals` and `forbid`, to which this stays drift.
     let joined = Description::joined(all)?;
     let severity = joined.severity().unwrap_or(Severity::Medium).min(Severity::Medium);
     let mut description = Description { grades: BTreeSet::new(), ..joined.with_severity(severity) };
-    description.details.insert(0, CAUSE.to_owned());
+    description
+        .details
+        .insert(0, say!("drift-stays", "This was changed outside the configuration, and the apply leaves it that way"));
     Some(description)
 }
 

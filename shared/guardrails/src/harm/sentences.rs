@@ -6,6 +6,7 @@ use plangate_plan::value::Value;
 
 use crate::description::{Description, OBJECT};
 use crate::harm::direction::Loss;
+use crate::sentence::{Sentence, say};
 use crate::sides::Change;
 
 pub(super) fn describe(rule: &HarmRule, change: Change<'_>, path: &[&str], loss: &Loss) -> Description {
@@ -29,48 +30,69 @@ fn severity(rule: &HarmRule, change: Change<'_>, loss: &Loss) -> Severity {
     })
 }
 
-fn sentence(rule: &HarmRule, change: Change<'_>, path: &[&str], loss: &str) -> String {
+fn sentence(rule: &HarmRule, change: Change<'_>, path: &[&str], loss: &str) -> Sentence {
     let subject = &rule.subject;
+    let whole = || subject.replace("{}", OBJECT);
     let attribute = code(path.last().unwrap_or(&""));
     match rule.change {
         Direction::Resized => resize(change, loss),
         _ if rule.wording == Some(Wording::Resize) => resize(change, loss),
-        _ if rule.disables => format!("{OBJECT} will be disabled"),
+        _ if rule.disables => say!("disabled", "{OBJECT} will be disabled", OBJECT),
         Direction::TurnedOff | Direction::SetOff | Direction::TurnedOn | Direction::Emptied
             if subject.contains("{}") =>
         {
-            format!("{} ({attribute})", subject.replace("{}", OBJECT))
+            say!("harm-by", "{harm} ({attribute})", harm = whole(), attribute).or_briefly(whole())
         }
         Direction::Deleted | Direction::Created | Direction::Appears if subject.contains("{}") => {
-            subject.replace("{}", OBJECT)
+            say!("harm", "{harm}", harm = whole())
         }
-        _ if subject.contains("{}") => format!("{}: {loss}", subject.replace("{}", OBJECT)),
+        _ if subject.contains("{}") => say!("harm-with", "{harm}: {loss}", harm = whole(), loss),
         Direction::TurnedOff | Direction::SetOff | Direction::TurnedOn => {
-            format!("{subject} will be turned off for {OBJECT}")
+            say!("off", "{subject} will be turned off for {OBJECT}", subject, OBJECT)
         }
-        Direction::Deleted => format!("{subject} will end for {OBJECT}"),
-        Direction::Created | Direction::Emptied => format!("{subject} will be removed from {OBJECT}"),
-        Direction::Expiry | Direction::Images => format!("{OBJECT} will delete data sooner: {loss}"),
-        Direction::Lockout => format!("{OBJECT} will become unusable: {loss}"),
+        Direction::Deleted => say!("ends", "{subject} will end for {OBJECT}", subject, OBJECT),
+        Direction::Created | Direction::Emptied => {
+            say!("removed", "{subject} will be removed from {OBJECT}", subject, OBJECT)
+        }
+        Direction::Expiry | Direction::Images => {
+            say!("expires", "{OBJECT} will delete data sooner: {loss}", OBJECT, loss)
+        }
+        Direction::Lockout => say!("lockout", "{OBJECT} will become unusable: {loss}", OBJECT, loss),
         Direction::Major | Direction::Upgrade => {
-            format!("{OBJECT} gets a major upgrade, which cannot be undone: {loss}")
+            say!("major-upgrade", "{OBJECT} gets a major upgrade, which cannot be undone: {loss}", OBJECT, loss)
         }
-        Direction::Tls => format!("{subject} will be weaker for {OBJECT}: {loss}"),
-        Direction::Down(_) | Direction::More => format!("{subject} will change for {OBJECT}: {loss}"),
+        Direction::Tls => say!("weaker", "{subject} will be weaker for {OBJECT}: {loss}", subject, OBJECT, loss),
+        Direction::Down(_) | Direction::More => {
+            say!("changes", "{subject} will change for {OBJECT}: {loss}", subject, OBJECT, loss)
+        }
         Direction::Fewer => match (loss.trim_end_matches(" removed"), path) {
             (lost, [name]) if name.ends_with("_actions") => {
-                format!("{OBJECT} will no longer notify {lost} ({attribute})")
+                say!("silent", "{OBJECT} will no longer notify {lost} ({attribute})", OBJECT, lost, attribute)
             }
-            (lost, _) => format!("{subject} will be reduced for {OBJECT}: {attribute} loses {lost}"),
+            (lost, _) => say!(
+                "fewer",
+                "{subject} will be reduced for {OBJECT}: {attribute} loses {lost}",
+                subject,
+                OBJECT,
+                attribute,
+                lost
+            ),
         },
         _ if rule.wording == Some(Wording::OffAtZero) && loss.ends_with("→ none") => {
-            format!("{subject} will be turned off for {OBJECT}: {loss}")
+            say!("off-at-zero", "{subject} will be turned off for {OBJECT}: {loss}", subject, OBJECT, loss)
         }
         // A bare number does not say what it counts.
         _ if loss.ends_with(|last: char| last.is_ascii_digit()) => {
-            format!("{subject} will be reduced for {OBJECT}: {attribute} {loss}")
+            say!(
+                "lower-number",
+                "{subject} will be reduced for {OBJECT}: {attribute} {loss}",
+                subject,
+                OBJECT,
+                attribute,
+                loss
+            )
         }
-        _ => format!("{subject} will be reduced for {OBJECT}: {loss}"),
+        _ => say!("lower", "{subject} will be reduced for {OBJECT}: {loss}", subject, OBJECT, loss),
     }
 }
 
@@ -107,11 +129,12 @@ fn restart(change: Change<'_>, path: &[&str], cause: &str) -> Description {
         false if is_resize => ("during the apply", Severity::Medium),
         _ => ("during the apply", Severity::High),
     };
-    Description::ungraded(format!("{OBJECT} restarts {when}: {cause}")).with_severity(severity)
+    Description::ungraded(say!("restarts", "{OBJECT} restarts {when}: {cause}", OBJECT, when, cause))
+        .with_severity(severity)
 }
 
-fn resize(change: Change<'_>, sizes: &str) -> String {
+fn resize(change: Change<'_>, sizes: &str) -> Sentence {
     let [was, is] = [change.before, change.after].map(|side| *side.get("multi_az") == Value::Bool(true));
     let standby = if is && !was { ", and Multi-AZ adds a standby of that size" } else { "" };
-    format!("{OBJECT} changes its size by a factor of four or more: {sizes}{standby}")
+    say!("resized", "{OBJECT} is resized fourfold or more: {sizes}{standby}", OBJECT, sizes, standby)
 }

@@ -6,8 +6,9 @@ use plangate_base::parallel;
 use plangate_catalog::deletion::Fate;
 use plangate_findings::code;
 use plangate_plan::value::Value;
-use plangate_projection::{Attribute, NameSearch, Names, ResourceChange, Shown};
+use plangate_projection::{Attribute, ResourceChange, Shown};
 
+use crate::index::WorkspaceIndex;
 use crate::objects::conditions::{hold, is_deletion_skipped, scalar, values_at};
 use crate::sides;
 use crate::sides::is_unseen;
@@ -23,20 +24,21 @@ pub struct Remains {
 impl Remains {
     const UNKNOWN: Self = Self { fate: Fate::Unknown, words: String::new() };
 
-    /// The words that follow "remains".
+    /// Says in a diff what happens to the data.
     #[must_use]
-    pub fn text(&self) -> String {
+    pub fn to_remark(&self) -> String {
         match self.fate {
-            Fate::Lost => format!("nothing: {}", self.words),
-            Fate::Unknown => "the plan cannot tell, so check for a backup".to_owned(),
-            _ => self.words.clone(),
+            Fate::Lost => format!("all lost: {}", self.words),
+            Fate::Unknown => "may be lost: the plan does not show whether a backup exists".to_owned(),
+            _ => format!("what remains is {}", self.words),
         }
     }
 }
 
 /// What remains of each resource of a projection, in their order. `None` for one that is not destroyed, or holds no data.
 #[must_use]
-pub fn remains<'a>(resources: &[ResourceChange<'a, Value<'a>>]) -> Vec<Option<Remains>> {
+pub fn remains(index: &WorkspaceIndex<'_, '_>) -> Vec<Option<Remains>> {
+    let resources = &index.plan.resources;
     let mut all: Vec<Option<Remains>> = parallel::map(resources, by_itself);
     let mut counts: HashMap<(&str, Remains), usize> = HashMap::new();
     for (resource, remains) in resources.iter().zip(&all) {
@@ -44,48 +46,31 @@ pub fn remains<'a>(resources: &[ResourceChange<'a, Value<'a>>]) -> Vec<Option<Re
             *counts.entry((&resource.kind, snapshot.clone())).or_default() += 1;
         }
     }
-    let keys = DeletedKeys::of(resources);
+    let deletes_key = resources.iter().any(|one| is_key(&one.kind) && one.actions.destroys());
     for (resource, remains) in resources.iter().zip(&mut all) {
         let Some(kept) = remains.as_mut().filter(|remains| remains.fate >= Fate::Recoverable) else { continue };
         // Only one of two snapshots with the same name can be taken.
         if counts.get(&(resource.kind.as_ref(), kept.clone())).is_some_and(|count| *count > 1) {
             *kept = Remains::UNKNOWN;
-        } else if let Some(unreadable) = keys.as_ref().and_then(|keys| keys.effect_on(resource)) {
+        } else if deletes_key && let Some(unreadable) = without_deleted_keys(resource, index) {
             *kept = unreadable;
         }
     }
     all
 }
 
-/// The keys that a plan deletes. A backup is encrypted with the key of its source.
-struct DeletedKeys<'r, 'a> {
-    keys: Vec<&'r ResourceChange<'a, Value<'a>>>,
-    search: Option<NameSearch>,
-}
-
-impl<'r, 'a> DeletedKeys<'r, 'a> {
-    /// `None` if it deletes none.
-    fn of(resources: &'r [ResourceChange<'a, Value<'a>>]) -> Option<Self> {
-        let keys: Vec<_> = resources.iter().filter(|one| is_key(&one.kind) && one.actions.destroys()).collect();
-        let mut names = Names::default();
-        keys.iter().enumerate().for_each(|(position, key)| names.add(position, &key.kind, &key.attributes));
-        if keys.is_empty() { None } else { Some(Self { keys, search: names.into_search() }) }
+/// What remains of `resource` instead of a copy, if one of the deleted keys can be its own. A backup is encrypted with the key of its source.
+fn without_deleted_keys(resource: &ResourceChange<'_, Value<'_>>, index: &WorkspaceIndex<'_, '_>) -> Option<Remains> {
+    if is_key(&resource.kind) {
+        return None;
     }
-
-    /// What remains of `resource` instead of a copy, if one of these keys can be its own.
-    fn effect_on(&self, resource: &ResourceChange<'a, Value<'a>>) -> Option<Remains> {
-        if is_key(&resource.kind) {
-            return None;
-        }
-        let used = self.search.as_ref().map(|search| search.used_in(&resource.attributes, |one| one.before.as_ref()));
-        if let Some(key) = used.and_then(|used| self.keys.get(*used.first()?)) {
-            let words = format!("nothing that can be read once its key {} is deleted", code(&key.address));
-            return Some(Remains { fate: Fate::PartlyLost, words });
-        }
-        // An alias or a hidden value can lead to any key, and a bucket has its key in another resource.
-        let is_open = resource.kind.starts_with("aws_s3") || resource.attributes.iter().any(may_name_any_key);
-        if is_open { Some(Remains::UNKNOWN) } else { None }
+    if let Some((_, key)) = index.destroyed_named_by(resource).find(|(_, used)| is_key(&used.kind)) {
+        let words = format!("nothing that can be read once its key {} is deleted", code(&key.address));
+        return Some(Remains { fate: Fate::PartlyLost, words });
     }
+    // An alias or a hidden value can lead to any key, and a bucket has its key in another resource.
+    let is_open = resource.kind.starts_with("aws_s3") || resource.attributes.iter().any(may_name_any_key);
+    if is_open { Some(Remains::UNKNOWN) } else { None }
 }
 
 fn may_name_any_key(attribute: &Attribute<Value<'_>>) -> bool {

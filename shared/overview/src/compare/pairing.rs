@@ -12,8 +12,6 @@ use plangate_plan::value::Value;
 use crate::compare::parts::is_hidden;
 use crate::compare::sequence::gaps;
 
-/// Fields that tell people which element of a list they see.
-const NAMES: [&str; 6] = ["name", "id", "key", "Sid", "sid", "rule_number"];
 /// A changed element without a name is compared with so many changed ones on each side, so that the time stays linear.
 const NEIGHBOURS: usize = 100;
 
@@ -192,8 +190,8 @@ pub(super) fn content(value: &Value<'_>) -> String {
 
 /// The field that names an element.
 pub(crate) fn name<'v, 'd>(element: &'v Value<'d>) -> Option<(&'static str, &'v Value<'d>)> {
-    let mut named = NAMES.iter().filter_map(|key| Some((*key, element.field(key)?)));
-    named.find(|(_, value)| says_something(value))
+    let mut named = plangate_catalog::block_keys().iter().filter_map(|key| Some((key.as_str(), element.field(key)?)));
+    named.find(|(_, value)| says_something(value) && value.elements().is_empty())
 }
 
 fn name_text(element: &Value<'_>) -> Option<String> {

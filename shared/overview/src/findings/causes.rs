@@ -5,12 +5,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use plangate_base::display::list_some;
 use plangate_findings::{Detail, FindingRecord, Reason, Severity, code};
 use plangate_guardrails::consequences::{Consequence, ConsequenceKind, consequences};
+use plangate_guardrails::index::WorkspaceIndex;
 use plangate_guardrails::unset_values::{has_unreviewable_part, is_left_unset, risk_of_default};
-use plangate_guardrails::{Described, Description, ObjectName, SubjectKey, subject_key};
+use plangate_guardrails::{Described, Description, ObjectName, Sentence, SubjectKey, say};
 use plangate_plan::actions::Actions;
-use plangate_plan::value::Value;
-use plangate_projection::ResourceChange;
 
+use super::draft::Draft;
 use super::grades;
 use super::headlines;
 use super::model::{Finding, Judged, Subject, distinct};
@@ -23,38 +23,42 @@ const MAX_DETAILS: usize = 4;
 struct Part<'a> {
     /// The object and, for an update, the attribute. `None` for the plan as a whole.
     cause: Option<(SubjectKey<'a>, Option<String>)>,
-    finding: Finding,
+    draft: Draft,
     /// Whether another part of the same cause makes its sentences unnecessary.
     is_implied: bool,
     /// The attribute of a new object about which nothing specific can be said.
     unassessed: Option<String>,
-    /// Its details that would be critical or high by themselves.
-    severe_details: Vec<String>,
 }
 
 /// Returns one finding for each cause, the most severe first.
-pub(super) fn describe<'a>(records: &'a [FindingRecord], judged: &Judged<'a>) -> Vec<Finding> {
-    let mut consequences = judged.change.map(|plan| consequences(plan, judged.account)).unwrap_or_default();
+pub(super) fn describe<'a>(
+    records: &'a [FindingRecord],
+    judged: &Judged<'a>,
+    index: Option<&'a WorkspaceIndex<'a, 'a>>,
+) -> Vec<Draft> {
+    let mut consequences = index.map(|index| consequences(index, judged.account)).unwrap_or_default();
     let kept = records.iter().filter(|record| record.detail() == Some(Detail::AccessStays));
     let kept = BTreeSet::from_iter(kept.filter_map(FindingRecord::object));
     consequences.iter_mut().filter(|one| kept.contains(&one.subject())).for_each(Consequence::keep_access);
-    let plan = PlanIndex::new(judged, &consequences);
-    let mut described = plangate_guardrails::describe(records, judged.change, judged.account);
-    described.sort_by_key(Described::rank);
+    let plan = Effects::new(index, &consequences);
+    let mut described = plangate_guardrails::describe(records, index, judged.account);
+    described.sort_by_cached_key(Described::rank);
     let (users, described): (Vec<_>, Vec<_>) = described.into_iter().partition(|one| names_users(one.finding));
 
     let mut parts = Vec::from_iter(consequences.iter().map(|consequence| plan.consequence_part(consequence)));
     parts.extend(described.iter().map(|record| plan.record_part(record, judged)));
     // "Encryption will end" says more than "will be destroyed".
-    let says_little = |part: &Part<'_>| !part.finding.is_recorded() && part.finding.details.is_empty();
-    parts.sort_by_key(|part| (part.finding.is_vague, part.is_implied, part.finding.severity, says_little(part)));
+    let says_little = |part: &Part<'_>| !part.draft.finding.is_recorded() && part.draft.details.is_empty();
+    parts.sort_by_key(|part| {
+        (part.draft.finding.is_vague, part.is_implied, part.draft.finding.severity, says_little(part))
+    });
 
     let by_cause = split(parts.into_iter().enumerate().collect(), |(index, part)| part.cause.clone().ok_or(*index));
     let joined = by_cause.into_iter().filter_map(|parts| join(parts.into_iter().map(|(_, part)| part).collect()));
     let mut findings = Vec::from_iter(joined);
     headlines::join_verification(&mut findings, records);
-    add_users(&mut findings, users.iter().map(|record| plan.record_part(record, judged).finding));
-    findings.sort_by_key(|finding| finding.severity);
+    add_users(&mut findings, users.iter().map(|record| plan.record_part(record, judged).draft));
+    findings.sort_by_key(|one| one.finding.severity);
     findings
 }
 
@@ -63,61 +67,65 @@ pub(crate) fn names_users(record: &FindingRecord) -> bool {
 }
 
 /// Makes the users of an object a detail of its gravest finding, which says what happens to it.
-fn add_users(findings: &mut Vec<Finding>, users: impl Iterator<Item = Finding>) {
+fn add_users(findings: &mut Vec<Draft>, users: impl ExactSizeIterator<Item = Draft>) {
+    if users.len() == 0 {
+        return;
+    }
     let mut gravest = BTreeMap::new();
-    for (index, finding) in findings.iter().enumerate().rev().filter(|(_, finding)| !finding.is_vague) {
+    for (index, finding) in
+        findings.iter().map(|one| &one.finding).enumerate().rev().filter(|(_, finding)| !finding.is_vague)
+    {
         gravest.extend(finding.resources.first().map(|address| (address.clone(), index)));
     }
 
     for used in users {
         let index = used
+            .finding
             .subjects
             .first()
             .and_then(|subject| gravest.get(&label((&subject.address, subject.deposed.as_deref()))));
-        let Some(finding) = index.and_then(|index| findings.get_mut(*index)) else {
+        let Some(Draft { finding, details, .. }) = index.and_then(|index| findings.get_mut(*index)) else {
             findings.push(used);
             continue;
         };
-        finding.severity = finding.severity.min(used.severity);
-        finding.severe_positions.extend((used.severity <= Severity::High).then_some(finding.details.len()));
-        finding.details.push(used.headline.clone());
-        if let Some(joined) = Finding::union(vec![finding.clone(), used]) {
+        finding.severity = finding.severity.min(used.finding.severity);
+        details.push(Sentence { is_severe: used.finding.severity <= Severity::High, ..used.headline });
+        if let Some(joined) = Finding::union(vec![finding.clone(), used.finding]) {
             *finding = joined;
         }
     }
 }
 
 /// The first part has the headline, and the others become details.
-fn join(parts: Vec<Part<'_>>) -> Option<Finding> {
-    let (lead, others) = parts.split_first()?;
-    let stated =
-        || std::iter::once(lead).chain(others.iter().filter(|part| !part.is_implied)).map(|part| &part.finding);
-    let mut sentences = distinct(stated().flat_map(|one| std::iter::once(&one.headline).chain(&one.details)).cloned());
-    let unassessed = list_some(
-        distinct(others.iter().filter_map(|part| part.unassessed.as_deref())).into_iter().map(code),
-        MAX_DETAILS,
-    );
-    sentences.extend((!unassessed.is_empty()).then(|| format!("Not checked: {unassessed}")));
-    let remedy =
-        distinct(stated().filter_map(|one| one.remedy.clone())).into_iter().reduce(|all, next| all + ". " + &next);
+fn join(parts: Vec<Part<'_>>) -> Option<Draft> {
+    let unassessed = distinct(parts.iter().skip(1).filter_map(|part| part.unassessed.as_deref()));
+    let unassessed = list_some(unassessed.into_iter().map(code), MAX_DETAILS);
 
-    let severe = parts.iter().filter(|part| !part.is_implied && part.finding.severity <= Severity::High);
-    let severe: BTreeSet<&String> =
-        severe.flat_map(|part| part.severe_details.iter().chain([&part.finding.headline])).collect();
-    let severe_positions = sentences
-        .iter()
-        .skip(1)
-        .enumerate()
-        .filter(|(_, one)| severe.contains(one))
-        .map(|(position, _)| position)
-        .collect();
-
-    let joined = Finding::union(parts.into_iter().map(|part| part.finding).collect())?;
-    if joined.is_vague {
-        let place = |one: &Subject| attribute_place(&one.address, one.path.as_deref().unwrap_or_default());
-        return Some(Finding { resources: distinct(joined.subjects.iter().map(place)), ..joined });
+    let (mut findings, mut sentences, mut remedies) = (Vec::new(), Vec::new(), Vec::new());
+    for Part { draft, is_implied, .. } in parts {
+        if findings.is_empty() || !is_implied {
+            let is_severe = !is_implied && draft.finding.severity <= Severity::High;
+            sentences.push(Sentence { is_severe, ..draft.headline });
+            sentences
+                .extend(draft.details.into_iter().map(|one| Sentence { is_severe: is_severe && one.is_severe, ..one }));
+            remedies.extend(draft.remedies);
+        }
+        findings.push(draft.finding);
     }
-    Some(Finding { details: sentences.into_iter().skip(1).collect(), severe_positions, remedy, ..joined })
+    for list in [&mut sentences, &mut remedies].into_iter().filter(|list| list.len() > 1) {
+        let mut seen = BTreeSet::new();
+        list.retain(|sentence| seen.insert(sentence.claim.clone()));
+    }
+
+    let mut finding = Finding::union(findings)?;
+    if finding.is_vague {
+        let place = |one: &Subject| attribute_place(&one.address, one.path.as_deref().unwrap_or_default());
+        finding.resources = distinct(finding.subjects.iter().map(place));
+    } else if !unassessed.is_empty() {
+        sentences.push(say!("not-checked", "Not checked: {unassessed}", unassessed));
+    }
+    let mut sentences = sentences.into_iter();
+    Some(Draft { finding, headline: sentences.next()?, details: sentences.collect(), remedies })
 }
 
 /// Names an object as the engine does, safe to print.
@@ -126,20 +134,19 @@ fn label((address, deposed): SubjectKey<'_>) -> String {
 }
 
 /// What the plan does to each object.
-struct PlanIndex<'a> {
-    resources: BTreeMap<SubjectKey<'a>, &'a ResourceChange<'a, Value<'a>>>,
+struct Effects<'a> {
+    index: Option<&'a WorkspaceIndex<'a, 'a>>,
     /// The removed resources, each with the one that it is destroyed with.
     removals: BTreeMap<SubjectKey<'a>, Option<&'a str>>,
     /// The resources whose drift has a sentence.
     drifted: BTreeSet<SubjectKey<'a>>,
 }
 
-impl<'a> PlanIndex<'a> {
-    fn new(judged: &Judged<'a>, consequences: &[Consequence<'a>]) -> Self {
-        let resources = judged.change.iter().flat_map(|plan| &plan.resources);
+impl<'a> Effects<'a> {
+    fn new(index: Option<&'a WorkspaceIndex<'a, 'a>>, consequences: &[Consequence<'a>]) -> Self {
         let of_kind = |kind| consequences.iter().filter(move |consequence| consequence.kind == kind);
         Self {
-            resources: resources.map(|resource| (subject_key(resource), resource)).collect(),
+            index,
             removals: of_kind(ConsequenceKind::Removal).map(|one| (one.subject(), one.owner)).collect(),
             drifted: of_kind(ConsequenceKind::RevertedDrift)
                 .chain(of_kind(ConsequenceKind::StayingDrift))
@@ -160,38 +167,28 @@ impl<'a> PlanIndex<'a> {
         let Consequence { description, object, owner, .. } = consequence;
         let subject = consequence.subject();
         let severity = description.severity().unwrap_or(Severity::Medium);
-        let finding =
-            Finding { resources: vec![label(subject)], ..from_description(severity, description, Some(object)) };
+        let mut draft = from_description(severity, description, Some(object));
+        draft.finding.resources = vec![label(subject)];
         let cause = if owner.is_some() { self.owner(subject) } else { subject };
-        Part {
-            cause: Some((cause, None)),
-            finding,
-            is_implied: owner.is_some(),
-            unassessed: None,
-            severe_details: description.severe_details.clone(),
-        }
+        Part { cause: Some((cause, None)), draft, is_implied: owner.is_some(), unassessed: None }
     }
 
     fn record_part(&self, described: &Described<'a>, judged: &Judged<'_>) -> Part<'a> {
         let Described { finding: record, description, object, is_over_budget } = described;
         let reason = record.to_real_finding().map(|finding| finding.reason);
-        let mut finding = headlines::from_record(record, judged);
+        let mut draft = headlines::from_record(record, judged);
         if let Some(description) = description {
-            let Finding { resources, reasons, settings, .. } = finding;
-            finding = Finding {
-                resources,
-                reasons,
-                settings,
-                ..from_description(described.severity(), description, object.as_ref())
-            };
+            let Finding { resources, reasons, settings, .. } = draft.finding;
+            draft = from_description(described.severity(), description, object.as_ref());
+            draft.finding = Finding { resources, reasons, settings, ..draft.finding };
         }
-        let severe_details = description.iter().flat_map(|one| &one.severe_details).cloned().collect();
         let Some(subject @ (address, _)) = record.object() else {
-            return Part { cause: None, finding, is_implied: false, unassessed: None, severe_details };
+            return Part { cause: None, draft, is_implied: false, unassessed: None };
         };
+        let finding = &mut draft.finding;
 
         let is_about_access = matches!(reason, Some(Reason::AccessWidened | Reason::AccessNotUnderstood));
-        let (resource, attribute) = (self.resources.get(&subject).copied(), record.attribute());
+        let (resource, attribute) = (self.index.and_then(|index| index.resource(subject)), record.attribute());
         let is_unreviewable = is_about_access
             && description.as_ref().zip(resource).is_none_or(|(description, resource)| {
                 description.has_unseen_part && has_unreviewable_part(resource, attribute.as_deref(), judged.gaps)
@@ -215,13 +212,14 @@ impl<'a> PlanIndex<'a> {
         if let Some((resource, name)) = unset {
             let risk = risk_of_default(resource, name, judged.gaps);
             finding.is_vague = risk.is_none();
-            finding.headline = risk.unwrap_or(finding.headline);
+            draft.headline = risk.unwrap_or(draft.headline);
         }
 
         if let Some(resource) = resource {
-            grades::apply(&mut finding, record, resource, judged);
+            grades::apply(&mut draft, record, resource, judged);
         }
 
+        let finding = &mut draft.finding;
         let actions = resource.map(|resource| &resource.actions);
         let is_about_settings = is_about_access || reason.is_some_and(Reason::is_harm);
         let is_new = actions.is_some_and(Actions::creates);
@@ -253,24 +251,28 @@ impl<'a> PlanIndex<'a> {
             }
             Some(_) => Some((subject, None)),
         };
-        Part { cause, finding, is_implied, unassessed, severe_details }
+        Part { cause, draft, is_implied, unassessed }
     }
 }
 
-fn from_description(severity: Severity, description: &Description, object: Option<&ObjectName>) -> Finding {
+fn from_description(severity: Severity, description: &Description, object: Option<&ObjectName>) -> Draft {
     let mut details = description.details.clone();
     // The last sentence of a critical finding can be as grave as its headline.
     if severity > Severity::High && details.len() > MAX_DETAILS + 1 {
         let more = details.split_off(MAX_DETAILS).len();
-        details.push(format!("The diff shows {more} more such changes"));
+        details.push(say!("more", "The diff shows {more} more such changes", more));
     }
 
-    Finding {
-        details,
-        remedy: description.remedy.clone(),
+    let finding = Finding {
         grades: description.grades.clone(),
         is_vague: description.is_vague,
         objects: Vec::from_iter(object.cloned()),
-        ..Finding::new(severity, &description.text)
+        ..Finding::new(severity, "")
+    };
+    Draft {
+        finding,
+        headline: description.text.clone(),
+        details,
+        remedies: description.remedy.iter().cloned().collect(),
     }
 }

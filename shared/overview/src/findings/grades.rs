@@ -1,18 +1,21 @@
 //! Gives a finding about a predicted or a hidden value the severity of that value.
 
 use plangate_findings::{FindingRecord, Reason, Severity, code};
-use plangate_guardrails::ObjectName;
 use plangate_guardrails::completion::Reassessment;
+use plangate_guardrails::{ObjectName, Sentence, say};
 use plangate_plan::value::Value;
 use plangate_projection::{ResourceChange, Shown};
 
-use super::model::{Finding, Judged};
+use super::draft::Draft;
+use super::model::Judged;
 
-pub(super) const DECIDED_BY_HIDDEN_VALUE: &str = "plangate checked the redacted value, which decides this severity";
+pub(super) fn decided_by_hidden_value() -> Sentence {
+    say!("hidden-value", "plangate checked the redacted value, which decides this severity")
+}
 
-/// `finding` is what the redacted plan says about `record`, and has that as its one subject.
+/// The draft is what the redacted plan says about `record`, and has that as its one subject.
 pub(super) fn apply(
-    finding: &mut Finding,
+    Draft { finding, headline, details, .. }: &mut Draft,
     record: &FindingRecord,
     resource: &ResourceChange<'_, Value<'_>>,
     judged: &Judged<'_>,
@@ -46,7 +49,7 @@ pub(super) fn apply(
         // The headline has assumed the worst of what it cannot see.
         if severity > finding.severity && is_complete {
             finding.severity = severity;
-            finding.details.insert(0, DECIDED_BY_HIDDEN_VALUE.to_owned());
+            details.insert(0, decided_by_hidden_value());
         }
         return;
     }
@@ -61,12 +64,19 @@ pub(super) fn apply(
     let place = attribute.map_or_else(|| object.to_string(), |name| format!("{} of {object}", code(&name)));
     let reason = record.to_real_finding().map(|real| real.reason).filter(|_| is_graded);
     // What can be seen is not the cause of this severity, so it becomes a detail.
-    let visible = std::mem::replace(&mut finding.headline, format!("A redacted change to {place} {}", effect(reason)));
-    finding.details.insert(0, visible);
-    finding.details.retain(|_| !finding.is_vague);
-    finding.details.insert(
+    let visible = std::mem::replace(
+        headline,
+        say!("redacted", "A redacted change to {place} {effect}", place, effect = effect(reason)),
+    );
+    details.insert(0, visible);
+    details.retain(|_| !finding.is_vague);
+    details.insert(
         0,
-        if is_graded { DECIDED_BY_HIDDEN_VALUE } else { "plangate cannot check the redacted value" }.to_owned(),
+        if is_graded {
+            decided_by_hidden_value()
+        } else {
+            say!("unchecked-value", "plangate cannot check the redacted value")
+        },
     );
     (finding.severity, finding.is_vague, finding.objects) = (severity, false, vec![object]);
 }

@@ -2,25 +2,33 @@
 
 use plangate_base::display::inert;
 use plangate_findings::{Detail, FindingRecord, Headline, Reason, Severity};
-use plangate_guardrails::ExceededLimit;
+use plangate_guardrails::{ExceededLimit, Sentence, say};
 
-use super::model::{Finding, Judged};
+use super::draft::Draft;
+use super::model::Judged;
 use crate::places::attribute_place;
 
-pub(super) fn from_record(record: &FindingRecord, judged: &Judged<'_>) -> Finding {
-    let mut finding = Finding::new(Severity::Medium, inert(&record.reason));
+pub(super) fn from_record(record: &FindingRecord, judged: &Judged<'_>) -> Draft {
+    let mut draft = Draft::new(Severity::Medium, say!("unknown-reason", "{code}", code = inert(&record.reason)));
+    let finding = &mut draft.finding;
     finding.reasons.push(inert(&record.reason));
     // A newer release knows more reasons.
     let Some(found) = record.to_real_finding() else {
         finding.resources.extend(place(record.address.as_deref(), record.path.as_deref()));
-        return finding;
+        return draft;
     };
 
     let Headline { severity, text, cause, remedy, names_address, names_detail } = Headline::new(&found);
     finding.severity = severity;
-    finding.headline = text;
-    finding.details.extend(cause.map(|cause| format!("Cause: {cause}")));
-    finding.remedy = remedy.map(str::to_owned);
+    let named = [
+        (&record.address, names_address),
+        (&found.detail.as_ref().map(|detail| detail.to_path().into_owned()), names_detail),
+    ];
+    let [address, detail] =
+        named.map(|(text, is_named)| if is_named { text.as_deref().unwrap_or_default() } else { "" });
+    draft.headline = Sentence::new(found.reason.code(), &[&address, &detail], text);
+    draft.details.extend(cause.map(|cause| say!("cause", "Cause: {cause}", cause)));
+    draft.remedies.extend(remedy.map(|remedy| Sentence::new(found.reason.code(), &[], remedy)));
     finding.settings.extend(found.reason.setting().map(str::to_owned));
     if let Some(Detail::Rule(id)) = &found.detail {
         finding.custom_rule = Some(id.clone());
@@ -32,13 +40,13 @@ pub(super) fn from_record(record: &FindingRecord, judged: &Judged<'_>) -> Findin
         || judged.completion.is_some_and(|completion| completion.is_guessed_credential(record))
     {
         finding.severity = Severity::Medium;
-        "A value with the name of a credential is written in plain text".clone_into(&mut finding.headline);
+        draft.headline = say!("guessed-credential", "A value with the name of a credential is written in plain text");
     }
     if let Some((setting, headline)) = exceeded_limit(found.reason, judged) {
-        finding.headline = headline;
+        draft.headline = headline;
         finding.settings = vec![setting.to_owned()];
     }
-    finding
+    draft
 }
 
 fn place(address: Option<&str>, path: Option<&str>) -> Option<String> {
@@ -46,16 +54,16 @@ fn place(address: Option<&str>, path: Option<&str>) -> Option<String> {
 }
 
 /// Joins the two findings of a run without changes on a state that plangate did not write. Together they have one meaning.
-pub(super) fn join_verification(findings: &mut Vec<Finding>, records: &[FindingRecord]) {
+pub(super) fn join_verification(findings: &mut Vec<Draft>, records: &[FindingRecord]) {
     let outside = Reason::StateWrittenOutside.code();
-    let position = |findings: &[Finding], code| findings.iter().position(|finding| finding.reasons == [code]);
+    let position = |findings: &[Draft], code| findings.iter().position(|one| one.finding.reasons == [code]);
     let is_migrated = records.iter().any(|record| record.detail() == Some(Detail::UnknownStateOrigin));
     let made_current = position(findings, Reason::MadeCurrent.code());
 
     if let Some((state, made_current)) = position(findings, outside).zip(made_current).filter(|_| is_migrated) {
-        if let Some(finding) = findings.get_mut(state) {
-            "No resource changes. A person must confirm this migrated or repaired state"
-                .clone_into(&mut finding.headline);
+        if let Some(Draft { finding, headline, .. }) = findings.get_mut(state) {
+            *headline =
+                say!("confirm-state", "No resource changes. A person must confirm this migrated or repaired state");
             finding.reasons.push(Reason::MadeCurrent.code().to_owned());
         }
         findings.remove(made_current);
@@ -63,10 +71,11 @@ pub(super) fn join_verification(findings: &mut Vec<Finding>, records: &[FindingR
 }
 
 /// Returns the setting of the first exceeded limit, and a headline with the numbers.
-fn exceeded_limit(reason: Reason, judged: &Judged<'_>) -> Option<(&'static str, String)> {
+fn exceeded_limit(reason: Reason, judged: &Judged<'_>) -> Option<(&'static str, Sentence)> {
     let limits = judged.limits?;
-    let over =
-        |what: &str, count: String, max: u64| format!("{what} ({count}) is over the policy's threshold of {max}");
+    let over = |what: &str, count: String, max: u64| {
+        say!("over-limit", "{what} ({count}) is over the policy's threshold of {max}", what, count, max)
+    };
 
     match reason {
         Reason::ProjectionOverBudget => {
@@ -76,9 +85,9 @@ fn exceeded_limit(reason: Reason, judged: &Judged<'_>) -> Option<(&'static str, 
         }
         Reason::ChangeCountExceeded => {
             let limit = ExceededLimit::in_projection(judged.change?, limits)?;
-            let tags = if limit.counts_tags_once { ", with all tag updates as one" } else { "" };
-            let count = format!("{}{tags}", limit.count);
-            Some((limit.setting, over(&format!("The number of {}", limit.subject), count, limit.max)))
+            let mut headline = over(&format!("The number of {}", limit.subject), limit.count.to_string(), limit.max);
+            headline.words += if limit.counts_tags_once { ": all tag updates count as one" } else { "" };
+            Some((limit.setting, headline))
         }
         _ => None,
     }

@@ -9,7 +9,7 @@ use plangate_base::display::{and_more, capital, inert, list_some};
 use plangate_findings::FindingRecord;
 use plangate_findings::{Grade, Severity, quote};
 use plangate_guardrails::completion::Completion;
-use plangate_guardrails::index::UnchangedResources;
+use plangate_guardrails::index::IndexSupplement;
 use plangate_guardrails::unset_values::ConfigurationGaps;
 use plangate_guardrails::{HiddenValues, ObjectName};
 pub use plangate_plan::source_lines::SourceLine;
@@ -17,13 +17,13 @@ use plangate_policy::Limits;
 use plangate_projection::{CompletedView, ProjectionView};
 use serde::{Deserialize, Serialize};
 
+use super::shortening::further_names;
+use super::subjects::{PLACEHOLDER, fill, to_template};
 use crate::fact::{Fact, FactKind, NOT_CHECKED, Weight};
 use crate::members::some_addresses;
 use crate::nouns::plural;
 use crate::source_links::line_url;
 
-/// Stands for the object while findings are compared. Escaped text cannot contain it.
-pub(super) const PLACEHOLDER: &str = "\u{1}";
 const MAX_NAMED_OBJECTS: usize = 3;
 const MAX_NAMED_IDS: usize = 30;
 
@@ -44,8 +44,8 @@ pub struct Judged<'a> {
     pub hidden: Option<&'a HiddenValues>,
     /// What the checks say with the predicted and the hidden values. Without it, no redacted change has a grade.
     pub completion: Option<&'a Completion>,
-    /// The resources that the plan leaves alone, for their names.
-    pub unchanged: Option<&'a UnchangedResources>,
+    /// The unchanged resources, and what else gives findings their names.
+    pub supplement: Option<&'a IndexSupplement>,
 }
 
 impl<'a> Judged<'a> {
@@ -115,12 +115,9 @@ pub struct Finding {
     pub(crate) files_url: Option<String>,
     /// What the sentences call the resources.
     pub(crate) objects: Vec<ObjectName>,
-    /// The digest of its sentences before they got names and were shortened, and the number of `details` that they have become.
+    /// The digest of its claims, and the number of `details` that they have become.
     #[serde(skip_serializing_if = "Option::is_none", default)]
-    pub(crate) statement: Option<(Digest, usize)>,
-    /// Where the severe `details` are, until they are moved to the front.
-    #[serde(skip)]
-    pub(crate) severe_positions: Vec<usize>,
+    pub(crate) claims: Option<(Digest, usize)>,
 }
 
 #[allow(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]
@@ -189,8 +186,7 @@ impl Finding {
             files_url: None,
             objects: Vec::new(),
             severe_details: 0,
-            statement: None,
-            severe_positions: Vec::new(),
+            claims: None,
         }
     }
 
@@ -226,14 +222,15 @@ impl Finding {
         };
         let is_named = self.objects.first().is_some_and(|object| self.headline.contains(&object.name));
         let first = self.resources.first().filter(|_| !is_named && !self.unnamed_resources().is_empty());
-        let place = place.or_else(|| Some(and_more(first?, self.resources.len() - 1))).unwrap_or_default();
+        let uncounted = if self.names_of_objects().is_some() { 0 } else { self.resources.len().saturating_sub(1) };
+        let place = place.or_else(|| Some(and_more(first?, uncounted))).unwrap_or_default();
         let resources = Vec::from_iter([resources, self.named_ids()].into_iter().filter(|part| !part.is_empty()));
         let addresses = distinct(self.subjects.iter().map(|subject| &subject.address));
         Fact {
             resources: resources.join(", "),
             addresses: addresses.into_iter().map(|address| inert(address)).collect(),
             detail: self.detail(),
-            open_detail: with_periods(self.accepted().iter().chain(self.details.iter().take(self.severe_details))),
+            open_detail: with_periods(self.open_details().iter()),
             place,
             links,
             finding_count: (self.is_recorded() && !self.is_unrated).into(),
@@ -293,7 +290,22 @@ impl Finding {
     }
 
     fn detail(&self) -> String {
-        with_periods(self.accepted().iter().chain(&self.details).chain(&self.names_of_objects()).chain(&self.remedy))
+        let others = self.details.iter().skip(self.severe_details);
+        with_periods(self.open_details().iter().chain(others).chain(&self.names_of_objects()).chain(&self.remedy))
+    }
+
+    /// What must not be folded.
+    fn open_details(&self) -> Vec<String> {
+        let mut last = to_template(&self.headline, &self.objects);
+        let severe = self.details.iter().take(self.severe_details).map(|detail| {
+            let whole = to_template(detail, &self.objects);
+            if let Some(names) = further_names(&whole, &last) {
+                return format!("Also {}", fill(names, &self.objects));
+            }
+            last = whole;
+            detail.clone()
+        });
+        self.accepted().into_iter().chain(severe).collect()
     }
 
     /// A headline only counts several objects.
@@ -333,7 +345,10 @@ impl Finding {
     }
 
     /// Returns the first finding with the resources, codes and settings of all.
-    pub(super) fn union(findings: Vec<Self>) -> Option<Self> {
+    pub(super) fn union(mut findings: Vec<Self>) -> Option<Self> {
+        if findings.len() == 1 {
+            return findings.pop();
+        }
         let resources = distinct(findings.iter().flat_map(|finding| finding.resources.iter().cloned()));
         let reasons = distinct(findings.iter().flat_map(|finding| finding.reasons.iter().cloned()));
         let settings = distinct(findings.iter().flat_map(|finding| finding.settings.iter().cloned()));

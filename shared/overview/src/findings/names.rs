@@ -1,129 +1,190 @@
 //! Puts the team's own names into a finding, in place of ids and long addresses. Findings are merged before that, so no id or count depends on a name.
 
 use plangate_base::display::capital;
-use plangate_guardrails::index::{Entry, WorkspaceIndex};
-use plangate_guardrails::{ANY_HOLDER, ObjectName};
-use plangate_plan::document::HOLE_BRACKETS;
+use plangate_findings::Reason;
+use plangate_guardrails::index::{Directory, Entry};
+use plangate_guardrails::{ANY_HOLDER, ObjectName, Sentence, say};
 
-use super::model::{Finding, PLACEHOLDER, distinct};
+use super::model::{Finding, distinct};
+use super::subjects::{PLACEHOLDER, fill};
 use crate::nouns;
 
-pub(super) fn apply(finding: &mut Finding, index: &WorkspaceIndex<'_>) {
-    let mut sentences = finding.templates();
-    let addresses =
-        distinct(finding.subjects.iter().filter(|one| one.deposed.is_none()).map(|one| one.address.as_str()));
-    let entries: Option<Vec<&Entry>> = addresses.iter().map(|address| index.at(address)).collect();
-    let entries = entries.unwrap_or_default();
+/// What the provider appends to a name prefix.
+const SERIAL_CHARS: usize = 26;
 
-    let has_subject = sentences.iter().any(|sentence| sentence.contains(PLACEHOLDER));
-    let others = if has_subject {
-        as_holders(&mut sentences, &entries, index)
-    } else {
-        as_owners(&mut sentences, &entries, index)
-    };
-    let objects = others.unwrap_or_else(|| finding.objects.iter().map(|object| renamed(object, index)).collect());
-
-    let near = addresses.first().copied().unwrap_or_default();
-    let sentences: Vec<String> = sentences.iter().map(|sentence| with_names(sentence, near, index)).collect();
-    finding.objects = distinct(objects.into_iter());
-    finding.set_sentences(&sentences);
+pub(super) struct Namer<'n> {
+    directory: &'n Directory,
+    /// The resources of the finding. Empty unless all are known.
+    entries: Vec<&'n Entry>,
+    objects: Vec<ObjectName>,
+    /// In other findings, an address is there to be found or copied.
+    is_about_access: bool,
 }
 
-/// Calls policies by the roles that have them.
-fn as_holders(sentences: &mut Vec<String>, policies: &[&Entry], index: &WorkspaceIndex<'_>) -> Option<Vec<ObjectName>> {
-    let phrases = [ANY_HOLDER.to_owned(), capital(ANY_HOLDER)].map(|words| format!("{words} {PLACEHOLDER}"));
-    let without = |sentence: &String, instead| {
-        phrases.iter().fold(sentence.clone(), |text, phrase| text.replace(phrase, instead))
-    };
-    if sentences.iter().any(|sentence| without(sentence, "").contains(PLACEHOLDER)) {
-        return None;
-    }
-
-    let holders: Vec<_> = policies.iter().map(|policy| index.holders(policy)).collect::<Option<_>>()?;
-    let holders = of_one_kind(holders.into_iter().flatten().map(|holder| nouns::owner(holder, index)))?;
-    *sentences = sentences.iter().map(|sentence| without(sentence, PLACEHOLDER)).collect();
-    if let [policy] = policies {
-        sentences.push(format!("So does any other identity with policy {}", nouns::name(policy, index)));
-    }
-    Some(holders)
-}
-
-/// Names "the bucket" in a sentence about a bucket, or about a part of one.
-fn as_owners(sentences: &mut [String], entries: &[&Entry], index: &WorkspaceIndex<'_>) -> Option<Vec<ObjectName>> {
-    let owner = |entry: &&Entry| match entry.is_part() && !entry.kind.ends_with("security_group") {
-        true => nouns::owner(index.owner(entry)?, index),
-        false => Some(nouns::object(entry, index)),
-    };
-    let owners = of_one_kind(entries.iter().map(owner))?;
-    let noun = &owners.first()?.noun;
-    let nouns = [noun.as_str(), noun.rsplit(' ').next()?];
-
-    let mut is_named = false;
-    for sentence in sentences {
-        let phrases = nouns.iter().flat_map(|noun| [format!("the {noun}"), format!("The {noun}")]);
-        let found = phrases.into_iter().find_map(|phrase| {
-            let (start, rest) = sentence.split_once(&phrase)?;
-            // Before a name, the words are about another object.
-            let is_alone = rest.is_empty() || (rest.starts_with([' ', ',']) && !rest.starts_with(" `"));
-            (is_alone && start.matches('`').count() % 2 == 0).then(|| format!("{start}{PLACEHOLDER}{rest}"))
+impl<'n> Namer<'n> {
+    pub(super) fn new(finding: &Finding, directory: &'n Directory) -> Self {
+        let addresses =
+            distinct(finding.subjects.iter().filter(|one| one.deposed.is_none()).map(|one| one.address.as_str()));
+        let entries: Option<Vec<&Entry>> = addresses.iter().map(|address| directory.at(address)).collect();
+        let is_about_access = finding.reasons.iter().map(|code| Reason::of_code(code)).all(|reason| {
+            matches!(
+                reason,
+                Some(
+                    Reason::AccessWidened | Reason::AccessNotUnderstood | Reason::AccessLost | Reason::PlanRoleGranted
+                )
+            )
         });
-        if let Some(named) = found {
-            (*sentence, is_named) = (named, true);
+        let entries = entries.unwrap_or_default();
+        let objects = finding.objects.iter().map(|object| {
+            entries
+                .first()
+                .and_then(|entry| without_serial(object, entry, directory))
+                .unwrap_or_else(|| renamed(object, directory))
+        });
+        Self {
+            directory,
+            objects: distinct(objects),
+            entries,
+            is_about_access: is_about_access && finding.is_recorded(),
         }
     }
-    is_named.then_some(owners)
+
+    /// Fills in the sentences, and returns the objects of the first.
+    pub(super) fn name_all(self, sentences: &mut Vec<Sentence>) -> Vec<ObjectName> {
+        let holders = self.holders();
+        let any_holder = [ANY_HOLDER.to_owned(), capital(ANY_HOLDER)].map(|words| format!("{words} {PLACEHOLDER}"));
+        let (mut main, mut names_holders) = (None, false);
+
+        for sentence in sentences.iter_mut() {
+            let owners = sentence.subject.and_then(|subject| Some((subject, self.owners(subject)?)));
+            let holder = any_holder.iter().find(|phrase| sentence.words.contains(*phrase));
+            let objects = match (&owners, holder, &holders) {
+                (Some((subject, owners)), ..) => {
+                    let subject =
+                        if sentence.words.starts_with(&capital(subject)) { &capital(subject) } else { *subject };
+                    replace(sentence, subject, PLACEHOLDER);
+                    owners
+                }
+                (_, Some(phrase), Some(holders)) => {
+                    replace(sentence, phrase, PLACEHOLDER);
+                    names_holders = true;
+                    holders
+                }
+                (_, Some(phrase), None) => {
+                    replace(sentence, &format!("{phrase} gains"), &format!("{PLACEHOLDER} allows"));
+                    &self.objects
+                }
+                _ => &self.objects,
+            };
+            sentence.texts_mut().for_each(|text| *text = fill(&self.with_names(text), objects));
+            main.get_or_insert_with(|| objects.clone());
+        }
+
+        if names_holders && let [policy] = self.entries.as_slice() {
+            let policy = nouns::name(policy, self.directory);
+            sentences.push(say!("other-holders", "That applies to every identity with policy {policy}", policy));
+        }
+        main.unwrap_or_default()
+    }
+
+    /// The roles that have the policies of the finding.
+    fn holders(&self) -> Option<Vec<ObjectName>> {
+        let holders: Vec<_> =
+            self.entries.iter().map(|policy| self.directory.holders(policy)).collect::<Option<_>>()?;
+        of_one_kind(holders.into_iter().flatten().map(|holder| nouns::owner(holder, self.directory)))
+    }
+
+    /// What "the bucket" means: each resource itself, or the bucket that it belongs to.
+    fn owners(&self, subject: &str) -> Option<Vec<ObjectName>> {
+        let noun = subject.rsplit(' ').next()?;
+        of_one_kind(self.entries.iter().map(|entry| {
+            let mut kinds =
+                entry.rule.iter().flat_map(|(_, rule)| rule.part_of.values()).flat_map(|kinds| kinds.split('|'));
+            if kinds
+                .any(|kind| subject.eq_ignore_ascii_case(Sentence::ANY_OWNER) || nouns::of_type(kind).ends_with(noun))
+            {
+                nouns::owner(self.directory.owner(entry)?, self.directory)
+            } else {
+                Some(nouns::object(entry, self.directory))
+            }
+        }))
+    }
+
+    fn with_names(&self, sentence: &str) -> String {
+        let mut text = String::new();
+        for (position, piece) in sentence.split('`').enumerate() {
+            if position % 2 == 0 {
+                text += piece;
+                continue;
+            }
+            let by_address = if self.is_about_access { self.directory.at(piece) } else { None };
+            let Some(entry) = by_address.or_else(|| identified(piece, self.directory)) else {
+                text += &format!("`{piece}`");
+                continue;
+            };
+
+            // An address or an ARN has told the type, and a name does not.
+            let ObjectName { noun, name } = nouns::object(entry, self.directory);
+            let is_said = text
+                .split_whitespace()
+                .next_back()
+                .is_some_and(|last| noun.to_lowercase().rsplit(' ').next() == Some(&last.to_lowercase()))
+                || entry.kind == "aws_security_group";
+            if (by_address.is_some() || piece.starts_with("arn:")) && !is_said && !name.contains(&entry.kind) {
+                text.extend([&noun, " "]);
+            }
+            text += &name;
+        }
+        if sentence.starts_with('`') { capital(&text) } else { text }
+    }
+}
+
+/// Replaces words of the template, and never those of a value.
+fn replace(sentence: &mut Sentence, from: &str, to: &str) {
+    for text in sentence.texts_mut() {
+        let pieces = text.split('`').enumerate();
+        let pieces: Vec<_> =
+            pieces.map(|(at, piece)| if at % 2 == 0 { piece.replace(from, to) } else { piece.to_owned() }).collect();
+        *text = pieces.join("`");
+    }
 }
 
 fn of_one_kind(objects: impl Iterator<Item = Option<ObjectName>>) -> Option<Vec<ObjectName>> {
     let objects: Vec<ObjectName> = objects.collect::<Option<_>>()?;
     let noun = &objects.first()?.noun;
-    objects.iter().all(|object| object.noun == *noun).then_some(objects)
+    objects.iter().all(|object| object.noun == *noun).then(|| distinct(objects.into_iter()))
+}
+
+/// Calls an object by its name prefix, as the summary does. It has the type of `example`, or of what that belongs to.
+fn without_serial(object: &ObjectName, example: &Entry, directory: &Directory) -> Option<ObjectName> {
+    let whole = object.name.trim_matches('`');
+    let mut kinds = example.rule.iter().flat_map(|(_, rule)| rule.part_of.values()).chain([&example.kind]);
+    let entry = kinds.find_map(|kind| directory.named(kind, whole))?;
+    let serial = whole.strip_prefix(entry.name.as_ref()?)?;
+    (serial.len() >= SERIAL_CHARS).then(|| ObjectName { name: nouns::name(entry, directory), ..object.clone() })
 }
 
 /// An object without a visible name is called by an address: its own, or that of the resource that configures it.
-fn renamed(object: &ObjectName, index: &WorkspaceIndex<'_>) -> ObjectName {
-    let name = match object.name.strip_prefix("of ") {
-        Some(part) => index.at(part.trim_matches('`')).map(|part| {
-            let owner = index.owner(part).and_then(|owner| nouns::owner(owner, index));
-            owner.map_or_else(|| format!("of {}", nouns::name(part, index)), |owner| owner.name)
-        }),
-        None => find(object.name.trim_matches('`'), "", index).map(|entry| nouns::name(entry, index)),
+fn renamed(object: &ObjectName, directory: &Directory) -> ObjectName {
+    let renamed = if let Some(part) = object.name.strip_prefix("of ") {
+        directory.at(part.trim_matches('`')).map(|part| {
+            let owner = directory.owner(part).and_then(|owner| nouns::owner(owner, directory));
+            owner.unwrap_or_else(|| ObjectName {
+                name: format!("of {}", nouns::name(part, directory)),
+                ..object.clone()
+            })
+        })
+    } else {
+        let text = object.name.trim_matches('`');
+        directory.at(text).or_else(|| identified(text, directory)).map(|entry| {
+            let named = nouns::object(entry, directory);
+            if named.noun.ends_with(&object.noun) { named } else { ObjectName { name: named.name, ..object.clone() } }
+        })
     };
-    ObjectName { noun: object.noun.clone(), name: name.unwrap_or_else(|| object.name.clone()) }
+    renamed.unwrap_or_else(|| object.clone())
 }
 
-fn with_names(sentence: &str, near: &str, index: &WorkspaceIndex<'_>) -> String {
-    let mut text = String::new();
-    for (position, piece) in sentence.split('`').enumerate() {
-        // An address that stands in a sentence is there to be found or copied.
-        let entry = (position % 2 == 1 && index.at(piece).is_none_or(|one| one.kind == "aws_security_group"))
-            .then(|| find(piece, near, index));
-        match entry
-            .flatten()
-            .filter(|entry| entry.name.is_some() || piece.contains(HOLE_BRACKETS) || piece.starts_with("module."))
-        {
-            Some(entry) if piece.starts_with("arn:") && !text.ends_with(&format!("{} ", nouns::of_entry(entry))) => {
-                text += &nouns::object(entry, index).to_string();
-            }
-            Some(entry) => text += &nouns::name(entry, index),
-            None if position % 2 == 1 => text += &format!("`{piece}`"),
-            None => text += piece,
-        }
-    }
-    if sentence.starts_with('`') { capital(&text) } else { text }
-}
-
-/// The resource that a text stands for: by its address, its id or ARN, or the id that a prediction expects, as in `sg-⟨aws_security_group.db.id⟩`.
-fn find<'i>(text: &str, near: &str, index: &'i WorkspaceIndex<'_>) -> Option<&'i Entry> {
-    let [open, close] = HOLE_BRACKETS;
-    let predicted = || {
-        let (start, hole) = text.strip_suffix(close)?.rsplit_once(open)?;
-        let (block, attribute) = hole.rsplit_once('.')?;
-        let is_identifier = !start.contains(['*', ' ']) && (start.starts_with("arn:") || attribute == "id");
-        index.new_block(block, near).filter(|_| is_identifier && !attribute.contains('#'))
-    };
-    index
-        .at(text)
-        .or_else(|| index.identified_by(text).filter(|entry| !entry.is_part() || entry.name.is_some()))
-        .or_else(predicted)
+/// A setting can have the id of its owner, and a URL says more than an address.
+fn identified<'d>(text: &str, directory: &'d Directory) -> Option<&'d Entry> {
+    directory.identified_by(text).filter(|entry| entry.name.is_some() || !(entry.is_part() || text.contains("://")))
 }

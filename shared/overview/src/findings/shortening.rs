@@ -1,6 +1,9 @@
 //! Makes a sentence fit into a headline. What it loses becomes a detail.
 
 use plangate_base::display::and_more;
+use plangate_guardrails::{ALL_RESOURCES, Sentence};
+
+use super::subjects::PLACEHOLDER;
 
 /// Apart from its longest name.
 const MAX_CHARS: usize = 80;
@@ -8,9 +11,8 @@ const LONG_NAME_CHARS: usize = 24;
 /// A shorter start of a sentence says too little.
 const MIN_CHARS: usize = 24;
 /// The statement before one of these is complete.
-const EXPLANATIONS: [&str; 4] = [", ", ": ", "; ", ". "];
-/// The statement before one of these is not the whole truth, and ends with dots.
-const CONDITIONS: [&str; 3] = [" if ", " under a ", " unless "];
+const EXPLANATIONS: [&str; 11] =
+    [": ", "; ", ". ", " (", ", so ", ", because ", ", which ", ", with ", ", for ", ", through ", ", including "];
 
 fn fits(sentence: &str) -> bool {
     let longest = sentence.split('`').skip(1).step_by(2).map(|name| name.chars().count() + 2).max();
@@ -18,60 +20,49 @@ fn fits(sentence: &str) -> bool {
 }
 
 /// Returns the headline, and the detail with what that lacks.
-pub(super) fn shorten(sentence: &str) -> (String, Option<String>) {
-    if fits(sentence) {
-        return (sentence.to_owned(), None);
+pub(super) fn shorten(sentence: &Sentence) -> (String, Option<String>) {
+    let Sentence { words, briefs, .. } = sentence;
+    if fits(words) {
+        return (words.clone(), None);
     }
-    let headline = shorter_form(sentence);
+    let headline = briefs
+        .iter()
+        .find_map(|brief| with_whole_names(brief))
+        .unwrap_or_else(|| shorter_form(briefs.last().unwrap_or(words)));
     let rest =
-        sentence.strip_prefix(&headline).and_then(|rest| rest.strip_prefix(": ").or_else(|| rest.strip_prefix(". ")));
-    let detail = rest.unwrap_or(sentence).to_owned();
+        words.strip_prefix(&headline).and_then(|rest| rest.strip_prefix(": ").or_else(|| rest.strip_prefix(". ")));
+    let detail = rest.unwrap_or(words).to_owned();
     (headline, Some(detail))
 }
 
 /// Gives up more with each step.
-fn shorter_form(sentence: &str) -> String {
-    let plain =
-        with_oidc_subject(sentence).unwrap_or_else(|| sentence.to_owned()).replace("all resources (`*`)", "`*`");
-    let bare = without_parentheses(&plain);
-    let counted = with_counted_lists(&bare);
-    let abbreviated = with_one_long_name(&counted);
-
-    let whole = |text: &String| fits(text).then(|| text.clone());
-    let cut = |text: &String| cut_before(text, &CONDITIONS, " …").or_else(|| cut_before(text, &EXPLANATIONS, ""));
-    [&plain, &bare]
-        .into_iter()
-        .find_map(whole)
-        .or_else(|| cut(&bare))
-        .or_else(|| [&counted, &abbreviated].into_iter().find_map(|text| whole(text).or_else(|| cut(text))))
-        .or_else(|| cut_before(&abbreviated, &[" "], " …"))
-        .unwrap_or(abbreviated)
+pub(super) fn shorter_form(sentence: &str) -> String {
+    with_whole_names(sentence).unwrap_or_else(|| {
+        let abbreviated = with_one_long_name(&with_counted_lists(sentence));
+        with_whole_names(&abbreviated).or_else(|| cut_before(&abbreviated, &[" "], " …")).unwrap_or(abbreviated)
+    })
 }
 
-fn without_parentheses(sentence: &str) -> String {
-    let (mut text, mut depth, mut is_name) = (String::new(), 0_usize, false);
-    for character in sentence.chars() {
-        is_name ^= character == '`';
-        match character {
-            '(' if !is_name => {
-                depth += 1;
-                text.truncate(text.trim_end().len());
-            }
-            ')' if !is_name && depth > 0 => depth -= 1,
-            _ if depth == 0 => text.push(character),
-            _ => {}
-        }
-    }
-    text
+fn with_whole_names(sentence: &str) -> Option<String> {
+    let plain = sentence.replace(ALL_RESOURCES, "`*`");
+    let counted = with_counted_lists(&plain);
+    let forms = [sentence, &plain, &counted];
+    let whole = forms.into_iter().find(|text| fits(text)).map(str::to_owned);
+    whole.or_else(|| forms.into_iter().skip(1).find_map(|text| cut_before(text, &EXPLANATIONS, "")))
 }
 
-/// The subject says more than its issuer.
-fn with_oidc_subject(sentence: &str) -> Option<String> {
-    let (who, rest) = sentence.split_once(" can assume ")?;
-    let issuer = who.split('`').nth(1)?;
-    let (role, conditions) = rest.split_once(&format!(" if `{issuer}:sub` matches "))?;
-    let subjects = conditions.split(", if ").next()?.split(", under ").next()?;
-    Some(format!("OIDC subject {subjects} can assume {role}")).filter(|_| subjects.starts_with('`'))
+/// What a sentence adds to the `last`, if it says the same about other names: "`s3:PutObject` and 2 more".
+pub(super) fn further_names<'s>(sentence: &'s str, last: &str) -> Option<&'s str> {
+    let (start, _) = last.split_once('`')?;
+    let rest = sentence.strip_prefix(start).filter(|rest| rest.starts_with('`'))?;
+    let ends = [" on ", " of ", ", with "].into_iter().flat_map(|words| rest.match_indices(words));
+    let splits = ends.filter_map(|(position, _)| rest.split_at_checked(position));
+    let shared = splits.filter(|(names, end)| last.ends_with(end) && names.matches('`').count() % 2 == 0);
+    let names = shared.map(|(names, _)| names).min_by_key(|names| names.len()).unwrap_or(rest);
+    let is_one_name = names.ends_with('`') && names.matches('`').count() == 2;
+    // Alone, the names would seem to have the rest of the last sentence.
+    let has_own_end = names != rest || rest.contains(" on ") || last.matches('`').count() == 2;
+    (has_own_end && (start.starts_with(PLACEHOLDER) || is_one_name)).then_some(names)
 }
 
 /// Keeps the end of every long name but the longest.
@@ -86,7 +77,7 @@ fn with_one_long_name(sentence: &str) -> String {
     sentence.split('`').enumerate().map(piece).collect::<Vec<_>>().join("`")
 }
 
-/// Keeps one name of each list: the one that is most likely to matter.
+/// Keeps the first name of each list.
 fn with_counted_lists(sentence: &str) -> String {
     let mut pieces = sentence.split('`');
     let mut text = pieces.next().unwrap_or_default().to_owned();
@@ -100,22 +91,23 @@ fn with_counted_lists(sentence: &str) -> String {
 
         let counted = after.strip_prefix(" and ").and_then(|rest| rest.split_once(" more"));
         let (more, after) = counted.and_then(|(number, rest)| Some((number.parse().ok()?, rest))).unwrap_or((0, after));
-        let only_reads = |name: &str| [":Describe", ":Get", ":List"].iter().any(|verb| name.contains(verb));
-        let first = list.iter().min_by_key(|name| (only_reads(name), !name.contains('*'), !name.starts_with("iam:")));
-        text += &and_more(&format!("`{}`", first.unwrap_or(&name)), list.len() - 1 + more);
+        text += &and_more(&format!("`{}`", list.first().unwrap_or(&name)), list.len() - 1 + more);
         text += after;
         list.clear();
     }
     text
 }
 
-/// The longest start that fits with its `end`, and that stops neither inside a name nor inside a list of names.
+/// The longest start that fits with its `end`, and that stops inside no name, list of names or parenthesis.
 fn cut_before(sentence: &str, separators: &[&str], end: &str) -> Option<String> {
     let starts =
         separators.iter().flat_map(|separator| sentence.match_indices(separator)).filter_map(|(position, _)| {
             let (start, rest) = sentence.split_at_checked(position)?;
             let is_inside = start.matches('`').count() % 2 == 1 || (start.ends_with('`') && rest.starts_with(", `"));
-            (!is_inside && start.len() >= MIN_CHARS).then(|| format!("{}{end}", start.trim_end_matches(',')))
+            let splits_remark = start.matches(" (").count() > start.matches(')').count()
+                || (rest.starts_with(" (") && !rest.ends_with(')'));
+            (!is_inside && !splits_remark && start.len() >= MIN_CHARS)
+                .then(|| format!("{}{end}", start.trim_end_matches(',')))
         });
     starts.filter(|start| fits(start)).max_by_key(String::len)
 }
@@ -128,12 +120,10 @@ mod tests {
     fn a_long_sentence_keeps_its_point() {
         let sentences = [
             "Database `orders` gets a major upgrade, which cannot be undone: `Elasticsearch_7.10` → `OpenSearch_1.3`",
-            "Role `web` gains `s3:GetObject`, `s3:ListBucket`, `iam:PassRole`, `ec2:RunInstances` and 2 more on all resources (`*`)",
-            "Role `web` gains `ec2:RunInstances` on all resources (`*`) under a condition on `aws:requesttag/team`, if `aws:x` matches `y`",
-            "A user of `token.actions.githubusercontent.com` can assume role `deploy` if `token.actions.githubusercontent.com:sub` matches `repo:acme/*`",
-            "Route table `private-eu-west-1a` sends traffic for any address (0.0.0.0/0) to `tgw-1` instead of `nat-1`",
+            "Alarm `orders` will no longer notify `orders-pager-eu-west-1`, `orders-chat-eu-west-1`, `orders-mail-eu-west-1` and 2 more",
+            "Security group `shop-production-eu-west-1-orders-database-clients` admits `shop-production-eu-west-1-orders-background-jobs` on port 5432",
         ];
-        let short = sentences.map(shorten);
+        let short = sentences.map(|words| shorten(&Sentence::new("", &[], words)));
         assert!(short.iter().all(|(headline, detail)| fits(headline) && detail.is_some()));
         insta::assert_snapshot!(short.map(|(headline, _)| headline).join("\n"));
     }

@@ -3,123 +3,188 @@
 use std::collections::HashMap;
 
 use plangate_base::display::count;
-use plangate_catalog::summary::{Importance, SummaryRule};
-use plangate_guardrails::ObjectName;
-use plangate_guardrails::index::Owner;
+use plangate_catalog::summary::Importance;
+use plangate_guardrails::index::{Entry, Owner};
 
-use super::verb::Verb;
+use super::changes::{Changed, Changes, Verb};
+use super::resources;
 use crate::group::split;
-use crate::nouns::{counted, enumerate, plural};
+use crate::nouns::{self, counted, enumerate};
 
 const MAX_NOUNS: usize = 5;
 const MAX_NAMES: usize = 3;
-/// New resources have their names only in a list of so few nouns.
-const MAX_NOUNS_WITH_NAMES: usize = 2;
-const MAX_CHARS: usize = 130;
-
-pub(super) type Rank = (Importance, usize);
+/// In a longer list of new resources, only the first has its name.
+const MAX_NOUNS_WITH_NAMES: usize = 3;
+/// With more nouns, or more of their parts, only the parts that the catalog counts are mentioned.
+const MAX_NOUNS_WITH_PARTS: usize = 2;
+const MAX_CHARS: usize = 180;
+/// The room that is kept for each further noun.
+const NOUN_CHARS: usize = 16;
 
 /// An object that a line can name.
-#[derive(Debug, Clone)]
-pub(super) struct Item {
-    /// Its address, if it has one.
-    pub(super) key: String,
+#[derive(Clone)]
+pub(super) struct Item<'c> {
+    pub(super) object: Owner<'c>,
     pub(super) noun: String,
-    /// In backticks.
-    pub(super) name: String,
-    pub(super) description: Option<String>,
-    pub(super) rank: Rank,
+    pub(super) rank: (Importance, usize),
+    /// How many changed resources it stands for.
+    pub(super) resources: usize,
+    is_helper: bool,
 }
 
-impl Item {
-    pub(super) fn of_owner(ObjectName { noun, name }: ObjectName, owner: Owner<'_>) -> Self {
-        let (key, rule) = match owner {
-            Owner::Known(entry) | Owner::Likely(entry) => (entry.address.clone(), entry.rule),
-            Owner::Outside(kind, text) => (format!("{kind} {text}"), plangate_catalog::summary_rule(kind)),
+impl<'c> Item<'c> {
+    pub(super) fn new(changed: Changed<'c>) -> Self {
+        let item = Self::of_owner(Owner::Known(changed.entry));
+        if changed.verb != Verb::Update
+            && changed.entry.address.starts_with("module.")
+            && changed.rule().is_some_and(|rule| rule.is_helper)
+        {
+            return Self { noun: "helper resource".to_owned(), is_helper: true, ..item };
+        }
+        let leftover = if changed.entry.is_deposed { "leftover " } else { "" };
+        Self { noun: format!("{leftover}{}", changed.noun()), ..item }
+    }
+
+    pub(super) fn of_owner(object: Owner<'c>) -> Self {
+        let (kind, rule) = match object {
+            Owner::Known(entry) | Owner::Likely(entry) => (entry.kind.as_str(), entry.rule),
+            Owner::Outside(kind, _) => (kind, plangate_catalog::summary_rule(kind)),
         };
-        Self { key, noun, name, description: None, rank: rank(rule) }
+        let rank = match rule {
+            Some((position, rule)) if rule.part_of.is_empty() || rule.is_counted => (rule.importance, position),
+            Some((position, rule)) => (rule.importance.max(Importance::Low), position),
+            None => (Importance::Normal, usize::MAX),
+        };
+        Self {
+            object,
+            noun: rule.and_then(|(_, rule)| rule.noun.clone()).unwrap_or_else(|| plangate_catalog::noun(kind)),
+            rank,
+            resources: 1,
+            is_helper: false,
+        }
+    }
+
+    /// The resource in use that it is.
+    fn entry(&self) -> Option<&'c Entry> {
+        match self.object {
+            Owner::Known(entry) if !entry.is_deposed => Some(entry),
+            _ => None,
+        }
     }
 }
 
-pub(super) fn rank(rule: Option<(usize, &SummaryRule)>) -> Rank {
-    rule.map_or((Importance::Normal, usize::MAX), |(position, rule)| (rule.importance, position))
+/// How much is said about the objects of one noun.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Length {
+    Counted,
+    Named,
+    Described,
 }
 
 #[derive(Default)]
-pub(super) struct List {
-    items: Vec<Item>,
-    /// For each owner, the noun of each part that is worth a mention.
-    parts: HashMap<String, Vec<String>>,
-    /// The number of all resources.
-    total: usize,
+pub(super) struct List<'c> {
+    items: Vec<Item<'c>>,
+    /// By the address of their owner.
+    parts: HashMap<&'c str, Vec<Changed<'c>>>,
 }
 
-impl FromIterator<Item> for List {
-    fn from_iter<I: IntoIterator<Item = Item>>(items: I) -> Self {
-        let items: Vec<Item> = items.into_iter().collect();
-        Self { total: items.len(), items, parts: HashMap::new() }
+impl<'c> FromIterator<Item<'c>> for List<'c> {
+    fn from_iter<I: IntoIterator<Item = Item<'c>>>(items: I) -> Self {
+        Self { items: items.into_iter().collect(), parts: HashMap::new() }
     }
 }
 
-impl List {
-    pub(super) fn add(&mut self, item: Item) {
-        self.total += 1;
+impl<'c> List<'c> {
+    pub(super) fn add(&mut self, item: Item<'c>) {
         self.items.push(item);
     }
 
-    pub(super) fn add_part(&mut self, owner: &str, noun: Option<String>) {
-        self.total += 1;
-        self.parts.entry(owner.to_owned()).or_default().extend(noun);
+    pub(super) fn add_part(&mut self, owner: &'c Entry, part: Changed<'c>) {
+        self.parts.entry(&owner.address).or_default().push(part);
     }
 
     /// Names the most important resources, and counts the others.
-    pub(super) fn into_words(mut self, verb: Verb) -> String {
+    pub(super) fn into_words(mut self, verb: Verb, changes: &Changes<'_>) -> String {
+        let mut rest = self.items.len() + self.parts.values().map(Vec::len).sum::<usize>();
         self.items.sort_by_key(|item| item.rank);
         // Whatever is lost deserves its name.
         if verb == Verb::Create && self.items.first().is_some_and(|first| first.rank.0 < Importance::Minor) {
             self.items.retain(|item| item.rank.0 < Importance::Minor);
         }
-        let groups = split(self.items.iter().collect(), |&item| &item.noun);
-        let has_names = verb != Verb::Create || groups.len() <= MAX_NOUNS_WITH_NAMES;
+        let mut groups = split(self.items.iter().collect(), |&item| &item.noun);
+        let is_short = groups.len() <= MAX_NOUNS_WITH_NAMES;
+        groups.truncate(MAX_NOUNS);
 
-        let (mut phrases, mut named) = (Vec::<String>::new(), 0);
-        for group in groups.iter().take(MAX_NOUNS) {
-            let room = MAX_CHARS.saturating_sub(phrases.iter().map(|phrase| phrase.chars().count()).sum());
-            let parts: Vec<&String> = group.iter().filter_map(|item| self.parts.get(&item.key)).flatten().collect();
-            let forms = [has_names, false].map(|has_names| phrase(group, &parts, has_names, verb));
-            let is_first = phrases.is_empty();
-            let Some(phrase) =
-                forms.into_iter().find(|form| form.chars().count() <= room || (is_first && group.len() == 1))
-            else {
-                break;
+        let has_parts = groups.len() <= MAX_NOUNS_WITH_PARTS;
+        let (mut phrases, mut is_full, mut ends_with_parts) = (Vec::<String>::new(), false, Vec::new());
+        for (position, group) in groups.iter().enumerate() {
+            let used: usize = phrases.iter().map(|phrase| phrase.chars().count()).sum();
+            let room = MAX_CHARS.saturating_sub(used + (groups.len() - position - 1) * NOUN_CHARS);
+            let are_helpers = group.iter().all(|item| item.is_helper) && changes.all.len() > group.len();
+            let is_main = !are_helpers && position == 0 && group.len() == 1;
+            let shortest = if is_main { Length::Named } else { Length::Counted };
+            // The address of a new resource says little.
+            let are_named = || {
+                group
+                    .iter()
+                    .all(|item| item.entry().is_some_and(|entry| changes.directory.unique_name(entry).is_some()))
             };
+            let has_names = !is_full && !are_helpers && (is_main || verb != Verb::Create || (is_short && are_named()));
+
+            let lengths = if has_names { &[Length::Described, Length::Named][..] } else { &[] };
+            let form = |length| self.phrase(group, length, has_parts, verb, changes);
+            let fitting = lengths.iter().copied().map(form).find(|(phrase, _)| phrase.chars().count() <= room);
+            is_full |= has_names && fitting.is_none();
+            let (phrase, resources) = fitting.unwrap_or_else(|| form(shortest));
             phrases.push(phrase);
-            named += group.len() + parts.len();
+            ends_with_parts.push(resources > group.len());
+            rest -= resources;
         }
 
-        let rest = self.total.saturating_sub(named) as u64;
         let noun = if phrases.is_empty() { "resource" } else { "other resource" };
-        phrases.extend((rest > 0).then(|| count(rest, noun)));
+        phrases.extend((rest > 0).then(|| count(rest as u64, noun)));
+        // Without this comma, the last would read as one more part.
+        if let Some((phrase, true)) = phrases.iter_mut().zip(ends_with_parts).nth_back(usize::from(rest == 0)) {
+            phrase.push(',');
+        }
         enumerate(&phrases)
     }
-}
 
-fn phrase(group: &[&Item], parts: &[&String], has_names: bool, verb: Verb) -> String {
-    let objects = match group {
-        [] => String::new(),
-        [Item { noun, name, description: Some(more), .. }] if has_names && verb == Verb::Create => {
-            format!("{noun} {name} ({more})")
+    /// Returns the words for objects with the same noun, and the number of resources that they cover.
+    fn phrase(
+        &self,
+        group: &[&Item<'_>],
+        length: Length,
+        has_parts: bool,
+        verb: Verb,
+        changes: &Changes<'_>,
+    ) -> (String, usize) {
+        let name = |item: &&Item<'_>| nouns::owner(item.object, changes.directory).map(|object| object.name);
+        let mut notes = Vec::new();
+        let mut words = match group {
+            [only] if length >= Length::Named => format!("{} {}", only.noun, name(only).unwrap_or_default()),
+            _ => counted(group.len(), group.first().map_or("", |first| &first.noun)),
+        };
+        if length >= Length::Named && (2..=MAX_NAMES).contains(&group.len()) {
+            notes.push(group.iter().filter_map(name).collect::<Vec<_>>().join(", "));
         }
-        [only] if has_names => format!("{} {}", only.noun, only.name),
-        [first, ..] if has_names && group.len() <= MAX_NAMES => {
-            let names: Vec<&str> = group.iter().map(|item| item.name.as_str()).collect();
-            format!("{} {} ({})", group.len(), plural(&first.noun), names.join(", "))
+        if length == Length::Described && matches!(verb, Verb::Create | Verb::Replace) {
+            let mut all = group.iter().map(|item| resources::description(changes.of(item.entry()?)?, changes));
+            notes.extend(all.next().flatten().filter(|first| all.all(|other| other.as_ref() == Some(first))));
         }
-        [first, ..] => counted(group.len(), &first.noun),
-    };
 
-    let mut parts = split(parts.to_vec(), |&noun| noun);
-    parts.sort_by_key(|same| std::cmp::Reverse(same.len()));
-    let parts: Vec<String> = parts.iter().filter_map(|same| Some(counted(same.len(), same.first()?))).collect();
-    if parts.is_empty() { objects } else { format!("{objects} with {}", enumerate(&parts)) }
+        let parts = group.iter().filter_map(|item| self.parts.get(item.entry()?.address.as_str())).flatten();
+        let mut parts = split(parts.collect(), |part| nouns::of_entry(part.entry));
+        if !has_parts || parts.len() > MAX_NOUNS_WITH_PARTS {
+            parts.retain(|same| same.iter().all(|part| part.rule().is_some_and(|rule| rule.is_counted)));
+        }
+        parts.sort_by_key(|same| same.first().map(|part| Item::new(**part).rank));
+        let counts: Vec<String> =
+            parts.iter().filter_map(|same| Some(counted(same.len(), &nouns::of_entry(same.first()?.entry)))).collect();
+
+        words.extend((!notes.is_empty()).then(|| format!(" ({})", notes.join(": "))));
+        let with = if verb == Verb::Replace { "along with" } else { "with" };
+        words.extend((!counts.is_empty()).then(|| format!(" {with} {}", enumerate(&counts))));
+        (words, group.len() + parts.iter().map(Vec::len).sum::<usize>())
+    }
 }

@@ -1,102 +1,110 @@
-//! The line about existing objects: "Task definition `admin`: `ANALYTICS` true → false. Updates service `admin` to match."
+//! The line about existing objects: "Task definition `admin`: `ANALYTICS` true → false."
 
 use std::collections::{HashMap, HashSet};
 
 use plangate_base::display::{capital, count};
+use plangate_guardrails::index::Owner;
 
+use super::changes::{Changes, Verb};
+use super::edit::{Edits, Priority, in_words};
 use super::lists::{Item, List};
-use super::verb::Verb;
 use crate::group::split;
 
 /// How many kinds of change have a sentence of their own, and the room for all of them.
 const MAX_SENTENCES: usize = 3;
-const MAX_CHARS: usize = 220;
-const MAX_EDITS: usize = 3;
-const MAX_NAMED_NOUNS: usize = 2;
+const MAX_CHARS: usize = 320;
+const MAX_EDITS: usize = 4;
+const MAX_NAMED_NOUNS: usize = 3;
+/// A few of more different values would look like examples of the others.
+const MAX_VARIANTS: usize = 2;
 
 #[derive(Default)]
-pub(super) struct Updates {
-    objects: Vec<(Item, Vec<String>)>,
-    positions: HashMap<String, usize>,
-    followers: Vec<Item>,
+pub(super) struct Updates<'c> {
+    objects: Vec<(Item<'c>, Edits)>,
+    positions: HashMap<(&'c str, &'c str), usize>,
 }
 
-impl Updates {
-    pub(super) fn add(&mut self, object: Item, edits: Vec<String>) {
-        let position = *self.positions.entry(object.key.clone()).or_insert(self.objects.len());
+impl<'c> Updates<'c> {
+    pub(super) fn add(&mut self, item: Item<'c>, edits: Edits) {
+        let key = match item.object {
+            Owner::Known(entry) | Owner::Likely(entry) => ("", entry.address.as_str()),
+            Owner::Outside(kind, text) => (kind, text),
+        };
+        let position = *self.positions.entry(key).or_insert(self.objects.len());
         match self.objects.get_mut(position) {
-            Some((_, known)) => known.extend(edits),
-            None => self.objects.push((object, edits)),
+            Some((object, known)) => {
+                object.resources += 1;
+                known.extend(edits);
+            }
+            None => self.objects.push((item, edits)),
         }
     }
 
-    pub(super) fn add_follower(&mut self, object: Item) {
-        self.followers.push(object);
-    }
+    pub(super) fn into_sentences(mut self, changes: &Changes<'_>) -> Vec<String> {
+        // Several parts of an object can get the same tag.
+        for (_, edits) in self.objects.iter_mut().filter(|(_, edits)| edits.len() > 1) {
+            let mut seen = HashSet::new();
+            edits.retain(|(priority, edit)| *priority != Priority::Minor || seen.insert(edit.clone()));
+        }
+        self.objects
+            .sort_by_key(|(item, edits)| (edits.iter().all(|(priority, _)| *priority == Priority::Minor), item.rank));
 
-    pub(super) fn into_sentences(mut self) -> Vec<String> {
-        self.objects.sort_by_key(|(item, _)| item.rank);
-        let objects = self.objects.into_iter().map(|(item, edits)| (item, in_words(edits))).collect();
-        let objects = without_varying_values(objects);
-
+        let kinds = self.kinds_of_change();
         let (mut sentences, mut others) = (Vec::<String>::new(), Vec::new());
-        for same in split(objects, |(_, edits): &(Item, String)| edits.clone()) {
-            let (items, edits): (Vec<_>, Vec<_>) = same.into_iter().unzip();
-            let edits = edits.first().filter(|edits| !edits.is_empty() && sentences.len() < MAX_SENTENCES);
-            let sentence = edits.map(|edits| format!("{}: {edits}.", capital(&subject(&items))));
+        for (position, (items, edits)) in kinds.iter().enumerate() {
+            if edits.is_empty() || position >= MAX_SENTENCES {
+                others.extend(items.iter().copied().cloned());
+                continue;
+            }
             let used: usize = sentences.iter().map(|one| one.chars().count()).sum();
-            match sentence.filter(|sentence| used == 0 || used + sentence.chars().count() <= MAX_CHARS) {
-                Some(sentence) => sentences.push(sentence),
-                None => others.extend(items),
+            let kept = if position + 1 < kinds.len().min(MAX_SENTENCES) { MAX_CHARS / 4 } else { 0 };
+            let subject = capital(&subject(items, changes));
+            let sentence = |max| format!("{subject}: {}.", in_words(edits, max));
+            let fits = |sentence: &String, kept| used + sentence.chars().count() + kept <= MAX_CHARS;
+
+            let sentence =
+                (2..=MAX_EDITS).rev().map(sentence).find(|one| fits(one, kept)).unwrap_or_else(|| sentence(1));
+            if used == 0 || fits(&sentence, 0) {
+                sentences.push(sentence);
+            } else {
+                others.extend(items.iter().copied().cloned());
             }
         }
 
-        let words = |items: Vec<Item>| (!items.is_empty()).then(|| List::from_iter(items).into_words(Verb::Update));
-        let verb = if sentences.is_empty() { "Changes" } else { "Also changes" };
-        sentences.extend(words(others).map(|others| format!("{verb} {others}.")));
-        sentences.extend(words(self.followers).map(|followers| format!("Updates {followers} to match.")));
+        if !others.is_empty() {
+            let verb = if sentences.is_empty() { "Changes" } else { "Also changes" };
+            sentences.push(format!("{verb} {}.", List::from_iter(others).into_words(Verb::Update, changes)));
+        }
         sentences
     }
-}
 
-/// A few of many different values would look like examples of the others.
-fn without_varying_values(objects: Vec<(Item, String)>) -> Vec<(Item, String)> {
-    let label = |edits: &str| {
-        let (label, _) =
-            edits.strip_prefix('`').filter(|_| edits.contains(" → ") && !edits.contains("; "))?.split_once('`')?;
-        Some(format!("`{label}` changes (values differ)"))
-    };
-    let mut variants = HashMap::<String, HashSet<&String>>::new();
-    for (label, edits) in objects.iter().filter_map(|(_, edits)| Some((label(edits)?, edits))) {
-        variants.entry(label).or_default().insert(edits);
-    }
+    /// The objects with the same edits, or with edits that differ only in their values.
+    fn kinds_of_change(&self) -> Vec<(Vec<&Item<'c>>, Edits)> {
+        let similar = split(self.objects.iter().collect(), |&(_, edits)| {
+            edits.iter().map(|(_, edit)| edit.shape()).collect::<Vec<_>>()
+        });
+        let groups = similar.into_iter().flat_map(|objects| {
+            let variants = split(objects, |&(_, edits)| edits);
+            if variants.len() > MAX_VARIANTS { vec![variants.concat()] } else { variants }
+        });
 
-    let varying: HashSet<String> =
-        variants.into_iter().filter(|(_, all)| all.len() > MAX_SENTENCES).map(|(label, _)| label).collect();
-    let general = |edits: String| label(&edits).filter(|label| varying.contains(label)).unwrap_or(edits);
-    objects.into_iter().map(|(item, edits)| (item, general(edits))).collect()
-}
-
-fn subject(items: &[Item]) -> String {
-    match split(items.iter().collect(), |&item| &item.noun).len() {
-        ..=MAX_NAMED_NOUNS => items.iter().cloned().collect::<List>().into_words(Verb::Update),
-        _ => count(items.len() as u64, "resource"),
+        let in_common = |all: Edits, (_, next): &&(Item<'_>, Edits)| {
+            all.into_iter()
+                .zip(next)
+                .map(|((priority, edit), (_, other))| (priority, edit.in_common_with(other)))
+                .collect()
+        };
+        let kinds = groups.filter_map(|objects| {
+            let edits = objects.iter().fold(objects.first()?.1.clone(), in_common);
+            Some((objects.into_iter().map(|(item, _)| item).collect(), edits))
+        });
+        kinds.collect()
     }
 }
 
-/// Several parts of an object can have the same edit.
-fn in_words(edits: Vec<String>) -> String {
-    let all = split(edits, Clone::clone);
-    let mut shown: Vec<String> = all.iter().take(MAX_EDITS).filter_map(|same| with_number(same)).collect();
-    shown.extend((all.len() > MAX_EDITS).then(|| count((all.len() - MAX_EDITS) as u64, "more change")));
-    shown.join("; ")
-}
-
-fn with_number(same: &[String]) -> Option<String> {
-    match same {
-        [first, _, ..] if ["adds a", "removes a", "replaces a"].iter().any(|start| first.starts_with(start)) => {
-            Some(format!("{first}, {} times", same.len()))
-        }
-        _ => same.first().cloned(),
+fn subject(items: &[&Item<'_>], changes: &Changes<'_>) -> String {
+    match split(items.to_vec(), |&item| &item.noun).len() {
+        ..=MAX_NAMED_NOUNS => items.iter().copied().cloned().collect::<List<'_>>().into_words(Verb::Update, changes),
+        _ => count(items.iter().map(|item| item.resources as u64).sum(), "resource"),
     }
 }

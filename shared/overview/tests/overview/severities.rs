@@ -1,6 +1,7 @@
 //! Severities and headlines, and which findings are shown as one.
 
 use plangate_findings::{FindingRecord, Grade, Reason};
+use plangate_guardrails::index::WorkspaceIndex;
 use plangate_overview::{
     Finding, Judged, Judgement, RunContext, RunSummary, Severity, TopFinding, explain, severities,
 };
@@ -64,7 +65,7 @@ fn lost_data_ranks_above_wider_access_and_that_above_log_retention() {
         [
             "critical: All data in table `ledger` will be lost",
             "high: Role `api` gains `s3:GetObject` and `s3:DeleteObject` on all resources (`*`)",
-            "high: Account 444455556666 gains read access to bucket `invoices` (`s3:GetObject`)",
+            "high: Account 444455556666 can read bucket `invoices` (`s3:GetObject`)",
             "medium: Retention will be reduced for log group `api`: 90 days → 7 days",
         ]
     );
@@ -159,7 +160,7 @@ fn a_rule_that_shifts_in_a_list_opens_nothing() {
     };
 
     assert_eq!(with("sg-1")[0], "critical: Port 22 opens to the internet");
-    assert!(with("sg-1").last().unwrap().starts_with("low: An existing security group rule moves"));
+    assert!(with("sg-1").last().unwrap().starts_with("low: A security group rule moves"));
     assert_eq!(with("sg-2")[1], "high: Port 443 opens to the internet");
 }
 
@@ -241,7 +242,11 @@ fn drift_is_reverted_only_if_the_former_value_returns() {
             json!({"format_version": "1.2", "resource_drift": [count(2, 4)], "resource_changes": [count(4, planned)]});
         let run = PlannedRun::new("shop", &plan.to_string(), &Policy::default());
         let plan = run.projection.view().unwrap();
-        let headline = plangate_guardrails::consequences::consequences(&plan, None).remove(0).description.text;
+        let headline = plangate_guardrails::consequences::consequences(&WorkspaceIndex::new(&plan), None)
+            .remove(0)
+            .description
+            .text
+            .words;
         assert!(headline.starts_with(&format!("This apply {verb} an outside change")), "{headline}");
     }
 }

@@ -11,6 +11,7 @@ use crate::access::iam::principal::Principal;
 use crate::access::iam::sentences::{actions, grant_sentence, lifted_denial_sentence};
 use crate::access::step_budget::StepBudget;
 use crate::description::Description;
+use crate::sentence::say;
 
 /// Stands for a redacted value in a policy. It is no evidence of another account.
 pub(in crate::access) const REDACTED: &str = "(sensitive value)";
@@ -110,7 +111,9 @@ pub(in crate::access) fn gains(
             one.name.ends_with(":root") && one.account().is_some_and(|own| own == OWN_ACCOUNT || Some(own) == account)
         };
         if matches!(grant.named(), [only] if is_own_root(only)) {
-            description.details.push("That is this account, so its IAM policies decide who has access".to_owned());
+            description
+                .details
+                .push(say!("own-account", "That is this account, so its IAM policies decide who has access"));
             description.severity = Some(Severity::Medium);
         }
         description

@@ -15,6 +15,7 @@ use crate::access::iam::resource::Resource;
 use crate::access::iam::sentences::{actions, denial_sentence};
 use crate::access::step_budget::StepBudget;
 use crate::description::{Description, OBJECT, codes};
+use crate::sentence::say;
 
 /// The conditions that tell callers with the same principal apart, besides the subject of an identity provider.
 const SOURCE_KEYS: [&str; 6] = [
@@ -139,7 +140,7 @@ fn lost_resources(statement: &Statement, allowed: &[Statement], context: &LossCo
 
     let names = if let NameSet::In(_) = statement.resources { statement.resource_names.as_slice() } else { &[] };
     let (lost, what) = if names.is_empty() || names.iter().any(|name| name == "*") {
-        (Vec::from_iter(services.iter().filter(|service| !keeps(service, "*"))), "the service ")
+        (Vec::from_iter(services.iter().filter(|service| !keeps(service, "*"))), "service ")
     } else {
         let is_lost = |name: &&String| {
             let own = name.split(':').nth(2).filter(|service| services.contains(*service));
@@ -151,8 +152,14 @@ fn lost_resources(statement: &Statement, allowed: &[Statement], context: &LossCo
 
     let text = match lost.as_slice() {
         [] => return Vec::new(),
-        [only] if *only == "*" => format!("{} loses all its access", context.holder),
-        _ => format!("{} loses all access to {what}{}", context.holder, codes(lost)),
+        [only] if *only == "*" => say!("all-lost", "{holder} loses all its access", holder = context.holder),
+        _ => say!(
+            "resources-lost",
+            "{holder} loses all access to {what}{lost}",
+            holder = context.holder,
+            what,
+            lost = codes(lost)
+        ),
     };
     vec![Description::loss(text)]
 }
@@ -196,12 +203,23 @@ fn lost_callers(
     });
 
     let describe = |caller: &Caller<'_>| {
+        // Where calls come from says more than the service that makes them.
+        let source = caller.source.filter(|(key, value)| is_public_in_policy(key, value));
+        let brief = source.map_or_else(|| caller.in_words(), |(_, value)| code(value));
         let description = match statement.is_trust() {
-            true => Description::loss(format!("{} can no longer assume {OBJECT}", caller.in_words())),
+            true => Description::loss(
+                say!("trust-lost", "{caller} can no longer assume {OBJECT}", caller = caller.in_words(), OBJECT)
+                    .or_briefly(format!("{brief} can no longer assume {OBJECT}")),
+            ),
             false => {
-                let text =
-                    format!("{} loses all access to {OBJECT} (it had {})", caller.in_words(), actions(statement));
-                Description::loss(text)
+                let text = say!(
+                    "caller-lost",
+                    "{caller} loses all access to {OBJECT}: it had {actions}",
+                    caller = caller.in_words(),
+                    OBJECT,
+                    actions = actions(statement)
+                );
+                Description::loss(text.or_briefly(format!("{brief} loses all access to {OBJECT}")))
             }
         };
         if is_person(&caller.principal.name) { description.into_personal() } else { description }

@@ -3,14 +3,16 @@
 use plangate_plan::value::Value;
 
 use crate::access::losses::ledger::Comparison;
-use crate::access::losses::row::{Objects, Row};
+use crate::access::losses::row::Row;
 use crate::description::{Description, OBJECT};
+use crate::index::Lifetimes;
+use crate::sentence::say;
 
 pub(super) fn reads(kind: &str) -> bool {
     plangate_catalog::canonical(kind) == "kubernetes_network_policy_v1"
 }
 
-pub(super) fn compare<'r>(row: &Row<'r>, objects: &Objects<'_>) -> Option<Comparison<'r>> {
+pub(super) fn compare<'r>(row: &Row<'r>, objects: &Lifetimes) -> Option<Comparison<'r>> {
     let place = row.place(Some("spec")).filter(|_| reads(row.kind))?;
     let namespace = block(&row.after, "metadata").get("namespace").text().unwrap_or("default");
     let is_new =
@@ -25,8 +27,9 @@ pub(super) fn compare<'r>(row: &Row<'r>, objects: &Objects<'_>) -> Option<Compar
         denies && !denied && !is_new && !namespace.starts_with('\0')
     });
 
-    let sentence =
-        |(_, _, direction)| format!("{OBJECT} denies its pods all {direction} traffic that no other policy allows");
+    let sentence = |(_, _, direction)| {
+        say!("isolated", "{OBJECT} blocks all {direction} traffic that no other policy allows", OBJECT, direction)
+    };
     Some(Comparison { lost: denied.map(sentence).map(Description::loss).collect(), ..Comparison::unclear(place) })
 }
 

@@ -8,6 +8,7 @@ use plangate_plan::value::Value;
 use crate::access::losses::row::Row;
 use crate::access::step_budget::StepBudget;
 use crate::description::{Description, OBJECT};
+use crate::sentence::say;
 use crate::sides::is_unseen;
 
 /// With this, the budget covers the 1,000 rules that AWS allows in a security group.
@@ -140,7 +141,13 @@ impl<'r, K: Ord + Clone, T: Clone> Ledger<'r, K, T> {
             let is_affordable = budget.spend_many(pairs.saturating_mul(STEPS_PER_PAIR));
             let found = (!account.is_unclear && is_affordable).then(|| compare(holder, account)).flatten();
             // A plan must not escape by being too large to compare.
-            let too_large = || Description::loss(format!("{OBJECT} may take access away, and is too large to compare"));
+            let too_large = || {
+                Description::loss(say!(
+                    "too-large",
+                    "{OBJECT} may take access away, and is too large to compare",
+                    OBJECT
+                ))
+            };
             let lost = Vec::from_iter(budget.is_spent().then(too_large));
             let unclear = |place: &Place<'r>| Comparison { lost: lost.clone(), ..Comparison::unclear(*place) };
 

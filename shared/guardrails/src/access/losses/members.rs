@@ -8,10 +8,12 @@ use plangate_plan::yaml;
 
 use crate::access::iam::is_person;
 use crate::access::losses::ledger::{Comparison, Ledger};
-use crate::access::losses::row::{Objects, Row};
+use crate::access::losses::row::Row;
 use crate::access::losses::visible_texts;
 use crate::access::step_budget::StepBudget;
 use crate::description::Description;
+use crate::index::Lifetimes;
+use crate::sentence::say;
 use crate::sides::has_unseen;
 
 /// A line has types, what they give access to, the paths that name it, and the paths that name its members. `people` ends
@@ -60,7 +62,7 @@ pub(super) fn reads(kind: &str) -> bool {
 
 pub(super) fn compare<'r>(
     rows: &[Row<'r>],
-    objects: &Objects<'_>,
+    objects: &Lifetimes,
     budget: &StepBudget,
     report: &mut dyn FnMut(Comparison<'r>),
 ) {
@@ -105,7 +107,12 @@ pub(super) fn compare<'r>(
 
         let comparisons = account.changes.iter().map(|(place, [old, _])| {
             let lost = old.iter().filter(is_lost).map(|member| {
-                let description = Description::loss(format!("{} loses access to {holder}", code(&member.name)));
+                let description = Description::loss(say!(
+                    "member-lost",
+                    "{member} loses access to {holder}",
+                    member = code(&member.name),
+                    holder
+                ));
                 if member.is_person { description.into_personal() } else { description }
             });
             Comparison::new(*place, lost.collect(), true, false)

@@ -13,12 +13,14 @@ use crate::access::evaluate::merged_policies;
 use crate::access::iam::{self, IamPolicy, LossContext};
 use crate::access::losses::ledger::{Account, Comparison, Ledger};
 use crate::access::losses::policies::managed::{ATTACHMENTS, MANAGED, ManagedPolicies, add_attachment};
-use crate::access::losses::row::{Objects, Row};
+use crate::access::losses::row::Row;
 use crate::access::losses::visible_texts;
 use crate::access::row_shape::permission;
 use crate::access::step_budget::StepBudget;
 use crate::access::table::{self, AccessType, AttributeRule, Presence, RowShape, WithoutPolicy};
 use crate::description::{ANY_HOLDER, Description, OBJECT};
+use crate::index::Lifetimes;
+use crate::sentence::say;
 use crate::sides::has_unseen;
 
 const ROLE: &str = "aws_iam_role";
@@ -79,7 +81,7 @@ fn documents(entry: AccessType) -> impl Iterator<Item = (&'static str, WithoutPo
 
 pub(super) fn compare<'r>(
     rows: &[Row<'r>],
-    objects: &Objects<'_>,
+    objects: &Lifetimes,
     budget: &StepBudget,
     report: &mut dyn FnMut(Comparison<'r>),
 ) {
@@ -119,33 +121,38 @@ fn compare_holder<'r>(holder: &Holder, account: &Account<'r, Grant>, context: &L
     let has = |grants: &[Grant], name: &String| names(grants).any(|other| other == name);
 
     let changes = account.changes.iter().take_while(|_| !context.budget.is_spent());
-    let comparisons = changes.map(|(place, [old_grants, new_grants])| {
-        let [old, new] = [old_grants, new_grants].map(|grants| statements(grants));
-        let mut lost = iam::losses(&old, &after, context);
-        lost.extend(iam::new_denials(&new, &before, context));
-        if holder.is_limit() && iam::ends_full_access([&old, &new], &after, holder.is_resource) {
-            lost = vec![Description::loss(format!("{} is newly limited to what the policy lists", context.holder))];
-        }
-        lost.extend(names(old_grants).filter(|name| !has(&account.after, name)).map(|name| {
-            Description::loss(format!(
-                "{} loses policy {}, with its permissions and denials",
-                context.holder,
-                code(name.rsplit('/').next().unwrap_or(name))
-            ))
-        }));
-        let mut lockouts = names(new_grants).filter(|name| !has(&account.before, name) && denies_everything(name));
-        lost.extend(lockouts.next().map(|_| Description::loss(format!("{} is denied everything", context.holder))));
-        if !holder.is_resource && [USER, GROUP, PERMISSION_SET].contains(&holder.kind.as_str()) {
-            lost = lost.into_iter().map(Description::into_personal).collect();
-        }
+    let comparisons =
+        changes.map(|(place, [old_grants, new_grants])| {
+            let [old, new] = [old_grants, new_grants].map(|grants| statements(grants));
+            let mut lost = iam::losses(&old, &after, context);
+            lost.extend(iam::new_denials(&new, &before, context));
+            if holder.is_limit() && iam::ends_full_access([&old, &new], &after, holder.is_resource) {
+                lost = vec![Description::loss(say!(
+                    "limited",
+                    "{holder} is now limited to what the policy lists",
+                    holder = context.holder
+                ))];
+            }
+            lost.extend(
+                names(old_grants)
+                    .filter(|name| !has(&account.after, name))
+                    .map(|name| Description::loss(iam::lost_policy(context.holder, name))),
+            );
+            let mut lockouts = names(new_grants).filter(|name| !has(&account.before, name) && denies_everything(name));
+            lost.extend(lockouts.next().map(|_| {
+                Description::loss(say!("denied-all", "{holder} is denied everything", holder = context.holder))
+            }));
+            if !holder.is_resource && [USER, GROUP, PERMISSION_SET].contains(&holder.kind.as_str()) {
+                lost = lost.into_iter().map(Description::into_personal).collect();
+            }
 
-        let keeps_limits = !iam::widens(&old.only(false), &after.only(false), context.budget);
-        let is_repeated = keeps_limits
-            && (new != IamPolicy::empty() || names(new_grants).next().is_some())
-            && !iam::widens(&before.only(true), &new.only(true), context.budget)
-            && names(new_grants).all(|name| has(&account.before, name));
-        Comparison::new(*place, lost, keeps_limits, is_repeated)
-    });
+            let keeps_limits = !iam::widens(&old.only(false), &after.only(false), context.budget);
+            let is_repeated = keeps_limits
+                && (new != IamPolicy::empty() || names(new_grants).next().is_some())
+                && !iam::widens(&before.only(true), &new.only(true), context.budget)
+                && names(new_grants).all(|name| has(&account.before, name));
+            Comparison::new(*place, lost, keeps_limits, is_repeated)
+        });
     comparisons.collect()
 }
 

@@ -1,19 +1,16 @@
 //! The resources of a plan, as the search for lost access reads them.
 
-use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use plangate_plan::actions::Actions;
 use plangate_plan::document::Row as PlanRow;
 use plangate_plan::value::Value;
-use plangate_projection::{Excerpts, Shown};
+use plangate_projection::Excerpts;
 
 use crate::access::losses::ledger::Place;
-use crate::policy_documents::{PolicyDocuments, Resource};
+use crate::policy_documents::PolicyDocuments;
 use crate::sides::{self, Change};
-
-/// The attributes by which other resources name an object.
-pub(super) const NAMES: [&str; 7] = ["arn", "bucket", "function_name", "id", "metadata[0].name", "name", "url"];
+use crate::subject::Resource;
 
 /// One resource, with placeholders for its unknown and redacted values.
 pub(super) struct Row<'r> {
@@ -67,48 +64,5 @@ impl<'r> Row<'r> {
         let found = self.resource?.attributes.iter().find(|one| one.path == attribute)?;
         let [only] = found.origin.as_ref()?.referred.all() else { return None };
         Some(&only.address)
-    }
-}
-
-/// The objects that a plan creates and destroys, each by its type and its names. Access to them, or theirs, is no loss.
-#[derive(Default)]
-pub(super) struct Objects<'r> {
-    created: BTreeSet<(&'r str, &'r str)>,
-    destroyed: BTreeSet<(&'r str, &'r str)>,
-}
-
-impl<'r> Objects<'r> {
-    pub(super) fn new(resources: impl Iterator<Item = &'r Resource<'r>>) -> Self {
-        let mut objects = Self::default();
-        for resource in resources {
-            // The policy of a topic has the topic's ARN.
-            let has_own_arn = !resource.kind.ends_with("_policy") || resource.kind == "aws_iam_policy";
-            for attribute in resource.attributes.iter().filter(|one| NAMES.contains(&one.path.as_str())) {
-                let (side, all) = match &resource.actions {
-                    Actions::Create => (&attribute.after, &mut objects.created),
-                    actions if actions.destroys() => (&attribute.before, &mut objects.destroyed),
-                    _ => continue,
-                };
-                let Some(Shown::Known(Value::String(name))) = side else { continue };
-                all.insert((&resource.kind, name));
-                all.extend((attribute.path == "arn" && has_own_arn).then_some(("", name.as_ref())));
-            }
-        }
-        objects
-    }
-
-    /// Whether the object of this type and name is new or destroyed.
-    pub(super) fn comes_or_goes(&self, kind: &str, name: &str) -> bool {
-        self.created.contains(&(kind, name)) || self.is_destroyed(kind, name)
-    }
-
-    pub(super) fn is_destroyed(&self, kind: &str, name: &str) -> bool {
-        self.destroyed.contains(&(kind, name)) || self.destroyed.contains(&("", name))
-    }
-
-    /// Whether an ARN is that of a destroyed object, or of a part of one: `BUCKET/*`, `FUNCTION:live`.
-    pub(super) fn has_destroyed_arn(&self, arn: &str) -> bool {
-        let ends = arn.match_indices(['/', ':']).map(|(at, _)| at).chain([arn.len()]);
-        ends.filter_map(|end| arn.get(..end)).any(|start| self.destroyed.contains(&("", start)))
     }
 }

@@ -6,10 +6,12 @@ use plangate_findings::{Severity, code};
 use plangate_plan::value::Value;
 
 use crate::access::losses::ledger::{Account, Comparison, Ledger};
-use crate::access::losses::row::{Objects, Row};
+use crate::access::losses::row::Row;
 use crate::access::network::{self, AddressRange, Coverage, Peer, Protocol, Rule, RuleList, list_name};
 use crate::access::step_budget::StepBudget;
 use crate::description::Description;
+use crate::index::Lifetimes;
+use crate::sentence::say;
 use crate::sides::{UNKNOWN, has_unseen, is_unseen};
 
 const DESTINATIONS: [&str; 5] = [
@@ -77,7 +79,7 @@ pub(super) fn is_list_of_rules(attribute: &str) -> bool {
 
 pub(super) fn compare<'r>(
     rows: &[Row<'r>],
-    objects: &Objects<'_>,
+    objects: &Lifetimes,
     budget: &StepBudget,
     report: &mut dyn FnMut(Comparison<'r>),
 ) {
@@ -221,9 +223,22 @@ fn lost_route(route: &Rule, remaining: &[Rule], table: &str) -> Description {
     let (destination, (kind, old)) = (network::in_words(&route.peer), target(route));
 
     let Some((new_kind, new)) = remaining.iter().find(|other| other.peer == route.peer).map(target) else {
-        return Description::loss(format!("{table} loses its route to {destination}, through {old}"));
+        return Description::loss(say!(
+            "route-lost",
+            "{table} loses its route to {destination}, through {old}",
+            table,
+            destination,
+            old
+        ));
     };
-    let description = Description::loss(format!("{table} sends traffic for {destination} to {new} instead of {old}"));
+    let description = Description::loss(say!(
+        "rerouted",
+        "{table} reroutes {destination}: {old} → {new}",
+        table,
+        destination,
+        new,
+        old
+    ));
     // One NAT gateway is as good as another, once the open connections have been made again.
     if new_kind == kind && kind == "nat_gateway_id" { description.with_severity(Severity::Medium) } else { description }
 }

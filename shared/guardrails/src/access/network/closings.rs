@@ -8,6 +8,7 @@ use crate::access::network::openings::ports;
 use crate::access::network::rules::{LAST_PORT, Peer, Protocol, Rule};
 use crate::access::step_budget::StepBudget;
 use crate::description::{Description, OBJECT};
+use crate::sentence::say;
 
 /// SSH and RDP. People use them, and no workload.
 const ADMINISTRATIVE_PORTS: [u32; 2] = [22, 3389];
@@ -48,8 +49,20 @@ impl RuleList<'_> {
         let keeps_part = peers.iter().any(|other| share_addresses(&rule.peer, &other.peer));
         let peer = format!("{}{}", if keeps_part { "a part of " } else { "" }, in_words(&rule.peer));
         let mut description = Description::loss(match self.is_outgoing {
-            true => format!("{} can no longer reach {peer} on {}", self.name, ports(rule)),
-            false => format!("{peer} loses access to {} of {}", ports(rule), self.name),
+            true => say!(
+                "egress-lost",
+                "{list} can no longer reach {peer} on {ports}",
+                list = self.name,
+                peer,
+                ports = ports(rule)
+            ),
+            false => say!(
+                "ingress-lost",
+                "{peer} loses access to {ports} of {list}",
+                peer,
+                ports = ports(rule),
+                list = self.name
+            ),
         });
 
         // A plan does not show which addresses are in a group.
@@ -57,7 +70,11 @@ impl RuleList<'_> {
         let successor =
             same_ports().find(|new| is_named(&new.peer) != is_named(&rule.peer) && !self.before.contains(new));
         if let Some(successor) = successor {
-            description.details.push(format!("A new rule admits {} instead", in_words(&successor.peer)));
+            description.details.push(say!(
+                "successor",
+                "A new rule admits {peer} instead",
+                peer = in_words(&successor.peer)
+            ));
         }
         let is_minor = successor.is_some() || is_administrative(rule) && !self.is_outgoing;
         Some(if is_minor { description.with_severity(Severity::Medium) } else { description })
@@ -76,7 +93,14 @@ impl RuleList<'_> {
         }
 
         let direction = if self.is_outgoing { "to" } else { "from" };
-        let text = format!("{} newly denies {} {direction} {}", self.name, ports(rule), in_words(&rule.peer));
+        let text = say!(
+            "acl-denies",
+            "{list} now denies {ports} {direction} {peer}",
+            list = self.name,
+            ports = ports(rule),
+            direction,
+            peer = in_words(&rule.peer)
+        );
         let is_stranger =
             matches!(&rule.peer, Peer::Addresses(range) if !range.is_private() && !range.has_private_part());
         let description = Description::loss(text);

@@ -7,7 +7,10 @@ use crate::access::network::coverage::Coverage;
 use crate::access::network::rules::{LAST_PORT, Peer, Protocol, Rule};
 use crate::access::step_budget::StepBudget;
 use crate::description::Description;
+use crate::sentence::say;
 use crate::sides::is_unseen;
+
+const GROUP: &str = "the security group";
 
 /// One description for each rule of `after` that allows more than `before`.
 pub(in crate::access) fn openings(
@@ -26,7 +29,7 @@ pub(in crate::access) fn openings(
             Peer::Addresses(range) if range.is_vast() => (range.to_string(), Grade::Public, &[]),
             Peer::Addresses(range) => (range.to_string(), Grade::OtherAccount, &[]),
             Peer::Named(name) if is_unseen(&Value::String(name.into())) => return Description::unseen("widen access"),
-            Peer::Named(name) if name == "self" => ("its own group".to_owned(), Grade::FurtherActions, &[]),
+            Peer::Named(name) if name == "self" => ("its own members".to_owned(), Grade::FurtherActions, &[]),
             Peer::Named(name) if name.contains('/') => (code(name), Grade::OtherAccount, &[]),
             // A prefix list can have any address.
             Peer::Named(name) if name.starts_with("pl-") => (code(name), Grade::FurtherActions, &[Grade::Public]),
@@ -34,7 +37,8 @@ pub(in crate::access) fn openings(
         };
         if is_outgoing {
             return Description::graded(
-                format!("Outgoing traffic is allowed on {} to {peer}", ports(rule)),
+                say!("egress", "the security group can reach {peer} on {ports}", peer, ports = ports(rule))
+                    .about(GROUP),
                 [Grade::FurtherActions],
             );
         }
@@ -42,8 +46,8 @@ pub(in crate::access) fn openings(
         let verb = if ports.contains("ports") { "open" } else { "opens" };
         // Only with both groups can a reader see that a rule is the wrong way round.
         let text = match &rule.peer {
-            Peer::Named(_) => format!("The security group admits {peer} on {ports}"),
-            Peer::Addresses(_) => format!("{ports} {verb} to {peer}"),
+            Peer::Named(_) => say!("admits", "the security group admits {peer} on {ports}", peer, ports).about(GROUP),
+            Peer::Addresses(_) => say!("opens", "{ports} {verb} to {peer}", ports, verb, peer),
         };
         let opening = Description { possible, ..Description::graded(text, [grade]) };
         let is_icmp = matches!(&rule.protocol, Protocol::One(protocol) if protocol == "1" || protocol == "58");

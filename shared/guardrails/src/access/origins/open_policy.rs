@@ -18,8 +18,9 @@ use crate::access::step_budget::StepBudget;
 use crate::access::table::AttributeRule;
 use crate::access::{iam, table};
 use crate::description::Description;
-use crate::policy_documents::{PolicyDocuments, Resource, proven, render};
+use crate::policy_documents::{PolicyDocuments, proven, render};
 use crate::sides::Change;
+use crate::subject::Resource;
 
 /// Stands for a resource that is unknown and has no proof. It contains [`MARK`].
 const ANY_RESOURCE: &str = "*plangate-stand-in-*";

@@ -8,6 +8,7 @@ use plangate_plan::value::Value;
 use crate::access::sentences::sources;
 use crate::access::sentences::wording::{at, named, quoted, visible};
 use crate::description::Description;
+use crate::sentence::say;
 use crate::sides::has_unseen;
 
 /// Built-in roles have the same id in every tenant.
@@ -45,12 +46,18 @@ fn assignment(resource: &Value<'_>) -> Description {
     let built_in = ROLES.iter().find(|(known, _)| id.is_some_and(|id| id.eq_ignore_ascii_case(known)));
     let role = visible(resource.get("role_definition_name")).or(built_in.map(|(_, name)| *name)).or(id);
     let scope = match visible(resource.get("scope")).map(|scope| Vec::from_iter(scope.split('/'))).as_deref() {
-        Some(["", "subscriptions", id]) => format!("the subscription {}", code(id)),
+        Some(["", "subscriptions", id]) => format!("subscription {}", code(id)),
         Some([.., kind, name]) => code(&format!("{kind}/{name}")),
         _ => named(resource.get("scope"), "scope"),
     };
     let what = role.map_or("an unknown or redacted role".to_owned(), quoted);
-    let text = format!("Gives {what} on {scope} to {}", named(resource.get("principal_id"), "principal"));
+    let text = say!(
+        "assigns",
+        "Gives {what} on {scope} to {principal}",
+        what,
+        scope,
+        principal = named(resource.get("principal_id"), "principal")
+    );
     let role = role.unwrap_or_default().to_lowercase();
     // A principal can be a guest from another tenant.
     let outside = &[Grade::OtherAccount];
@@ -69,7 +76,12 @@ fn definition(role: &Value<'_>) -> Vec<Description> {
     let actions = at(role, "permissions.actions").into_iter().filter_map(visible);
     let wide = actions
         .filter(|action| action.ends_with('*') || action.starts_with("Microsoft.Authorization/roleAssignments/w"));
-    let grant = |action| Description::graded(format!("Lets the role call {}", code(action)), [Grade::Administrative]);
+    let grant = |action| {
+        Description::graded(
+            say!("role-allows", "The role allows {action}", action = code(action)),
+            [Grade::Administrative],
+        )
+    };
     wide.map(|action| grant(action).possibly(Grade::ALL)).collect()
 }
 
@@ -82,8 +94,9 @@ fn security_rule(rule: &Value<'_>) -> Option<Vec<Description>> {
     let ports = all(&["destination_port_range", "destination_port_ranges"]);
     let ports: Vec<_> = ports.into_iter().map(|port| sources::ports(rule.get("protocol"), port)).collect();
     if visible(rule.get("direction"))?.eq_ignore_ascii_case("outbound") {
-        let outgoing =
-            |ports| Description::graded(format!("Allows outgoing traffic on {ports}"), [Grade::FurtherActions]);
+        let outgoing = |ports| {
+            Description::graded(say!("egress", "Allows outgoing traffic on {ports}", ports), [Grade::FurtherActions])
+        };
         return Some(ports.into_iter().map(outgoing).collect());
     }
     let sources = all(&["source_address_prefix", "source_address_prefixes", "source_application_security_group_ids"]);
@@ -98,12 +111,12 @@ fn firewall_rule(rule: &Value<'_>) -> Option<Description> {
     let range = if first == last { first.to_string() } else { format!("{first}-{last}") };
     let (whom, grade) = match last.to_bits().checked_sub(first.to_bits())? {
         u32::MAX => ("the internet".to_owned(), Grade::Public),
-        0 if first.is_unspecified() => ("all of Azure, also to other customers".to_owned(), Grade::Public),
+        0 if first.is_unspecified() => ("all of Azure, including other customers".to_owned(), Grade::Public),
         _ if first.is_private() && last.is_private() && first.octets().first() == last.octets().first() => {
             (range, Grade::FurtherActions)
         }
         further if further >= VAST => (range, Grade::Public),
         _ => (range, Grade::OtherAccount),
     };
-    Some(Description::graded(format!("Opens the server to {whom}"), [grade]))
+    Some(Description::graded(say!("server-opens", "The server opens to {whom}", whom), [grade]))
 }

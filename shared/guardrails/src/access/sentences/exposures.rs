@@ -11,6 +11,7 @@ use crate::access::sentences::sources::ADDRESS_LISTS;
 use crate::access::sentences::wording::{quoted, visible};
 use crate::access::table;
 use crate::description::{Description, OBJECT};
+use crate::sentence::{Sentence, say};
 use crate::sides::{Change, has_unseen};
 
 /// Words that do not change what a switch is about.
@@ -46,21 +47,25 @@ pub(in crate::access) fn describe(change: Change<'_>, name: Option<&str>) -> Opt
         for text in texts.difference(former) {
             let Some(exposure) = exposure(change.kind, path, &text.to_lowercase(), former) else { continue };
             let value = text.rsplit('/').next().unwrap_or(text);
-            let setting = format!("{} is {}", code(&path.join(".")), quoted(value));
-            let say = |what: &str, severity| {
-                Description::ungraded(format!("{OBJECT} {what}: {setting}")).with_severity(severity)
+            let (name, value) = (code(&path.join(".")), quoted(value));
+            let say = |claim, what: &str, severity| {
+                let words = format!("{OBJECT} {what}: {name} is {value}");
+                Description::ungraded(Sentence::new(claim, &[&OBJECT, &name, &value], words)).with_severity(severity)
             };
             let is_ordinary = is_new && !SENSITIVE_TYPES.split_whitespace().any(|part| change.kind.contains(part));
 
             all.push(match exposure {
-                Exposure::PublicAddress => say("gets a public IP address", Severity::Medium).into_website(),
-                Exposure::Public if is_ordinary => say("will be public", Severity::Medium),
-                Exposure::Public if admits_only_some(&new) => {
-                    say("opens to the listed public addresses", Severity::High)
+                Exposure::PublicAddress => {
+                    say("exposed-address", "gets a public IP address", Severity::Medium).into_website()
                 }
-                Exposure::Public => say("becomes public", Severity::Critical),
-                Exposure::Everybody => say("grants access to everybody", Severity::Critical),
+                Exposure::Public if is_ordinary => say("exposed-new", "will be public", Severity::Medium),
+                Exposure::Public if admits_only_some(&new) => {
+                    say("exposed-to-some", "opens to the listed public addresses", Severity::High)
+                }
+                Exposure::Public => say("exposed-public", "becomes public", Severity::Critical),
+                Exposure::Everybody => say("exposed-to-all", "grants access to anyone", Severity::Critical),
                 Exposure::NoAuthentication => say(
+                    "exposed-anonymous",
                     "accepts callers without authentication",
                     if is_ordinary { Severity::High } else { Severity::Critical },
                 ),
@@ -76,7 +81,12 @@ pub(in crate::access) fn describe(change: Change<'_>, name: Option<&str>) -> Opt
         && !change.after.is_empty()
         && !has_unseen(name.map_or(change.after, |name| change.after.get(name)));
     all.extend(checks(&old).first().filter(|_| is_removed).map(|path| {
-        let text = format!("{OBJECT} accepts callers without authentication: the check in {} is removed", code(path));
+        let text = say!(
+            "check-removed",
+            "{OBJECT} accepts callers without authentication: the check in {path} is removed",
+            OBJECT,
+            path = code(path)
+        );
         Description::ungraded(text).with_severity(Severity::Critical)
     }));
     Description::joined(all)

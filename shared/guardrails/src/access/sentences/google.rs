@@ -6,12 +6,11 @@ use plangate_plan::value::Value;
 use crate::access::sentences::sources;
 use crate::access::sentences::wording::{at, in_words, named, quoted, visible};
 use crate::description::Description;
+use crate::sentence::{Sentence, say};
 use crate::sides::is_unseen;
 
-const EVERYBODY: [(&str, &str); 2] = [
-    ("allUsers", "everybody (`allUsers`)"),
-    ("allAuthenticatedUsers", "every Google account (`allAuthenticatedUsers`)"),
-];
+const EVERYBODY: [(&str, &str); 2] =
+    [("allUsers", "anyone (`allUsers`)"), ("allAuthenticatedUsers", "every Google account (`allAuthenticatedUsers`)")];
 /// Attributes that name the object of a grant, the most specific first.
 const OBJECTS: &str = "bucket secret_id table_id dataset_id service_account_id crypto_key_id key_ring_id topic \
     subscription service cloud_function repository name folder org_id";
@@ -32,7 +31,7 @@ pub(super) fn grants(kind: &str, resource: &Value<'_>) -> Vec<Description> {
         _ => {
             let entries = resource.leaves().into_iter().filter_map(visible);
             let public = entries.filter_map(|entry| everybody(entry.rsplit(':').next()?));
-            let grant = |whom| Description::graded(format!("Gives access to {whom}"), [Grade::Public]);
+            let grant = |whom| Description::graded(say!("public", "Gives access to {whom}", whom), [Grade::Public]);
             public.map(|whom| grant(whom).possibly(Grade::ALL)).collect()
         }
     }
@@ -55,14 +54,20 @@ fn binding(object: &str, resource: &Value<'_>, binding: &Value<'_>) -> Vec<Descr
             Some(member) => everybody(member).map_or_else(|| code(member), str::to_owned),
             None => named(member, "member"),
         };
-        let text = format!("Gives {} on the {object}{name} to {whom}", named(role, "role"));
+        let text = say!(
+            "binds",
+            "Gives {role} to {whom}, on {on}",
+            role = named(role, "role"),
+            whom,
+            on = format!("{object}{name}")
+        );
         with_role(with_member(text, visible(member), project), visible(role))
     };
     members.map(grant).collect()
 }
 
 /// A plan does not have the domain of the organization, so every person counts as outside of it.
-fn with_member(text: String, member: Option<&str>, project: Option<&str>) -> Description {
+fn with_member(text: Sentence, member: Option<&str>, project: Option<&str>) -> Description {
     match member.and_then(|member| member.split_once(':')) {
         _ if member.and_then(everybody).is_some() => Description::graded(text, [Grade::Public]),
         Some(("user" | "group" | "domain", _)) => Description::graded(text, [Grade::OtherAccount]),
@@ -102,8 +107,9 @@ fn firewall(rule: &Value<'_>) -> Option<Vec<Description>> {
         ports.extend(listed.iter().map(|port| sources::ports(block.get("protocol"), port)));
     }
     if visible(rule.get("direction")) == Some("EGRESS") {
-        let outgoing =
-            |ports| Description::graded(format!("Allows outgoing traffic on {ports}"), [Grade::FurtherActions]);
+        let outgoing = |ports| {
+            Description::graded(say!("egress", "Allows outgoing traffic on {ports}", ports), [Grade::FurtherActions])
+        };
         return Some(ports.into_iter().map(outgoing).collect());
     }
     let names = ["source_ranges", "source_tags", "source_service_accounts"];

@@ -8,12 +8,13 @@ use crate::access::pods;
 use crate::access::sentences::sources;
 use crate::access::sentences::wording::{all_quoted, at, named, visible};
 use crate::description::Description;
+use crate::sentence::say;
 use crate::sides::has_unseen;
 
 const EVERYBODY: [(&str, &str); 3] = [
-    ("system:anonymous", "everybody, without signing in"),
-    ("system:authenticated", "everybody who can sign in"),
-    ("system:unauthenticated", "everybody, without signing in"),
+    ("system:anonymous", "anonymous users"),
+    ("system:authenticated", "all authenticated users"),
+    ("system:unauthenticated", "anonymous users"),
 ];
 
 /// `kind` is the type without its prefix.
@@ -41,7 +42,7 @@ fn binding(object: &Value<'_>, scope: &str) -> Vec<Description> {
         let name = subject.get("name");
         let everybody = EVERYBODY.iter().find(|(known, _)| visible(name) == Some(known));
         let whom = everybody.map_or_else(|| named(name, "subject"), |(name, words)| format!("{words} (`{name}`)"));
-        let text = format!("Gives {} in {scope} to {whom}", named(role, "role"));
+        let text = say!("binds", "Gives {role} to {whom}, in {scope}", role = named(role, "role"), scope, whom);
         let mut description = match visible(subject.get("kind")) {
             _ if everybody.is_some() => Description::graded(text, [Grade::Public]),
             Some("ServiceAccount") => Description::graded(text, []),
@@ -70,7 +71,7 @@ fn role(object: &Value<'_>) -> Vec<Description> {
         let grade = (gives_rights || objects.contains(&"*")).then_some(Grade::Administrative);
         let what = if verbs.contains(&"*") { "every action (`*`)".to_owned() } else { all_quoted(verbs) };
         let on = if objects.contains(&"*") { "every resource (`*`)".to_owned() } else { all_quoted(objects) };
-        Some(Description::graded(format!("Allows {what} on {on}"), grade).possibly(Grade::ALL))
+        Some(Description::graded(say!("role-allows", "Allows {what} on {on}", what, on), grade).possibly(Grade::ALL))
     };
     either(object, "rule", "rules").into_iter().filter_map(grant).collect()
 }
@@ -81,9 +82,9 @@ fn service(object: &Value<'_>) -> Vec<Description> {
     let each = |describe: &dyn Fn(&sources::Ports) -> Description| ports.iter().map(describe).collect();
     let kind = at(object, "spec.type");
     match kind.first().map_or(Some("ClusterIP"), |kind| visible(kind)) {
-        Some("LoadBalancer") if is_internal(object) => {
-            each(&|port| Description::ungraded(format!("Opens {port} through an internal load balancer")))
-        }
+        Some("LoadBalancer") if is_internal(object) => each(&|port| {
+            Description::ungraded(say!("internal-port", "Opens {port} through an internal load balancer", port))
+        }),
         Some("LoadBalancer") => {
             let ranges = either(object, "spec.load_balancer_source_ranges", "spec.loadBalancerSourceRanges");
             let any = Value::String("*".into());
@@ -92,18 +93,25 @@ fn service(object: &Value<'_>) -> Vec<Description> {
             // Not every controller enforces the ranges.
             opened.into_iter().flatten().map(|one| one.possibly(&[Grade::Public])).collect()
         }
-        Some("NodePort") => each(&|port| Description::ungraded(format!("Opens {port} through a port of every node"))),
+        Some("NodePort") => each(&|port| Description::ungraded(say!("node-port", "Opens {port} on every node", port))),
         Some("ClusterIP") if either(object, "spec.external_ips", "spec.externalIPs").is_empty() => {
             // Annotations can ask a controller for an outside address.
             let possible = if at(object, "metadata.annotations").is_empty() { &[] } else { Grade::ALL };
             each(&|port| {
-                Description::graded(format!("Opens {port} inside the cluster"), [Grade::FurtherActions])
-                    .possibly(possible)
+                Description::graded(
+                    say!("cluster-port", "Opens {port} inside the cluster", port),
+                    [Grade::FurtherActions],
+                )
+                .possibly(possible)
             })
         }
         Some("ExternalName") => {
             let names = either(object, "spec.external_name", "spec.externalName").into_iter().filter_map(visible);
-            names.map(|name| Description::ungraded(format!("Sends its traffic to {}", code(name)))).collect()
+            names
+                .map(|name| {
+                    Description::ungraded(say!("external-name", "The service points to {name}", name = code(name)))
+                })
+                .collect()
         }
         _ => Vec::new(),
     }

@@ -8,6 +8,7 @@ use plangate_plan::value::Value;
 use crate::access::network::{AddressRange, is_web_port};
 use crate::access::sentences::wording::{named, visible};
 use crate::description::{Description, OBJECT};
+use crate::sentence::say;
 
 /// Parts of the names of attributes that list admitted addresses, in any provider.
 pub(in crate::access) const ADDRESS_LISTS: [&str; 10] = [
@@ -45,11 +46,13 @@ impl fmt::Display for Ports {
     }
 }
 
-/// "Opens … to …". A source is a range, or a name such as a tag of Google or a service tag of Azure.
+///  A source is a range, or a name such as a tag of Google or a service tag of Azure.
 fn opened(ports: &Ports, source: &Value<'_>) -> Description {
     let Ports { words: what, only: port } = ports;
+    let verb = if what.contains("ports") { "open" } else { "opens" };
+    let opens = |whom: &str| say!("opens", "{what} {verb} to {whom}", what, verb, whom);
     let to = |whom: &str, grade| {
-        let opening = Description::graded(format!("Opens {what} to {whom}"), [grade]);
+        let opening = Description::graded(opens(whom), [grade]);
         if port.is_some_and(is_web_port) && grade != Grade::FurtherActions { opening.into_website() } else { opening }
     };
     let text = visible(source).unwrap_or_default();
@@ -59,7 +62,7 @@ fn opened(ports: &Ports, source: &Value<'_>) -> Description {
         Some(range) if range.is_vast() => to(&range.to_string(), Grade::Public),
         Some(range) => to(&range.to_string(), Grade::OtherAccount),
         None if ["*", "any", "internet"].contains(&&*text.to_lowercase()) => to("the internet", Grade::Public),
-        None => Description::ungraded(format!("Opens {what} to {}", named(source, "source"))),
+        None => Description::ungraded(opens(&named(source, "source"))),
     }
 }
 

@@ -9,7 +9,10 @@ use plangate_plan::value::Value;
 
 use crate::access::sentences::wording::{all_quoted, at, visible};
 use crate::description::Description;
+use crate::sentence::Sentence;
 use crate::sides::{Change, has_unseen};
+
+const SUBJECT_MARKS: [char; 2] = ['<', '>'];
 
 /// The first sentence that fits.
 pub(super) fn describe(change: Change<'_>, path: Option<&str>) -> Option<Description> {
@@ -17,19 +20,26 @@ pub(super) fn describe(change: Change<'_>, path: Option<&str>) -> Option<Descrip
     if path.is_none() && !is_new {
         return None;
     }
-    let mut for_place = plangate_catalog::access_sentences(change.kind).filter(|one| one.attribute.as_deref() == path);
-    for_place.find_map(|one| {
+    let all = plangate_catalog::access_sentences(change.kind).enumerate();
+    all.filter(|(_, one)| one.attribute.as_deref() == path).find_map(|(position, one)| {
         if one.conditions.as_ref().is_some_and(|all| !hold(all, change.after) || hold(all, change.before)) {
             return None;
         }
-        let text = filled(&one.text, change.after)?;
+        let (words, values) = filled(&one.text, change.after)?;
         // If the sentence was true before, something else changes.
-        if !is_new && one.conditions.is_none() && filled(&one.text, change.before).as_ref() == Some(&text) {
+        if !is_new && one.conditions.is_none() && filled(&one.text, change.before).is_some_and(|(_, old)| old == values)
+        {
             return None;
         }
         // Without a grade or a value, a sentence only says what the type is for.
-        let says_nothing =
-            one.conditions.is_none() && one.grade.is_none() && one.text.contains('{') && !text.contains('`');
+        let says_nothing = one.conditions.is_none()
+            && one.grade.is_none()
+            && one.text.contains('{')
+            && !values.contains('`')
+            && !one.text.contains('`');
+        let own = || format!("{} {position}", plangate_catalog::canonical(change.kind));
+        let subject = one.text.split(SUBJECT_MARKS).nth(1);
+        let text = Sentence { subject, ..Sentence::new(&one.claim.clone().unwrap_or_else(own), &[&values], words) };
         // A former value can have limited access in any way.
         let possible = if is_new { one.possible_grades() } else { Grade::ALL };
         let description = Description::graded(text, one.grade).possibly(possible);
@@ -59,25 +69,23 @@ fn hold(conditions: &Conditions, resource: &Value<'_>) -> bool {
     })
 }
 
-/// `None` if a value outside of brackets is unset or cannot be seen.
-fn filled(sentence: &str, resource: &Value<'_>) -> Option<String> {
-    let mut text = String::new();
+/// Returns the words, and their values alone. `None` if a value outside of brackets is unset or cannot be seen.
+fn filled(sentence: &str, resource: &Value<'_>) -> Option<(String, String)> {
+    let (mut text, mut all) = (String::new(), String::new());
     // The parts outside and inside of brackets alternate.
     for (position, part) in sentence.split(['[', ']']).enumerate() {
-        match with_values(part, resource) {
-            Some(part) => text.push_str(&part),
-            None if position % 2 == 0 => return None,
-            None => {}
-        }
+        let (part, values) = with_values(part, resource).or_else(|| (position % 2 == 1).then(Default::default))?;
+        text.push_str(&part);
+        all.extend([&values, "\0"]);
     }
-    Some(text)
+    Some((text, all))
 }
 
-fn with_values(part: &str, resource: &Value<'_>) -> Option<String> {
-    let mut text = String::new();
+fn with_values(part: &str, resource: &Value<'_>) -> Option<(String, String)> {
+    let (mut text, mut all) = (String::new(), String::new());
     for (position, piece) in part.split(['{', '}']).enumerate() {
         if position % 2 == 0 {
-            text.push_str(piece);
+            text.extend(piece.split(SUBJECT_MARKS));
             continue;
         }
         let mut values: Vec<&str> = piece.split(',').find_map(|path| {
@@ -85,7 +93,9 @@ fn with_values(part: &str, resource: &Value<'_>) -> Option<String> {
             values.filter(|values| !values.is_empty())
         })?;
         values.dedup();
-        text.push_str(&all_quoted(values));
+        let quoted = all_quoted(values);
+        text.push_str(&quoted);
+        all.push_str(&quoted);
     }
-    Some(text)
+    Some((text, all))
 }

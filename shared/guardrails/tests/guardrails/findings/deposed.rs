@@ -6,6 +6,7 @@ use std::process::Command;
 use plangate_findings::{FindingRecord, Grade, Reason, Severity};
 use plangate_guardrails::consequences::consequences;
 use plangate_guardrails::describe;
+use plangate_guardrails::index::WorkspaceIndex;
 
 use super::*;
 
@@ -28,12 +29,13 @@ fn effects(judged: &Judgement, key: Option<&str>) -> BTreeSet<(String, Severity,
     let view = ProjectionView::parse(bytes.as_bytes()).unwrap();
     let records = Vec::from_iter(judged.outcome.findings().iter().map(FindingRecord::from));
 
-    let described = describe(&records, Some(&view), Some(ACCOUNT)).into_iter();
+    let described = describe(&records, Some(&WorkspaceIndex::new(&view)), Some(ACCOUNT)).into_iter();
     let described = described.filter(|one| one.finding.deposed().as_deref() == key).map(|one| {
         let name = one.finding.to_finding().unwrap().to_string();
         (name, one.severity(), one.description.map(|description| description.grades).unwrap_or_default())
     });
-    let consequences = consequences(&view, Some(ACCOUNT)).into_iter().filter(|one| one.deposed == key);
+    let consequences =
+        consequences(&WorkspaceIndex::new(&view), Some(ACCOUNT)).into_iter().filter(|one| one.deposed == key);
     let consequences = consequences
         .map(|one| (format!("{:?} {}", one.kind, one.address), one.description.severity().unwrap(), BTreeSet::new()));
     described.chain(consequences).collect()

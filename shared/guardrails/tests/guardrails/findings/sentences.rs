@@ -2,6 +2,7 @@
 
 use plangate_findings::Grade;
 use plangate_guardrails::describe;
+use plangate_guardrails::index::WorkspaceIndex;
 
 use super::*;
 
@@ -13,7 +14,7 @@ fn described(row: Value, mut policy: Value) -> (String, String) {
     findings.retain(|one| one.reason.starts_with("access-"));
     let projection = judged.projection.to_string();
     let view = ProjectionView::parse(projection.as_bytes()).unwrap();
-    let Some(first) = describe(&findings, Some(&view), Some(ACCOUNT)).into_iter().next() else {
+    let Some(first) = describe(&findings, Some(&WorkspaceIndex::new(&view)), Some(ACCOUNT)).into_iter().next() else {
         return ("-".to_owned(), "-".to_owned());
     };
     let description = first.description.unwrap();
@@ -28,10 +29,13 @@ fn described(row: Value, mut policy: Value) -> (String, String) {
 
 #[test]
 fn a_finding_says_who_gets_what() {
+    let mut wrong = Vec::new();
     for [kind, before, after, text, grades] in table(include_str!("sentences.txt")) {
         let found = described(row(kind, parsed(before), parsed(after)), json!({}));
-        assert_eq!(found, (text.to_owned(), grades.to_owned()), "{kind}");
+        assert_eq!(found.1, grades, "{text}");
+        wrong.extend((found.0 != text).then(|| format!("{text}\n{}", found.0)));
     }
+    assert!(wrong.is_empty(), "{}", wrong.join("\n\n"));
 }
 
 #[test]

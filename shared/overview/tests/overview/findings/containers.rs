@@ -42,20 +42,20 @@ fn only_further_rights_of_a_container_are_findings() {
         (r#"{"image":"999988887777.dkr.ecr.eu-west-1.amazonaws.com/b:2","cpu":512,"memory":9,"mountPoints":[]}"#, ""),
         (r#"{"environment":[{"name":"privileged","value":"true"}],"healthCheck":{"retries":2}}"#, ""),
         (r#"{"secrets":[],"user":"2000","privileged":false}"#, ""),
-        (r#"{"Privileged":true}"#, "Runs with all privileges of the host for `app`"),
-        (r#"{"user":"0:0"}"#, "Runs as root for `app`. Stops setting a user other than root for `app`"),
+        (r#"{"Privileged":true}"#, "Enables privileged mode for `app`"),
+        (r#"{"user":"0:0"}"#, "Sets the user to root for `app`. No longer sets a non-root user for `app`"),
         (r#"{"readonlyRootFilesystem":null}"#, "Makes the root file system writable for `app`"),
         (
             r#"{"name":"new","secrets":[],"readonlyRootFilesystem":false}"#,
             "Makes the root file system writable for `new`",
         ),
-        (r#"{"linuxParameters":{"capabilities":{"add":["SYS_ADMIN"]}}}"#, "Adds the capability `SYS_ADMIN` for `app`"),
-        (r#"{"linuxParameters":{"devices":[{"hostPath":"/dev/a"}]}}"#, "Passes the host's device `/dev/a` for `app`"),
-        (r#"{"secrets":[{"name":"A","valueFrom":"/bank/a"}]}"#, "Passes the secret `/bank/a` for `app`"),
-        (r#"{"logConfiguration":{"secretOptions":[{"valueFrom":"/b"}]}}"#, "Passes the secret `/b` for `app`"),
+        (r#"{"linuxParameters":{"capabilities":{"add":["SYS_ADMIN"]}}}"#, "Adds capability `SYS_ADMIN` for `app`"),
+        (r#"{"linuxParameters":{"devices":[{"hostPath":"/dev/a"}]}}"#, "Exposes host device `/dev/a` for `app`"),
+        (r#"{"secrets":[{"name":"A","valueFrom":"/bank/a"}]}"#, "Reads secret `/bank/a` for `app`"),
+        (r#"{"logConfiguration":{"secretOptions":[{"valueFrom":"/b"}]}}"#, "Reads secret `/b` for `app`"),
         (r#"{"repositoryCredentials":{"credentialsParameter":"c"}}"#, "Signs in to the registry with `c` for `app`"),
         (r#"{"environmentFiles":[{"type":"s3","value":"f"}]}"#, "Reads variables from `f` for `app`"),
-        (r#"{"mountPoints":[{"sourceVolume":"v"}]}"#, "Mounts the volume `v` for `app`"),
+        (r#"{"mountPoints":[{"sourceVolume":"v"}]}"#, "Mounts volume `v` for `app`"),
         (r#"{"settingOfTomorrow":"on"}"#, "Sets `settingOfTomorrow` to `on` for `app`"),
     ] {
         let task = revision("container_definitions", json!([container(changes)]).to_string().into());
@@ -69,12 +69,12 @@ fn only_further_rights_of_a_container_are_findings() {
 fn roles_and_the_host_are_findings() {
     for (name, value, text) in [
         ("cpu", json!("512"), ""),
-        ("task_role_arn", json!("new"), "Runs the containers with the role `new`"),
-        ("execution_role_arn", json!("new"), "Fetches images and secrets with the role `new`"),
-        ("network_mode", json!("host"), "Shares the network of the host"),
+        ("task_role_arn", json!("new"), "Task definition `shop` runs as role `new`"),
+        ("execution_role_arn", json!("new"), "Task definition `shop` uses execution role `new`"),
+        ("network_mode", json!("host"), "Uses the host's network"),
         ("network_mode", json!("awsvpc"), ""),
-        ("pid_mode", json!("host"), "Shares the processes of the host"),
-        ("volume", json!([{ "name": "v", "host_path": "/" }]), "Mounts the host's path `/` for `v`"),
+        ("pid_mode", json!("host"), "Uses the host's PID namespace"),
+        ("volume", json!([{ "name": "v", "host_path": "/" }]), "Mounts host path `/` for `v`"),
         ("volume", json!([{ "name": "scratch" }]), ""),
     ] {
         assert_eq!(said(revision(name, value)), text, "{name}");
@@ -107,6 +107,6 @@ fn logs_that_leave_the_account_are_a_finding() {
     assert_eq!(logging("awslogs"), "");
     assert_eq!(
         logging("splunk"),
-        "Sends the logs elsewhere by the driver `splunk` for `app`. It involves the address `example.org` (other-account)"
+        "Sends logs elsewhere with driver `splunk` for `app`. It involves the address `example.org` (other-account)"
     );
 }

@@ -89,7 +89,7 @@ fn rights_for_the_plan_role_are_a_finding_that_no_setting_allows() {
                 json!({ "policy": iam(json!({ "Effect": effect, "Principal": { "AWS": arn }, "Action": "kms:*" })) }),
             )
         };
-        assert_eq!(key("Allow").starts_with("The plan role gains"), is_plan_role, "{arn}");
+        assert_eq!(key("Allow").starts_with("Unreviewed plans gain"), is_plan_role, "{arn}");
         assert_eq!(key("Deny") + &found("ssm_parameter", json!({ "value": arn })), "");
     }
     assert_ne!(found("iam_role_policy_attachment", json!({ "role": "reader", "policy_arn": "a" })), "");

@@ -3,6 +3,7 @@
 #[path = "../../../../guardrails/tests/guardrails/findings/objects/plans.rs"]
 mod plans;
 
+use plangate_guardrails::index::WorkspaceIndex;
 use plangate_overview::{Overview, TextStyle};
 
 use super::*;
@@ -18,7 +19,9 @@ fn shown(plan: &Value, policy: Value) -> (String, Vec<String>) {
     let bytes = judged.projection.to_string();
     let view = ProjectionView::parse(bytes.as_bytes()).unwrap();
     let overview = Overview::with_findings(&view, &judged.outcome.record(Policy::default().digest(), None).findings);
-    let facts = plangate_guardrails::consequences::consequences(&view, None).into_iter().map(|one| one.description);
+    let facts = plangate_guardrails::consequences::consequences(&WorkspaceIndex::new(&view), None)
+        .into_iter()
+        .map(|one| one.description);
     let facts = facts.filter(|one| {
         one.to_line().contains("remains") || one.to_line().contains(" lost") || one.to_line().contains("used by")
     });

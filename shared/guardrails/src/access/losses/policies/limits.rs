@@ -11,10 +11,12 @@ use super::{Grant, ROLE, USER};
 use crate::access::evaluate::merged_policies;
 use crate::access::iam::{self, IamPolicy};
 use crate::access::losses::ledger::Comparison;
-use crate::access::losses::row::{Objects, Row};
+use crate::access::losses::row::Row;
 use crate::access::losses::visible_texts;
 use crate::access::step_budget::StepBudget;
 use crate::description::{Description, OBJECT, codes};
+use crate::index::Lifetimes;
+use crate::sentence::say;
 use crate::sides::has_unseen;
 
 const BOUNDARY: &str = "permissions_boundary";
@@ -27,8 +29,12 @@ pub(super) fn new_boundary<'r>(
     let value = Some(row.after.get(BOUNDARY)).filter(|value| row.updates(BOUNDARY) && !value.is_empty())?;
     let name = managed.address(row, &row.after, BOUNDARY).or(value.text().filter(|_| !has_unseen(value)));
     let name = name.map_or(String::new(), |name| format!(" {}", code(name.rsplit('/').next().unwrap_or(name))));
-    let mut lost =
-        Description::loss(format!("{OBJECT} is denied everything outside its new permissions boundary{name}"));
+    let mut lost = Description::loss(say!(
+        "new-boundary",
+        "{OBJECT} is now limited by a permissions boundary{name}",
+        OBJECT,
+        name
+    ));
 
     let [old, new] = [(&row.before, false), (&row.after, true)]
         .map(|(side, is_after)| text(managed.named_in(row, side, BOUNDARY, is_after)));
@@ -37,7 +43,7 @@ pub(super) fn new_boundary<'r>(
     };
     if covers(&old) || covers(&own_policies(&row.after, managed)) {
         lost = lost.with_severity(Severity::Medium);
-        lost.details.push("The boundary allows all permissions that this plan shows".to_owned());
+        lost.details.push(say!("boundary-covers", "The boundary allows all permissions that this plan shows"));
     }
 
     let lost = if row.kind == USER { lost.into_personal() } else { lost };
@@ -66,7 +72,7 @@ pub(super) fn exclusive_attribute(kind: &str) -> Option<&'static str> {
 pub(super) fn exclusive_list<'r>(
     row: &Row<'r>,
     roles: &BTreeMap<Option<&str>, &Row<'r>>,
-    objects: &Objects<'_>,
+    objects: &Lifetimes,
 ) -> Option<Comparison<'r>> {
     let attribute =
         exclusive_attribute(row.kind).filter(|_| matches!(row.actions, Actions::Create | Actions::Update))?;
@@ -90,7 +96,8 @@ pub(super) fn exclusive_list<'r>(
         None => format!("every policy that is not in {}", code(attribute)),
     };
 
-    let lost = Description::loss(format!("{noun} {} loses {what}", code(name)));
+    let lost =
+        Description::loss(say!("exclusive", "{holder} loses {what}", holder = format!("{noun} {}", code(name)), what));
     let lost = if kind == ROLE { lost } else { lost.into_personal() };
     Some(Comparison { lost: vec![lost], ..Comparison::unclear(row.place(Some(attribute))?) })
 }

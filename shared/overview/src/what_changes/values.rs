@@ -1,0 +1,65 @@
+//! Redacted values as parts of a sentence.
+
+use plangate_findings::code;
+use plangate_guardrails::index::Directory;
+use plangate_plan::path;
+use plangate_plan::value::Value;
+use plangate_projection::{Attribute, Shown};
+
+use crate::compare::{SENSITIVE, UNKNOWN};
+use crate::nouns;
+
+const MAX_VALUE_CHARS: usize = 72;
+const MAX_ARN_CHARS: usize = 48;
+
+/// An object with these attributes before the change, and one with them after it.
+pub(super) fn sides<'d>(parts: &[Attribute<Value<'d>>]) -> [Option<Value<'d>>; 2] {
+    [false, true].map(|is_after| {
+        let value = |part: &Attribute<Value<'d>>| {
+            let outline =
+                || part.outline.as_ref().and_then(|one| if is_after { one.after.clone() } else { one.before.clone() });
+            Some(match if is_after { part.after.as_ref()? } else { part.before.as_ref()? } {
+                Shown::Known(value) => value.clone(),
+                Shown::Unknown => Value::Number(UNKNOWN),
+                Shown::Sensitive => outline().unwrap_or(Value::Number(SENSITIVE)),
+            })
+        };
+        path::join(parts.iter().filter_map(|part| Some((part.path.as_str(), value(part)?))))
+    })
+}
+
+/// The text of a single value that is neither unknown nor redacted.
+pub(super) fn visible<'v>(value: &'v Value<'_>) -> Option<&'v str> {
+    match value {
+        Value::Bool(is_on) => Some(if *is_on { "true" } else { "false" }),
+        _ => value.scalar().filter(|text| !text.is_empty() && *text != UNKNOWN && !text.contains("sensitive value")),
+    }
+}
+
+/// `None` if the value is long, hidden, or no single one.
+pub(super) fn short(value: &Value<'_>, directory: &Directory) -> Option<String> {
+    let text = visible(value)?;
+    if let Some(entry) = directory.identified_by(text).filter(|entry| !entry.is_part() || entry.name.is_some()) {
+        return Some(nouns::name(entry, directory));
+    }
+    let is_short = |text: &str| text.chars().count() <= MAX_VALUE_CHARS && !text.contains('\n');
+    match text.splitn(6, ':').collect::<Vec<_>>().as_slice() {
+        ["arn", _, "iam", _, "aws", _] => Some(code(nouns::last_segment(text))),
+        // The account stays, because it can be a stranger's.
+        ["arn", _, _, _, account, name] if text.len() > MAX_ARN_CHARS => {
+            is_short(name).then(|| code(&format!("arn:…{account}:{name}")))
+        }
+        _ if !is_short(text) => None,
+        _ if matches!(text, "true" | "false")
+            || (text.parse::<f64>().is_ok() && text.ends_with(|last: char| last.is_ascii_digit())) =>
+        {
+            Some(text.to_owned())
+        }
+        _ => Some(code(text)),
+    }
+}
+
+/// A policy can write one action without a list.
+pub(super) fn elements<'v, 'd>(value: &'v Value<'d>) -> &'v [Value<'d>] {
+    if value.is_empty() { &[] } else { value.as_list() }
+}
