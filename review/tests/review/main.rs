@@ -19,5 +19,6 @@ mod redaction;
 mod several_plans;
 mod severities;
 mod summary;
+mod summary_of_merges;
 mod unmarked;
 mod verdicts;
