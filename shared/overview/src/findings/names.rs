@@ -35,15 +35,18 @@ impl<'n> Namer<'n> {
             )
         });
         let entries = entries.unwrap_or_default();
-        let objects = finding.objects.iter().map(|object| {
-            entries
-                .first()
-                .and_then(|entry| without_serial(object, entry, directory))
-                .unwrap_or_else(|| renamed(object, directory))
-        });
+        let name = |object| {
+            let by_prefix = entries.first().and_then(|entry| without_serial(object, entry, directory));
+            by_prefix.unwrap_or_else(|| renamed(object, directory))
+        };
+        let mut objects: Vec<ObjectName> = finding.objects.iter().map(name).collect();
+        // A default route table and two others are three route tables.
+        if objects.windows(2).any(|pair| matches!(pair, [one, next] if one.noun != next.noun)) {
+            objects.iter_mut().zip(&finding.objects).for_each(|(named, plain)| named.noun.clone_from(&plain.noun));
+        }
         Self {
             directory,
-            objects: distinct(objects),
+            objects: distinct(objects.into_iter()),
             entries,
             is_about_access: is_about_access && finding.is_recorded(),
         }

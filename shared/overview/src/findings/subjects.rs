@@ -17,6 +17,7 @@ const VERBS: [(&str, &str); 21] = [
 ];
 /// A sentence with one of these goes on about a single object.
 const SINGULAR: [&str; 3] = [" it ", " its ", ", and "];
+const EACH: &str = "each of ";
 
 fn in_words(objects: &[ObjectName]) -> Option<String> {
     let first = objects.first()?;
@@ -31,7 +32,11 @@ pub(super) fn fill(template: &str, objects: &[ObjectName]) -> String {
             Some(plural) if !SINGULAR.iter().any(|word| rest.contains(word)) => format!("{words}{plural}"),
             _ => format!("Each of {words}{rest}"),
         },
-        None => template.to_owned(),
+        None if objects.len() == 1 => template.to_owned(),
+        None => match template.split_once(PLACEHOLDER) {
+            Some((start, rest)) if rest.contains(" it ") => format!("{start}{EACH}{PLACEHOLDER}{rest}"),
+            _ => template.strip_prefix("It is ").map_or_else(|| template.to_owned(), |rest| format!("Each is {rest}")),
+        },
     };
     sentence.replace(PLACEHOLDER, &words)
 }
@@ -46,7 +51,9 @@ pub(super) fn to_template(sentence: &str, objects: &[ObjectName]) -> String {
             let singular = with_verb(rest, VERBS.map(|(one, several)| (several, one)));
             format!("{PLACEHOLDER}{}", singular.as_deref().unwrap_or(rest))
         }
-        _ => template,
+        _ if objects.len() == 1 => template,
+        Some((start, rest)) if rest.contains(" it ") => format!("{}{PLACEHOLDER}{rest}", start.trim_end_matches(EACH)),
+        _ => template.strip_prefix("Each is ").map(|rest| format!("It is {rest}")).unwrap_or(template),
     }
 }
 
@@ -61,7 +68,15 @@ mod tests {
     #[test]
     fn a_sentence_has_the_same_template_for_any_number_of_objects() {
         let roles = ["`a`", "`b`"].map(|name| ObjectName { noun: "role".to_owned(), name: name.to_owned() });
-        for template in ["@ gains `x`", "@ loses its boundary", "@ mutes all", "Anyone can assume @", "Port 22 opens"] {
+        for template in [
+            "@ gains `x`",
+            "@ loses its boundary",
+            "@ mutes all",
+            "Anyone can assume @",
+            "Deleting @ fails unless it is empty",
+            "It is tainted",
+            "Port 22 opens",
+        ] {
             let template = template.replace('@', PLACEHOLDER);
             for objects in [&roles[..1], &roles] {
                 let sentence = fill(&template, objects);
