@@ -41,6 +41,28 @@ pub(crate) fn task(flag: &str, more: &[&str]) -> String {
     json!([{ "name": "app", "image": "shop:1", "environment": variables }]).to_string()
 }
 
+/// The rule for port 443 gets the next index, and `port`.
+fn shifted_rules(port: u16) -> Vec<Value> {
+    let rule = |port| json!({ "security_group_id": "sg-03", "cidr_ipv4": "10.0.0.0/8", "ip_protocol": "tcp", "from_port": port, "to_port": port });
+    let address = |index| format!("aws_vpc_security_group_ingress_rule.all[{index}]");
+    vec![group("web", "web"), update(&address(0), &rule(443), &rule(6379)), create(&address(1), &rule(port))]
+}
+
+fn attached((number, policy): (usize, &str)) -> Value {
+    let values = json!({ "role": format!("team-{number}"), "policy_arn": format!("arn:aws:iam::aws:policy/{policy}") });
+    create(&format!("aws_iam_role_policy_attachment.all[{number}]"), &values)
+}
+
+fn renamed_queue(name: &str) -> Value {
+    let row =
+        update(&format!("aws_sqs_queue.{name}"), &json!({ "name": name }), &json!({ "name": format!("shop-{name}") }));
+    with(with(row, "actions", json!(["delete", "create"])), "replace_paths", json!([["name"]]))
+}
+
+fn destroyed(address: &str) -> Value {
+    row(address, "delete", &json!({ "id": format!("rtb-0{}", address.len()) }), &Value::Null)
+}
+
 fn cases() -> Vec<(&'static str, Vec<Value>)> {
     let role = || unchanged("aws_iam_role.web", &json!({ "id": "web", "name": "web" }));
     let costs = json!({ "arn": "arn:aws:iam::111122223333:policy/costs", "name": "costs", "policy": allowing(&["s3:ListBucket"]) });
@@ -159,6 +181,14 @@ fn cases() -> Vec<(&'static str, Vec<Value>)> {
             )],
         ),
         ("equal headlines", vec![cluster("blue"), cluster("green")]),
+        ("a rule at the start of a list", shifted_rules(443)),
+        ("a shifted rule that also changes", shifted_rules(444)),
+        (
+            "one dangerous policy among many",
+            ["A", "B", "C", "AdministratorAccess"].into_iter().enumerate().map(attached).collect(),
+        ),
+        ("two renamed queues", ["jobs", "dead"].map(renamed_queue).into()),
+        ("route tables of two types", ["aws_default_route_table.a", "aws_route_table.b"].map(destroyed).into()),
     ]
 }
 

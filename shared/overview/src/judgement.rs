@@ -95,7 +95,7 @@ impl Judgement {
         let judgement = Self {
             has_listed_texts: !expected.is_empty(),
             expected,
-            what_changes: WhatChanges::new(planned, &index, &records),
+            what_changes: WhatChanges::new(planned, &index, &records, &explanation.effects),
             ..Self::from_verdicts(&plan, &records, &explanation, &verdicts, judged.completion)
         };
         (judgement, verdicts.summary().into_record())

@@ -72,7 +72,7 @@ impl<'a> PlanSummary<'a> {
         let all = PlanVerdicts::from_explanation(planned, records, &explanation, rules);
         let (verdicts, is_routine) = (all.summary(), all.is_routine);
         let mut judgement = Judgement::from_overview(plan, &explanation, &all, &verdicts, &overview);
-        judgement.what_changes = WhatChanges::new(planned, &index, records);
+        judgement.what_changes = WhatChanges::new(planned, &index, records, &explanation.effects);
         overview.unchecked = judgement.unchecked_addresses();
 
         let mut facts = judgement.warnings.unreviewable(true);

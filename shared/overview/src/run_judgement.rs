@@ -34,7 +34,7 @@ impl Judgement {
         };
 
         if let Some(plan) = plan.filter(|_| judgement.what_changes.is_empty()) {
-            judgement.what_changes = WhatChanges::new(plan, &WorkspaceIndex::new(plan), run.findings());
+            judgement.what_changes = WhatChanges::new(plan, &WorkspaceIndex::new(plan), run.findings(), &[]);
         }
         context.directory.into_iter().for_each(|directory| judgement.root_at(directory));
         judgement.link(files_url(run).as_deref());
@@ -130,7 +130,7 @@ impl Judgement {
         }
 
         let mut judgement = Self::from_verdicts(plan, records, &explanation, &verdicts, None);
-        judgement.what_changes = WhatChanges::new(plan, &index, records);
+        judgement.what_changes = WhatChanges::new(plan, &index, records, &explanation.effects);
         judgement.locate(plan, |address, _| run.source_lines.locate(address).cloned());
         judgement
     }

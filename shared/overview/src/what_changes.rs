@@ -28,6 +28,7 @@ use self::changes::{Changed, Changes, Resource, Verb};
 use self::lists::{Item, List};
 use self::sorter::Sorter;
 use crate::fact::{Fact, FactKind, Weight};
+use crate::findings::Finding;
 
 /// The lines, each empty or with whole sentences. They are safe to print, and have names in backticks.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -35,8 +36,13 @@ pub struct WhatChanges(pub [String; 3]);
 
 impl WhatChanges {
     /// `planned` is the plan of `index` without its predictions.
-    pub(crate) fn new(planned: &ProjectionView<'_>, index: &WorkspaceIndex<'_, '_>, records: &[FindingRecord]) -> Self {
-        let changes = &Changes::new(planned, index);
+    pub(crate) fn new(
+        planned: &ProjectionView<'_>,
+        index: &WorkspaceIndex<'_, '_>,
+        records: &[FindingRecord],
+        findings: &[Finding],
+    ) -> Self {
+        let changes = &Changes::new(planned, index, findings);
         let Sorter { mut lists, updates, mut followers, .. } = Sorter::new(changes);
         let mut sentence =
             |verb, words: &str| lists.remove(&verb).map(|list| format!("{words} {}.", list.into_words(verb, changes)));

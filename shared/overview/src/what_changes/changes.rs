@@ -1,8 +1,9 @@
 //! What happens to each resource, as the summary says it.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, HashMap, HashSet};
 
 use plangate_catalog::summary::SummaryRule;
+use plangate_findings::Severity;
 use plangate_guardrails::index::{Directory, Entry, WorkspaceIndex};
 use plangate_guardrails::revisions::reads_as_revision;
 use plangate_plan::actions::Actions;
@@ -11,6 +12,7 @@ use plangate_plan::value::Value;
 use plangate_projection::{Attribute, ProjectionView, ResourceChange, Shown};
 
 use super::values::visible;
+use crate::findings::Finding;
 use crate::nouns;
 
 pub(super) type Resource<'a> = ResourceChange<'a, Value<'a>>;
@@ -45,6 +47,8 @@ pub(super) struct Changed<'c> {
     pub(super) shown: &'c Resource<'c>,
     pub(super) entry: &'c Entry,
     pub(super) verb: Verb,
+    /// Whether it has a critical or high finding.
+    pub(super) is_severe: bool,
 }
 
 impl<'c> Changed<'c> {
@@ -102,11 +106,27 @@ pub(super) struct Changes<'c> {
 }
 
 impl<'c> Changes<'c> {
-    pub(super) fn new(planned: &'c ProjectionView<'c>, index: &'c WorkspaceIndex<'c, 'c>) -> Self {
+    pub(super) fn new(
+        planned: &'c ProjectionView<'c>,
+        index: &'c WorkspaceIndex<'c, 'c>,
+        findings: &[Finding],
+    ) -> Self {
+        let severe =
+            findings.iter().filter(|finding| finding.severity <= Severity::High).flat_map(|finding| &finding.subjects);
+        let severe: HashSet<&str> = severe.map(|subject| subject.address.as_str()).collect();
+
         let directory = index.directory();
         let all = planned.resources.iter().zip(&index.plan.resources).zip(directory.entries());
         let all: Vec<_> = all
-            .filter_map(|((planned, shown), entry)| Some(Changed { planned, shown, entry, verb: Verb::of(planned)? }))
+            .filter_map(|((planned, shown), entry)| {
+                Some(Changed {
+                    planned,
+                    shown,
+                    entry,
+                    verb: Verb::of(planned)?,
+                    is_severe: severe.contains(entry.address.as_str()),
+                })
+            })
             .collect();
         let in_use =
             all.iter().filter(|one| !one.entry.is_deposed).map(|one| (one.entry.address.as_str(), *one)).collect();

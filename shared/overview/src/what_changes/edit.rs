@@ -10,6 +10,8 @@ const MAX_ITEMS: usize = 2;
 /// What is said first.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) enum Priority {
+    /// Its resource has a critical or high finding.
+    Severe,
     /// It changes what describes the type.
     Main,
     #[default]

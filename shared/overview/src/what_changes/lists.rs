@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use plangate_base::display::count;
+use plangate_base::display::{count, list_some};
 use plangate_catalog::summary::Importance;
 use plangate_guardrails::index::{Entry, Owner};
 
@@ -165,12 +165,16 @@ impl<'c> List<'c> {
             [only] if length >= Length::Named => format!("{} {}", only.noun, name(only).unwrap_or_default()),
             _ => counted(group.len(), group.first().map_or("", |first| &first.noun)),
         };
-        if length >= Length::Named && (2..=MAX_NAMES).contains(&group.len()) {
-            notes.push(group.iter().filter_map(name).collect::<Vec<_>>().join(", "));
+        let ends = matches!(verb, Verb::Destroy | Verb::Replace);
+        if length >= Length::Named && group.len() > 1 && (ends || group.len() <= MAX_NAMES) {
+            notes.push(list_some(group.iter().filter_map(name), MAX_NAMES));
         }
         if length == Length::Described && matches!(verb, Verb::Create | Verb::Replace) {
-            let mut all = group.iter().map(|item| resources::description(changes.of(item.entry()?)?, changes));
-            notes.extend(all.next().flatten().filter(|first| all.all(|other| other.as_ref() == Some(first))));
+            let changed: Vec<_> =
+                group.iter().map(|item| changes.of(item.entry()?)).collect::<Option<_>>().unwrap_or_default();
+            let mut all = changed.iter().map(|one| resources::description(*one, changes));
+            let common = all.next().flatten().filter(|first| all.all(|other| other.as_ref() == Some(first)));
+            notes.extend(common.or_else(|| resources::common_cause(&changed)));
         }
 
         let parts = group.iter().filter_map(|item| self.parts.get(item.entry()?.address.as_str())).flatten();
@@ -183,7 +187,7 @@ impl<'c> List<'c> {
             parts.iter().filter_map(|same| Some(counted(same.len(), &nouns::of_entry(same.first()?.entry)))).collect();
 
         words.extend((!notes.is_empty()).then(|| format!(" ({})", notes.join(": "))));
-        let with = if verb == Verb::Replace { "along with" } else { "with" };
+        let with = if ends { "along with" } else { "with" };
         words.extend((!counts.is_empty()).then(|| format!(" {with} {}", enumerate(&counts))));
         (words, group.len() + parts.iter().map(Vec::len).sum::<usize>())
     }

@@ -19,7 +19,7 @@ const MAX_CAUSES: usize = 2;
 /// The edits of an update or a replacement, without what only follows another change or is computed anew.
 pub(super) fn edits(changed: Changed<'_>, changes: &Changes<'_>) -> Edits {
     let Changed { planned, shown, entry, .. } = changed;
-    let rules = traffic::edits(changed, changes, ["adds ", "removes "]);
+    let rules = traffic::edits(changed, changes, traffic::VERBS);
     let has_rules = rules.is_some();
     let mut edits = normal(rules.unwrap_or_default());
     // `tags_all` has the tags that AWS gets.
@@ -117,11 +117,18 @@ pub(super) fn edits_of_owner(part: Changed<'_>, changes: &Changes<'_>) -> Edits 
         Verb::Destroy => statements::of_policy(verb, policy.former("policy")?, changes.directory),
         _ => statements::of_policy(verb, policy.known("policy")?, changes.directory),
     };
-    let specific = traffic::edits(part, changes, ["adds ", "removes "]).or_else(of_policy);
+    let specific = traffic::edits(part, changes, traffic::VERBS).or_else(of_policy);
     normal(
         specific
             .unwrap_or_else(|| vec![Edit::Part { verb, noun: part.noun(), description: description(part, changes) }]),
     )
+}
+
+/// Why resources are replaced, where their values differ.
+pub(super) fn common_cause(all: &[Changed<'_>]) -> Option<String> {
+    let causes = &all.first()?.planned.details.replaced_by;
+    let is_common = !causes.is_empty() && all.iter().all(|one| one.planned.details.replaced_by == *causes);
+    is_common.then(|| format!("new {}", list_some(causes.iter().map(|path| code(top(path))), MAX_CAUSES)))
 }
 
 /// What stands in parentheses after a resource: why it is replaced, or what describes it.

@@ -42,12 +42,16 @@ impl<'c> Sorter<'c> {
         } else if verb != Verb::Forget
             && let Some(owner) = self.configured_by(entry)
         {
-            self.updates.add(Item::of_owner(owner), resources::edits_of_owner(changed, self.changes));
+            self.updates.add(Item::of_owner(owner), changed, resources::edits_of_owner(changed, self.changes));
         } else if verb != Verb::Create || !self.is_said_by_attachment(entry) {
             let mut item = Item::new(changed);
             if verb == Verb::Create && self.changes.directory.holders(entry).is_some() {
                 // Its new role is named instead.
                 item.rank.0 = Importance::Minor;
+            }
+            if entry.hides_owner() {
+                // "A policy" or "a rule" says too little without its owner.
+                item.noun = plangate_catalog::noun(&entry.kind);
             }
             self.lists.entry(verb).or_default().add(item);
         }
@@ -71,14 +75,14 @@ impl<'c> Sorter<'c> {
         let stands_alone =
             changed.entry.is_part() && changed.rule().is_some_and(|rule| rule.importance == Importance::Low);
         match (self.changes.directory.holders(changed.entry), self.configured_by(changed.entry)) {
-            _ if is_retagged || stands_alone => self.updates.add(Item::new(changed), edits),
+            _ if is_retagged || stands_alone => self.updates.add(Item::new(changed), changed, edits),
             (Some(holders), _) => {
-                holders.into_iter().for_each(|holder| self.updates.add(Item::of_owner(holder), edits.clone()))
+                holders.into_iter().for_each(|holder| self.updates.add(Item::of_owner(holder), changed, edits.clone()))
             }
             (_, Some(owner)) => {
-                self.updates.add(Item::of_owner(owner), resources::within_owner(changed, edits, self.changes))
+                self.updates.add(Item::of_owner(owner), changed, resources::within_owner(changed, edits, self.changes))
             }
-            _ => self.updates.add(Item::new(changed), edits),
+            _ => self.updates.add(Item::new(changed), changed, edits),
         }
     }
 
@@ -95,7 +99,9 @@ impl<'c> Sorter<'c> {
         }
         match self.changes.directory.owner(entry)? {
             Owner::Likely(_) => None,
-            Owner::Known(owner) if owner.name.is_none() => self.configured_by(owner).or(Some(Owner::Known(owner))),
+            Owner::Known(owner) if self.changes.directory.unique_name(owner).is_none() => {
+                self.configured_by(owner).or(Some(Owner::Known(owner)))
+            }
             owner => Some(owner),
         }
     }

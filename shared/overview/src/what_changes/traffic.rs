@@ -1,15 +1,16 @@
 //! The rules of a security group in few words: "adds ingress from `lb` on port 3000".
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
 use plangate_plan::value::Value;
 
 use super::changes::{Changed, Changes};
-use super::edit::Edit;
+use super::edit::{Edit, Edits, Priority};
 use super::values::{elements, short, sides, visible};
 use crate::compare::UNKNOWN;
 use crate::nouns;
 
+pub(super) const VERBS: [&str; 2] = ["adds ", "removes "];
 const LISTS: [&str; 2] = ["ingress", "egress"];
 const PEERS: [&str; 10] = [
     "cidr_blocks",
@@ -74,6 +75,23 @@ pub(super) fn edits(changed: Changed<'_>, changes: &Changes<'_>, [adds, removes]
         }
     }
     Some(edits).filter(|edits| !edits.is_empty())
+}
+
+/// Drops the traffic that one rule of a group loses and another gains, as all do after an entry in the middle of a list.
+pub(super) fn fold_moves(edits: &mut Edits) {
+    let traffic = |edit: &Edit, verb: &str| {
+        let Edit::Item { start, item, .. } = edit else { return None };
+        let route = start.strip_prefix(verb).filter(|route| LISTS.iter().any(|list| route.starts_with(list)))?;
+        Some((route.to_owned(), item.clone()))
+    };
+    let [added, removed] =
+        VERBS.map(|verb| edits.iter().filter_map(|(_, edit)| traffic(edit, verb)).collect::<HashSet<_>>());
+    if added.is_disjoint(&removed) {
+        return;
+    }
+    let is_moved = |one: &(String, String)| added.contains(one) && removed.contains(one);
+    edits.retain(|(_, edit)| !VERBS.iter().any(|verb| traffic(edit, verb).as_ref().is_some_and(is_moved)));
+    edits.push((Priority::Normal, Edit::Other("moves existing rules between resources".to_owned())));
 }
 
 fn flows(resource: &Value<'_>, changed: Changed<'_>, changes: &Changes<'_>) -> Option<Vec<Flow>> {

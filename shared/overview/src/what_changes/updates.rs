@@ -5,9 +5,10 @@ use std::collections::{HashMap, HashSet};
 use plangate_base::display::{capital, count};
 use plangate_guardrails::index::Owner;
 
-use super::changes::{Changes, Verb};
+use super::changes::{Changed, Changes, Verb};
 use super::edit::{Edits, Priority, in_words};
 use super::lists::{Item, List};
+use super::traffic;
 use crate::group::split;
 
 /// How many kinds of change have a sentence of their own, and the room for all of them.
@@ -25,7 +26,11 @@ pub(super) struct Updates<'c> {
 }
 
 impl<'c> Updates<'c> {
-    pub(super) fn add(&mut self, item: Item<'c>, edits: Edits) {
+    pub(super) fn add(&mut self, item: Item<'c>, source: Changed<'_>, mut edits: Edits) {
+        // Among many rules or roles, the dangerous one must not be the one that is only counted.
+        for (priority, _) in edits.iter_mut().filter(|(priority, _)| source.is_severe && *priority != Priority::Minor) {
+            *priority = Priority::Severe;
+        }
         let key = match item.object {
             Owner::Known(entry) | Owner::Likely(entry) => ("", entry.address.as_str()),
             Owner::Outside(kind, text) => (kind, text),
@@ -41,13 +46,17 @@ impl<'c> Updates<'c> {
     }
 
     pub(super) fn into_sentences(mut self, changes: &Changes<'_>) -> Vec<String> {
+        for (_, edits) in self.objects.iter_mut().filter(|(item, _)| item.resources > 1) {
+            traffic::fold_moves(edits);
+        }
         // Several parts of an object can get the same tag.
         for (_, edits) in self.objects.iter_mut().filter(|(_, edits)| edits.len() > 1) {
             let mut seen = HashSet::new();
             edits.retain(|(priority, edit)| *priority != Priority::Minor || seen.insert(edit.clone()));
         }
-        self.objects
-            .sort_by_key(|(item, edits)| (edits.iter().all(|(priority, _)| *priority == Priority::Minor), item.rank));
+        self.objects.sort_by_key(|(item, edits)| {
+            (!is_severe(edits), edits.iter().all(|(priority, _)| *priority == Priority::Minor), item.rank)
+        });
 
         let kinds = self.kinds_of_change();
         let (mut sentences, mut others) = (Vec::<String>::new(), Vec::new());
@@ -81,7 +90,7 @@ impl<'c> Updates<'c> {
     /// The objects with the same edits, or with edits that differ only in their values.
     fn kinds_of_change(&self) -> Vec<(Vec<&Item<'c>>, Edits)> {
         let similar = split(self.objects.iter().collect(), |&(_, edits)| {
-            edits.iter().map(|(_, edit)| edit.shape()).collect::<Vec<_>>()
+            (is_severe(edits), edits.iter().map(|(_, edit)| edit.shape()).collect::<Vec<_>>())
         });
         let groups = similar.into_iter().flat_map(|objects| {
             let variants = split(objects, |&(_, edits)| edits);
@@ -100,6 +109,10 @@ impl<'c> Updates<'c> {
         });
         kinds.collect()
     }
+}
+
+fn is_severe(edits: &Edits) -> bool {
+    edits.iter().any(|(priority, _)| *priority == Priority::Severe)
 }
 
 fn subject(items: &[&Item<'_>], changes: &Changes<'_>) -> String {
