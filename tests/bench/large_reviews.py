@@ -13,7 +13,8 @@ from typing import NamedTuple
 from . import large_plans
 
 CHANGES, ROUNDS = 6000, 5
-MAX_AGAINST_JQ, MAX_MEMORY_BY_SIZE, MAX_GROWTH = 1.0, 4.0, 12.0
+MAX_MEMORY_BY_SIZE, MAX_GROWTH = 4.0, 12.0
+MAX_AGAINST_JQ = {"fleet": 1.0, "retentions": 1.3, "ports": 2.4}
 
 
 class Usage(NamedTuple):
@@ -51,8 +52,8 @@ def main(review: str) -> int:
             size = pathlib.Path(whole).stat().st_size
             print(f"{kind}, {size / 1e6:.0f} MB: {large.cpu_seconds:.2f} s and {large.peak_bytes / 1e6:.0f} MB, jq {jq.cpu_seconds:.2f} s")
             figures.append((f"{kind}: time for ten times the changes", large.cpu_seconds / small.cpu_seconds, MAX_GROWTH))
+            figures.append((f"{kind}: time against jq", large.cpu_seconds / jq.cpu_seconds, MAX_AGAINST_JQ[kind]))
             if kind == "fleet":
-                figures.append((f"{kind}: time against jq", large.cpu_seconds / jq.cpu_seconds, MAX_AGAINST_JQ))
                 figures.append((f"{kind}: memory against the plan's size", large.peak_bytes / size, MAX_MEMORY_BY_SIZE))
 
     for name, figure, bound in figures:
