@@ -54,7 +54,7 @@ use crate::exit;
 /// The command line of plangate.
 #[derive(Debug, Parser)]
 #[command(name = "plangate", version = plangate_release::told(), about, arg_required_else_help = true, max_term_width = 100)]
-#[command(after_help = help::SHORT_FOOTER, after_long_help = exit::HELP)]
+#[command(after_long_help = exit::HELP)]
 pub(crate) struct Cli {
     /// URL of the plangate API [env: PLANGATE_API]
     // clap does not read the variable itself, because it would then count as an argument in usage messages.
@@ -76,7 +76,8 @@ impl Cli {
     /// Reads the arguments of this process. Ends it with a message if they are invalid, and after `--help`.
     pub(crate) fn of_process() -> Self {
         let arguments = other_tools::with_two_dashes(std::env::args_os());
-        let mut command = help::grouped(Self::command());
+        let is_long = arguments.iter().any(|argument| argument == "--help" || argument == "help");
+        let mut command = if is_long { help::long(Self::command()) } else { help::short(Self::command()) };
         let parsed = command.try_get_matches_from_mut(&arguments).and_then(|matches| Self::from_arg_matches(&matches));
         parsed.unwrap_or_else(|error| other_tools::explained(error, &arguments, &mut command).exit())
     }

@@ -1,6 +1,17 @@
-//! The top-level help: the everyday commands, an example, and then the names of all other commands.
+//! The top-level help. `plangate` and `-h` fit a small terminal. `--help` has every command, an example, the options and the exit codes.
 
 use clap::Command;
+
+/// The commands of the short help, by group.
+const FIRST: [(&str, &[&str]); 2] = [
+    ("Without an installation", &["review"]),
+    ("Every day", &["status", "propose", "show", "approve", "reject", "console"]),
+];
+
+const SHORT_FOOTER: &str = "\
+Start with:  plangate review tfplan
+
+All commands, options and exit codes:  plangate --help";
 
 /// The commands that the help lists with their summaries, in order.
 const EVERYDAY: [&str; 12] =
@@ -21,26 +32,33 @@ const EXAMPLE: &str = "  plangate review tfplan            # review a local plan
   plangate propose -w shop --watch  # plan this directory in workspace shop
   plangate approve RUN --watch      # a teammate approves, and plangate applies";
 
-/// The end of `-h`. `--help` ends with the exit codes and the environment variables instead.
-pub(crate) const SHORT_FOOTER: &str = "\
-Run `plangate COMMAND --help` for details about a command, and `plangate --help`
-for exit codes and environment variables.";
-
 /// The width of an everyday command's name, with the spaces after it.
 const NAME_WIDTH: usize = 9;
 /// The width of a group's title, with its colon and the spaces after it.
 const TITLE_WIDTH: usize = 13;
 
-/// Gives the top-level command its help layout.
-pub(crate) fn grouped(command: Command) -> Command {
+/// Gives the top-level command the layout of `plangate` and `-h`.
+pub(crate) fn short(command: Command) -> Command {
+    let groups = FIRST.map(|(title, names)| with_summaries(&command, title, names)).join("\n");
+    command.help_template(format!("{{about-with-newline}}\n{{usage-heading}} {{usage}}\n\n{groups}\n{SHORT_FOOTER}"))
+}
+
+fn with_summaries(command: &Command, title: &str, names: &[&str]) -> String {
     let (header, literal) = (*command.get_styles().get_header(), *command.get_styles().get_literal());
 
-    let mut commands = format!("{header}Everyday commands:{header:#}\n");
-    for command in EVERYDAY.iter().filter_map(|name| command.find_subcommand(name)) {
+    let mut text = format!("{header}{title}:{header:#}\n");
+    for command in names.iter().filter_map(|name| command.find_subcommand(name)) {
         let about = command.get_about().map(ToString::to_string).unwrap_or_default();
-        commands += &format!("  {literal}{:<NAME_WIDTH$}{literal:#}{about}\n", command.get_name());
+        text += &format!("  {literal}{:<NAME_WIDTH$}{literal:#}{about}\n", command.get_name());
     }
+    text
+}
 
+/// Gives it the layout of `--help`.
+pub(crate) fn long(command: Command) -> Command {
+    let (header, literal) = (*command.get_styles().get_header(), *command.get_styles().get_literal());
+
+    let mut commands = with_summaries(&command, "Everyday commands", &EVERYDAY);
     commands += &format!("\n{header}Example:{header:#}\n{EXAMPLE}\n");
 
     commands += &format!("\n{header}Other commands:{header:#}\n");
@@ -64,7 +82,7 @@ mod tests {
 
     /// The output of `-h` and of `--help`.
     fn helps() -> [String; 2] {
-        [grouped(Cli::command()).render_help().to_string(), grouped(Cli::command()).render_long_help().to_string()]
+        [short(Cli::command()).render_help().to_string(), long(Cli::command()).render_long_help().to_string()]
     }
 
     #[test]
@@ -74,30 +92,29 @@ mod tests {
             command.get_subcommands().filter(|command| !command.is_hide_set()).map(Command::get_name).collect();
         expected.sort_unstable();
 
-        for help in helps() {
-            // The first two paragraphs are the description and the usage.
-            let sections: Vec<&str> = help.split("\n\n").collect();
-            let everyday = sections[2].strip_prefix("Everyday commands:\n").expect(&help);
-            let example = sections[3].strip_prefix("Example:\n").expect(&help);
-            let others = sections[4].strip_prefix("Other commands:\n").expect(&help);
+        let [_, help] = helps();
+        // The first two paragraphs are the description and the usage.
+        let sections: Vec<&str> = help.split("\n\n").collect();
+        let everyday = sections[2].strip_prefix("Everyday commands:\n").expect(&help);
+        let example = sections[3].strip_prefix("Example:\n").expect(&help);
+        let others = sections[4].strip_prefix("Other commands:\n").expect(&help);
 
-            let mut named = Vec::new();
-            for line in everyday.lines() {
-                let (name, summary) = line.trim_start().split_once(' ').expect(line);
-                let about = command.find_subcommand(name).and_then(Command::get_about).expect(line);
-                assert_eq!(summary.trim_start(), about.to_string());
-                named.push(name);
-            }
-            assert!((10..=14).contains(&named.len()), "{help}");
-
-            for name in ["review", "propose", "approve"] {
-                assert!(example.contains(&format!("plangate {name} ")), "{help}");
-            }
-
-            named.extend(others.lines().flat_map(|line| line.split_once(':').expect(line).1.trim_start().split(", ")));
-            named.sort_unstable();
-            assert_eq!(named, expected);
+        let mut named = Vec::new();
+        for line in everyday.lines() {
+            let (name, summary) = line.trim_start().split_once(' ').expect(line);
+            let about = command.find_subcommand(name).and_then(Command::get_about).expect(line);
+            assert_eq!(summary.trim_start(), about.to_string());
+            named.push(name);
         }
+        assert!((10..=14).contains(&named.len()), "{help}");
+
+        for name in ["review", "propose", "approve"] {
+            assert!(example.contains(&format!("plangate {name} ")), "{help}");
+        }
+
+        named.extend(others.lines().flat_map(|line| line.split_once(':').expect(line).1.trim_start().split(", ")));
+        named.sort_unstable();
+        assert_eq!(named, expected);
     }
 
     #[test]

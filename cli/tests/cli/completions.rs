@@ -125,6 +125,6 @@ fn without_a_command_the_help_is_shown_also_if_the_api_is_set() {
     for api in [None, Some(closed.as_str())] {
         let said = run(api, &[], &[]);
         assert_eq!(said.code, 2, "{said:?}");
-        assert!(said.err.contains("\nEveryday commands:\n  review "), "{said:?}");
+        assert!(said.err.contains("\n  review "), "{said:?}");
     }
 }

@@ -62,6 +62,14 @@ fn help(words: &[&str], text: &mut String) {
 }
 
 #[test]
+fn the_short_help_fits_a_terminal_of_24_lines() {
+    let short = run(None, &["-h"], &[]).out;
+    assert!(short.lines().count() < 24, "{short}");
+    assert_eq!(run(None, &[], &[]).err, short);
+    compare("short-help", &short);
+}
+
+#[test]
 fn the_help_of_every_command_is_reviewed() {
     let mut text = String::new();
     help(&[], &mut text);
