@@ -106,7 +106,7 @@ impl RunTable<'_> {
             workspace_name(run, self.names),
             size(run),
             age(run.proposed_at.seconds_until(self.now)),
-            run.proposer.listed(),
+            run.listed_author(),
             decided(run),
         ]
     }

@@ -142,7 +142,7 @@ impl<'a> Reader<'a> {
     /// A run, with the step that `choose` returns.
     pub(super) fn run(&self, view: &RunView, choose: impl Fn(&Adviser<'_>, &RunId) -> NextStep) -> Entry {
         let run = &view.run;
-        let proposer = run.proposer.listed();
+        let proposer = run.listed_author();
         let mut parts = vec![run.qualified(&run.status_in_words())];
         parts.extend(run.on_merge.as_ref().map(|on_merge| format!("#{}", on_merge.pull_request.number)));
         parts.extend(run.failure.as_ref().map(|failure| failure.reason.code().to_owned()));

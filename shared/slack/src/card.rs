@@ -1,6 +1,6 @@
 //! What the cards of one run and of several have in common: their first line, their notification, and how much they show.
 
-use plangate_base::display::{capital, inert, list_some, truncate};
+use plangate_base::display::{capital, inert, truncate};
 use plangate_base::purpose::PullRequestId;
 use plangate_overview::{Fact, FactKind, Severity, Weight, describe_omitted, severity_sign};
 use plangate_records::run::Run;
@@ -17,7 +17,6 @@ const PHONE_COLUMNS: usize = 50;
 pub(crate) const PRESS_REVIEW: &str = "This is only a summary. Press Review to read the whole plan and decide.";
 
 const MAX_TITLE_CHARS: usize = 150;
-const MAX_NAMED_AUTHORS: usize = 3;
 /// For each part of a row of a summary.
 const MAX_SUMMARY_CHARS: usize = 300;
 /// About as many as Slack takes. Only the first have their place.
@@ -34,14 +33,7 @@ pub(crate) fn heading(run: &Run, fallback: &str) -> Vec<Value> {
 
 /// Returns the end of the first line of a card that waits.
 pub(crate) fn proposer(run: &Run) -> Value {
-    // Until the merge, the proposer is the job of the pull request.
-    let names = match run.proposer.changed_by.as_slice() {
-        authors @ [_, ..] if run.awaits_merge() => {
-            list_some(authors.iter().map(ToString::to_string), MAX_NAMED_AUTHORS)
-        }
-        _ => run.proposer.listed(),
-    };
-    text(&format!(" · {names}"))
+    text(&format!(" · {}", run.listed_author()))
 }
 
 fn title(run: &Run) -> Option<String> {

@@ -130,7 +130,7 @@ impl RunLines {
                 status: Badge::from_run(run),
                 workspace: names.get_key_value(run.workspace.as_str()).map(|(id, name)| Link::workspace(id, name)),
                 pull_request: Link::pull_request_of(run),
-                proposer: run.proposer.listed(),
+                proposer: run.listed_author(),
                 proposed: Time::from_now(run.proposed_at, now),
                 counts: run.change_counts(),
                 finding: gravest.as_ref().map(FindingLine::new),

@@ -1,5 +1,7 @@
 //! The status of a run in words for people. Every surface uses these words, and adds its own details and markup.
 
+use plangate_base::display::list_some;
+
 use crate::run::Run;
 use crate::run::drift::DriftStatus;
 use crate::run::lifecycle::Status;
@@ -57,6 +59,16 @@ impl Status {
 }
 
 impl Run {
+    /// Whose change it is, as lists say it. Until its merge, the proposer of a pull request's run is only the CI job.
+    #[must_use]
+    pub fn listed_author(&self) -> String {
+        const MAX_NAMES: usize = 3;
+        match self.proposer.changed_by.as_slice() {
+            authors @ [_, ..] if self.awaits_merge() => list_some(authors.iter().map(ToString::to_string), MAX_NAMES),
+            _ => self.proposer.listed(),
+        }
+    }
+
     /// Words about the run, which begin with `partial: ` if its plan targets or excludes addresses.
     #[must_use]
     pub fn qualified(&self, words: &str) -> String {

@@ -294,7 +294,7 @@ pub(crate) fn change_name(run: &Run) -> String {
     let planned_for = run.on_merge.as_ref().map(|on_merge| &on_merge.pull_request);
     match run.pull_request().map(|source| &source.id).or(planned_for) {
         Some(id) => format!("#{}", id.number),
-        None => format!("a change by {}", run.proposer.listed()),
+        None => format!("a change by {}", run.listed_author()),
     }
 }
 
