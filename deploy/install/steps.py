@@ -12,6 +12,8 @@ from ..container import engines
 from ..journal import Journal
 from ..preflight import checks, uploads
 from ..settings import Settings, read, save
+from ..try_out import controls
+from ..try_out.steps import NAME as SAMPLE_WORKSPACE
 from ..try_out.steps import NeedsSecondPerson, try_out
 from . import (
     administrator,
@@ -76,6 +78,14 @@ def _sample_run(one: Installation) -> None:
     else:
         one.to_do += [ToDo("reach-registry", f"The sample run could not download a provider. {each.advice}") for each in faults]
     one.journal.write({SAMPLE: None})
+
+
+def _restore_sample_control(one: Installation) -> None:
+    """The sample runs of releases before 0.8, and one that was killed, have left it relaxed."""
+    for workspace in one.workspaces:
+        if workspace.name == SAMPLE_WORKSPACE and workspace.name not in one.settings.workspaces and controls.is_relaxed(workspace.document):
+            controls.restore(one.administrator(), workspace.identity)
+            say(f"restored `distinct_approver` in the workspace `{SAMPLE_WORKSPACE}`, which a sample run had turned off")
 
 
 def _connect_repositories(one: Installation) -> None:
@@ -200,6 +210,7 @@ def install(account: Account, settings: Settings, options: Options) -> dict[str,
     environment.write(account.region, stack)
     _write_people(one, stack)
     _connect_repositories(one)
+    _restore_sample_control(one)
     # It stays due until the first installation has got here, however often that was interrupted.
     is_new = is_new or (options.sample and SAMPLE in one.journal.entries)
     if options.sample and SAMPLE in one.journal.entries:

@@ -16,10 +16,11 @@ from company import organization_policy
 from deploy import DeployError
 from deploy.account import Account
 from deploy.install import steps as install
+from deploy.install.workspaces import Workspace
 from deploy.onboard import CommandFailed
 from deploy.release import ROOT, Release
 from deploy.settings import Settings
-from deploy.try_out import diagnosis, sample, steps
+from deploy.try_out import controls, diagnosis, sample, steps
 from local import deploy
 from local.slack import CHANNEL, Slack
 from local.stack import REGION, Stack
@@ -56,6 +57,11 @@ def test_the_sample_run_says_what_works_and_what_does_not(
                 said.append(capsys.readouterr().out)
             return said[-1]
 
+        administrator = steps.Administrator(account, gate.administrator, gate.api, deploy.binary("plangate", "dev"))
+
+        def sample_workspace() -> dict[str, Any]:
+            return next(each for each in administrator.ask("workspace", "list")["documents"] if each["spec"]["name"] == steps.NAME)
+
         # The mirror lacks the provider. The command reports that everything else works.
         said: list[str] = []
         write_resource = sample.write_resource
@@ -65,6 +71,7 @@ def test_the_sample_run_says_what_works_and_what_does_not(
             assert f"  ok      {part}: " in said[0], said[0]
         assert "  FAILED  registry: " in said[0] and "init-failed" in said[0] and "=> Let the runner's subnets reach" in said[0]
         assert "Slack: not tested" in said[0]
+        assert not controls.is_relaxed(sample_workspace())
 
         def with_provider(folder: pathlib.Path, _: str) -> pathlib.Path:
             folder.mkdir()
@@ -89,15 +96,23 @@ def test_the_sample_run_says_what_works_and_what_does_not(
         assert "everything works" in text
 
         # Afterwards nobody has rights in the workspace, it is frozen, and its state is empty.
-        administrator = steps.Administrator(account, gate.administrator, gate.api, deploy.binary("plangate", "dev"))
         assert "was not deleted" not in "".join(said)
         assert [administrator.ask(kind, "list")["documents"] for kind in ("grant", "principal")] == [[], []]
-        workspace, = [each for each in administrator.ask("workspace", "list")["documents"] if each["spec"]["name"] == steps.NAME]
+        workspace = sample_workspace()
+        assert not controls.is_relaxed(workspace)
+        assert steps.TITLE in json.dumps(slack.messages, default=str)
         assert administrator.ask("workspace", "get", workspace["id"])["document"]["lock"]["frozen"]
         state = stack.client("s3").get_object(Bucket=workspace["spec"]["state"]["bucket"], Key=workspace["spec"]["state"]["key"])["Body"].read()
         assert json.loads(state)["resources"] == []
         secrets = [{"Key": "Name", "Option": "Contains", "Values": [workspace["id"]]}]
         assert stack.client("ssm").describe_parameters(ParameterFilters=secrets)["Parameters"] == []
+
+        # An upgrade restores what an earlier release has left relaxed, but not in a team's own workspace.
+        steps.TryOut(account, {}, engine, administrator, workspace["id"], tmp_path).configure(None)
+        for name, stays in (("shop", True), (steps.NAME, False)):
+            found = [Workspace(name, {}, workspace["id"], sample_workspace())]
+            install._restore_sample_control(SimpleNamespace(workspaces=found, settings=settings, administrator=lambda: administrator))
+            assert controls.is_relaxed(sample_workspace()) == stays
 
 
 def test_only_the_rights_for_the_sample_run_are_deleted(tmp_path: pathlib.Path, capsys: pytest.CaptureFixture[str]) -> None:

@@ -1,5 +1,6 @@
 """The sample run, step by step. Each step shows that some parts of the deployment work, or says which one does not."""
 
+import contextlib
 import dataclasses
 import json
 import pathlib
@@ -15,12 +16,13 @@ from ..onboard import ELSEWHERE, Administrator, CommandFailed, complete
 from ..preflight.findings import ERRORS
 from ..release import Release
 from ..settings import Settings
-from . import diagnosis, sample
+from . import controls, diagnosis, sample
 from .diagnosis import Fault
 
 NAME = "try-out"
 ACTIONS = ["read", "read-logs", "propose", "destroy", "approve"]
 REASON = "the workspace is only for `plangate-install try-out`"
+TITLE = "Test of the installation"
 WAITING, ENDED = "awaiting_approval", ("no_changes", "planned", "applied", "rejected", "expired", "failed", "canceled")
 # A task that cannot reach AWS stops after some minutes.
 SECONDS, SLACK_SECONDS = 1800, 60
@@ -154,8 +156,7 @@ class TryOut:
             if not failed.change and failed.reason != ELSEWHERE[0]:
                 raise
             way = f"Ask that administrator to run `plangate config accept {failed.change}`" if failed.change else "Sign in as a person who administers plangate"
-            raise NeedsSecondPerson(f"the {kind} for the sample run needs a second administrator. {way}, then run `plangate-install try-out`. No second "
-                                    f"administrator is needed if you already have the permissions {', '.join(ACTIONS)} in the workspace `{NAME}`") from None
+            raise NeedsSecondPerson(f"the {kind} for the sample run needs a second administrator. {way}, then run `plangate-install try-out`") from None
 
     def configure(self, channel: str | None) -> None:
         """Sets the engine and the channel for Slack, and lets one person propose and approve."""
@@ -209,7 +210,7 @@ class TryOut:
     def sample(self, channel: str | None) -> None:
         """Creates and destroys a resource that exists only in the state."""
         folder = sample.write_resource(self.folder / "sample")
-        planned = self.expect(self.run(folder), WAITING)
+        planned = self.expect(self.run(folder, "--message", f"{TITLE}: create a sample resource"), WAITING)
         self.works("image", f"a task started, with {self.engine['name']} {self.engine['version']}")
         self.works("network", "the runner reached S3, KMS and Parameter Store")
         if channel:
@@ -222,13 +223,14 @@ class TryOut:
                 raise Stopped(Fault("logs", f"the {phase} log of the run {applied['id']} is empty",
                                     "See the log group /GATE/runner, and docs/operate/monitoring.md"))
         self.works("logs", f"plangate log {applied['id']} plan, plangate log {applied['id']} apply")
-        self.applied(self.run(folder, "--destroy"))
+        self.applied(self.run(folder, "--destroy", "--message", f"{TITLE}: destroy the sample resource"))
         self.works("destroy", "the sample resource was destroyed")
 
     def registry(self) -> Fault | None:
         """Downloads a small provider, in a run that only plans. Returns why that fails."""
         registry = sample.REGISTRIES[self.engine["name"]]
-        found = self.run(sample.write_provider(self.folder / "provider", self.engine["name"]), "--plan-only")
+        found = self.run(sample.write_provider(self.folder / "provider", self.engine["name"]), "--plan-only",
+                         "--message", f"{TITLE}: download a provider")
         if found["status"] in ("planned", "no_changes") or sample.DOWNLOADED in (found.get("failure") or {}).get("detail", ""):
             self.works("registry", f"the runner downloaded {sample.PROVIDER} {sample.VERSION} from {registry}")
             return None
@@ -263,10 +265,11 @@ def try_out(account: Account, settings: Settings, release: Release, program: pat
     if not in_installer:
         say("\nthe sample run takes about ten minutes in AWS:")
     tolerated = []
-    with tempfile.TemporaryDirectory(prefix="plangate-try-out-") as folder:
+    with tempfile.TemporaryDirectory(prefix="plangate-try-out-") as folder, contextlib.ExitStack() as cleanup:
         one = TryOut(account, parameters | outputs, engine, administrator, identity, pathlib.Path(folder), is_quiet=in_installer)
         one.permit()
         one.configure(channel)
+        cleanup.callback(controls.restore, administrator, identity)
         one.thaw()
         account.client("ssm").put_parameter(**secret, Value=secrets.token_hex(16), Type="SecureString", KeyId=made["SealedKeyArn"], Overwrite=True)
         try:

@@ -73,7 +73,10 @@ impl ExceptionRows<'_> {
                     ("until", Some(span.restored.as_ref().map_or_else(|| "not restored".into(), when))),
                     ("approved runs", runs.is_empty().then(|| "none".into())),
                 ]);
-                facts.extend(runs.iter().map(|run| ("approved runs".into(), run.to_string())));
+                facts.extend(runs.iter().map(|run| {
+                    let purpose = run.facts.purpose.as_ref().map(|message| format!(": {}", message.subject()));
+                    ("approved runs".into(), format!("{}{}", run.run, purpose.unwrap_or_default()))
+                }));
                 (
                     if span.is_unknown() { UNKNOWN } else { RELAXED },
                     Section::new(format!("{}: {}", self.name(workspace), span.control), facts),

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::ids::WorkspaceId;
 use plangate_records::config::DocumentKind;
 use serde::{Serialize, Serializer};
 
@@ -28,7 +28,8 @@ pub(super) enum Exception<'d> {
         #[serde(flatten)]
         span: RelaxedSpan,
         /// The approved runs of the period in it.
-        runs: Vec<&'d RunId>,
+        #[serde(serialize_with = "run_ids")]
+        runs: Vec<&'d Decision>,
     },
     /// Findings were approved, and no event has their severities.
     NotRecorded(ExceptionalRun<'d>),
@@ -42,6 +43,10 @@ pub(super) struct ExceptionalRun<'d> {
 
 fn run_id<S: Serializer>(decision: &&Decision, serializer: S) -> Result<S::Ok, S::Error> {
     decision.run.serialize(serializer)
+}
+
+fn run_ids<S: Serializer>(decisions: &[&Decision], serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.collect_seq(decisions.iter().map(|decision| &decision.run))
 }
 
 /// Returns the exceptions of a period in these `workspaces`, or in all. `decisions` are those of all times.
@@ -85,8 +90,7 @@ pub(super) fn find<'d>(
         let mut spans = [policies.spans(chains, workspace)?, signature_spans(own)].concat();
         spans.sort_by_key(|span| span.relaxed.at);
         for span in spans {
-            let runs =
-                Vec::from_iter(own.iter().filter(|run| span.contains(run) && is_in_period(run)).map(|run| &run.run));
+            let runs = Vec::from_iter(own.iter().filter(|run| span.contains(run) && is_in_period(run)).copied());
             if !runs.is_empty() || period.overlaps(span.relaxed.at, span.end()) {
                 found.push(Exception::RelaxedControl { workspace: workspace.clone(), span, runs });
             }

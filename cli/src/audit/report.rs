@@ -163,7 +163,7 @@ fn read(folder: &ExportFolder, args: &AuditReport, live_bucket: Option<String>) 
     for exception in &exceptions {
         let Exception::RelaxedControl { span, runs, .. } = exception else { continue };
         for run in runs {
-            relaxed_controls.entry((*run).clone()).or_default().insert(span.control.clone());
+            relaxed_controls.entry(run.run.clone()).or_default().insert(span.control.clone());
         }
     }
     let exceptions = serde_json::json!(exceptions);
