@@ -25,7 +25,7 @@ ON_MERGE_EXPIRY_SECONDS = 7 * 24 * 3600
 # Database restores and cluster upgrades take hours, and stopping one costs more than waiting.
 APPLY_MINUTES = 6 * 60
 # The fields of `pull_requests` that are on in a new workspace, each with the first record format that has it.
-MERGE_RULES = {"propose_on_merge": 3, "reviewer_may_merge": 6, "reviewer_may_merge_bots": 7}
+MERGE_RULES = {"propose_on_merge": 3, "reviewer_may_merge": 6, "reviewer_may_merge_bots": 7, "critical_needs_reason": 8}
 # The value of `pull_requests.apply` that new workspaces get, and the first record format that has it.
 ON_MERGE, ON_MERGE_FORMAT = "on-merge", 7
 # The first record format that has `old_state`.

@@ -101,6 +101,7 @@ def test_a_new_workspace_with_pull_requests_lets_the_reviewer_merge_and_its_plan
 
 
 @pytest.mark.parametrize(("own", "more", "record_format", "rules"), [
+    ({}, {}, 8, NEW_RULES | {"critical_needs_reason": True}),
     ({}, {}, 7, NEW_RULES),
     ({}, {"beside": {"key": "a"}}, 7, NEW_RULES),
     ({"propose_on_merge": True}, {}, 7, NEW_RULES),

@@ -34,6 +34,9 @@ pub(crate) const FORK: &str = "Pull requests from forks are not planned, because
 
 const MERGE_PROPOSES: &str = "This workspace can only be applied after the merge, which proposes the apply.";
 
+const NEEDS_REASON: &str =
+    "This plan has critical findings. Post the command again, and say after the digest why you accept them.";
+
 const HELP: &str = "`/plangate plan` makes a new plan, `/plangate apply` proposes to apply the latest commit, and `/plangate cancel` \
                     cancels that, and withdraws its merge. `/plangate apply --urgent REASON` moves to the front of the queue, and `/plangate renew` plans an expired \
                     apply again. `/plangate accept` proposes to make a commit without changes the current configuration, and \
@@ -193,8 +196,12 @@ impl CommandInterpreter<'_> {
         match command.verb {
             Verb::Approve => {
                 let (workspace, projection) = command.approval(&known).map_err(explain)?;
-                let run = self.decidable(caller, workspace.id)?.id.clone();
-                Ok(one(&workspace, Action::Approve { run, projection }))
+                let run = self.decidable(caller, workspace.id)?;
+                let needs_reason = self.situation.rules(workspace.id).is_some_and(|rules| rules.critical_needs_reason);
+                if needs_reason && run.may_have_critical_finding() && command.approval_reason().is_none() {
+                    return Err(NEEDS_REASON.to_owned());
+                }
+                Ok(one(&workspace, Action::Approve { run: run.id.clone(), projection }))
             }
             Verb::Reject => {
                 let (workspace, reason) = command.rejection(&known).map_err(explain)?;

@@ -101,7 +101,7 @@ impl CommandExecutor<'_> {
             };
             match result {
                 Ok(run) => {
-                    done.entry(text(action, run.as_ref()).to_owned()).or_default().push(name);
+                    done.entry(text(command, action, run.as_ref()).to_owned()).or_default().push(name);
                     match run {
                         Some(run) => situation.add(run),
                         None => situation.release(workspace, self.id),
@@ -183,8 +183,9 @@ impl CommandExecutor<'_> {
                 cancel(context, caller, run, &CancelRequest { reason }).await
             }
             Action::Approve { run, projection } => {
+                let reason = approval_reason(command);
                 let request =
-                    DecisionRequest { decision: Choice::Approve, projection: *projection, reason: None, signed: None };
+                    DecisionRequest { decision: Choice::Approve, projection: *projection, reason, signed: None };
                 self.decide(caller, command, run, &request).await
             }
             Action::Reject { run, projection, reason } => {
@@ -385,8 +386,12 @@ fn uploaded(situation: &Situation, workspace: &WorkspaceId, bundle: Digest) -> B
     }
 }
 
+fn approval_reason(command: &AcceptedCommand) -> Option<String> {
+    Command::parse(&command.command).ok()?.approval_reason()
+}
+
 /// What an action has done.
-fn text(action: &Action, run: Option<&Run>) -> &'static str {
+fn text(command: &AcceptedCommand, action: &Action, run: Option<&Run>) -> &'static str {
     match action {
         _ if action.is_apply() && run.is_some_and(Run::has_merged_plan) => "The apply of this plan was proposed.",
         Action::Plan { .. }
@@ -399,6 +404,11 @@ fn text(action: &Action, run: Option<&Run>) -> &'static str {
         Action::Renew { .. } => "Planning the apply again. It will require manual approval.",
         Action::Unlock {} => "The workspace is no longer reserved. Applied changes stay live until the next apply.",
         Action::Cancel { .. } => "The apply was canceled.",
+        Action::Approve { .. }
+            if run.is_some_and(Run::may_have_critical_finding) && approval_reason(command).is_none() =>
+        {
+            "The run was approved, but its critical findings were accepted without a reason. Next time, add one after the digest."
+        }
         Action::Approve { .. } => "The run was approved.",
         Action::Reject { .. } => "The run was rejected.",
     }

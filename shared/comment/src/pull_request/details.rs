@@ -1,6 +1,7 @@
 //! The folded parts of the comment: the errors, and the runs with the commands that decide them.
 
 use plangate_base::display::{inert, inert_line};
+use plangate_records::pull_request::command::REASON_PLACEHOLDER;
 use plangate_records::run::lifecycle::Status;
 use plangate_wire::{DecisionPlace, RunView};
 
@@ -81,12 +82,13 @@ fn decisions(section: &Section<'_>, view: &RunView) -> String {
 
     let has_cli = section.approvers.is_none_or(|approvers| approvers.offers(DecisionPlace::Cli));
     let can_comment = section.can_decide && view.run.approvers().is_none();
-    let in_comment = can_comment.then(|| code(&format!("/plangate approve {name} {digest}")));
+    let reason = if view.run.may_have_critical_finding() { format!(" {REASON_PLACEHOLDER}") } else { String::new() };
+    let in_comment = can_comment.then(|| code(&format!("/plangate approve {name} {digest}{reason}")));
     let in_cli = has_cli.then(|| format!("`plangate approve {id} --projection {digest}`"));
     let approve = in_comment.into_iter().chain(in_cli).reduce(|first, second| format!("{first} or {second}"));
     let approve = approve.filter(|_| !view.run.is_ready_for_merge());
     let reject = match section.can_decide {
-        true => Some(code(&format!("/plangate reject {name} REASON"))),
+        true => Some(code(&format!("/plangate reject {name} {REASON_PLACEHOLDER}"))),
         false => has_cli.then(|| format!("`plangate reject {id} --reason TEXT`")),
     };
 

@@ -2,6 +2,8 @@
 
 use plangate_base::record_format::RecordFormat;
 use plangate_base::types::Kind;
+use plangate_control::memory::fixture::edit_run;
+use plangate_findings::SeverityCounts;
 use plangate_forge::{Account, Checks, Comment};
 use plangate_records::run::lifecycle::Status;
 use serde_json::json;
@@ -192,4 +194,37 @@ async fn nothing_is_commanded_before_all_functions_can_record_it() {
     world.reconcile().await.unwrap();
     assert!(world.answer().await.1.contains("--raise-format"));
     assert_eq!(world.runs().len(), 2);
+}
+
+#[tokio::test]
+async fn a_comment_accepts_a_critical_finding_only_with_a_reason_unless_the_workspace_is_older() {
+    // The setting, the critical findings and the end of the command. Then the recorded reason, if the run is approved.
+    for (needs_reason, critical, end, expected) in [
+        (true, 1, "", None),
+        (true, 1, " REASON", None),
+        (true, 1, " the table is empty", Some(Some("the table is empty"))),
+        (true, 0, "", Some(None)),
+        (false, 1, "", Some(None)),
+    ] {
+        let rules =
+            json!({ "apply": "before-merge", "require": [], "decide": true, "critical_needs_reason": needs_reason });
+        let world = planned(rules).await;
+        world.forge.says(ANA, "/plangate apply production", world.now());
+        world.reconcile().await.unwrap();
+        world.all_become(Kind::Applicable, Status::AwaitingApproval).await;
+        let run = world.applies().remove(0);
+        let severities = SeverityCounts { critical, high: 1, ..SeverityCounts::default() };
+        edit_run(&world.store.table, &run.id, |run| run.severities = Some(severities)).await;
+
+        let digest = run.projection.unwrap().object.digest;
+        world.forge.says(DAN, &format!("/plangate approve production {digest}{end}"), world.now());
+        world.reconcile().await.unwrap();
+        let decision = world.applies().remove(0).decision;
+        assert_eq!(decision.as_ref().map(|one| one.reason.as_deref()), expected, "{needs_reason} {critical} {end}");
+        let (is_done, answer) = world.answer().await;
+        assert_eq!(
+            (is_done, answer.contains("critical")),
+            (expected.is_some(), critical > 0 && expected.flatten().is_none())
+        );
+    }
 }

@@ -35,6 +35,11 @@ pub struct PullRequestRules {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schemars(!skip_serializing_if)]
     pub decide: bool,
+    /// Refuses `/plangate approve` without a reason if the plan has a critical finding. Otherwise that only causes a
+    /// warning.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[schemars(!skip_serializing_if)]
+    pub critical_needs_reason: bool,
     /// Only pull requests into this branch can be applied. If omitted, the repository's default branch is used.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub branch: Option<Label>,

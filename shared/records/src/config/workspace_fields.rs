@@ -84,6 +84,7 @@ const FIELDS: &[(&str, Choice)] = &[
     ("pull_requests.checks", Fixed),
     ("pull_requests.merge_checks", Fixed),
     ("pull_requests.decide", Fixed),
+    ("pull_requests.critical_needs_reason", Fixed),
     ("pull_requests.branch", Fixed),
     ("pull_requests.only", Fixed),
     ("pull_requests.propose_on_merge", Fixed),

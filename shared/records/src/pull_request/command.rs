@@ -13,6 +13,9 @@ use plangate_base::types::PlanOptions;
 /// What each command begins with.
 const PREFIX: &str = "/plangate";
 
+/// What stands for the reason in the commands that a comment offers.
+pub const REASON_PLACEHOLDER: &str = "REASON";
+
 /// The longest command, in characters. The reason of a rejection needs the most.
 const LONGEST: usize = 2_000;
 
@@ -207,10 +210,17 @@ impl Command {
         if self.rest.is_empty() {
             return Err(usage.to_owned());
         }
-        let (workspace, digest) = first_name(&self.rest, known)?;
-        let digest = digest.trim_matches(|c: char| !c.is_alphanumeric()).to_lowercase();
-        let digest = if digest.starts_with("sha256:") { digest } else { format!("sha256:{digest}") };
-        Ok((workspace, digest.parse().map_err(|_| usage.to_owned())?))
+        let (workspace, rest) = first_name(&self.rest, known)?;
+        Ok((workspace, rest.split(' ').next().and_then(parse_digest).ok_or(usage)?))
+    }
+
+    /// What follows the digest of an approval. The placeholder of the comment, pasted unchanged, is no reason.
+    #[must_use]
+    pub fn approval_reason(&self) -> Option<String> {
+        let words: Vec<&str> = self.rest.split(' ').skip_while(|word| parse_digest(word).is_none()).skip(1).collect();
+        let reason = words.join(" ");
+        let bare = reason.trim_matches(|c: char| !c.is_alphanumeric());
+        (!bare.is_empty() && bare != REASON_PLACEHOLDER).then_some(reason)
     }
 
     /// The workspace and the reason of a rejection.
@@ -225,6 +235,11 @@ impl Command {
         let (workspace, reason) = first_name(&self.rest, known)?;
         if reason.is_empty() { Err(usage.to_owned()) } else { Ok((workspace, reason.to_owned())) }
     }
+}
+
+fn parse_digest(word: &str) -> Option<Digest> {
+    let word = word.trim_matches(|c: char| !c.is_alphanumeric()).to_lowercase();
+    format!("sha256:{}", word.strip_prefix("sha256:").unwrap_or(&word)).parse().ok()
 }
 
 /// The workspace at the beginning of `text`, and what follows it. Names can contain spaces: the longest one that fits counts.
@@ -452,9 +467,16 @@ mod tests {
         let known = known(&ids);
         let command = |text: &str| Command::parse(&command_line(text).unwrap()).unwrap();
         for text in [digest.to_string(), format!("`{digest}`"), digest.hex().to_uppercase()] {
-            let (workspace, approved) =
-                command(&format!("/plangate approve shop production {text}")).approval(&known).unwrap();
-            assert_eq!((workspace.name, approved), ("Shop production", digest));
+            for (end, reason) in
+                [("", None), (" REASON", None), (" .", None), (" the table  is empty", Some("the table is empty"))]
+            {
+                let command = command(&format!("/plangate approve shop production {text}{end}"));
+                let (workspace, approved) = command.approval(&known).unwrap();
+                assert_eq!(
+                    (workspace.name, approved, command.approval_reason().as_deref()),
+                    ("Shop production", digest, reason)
+                );
+            }
         }
         let (workspace, reason) = command("/plangate reject `shop` don't do  that").rejection(&known).unwrap();
         assert_eq!((workspace.name, reason.as_str()), ("shop", "don't do that"));

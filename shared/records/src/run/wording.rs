@@ -59,6 +59,12 @@ impl Status {
 }
 
 impl Run {
+    /// Whether an approval accepts a critical finding. Runs from before 0.7 have no severities, so any finding of theirs counts.
+    #[must_use]
+    pub fn may_have_critical_finding(&self) -> bool {
+        self.severities.map_or(self.findings_total() > 0, |severities| severities.critical > 0)
+    }
+
     /// Whose change it is, as lists say it. Until its merge, the proposer of a pull request's run is only the CI job.
     #[must_use]
     pub fn listed_author(&self) -> String {

@@ -105,6 +105,7 @@ fn looser_workspaces() -> Vec<(Value, Value, EffectKind)> {
         (pulls(json!({})), pulls(json!({"propose_on_merge": true})), WeakerWorkspace),
         (pulls(json!({})), pulls(json!({"reviewer_may_merge": true})), WeakerWorkspace),
         (pulls(json!({})), pulls(json!({"reviewer_may_merge_bots": true})), WeakerWorkspace),
+        (pulls(json!({"critical_needs_reason": true})), pulls(json!({})), WeakerWorkspace),
         (
             json!({"automatic_approval": true, "reviewer": {"binding": "rules"}}),
             json!({"automatic_approval": true, "reviewer": {"binding": "rules", "reviewed_plans": true}}),

@@ -308,6 +308,7 @@ fn weaker_pull_requests(before: Option<&PullRequestRules>, after: &PullRequestRu
         checks,
         merge_checks,
         decide,
+        critical_needs_reason,
         branch,
         only,
         propose_on_merge,
@@ -347,6 +348,11 @@ fn weaker_pull_requests(before: Option<&PullRequestRules>, after: &PullRequestRu
         (other_checks, "checks", "be applied with other checks"),
         (fewer_checks, "merge_checks", "be applied with other checks of the merged commit"),
         (decides, "decide", "be approved in comments"),
+        (
+            *critical_needs_reason && !after.critical_needs_reason,
+            "critical_needs_reason",
+            "be approved with critical findings and no reason",
+        ),
         (after.branch != *branch, "branch", "be applied with another target branch"),
         (
             matches!((reserve, after.reserve), (Some(true), None) | (Some(true) | None, Some(false))),
