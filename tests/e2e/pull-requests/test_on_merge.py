@@ -26,6 +26,8 @@ pytestmark = pytest.mark.xdist_group("on-merge")
 world, secrets_stay_where_they_belong, branch_role = shared.world, shared.secrets_stay_where_they_belong, roles.branch_role
 JOB_GRANTS = GRANTS | {PIPELINE: ("read", "plan-pull-request"), BRANCH: ("read", "report-push")}
 RULES = {"apply": "on-merge", "decide": True}
+# Nothing is known of earlier commits, and nobody has started the workspace empty.
+FIRST_FINDINGS = ["commit-unreviewed", "state-may-exist"]
 WITH_PROGRAM = 'resource "terraform_data" "banner" {\n  input = "v1"\n\n  provisioner "local-exec" {\n    command = "true"\n  }\n}\n'
 
 
@@ -36,7 +38,7 @@ def repository(world: Any, forge: Any, folder: pathlib.Path, rules: dict[str, An
     approves(run)
     shop.merges_and_plans_once(AUTHOR, change, role=BRANCH)
     wait_until(lambda: run.record["on_merge"].get("evaluated_at"), "the evaluation after the merge")
-    assert roles.findings(run) == ["commit-unreviewed"]
+    assert roles.findings(run) == FIRST_FINDINGS
     world.person(APPROVER).cli("approve", run.id, "--yes")
     run.ended_well("applied")
     return shop

@@ -13,7 +13,7 @@ from mischief import task_held, untouched
 from pull_requests import TeamRepository
 from test_job_roles import BRANCH, findings
 from test_merges import resource
-from test_on_merge import JOB_GRANTS, merges_the_reviewed_plan, opens, repository, reviews
+from test_on_merge import FIRST_FINDINGS, JOB_GRANTS, merges_the_reviewed_plan, opens, repository, reviews
 from test_pull_requests import APPROVER, AUTHOR, REVIEWER
 
 pytestmark = pytest.mark.xdist_group("one-decision")
@@ -159,7 +159,7 @@ def test_each_workspace_of_a_merge_queues_batch_applies_its_reviewed_plan(world:
     shop.merges_and_plans_once(AUTHOR, first, role=BRANCH)
     for run in [shop.newest(name, 1) for name in environments]:
         wait_until(lambda run=run: run.record["on_merge"].get("evaluated_at"), "the evaluation after the merge")
-        assert findings(run) == ["commit-unreviewed"]
+        assert findings(run) == FIRST_FINDINGS
         world.person(APPROVER).cli("approve", run.id, "--yes")
         run.ended_well("applied")
 
