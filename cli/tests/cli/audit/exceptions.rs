@@ -120,6 +120,14 @@ fn a_month_has_exactly_its_exceptions_and_a_clean_one_has_none() {
 }
 
 #[test]
+fn a_relaxed_control_has_the_titles_of_its_runs() {
+    let mut export = Export::installed(json!({}));
+    export.on("10-10").settings(json!({"distinct_approver": false}));
+    export.on("10-11").judged(1, "applied", Severity::Low, json!({}), json!({"purpose": {"message": "A test"}}));
+    assert!(export.index(&OCTOBER).contains(&format!("{}: A test", run_id(1))));
+}
+
+#[test]
 fn reasons_and_headlines_stay_text() {
     let export = two_months();
     let index = export.index(&OCTOBER);

@@ -206,3 +206,13 @@ async fn older_clients_get_a_run_without_the_new_fields_and_the_settings_as_they
         assert_eq!(settings["document"]["spec"]["pull_requests"]["apply"], "on-merge");
     }
 }
+
+#[tokio::test]
+async fn a_list_names_the_author_of_an_open_pull_request_and_not_its_job() {
+    let (world, _) = World::with_edited_pull_request(|run| {
+        (run.proposer.person, run.proposer.changed_by) = ("ci-shop".parse().unwrap(), vec!["zoe".parse().unwrap()]);
+    })
+    .await;
+    let page = world.page(&world.sign_in("bob").await, "/runs").await;
+    assert!(page.contains("zoe") && !page.contains("ci-shop"), "{page}");
+}
