@@ -97,7 +97,7 @@ def test_late_reads_neither_void_a_review_nor_let_an_early_one_count(world: Any,
                 reviews(shop, change)
             post.open()
             run.wait("awaiting_approval")
-        assert f"Approved by `{REVIEWER}`" not in shop.comment(change, run.id, "terraform_data.unseen will be")
+        assert f"Approved by `{REVIEWER}`" not in shop.comment(change, run.id, "terraform_data.unseen")
         waits_after_the_merge(shop, change, run)
 
 
