@@ -48,7 +48,8 @@ def paths_of_rule(rule: Json) -> Iterator[tuple[Word, str]]:
     """The patterns of a harm, a sentence, an owner or a case of a deletion, each with the scalar that has it. `keys` are in no schema."""
     yield from ((path, path) for path in rule.get("paths", []))
     yield from from_top([*rule.get("if", {}), *([rule["attribute"]] if "attribute" in rule else [])])
-    yield from from_top([word for field in ("described_by", "part_of", "variants", "edits", "if_replaced", "reaches_existing_by") for word in rule.get(field, [])])
+    yield from from_top([word for field in ("described_by", "part_of", "variants", "edits", "if_replaced", "reaches_existing_by")
+     for word in rule.get(field, [])])
     if "text" in rule:
         yield from inserted(rule["text"])
     if isinstance(rule.get("change"), dict) and "keys" not in rule:
