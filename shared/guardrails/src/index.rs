@@ -22,6 +22,7 @@ use plangate_projection::{NameSearch, Names, ProjectionView};
 use crate::subject::{Resource, SubjectKey, subject_key};
 pub use directory::{Directory, Owner};
 pub use entry::Entry;
+pub(crate) use entry::{name_attributes, visible_text};
 pub(crate) use lifetimes::Lifetimes;
 pub use supplement::IndexSupplement;
 

@@ -5,23 +5,11 @@ use std::fmt;
 use plangate_catalog::noun;
 use plangate_findings::code;
 use plangate_plan::value::Value;
-use plangate_projection::{Attribute, Shown};
+use plangate_projection::Attribute;
 
+use crate::index::{name_attributes, visible_text};
 use crate::policy_documents::proven;
 use crate::subject::Resource;
-
-const NAME_ATTRIBUTES: [&str; 10] = [
-    "name",
-    "identifier",
-    "cluster_identifier",
-    "replication_group_id",
-    "node_group_name",
-    "alarm_name",
-    "family",
-    "function_name",
-    "key",
-    "bucket",
-];
 
 /// The kind and the name of an object. Both are safe to print.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, serde::Serialize, serde::Deserialize)]
@@ -67,17 +55,6 @@ impl fmt::Display for ObjectName {
     }
 }
 
-/// Only a bucket's object has its name in `key`. Elsewhere that can be a credential.
-pub(crate) fn name_attributes(kind: &str) -> impl Iterator<Item = &'static str> {
-    let is_object = kind.starts_with("aws_s3_") && kind.contains("_object");
-    NAME_ATTRIBUTES.into_iter().filter(move |name| *name != "key" || is_object)
-}
-
 fn latest_text<'v>(attribute: &'v Attribute<Value<'_>>) -> Option<&'v str> {
     visible_text(attribute.after.as_ref().or(attribute.before.as_ref())?)
-}
-
-pub(crate) fn visible_text<'v>(side: &'v Shown<Value<'_>>) -> Option<&'v str> {
-    let Shown::Known(value) = side else { return None };
-    value.text().filter(|text| !text.is_empty())
 }

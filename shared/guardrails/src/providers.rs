@@ -11,7 +11,7 @@ use plangate_plan::setup::ProviderVersion;
 use plangate_projection::Projection;
 use plangate_secrets::{RedactionPolicy, SecretSearch};
 
-use crate::object_name::visible_text;
+use crate::index::visible_text;
 
 /// The first version of the rule set with this rule.
 pub const SINCE: u32 = 7;

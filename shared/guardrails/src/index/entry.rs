@@ -7,9 +7,20 @@ use plangate_plan::actions::Actions;
 use plangate_plan::value::Value;
 use plangate_projection::{Attribute, Shown};
 
-use crate::object_name::{name_attributes, visible_text};
 use crate::subject::Resource;
 
+const NAME_ATTRIBUTES: [&str; 10] = [
+    "name",
+    "identifier",
+    "cluster_identifier",
+    "replication_group_id",
+    "node_group_name",
+    "alarm_name",
+    "family",
+    "function_name",
+    "key",
+    "bucket",
+];
 /// The last two are how the defaults of a VPC name it.
 const IDENTIFIERS: [&str; 5] = ["arn", "id", "url", "default_network_acl_id", "default_route_table_id"];
 /// The provider appends a long serial number to these.
@@ -133,4 +144,15 @@ impl Link {
 pub(super) fn is_indexed(kind: &str, rule: &SummaryRule, attribute: &str) -> bool {
     let mut wanted = name_attributes(kind).chain(IDENTIFIERS).chain(PREFIXES).chain([DOMAIN, "tags", ATTACHED_POLICY]);
     rule.part_of.contains_key(attribute) || wanted.any(|one| one == attribute)
+}
+
+/// Only a bucket's object has its name in `key`. Elsewhere that can be a credential.
+pub(crate) fn name_attributes(kind: &str) -> impl Iterator<Item = &'static str> {
+    let is_object = kind.starts_with("aws_s3_") && kind.contains("_object");
+    NAME_ATTRIBUTES.into_iter().filter(move |name| *name != "key" || is_object)
+}
+
+pub(crate) fn visible_text<'v>(side: &'v Shown<Value<'_>>) -> Option<&'v str> {
+    let Shown::Known(value) = side else { return None };
+    value.text().filter(|text| !text.is_empty())
 }
