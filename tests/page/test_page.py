@@ -90,9 +90,9 @@ def test_keys_are_enough(browser, tmp_path):
     def focus():
         return browser.evaluate("document.activeElement.matches('summary') ? 'summary' : document.activeElement.value")
 
-    for link in browser.evaluate("[...document.querySelectorAll('header a')].map(link => link.href)"):
+    for target in browser.evaluate("[...document.querySelectorAll('header a, header summary')].map(one => one.href ?? one.tagName)"):
         browser.key("Tab")
-        assert browser.evaluate("document.activeElement.href") == link
+        assert browser.evaluate("document.activeElement.href ?? document.activeElement.tagName") == target
     browser.key("Tab")
     browser.write("bastion")
     assert focus() == "bastion" and len(seen(browser, "main > section > details")) == 1
