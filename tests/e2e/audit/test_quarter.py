@@ -120,7 +120,7 @@ def test_the_report_has_people_source_findings_and_times(auditor: Auditor, quart
     assert created["purpose"].startswith("Open the shop") and (created["urgent"], rejected["derived_from"]) == ("", "")
     assert rejected["reported_by"] == "proposer, with uncommitted changes"
     assert (urgent["derived_from"], urgent["urgent"]) == (quarter.rejected.id, "urgent: The old banner misleads customers")
-    assert (created["findings"], rejected["findings"]) == ("change-count-exceeded", "")
+    assert (created["findings"], rejected["findings"]) == ("change-count-exceeded, state-may-exist", "")
 
 
 def test_the_changes_of_a_resource_are_found_by_its_address_and_its_id(auditor: Auditor, quarter: Any) -> None:
@@ -148,8 +148,8 @@ def folder(auditor: Auditor, quarter: Any, tmp_path_factory: pytest.TempPathFact
 def test_the_evidence_of_a_sample_verifies_offline(world: Any, auditor: Auditor, quarter: Any, folder: pathlib.Path) -> None:
     verified = auditor.cli("verify", folder, offline=True).json
     assert (verified["findings"], verified["evidence"], verified["pending"]) == ([], 2, 0) and verified["witnesses"] >= 1
-    # The urgent run repeats a rejected change, which is a high finding. So it is an exception twice.
-    exceptions, selected = [quarter.urgent] * 2, [quarter.created, quarter.urgent]
+    # The first apply has the high finding `state-may-exist`. The urgent run repeats a rejected change, so it is an exception twice.
+    exceptions, selected = [quarter.created, quarter.urgent, quarter.urgent], [quarter.created, quarter.urgent]
     assert re.findall(r'href="([^"]+)"', (folder / "index.html").read_text()) == [f"runs/{run.id}.html" for run in exceptions + selected]
     page = (folder / f"runs/{quarter.urgent.id}.html").read_text()
     for part in ("Winter sale", "assumed-role/alice", "assumed-role/bob", "grant leads (group leads)", "misleads customers", "ended applied"):
@@ -170,8 +170,9 @@ def test_a_browser_leads_from_the_index_of_the_evidence_to_a_change(quarter: Any
 
         browser.view(*PHONE)
         opens(folder / "index.html")
-        assert seen(browser, "a") == [f"{quarter.shop.name}: {run.id}" for run in (quarter.urgent, quarter.urgent, quarter.created, quarter.urgent)]
-        opens(browser.evaluate("document.links[0].href"))
+        linked = (quarter.created, quarter.urgent, quarter.urgent, quarter.created, quarter.urgent)
+        assert seen(browser, "a") == [f"{quarter.shop.name}: {run.id}" for run in linked]
+        opens(browser.evaluate("document.links[1].href"))
         assert "The old banner misleads customers" in seen(browser, "header dd") and "Events" in seen(browser, "h2")
         assert seen(browser, "main h2") == ["Updates (1)", "1 variable"]
         assert (search(browser, "Winter sale"), seen(browser, "main h2")) == ("1 of 2", ["Updates (1)"])
