@@ -99,7 +99,7 @@ impl RunnerError {
             Self::Unusable { .. } => (FailureReason::GateError, self.to_string(), None, None),
         };
         let detail = detail.chars().map(|c| if c.is_control() { ' ' } else { c }).take(500).collect();
-        PhaseFailure { reason, detail, file, cause }
+        PhaseFailure { reason, detail, file, cause, progress: None }
     }
 }
 

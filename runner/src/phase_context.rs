@@ -8,6 +8,7 @@ use plangate_base::types::{LockFile, Phase};
 use plangate_records::failure::{FailureCause, FailureReason, TASK_STOPPED};
 use plangate_records::protocol::order::WorkOrder;
 use plangate_records::protocol::receipt::OrphanedLock;
+use plangate_records::run::engine_log::ProgressCounts;
 
 use crate::cloud::Cloud;
 use crate::config::{Config, EngineUser};
@@ -52,6 +53,8 @@ pub(crate) struct Evidence {
     pub(crate) lock_file: Option<LockFile>,
     /// The value of the parameter with the keys that sign receipts, once it was read. A workspace can have none.
     pub(crate) receipt_keys: Option<Option<String>>,
+    /// How far a failed apply has come.
+    pub(crate) progress: Option<ProgressCounts>,
 }
 
 /// How long the phase of `order` may take. The workspace's setting wins over the image's.

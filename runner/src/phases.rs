@@ -20,6 +20,7 @@ pub(crate) mod plan;
 pub(crate) mod plan_document;
 mod preflight;
 pub(crate) mod prepare;
+mod progress;
 mod publish;
 pub(crate) mod reads;
 pub(crate) mod redaction;

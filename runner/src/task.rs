@@ -155,6 +155,7 @@ pub fn run(task: Task<'_>) -> Result<Option<Receipt>> {
         failure: failure.map(|failure| PhaseFailure {
             file: failure.file.filter(|_| invocation.record_format.allows(Feature::ErrorFiles)),
             cause: failure.cause.filter(|_| invocation.record_format.allows(Feature::FailureCauses)),
+            progress: evidence.progress.filter(|_| invocation.record_format.allows(Feature::FailureProgress)),
             ..failure
         }),
     };

@@ -31,7 +31,8 @@ use crate::phases::prepare::{Prepared, variable_argument};
 use crate::phases::publish::Publisher;
 use crate::phases::show::GivenPlan;
 use crate::phases::{
-    approvers, hidden_places, new_attributes, partial, redaction, revocation, secrets, sections, show, written_files,
+    approvers, hidden_places, new_attributes, partial, progress, redaction, revocation, secrets, sections, show,
+    written_files,
 };
 use crate::schemas::Schemas;
 use crate::{order, state};
@@ -282,6 +283,9 @@ fn start(context: &mut PhaseContext<'_>, order_digest: Digest, ready: Ready) -> 
     } else if let Err(error) = store_result(context, order_digest, &applied) {
         // The receipt follows and contains the result too.
         context.log.text(&format!("plangate: the result of the apply was not stored: {error}"));
+    }
+    if failure.as_ref().is_some_and(|failure| failure.is(FailureReason::ApplyErrored)) {
+        context.evidence.progress = progress::count(context.log, &publisher);
     }
     Outcome { applied: Some(applied), failure }
 }

@@ -95,6 +95,8 @@ pub enum Feature {
     Revocations,
     RepeatedPlans,
     RedactedReviews,
+    FailureProgress,
+    ExpectedMerges,
     FirstApplies,
 }
 
@@ -170,6 +172,10 @@ impl Feature {
             Self::DiscountedReviews => (RecordFormat::V7, "recording why the review of a merge does not count"),
             Self::RepeatedPlans => (RecordFormat::V8, "recording how two plans of one commit compare"),
             Self::RedactedReviews => (RecordFormat::V8, "a review that covers redacted values"),
+            Self::FailureProgress => (RecordFormat::V8, "recording how much of a failed apply was done"),
+            Self::ExpectedMerges => {
+                (RecordFormat::V8, "approving earlier merges with the plan of an open pull request")
+            }
             Self::FirstApplies => (RecordFormat::V8, "the finding `state-may-exist`"),
             Self::Readers => (RecordFormat::V4, "recording which workspaces read changed outputs"),
             Self::Layers => (RecordFormat::V3, "sharing outputs between workspaces, or a dependency order"),

@@ -142,8 +142,13 @@ fn receipts_are_verified_with_the_keys_of_their_phases_and_compared_with_the_eve
     let mut refused = receipt(&run, Phase::Apply);
     refused.applied = None;
     let detail = "another state".to_owned();
-    refused.failure =
-        Some(PhaseFailure { reason: FailureReason::StateIdentityMismatch, detail, file: None, cause: None });
+    refused.failure = Some(PhaseFailure {
+        reason: FailureReason::StateIdentityMismatch,
+        detail,
+        file: None,
+        cause: None,
+        progress: None,
+    });
     write(&folder, "receipts.jsonl", &[&good[..3], &[line(&refused, Some(&apply_key))]].concat());
     assert!(verify(&folder, &[]).out.contains("receipt for the apply and the audit events disagree on the result"));
     let chain = folder.join(format!("table/run/{}.jsonl", run.id));

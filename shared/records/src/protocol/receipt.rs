@@ -7,6 +7,8 @@ use plangate_base::schema_tag;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Kind, LockFile, Phase, PlanExit, StoredObject};
 use plangate_base::untrusted::{self, UntrustedError};
+use plangate_plan::source_lines::SourceLine;
+use relative_path::RelativePath;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -14,6 +16,7 @@ use crate::config::workspace::Engine;
 use crate::failure::{APPLY_TIME_LIMIT, FailureCause, FailureReason};
 use crate::protocol::approvers::ApproversSummary;
 use crate::protocol::order::Roles;
+use crate::run::engine_log::ProgressCounts;
 use crate::state::StateIdentity;
 
 /// The maximum size of a receipt, a claim or an apply result, in bytes.
@@ -81,6 +84,9 @@ pub struct PhaseFailure {
     /// The cause, if it is not an error in the configuration. Absent before record format 6.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub cause: Option<FailureCause>,
+    /// How far the apply has come. Absent before record format 8.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub progress: Option<ProgressCounts>,
 }
 
 /// What to do about a runner's image that is too old.
@@ -99,6 +105,37 @@ impl PhaseFailure {
         // Whatever the cause, a quarantine has to be lifted first.
         let cause = self.known_cause().filter(|_| self.reason != FailureReason::ApplyOutcomeUnknown);
         cause.map_or(self.reason.next_step(), FailureCause::next_step)
+    }
+
+    /// The first sentence of [`Self::next_step`] without its period, and the rest.
+    #[must_use]
+    pub fn split_next_step(&self) -> (&'static str, Option<&'static str>) {
+        let advice = self.next_step();
+        advice.split_once(". ").map_or((advice, None), |(first, rest)| (first, Some(rest)))
+    }
+
+    /// What `detail` says besides the exit code and the line, and that line from the top of the repository. `directory` is the one that
+    /// was planned.
+    #[must_use]
+    pub fn summary(&self, directory: &str) -> (String, Option<SourceLine>) {
+        let split = || {
+            let file = self.error_file().filter(|file| !file.starts_with('/'))?;
+            let (before, after) = self.detail.split_once(&format!(": error in {file} line "))?;
+            let rest = after.trim_start_matches(|c: char| c.is_ascii_digit());
+            let line = after.strip_suffix(rest)?.parse().ok()?;
+            let path =
+                Some(RelativePath::new(directory).join_normalized(file)).filter(|path| !path.starts_with(".."))?;
+
+            let error = match (rest.strip_prefix(", "), rest.strip_prefix(" (")) {
+                (Some(resource), _) => format!("error in {resource}"),
+                (_, Some(title)) => title.replacen(')', "", 1),
+                _ => format!("error{rest}"),
+            };
+            // Only an engine that was stopped has more to say before its error.
+            let text = if before.starts_with('`') { error } else { format!("{before}: {error}") };
+            Some((text, Some(SourceLine { file: path.into_string(), line })))
+        };
+        split().unwrap_or_else(|| (self.detail.clone(), None))
     }
 
     /// Returns the file of the first error, if the engine named one.

@@ -1,12 +1,15 @@
 //! What an apply has done, from its log and from the projection of its plan.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
 
 use plangate_base::display::{inert, list_some};
 use plangate_plan::actions::Actions;
 use plangate_plan::address::block_of_address;
 use plangate_plan::value::Value;
 use plangate_projection::{ProjectionView, ResourceChange};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
 
 /// The maximum number of addresses in one line.
 const SHOWN: usize = 10;
@@ -88,6 +91,25 @@ pub struct ResourceProgress<'p> {
     pub seconds: Option<u32>,
 }
 
+/// How far a failed apply has come, in changes of resources.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "common.v1.progress")]
+pub struct ProgressCounts {
+    /// The changes that are complete.
+    pub done: u64,
+    /// The changes that have not begun.
+    pub not_begun: u64,
+    /// All changes of the plan.
+    pub total: u64,
+}
+
+impl fmt::Display for ProgressCounts {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} of {} done", self.done, self.total)
+    }
+}
+
 /// The resources that the log of an apply names.
 #[derive(Debug, Default)]
 pub struct ApplyProgress {
@@ -159,6 +181,16 @@ impl ApplyProgress {
             text.extend(listed(outcome).map(|addresses| format!("{label}: {addresses}\n")));
         }
         text
+    }
+
+    /// Counts the changes of an apply that has ended. `None` if there is none, or the log does not tell them apart.
+    #[must_use]
+    pub fn counts(&self, planned: &ProjectionView<'_>) -> Option<ProgressCounts> {
+        let resources = self.resources(planned, true);
+        let with = |outcome| resources.iter().filter(|one| one.outcome == outcome).count() as u64;
+        let total = resources.len() as u64;
+        let counts = ProgressCounts { done: with(Outcome::Done), not_begun: with(Outcome::NotBegun), total };
+        (total > 0 && with(Outcome::Unclear) == 0).then_some(counts)
     }
 
     /// One line with the changes that the engine has begun and not completed, if there are any.
