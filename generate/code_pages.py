@@ -66,7 +66,7 @@ def reasons(code: Json) -> str:
     findings = [(reason, meaning, f"`{setting}`" if setting else "none") for reason, meaning, setting in coded("findings")]
     return page(
         "Reason codes", "the lists of codes in shared/records, shared/guardrails and shared/wire",
-        "plangate reports API errors, failed runs, findings and automated reviews with the codes on this page. "
+        "plangate reports API errors, failed runs, findings, automated reviews and what a change still needs with the codes on this page. "
         "The codes are stable, so scripts can match on them, but a later release can add new ones.",
         '<a name="refusals"></a>', "## API errors",
         prose("When an API request fails, `error.reason` in the response has one of these codes. See docs/guides/api.md#refusals."),
@@ -80,7 +80,12 @@ def reasons(code: Json) -> str:
         '<a name="causes-of-reviews"></a>', "## Automated review results",
         prose("When a plan without findings still requires manual approval after its automated review, `review.cause` in the run's record says why. "
               "See docs/guides/reviewer.md."),
-        table(["cause", "meaning"], coded("causes")))
+        table(["cause", "meaning"], coded("causes")),
+        "## States and steps",
+        prose("A pull request has one state and one list of steps in each workspace. The API and `plangate show --json` have them as `checklist` "
+              "of its run. Of several workspaces, the one whose state comes first here counts. See docs/guides/pull-requests.md#see-what-is-missing."),
+        table(["state", "heading", "meaning"], coded("states")),
+        table(["step", "who takes it", "meaning"], coded("steps")))
 
 
 def metrics(published: Json) -> str:

@@ -6,7 +6,7 @@ use plangate_base::schema::catalog::{Catalog, Side};
 use plangate_records::audit::measure::{GATE, Metric, NAMESPACE};
 use plangate_records::failure::FailureReason;
 use plangate_records::review::Cause;
-use plangate_wire::{Reason, published_files};
+use plangate_wire::{ChangeState, Reason, StepCode, published_files};
 use serde_json::{Value, json};
 
 use crate::args::Cli;
@@ -30,6 +30,8 @@ pub(crate) fn print(console: &Console) -> Result<Exit, CliError> {
         "failures": rows(FailureReason::ALL, |each| json!([each, each.meaning(), each.next_step()])),
         "findings": rows(plangate_findings::Reason::ALL, |each| json!([each, each.meaning(), each.setting()])),
         "causes": rows(Cause::ALL, |each| json!([each, each.meaning()])),
+        "states": rows(ChangeState::ALL, |each| json!([each, each.in_words(), each.meaning()])),
+        "steps": rows(StepCode::ALL, |each| json!([each, each.role(), each.meaning()])),
         "metrics": { "namespace": NAMESPACE, "gate": GATE, "metrics": rows(Metric::ALL, metric) },
     }))?;
     Ok(Exit::Success)

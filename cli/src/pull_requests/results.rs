@@ -8,11 +8,12 @@ use plangate_base::types::Kind;
 use plangate_comment::{PullRequestComment, Section, SectionContent, of_pull_request};
 use plangate_overview::{GroupSummary, RunContext, RunSummary};
 use plangate_projection::ProjectionView;
+use plangate_records::pull_request::status::Outcome;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_terminal::sheet::Sheet;
 use plangate_terminal::style::Tone;
-use plangate_wire::{Caveat, RunView};
+use plangate_wire::{Caveat, ChangeState, Checklist, RunView, Step};
 use serde::Serialize;
 
 use super::change::Changeset;
@@ -368,14 +369,24 @@ impl Results<'_> {
         self.change.pull_request.as_ref().filter(|_| !self.is_published)?;
         let errors: Vec<Option<String>> =
             self.planned.iter().map(|planned| planned.run.as_ref().err().map(ToString::to_string)).collect();
-        let sections = self.planned.iter().zip(changes).zip(&errors).map(|((planned, change), error)| {
+        let checklists = Vec::from_iter(self.planned.iter().map(|planned| match &planned.run {
+            Ok(_) if planned.is_deferred() => Checklist::from_steps(Vec::new(), ChangeState::PlanOnly),
+            Ok(view) => Checklist::from_run(&view.run, &[]),
+            Err(_) => Checklist::from_steps(vec![Step::fix_pipeline()], ChangeState::PlanFailed),
+        }));
+        let all = self.planned.iter().zip(changes).zip(errors.iter().zip(&checklists));
+        let sections = all.map(|((planned, change), (error, checklist))| {
             let content = match &planned.run {
-                Ok(_) if planned.is_deferred() => SectionContent::Deferred(&planned.earlier),
+                Ok(_) if planned.is_deferred() => SectionContent::NoRun,
                 Ok(view) => SectionContent::Run { view, change: change.as_ref() },
                 Err(_) => SectionContent::Failed(error.as_deref().unwrap_or_default()),
             };
-            let (name, folder) = (planned.workspace.name(), planned.workspace.folder.as_str());
-            Section { name, folder, content, next: None, can_decide: false, approvers: None, missing: &[] }
+            let remark = Outcome::Deferred(&planned.earlier).remark().filter(|_| planned.is_deferred());
+            Section {
+                folder: &planned.workspace.folder,
+                remark,
+                ..Section::new(planned.workspace.name(), content, checklist.state)
+            }
         });
         let mut sections: Vec<Section<'_>> = sections.collect();
         sections.sort_by_key(|section| section.name);
@@ -384,10 +395,12 @@ impl Results<'_> {
             console: None,
             some_lack_credentials: false,
             commit: &self.change.commit,
-            is_merged: self.change.is_merged,
+            checklist: &Checklist::combine(
+                self.planned.iter().map(|planned| planned.workspace.name()).zip(&checklists),
+            ),
             workspaces: &sections,
-            unaffected: self.unaffected.len(),
             answers: &[],
+            shows_last_answer: false,
             takes_commands: false,
             notice: Some(notice.as_str()).filter(|notice| !notice.is_empty()),
             warnings: &Vec::from_iter(self.caveats.iter().map(Caveat::explain)),

@@ -71,10 +71,7 @@ pub(crate) fn next_steps(api: &Api<'_>, run: &Run, projection: Digest, now: Time
         return String::new();
     }
     if run.is_ready_for_merge() {
-        return format!(
-            "\nNo approval is missing. To keep the merge from applying this plan:\n  plangate reject {} --reason TEXT\n",
-            run.id
-        );
+        return format!("\nTo keep the merge from applying this plan:\n  plangate reject {} --reason TEXT\n", run.id);
     }
     let warning = state_lock::warning(run, now).map_or(String::new(), |warning| format!("\n{warning}"));
     format!("{warning}\n{}", who_approves::how_to_decide(api, &run.id, projection))

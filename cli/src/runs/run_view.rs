@@ -16,7 +16,7 @@ use plangate_records::run::{
 use plangate_records::state::StateIdentity;
 use plangate_terminal::sheet::Sheet;
 use plangate_terminal::style::{Paint, Tone};
-use plangate_wire::{AnnotationView, QueueView, RunView};
+use plangate_wire::{AnnotationView, Checklist, QueueView, RunView};
 
 use crate::format::{self, actor, bytes, count, distance, inert, moment, remark, span};
 use crate::runs::confirmation;
@@ -119,7 +119,7 @@ pub(crate) fn record(view: &RunView, now: Timestamp, paint: Paint) -> String {
             sheet.row("reason", &inert(reason));
         }
     }
-    if run.failure.is_some() || view.next_step.is_some() || !view.next_steps.is_empty() {
+    if run.failure.is_some() || view.checklist.is_some() || view.next_step.is_some() || !view.next_steps.is_empty() {
         sheet.heading("Outcome");
         add_outcome(&mut sheet, view);
     }
@@ -133,7 +133,8 @@ fn add_outcome(sheet: &mut Sheet, view: &RunView) {
         sheet.row("failure", &reason);
         sheet.row("detail", &inert(&failure.detail));
     }
-    if let Some(next) = view.next_step.clone().or_else(|| either(&view.next_steps)) {
+    let of_pull_request = view.checklist.as_ref().and_then(Checklist::next);
+    if let Some(next) = of_pull_request.or_else(|| view.next_step.clone()).or_else(|| either(&view.next_steps)) {
         sheet.row("next", &inert(&next));
     }
 }
@@ -164,6 +165,9 @@ fn add_status(sheet: &mut Sheet, view: &RunView, now: Timestamp) {
         format!(" for {}", span(run.updated_at.seconds_until(now)))
     };
     sheet.row("status", &format!("{status}{since}"));
+    if let Some(checklist) = &view.checklist {
+        sheet.row("state", checklist.state.in_words());
+    }
     if let Some((tone, text)) = confirmation::line(view) {
         let text = sheet.tone(tone, &text);
         sheet.row("confirmation", &text);

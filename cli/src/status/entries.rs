@@ -12,8 +12,8 @@ use plangate_records::run::Run;
 use plangate_records::run::approval_rights::{ApprovalRights, Approver};
 use plangate_records::run::lifecycle::Status;
 use plangate_wire::{
-    AdvisedWorkspace, ChangeStatus, ChangeView, Document, Incident, IncidentStep, PlacedProblem, Problem, ProblemKind,
-    RunView, WhoamiAnswer, find_problems,
+    AdvisedWorkspace, ChangeStatus, ChangeView, Checklist, Document, Incident, IncidentStep, PlacedProblem, Problem,
+    ProblemKind, RunView, WhoamiAnswer, find_problems,
 };
 use serde::{Serialize, Serializer};
 use serde_json::json;
@@ -46,6 +46,9 @@ pub(super) struct Entry {
     /// The same as data, if they are about a workspace.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(super) steps: Vec<NextStep>,
+    /// What the pull request of a run needs.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) checklist: Option<Checklist>,
 }
 
 fn finding_as_json<S: Serializer>(finding: &Option<TopFinding>, serializer: S) -> Result<S::Ok, S::Error> {
@@ -74,6 +77,7 @@ impl Entry {
             finding: None,
             next: steps.iter().map(NextStep::line).collect(),
             steps,
+            checklist: None,
         }
     }
 }
@@ -143,7 +147,8 @@ impl<'a> Reader<'a> {
     pub(super) fn run(&self, view: &RunView, choose: impl Fn(&Adviser<'_>, &RunId) -> NextStep) -> Entry {
         let run = &view.run;
         let proposer = run.listed_author();
-        let mut parts = vec![run.qualified(&run.status_in_words())];
+        let state = view.checklist.as_ref().map(|checklist| checklist.state.in_words().to_lowercase());
+        let mut parts = vec![run.qualified(&state.unwrap_or_else(|| run.status_in_words()))];
         parts.extend(run.on_merge.as_ref().map(|on_merge| format!("#{}", on_merge.pull_request.number)));
         parts.extend(run.failure.as_ref().map(|failure| failure.reason.code().to_owned()));
         parts.extend(run.projection.is_some().then(|| size(run)));
@@ -171,7 +176,9 @@ impl<'a> Reader<'a> {
         let text = format!("{}{}{why}", if run.urgent().is_some() { "URGENT, " } else { "" }, parts.join(", "));
         let steps = vec![choose(&Adviser::new(&run.workspace, name, None), &run.id)];
         let entry = Entry::new(name, run.status.as_str(), Some(run.id.clone()), text, steps);
-        Entry { finding: self.findings.get(view).cloned(), ..entry }
+        let details =
+            Vec::from_iter(view.checklist.iter().filter_map(|checklist| Some(format!("Next: {}", checklist.next()?))));
+        Entry { finding: self.findings.get(view).cloned(), details, checklist: view.checklist.clone(), ..entry }
     }
 
     /// A change of the configuration, if it waits for a second person and is not the caller's.
@@ -200,8 +207,8 @@ impl<'a> Reader<'a> {
 
     /// A problem with all its steps, for programs.
     pub(super) fn problem(&self, placed: &PlacedProblem<'_>) -> Entry {
-        let Problem { kind, state, run, text, steps, .. } = placed.problem.clone();
-        let mut entry = Entry::new(placed.place(), state, run, text, steps);
+        let Problem { kind, state, run, text, steps, checklist, .. } = placed.problem.clone();
+        let mut entry = Entry { checklist, ..Entry::new(placed.place(), state, run, text, steps) };
         if kind == ProblemKind::AllFrozen {
             let steps =
                 [(Action::Read, "plangate gate"), (Action::Administer, "plangate unfreeze --gate --reason TEXT")];

@@ -12,6 +12,7 @@ use plangate_control::approvals::places;
 use plangate_control::documents::judged_limits;
 use plangate_control::ports::logs::LogPage;
 use plangate_control::ports::objects::log_part_key;
+use plangate_control::pull_requests::checklists;
 use plangate_control::pull_requests::merge_status::MergeStatus;
 use plangate_control::runs::confirmations;
 use plangate_control::runs::judgements;
@@ -87,6 +88,7 @@ pub(crate) async fn run_view(context: &RequestContext<'_>, caller: &Caller, run:
     let mut run = context.view(run);
     waiting::add_to(context, &mut run, None).await?;
     next_steps::add_to(context, caller, &mut run).await;
+    checklists::add_to(context.store, [&mut run]).await?;
     owners::add_to(context, caller, &mut run).await?;
     run.upstream = upstream_comparisons::find(context.store, &run.run).await?;
     run.upstream.retain(|comparison| caller.may(Action::Read, Some(&comparison.workspace)));

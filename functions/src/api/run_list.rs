@@ -7,6 +7,7 @@ use plangate_base::ids::{Person, RunId, WorkspaceId};
 use plangate_control::access::{Caller, not_permitted};
 use plangate_control::documents;
 use plangate_control::ports::store::MOST_KEYS;
+use plangate_control::pull_requests::checklists;
 use plangate_control::runs::confirmations;
 use plangate_control::runs::judgements;
 use plangate_control::runs::run_lists::{self, Content, ListedRun, RunLists, StatusLists};
@@ -189,6 +190,7 @@ pub(crate) async fn page(
     let (found, cursor) = records(context, caller, filter, before, limit).await?;
     let mut runs: Vec<RunView> = found.into_iter().map(Into::into).collect();
     add_hours(context, &mut runs).await?;
+    checklists::add_to(context.store, runs.iter_mut().filter(|view| !view.run.status.is_terminal())).await?;
     if let Err(error) = confirmations::add_to(context.store, &mut runs).await {
         tracing::warn!(%error, "the answer does not say which applies were confirmed");
     }
@@ -258,7 +260,10 @@ pub(crate) async fn with_ids(
 ) -> Result<Vec<RunView>, Error> {
     let listed = ids.into_iter().map(|id| ListedRun { id, content: Content::Id }).collect();
     let runs = run_lists::records(context.store, listed).await?;
-    Ok(runs.into_iter().filter(|run| Filter::default().allows(run, caller)).map(Into::into).collect())
+    let allowed = runs.into_iter().filter(|run| Filter::default().allows(run, caller));
+    let mut views: Vec<RunView> = allowed.map(Into::into).collect();
+    checklists::add_to(context.store, &mut views).await?;
+    Ok(views)
 }
 
 /// The lists with the fewest runs that contain all wanted ones.

@@ -1,10 +1,12 @@
 //! The pages. Each reads what the API would give the person, and fills its template.
 
 mod change;
+mod checklist;
 mod condition;
 pub(super) mod decisions;
 mod drawing;
 mod failure;
+pub(super) mod failure_link;
 mod held_changes;
 pub(super) mod home;
 pub(super) mod log;

@@ -3,6 +3,7 @@
 use std::sync::OnceLock;
 
 use plangate_control::access::{Caller, not_permitted};
+use plangate_control::review_links::LinkKind;
 use plangate_control::sessions::SignedInAs;
 use plangate_control::table::metered::emit;
 use plangate_control::{Error, Refusal};
@@ -50,7 +51,8 @@ async fn route(console: &Console<'_>, request: &HttpRequest, identified: &mut Op
         ("GET", ["sign-in"]) => return sign_in::with_link(console, request).await,
         ("GET", ["sign-in", "provider"]) => return sign_in::go_to_provider(console, request).await,
         ("GET", ["sign-in", "callback"]) => return sign_in::return_from_provider(console, request).await,
-        (_, ["review", rest @ ..]) => return Box::pin(review::route(console, request, rest)).await,
+        (_, ["review", rest @ ..]) => return Box::pin(review::route(console, request, LinkKind::Review, rest)).await,
+        (_, ["failure", rest @ ..]) => return Box::pin(review::route(console, request, LinkKind::Failure, rest)).await,
         ("POST", ["sign-out"]) => return sign_in::sign_out(console, request).await,
         _ => {}
     }
@@ -124,5 +126,10 @@ async fn refuse(console: &Console<'_>, request: &HttpRequest, caller: Option<&Ca
         _ => ("This is not possible", message),
     };
     // Whoever has only a review link has no inbox to go back to.
-    Page::notice_with_link(reason.status(), heading, &text, request.path().first() != Some(&"review"))
+    Page::notice_with_link(
+        reason.status(),
+        heading,
+        &text,
+        !matches!(request.path().first(), Some(&"review" | &"failure")),
+    )
 }

@@ -3,6 +3,7 @@
 mod actions;
 mod advice;
 mod decisions;
+mod failure_links;
 mod failures;
 mod findings;
 mod grouping;
@@ -108,7 +109,7 @@ impl World {
             "requestContext": { "requestId": "r", "http": { "method": if request.form.is_some() { "POST" } else { "GET" } } },
         });
         let api = RequestContext { surface: Surface::Console, pages: None, ..self.request_context(step) };
-        let slack = &SlackFunction { context: *step, has_review_links: self.decisions.slack_review_links };
+        let slack = &SlackFunction { context: *step, ..self.slack() };
         let console = Console { api, slack, enabled: self.enabled, provider: self.provider.as_deref() };
         routes::answer(&console, &serde_json::from_value(event).unwrap()).await
     }

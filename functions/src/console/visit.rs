@@ -8,6 +8,7 @@ use plangate_base::record_format::Feature;
 use plangate_control::access::Caller;
 use plangate_control::console_urls::ConsoleUrls;
 use plangate_control::refused_callers::RefusedRequest;
+use plangate_control::review_links::LinkKind;
 use plangate_control::sessions::{self, Session};
 use plangate_control::{Error, Refusal};
 use plangate_wire::Reason;
@@ -59,6 +60,10 @@ pub(super) enum Entry<'a> {
         link: &'a Secret,
         runs: &'a [RunId],
     },
+    /// With a link from See why, which shows only why its runs have failed.
+    FailureLink {
+        link: &'a Secret,
+    },
 }
 
 /// A request of a person who has signed in, or opened a review link.
@@ -97,21 +102,22 @@ impl Visit<'_> {
     pub(super) fn home_path(&self) -> String {
         match self.entry {
             Entry::SignedIn(_) => "/".to_owned(),
-            Entry::ReviewLink { link, .. } => ConsoleUrls::RELATIVE.review(&link.reveal()),
+            Entry::ReviewLink { link, .. } => ConsoleUrls::RELATIVE.link(LinkKind::Review, &link.reveal()),
+            Entry::FailureLink { link } => ConsoleUrls::RELATIVE.link(LinkKind::Failure, &link.reveal()),
         }
     }
 
     pub(super) fn run_path(&self, run: &RunId) -> String {
         match self.entry {
             Entry::SignedIn(_) => ConsoleUrls::RELATIVE.run(run),
-            Entry::ReviewLink { .. } => format!("{}&run={run}", self.home_path()),
+            Entry::ReviewLink { .. } | Entry::FailureLink { .. } => format!("{}&run={run}", self.home_path()),
         }
     }
 
     /// The path to which the form of a decision is sent.
     pub(super) fn decision_path(&self) -> String {
         match self.entry {
-            Entry::SignedIn(_) => "/decide".to_owned(),
+            Entry::SignedIn(_) | Entry::FailureLink { .. } => "/decide".to_owned(),
             Entry::ReviewLink { link, .. } => format!("/review/decide?link={}", link.reveal()),
         }
     }

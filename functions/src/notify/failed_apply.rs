@@ -24,7 +24,7 @@ impl<C> Notifier<'_, C> {
 
         let next = &self.next_steps(run, &workspace).await?;
         let subject = Subject { run, workspace: &workspace.name, projection: None, limits: None, next };
-        let Some(message) = Message::failed_apply(&subject) else { return Ok(()) };
+        let Some(message) = Message::failed_apply(&subject, self.has_failure_links) else { return Ok(()) };
         let message = self.link_to(run, message);
         self.post_once(Topic::FailedApply(&run.id), &slack.channel, &message, None).await
     }

@@ -53,7 +53,9 @@ impl<C> Notifier<'_, C> {
     }
 
     pub(super) fn link_to(&self, run: &Run, message: Message) -> Message {
-        message.with_console_link(self.console.map(|urls| urls.run(&run.id)).as_deref())
+        // Not everybody who can press See why can sign in.
+        let console = self.console.filter(|_| !(self.has_failure_links && run.status == Status::Failed));
+        message.with_console_link(console.map(|urls| urls.run(&run.id)).as_deref())
     }
 
     /// Posts the message on a topic, unless it was posted before.

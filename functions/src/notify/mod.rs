@@ -4,6 +4,7 @@
 //! It takes the lease of a message before it reads the run, so an older status never overwrites a newer one.
 
 use plangate_base::ids::{ChangeId, RunId};
+use plangate_base::purpose::PullRequestId;
 use plangate_base::record_format::Feature;
 use plangate_base::time::Timestamp;
 use plangate_control::background::notices::Lease;
@@ -11,7 +12,7 @@ use plangate_control::console_urls::ConsoleUrls;
 use plangate_control::ports::objects::Objects;
 use plangate_control::ports::store::{Key, Store};
 use plangate_control::runs::page_links::PageLinks;
-use plangate_control::table::keys::{NEWS, REPLIES, change_of_key, run_of_key};
+use plangate_control::table::keys::{CHECKLISTS, NEWS, REPLIES, change_of_key, pull_request_of_key, run_of_key};
 use plangate_control::table::rows::RunRow;
 use plangate_control::{Error, advice};
 use plangate_records::advice::{Adviser, NextStep};
@@ -25,6 +26,7 @@ use crate::events::dynamodb_stream::StreamEvent;
 use crate::runtime::{Clients, FunctionError, optional_env, random, run_on_events};
 
 mod change_message;
+mod checklists;
 mod failed_apply;
 mod findings;
 mod messenger;
@@ -59,6 +61,8 @@ pub(crate) struct Notifier<'a, C> {
     pub(crate) pages: Option<PageLinks<'a>>,
     pub(crate) console: Option<ConsoleUrls<'a>>,
     pub(crate) route: ApprovalRoute,
+    /// Whether a failure gets *See why*.
+    pub(crate) has_failure_links: bool,
     /// A name that is unique for each change.
     pub(crate) by: &'a str,
     pub(crate) now: Timestamp,
@@ -105,12 +109,17 @@ pub(crate) enum Change {
     Configuration(ChangeId),
     /// News about workspaces were written.
     News(Key),
+    /// The checklists of a pull request were written.
+    Checklists(PullRequestId),
 }
 
 impl Change {
     fn of(key: &Key) -> Option<Self> {
         if key.sk.starts_with(NEWS) {
             return Some(Self::News(key.clone()));
+        }
+        if key.sk == CHECKLISTS {
+            return pull_request_of_key(key).map(Self::Checklists);
         }
         let reply = || key.pk.strip_prefix(REPLIES).map(|action| Self::Reply(action.to_owned()));
         run_of_key(key).map(Self::Run).or_else(reply).or_else(|| change_of_key(key).map(Self::Configuration))
@@ -142,10 +151,11 @@ async fn handle(clients: &'static Clients, event: StreamEvent, now: Timestamp) -
         Some(_) if is_enabled("PLANGATE_CONSOLE_DECISIONS") => ApprovalRoute::Console,
         _ => ApprovalRoute::Cli,
     };
+    let has_failure_links = route == ApprovalRoute::ReviewLink && is_enabled("PLANGATE_SLACK_FAILURE_LINKS");
     for change in event.written().filter_map(|key| Change::of(&key)) {
         let by = &hex::encode(random().ok_or(FunctionError::Clock)?);
         let connect = async || SlackMessenger::connect(&parameters, &token, &api).await;
-        let notifier = Notifier { store, objects, connect, backoff, pages, console, route, by, now };
+        let notifier = Notifier { store, objects, connect, backoff, pages, console, route, has_failure_links, by, now };
         match change {
             Change::Run(run) => {
                 let span = tracing::info_span!("run", run = %run, workspace = Empty);
@@ -157,6 +167,7 @@ async fn handle(clients: &'static Clients, event: StreamEvent, now: Timestamp) -
             }
             Change::Reply(action) => notifier.send_reply(&action).await?,
             Change::News(key) => notifier.post_news(&key).await?,
+            Change::Checklists(id) => notifier.follow_checklists(&id).await?,
             Change::Configuration(_) if channel.is_empty() => {}
             Change::Configuration(id) => {
                 let span = tracing::info_span!("change", change = %id);

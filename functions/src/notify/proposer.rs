@@ -36,7 +36,8 @@ impl<C> Notifier<'_, C> {
         }
         let next = &self.next_steps(run, &workspace).await?;
         let subject = Subject { run, workspace: &workspace.name, projection: None, limits: None, next };
-        let message = Message::failed_apply(&subject).or_else(|| Message::for_proposer(&subject));
+        let message = Message::failed_apply(&subject, self.has_failure_links)
+            .or_else(|| Message::for_proposer(&subject, self.has_failure_links));
         let Some(message) = message.map(|message| self.link_to(run, message)) else { return Ok(()) };
         for person in recipients {
             let topic = if person == proposer(run) { Topic::Proposer(&run.id) } else { Topic::Author(&run.id, person) };

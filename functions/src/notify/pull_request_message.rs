@@ -9,10 +9,12 @@ use plangate_control::Error;
 use plangate_control::background::notices::{Announcement, LeasedNotice, Topic};
 use plangate_control::background::{notices, run_batches};
 use plangate_control::documents::{find_workspace, judged_limits};
+use plangate_control::pull_requests::checklists::Checklists;
 use plangate_control::pull_requests::records;
 use plangate_policy::Limits;
 use plangate_records::advice::NextStep;
 use plangate_records::run::Run;
+use plangate_records::run::engine_log::failed_phase;
 use plangate_records::run::lifecycle::Status;
 use plangate_slack::{CallError, ListedRun, Message, PullRequestMessage, PullRequestRuns, Subject, Surroundings};
 
@@ -62,9 +64,22 @@ impl<C> Notifier<'_, C> {
         let Some(slack) = find_workspace(self.store, &run.workspace).await?.and_then(|spec| spec.slack) else {
             return Ok(());
         };
-        let channel = slack.channel.as_str();
+        self.update_card(id, &slack.channel, run, run.status == Status::AwaitingApproval).await
+    }
+
+    /// Unless it `may_post`, it only edits a card that is there.
+    pub(super) async fn update_card<M: Messenger>(
+        &self,
+        id: &PullRequestId,
+        channel: &str,
+        run: &Run,
+        may_post: bool,
+    ) -> Result<(), Error>
+    where
+        C: AsyncFn() -> Result<M, CallError>,
+    {
         let topic = Topic::PullRequest { id, channel, run: &run.id };
-        if run.status != Status::AwaitingApproval && notices::find(self.store, topic).await?.is_none() {
+        if !may_post && notices::find(self.store, topic).await?.is_none() {
             return Ok(());
         }
 
@@ -98,9 +113,12 @@ impl<C> Notifier<'_, C> {
         let recorded = records::find(self.store, id).await?.runs.into_values();
         // A claim alone puts no run on the card. The record may not have the fresh run yet.
         let changed = (!changed.is_only_claimed()).then_some(&changed.id).into_iter().chain(changed.fresh_run());
-        let ids = recorded.chain(notice.runs.keys().chain(changed).cloned()).collect();
+        let checklists = Checklists::load(self.store, id).await?;
+        let confirmed = checklists.runs().map(|(run, _)| run);
+        let ids = recorded.chain(notice.runs.keys().chain(changed).chain(confirmed).cloned()).collect();
         let mut runs = pull_request_runs::load(self.store, &notice.channel, ids).await?;
         pull_request_runs::keep_current(&mut runs, id);
+        let has_never_asked = notice.posted.is_some() && notice.runs.is_empty();
         if runs.is_empty() {
             return Ok(None);
         }
@@ -115,12 +133,18 @@ impl<C> Notifier<'_, C> {
             _ => false,
         };
         let waits = |run: &Run| run.status == Status::AwaitingApproval && !is_held(run);
-        if notice.posted.is_none() && !runs.iter().any(|listed| waits(&listed.run)) {
+        // The comment leads to See why. A failed apply has a message of its own.
+        let has_failed_plan = |run: &Run| {
+            let is_news = self.has_just_ended(run) && checklists.of(run).is_some();
+            self.has_failure_links && is_news && failed_phase(run).is_some() && !run.has_failed_after_approval()
+        };
+        if notice.posted.is_none() && !runs.iter().any(|listed| waits(&listed.run) || has_failed_plan(&listed.run)) {
             return Ok(None);
         }
 
         let console = self.console.map(|urls| urls.pull_request(id));
-        let (built, short) = self.build(&runs, &notice.channel, Some(id.number), console.as_deref(), is_held).await?;
+        let (built, short) =
+            self.build(&runs, &notice.channel, Some((id.number, &checklists)), console.as_deref(), is_held).await?;
         if notice.shown == Some(built.message.digest()) && notice.runs == announcements {
             return Ok(None);
         }
@@ -137,22 +161,32 @@ impl<C> Notifier<'_, C> {
                     .map(|listed| (&listed.run, listed.workspace.name.as_str())),
             )
         };
-        let news =
-            PullRequestRuns::news(id.number, &reaching(Announcement::Announced), &reaching(Announcement::Reminded));
+        // A card that was posted for a failed plan has not asked anybody yet.
+        let first = runs.iter().filter(|listed| {
+            has_never_asked && self.has_failure_links && listed.run.awaits_merge() && waits(&listed.run)
+        });
+        let new = Vec::from_iter(
+            first.map(|listed| (&listed.run, listed.workspace.name.as_str())).chain(reaching(Announcement::Announced)),
+        );
+        let news = PullRequestRuns::news(id.number, &new, &reaching(Announcement::Reminded));
         Ok(Some(Update { message: built.message, short, news, announcements }))
     }
 
-    /// Returns the message about `runs`, and its short form. Without the `number` of a pull request, they verify migrated states.
+    /// Returns the message about `runs`, and its short form. Without a pull request, they verify migrated states.
     pub(super) async fn build(
         &self,
         runs: &[ChannelRun],
         channel: &str,
-        number: Option<u64>,
+        pull_request: Option<(u64, &Checklists)>,
         console: Option<&str>,
         is_held: impl Fn(&Run) -> bool,
     ) -> Result<(PullRequestMessage, Message), Error> {
         let waits = |run: &Run| run.status == Status::AwaitingApproval && !is_held(run);
-        let details = self.read_details(runs, channel, |run| runs.len() == 1 || waits(run)).await?;
+        let (number, checklists) = pull_request.unzip();
+        let mut details = self.read_details(runs, channel, |run| runs.len() == 1 || waits(run)).await?;
+        for (listed, details) in runs.iter().zip(&mut details) {
+            details.surroundings.checklist = checklists.and_then(|all| all.of_workspace(&listed.run)).cloned();
+        }
         let listed = Vec::from_iter(runs.iter().zip(&details).map(|(ChannelRun { run, workspace }, details)| {
             let RunDetails { projection, limits, next, surroundings } = details;
             let subject =
@@ -181,8 +215,7 @@ impl<C> Notifier<'_, C> {
 
         let read = async |ChannelRun { run, workspace }: &ChannelRun| {
             if !is_shown(run) {
-                let surroundings = Surroundings { route: self.route, ..Surroundings::default() };
-                return Ok(RunDetails { surroundings, ..RunDetails::default() });
+                return Ok(RunDetails { surroundings: self.of_installation(), ..RunDetails::default() });
             }
             Ok::<_, Error>(RunDetails {
                 projection: if by_size.iter().any(|small| small.id == run.id) {

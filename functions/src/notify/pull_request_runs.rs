@@ -40,9 +40,10 @@ pub(super) fn changes_card(run: &Run) -> bool {
     }
 }
 
-/// Loads the applicable runs among `ids` that post to `channel`: in each workspace the newest, and those that have not ended. A failed
-/// plan-only run counts too, or a card would look complete without its workspace.
+/// Loads the runs among `ids` that post to `channel`: in each workspace the newest, and those that have not ended. A failed plan-only run
+/// counts, or a card would look complete without its workspace. Other plan-only runs count only where the card has nothing else.
 pub(super) async fn load(store: &dyn Store, channel: &str, ids: BTreeSet<RunId>) -> Result<Vec<ChannelRun>, Error> {
+    let counts = |run: &Run| run.kind == Kind::Applicable || run.status == Status::Failed;
     let mut seen = BTreeSet::new();
     let mut found = Vec::new();
     for ids in Vec::from_iter(ids.iter().rev()).chunks(MOST_KEYS / 2) {
@@ -51,14 +52,9 @@ pub(super) async fn load(store: &dyn Store, channel: &str, ids: BTreeSet<RunId>)
         let mut runs = Vec::new();
         for id in ids {
             let has_own_message = notices::find(&rows, Topic::Run(id)).await?.is_some();
-            runs.extend(
-                RunRow::find(&rows, id)
-                    .await?
-                    .map(|row| row.run)
-                    .filter(|run| (run.kind == Kind::Applicable || run.status == Status::Failed) && !has_own_message),
-            );
+            runs.extend(RunRow::find(&rows, id).await?.map(|row| row.run).filter(|_| !has_own_message));
         }
-        runs.retain(|run| seen.insert(run.workspace.clone()) || !run.status.is_terminal());
+        runs.retain(|run| !counts(run) || seen.insert(run.workspace.clone()) || !run.status.is_terminal());
 
         let workspaces: BTreeSet<&str> = runs.iter().map(|run| run.workspace.as_str()).collect();
         let keys = Vec::from_iter(workspaces.into_iter().map(|id| config_key(DocumentKind::Workspace, id)));
@@ -70,6 +66,9 @@ pub(super) async fn load(store: &dyn Store, channel: &str, ids: BTreeSet<RunId>)
         }
     }
 
+    if found.iter().any(|listed| counts(&listed.run)) {
+        found.retain(|listed| counts(&listed.run));
+    }
     found.sort_by(|one, other| one.workspace.name.cmp(&other.workspace.name));
     Ok(found)
 }

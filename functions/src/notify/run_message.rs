@@ -85,7 +85,11 @@ impl<C> Notifier<'_, C> {
         }
         let judgement = judgements::find(self.objects, run).await;
         let console = self.console.map(|urls| urls.run(&run.id));
-        Ok(Surroundings { judgement, waiting, upstream, page, console, route: self.route })
+        Ok(Surroundings { judgement, waiting, upstream, page, console, ..self.of_installation() })
+    }
+
+    pub(super) fn of_installation(&self) -> Surroundings {
+        Surroundings { route: self.route, has_failure_links: self.has_failure_links, ..Surroundings::default() }
     }
 
     /// If `run` has joined or left the queue, updates the message about the run that it waits for.

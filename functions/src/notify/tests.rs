@@ -207,6 +207,7 @@ impl World {
             pages: None,
             console: ConsoleUrls::new("https://console.example"),
             route: ApprovalRoute::Cli,
+            has_failure_links: false,
             by,
             now: at(now),
         }
@@ -597,7 +598,7 @@ async fn a_failure_before_a_decision_reaches_the_person_behind_a_pipeline() {
     world.informed(12).await.unwrap();
     assert_eq!(world.wall.calls(), ["post U0CLEO: payments: your change failed before a decision"]);
     let text = world.wall.text();
-    assert!(text.contains("Reason: plan-errored. Next: ") && !text.contains("hunter2"), "{text}");
+    assert!(text.contains("Reason: plan-errored.") && text.contains("Next: ") && !text.contains("hunter2"), "{text}");
 }
 
 #[tokio::test]

@@ -31,6 +31,7 @@ pub(crate) fn decision_settings(format: RecordFormat, issuer: &str) -> DecisionS
     DecisionSettings {
         slack: !optional_env("PLANGATE_SLACK_BOT_TOKEN").is_empty(),
         slack_review_links: has_console && is_enabled("PLANGATE_SLACK_REVIEW_LINKS"),
+        slack_failure_links: has_console && is_enabled("PLANGATE_SLACK_FAILURE_LINKS"),
         pull_requests: is_enabled("PLANGATE_PULL_REQUEST_DECISIONS"),
         console: has_console && is_enabled("PLANGATE_CONSOLE_DECISIONS"),
         issuer,

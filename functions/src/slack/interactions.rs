@@ -8,6 +8,7 @@ use plangate_control::configuration::held_changes;
 use plangate_control::console_urls::ConsoleUrls;
 use plangate_control::ports::workflow::WorkflowError;
 use plangate_control::refused_callers::{RefusedCallers, RefusedRequest};
+use plangate_control::review_links::LinkKind;
 use plangate_control::table::metered::emit;
 use plangate_control::table::rows::RunRow;
 use plangate_control::{Error, Refusal, StepContext, renewals};
@@ -49,6 +50,8 @@ pub(crate) struct Interactions<'a> {
     pub(crate) web_api: &'a dyn WebApi,
     /// The console, if the installation has review links.
     pub(crate) review_console: Option<ConsoleUrls<'a>>,
+    /// Whether it also has links to failures.
+    pub(crate) has_failure_links: bool,
     pub(crate) changes: Changes<'a>,
     pub(crate) refused_callers: &'a RefusedCallers,
     /// `None` if the request was deferred already.
@@ -106,7 +109,8 @@ impl Interactions<'_> {
                 self.decide(&caller, &pressed.action, about, Vote::Approve(None)).await?
             }
             (Some(caller), Button::Reject) => self.ask_for_reason(&caller, pressed).await?,
-            (Some(caller), Button::Review) => Box::pin(self.send_review_link(&caller, pressed)).await?,
+            (Some(caller), Button::Review) => Box::pin(self.send_link(&caller, pressed, LinkKind::Review)).await?,
+            (Some(caller), Button::SeeWhy) => Box::pin(self.send_link(&caller, pressed, LinkKind::Failure)).await?,
             (Some(caller), Button::Renew) => self.renew(&caller, &about.target).await?,
         };
         if let Some(text) = reply {

@@ -147,6 +147,7 @@ async fn with_interactions<T>(
     let has_review_links = optional_env("PLANGATE_SLACK_REVIEW_LINKS") == "ENABLED";
     work(Interactions {
         deferral,
+        has_failure_links: optional_env("PLANGATE_SLACK_FAILURE_LINKS") == "ENABLED",
         context: clients.context(now),
         refused_callers: &REFUSED_CALLERS,
         web_api: &CLIENT.with(&clients.parameters(), call_until),

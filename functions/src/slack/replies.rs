@@ -5,6 +5,7 @@ use plangate_base::ids::{Person, RunId};
 use plangate_control::access::Caller;
 use plangate_control::approvals::candidates::awaited;
 use plangate_control::ports::store::Store;
+use plangate_control::review_links::LinkKind;
 use plangate_control::table::rows::RunRow;
 use plangate_control::{Error, Refusal};
 use plangate_records::config::grant::Action;
@@ -22,11 +23,19 @@ pub(crate) const UNKNOWN_BATCH: &str = "This button is out of date. Use the newe
 
 pub(crate) const NO_MODAL: &str = "Slack did not open the form. Press the button again.";
 
-pub(crate) const LINK_NOT_SENT: &str = "Slack did not confirm that it has sent you the link. Press Review again.";
+pub(crate) const LINK_NOT_SENT: &str = "Slack did not confirm that it has sent you the link. Press the button again.";
 
-/// The reply if a message still has a Review button after review links were turned off.
-pub(crate) const NO_REVIEW_LINKS: &str =
-    "Review links are turned off. A plangate administrator can enable the parameter SlackReviewLinks.";
+/// The reply if a message still has a button whose links were turned off.
+pub(crate) const fn links_are_off(kind: LinkKind) -> &'static str {
+    match kind {
+        LinkKind::Review => {
+            "Review links are turned off. A plangate administrator can enable the parameter SlackReviewLinks."
+        }
+        LinkKind::Failure => {
+            "Links to failures are turned off. A plangate administrator can enable the parameter SlackFailureLinks."
+        }
+    }
+}
 
 /// The reply to a user without a principal. It reveals nothing about the run.
 pub(crate) fn unknown(sender: &Sender) -> String {
@@ -41,9 +50,14 @@ pub(crate) fn not_renewed(refusal: &Refusal) -> String {
     format!("The run was not planned again: {}.{}", refusal.message, next_step(refusal.reason))
 }
 
-/// The reply to a press of Review that gets no link.
-pub(crate) fn no_review_link(refusal: &Refusal) -> String {
+/// The reply to a press that gets no link.
+pub(crate) fn no_link(kind: LinkKind, refusal: &Refusal) -> String {
     match refusal.reason {
+        Reason::NotPermitted if kind == LinkKind::Failure => {
+            "You are not allowed to read this log. Ask a plangate administrator for the permissions `read` and `read-logs` in \
+             its workspace."
+                .to_owned()
+        }
         Reason::NotPermitted => {
             "You are not allowed to review this change. Ask a plangate administrator for the permissions `read` \
              and `approve` in its workspace."

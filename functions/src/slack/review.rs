@@ -1,10 +1,10 @@
-//! The Review button: sending its link, and making the decisions that come back from the console.
+//! The buttons Review and See why: sending their links, and making the decisions that come back from the console.
 
 use futures_util::future::join_all;
 use plangate_base::digest::Digest;
 use plangate_control::access::{Caller, not_permitted};
 use plangate_control::background::run_batches;
-use plangate_control::review_links::{self, LinkState, OPEN_MINUTES, ReviewSession};
+use plangate_control::review_links::{self, LinkKind, LinkState, OPEN_MINUTES, ReviewSession};
 use plangate_control::table::metered::emit;
 use plangate_control::table::rows::RunRow;
 use plangate_control::{Error, Refusal, StepContext};
@@ -21,9 +21,15 @@ use crate::slack::replies;
 
 impl Interactions<'_> {
     /// Sends the person a link to the runs behind the button. Returns the reply if there is none.
-    pub(super) async fn send_review_link(&self, caller: &Caller, pressed: &Pressed) -> Result<Option<String>, Error> {
+    pub(super) async fn send_link(
+        &self,
+        caller: &Caller,
+        pressed: &Pressed,
+        kind: LinkKind,
+    ) -> Result<Option<String>, Error> {
         let StepContext { store, now, .. } = self.context;
-        let Some(console) = self.review_console else { return Ok(Some(replies::NO_REVIEW_LINKS.to_owned())) };
+        let console = self.review_console.filter(|_| kind == LinkKind::Review || self.has_failure_links);
+        let Some(console) = console else { return Ok(Some(replies::links_are_off(kind).to_owned())) };
         // Reading the runs and calling Slack can take longer than Slack waits.
         if let Some(deferral) = self.deferral {
             let deferred =
@@ -43,21 +49,25 @@ impl Interactions<'_> {
             Target::Change(_) => Default::default(),
         };
         let link = Secret::random()?;
-        match review_links::create(store, caller, &runs, &link.digest(), now).await {
+        match review_links::create(store, caller, &runs, kind, &link.digest(), now).await {
             Ok(()) => {}
             Err(Error::Refused(refusal)) => {
                 emit(&Measurement::refusal(refusal.reason.code()));
                 self.audit_refusal(caller.identity(), &format!("review:{}", pressed.about.target), refusal.reason)
                     .await;
-                return Ok(Some(replies::no_review_link(&refusal)));
+                return Ok(Some(replies::no_link(kind, &refusal)));
             }
             Err(error) => return Err(error),
         }
 
         // Every function can read the table, so this reply does not pass through it.
-        let message = Message::review_link(&console.review(&link.reveal()), &workspaces, OPEN_MINUTES);
+        let url = console.link(kind, &link.reveal());
+        let message = match kind {
+            LinkKind::Review => Message::review_link(&url, &workspaces, OPEN_MINUTES),
+            LinkKind::Failure => Message::failure_link(&url, &workspaces, OPEN_MINUTES),
+        };
         let sent = self.web_api.post_privately(&pressed.channel, &pressed.sender.user, &message).await;
-        tracing::info!(on = %pressed.about.target, person = %caller.person(), sent = sent.is_ok(), "review link");
+        tracing::info!(on = %pressed.about.target, person = %caller.person(), ?kind, sent = sent.is_ok(), "review link");
         Ok(sent.err().map(|_| replies::LINK_NOT_SENT.to_owned()))
     }
 
@@ -82,7 +92,15 @@ impl Interactions<'_> {
     async fn session_of(&self, decision: &ReviewDecision) -> Result<Option<Box<ReviewSession>>, Error> {
         let secrets = Secret::parse(&decision.link).zip(Secret::parse(&decision.session));
         let Some((link, session)) = secrets.filter(|_| self.review_console.is_some()) else { return Ok(None) };
-        match review_links::state(self.context.store, &link.digest(), &session.digest(), self.context.now).await? {
+        match review_links::state(
+            self.context.store,
+            LinkKind::Review,
+            &link.digest(),
+            &session.digest(),
+            self.context.now,
+        )
+        .await?
+        {
             LinkState::Open(session) => Ok(Some(session)),
             LinkState::Unopened | LinkState::Taken | LinkState::Invalid => Ok(None),
         }

@@ -187,6 +187,7 @@ impl World {
             context: self.context(),
             web_api: &self.forms,
             review_console: ConsoleUrls::new("https://console.example").filter(|_| !self.lacks_review_links),
+            has_failure_links: !self.lacks_review_links,
             changes,
             deferral: (!event.deferred).then_some(&self.deferrals as &dyn Deferral),
             refused_callers: &Default::default(),

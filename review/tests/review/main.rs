@@ -12,6 +12,7 @@ mod exit_codes;
 mod formats;
 mod hidden_values;
 mod inputs;
+mod markdown_layouts;
 mod messages;
 mod predicted_secrets;
 mod project;

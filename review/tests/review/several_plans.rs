@@ -59,7 +59,7 @@ fn equal_changes_are_shown_once_and_the_odd_plan_is_named() {
 
     for format in ["", "--markdown", "--html -"] {
         let text = project.review(&format!(". {format}")).out;
-        for part in ["1 critical finding in 10 plans", "Same change in 10", "Only in shop7"] {
+        for part in ["1 critical", " 10 plans", "Same change in 10", "Only in shop7"] {
             assert!(text.contains(part), "{part}: {text}");
         }
     }

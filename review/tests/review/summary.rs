@@ -192,13 +192,15 @@ fn cases() -> Vec<(&'static str, Vec<Value>)> {
     ]
 }
 
-/// What the comment of each plan has between its heading and its first fold.
+/// The summary of each plan, and the headlines of its comment. The comment has the summary only where it folds the diff.
 pub(crate) fn first_screens(cases: Vec<(&str, Vec<Value>)>) -> String {
     let texts = cases.into_iter().map(|(name, rows)| {
-        let markdown = Project::with_plan(&plan(rows)).review("plan.json --markdown").out;
-        let open =
-            markdown.lines().skip(1).take_while(|line| !line.starts_with("<details")).filter(|line| !line.is_empty());
-        format!("# {name}\n{}\n", open.collect::<Vec<_>>().join("\n"))
+        let project = Project::with_plan(&plan(rows));
+        let (review, markdown) = (project.json("plan.json"), project.review("plan.json --markdown").out);
+        let summary = review["plans"][0]["summary"].as_array().unwrap().iter().map(|line| line.as_str().unwrap());
+        let headlines = markdown.lines().skip(1).take_while(|line| !line.starts_with(['<', '`']));
+        let lines = summary.chain(headlines.filter(|line| line.starts_with(|first: char| !first.is_ascii())));
+        format!("# {name}\n{}\n", Vec::from_iter(lines).join("\n"))
     });
     texts.collect::<Vec<_>>().join("\n")
 }

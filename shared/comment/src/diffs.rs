@@ -20,13 +20,36 @@ pub(crate) struct Diffs {
     pub(crate) incomplete: BTreeSet<usize>,
 }
 
-/// Each diff gets the same share of the room, and what the short ones leave goes to the long ones.
-pub(crate) fn diffs(sections: &[DiffSection], mut room: usize) -> Diffs {
+/// How diffs are folded.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct DiffLayout<'a> {
+    /// Whether the only diff stands outside of a fold.
+    pub(crate) is_open: bool,
+    /// The title of the only fold, in plain words.
+    pub(crate) title: Option<&'a str>,
+}
+
+fn diff_text(section: &DiffSection) -> String {
     let style = TextStyle { marks: Marks::Diff, narrow: true, ..TextStyle::default() };
+    section.text_with(&style, |table| table.has_new_values)
+}
+
+/// Whether there is one diff, which says what changes as briefly as a summary.
+pub(crate) fn is_short(sections: &[DiffSection]) -> bool {
+    // Each resource has a line, and a large diff is not worth writing twice.
+    matches!(sections, [only] if only.overview.groups.len() <= MAX_OPEN_LINES && diff_text(only).lines().nth(MAX_OPEN_LINES).is_none())
+}
+
+/// Each diff gets the same share of the room, and what the short ones leave goes to the long ones.
+pub(crate) fn diffs(sections: &[DiffSection], layout: DiffLayout<'_>, mut room: usize) -> Diffs {
+    let title = |section: &DiffSection| {
+        layout.title.filter(|_| sections.len() == 1).map_or_else(|| html_code(&section.title), str::to_owned)
+    };
     let mut wholes = Vec::from_iter(sections.iter().enumerate().map(|(index, section)| {
-        let text = section.text_with(&style, |table| table.has_new_values);
-        let is_open = sections.len() == 1 && text.lines().nth(MAX_OPEN_LINES).is_none();
-        (index, section, fold(&html_code(&section.title), is_open, &(fenced("diff", &text) + &old_values(section))))
+        let text = fenced("diff", &diff_text(section)) + &old_values(section);
+        // Among several workspaces, only the title says which have this diff.
+        let is_bare = layout.is_open && layout.title.is_some();
+        (index, section, if is_bare { text } else { fold(&title(section), layout.is_open, &text) })
     }));
     wholes.sort_by_key(|(.., whole)| whole.len());
 
@@ -37,7 +60,8 @@ pub(crate) fn diffs(sections: &[DiffSection], mut room: usize) -> Diffs {
         if length(&whole) > share {
             incomplete.extend(&section.runs);
         }
-        let mut forms = std::iter::once(whole).chain(OUTLINE_LINES.into_iter().map(|lines| outline(section, lines)));
+        let mut forms = std::iter::once(whole)
+            .chain(OUTLINE_LINES.into_iter().map(|lines| outline(section, &title(section), lines)));
         if let Some(form) = forms.find(|form| length(form) <= share) {
             room -= length(&form);
             shown.push((index, form));
@@ -64,13 +88,9 @@ fn old_values(section: &DiffSection) -> String {
     }
 }
 
-fn outline(section: &DiffSection, lines: usize) -> String {
+fn outline(section: &DiffSection, title: &str, lines: usize) -> String {
     let outline = fenced("text", &section.overview.outline(lines).join("\n"));
-    fold(
-        &html_code(&section.title),
-        false,
-        &format!("**This is a summary, because the change is too long.**\n\n{outline}"),
-    )
+    fold(title, false, &format!("**This is a summary, because the change is too long.**\n\n{outline}"))
 }
 
 pub(crate) fn fold(title: &str, is_open: bool, text: &str) -> String {

@@ -33,16 +33,42 @@ pub(crate) fn fitting_rows(facts: &[&Fact], room: usize) -> (String, bool) {
     }
 }
 
-/// Writes one item of a list. One without a label has the details of an earlier one.
-pub(crate) fn fact_row(fact: &Fact) -> String {
+fn fact_text(fact: &Fact) -> String {
     let text = match fact.at {
         Some(at) => sentences(&format!("{} {}", fact.text, moment_utc(at))),
-        None if fact.is_prose() || matches!(fact.kind, FactKind::Lock | FactKind::Approval | FactKind::Merge) => {
-            sentences(&fact.text)
-        }
-        None => code(&fact.text),
+        // People's own words and URLs are shown exactly.
+        None if fact.kind == FactKind::Purpose || fact.is_link => code(&fact.text),
+        None => sentences(&fact.text),
     };
-    let text = if fact.weight == Weight::Danger { format!("**{text}**") } else { text };
+    if fact.weight == Weight::Danger && !text.is_empty() { format!("**{text}**") } else { text }
+}
+
+/// Writes a fact of the first screen: `🔴 **Port 22 opens to the internet** · main.tf:21`.
+pub(crate) fn headline_row(fact: &Fact) -> String {
+    let is_named_by_sign = match fact.kind {
+        FactKind::Finding(_) => fact.is_named_by_sign(),
+        kind => kind == FactKind::Unreviewable && fact.weight == Weight::Notice,
+    };
+    let label = if is_named_by_sign { String::new() } else { format!("{}: ", capital(&fact.label.to_lowercase())) };
+    let mut row = format!("{}{label}{}", fact.sign(), fact_text(fact));
+    if !fact.workspaces.is_empty() {
+        // After "here, and there", the name would seem to say where "there" is.
+        let separator = if fact.kind == FactKind::Comparison { " · " } else { " " };
+        row += &format!("{separator}{}", sentences(&format!("in {}", fact.workspaces)));
+    }
+    row.extend((!fact.resources.is_empty()).then(|| format!(" · {}", resources(fact))));
+
+    match sentences(&truncate(&fact.detail, MAX_DETAIL_CHARS)) {
+        detail if detail.is_empty() => row,
+        // GitLab executes a line that begins with a slash.
+        detail if detail.starts_with(|first: char| first.is_ascii_alphabetic()) => format!("{row}  \n{detail}"),
+        detail => format!("{row}. {detail}"),
+    }
+}
+
+/// Writes one item of a list. One without a label has the details of an earlier one.
+pub(crate) fn fact_row(fact: &Fact) -> String {
+    let text = fact_text(fact);
     let mut workspaces = (!fact.workspaces.is_empty()).then(|| sentences(&format!("in {}", fact.workspaces)));
     // After "here, and there", the name would seem to say where "there" is.
     let place = workspaces

@@ -1,30 +1,28 @@
-//! The one comment of plangate on a pull request: one table, the findings by severity, folded diffs, and one next step.
+//! The one comment of plangate on a pull request: the state, what changes, the findings, the diffs, and what is missing.
 
-mod details;
+mod commands;
 mod model;
-mod next_steps;
+mod results;
+mod steps;
 mod table;
 
 use plangate_base::display::{count, inert, moment_utc, truncate};
 use plangate_base::ids::RunId;
-use plangate_overview::{FactKind, GroupSummary, RunSummary, VerdictLine};
-use plangate_records::pull_request::CommandAnswer;
+use plangate_overview::{FactKind, GroupSummary, RunSummary};
 use plangate_records::run::lifecycle::Status;
+use plangate_wire::ChangeState;
 
 use self::model::{Entry, TEXT};
 pub use self::model::{PullRequestComment, Section, SectionContent};
-use self::next_steps::NextSteps;
-use crate::diffs::{diffs, fold};
-use crate::facts::{fact_row, fold_comparisons, settings_line, summarize};
+use crate::LIMIT;
+use crate::diffs::{DiffLayout, diffs, fold, is_short};
+use crate::facts::{fact_row, fold_comparisons, is_unfolded, settings_line, summarize};
+use crate::first_screen::{self, FirstScreen};
 use crate::markdown::{code, length, link, sentences, take_fitting};
-use crate::{LIMIT, first_screen};
 
 /// The hidden beginning. `ci/propose.py` replaces the comment that begins with its first line. This is also the case for a comment about
 /// one run, which an earlier release has written.
 const MARKER: &str = "<!-- plangate\npull request -->\n";
-
-/// The most answers to commands, and the most characters of all of them.
-const ANSWERS: (usize, usize) = (10, 8_000);
 
 /// Room for the lines that say what is left out.
 const MARGIN: usize = 400;
@@ -47,41 +45,79 @@ pub fn with_whole_plans(comment: &PullRequestComment<'_>) -> (String, Vec<RunId>
         Entry { section, summary: summary.as_ref(), position, is_outlier }
     }));
 
-    // The pull request itself shows the commit, and the next step has the expiry.
-    let facts = group.facts.iter().filter(|fact| !matches!(fact.kind, FactKind::Source | FactKind::Expiry));
-    let (comparisons, context) = fold_comparisons(facts.clone(), LIMIT / 16);
-    let (alerts, has_all_alerts) = first_screen::alerts(facts, LIMIT / 3);
+    let state = comment.checklist.state;
+    let is_pending =
+        !state.is_failure() && !matches!(state, ChangeState::Applied | ChangeState::Dropped | ChangeState::OutOfDate);
+    let is_open = is_pending && is_short(&group.sections);
     let is_judged = summaries.iter().flatten().map(|summary| summary.verdict().is_some()).min() == Some(true);
-    let verdict = if is_judged { format!("{}\n\n", group.verdict) } else { String::new() };
-    let table = table::write(&entries, LIMIT / 8);
-    let what_changes = first_screen::summary(&group.facts);
-    let top =
-        [head(comment, &group), what_changes, verdict, table, alerts, redaction_notice(comment), comparisons].concat();
+    let verdict = (is_judged && is_pending).then_some(group.verdict);
 
-    let steps = NextSteps::new(comment);
+    // The last line has the commit and the expiry. The title of an open diff says that all workspaces have it.
+    let facts = group.facts.iter().filter(|fact| match fact.kind {
+        FactKind::Source | FactKind::Expiry | FactKind::Lock => false,
+        FactKind::Unchecked => is_pending,
+        _ => true,
+    });
+    let (comparisons, context) = match is_open && group.outliers.is_empty() && group.sections.len() == 1 {
+        true => (
+            String::new(),
+            Vec::from_iter(facts.clone().filter(|fact| !is_unfolded(fact) && fact.kind != FactKind::Summary)),
+        ),
+        false => fold_comparisons(facts.clone(), LIMIT / 16),
+    };
+    let FirstScreen { rows, details, is_whole } = first_screen::alerts(facts, verdict, is_open, LIMIT / 3);
+    let top = [
+        head(comment, &entries),
+        if is_open || !is_pending { String::new() } else { first_screen::summary(&group.facts) },
+        table::write(&entries, state, LIMIT / 8),
+        results::write(comment.workspaces, LIMIT / 8),
+        rows,
+        redaction_notice(comment),
+    ]
+    .concat();
+    let coverage = first_screen::coverage(verdict, is_open);
+
     let findings = Vec::from_iter(summaries.iter().flatten().flat_map(|summary| summary.findings.iter().cloned()));
     let context = take_fitting(context.into_iter().map(fact_row), LIMIT / 16).0
         + &settings_line(&findings)
-        + &next_steps::commands(comment);
-    let errors = details::errors(comment.workspaces, LIMIT / 8);
-    let end = answers(comment.answers) + &steps.first;
+        + &commands::general(comment);
+    let next = commands::current_answer(comment) + &steps::write(comment, LIMIT / 16);
+    let end = footer(comment);
 
-    let room = LIMIT
-        .saturating_sub(MARGIN + [&top, &context, &errors, &end].into_iter().map(|part| length(part)).sum::<usize>());
-    let reserved = length(&details::runs(comment, &entries, &steps.others, |_| true, room / 2));
-    let diffs = diffs(&group.sections, room.saturating_sub(reserved + MARGIN));
-    let is_shown = |position| has_all_alerts && !diffs.incomplete.contains(&position);
-    let runs = details::runs(comment, &entries, &steps.others, is_shown, room.saturating_sub(length(&diffs.text)));
+    let fixed = [&top, &details, &comparisons, &coverage, &context, &next, &end]
+        .into_iter()
+        .map(|part| length(part))
+        .sum::<usize>();
+    let room = LIMIT.saturating_sub(MARGIN + fixed);
+    let reserved = length(&commands::of_workspaces(comment, &entries, |_| true, room / 2));
+    let title = match (entries.as_slice(), state) {
+        ([_], ChangeState::Applied) => Some("What was applied".to_owned()),
+        ([_], _) => Some(first_screen::plan_title(is_judged.then_some(group.verdict))),
+        _ => None,
+    };
+    let diffs =
+        diffs(&group.sections, DiffLayout { is_open, title: title.as_deref() }, room.saturating_sub(reserved + MARGIN));
+    let is_shown = |position| is_whole && !diffs.incomplete.contains(&position);
+    let of_workspaces = commands::of_workspaces(comment, &entries, is_shown, room.saturating_sub(length(&diffs.text)));
 
-    let runs = if entries.is_empty() { runs } else { fold("Runs and commands", false, &(runs + &context)) };
     let whole = entries.iter().filter_map(|entry| match entry.section.content {
         SectionContent::Run { view, change: Some(_) } if entry.position.is_some_and(is_shown) => {
             Some(view.run.id.clone())
         }
         _ => None,
     });
-    let whole = whole.collect();
-    ([top, diffs.text, errors, runs, end].concat(), whole)
+    let whole = Vec::from_iter(whole);
+    let is_cut = is_pending && whole.len() < summaries.iter().flatten().count();
+    let cut = if is_cut { "\nThis comment has no room for the whole plan.\n" } else { "" };
+    let commands = Some(of_workspaces + &context).filter(|text| !text.is_empty());
+    let commands = commands.map(|text| fold("Commands", false, &text)).unwrap_or_default();
+
+    let middle = if is_open {
+        [comparisons, diffs.text, coverage, details]
+    } else {
+        [coverage, comparisons, details, diffs.text]
+    };
+    ([top, middle.concat(), cut.to_owned(), next, commands, end].concat(), whole)
 }
 
 fn summary<'a>(section: &Section<'a>) -> Option<RunSummary<'a>> {
@@ -97,9 +133,9 @@ fn summary<'a>(section: &Section<'a>) -> Option<RunSummary<'a>> {
     if run.is_preview() && !run.is_from_forge() && run.proposer.on_behalf_of.is_none() {
         summary.facts.retain(|fact| fact.kind != FactKind::Proposer);
     }
-    // The next step says what the merge will do, and knows more than the run's record.
+    // The steps say what the merge will do, and know more than the run's record.
     if run.awaits_merge() {
-        summary.facts.retain(|fact| !matches!(fact.kind, FactKind::Merge | FactKind::Approval));
+        summary.facts.retain(|fact| !matches!(fact.kind, FactKind::Merge | FactKind::Approval | FactKind::Agreed));
     }
     Some(summary)
 }
@@ -111,73 +147,61 @@ fn redaction_notice(comment: &PullRequestComment<'_>) -> String {
         _ => false,
     };
     match comment.workspaces.iter().any(hides_changes) {
-        true => "\nSome changed values are redacted. An approval covers them too.\n\n".to_owned(),
+        true => "Some changed values are redacted. An approval covers them too.\n\n".to_owned(),
         false => String::new(),
     }
 }
 
-fn has_failed(section: &Section<'_>) -> bool {
-    match section.content {
-        SectionContent::Run { view, .. } => view.run.status == Status::Failed && view.run.fresh_run().is_none(),
-        content => matches!(content, SectionContent::Failed(_)),
-    }
-}
-
-fn head(comment: &PullRequestComment<'_>, group: &GroupSummary) -> String {
-    let affected = comment.workspaces.len();
-    let workspaces = if affected > 1 { format!(" across {affected} workspaces") } else { String::new() };
-    let VerdictLine { severities, unrated, resources, .. } = group.verdict;
-    let unrated =
-        (unrated > 0 && severities.critical == 0).then(|| format!("{} of unknown severity", count(unrated, "finding")));
-    let findings = severities.highest().map(|(severity, number)| count(number, &format!("{severity} finding")));
-    let unchecked = resources
-        .filter(|all| all.unchecked > 0)
-        .map(|all| format!("{} not checked", count(all.unchecked, "resource")));
-    let findings = unrated.or(findings).or(unchecked).map(|text| format!("{text}{workspaces}"));
-    // The findings are only those of the plans that have succeeded.
-    let failed = comment.workspaces.iter().filter(|section| has_failed(section)).count();
-    let failed = (failed > 0).then(|| format!("{} failed", count(failed as u64, "workspace")));
-    let result = failed.into_iter().chain(findings).reduce(|failed, findings| format!("{failed}; {findings}"));
+fn head(comment: &PullRequestComment<'_>, entries: &[Entry<'_>]) -> String {
     let mut text = MARKER.to_owned();
     // Before the heading, because its findings may be about the wrong files.
     if !comment.warnings.is_empty() {
         text += &format!("**Warning:** {}\n\n", sentences(&truncate(&comment.warnings.join(" "), 3 * TEXT)));
     }
-    text += &format!("### plangate{}\n\n", result.map(|text| format!(": {text}")).unwrap_or_default());
-    let all = affected + comment.unaffected;
-    if all > 0 {
-        let count = if affected == 0 { "none".to_owned() } else { affected.to_string() };
-        let plural = if all == 1 { "" } else { "s" };
-        text += &format!("Commit {} affects {count} of {all} workspace{plural}.", code(comment.commit.short()));
-    }
-    if let Some(notice) = comment.notice {
-        // A sentence must not begin a line.
-        let start = if all > 0 { " " } else { "**Note:** " };
-        text += &format!("{start}{}", sentences(&truncate(notice, TEXT)));
-    }
-    let console = comment.console.and_then(|url| link("Open in console", url));
-    text.extend(console.map(|link| format!(" {link}{}", comment.credentials_note())));
-    text + "\n\n"
+
+    let state = comment.checklist.state;
+    let subject = match entries {
+        [] => String::new(),
+        [only] => format!(
+            " · {}{}",
+            code(&inert(only.section.name)),
+            change(only).map(|text| format!(": {text}")).unwrap_or_default()
+        ),
+        several => format!(" · {}", count(several.len() as u64, "workspace")),
+    };
+    text += &format!("### {}{}{subject}\n\n", table::sign(state), state.in_words());
+    // A sentence must not begin a line.
+    text.extend(comment.notice.map(|notice| format!("**Note:** {}\n\n", sentences(&truncate(notice, TEXT)))));
+    text
 }
 
-/// What became of the newest commands, the newest first.
-fn answers(answers: &[CommandAnswer]) -> String {
-    let mut text = String::new();
-    for answer in answers.iter().rev().take(ANSWERS.0) {
-        let row = format!(
-            "- {} {} by {}, {}: {}\n",
-            if answer.done { "✅" } else { "❌" },
-            code(&inert(&truncate(&answer.command, 200))),
-            code(&inert(&truncate(&answer.by, 100))),
-            moment_utc(answer.at),
-            sentences(&truncate(&answer.text, TEXT)),
-        );
-        if length(&text) + length(&row) > ANSWERS.1 {
-            break;
-        }
-        text += &row;
-    }
-    if text.is_empty() { text } else { format!("\n**Newest commands**\n\n{text}") }
+/// `1 to add, 1 to destroy`, or how much of a failed apply was done.
+fn change(entry: &Entry<'_>) -> Option<String> {
+    let summary = entry.summary.filter(|_| entry.section.state != ChangeState::OutOfDate)?;
+    let progress = summary.run.failure.as_ref().and_then(|failure| failure.progress);
+    Some(progress.map_or_else(|| sentences(&summary.run.qualified(&summary.tally())), |progress| progress.to_string()))
+}
+
+/// The links that every reader can open, the commit, and when the first plan expires.
+fn footer(comment: &PullRequestComment<'_>) -> String {
+    let views = || comment.workspaces.iter().filter_map(Section::view);
+    let of_only = match comment.workspaces {
+        [only] => only.view().and_then(|view| view.console.as_deref().or(view.page.as_deref()).zip(Some(view))),
+        _ => None,
+    };
+    let link = match of_only {
+        Some((url, view)) if view.run.projection.is_some() && !view.run.has_ended_unwanted() => link("Full plan", url),
+        Some((url, _)) => link("Details", url),
+        None => comment.console.filter(|_| !comment.some_lack_credentials).and_then(|url| link("Full plan", url)),
+    };
+    let waiting = views().filter(|view| view.run.status == Status::AwaitingApproval);
+    let expiry = waiting.filter_map(|view| view.run.plan.as_ref().map(|plan| plan.expires_at)).min();
+
+    let parts = link
+        .into_iter()
+        .chain([code(comment.commit.short())])
+        .chain(expiry.map(|at| format!("expires {}", moment_utc(at))));
+    format!("\n<sub>{}</sub>\n", Vec::from_iter(parts).join(" · "))
 }
 
 #[cfg(test)]

@@ -5,10 +5,11 @@ use std::cmp::Reverse;
 use plangate_base::display::{capital, count};
 use plangate_overview::{PlanSummary, ReviewSummary};
 
-use crate::diffs::{diffs, fold};
+use crate::LIMIT;
+use crate::diffs::{DiffLayout, diffs, fold, is_short};
 use crate::facts::{findings_cell, fitting_rows, fold_comparisons};
+use crate::first_screen::{self, FirstScreen};
 use crate::markdown::{cell, code, length, take_fitting};
-use crate::{LIMIT, first_screen};
 
 /// Room for the lines that say what is left out, and for a marker or a heading that a pipeline adds.
 const MARGIN: usize = 1_000;
@@ -20,18 +21,26 @@ const MAX_OPEN_ROWS: usize = 5;
 /// Writes the review in Markdown. It is never longer than [`LIMIT`].
 #[must_use]
 pub fn of_review(review: &ReviewSummary<'_>) -> String {
-    let mut text = format!("### plangate review: {}\n\n", review.verdict());
-    text += &(first_screen::summary(&review.group.facts) + &table(&review.plans));
+    let sections = review.sections();
+    let is_open = is_short(&sections);
+    let verdict = (!review.plans.is_empty()).then_some(review.group.verdict);
+    let summary = if is_open { String::new() } else { first_screen::summary(&review.group.facts) };
+    let mut text = heading(review) + &summary + &table(&review.plans);
 
     let (comparisons, context) = fold_comparisons(&review.group.facts, LIMIT / 16);
     let context =
         if context.is_empty() { String::new() } else { fold("Context", false, &fitting_rows(&context, LIMIT / 16).0) };
     let room = LIMIT.saturating_sub(MARGIN + MIN_DIFF_LENGTH + length(&text) + length(&comparisons) + length(&context));
-    let (facts, has_all_facts) = first_screen::alerts(&review.group.facts, room);
-    text += &(facts + &comparisons);
+    let FirstScreen { rows, details, is_whole: has_all_facts } =
+        first_screen::alerts(&review.group.facts, verdict, is_open, room);
+    text += &(rows + &comparisons);
+    let around = first_screen::coverage(verdict, is_open) + &details;
 
-    let diffs = diffs(&review.sections(), LIMIT.saturating_sub(MARGIN + length(&text) + length(&context)));
-    text += &(diffs.text + &context);
+    let title = (review.plans.len() == 1).then(|| first_screen::plan_title(verdict));
+    let room = LIMIT.saturating_sub(MARGIN + length(&text) + length(&around) + length(&context));
+    let diffs = diffs(&sections, DiffLayout { is_open, title: title.as_deref() }, room);
+    let parts = if is_open { [diffs.text, around, context] } else { [around, diffs.text, context] };
+    text += &parts.concat();
     if !has_all_facts || !diffs.incomplete.is_empty() {
         let part = if diffs.incomplete.is_empty() { "Some findings are" } else { "Parts of the diff are" };
         text += &format!("\n**{part} left out to fit a comment.** The text and `--html` outputs have no such limit.\n");
@@ -39,10 +48,26 @@ pub fn of_review(review: &ReviewSummary<'_>) -> String {
     text + &format!("\n_{}_\n", ReviewSummary::NOTICE)
 }
 
+/// Offline nothing waits for anybody, so the findings take the place of the state.
+fn heading(review: &ReviewSummary<'_>) -> String {
+    let verdict = review.group.verdict;
+    let findings = match (verdict.worst(), verdict.unchecked()) {
+        (Some(_), _) => verdict.severities_in_words(),
+        (None, 0) if verdict.judged() == 0 => "no changes".to_owned(),
+        (None, 0) => "routine".to_owned(),
+        (None, _) => "not checked".to_owned(),
+    };
+    let errors = (!review.errors.is_empty())
+        .then(|| format!("incomplete, with {}; ", count(review.errors.len() as u64, "error")));
+    let subject = match review.plans.as_slice() {
+        [] => return format!("### plangate review: {}\n\n", review.verdict()),
+        [only] => format!("{}: {}", code(&only.name), only.tally()),
+        plans => format!("{} plans", plans.len()),
+    };
+    format!("### plangate review: {}{findings} · {subject}\n\n", errors.unwrap_or_default())
+}
+
 fn table(plans: &[PlanSummary<'_>]) -> String {
-    if let [only] = plans {
-        return format!("{}: {}\n\n", code(&only.name), only.tally());
-    }
     let mut sorted = Vec::from_iter(plans.iter().map(|plan| (plan.severities(), plan)));
     sorted.sort_by_key(|(severities, plan)| Reverse((*severities, plan.verdicts.unchecked_total)));
 
@@ -61,8 +86,8 @@ fn table(plans: &[PlanSummary<'_>]) -> String {
 
     let table = format!("| Plan | Changes | Findings |\n|---|---|---|\n{rows}\n");
     match plans.len() {
-        0 => String::new(),
-        1..=MAX_OPEN_ROWS => table,
+        0 | 1 => String::new(),
+        2..=MAX_OPEN_ROWS => table,
         many => fold(&format!("{many} plans"), false, &table) + "\n",
     }
 }

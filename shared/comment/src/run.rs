@@ -7,10 +7,11 @@ use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_wire::RunView;
 
+use crate::LIMIT;
 use crate::diffs::fold;
 use crate::facts::{fitting_rows, is_unfolded, settings_line, summarize};
+use crate::first_screen::{self, FirstScreen};
 use crate::markdown::{code, fenced, length, link};
-use crate::{LIMIT, first_screen};
 
 /// The maximum number of lines in the summary of a long change.
 const OUTLINE: usize = 40;
@@ -29,7 +30,9 @@ pub fn of_run(view: &RunView, change: Option<&ProjectionView<'_>>) -> String {
     let summary = summarize(view, change, None);
     let context = summary.facts.iter().filter(|fact| !is_unfolded(fact) && fact.kind != FactKind::Summary);
     let context: Vec<&Fact> = context.collect();
-    let (facts, has_all_facts) = first_screen::alerts(&summary.facts, LIMIT / 2);
+    let FirstScreen { rows, details: folded_facts, is_whole: has_all_facts } =
+        first_screen::alerts(&summary.facts, None, false, LIMIT / 2);
+    let facts = rows + &folded_facts;
     let head = head(view, &summary, &facts) + &details(view, &context);
     let RunSummary { overview: Some(overview), findings, .. } = summary else { return bounded(&head, "") };
     let text = overview.text(&TextStyle { marks: Marks::Diff, narrow: true, ..TextStyle::default() });

@@ -143,10 +143,10 @@ impl Caller {
         Self { merged_in: if self.bot { workspaces } else { BTreeSet::new() }, ..self }
     }
 
-    /// The same person, with no other permissions than to read and to approve.
-    pub(crate) fn for_review(mut self) -> Self {
+    /// The same person, with no other permissions than `actions`.
+    pub(crate) fn limited_to(mut self, actions: &[Action]) -> Self {
         for grant in &mut self.grants {
-            grant.spec.actions.retain(|action| matches!(action, Action::Read | Action::Approve));
+            grant.spec.actions.retain(|action| actions.contains(action));
         }
         self
     }

@@ -19,6 +19,7 @@ use crate::approvals::candidates::Candidates;
 use crate::documents::find_workspace;
 use crate::error::Error;
 use crate::ports::store::Store;
+use crate::pull_requests::checklists::Checklists;
 use crate::pull_requests::records::{self, followed};
 use crate::renewals;
 use crate::table::rows::{ChainRow, LockRow, RunRow};
@@ -142,6 +143,7 @@ pub async fn statuses(
                     is_unplanned,
                     was_rolled_back: false,
                     was_rejected: false,
+                    checklist: None,
                 });
             }
         }
@@ -189,6 +191,7 @@ async fn look_closer(
         for merge in status.unapplied.iter_mut().filter(|merge| merge.run == id) {
             merge.was_rolled_back = run.was_fully_applied();
             merge.was_rejected = run.status == Status::Rejected;
+            merge.checklist = Checklists::load(store, &merge.pull_request).await?.of(&run).cloned();
         }
         if status.renewable.is_none() && renewals::is_possible(store, &run, now).await? {
             status.renewable = Some(id);

@@ -7,6 +7,7 @@
 pub(crate) mod bypass;
 pub(crate) mod facts;
 pub(crate) mod forbidden;
+pub mod forecast;
 mod late_findings;
 pub(crate) mod rule;
 pub(crate) mod shown;

@@ -4,6 +4,8 @@ use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::PullRequestId;
 
+use crate::review_links::LinkKind;
+
 const RESERVED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'/');
 
 /// Builds the URLs of one console.
@@ -27,8 +29,9 @@ impl<'a> ConsoleUrls<'a> {
 
     /// Unlike the others, this URL soon stops working. `secret` is that of a [review link](crate::review_links).
     #[must_use]
-    pub fn review(self, secret: &str) -> String {
-        format!("{}/review?link={secret}", self.0)
+    pub fn link(self, kind: LinkKind, secret: &str) -> String {
+        let path = if kind == LinkKind::Review { "review" } else { "failure" };
+        format!("{}/{path}?link={secret}", self.0)
     }
 
     /// Has the id, because a name can change.

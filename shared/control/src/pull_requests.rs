@@ -1,6 +1,7 @@
 //! Pull requests: what pipelines report about them, what wakes their function, and its record of each.
 
 pub mod cancels;
+pub mod checklists;
 pub mod events;
 pub mod memos;
 pub mod merge_status;

@@ -1,4 +1,4 @@
-//! The links behind Slack's Review button. With one, a Slack user reads some runs in the console, and decides on them.
+//! The links behind Slack's buttons Review and See why. With one, a Slack user decides on some runs in the console, or reads why they failed.
 //!
 //! A link names a Slack account and runs, and no permissions: those are read at each request. The first browser that opens it gets its
 //! session. That is no [`Session`](crate::sessions::Session), so no other page of the console accepts it.
@@ -41,10 +41,42 @@ struct StoredLink {
     until: Timestamp,
 }
 
+/// What a link is for.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum LinkKind {
+    /// To read plans, and decide on them.
+    Review,
+    /// To read the errors and logs of failed runs.
+    Failure,
+}
+
+impl LinkKind {
+    /// The only permissions of its session. The person needs both.
+    const fn actions(self) -> [Action; 2] {
+        match self {
+            Self::Review => [Action::Read, Action::Approve],
+            Self::Failure => [Action::Read, Action::ReadLogs],
+        }
+    }
+
+    /// Under this name the table has a link. No release finds a link of one kind when it looks for the other, so one for a failure
+    /// can never decide.
+    fn name(self, link: &Digest) -> Digest {
+        match self {
+            Self::Review => *link,
+            Self::Failure => Digest::of(format!("failure {link}").as_bytes()),
+        }
+    }
+
+    fn allows(self, caller: &Caller, workspace: &WorkspaceId) -> bool {
+        !caller.is_bot() && self.actions().into_iter().all(|action| caller.may(action, Some(workspace)))
+    }
+}
+
 /// What the session of a link allows now.
 #[derive(Debug)]
 pub struct ReviewSession {
-    /// The Slack user, who can only read and approve.
+    /// The Slack user, with no other permissions than the link is for.
     pub caller: Caller,
     /// The only runs that may be shown or decided. There is at least one.
     pub runs: Vec<RunId>,
@@ -59,15 +91,11 @@ pub enum LinkState {
     Open(Box<ReviewSession>),
     /// Another browser has opened it.
     Taken,
-    /// It is unknown or has ended, or its person may no longer decide on any of its runs.
+    /// It is unknown or has ended, or its person has lost the permission for all its runs.
     Invalid,
 }
 
-fn may_review(caller: &Caller, workspace: &WorkspaceId) -> bool {
-    !caller.is_bot() && [Action::Read, Action::Approve].into_iter().all(|action| caller.may(action, Some(workspace)))
-}
-
-/// Stores a link to those of `runs` that await a decision which `caller` may make.
+/// Stores a link to those of `runs` that await a decision which `caller` may make, or have failed and whose logs `caller` may read.
 ///
 /// # Errors
 /// There is no such run, the caller is no Slack user, or the table does not respond.
@@ -75,6 +103,7 @@ pub async fn create(
     store: &dyn Store,
     caller: &Caller,
     runs: &[RunId],
+    kind: LinkKind,
     link: &Digest,
     now: Timestamp,
 ) -> Result<(), Error> {
@@ -82,24 +111,30 @@ pub async fn create(
     let mut permitted = Vec::new();
     for ids in runs.chunks(MOST_KEYS) {
         for item in store.get_all(&Vec::from_iter(ids.iter().map(run_key))).await?.iter().flatten() {
-            permitted.extend(Some(RunRow::from_item(item)?.run).filter(|run| may_review(caller, &run.workspace)));
+            permitted.extend(Some(RunRow::from_item(item)?.run).filter(|run| kind.allows(caller, &run.workspace)));
         }
     }
     if permitted.is_empty() {
         return Err(not_permitted().into());
     }
 
-    let waiting = permitted.into_iter().filter(|run| run.status == Status::AwaitingApproval);
-    let runs = BTreeMap::from_iter(waiting.map(|run| (run.id, run.workspace)));
+    let (status, reason, message) = match kind {
+        LinkKind::Review => {
+            (Status::AwaitingApproval, Reason::NotAwaitingApproval, "nothing in this message awaits your approval now")
+        }
+        LinkKind::Failure => {
+            (Status::Failed, Reason::NotFound, "this message has no failed run whose log you can read")
+        }
+    };
+    let meant = permitted.into_iter().filter(|run| run.status == status);
+    let runs = BTreeMap::from_iter(meant.map(|run| (run.id, run.workspace)));
     if runs.is_empty() {
-        return Err(
-            Refusal::new(Reason::NotAwaitingApproval, "nothing in this message awaits your approval now").into()
-        );
+        return Err(Refusal::new(reason, message).into());
     }
 
     let (opens_until, until) = (now.plus_seconds(OPEN_MINUTES * 60), now.plus_seconds(SESSION_SECONDS));
     let body = rows::write("a review link", &StoredLink { team, user, person, runs, opens_until, until })?;
-    let item = Item { ttl: Some(until.unix_seconds()), ..Item::new(review_link_key(link), body) };
+    let item = Item { ttl: Some(until.unix_seconds()), ..Item::new(review_link_key(&kind.name(link)), body) };
     commit(store, &item.key.pk, async || match store.get(&item.key).await? {
         // An earlier attempt was committed, and its answer was lost.
         Some(_) => Ok(Attempt::Done(())),
@@ -112,7 +147,14 @@ pub async fn create(
 ///
 /// # Errors
 /// The table does not respond.
-pub async fn state(store: &dyn Store, link: &Digest, session: &Digest, now: Timestamp) -> Result<LinkState, Error> {
+pub async fn state(
+    store: &dyn Store,
+    kind: LinkKind,
+    link: &Digest,
+    session: &Digest,
+    now: Timestamp,
+) -> Result<LinkState, Error> {
+    let link = &kind.name(link);
     let Some(stored) = store.get(&review_link_key(link)).await?.as_ref().map(rows::read::<StoredLink>).transpose()?
     else {
         return Ok(LinkState::Invalid);
@@ -123,11 +165,11 @@ pub async fn state(store: &dyn Store, link: &Digest, session: &Digest, now: Time
     }
 
     let caller = match identify_slack(store, &stored.team, &stored.user, now).await {
-        Ok(caller) if *caller.person() == stored.person => caller.for_review(),
+        Ok(caller) if *caller.person() == stored.person => caller.limited_to(&kind.actions()),
         Ok(_) | Err(Error::Refused(_)) => return Ok(LinkState::Invalid),
         Err(error) => return Err(error),
     };
-    let runs = stored.runs.into_iter().filter(|(_, workspace)| may_review(&caller, workspace));
+    let runs = stored.runs.into_iter().filter(|(_, workspace)| kind.allows(&caller, workspace));
     let runs = Vec::from_iter(runs.map(|(run, _)| run));
 
     Ok(match opened_by {
@@ -144,15 +186,22 @@ pub async fn state(store: &dyn Store, link: &Digest, session: &Digest, now: Time
 ///
 /// # Errors
 /// The table does not respond.
-pub async fn open(store: &dyn Store, link: &Digest, session: &Digest, now: Timestamp) -> Result<bool, Error> {
+pub async fn open(
+    store: &dyn Store,
+    kind: LinkKind,
+    link: &Digest,
+    session: &Digest,
+    now: Timestamp,
+) -> Result<bool, Error> {
     // The secret of a session has 32 bytes, so none has this digest.
     let nobody = Digest::of(b"ended");
-    commit(store, &session.hex(), async || match state(store, link, session, now).await? {
-        LinkState::Unopened => Ok(Attempt::Write(vec![Write::Put(mark_used(link, session, now)?)], true)),
+    let name = &kind.name(link);
+    commit(store, &session.hex(), async || match state(store, kind, link, session, now).await? {
+        LinkState::Unopened => Ok(Attempt::Write(vec![Write::Put(mark_used(name, session, now)?)], true)),
         LinkState::Open(_) => Ok(Attempt::Done(true)),
         LinkState::Taken => {
-            let version = store.get(&used_key(link)).await?.map_or(0, |item| item.version);
-            Ok(Attempt::Write(vec![Write::Put(Item { version, ..mark_used(link, &nobody, now)? })], false))
+            let version = store.get(&used_key(name)).await?.map_or(0, |item| item.version);
+            Ok(Attempt::Write(vec![Write::Put(Item { version, ..mark_used(name, &nobody, now)? })], false))
         }
         LinkState::Invalid => Ok(Attempt::Done(false)),
     })

@@ -222,6 +222,12 @@ impl Fact {
         pieces
     }
 
+    /// Whether it is a finding whose sign says as much as its label.
+    #[must_use]
+    pub fn is_named_by_sign(&self) -> bool {
+        matches!(self.kind, FactKind::Finding(severity) if self.label.eq_ignore_ascii_case(severity.code()))
+    }
+
     /// The sign before the label, with a space, for interfaces without colored text.
     #[must_use]
     pub const fn sign(&self) -> &'static str {

@@ -90,6 +90,7 @@ pub use redaction_notes::redaction_notes;
 pub use review_summary::ReviewSummary;
 pub use run_context::RunContext;
 pub use run_summary::RunSummary;
+pub use source_links::error_link;
 pub use text::{Marks, TextStyle};
 pub use top_finding::TopFinding;
 pub use unreviewable::UnreviewableWarning;

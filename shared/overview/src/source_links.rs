@@ -29,3 +29,9 @@ pub(crate) fn line_url(files: &str, SourceLine { file, line }: &SourceLine) -> O
     let is_inside = file.split('/').all(|name| !matches!(name, "" | ".."));
     is_inside.then(|| format!("{files}/{}#L{line}", utf8_percent_encode(file, ESCAPED)))
 }
+
+/// The URL of the line at which `run` has failed.
+#[must_use]
+pub fn error_link(run: &Run, line: &SourceLine) -> Option<String> {
+    line_url(&files_url(run)?, line)
+}

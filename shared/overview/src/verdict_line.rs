@@ -123,6 +123,30 @@ impl VerdictLine {
         Vec::from_iter(findings.into_iter().chain(resources).chain(others)).join(", ")
     }
 
+    /// The same with the routine changes beside others: `2 critical, 1 not checked, 1 routine`.
+    #[must_use]
+    pub fn to_counts(&self) -> String {
+        let routine = self.resources.map(|all| all.routine).filter(|number| *number > 0 && !self.is_routine());
+        let parts = [self.to_brief()].into_iter().chain(routine.map(|number| format!("{number} routine")));
+        Vec::from_iter(parts.filter(|part| !part.is_empty())).join(", ")
+    }
+
+    /// How many changes of any kind were not checked.
+    #[must_use]
+    pub fn unchecked(&self) -> u64 {
+        self.all().unchecked
+    }
+
+    /// How many changes of any kind have a finding or are routine.
+    #[must_use]
+    pub fn judged(&self) -> u64 {
+        self.all().with_findings + self.all().routine
+    }
+
+    fn all(&self) -> VerdictCounts {
+        self.resources.unwrap_or_default() + self.outputs + self.others
+    }
+
     /// Writes the sentences without the first capital and the last period. `scope` follows the findings: ` in 3 plans`.
     #[must_use]
     pub fn to_clause(&self, scope: &str) -> String {

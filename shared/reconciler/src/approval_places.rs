@@ -1,45 +1,59 @@
-//! Who can approve the waiting runs of a pull request and where, so that its comment and its answers name nothing else.
+//! Who can approve the waiting runs of a pull request and where, so that its checklist and its answers name nothing else.
 
 use std::collections::BTreeMap;
 
 use plangate_base::ids::{Person, RunId};
 use plangate_control::Error;
+use plangate_control::approvals::candidates::Candidates;
 use plangate_control::approvals::places;
 use plangate_control::ports::store::Store;
-use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::run::{Agreement, Run};
 use plangate_wire::{ApproversAnswer, DecisionPlace, DecisionSettings};
 
 use crate::situation::Situation;
 
-/// Each run costs several queries. A pull request with more waiting runs names no approvers.
-const MAX_RUNS: usize = 20;
+/// Each proposed apply costs a read. A pull request with more of them names no approvers.
+const MAX_APPLIES: usize = 20;
 
-/// The approvers of each run that awaits approval.
+/// Each run that awaits approval, without the approvals of people who have lost the permission, and who can approve it.
 #[derive(Debug, Default)]
-pub(crate) struct ApprovalPlaces(BTreeMap<RunId, ApproversAnswer>);
+pub(crate) struct ApprovalPlaces(BTreeMap<RunId, (Run, ApproversAnswer)>);
 
 impl ApprovalPlaces {
     pub(crate) async fn load(
         store: &dyn Store,
+        candidates: &Candidates,
         settings: &DecisionSettings<'_>,
         situation: &Situation,
     ) -> Result<Self, Error> {
-        let waiting = Vec::from_iter(situation.waiting_runs());
+        let applies = situation.waiting_runs().filter(|run| !run.is_preview()).count();
         let mut found = BTreeMap::new();
-        for run in waiting.iter().filter(|_| waiting.len() <= MAX_RUNS) {
-            found.insert(run.id.clone(), places::find(store, settings, run, situation.now).await?);
+        for run in situation.waiting_runs().filter(|run| run.is_preview() || applies <= MAX_APPLIES) {
+            let people = match situation.survey.approvals.get(&run.workspace).filter(|_| run.is_preview()) {
+                Some(expected) => expected.candidates.clone(),
+                None => candidates.with_groups(store, run).await?,
+            };
+
+            let mut run = run.clone();
+            let counts = |one: &Agreement| people.iter().any(|(person, _)| one.decision.by.person() == Some(person));
+            run.agreements.retain(counts);
+            run.on_merge.iter_mut().for_each(|on_merge| on_merge.reviews.retain(counts));
+            let approvers =
+                places::of_people(candidates, settings, &run, situation.workspaces.get(&run.workspace), people)?;
+            found.insert(run.id.clone(), (run, approvers));
         }
         Ok(Self(found))
     }
 
-    pub(crate) fn of(&self, run: &Run) -> Option<&ApproversAnswer> {
-        self.0.get(&run.id)
+    /// The run as its approvers have to see it, and who they are.
+    pub(crate) fn of<'a>(&'a self, run: &'a Run) -> (&'a Run, Option<&'a ApproversAnswer>) {
+        self.0.get(&run.id).map_or((run, None), |(run, approvers)| (run, Some(approvers)))
     }
 
     /// Where `reader` can approve a run, or else who can.
     pub(crate) fn advise(&self, reader: &Person, run: &Run) -> String {
-        let Some(all) = self.of(run) else { return String::new() };
+        let (_, Some(all)) = self.of(run) else { return String::new() };
         let own =
             ApproversAnswer { approvers: all.approvers.iter().filter(|one| one.person == *reader).cloned().collect() };
         let meant = if own.approvers.is_empty() { all } else { &own };

@@ -19,6 +19,7 @@ use plangate_records::run::Run;
 use plangate_records::run::instance_keys::{CREDENTIAL_IN_KEY, has_credential_key};
 use plangate_records::run::lifecycle::Status;
 use plangate_wire::ReportedResult;
+use plangate_wire::Step;
 use serde_json::json;
 
 use crate::approval_places::ApprovalPlaces;
@@ -369,7 +370,7 @@ impl CommandInterpreter<'_> {
         };
         let obstacles = self.situation.obstacles(workspace);
         if !obstacles.is_empty() {
-            return Err(obstacles.join(" ").into());
+            return Err(Step::to_refusal(&obstacles).into());
         }
         Ok(Action::Apply { bundle_of: bundle_of.clone() })
     }
@@ -380,13 +381,17 @@ impl CommandInterpreter<'_> {
         let run = self.situation.newest_run(workspace).filter(has_ended_badly);
         let run = run.ok_or_else(|| nothing_to_do("There is no expired apply to renew."))?;
         let obstacles = self.situation.obstacles(workspace);
-        if obstacles.is_empty() { Ok(Action::Renew { run: run.id.clone() }) } else { Err(obstacles.join(" ").into()) }
+        if obstacles.is_empty() {
+            Ok(Action::Renew { run: run.id.clone() })
+        } else {
+            Err(Step::to_refusal(&obstacles).into())
+        }
     }
 
     /// The run that the pipeline has proposed for the newest commit.
     fn planned(&self, workspace: &WorkspaceId) -> Result<&Run, Obstacle> {
         if let Some(mismatch) = &self.situation.survey.mismatch {
-            return Err(mismatch.explain(&self.situation.facts).into());
+            return Err(Step::to_refusal(&[mismatch.to_step(&self.situation.facts)]).into());
         }
         let commit = self.situation.facts.newest_commit().short();
         match self.situation.reported(workspace).map(|one| &one.result) {

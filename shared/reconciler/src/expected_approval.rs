@@ -9,6 +9,7 @@ use plangate_base::types::Kind;
 use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::approval_rights::{ApprovalRights, Approver};
 use plangate_records::run::approvers::{add_people, in_words};
+use plangate_records::run::merges::IncludedMerge;
 use plangate_records::run::{Proposer, Run};
 
 /// The approval that an apply is going to need.
@@ -17,7 +18,9 @@ pub(crate) struct ExpectedApproval {
     run: Run,
     spec: WorkspaceSpec,
     /// The people with a grant, each with their groups.
-    candidates: Vec<(Person, Vec<DocumentId>)>,
+    pub(crate) candidates: Vec<(Person, Vec<DocumentId>)>,
+    /// The merges that the merge of the pull request will apply too.
+    earlier: Vec<IncludedMerge>,
     /// Whether the merge is yet to come, and keeps its merger from approving.
     pub(crate) excludes_merger: bool,
 }
@@ -39,7 +42,12 @@ impl ExpectedApproval {
         let mut required = if newest.is_preview() { newest.required_approvals.clone() } else { Vec::new() };
         add_people(&mut required, &run);
         run.required_approvals = required;
-        Self { run, spec: spec.clone(), candidates, excludes_merger: false }
+        Self { run, spec: spec.clone(), candidates, earlier: Vec::new(), excludes_merger: false }
+    }
+
+    /// The same for an apply that also brings the `earlier` merges, each of which needs its own approvers.
+    pub(crate) fn with_earlier(self, earlier: &[IncludedMerge]) -> Self {
+        Self { earlier: earlier.to_vec(), ..self }
     }
 
     fn rights(&self) -> ApprovalRights<'_> {
@@ -54,13 +62,22 @@ impl ExpectedApproval {
 
     /// Whether the run would be approved if all people agreed for whom `agrees` holds.
     pub(crate) fn suffice(&self, agrees: impl Fn(&Person) -> bool) -> bool {
+        self.suffice_for_own(&agrees) && self.earlier.iter().all(|merge| self.suffice_for(merge, &agrees))
+    }
+
+    fn suffice_for_own(&self, agrees: &impl Fn(&Person) -> bool) -> bool {
         self.rights().are_enough(&Vec::from_iter(self.candidates.iter().filter(|(person, _)| agrees(person)).cloned()))
+    }
+
+    fn suffice_for(&self, merge: &IncludedMerge, agrees: &impl Fn(&Person) -> bool) -> bool {
+        let people = merge.people.iter().cloned().map(Some).chain(merge.unknown_person.then_some(None)).collect();
+        Self::new(&self.run, &self.spec, &people, self.candidates.clone()).suffice_for_own(agrees)
     }
 
     /// Those of them who would no longer suffice after a merge by themselves.
     pub(crate) fn must_not_merge(&self, agrees: impl Fn(&Person) -> bool) -> Vec<&Person> {
         let is_needed =
-            |merger: &&Person| agrees(merger) && !self.suffice(|person| person != *merger && agrees(person));
+            |merger: &&Person| agrees(merger) && !self.suffice_for_own(&|person| person != *merger && agrees(person));
         self.approvers().into_iter().filter(|_| self.excludes_merger).filter(is_needed).collect()
     }
 

@@ -6,6 +6,7 @@ use plangate_control::workspaces::news::announce_held_back;
 use plangate_control::{Error, StepContext};
 use plangate_records::pull_request::status::Outcome;
 use plangate_records::run::lifecycle::Status;
+use plangate_wire::Step;
 
 use crate::situation::Situation;
 
@@ -47,6 +48,6 @@ fn reason(situation: &Situation, record: &PullRequestRecord, workspace: &Workspa
             let answer = record.answers.last().filter(|answer| answer.command == MERGE_COMMAND && !answer.done);
             answer.map(|answer| answer.text.clone())
         }
-        _ => Some(situation.lasting_obstacles(workspace).join(" ")).filter(|text| !text.is_empty()),
+        _ => Some(Step::to_refusal(&situation.lasting_obstacles(workspace))).filter(|text| !text.is_empty()),
     }
 }

@@ -13,7 +13,8 @@
 //!    `expected_approval` tell what a merge will lead to.
 //! 4. `executor` proposes, cancels and decides runs, through `plangate-control`. `withdrawal` cancels a commit and its merge, and `pauses` resumes workspaces.
 //!    `on_merge` looks after the runs that only the merge can apply.
-//! 5. `display` computes the comment and the commit statuses, and `publish` writes those that changed.
+//! 5. `checklist` lists what is missing. `display` and `statuses` make the comment and the commit statuses of that, and `publish` writes
+//!    those that changed.
 //!
 //! # Example
 //!
@@ -36,6 +37,7 @@
 mod approval_places;
 mod batch;
 mod changes;
+mod checklist;
 mod commands;
 mod commit_graph;
 mod display;
@@ -63,6 +65,8 @@ mod reverts;
 mod second_reads;
 mod shown_plans;
 mod situation;
+mod slack_cards;
+mod statuses;
 mod stops;
 mod survey;
 mod targets;

@@ -1,9 +1,10 @@
-//! What the merge of a pull request starts in a workspace, as its comment and its statuses say it. It only computes.
+//! What the merge of a pull request starts in a workspace. It only computes.
 
 use plangate_base::ids::WorkspaceId;
 use plangate_records::pull_request::command::listed;
-use plangate_records::pull_request::requirements::Stage;
-use plangate_records::run::{Actor, Run};
+use plangate_records::run::Actor;
+use plangate_records::run::merges::IncludedMerge;
+use plangate_wire::StepCode;
 
 use crate::situation::Situation;
 
@@ -20,51 +21,54 @@ pub(crate) enum MergeEffect<'a> {
     OtherBranch,
 }
 
-impl MergeEffect<'_> {
-    /// The end of the status before the merge.
-    pub(crate) fn status(self) -> String {
-        match self {
-            Self::Proposes => "The merge proposes the apply".to_owned(),
-            Self::NeedsCommand => "The merge starts no apply: comment `/plangate apply` after it".to_owned(),
-            Self::Canceled(by) => format!("Canceled by {}: the merge starts no apply", by.name()),
-            Self::OtherBranch => "A merge into this branch starts no apply".to_owned(),
-        }
-    }
+/// What would become of the plan of an open pull request if it were merged now.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum MergeForecast {
+    Approved,
+    /// The automated reviewer decides after the merge.
+    MayBeAutoApproved {
+        is_routine: bool,
+    },
+    /// `why` explains an approval or a review that does not count.
+    NeedsApproval {
+        takes_review: bool,
+        why: Option<String>,
+    },
+    /// The merge would ask again, unless `remedy` comes first.
+    OutOfDate {
+        remedy: StepCode,
+        why: String,
+    },
+    /// No approval from before the merge is enough, because of this clause.
+    AsksAfterMerge(String),
+    /// The merge always makes a new plan, for which reviews can count.
+    PlansAgain {
+        asks: bool,
+        outlook: String,
+    },
+}
+
+/// What the target branch has that the workspace lacks, and that the merge will bring too.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct BranchForecast {
+    pub(crate) earlier: Vec<IncludedMerge>,
+    /// A finding that the merge will get from that, as a clause.
+    pub(crate) finding: Option<String>,
 }
 
 impl Situation {
     pub(crate) fn merge_effect(&self, workspace: &WorkspaceId) -> MergeEffect<'_> {
         match self.canceled_by(workspace) {
-            _ if self.other_target(workspace).is_some() && self.insists_on_target(workspace) => {
-                MergeEffect::OtherBranch
-            }
+            _ if self.is_for_other_branch(workspace) => MergeEffect::OtherBranch,
             Some(by) => MergeEffect::Canceled(by),
             None if self.proposes_on_merge(workspace) => MergeEffect::Proposes,
             None => MergeEffect::NeedsCommand,
         }
     }
 
-    /// What the comment says about that, for a change that the workspace lacks.
-    pub(crate) fn merge_sentence(&self, workspace: &WorkspaceId) -> Option<String> {
-        let effect = self.merge_effect(workspace);
-        if self.stage() == Stage::Merged {
-            let has_no_apply = self.newest_run(workspace).is_none_or(Run::is_preview);
-            return (effect == MergeEffect::NeedsCommand && has_no_apply)
-                .then(|| "The merge has started no apply.".to_owned());
-        }
-
-        self.awaits_merge(workspace).then(|| match effect {
-            MergeEffect::Proposes if self.survey.author_proposes.contains(workspace) => {
-                "Will be applied after the merge.".to_owned()
-            }
-            MergeEffect::Proposes => "Will be applied after a merge by someone with the `propose` permission.".to_owned(),
-            MergeEffect::NeedsCommand => "The merge starts no apply: comment `/plangate apply` after it.".to_owned(),
-            MergeEffect::Canceled(by) => format!(
-                "`{}` stopped this commit, so its merge will not be applied. Push a new commit, or comment `/plangate apply` after the merge.",
-                by.name()
-            ),
-            MergeEffect::OtherBranch => "A merge into this branch starts no apply.".to_owned(),
-        })
+    /// The merges and pushes that the merge of the open pull request will apply too.
+    pub(crate) fn earlier_merges(&self, workspace: &WorkspaceId) -> &[IncludedMerge] {
+        self.survey.branch_forecasts.get(workspace).map_or(&[], |forecast| &forecast.earlier)
     }
 
     pub(crate) fn insists_on_target(&self, workspace: &WorkspaceId) -> bool {

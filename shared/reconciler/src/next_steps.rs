@@ -8,6 +8,7 @@ use plangate_control::ports::store::Store;
 use plangate_control::pull_requests::records::PullRequestRecord;
 use plangate_control::table::rows::RunRow;
 use plangate_records::advice::{Adviser, NextStep};
+use plangate_records::pull_request::command::Verb;
 use plangate_records::pull_request::requirements::wrong_time;
 use plangate_records::pull_request::status::Outcome;
 use plangate_records::pull_request::{PullRequestId, Unapplied};
@@ -79,6 +80,22 @@ impl Situation {
             };
             steps.extend(step.map(|step| (workspace, step)));
         }
+
+        // Without a name, the command applies every workspace that can be applied.
+        if steps.len() > 1
+            && steps.keys().all(|workspace| {
+                self.newest_run(workspace).is_none_or(|run| run.is_preview() && !run.options.is_partial())
+            })
+        {
+            for (workspace, step) in &mut steps {
+                let Some(spec) = self.workspaces.get(*workspace) else { continue };
+                let for_all = Adviser::of(workspace, spec)
+                    .unapplied(id, false)
+                    .pop()
+                    .filter(|_| step.comment.is_some_and(|one| one.verb == Verb::Apply));
+                *step = for_all.map_or(step.clone(), |for_all| NextStep { by: step.by.clone(), ..for_all });
+            }
+        }
         steps
     }
 
@@ -130,7 +147,7 @@ impl Situation {
         matches!(self.outcome(workspace), Outcome::Run(run) if run.is_preview() && run.status == Status::Failed)
     }
 
-    fn has_partial_plan(&self, workspace: &WorkspaceId) -> bool {
+    pub(crate) fn has_partial_plan(&self, workspace: &WorkspaceId) -> bool {
         self.newest_run(workspace).is_some_and(|run| run.is_preview() && run.options.is_partial())
     }
 

@@ -1,16 +1,11 @@
-//! What keeps a pull request from being applied in a workspace, and what people should know before. It only computes.
+//! What keeps a pull request from being applied in a workspace, each with the step that removes it. It only computes.
 
-use plangate_base::ids::{Person, WorkspaceId};
-use plangate_control::workspaces::branch_facts::Arrival;
-use plangate_findings::Reason;
-use plangate_records::advice::Adviser;
+use plangate_base::ids::WorkspaceId;
 use plangate_records::config::pull_requests::{ApplyTime, Requirement};
 use plangate_records::pull_request::command::listed;
 use plangate_records::pull_request::requirements::Stage;
-use plangate_records::pull_request::status::Outcome;
-use plangate_records::run::lifecycle::Status;
+use plangate_wire::{Step, StepCode};
 
-use crate::merge_effect::MergeEffect;
 use crate::requirements::{Requirements, UnmetRequirements};
 use crate::situation::Situation;
 
@@ -27,21 +22,38 @@ impl Situation {
     }
 
     /// All reasons against proposing an apply.
-    pub(crate) fn obstacles(&self, workspace: &WorkspaceId) -> Vec<String> {
+    pub(crate) fn obstacles(&self, workspace: &WorkspaceId) -> Vec<Step> {
         [self.lasting_obstacles(workspace), self.unmet(&self.requirements(workspace)).running].concat()
     }
 
     /// Those that stay until somebody acts.
-    pub(crate) fn lasting_obstacles(&self, workspace: &WorkspaceId) -> Vec<String> {
+    pub(crate) fn lasting_obstacles(&self, workspace: &WorkspaceId) -> Vec<Step> {
         let mut found = self.against(workspace, &self.requirements(workspace));
         found.extend(self.survey.lacks_approvers.get(workspace).map(|merge| {
-            let why = match merge.unknown_person {
-                true => "needs two approvers, because an unknown account or a bot that writes on request has contributed. Add that account or another approver",
-                false => "too few people are allowed to approve. Add an approver",
+            let (why, remedy) = match merge.unknown_person {
+                true => (
+                    "needs two approvers, because an unknown account or a bot that writes on request has contributed",
+                    "that account or another",
+                ),
+                false => ("too few people are allowed to approve", "an"),
             };
-            format!("The apply includes {0}, which {why}, or revert {0}.", merge.name)
+            Step::new(
+                StepCode::AddApprover,
+                format!("ask an administrator to add {remedy} approver, or revert {}.", merge.name),
+            )
+            .with_detail(format!("The apply includes {}, which {why}.", merge.name))
         }));
         found
+    }
+
+    /// Whether the pull request itself is among their causes.
+    pub(crate) fn is_refused(&self, workspace: &WorkspaceId) -> bool {
+        !self.against(workspace, &self.requirements(workspace)).is_empty()
+    }
+
+    /// Whether the workspace applies nothing from the target branch.
+    pub(crate) fn is_for_other_branch(&self, workspace: &WorkspaceId) -> bool {
+        self.other_target(workspace).is_some() && self.insists_on_target(workspace)
     }
 
     /// Whether a missing review or a failed check is among these reasons.
@@ -70,34 +82,48 @@ impl Situation {
             .is_empty()
     }
 
-    /// The reasons to end an apply that was proposed. Checks that run again, and merges elsewhere in the repository, are none.
-    pub(crate) fn lapses(&self, workspace: &WorkspaceId) -> Vec<String> {
+    /// Why an apply that was proposed has to end. Checks that run again, and merges elsewhere in the repository, are no reason.
+    pub(crate) fn lapse(&self, workspace: &WorkspaceId) -> Option<String> {
         if let Some(by) = self.survey.reverted.get(workspace) {
-            return vec![format!("This change was reverted by {by}.")];
+            return Some(format!("This change was reverted by {by}."));
         }
         if let Some(other) = self.survey.applied_with.get(workspace) {
-            return vec![format!(
+            return Some(format!(
                 "This change is already live, because the apply of {} included it.",
                 other.short_name()
-            )];
+            ));
         }
         // Slack and the command line renew a run without the forge, so the checks of a proposal come here.
         let is_renewal = self.newest_run(workspace).is_some_and(|run| run.renewal().is_some());
         let requirements = self.requirements(workspace);
-        self.against(workspace, &if is_renewal { requirements } else { requirements.only(Requirement::ApprovedReview) })
+        let steps = self.against(
+            workspace,
+            &if is_renewal { requirements } else { requirements.only(Requirement::ApprovedReview) },
+        );
+        (!steps.is_empty()).then(|| Step::to_refusal(&steps))
     }
 
-    fn against(&self, workspace: &WorkspaceId, requirements: &Requirements<'_>) -> Vec<String> {
+    fn against(&self, workspace: &WorkspaceId, requirements: &Requirements<'_>) -> Vec<Step> {
         let Some(rules) = self.rules(workspace) else { return Vec::new() };
-        let mut found = Vec::from_iter(self.other_target(workspace).filter(|_| self.insists_on_target(workspace)));
+        let other_target = self.other_target(workspace).filter(|_| self.insists_on_target(workspace));
+        let mut found = Vec::from_iter(
+            other_target.map(|why| Step::new(StepCode::ChangeTarget, "change the target branch.").with_detail(why)),
+        );
         if self.facts.is_draft && self.facts.is_open {
-            found.push("The pull request is a draft. Mark it as ready.".to_owned());
+            found.push(
+                Step::new(StepCode::MarkReady, "mark the pull request as ready.")
+                    .with_detail("plangate does not apply a draft."),
+            );
         }
         if let Some(holder) =
             self.holder(workspace).filter(|_| !self.holds(workspace) && self.enforces_reservation(workspace))
         {
             let number = holder.number;
-            found.push(format!("The workspace is reserved for #{number}, which is applied but not merged. Merge it, or comment `/plangate unlock` there."));
+            let why = format!("The workspace is reserved for #{number}, which is applied but not merged.");
+            found.push(
+                Step::new(StepCode::MergeOther, format!("merge #{number}, or comment `/plangate unlock` there."))
+                    .with_detail(why),
+            );
         }
         found.extend(self.unmet(requirements).missed);
         if self.facts.is_open && rules.apply == ApplyTime::BeforeMerge {
@@ -107,19 +133,18 @@ impl Situation {
     }
 
     /// The reasons against an apply that the merge takes away.
-    fn until_merge(&self, require: &[Requirement]) -> Vec<String> {
+    fn until_merge(&self, require: &[Requirement]) -> Vec<Step> {
         let mut found = Vec::from_iter(self.facts.stacked_on.iter().map(|below| {
-            format!(
-                "This pull request is stacked on {}, whose changes are not in its diff. Merge that first.",
-                listed(&[below])
-            )
+            let below = listed(&[below]);
+            let why = format!("This pull request is stacked on {below}, whose changes are not in its diff.");
+            Step::new(StepCode::MergeOther, format!("merge {below} first.")).with_detail(why)
         }));
         let is_unknown = matches!(&self.survey.reviews, Some(Ok(state)) if state.readiness.reviewers_unknown);
         if is_unknown && require.contains(&Requirement::ApprovedReview) {
+            let why = "A ruleset requires reviews from teams or code owners, which plangate cannot verify and only the merge enforces.";
             found.push(
-                "A ruleset requires reviews from teams or code owners, which plangate cannot verify. They are enforced only at the \
-                 merge, so an administrator has to set `pull_requests.apply` to `after-merge`."
-                    .to_owned(),
+                Step::new(StepCode::Configure, "ask an administrator to set `pull_requests.apply` to `after-merge`.")
+                    .with_detail(why),
             );
         }
         found
@@ -129,136 +154,47 @@ impl Situation {
         requirements.unmet(self.survey.reviews.as_ref())
     }
 
-    /// What the comment says about a workspace besides its result.
-    pub(crate) fn advice(&self, workspace: &WorkspaceId) -> Vec<String> {
-        let (mut advice, stage) = (Vec::new(), self.stage());
-        if let Some(ahead) = self.survey.ahead.get(workspace) {
-            advice.push(format!("Waiting for {} by `{}`.", ahead.short_name(), ahead.proposer.person));
-        }
-        advice.extend(self.survey.awaited.get(workspace).map(|change| match change.arrival {
-            Arrival::ChecksRunning => format!("The apply is waiting for the CI jobs of {change}."),
-            Arrival::Pushed => {
-                format!("The apply is waiting for the CI job of the later {change}, which may affect it.")
-            }
-            _ => format!("The apply is waiting for the plan of the later {change}, which may revert it."),
-        }));
-        if let Some(spec) = self.workspaces.get(workspace).filter(|_| self.survey.quarantined.contains(workspace)) {
-            let inspect = Adviser::of(workspace, spec).inspect();
-            advice.push(format!(
-                "The workspace is quarantined, because the result of an apply is unknown. Next: {inspect}."
-            ));
-        }
-        if self.holds(workspace) {
-            advice.push(String::from(match (stage, self.outcome(workspace)) {
-                (Stage::Closed, _) => {
-                    "The applied change is still live, but is not on the target branch. Reopen and merge the pull request, or comment \
-                     `/plangate unlock`: the next apply then undoes it."
-                }
-                (_, Outcome::Expected) => "An earlier commit of this pull request is applied in the workspace, so pipelines on release 0.3 \
-                     plan the workspace again. If the job has finished, rerun it or comment `/plangate unlock`.",
-                _ if !self.enforces_reservation(workspace) => "Until the merge, another apply can undo this change.",
-                _ => "The workspace is reserved for this pull request until the merge or `/plangate unlock`.",
-            }));
-        }
-        if stage == Stage::Closed || !self.is_unapplied(workspace) {
-            return advice;
-        }
-        if let Some(number) = self.awaited_in_batch(workspace).filter(|_| self.withdrawn_by(workspace).is_none()) {
-            advice.push(format!("#{number} was merged in the same push, and has the apply of this workspace."));
-        }
-        if let Some(by) = self.withdrawn_by(workspace) {
-            advice.push(format!("`{by}` withdrew this merge."));
-        }
-        if stage == Stage::Merged && self.survey.undone_by.contains_key(workspace)
-            || self.withdrawn_by(workspace).is_some()
-        {
-            advice.push("The branch still has this change. If it is not wanted, merge a revert.".to_owned());
-        }
-        if self.survey.overtaken.contains(workspace) {
-            advice.push("An earlier merge was applied after this plan, so the plan may be out of date.".to_owned());
-        }
-        if let (Some(sources), Outcome::Run(plan)) = (self.survey.deferred.get(workspace), self.outcome(workspace))
-            && plan.status == Status::NoChanges
-        {
-            advice.push(format!("The workspace reads outputs of {sources}, so its plan may change after that apply."));
-        }
-        let mut findings = self.newest_run(workspace).into_iter().flat_map(|run| run.findings());
-        if self.is_new(workspace) && findings.any(|finding| finding.reason == Reason::DestroyRequested.code()) {
-            advice.push(
-                "This plan destroys every resource. Proposing the apply requires the `destroy` permission.".to_owned(),
-            );
-        }
-        let obstacles = self.obstacles(workspace);
-        let is_later = self.awaits_merge(workspace)
-            && matches!(self.merge_effect(workspace), MergeEffect::Proposes | MergeEffect::NeedsCommand);
-        let lacks_approvers = self.has_too_few_approvers(workspace);
-        let first = if is_later && (lacks_approvers || !obstacles.is_empty()) { " Before you merge:" } else { "" };
-        advice.extend(self.merge_sentence(workspace).map(|sentence| sentence + first));
-        let is_stuck = stage == Stage::Merged && !self.against(workspace, &self.requirements(workspace)).is_empty();
-        advice.extend(obstacles);
-        advice.extend(is_stuck.then(|| "The apply of a later pull request also includes this one.".to_owned()));
-        if let Some(text) = self.other_target(workspace).filter(|_| !self.insists_on_target(workspace)) {
-            advice.push(format!("{text} To block such applies, set `pull_requests.branch` on the workspace."));
-        }
-        if let Some(holder) =
-            self.holder(workspace).filter(|_| !self.holds(workspace) && !self.enforces_reservation(workspace))
-        {
-            advice.push(format!(
-                "An apply can undo #{}, which is not merged. To block such applies, set `pull_requests.reserve` on the workspace.",
-                holder.number
-            ));
-        }
-        advice.extend(self.survey.second_approval.get(workspace).filter(|_| is_later && !lacks_approvers).cloned());
-        advice.extend(self.lack_of_approvers(workspace));
-        advice
-    }
-
-    /// Warns that too few people can approve, or could after a merge by the wrong person.
-    fn lack_of_approvers(&self, workspace: &WorkspaceId) -> Option<String> {
-        let expected = self.survey.approvals.get(workspace)?;
-        let needs_people = self.needs_approver(workspace) || expected.needs_people();
-        let apply = if needs_people { "the apply" } else { "the apply if it is not auto-approved" };
+    /// The step if too few people can approve.
+    pub(crate) fn lack_of_approvers(&self, workspace: &WorkspaceId) -> Option<Step> {
+        let expected = self.survey.approvals.get(workspace).filter(|expected| !expected.is_possible())?;
         let is_merged = self.stage() == Stage::Merged;
-        let names = |people: &[&Person]| listed(&Vec::from_iter(people.iter().map(|person| person.as_str())));
-
-        if expected.is_possible() {
-            let needed = expected.must_not_merge(|_| true);
-            let need = match needed.as_slice() {
-                [] => return None,
-                [one] if expected.approvers().len() == 1 => format!("Only `{one}` can approve {apply}"),
-                needed => format!("{} must approve {apply}", names(needed)),
-            };
-            return Some(format!("{need}, so someone else must merge."));
-        }
+        let author = listed(&[&self.facts.author.login]);
         let is_requested = self.survey.author.as_ref().is_some_and(|author| author.writes_on_request != Some(false));
-        if is_requested && !expected.approvers().is_empty() {
-            return Some(format!(
-                "Too few people can approve {apply}: {} writes what a person asks for, so two different people must approve. Ask an \
-                 administrator to add an approver, or to set `writes_on_request: false` if nobody can choose what this bot writes.",
-                listed(&[&self.facts.author.login])
-            ));
-        }
-        if expected.has_unknown_person() && !expected.approvers().is_empty() {
-            let account = match self.survey.author {
-                None => listed(&[&self.facts.author.login]),
-                Some(_) => "someone who wrote, pushed or merged this change".to_owned(),
-            };
-            let then = if is_merged { "comment `/plangate apply`" } else { "run the CI job again" };
-            return Some(format!(
-                "Too few people can approve {apply}: plangate does not know {account}, so it needs two approvers besides the person who \
-                 merges. Ask an administrator to register the account in `deploy.json`, a bot under `bots` and a person under `people`, \
-                 and to run `plangate-install`. Then {then}."
-            ));
-        }
+        let has_approver = !expected.approvers().is_empty();
 
-        let shortage = match expected.required_in_words().filter(|_| !expected.approvers().is_empty()) {
-            Some(required) => format!("Too few people can approve {apply}: it needs {required}, besides those who"),
-            None => format!("Nobody can approve {apply}: every approver"),
+        let (remedy, why) = if is_requested && has_approver {
+            (
+                "add an approver, or to set `writes_on_request: false` if nobody can choose what this bot writes"
+                    .to_owned(),
+                format!(
+                    "Too few people can approve: {author} writes what a person asks for, so two different people must approve."
+                ),
+            )
+        } else if expected.has_unknown_person() && has_approver {
+            let account =
+                if self.survey.author.is_none() { &author } else { "someone who wrote, pushed or merged this change" };
+            let then = if is_merged { "comment `/plangate apply`" } else { "run the CI job again" };
+            (
+                format!(
+                    "register the account in `deploy.json`, a bot under `bots` and a person under `people`, and to run `plangate-install`; then {then}"
+                ),
+                format!(
+                    "Too few people can approve: plangate does not know {account}, so it needs two approvers besides the person who merges."
+                ),
+            )
+        } else {
+            let shortage = match expected.required_in_words().filter(|_| has_approver) {
+                Some(required) => format!("Too few people can approve: it needs {required}, besides those who"),
+                None => "Nobody can approve: every approver".to_owned(),
+            };
+            let revert = if is_merged { "merge a revert and " } else { "" };
+            (
+                format!(
+                    "grant someone else the `approve` permission, or {revert}open a new pull request that an approver only reviews"
+                ),
+                format!("{shortage} authored, pushed or merged this change."),
+            )
         };
-        let revert = if is_merged { "merge a revert and " } else { "" };
-        Some(format!(
-            "{shortage} authored, pushed or merged this change. Ask an administrator to grant someone else the `approve` permission, or \
-             {revert}open a new pull request that an approver only reviews."
-        ))
+        Some(Step::new(StepCode::AddApprover, format!("ask an administrator to {remedy}.")).with_detail(why))
     }
 }

@@ -184,12 +184,13 @@ impl UnmergedRunKeeper<'_, '_> {
         let collecting = self.situation.run_for_merge(workspace).filter(|run| run.collects_approvals());
         let Some(mut run) = proposed.or(collecting).cloned() else { return Ok(()) };
         if self.situation.stage() == Stage::Open && self.situation.newest.get(workspace) == Some(&run.id) {
-            run = record_authors(self.context, &run, &self.surveyor.own_people(&self.situation.facts).await?).await?;
+            let authors = self.surveyor.own_people(&self.situation.facts).await?;
+            run = record_authors(self.context, &run, &authors, self.situation.earlier_merges(workspace)).await?;
         }
 
-        if let Some(on_merge) = run.on_merge.as_ref().filter(|one| run.awaits_merge() || !one.reviews.is_empty()) {
+        if run.on_merge.as_ref().is_some_and(|one| run.awaits_merge() || !one.reviews.is_empty()) {
             let is_trusted = self.situation.workspaces.get(workspace).is_some_and(|spec| spec.trusts_reviews());
-            let reviews = match self.takes_decisions && is_trusted && on_merge.review_gap.is_none() {
+            let reviews = match self.takes_decisions && is_trusted && run.review_gap().is_none() {
                 true => Box::pin(self.surveyor.approving_reviews(self.situation, &run)).await?,
                 false => Vec::new(),
             };

@@ -19,7 +19,6 @@ use plangate_forge::{CallError, Forge, PullRequestFacts, ShownStatus, State, Sta
 use plangate_projection::ProjectionView;
 use plangate_records::audit::measure::{Measurement, Metric};
 use plangate_records::pull_request::PullRequestId;
-use plangate_records::pull_request::requirements::Stage;
 use plangate_records::pull_request::status::Outcome;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status as RunStatus;
@@ -27,6 +26,7 @@ use plangate_wire::{QueueView, RunView};
 
 use crate::approval_places::ApprovalPlaces;
 use crate::display::PullRequestView;
+use crate::slack_cards::SlackCards;
 
 /// The largest change of which the comment has details, in bytes. A comment has room for much less.
 const MAX_PLAN_BYTES: u64 = 1_000_000;
@@ -78,9 +78,10 @@ impl Publisher<'_> {
         &self,
         display: &PullRequestView<'_>,
         places: &ApprovalPlaces,
+        cards: &SlackCards,
         existing: Option<u64>,
     ) -> Result<Option<(WrittenComment, Vec<RunId>)>, CallError> {
-        let (text, whole) = self.text(display, places).await;
+        let (text, whole) = self.text(display, places, cards).await;
         match self.forge.write_comment(self.id.number, existing, &text).await {
             Ok(written) => Ok(Some((written, whole))),
             Err(CallError::Never { code }) => {
@@ -91,7 +92,12 @@ impl Publisher<'_> {
         }
     }
 
-    async fn text(&self, display: &PullRequestView<'_>, places: &ApprovalPlaces) -> (String, Vec<RunId>) {
+    async fn text(
+        &self,
+        display: &PullRequestView<'_>,
+        places: &ApprovalPlaces,
+        cards: &SlackCards,
+    ) -> (String, Vec<RunId>) {
         let affected: Vec<_> = display.rows.iter().filter(|row| row.is_affected()).collect();
         let (mut told, mut room) = (Vec::with_capacity(affected.len()), MAX_TOTAL_PLAN_BYTES);
         for row in &affected {
@@ -109,26 +115,23 @@ impl Publisher<'_> {
                 folder: row.folder,
                 content: match (row.outcome, told) {
                     (Outcome::NotPlanned(why), _) => SectionContent::Failed(why),
-                    (Outcome::Deferred(sources), _) => SectionContent::Deferred(sources),
-                    (Outcome::AppliedWith(run), _) => SectionContent::AppliedWith(run),
-                    (Outcome::Undone(run), _) => SectionContent::Undone(run),
-                    (Outcome::Reverted(by), _) => SectionContent::Reverted(by),
                     (_, Some(RunDetails { view, .. })) => SectionContent::Run { view, change: change.as_ref() },
-                    (_, None) => SectionContent::Waiting,
+                    (_, None) => SectionContent::NoRun,
                 },
-                next: row.next.as_ref(),
+                state: row.checklist.state,
+                remark: row.outcome.remark(),
+                notes: &row.notes,
                 can_decide: row.can_decide,
-                approvers: row.run().and_then(|run| places.of(run)),
-                missing: &row.missing,
+                approvers: row.run().and_then(|run| places.of(run).1),
+                card: cards.url(row.id),
             })
             .collect();
         with_whole_plans(&PullRequestComment {
             commit: display.commit,
-            is_merged: display.stage == Stage::Merged,
             workspaces: &sections,
-            // Nothing plans a fork, so nobody knows what it affects.
-            unaffected: if display.is_from_fork { 0 } else { display.rows.len() - affected.len() },
+            checklist: &display.checklist,
             answers: display.answers,
+            shows_last_answer: display.shows_last_answer,
             takes_commands: display.takes_commands,
             notice: display.notice.as_deref(),
             warnings: &display.warnings,
@@ -203,9 +206,13 @@ impl Publisher<'_> {
         let mut refused = 0;
         for wanted in display.statuses() {
             let present = shown.iter().find(|shown| shown.name == wanted.status.name);
-            // What is in progress can have any text, but a wait in the queue can be long.
+            // What is in progress can have any text, but a wait in the queue can be long. The one status for all keeps its state.
             let is_running = |present: &ShownStatus| {
-                [present.state, wanted.status.state] == [State::Running; 2] && !wanted.run.is_some_and(has_long_wait)
+                let is_news = match wanted.run {
+                    Some(run) => has_long_wait(run),
+                    None => wanted.state.is_some_and(|state| !present.summary.starts_with(state.in_words())),
+                };
+                [present.state, wanted.status.state] == [State::Running; 2] && !is_news
             };
             if present.map_or(wanted.is_optional, |present| present.shows(&wanted.status) || is_running(present)) {
                 continue;

@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
+use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::record_format::{Feature, RecordFormat};
 use plangate_base::time::Timestamp;
@@ -42,8 +43,9 @@ use plangate_records::run::instance_keys::without_credential_keys;
 use plangate_wire::{DecisionSettings, RateLimited};
 
 use crate::approval_places::ApprovalPlaces;
+use crate::checklist::Offers;
 use crate::commands::{CommandInterpreter, CommandMessage, CommandResponse};
-use crate::display::{Condensing, EnabledFeatures, PullRequestView, is_report_due};
+use crate::display::{Condensing, PullRequestView, is_report_due};
 use crate::executor::CommandExecutor;
 use crate::forges::Forges;
 use crate::held_back::{self, MERGE_COMMAND};
@@ -58,6 +60,7 @@ use crate::repository_workspaces::RepositoryWorkspaces;
 use crate::requeue::requeue_at;
 use crate::reverts::notice_reverts;
 use crate::situation::{Situation, Survey, is_open, is_planning, reported_runs};
+use crate::slack_cards::SlackCards;
 use crate::stops::StopKeeper;
 use crate::survey::{ReconcileError, Surveyor};
 use crate::targets::{ReportMismatch, seen};
@@ -429,11 +432,10 @@ impl<'a> Reconciler<'a> {
                 self.situation.release(&workspace, self.id);
             }
             let Some(run) = self.situation.pending_apply(&workspace) else { continue };
-            let lapses = self.situation.lapses(&workspace).join(" ");
-            if lapses.is_empty() {
+            let Some(lapses) = self.situation.lapse(&workspace) else {
                 allowed.extend(Box::pin(self.check_branch(&workspace)).await?);
                 continue;
-            }
+            };
             end_replaced(&self.context, &run.id, &lapses.chars().take(500).collect::<String>()).await?;
             let run = RunRow::load(self.context.store, &run.id).await?.run;
             if !is_open(&run) {
@@ -636,9 +638,7 @@ impl<'a> Reconciler<'a> {
                 self.surveyor.requirements(&mut self.situation).await?;
             }
             let places = match caller.is_some() && message.is_decision() {
-                true => {
-                    Box::pin(ApprovalPlaces::load(self.context.store, &self.worker.decisions, &self.situation)).await?
-                }
+                true => Box::pin(self.approval_places()).await?,
                 false => ApprovalPlaces::default(),
             };
             let response = CommandInterpreter {
@@ -788,12 +788,12 @@ impl<'a> Reconciler<'a> {
         // Only the written comment tells whether it has room for a plan, which can change what it has to foresee.
         let mut foreseen = None;
         for _ in 0..2 {
-            let Self { worker, surveyor, leased, situation, .. } = self;
+            let Self { worker, context, surveyor, leased, situation, .. } = self;
             shown_plans::update(surveyor, &mut leased.record, situation).await?;
             surveyor.foresee_approvals(situation).await?;
-            Box::pin(surveyor.foresee_merges(situation, worker.decisions.pull_requests)).await?;
-            if foreseen.replace(situation.survey.second_approval.clone()).as_ref()
-                != Some(&situation.survey.second_approval)
+            Box::pin(surveyor.foresee_merges(context, situation, worker.decisions.pull_requests)).await?;
+            if foreseen.replace(situation.survey.merge_forecasts.clone()).as_ref()
+                != Some(&situation.survey.merge_forecasts)
             {
                 Box::pin(self.write()).await?;
             }
@@ -801,19 +801,38 @@ impl<'a> Reconciler<'a> {
         Ok(())
     }
 
+    async fn approval_places(&mut self) -> Result<ApprovalPlaces, Error> {
+        if self.situation.waiting_runs().next().is_none() {
+            return Ok(ApprovalPlaces::default());
+        }
+        let candidates = self.surveyor.candidates(&self.situation).await?;
+        ApprovalPlaces::load(self.context.store, candidates, &self.worker.decisions, &self.situation).await
+    }
+
     async fn write(&mut self) -> Result<(), ReconcileError> {
-        let Worker { store, objects, pages, console, decisions, .. } = *self.worker;
+        let Worker { store, objects, pages, console, decisions, condensing, pauses, .. } = *self.worker;
         let record = self.leased.record.clone();
-        let allowed = EnabledFeatures {
-            commands: self.worker.format.allows(Feature::PullRequestCommands),
-            decisions: self.worker.decisions.pull_requests,
-            condensing: self.worker.condensing,
-        };
-        let display = PullRequestView::new(&self.situation, &record, allowed);
         let some_lack_credentials = decisions.issuer.is_empty()
             && !self.situation.newest.is_empty()
             && !self.surveyor.candidates(&self.situation).await?.all_have_roles();
+        let places = Box::pin(self.approval_places()).await?;
+        let offers = Offers {
+            commands: self.worker.format.allows(Feature::PullRequestCommands),
+            decisions: decisions.pull_requests,
+            failure_links: decisions.slack_failure_links,
+            open_console: console.is_some() && !some_lack_credentials,
+            some_lack_credentials,
+            places: &places,
+        };
+        let display = PullRequestView::new(&self.situation, &record, offers, condensing);
         let (forge, id, now) = (self.forge, self.id, self.situation.now);
+        // Before the forge, which can be slow or over its limit. The card of a failed plan follows this write.
+        display.checklists(&self.situation).store(store, id, now).await?;
+
+        let cards = Box::pin(SlackCards::find(store, id, &display, pauses, now)).await?;
+        if cards.is_one_due {
+            self.look_again_at.get_or_insert(now);
+        }
         let publisher = Publisher { forge, store, objects, pages, console, some_lack_credentials, id, now };
         let facts = &self.situation.facts;
         if display.may_merge() {
@@ -822,7 +841,7 @@ impl<'a> Reconciler<'a> {
             }
         }
         let pipeline = facts.pipeline.as_ref().map(|pipeline| pipeline.id);
-        let digest = display.digest(pipeline);
+        let digest = Digest::of(format!("{} {:?}", display.digest(pipeline), cards.of_failures()).as_bytes());
         if record.shown == Some(digest) {
             return Ok(());
         }
@@ -841,8 +860,7 @@ impl<'a> Reconciler<'a> {
                 keep(store, self.leased, self.context.now).await?;
                 self.kept_plans.clone_from(&self.leased.record.shown_plans);
             }
-            let places = Box::pin(ApprovalPlaces::load(store, &decisions, &self.situation)).await?;
-            if let Some((written, whole)) = publisher.comment(&display, &places, record.comment).await? {
+            if let Some((written, whole)) = publisher.comment(&display, &places, &cards, record.comment).await? {
                 if self.leased.record.comment.replace(written.id) != Some(written.id) {
                     if record.comment.is_some() {
                         shown_plans::note_deletion(&mut self.leased.record);

@@ -7,7 +7,7 @@ use plangate_base::purpose::CommitId;
 use plangate_forge::{CallError, Check, CheckState, Checks};
 use plangate_records::config::pull_requests::{ApplyTime, PullRequestRules, Requirement};
 use plangate_records::pull_request::command::listed;
-use plangate_records::pull_request::requirements::{Readiness, missing};
+use plangate_wire::{Step, StepCode};
 
 /// The reviews and checks of a pull request.
 #[derive(Debug, Clone)]
@@ -38,13 +38,13 @@ pub(crate) struct Requirements<'a> {
     pub(crate) awaits_absent_checks: bool,
 }
 
-/// The requirements that are not met, as messages.
+/// The requirements that are not met.
 #[derive(Debug, Default)]
 pub(crate) struct UnmetRequirements {
     /// Somebody has to act on these.
-    pub(crate) missed: Vec<String>,
+    pub(crate) missed: Vec<Step>,
     /// These are checks that have not ended.
-    pub(crate) running: Vec<String>,
+    pub(crate) running: Vec<Step>,
 }
 
 impl<'a> Requirements<'a> {
@@ -73,11 +73,9 @@ impl<'a> Requirements<'a> {
 
     pub(crate) fn unmet(&self, state: Option<&Result<ReviewState, CallError>>) -> UnmetRequirements {
         let unreadable = |code: &str| {
-            let text = format!(
-                "plangate cannot read the reviews and checks (`{}`). Ask an administrator to investigate.",
-                inert(code)
-            );
-            UnmetRequirements { missed: vec![text], running: Vec::new() }
+            let why = format!("plangate cannot read the reviews and checks (`{}`).", inert(code));
+            let step = Step::new(StepCode::Configure, "ask an administrator to investigate.").with_detail(why);
+            UnmetRequirements { missed: vec![step], running: Vec::new() }
         };
         let ReviewState { readiness, merge_checks, .. } = match state {
             _ if self.require.is_empty() => return UnmetRequirements::default(),
@@ -86,27 +84,26 @@ impl<'a> Requirements<'a> {
             None => return unreadable("not_read"),
         };
 
-        let checks = self.own_checks(&readiness.checks);
-        let ready = Readiness {
-            is_approved: !readiness.approved_by.is_empty(),
-            changes_requested: readiness.changes_requested,
-            review_required: readiness.review_required,
-            is_behind: readiness.is_behind,
-            pending_checks: &[],
-            failed_checks: if let Checks::Failed(names) = &checks { names } else { &[] },
-        };
-        let mut unmet =
-            UnmetRequirements { missed: missing(&self.require, &ready, self.target_branch), running: Vec::new() };
-        if let Checks::Pending(pending_checks) = &checks
-            && self.require.contains(&Requirement::ChecksPassed)
-        {
-            unmet.running =
-                missing(&[Requirement::ChecksPassed], &Readiness { pending_checks, ..ready }, self.target_branch);
+        let mut unmet = UnmetRequirements::default();
+        if self.require.contains(&Requirement::ApprovedReview) {
+            unmet.missed.extend(missing_review(readiness));
+        }
+        if self.require.contains(&Requirement::UpToDate) && readiness.is_behind {
+            let why = format!("{} has newer commits.", listed(&[self.target_branch]));
+            unmet.missed.push(Step::new(StepCode::UpdateBranch, "update the branch.").with_detail(why));
+        }
+        if self.require.contains(&Requirement::ChecksPassed) {
+            let names = |checks: &[String]| listed(&Vec::from_iter(checks.iter().map(String::as_str)));
+            match self.own_checks(&readiness.checks) {
+                Checks::Failed(failed) => unmet.missed.push(fix_checks(&names(&failed))),
+                Checks::Pending(pending) => unmet.running.push(wait_for_checks(&names(&pending))),
+                Checks::Passed => {}
+            }
         }
 
         if let Some(checks) = merge_checks.as_ref().filter(|_| self.counts_merge_checks()) {
-            unmet.missed.extend(self.describe(checks, CheckState::Failed, "have failed"));
-            unmet.running.extend(self.describe(checks, CheckState::Pending, "are pending"));
+            unmet.missed.extend(self.describe(checks, CheckState::Failed, fix_checks));
+            unmet.running.extend(self.describe(checks, CheckState::Pending, wait_for_checks));
         }
         unmet
     }
@@ -120,7 +117,7 @@ impl<'a> Requirements<'a> {
     }
 
     /// Names the checks of the merged commit that count and have `state`.
-    fn describe(&self, checks: &[Check], state: CheckState, predicate: &str) -> Option<String> {
+    fn describe(&self, checks: &[Check], state: CheckState, step: fn(&str) -> Step) -> Option<Step> {
         let counts = |check: &&Check| {
             self.counts_all_checks && !check.is_planning_job() || self.named_checks.contains(&check.name.as_str())
         };
@@ -135,11 +132,34 @@ impl<'a> Requirements<'a> {
         }
 
         let why = match self.counts_all_checks {
-            true => {
-                "All checks on the merged commit must pass. To require only some, list them in `pull_requests.merge_checks`."
-            }
+            true => "All checks on the merged commit must pass, unless `pull_requests.merge_checks` lists only some.",
             false => "`pull_requests.merge_checks` requires them on the merged commit.",
         };
-        (!names.is_empty()).then(|| format!("Checks {predicate}: {}. {why}", listed(&Vec::from_iter(names))))
+        (!names.is_empty()).then(|| step(&listed(&Vec::from_iter(names))).with_detail(why))
     }
+}
+
+/// The review that the requirement `approved-review` asks for, while there is none.
+pub(crate) fn plain_review() -> Step {
+    Step::new(StepCode::Review, "ask someone other than its authors to review the latest commit.")
+}
+
+fn missing_review(readiness: &plangate_forge::Readiness) -> Option<Step> {
+    if readiness.changes_requested {
+        let step = Step::new(StepCode::Correct, "correct the change, and ask for another review.");
+        return Some(step.with_detail("A reviewer has requested changes."));
+    }
+    if readiness.approved_by.is_empty() {
+        return Some(plain_review());
+    }
+    let another = Step::new(StepCode::Review, "ask for another review, for example from a code owner.");
+    readiness.review_required.then(|| another.with_detail("The repository's rules require one."))
+}
+
+fn fix_checks(names: &str) -> Step {
+    Step::new(StepCode::FixChecks, format!("fix or rerun the failed checks: {names}."))
+}
+
+fn wait_for_checks(names: &str) -> Step {
+    Step::new(StepCode::Wait, format!("wait for the pending checks: {names}."))
 }

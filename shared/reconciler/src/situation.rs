@@ -26,6 +26,7 @@ use plangate_records::run::{Actor, Run};
 use plangate_wire::{PullRequestReport, ReportedResult, ReportedWorkspace};
 
 use crate::expected_approval::ExpectedApproval;
+use crate::merge_effect::{BranchForecast, MergeForecast};
 use crate::requirements::ReviewState;
 use crate::targets::{ReportMismatch, has_new_target, is_for_other_target};
 
@@ -102,24 +103,12 @@ pub(crate) struct Survey {
     pub(crate) shown_plans: Option<ShownPlans>,
     /// The runs that were proposed for a merge to apply them, oldest first.
     pub(crate) unmerged: UnmergedRuns,
-    /// Whether the apply will need an approval besides the review, where reviews can count or the merge applies the plan.
-    pub(crate) second_approval: BTreeMap<WorkspaceId, String>,
-    /// What the merge is expected to do with each plan that it can apply.
+    /// What the merge will bring besides the pull request, where it can apply the plan.
+    pub(crate) branch_forecasts: BTreeMap<WorkspaceId, BranchForecast>,
+    /// What the merge is expected to do with each plan, where it can apply that or reviews can count.
     pub(crate) merge_forecasts: BTreeMap<WorkspaceId, MergeForecast>,
     /// The merges that share the push of this one.
     pub(crate) batch: Option<MergeBatch>,
-}
-
-/// Whether the plan of an open pull request has the approvals that its merge needs.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum MergeForecast {
-    Approved,
-    MayBeAutoApproved,
-    /// No approval from before the merge is expected to be enough.
-    AsksAfterMerge,
-    NeedsApproval,
-    /// The same, although the pull request has a review.
-    ReviewedTooEarly,
 }
 
 /// Several merges that share the report of one push.

@@ -154,6 +154,7 @@ impl<'a> Surveyor<'a> {
         let may_apply = ids.iter().any(|id| situation.is_unapplied(id) || situation.pending_apply(id).is_some());
         if situation.stage() != Stage::Closed && (may_apply || situation.is_from_fork()) {
             self.requirements(situation).await?;
+            Box::pin(self.foresee_branch(situation)).await?;
             Box::pin(self.approvers(situation)).await?;
         }
         Ok(())

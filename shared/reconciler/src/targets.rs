@@ -7,7 +7,7 @@ use plangate_forge::PullRequestFacts;
 use plangate_records::pull_request::command::listed;
 use plangate_records::pull_request::{SeenCommit, SeenTargets};
 use plangate_records::run::Run;
-use plangate_wire::PullRequestReport;
+use plangate_wire::{PullRequestReport, Step, StepCode};
 
 /// Why the plans of the pipeline do not count.
 #[derive(Debug, Clone)]
@@ -36,27 +36,22 @@ impl ReportMismatch {
         (target != facts.base_branch()).then(|| Self::Target(target.clone()))
     }
 
-    /// The line of the status.
-    pub(crate) const fn summary(&self) -> &'static str {
+    pub(crate) fn to_step(&self, facts: &PullRequestFacts) -> Step {
         match self {
-            Self::Target(_) => "The target branch changed. Push a commit to plan again",
-            Self::Commit => "The merge commit is not known. The next merge applies this change",
-        }
-    }
-
-    /// The reason and the next step.
-    pub(crate) fn explain(&self, facts: &PullRequestFacts) -> String {
-        match self {
-            Self::Target(other) => format!(
-                "The plans were made for {}, but the target branch is now {}. If no job has started since, push a commit.",
-                listed(&[other]),
-                listed(&[facts.base_branch()])
-            ),
-            Self::Commit => format!(
-                "plangate cannot identify the merge commit on {}, and the earlier plans may be missing other merges. The apply of a \
-                 later pull request includes this one.",
+            Self::Target(other) => Step::new(StepCode::RunJob, "push a commit, unless a job has started since.")
+                .with_detail(format!(
+                    "The plans were made for {}, but the target branch is now {}.",
+                    listed(&[other]),
+                    listed(&[facts.base_branch()])
+                )),
+            Self::Commit => Step::new(
+                StepCode::MergeOther,
+                "merge a later pull request, whose apply includes this one.",
+            )
+            .with_detail(format!(
+                "plangate cannot identify the merge commit on {}, and the earlier plans may be missing other merges.",
                 listed(&[&facts.target_branch])
-            ),
+            )),
         }
     }
 }

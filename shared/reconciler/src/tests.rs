@@ -68,7 +68,7 @@ async fn a_change_is_planned_applied_and_merged() {
     assert_eq!(world.forge.states(&head)["plangate/production"], State::Waiting);
     world.becomes(&run.id, Status::Applied).await;
     world.reconcile().await.unwrap();
-    assert_eq!(world.forge.summary(&head, "plangate/production"), "Applied: 1 to add");
+    assert!(world.forge.summary(&head, "plangate/production").starts_with("Applied: 1 added"));
 
     world.wait(60);
     {
@@ -135,7 +135,7 @@ async fn a_push_ends_the_runs_that_it_replaces_and_nothing_that_is_being_applied
         &commit('b'),
         &format!("plangate/{}", if applies[0].workspace == workspace(1) { "test" } else { "production" }),
     );
-    assert_eq!(shown, "Applying");
+    assert!(shown.starts_with("Applying"), "{shown}");
 
     // The end of the pull request ends the plans of its newest commit, too.
     world.forge.page().facts.is_open = false;

@@ -6,7 +6,7 @@ use plangate_base::display::{count, inert};
 use plangate_overview::{Finding, Severity};
 use serde_json::{Value, json};
 
-use crate::interaction::{APPROVE, About, CONFIRMATION_SEPARATOR, REJECT, RENEW, REVIEW};
+use crate::interaction::{APPROVE, About, CONFIRMATION_SEPARATOR, REJECT, RENEW, REVIEW, SEE_WHY};
 use crate::text::{fitted, plain};
 
 /// Slack allows 2,000 characters in the whole value of a button.
@@ -57,6 +57,10 @@ pub(crate) fn reject(about: &About, label: &str) -> Value {
 pub(crate) fn before_merge(about: &About, reject_label: &str, has_review: bool) -> Vec<Value> {
     let review = has_review.then(|| button(REVIEW, about, "Review", None));
     review.into_iter().chain([reject(about, reject_label)]).collect()
+}
+
+pub(crate) fn see_why(about: &About) -> Value {
+    button(SEE_WHY, about, "See why", [("style", json!("primary"))])
 }
 
 pub(crate) fn renew(about: &About) -> Value {

@@ -2,7 +2,7 @@
 
 use plangate_base::display::{capital, inert, truncate};
 use plangate_base::purpose::PullRequestId;
-use plangate_overview::{Fact, FactKind, Severity, Weight, describe_omitted, severity_sign};
+use plangate_overview::{Fact, FactKind, Severity, VerdictLine, Weight, describe_omitted, severity_sign};
 use plangate_records::run::Run;
 use serde_json::Value;
 
@@ -13,8 +13,6 @@ use crate::text::escaped;
 /// What a phone shows of findings and diff, beside a card's heading and buttons.
 const MAX_PHONE_LINES: usize = 30;
 const PHONE_COLUMNS: usize = 50;
-
-pub(crate) const PRESS_REVIEW: &str = "This is only a summary. Press Review to read the whole plan and decide.";
 
 const MAX_TITLE_CHARS: usize = 150;
 /// For each part of a row of a summary.
@@ -66,6 +64,12 @@ pub(crate) fn notification(worst: Option<Severity>, run: Option<&Run>, status: &
     let severity = worst.map(|worst| format!("{}{}: ", severity_sign(worst), capital(worst.code())));
     let title = run.and_then(title).map(|title| format!("{title} · "));
     escaped(&format!("{}{}{}", severity.unwrap_or_default(), title.unwrap_or_default(), inert(status)))
+}
+
+/// The line that counts findings, and what was not checked.
+pub(crate) fn counts(verdict: VerdictLine) -> Option<Value> {
+    let counts = if verdict.resources.is_some() { verdict.to_counts() } else { verdict.to_string() };
+    (!counts.is_empty()).then(|| text(&format!(" · {counts}")))
 }
 
 /// Removes the rows that only repeat the heading.
@@ -154,7 +158,17 @@ impl RowKind {
 }
 
 /// Returns the blocks with the first rows of each kind, for a card that does not have the whole change. The others are counted.
-pub(crate) fn summary(facts: &[Fact]) -> Vec<Value> {
+pub(crate) fn summary(facts: &[Fact], route: ApprovalRoute) -> Vec<Value> {
+    // Review leads to all details, so such a card has only headlines, and counts what was not checked.
+    let is_kept = |fact: &&Fact| !matches!(fact.kind, FactKind::Unchecked | FactKind::Expiry);
+    let headline = |fact: &Fact| match fact.is_finding() {
+        true => Fact { place: String::new(), open_detail: String::new(), workspaces: String::new(), ..fact.clone() },
+        false => fact.clone(),
+    };
+    let headlines =
+        (route == ApprovalRoute::ReviewLink).then(|| Vec::from_iter(facts.iter().filter(is_kept).map(headline)));
+    let facts = headlines.as_deref().unwrap_or(facts);
+
     let severe = facts.iter().filter(|fact| fact.is_severe()).count();
     let mut attempts = (1..=severe.min(MAX_SEVERE_ROWS)).rev().map(|shown| summary_with(facts, shown, shown < severe));
     attempts.find(|blocks| facts::fit(blocks)).unwrap_or_else(|| summary_with(facts, severe.min(1), severe > 1))

@@ -112,14 +112,15 @@ fn a_signed_run_has_no_approve_and_names_the_command() {
 }
 
 #[test]
-fn a_card_on_which_nobody_can_decide_has_two_lines_and_nothing_of_the_plan() {
+fn a_card_on_which_nobody_can_decide_has_two_lines_its_next_step_and_nothing_of_the_plan() {
     let statuses = Status::ALL.iter().filter(|status| **status > Status::AwaitingApproval);
     for (&status, route) in statuses.flat_map(|status| ROUTES.map(|route| (status, route))) {
         for workspaces in [1, 20] {
             let message = card(&vec![plan(1); workspaces], status, route, |_| {});
             let text = all(&Message { blocks: message.blocks[..1].to_vec(), ..message.clone() });
 
-            assert!(text.lines().count() == 2 && message.blocks.len() == 1 + actions(&message).len(), "{text}");
+            let lines = text.lines().filter(|line| !line.starts_with("Next: ") || !status.is_terminal());
+            assert!(lines.count() == 2 && message.blocks.len() == 1 + actions(&message).len(), "{text}");
             assert!(actions(&message).iter().all(|action| *action == "renew"));
             assert!(
                 ["terraform_data", "own prose", "a line of the engine's"].iter().all(|part| !text.contains(part)),
@@ -152,7 +153,7 @@ fn a_summary_that_cuts_warnings_has_no_lesser_rows_and_counts_the_rest() {
     ];
     let facts =
         Vec::from_iter(kinds.iter().flat_map(|&(kind, weight)| (0..9).map(move |number| row(kind, weight, number))));
-    let text = json!(summary(&facts)).to_string();
+    let text = json!(summary(&facts, ApprovalRoute::Cli)).to_string();
 
     let shown = kinds.map(|(kind, _)| (0..9).filter(|number| text.contains(&format!("{kind:?} {number}."))).count());
     assert_eq!(shown, [9, 0, 6, 0]);
@@ -260,7 +261,8 @@ fn severe_headlines_are_cut_last() {
                 .with_kind(FactKind::Finding(Severity::High))
         };
         let unchecked = Fact::new("not checked", "minor-row", Weight::Notice).with_kind(FactKind::Unchecked);
-        let text = json!(summary(&Vec::from_iter((0..severe).map(headline).chain([unchecked])))).to_string();
+        let text = json!(summary(&Vec::from_iter((0..severe).map(headline).chain([unchecked])), ApprovalRoute::Cli))
+            .to_string();
         (text.matches("headline-").count(), text.contains("minor-row"))
     };
     assert_eq!(card(20), (20, true));

@@ -48,6 +48,9 @@ fn paragraph(facts: &[Fact], max_chars: usize) -> Vec<Value> {
         let label = format!("{start}{}{}: ", fact.sign(), capital(&fact.label.to_lowercase()));
         match fact.kind {
             FactKind::Summary => parts.extend((!start.is_empty()).then(|| text(start))),
+            FactKind::Finding(_) if fact.is_named_by_sign() => {
+                parts.push(text(&format!("{start}{}", fact.sign())));
+            }
             _ if fact.label == last && !fact.is_finding() => parts.push(text("\n• ")),
             _ => parts.push(bold(&label)),
         }
@@ -81,11 +84,12 @@ fn paragraph(facts: &[Fact], max_chars: usize) -> Vec<Value> {
 }
 
 /// Sets the names between backticks as code.
-fn prose(sentence: &str) -> impl Iterator<Item = Value> {
+pub(crate) fn prose(sentence: &str) -> Vec<Value> {
     let pieces = sentence.split('`').enumerate().filter(|(_, piece)| !piece.is_empty());
-    pieces.map(|(index, piece)| {
+    let parts = pieces.map(|(index, piece)| {
         if index % 2 == 0 { text(piece) } else { json!({ "type": "text", "text": piece, "style": { "code": true } }) }
-    })
+    });
+    parts.collect()
 }
 
 /// Slack's limit counts the JSON around each part, too.

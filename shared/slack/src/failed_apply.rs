@@ -1,16 +1,15 @@
 //! The message about a failed or interrupted apply. It has no error text, because the redaction of logs has limits.
 
 use plangate_records::failure::FailureReason;
-use serde_json::json;
 
-use crate::failure_reason;
-use crate::message::{Message, Subject, details, footer, is_harmless, next_steps};
-use crate::text::{field, header, section};
+use crate::facts::{prose, rich_text, text};
+use crate::message::{Message, Subject, Surroundings, footer, is_harmless};
+use crate::{buttons, card, checklist, outcome, run_card};
 
 impl Message {
-    /// Reports that an approved run has failed.
+    /// Reports that an approved run has failed. `has_failure_links` is whether the installation has *See why*.
     #[must_use]
-    pub fn failed_apply(subject: &Subject<'_>) -> Option<Self> {
+    pub fn failed_apply(subject: &Subject<'_>, has_failure_links: bool) -> Option<Self> {
         let run = subject.run;
         let failure = run.failure.as_ref().filter(|_| run.has_failed_after_approval())?;
         let may_have_changed =
@@ -21,21 +20,27 @@ impl Message {
             None if may_have_changed => "the apply failed",
             None => "the apply failed to start",
         });
-        let effect = if may_have_changed { "Some changes may have been applied." } else { "Nothing was applied." };
 
-        let fields = [
-            field("Proposed by", &run.proposer.to_string()),
-            field("Reason", &failure_reason::describe(run, failure)),
-            details(run),
-        ];
-        let mut blocks = vec![
-            header(&format!("{}: {headline}", subject.workspace)),
-            section(effect),
-            json!({ "type": "section", "fields": fields }),
-        ];
-        blocks.extend(next_steps(subject));
-        blocks.push(footer(run, &[]));
+        let lines = outcome::lines(&[(run, subject.workspace)]).concat();
+        let effect = match failure.progress {
+            Some(_) => "",
+            None if may_have_changed => " Some changes may have been applied.",
+            None => " Nothing was applied.",
+        };
+        let mut parts = [vec![text("❌ ")], card::heading(run, &run_card::untitled(subject))].concat();
+        parts.extend([card::proposer(run), text(&format!("\n{lines}{effect}"))]);
+        // This message is never edited, and what a pull request needs can change.
+        match run.pull_request() {
+            Some(source) => {
+                parts.push(text(&format!("\nplangate's comment in #{} has the next step.", source.id.number)))
+            }
+            None => parts.extend(checklist::line(&checklist::of(subject, &Surroundings::default()), &lines)),
+        }
+        let advice = failure.known_cause().and(failure.split_next_step().1);
+        parts.extend(advice.into_iter().flat_map(|advice| prose(&format!("\n{advice}."))));
 
+        let mut blocks = vec![rich_text(&parts), footer(run, &[])];
+        blocks.extend(has_failure_links.then(|| buttons::row(&[buttons::see_why(&run_card::about_ended(run))])));
         let workspace = if is_harmless(subject.workspace) { subject.workspace } else { run.workspace.as_str() };
         Some(Self { text: format!("{workspace}: {headline}"), blocks })
     }

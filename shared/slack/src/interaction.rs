@@ -17,6 +17,8 @@ pub const APPROVE: &str = "plangate.approve";
 pub const REJECT: &str = "plangate.reject";
 /// The action of the button that asks for a link to the whole plan.
 pub const REVIEW: &str = "plangate.review";
+/// The action of the button that sends a link to the errors of a failed run.
+pub const SEE_WHY: &str = "plangate.see-why";
 /// The action of the button that renews an expired run.
 pub const RENEW: &str = "plangate.renew";
 /// The modal that asks for the reason of a rejection.
@@ -101,6 +103,8 @@ pub enum Button {
     Reject,
     /// Ask for a link to the whole plan.
     Review,
+    /// See why.
+    SeeWhy,
     /// Plan an expired run again.
     Renew,
 }
@@ -283,6 +287,7 @@ fn pressed(payload: BlockActions) -> Result<Pressed, InteractionError> {
         APPROVE => Button::Approve,
         REJECT => Button::Reject,
         REVIEW => Button::Review,
+        SEE_WHY => Button::SeeWhy,
         RENEW => Button::Renew,
         _ => return Err(InteractionError::NotOurs("action")),
     };

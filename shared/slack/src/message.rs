@@ -11,12 +11,12 @@ use plangate_records::advice::{NextStep, StepKind, either};
 use plangate_records::review::verdict::Remark;
 use plangate_records::run::Run;
 use plangate_records::run::upstream_comparison::UpstreamComparison;
+use plangate_wire::Checklist;
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use crate::interaction::{About, Target};
 use crate::text::{cut, field, length, pieces, plain, preformatted, section};
-use crate::{buttons, facts};
+use crate::{buttons, facts, run_card};
 
 /// The most bytes of a projection that a message is made from. A larger one is never shown.
 pub const PROJECTION_LIMIT: u64 = 1024 * 1024;
@@ -77,6 +77,10 @@ pub struct Surroundings {
     pub console: Option<String>,
     /// What its installation offers.
     pub route: ApprovalRoute,
+    /// Whether a failure gets *See why*.
+    pub has_failure_links: bool,
+    /// The checklist that its pull request has for it.
+    pub checklist: Option<Checklist>,
 }
 
 /// A message: the text that notifications show, and its blocks.
@@ -96,13 +100,24 @@ impl Message {
         self
     }
 
-    /// Gives one person a review link to plans in `workspaces`, which can be opened for `minutes`. Only the blocks have it, because notifications are kept.
+    /// Gives one person a review link to plans in `workspaces`, which can be opened for `minutes`.
     #[must_use]
     pub fn review_link(url: &str, workspaces: &[String], minutes: u32) -> Self {
+        Self::private_link("Your link to the plan", (url, "Review the plan for"), workspaces, minutes)
+    }
+
+    /// The same for the errors of failed runs.
+    #[must_use]
+    pub fn failure_link(url: &str, workspaces: &[String], minutes: u32) -> Self {
+        Self::private_link("Your link to the errors", (url, "Read the errors of"), workspaces, minutes)
+    }
+
+    /// Only the blocks have the link, because notifications are kept.
+    fn private_link(text: &str, (url, label): (&str, &str), workspaces: &[String], minutes: u32) -> Self {
         let names = list_some(workspaces.iter().map(|name| cut(&inert(name), 60)), 3);
         let note = format!(" This link is for you alone. It works once, within {minutes} minutes.");
-        let parts = [facts::link(url, &format!("Review the plan for {names}")), facts::text(&format!(".{note}"))];
-        Self { text: "Your link to the plan".to_owned(), blocks: vec![facts::rich_text(&parts)] }
+        let parts = [facts::link(url, &format!("{label} {names}")), facts::text(&format!(".{note}"))];
+        Self { text: text.to_owned(), blocks: vec![facts::rich_text(&parts)] }
     }
 
     /// Names exactly what is shown.
@@ -208,14 +223,14 @@ pub(crate) fn details(run: &Run) -> Value {
     }
 }
 
-/// What people can do next. A renewal is a button, which decides nothing and so does not need the change.
-pub(crate) fn next_steps(subject: &Subject<'_>) -> Vec<Value> {
-    let run = subject.run;
-    if subject.next.iter().any(|step| step.action == StepKind::Renew) {
-        let about = About { target: Target::Run(run.id.clone()), shown: run.bundle.digest };
-        return vec![buttons::row(&[buttons::renew(&about)])];
-    }
+/// The button that renews a run, which decides nothing and so does not need the change.
+pub(crate) fn renewal(subject: &Subject<'_>) -> Option<Value> {
+    let can_renew = subject.next.iter().any(|step| step.action == StepKind::Renew);
+    can_renew.then(|| buttons::renew(&run_card::about_ended(subject.run)))
+}
 
+/// The commands for what a run has found, such as drift.
+pub(crate) fn next_steps(subject: &Subject<'_>) -> Vec<Value> {
     // Another run has a message of its own.
     let steps = Vec::from_iter(subject.next.iter().filter(|step| step.action != StepKind::Show).cloned());
     Vec::from_iter(either(&steps).map(|text| section(&format!("Next: {}.", cut(&text, 600)))))

@@ -7,10 +7,11 @@ use plangate_overview::SeverityCounts;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::wording::State;
 use plangate_records::run::{DecisionRecord, Run};
+use plangate_wire::Checklist;
 use serde_json::Value;
 
 use crate::facts::{rich_text, text};
-use crate::{card, failure_reason, on_merge};
+use crate::{card, checklist, failure_reason, on_merge};
 
 const MAX_LINES: usize = 6;
 const MAX_NAMED_WORKSPACES: usize = 5;
@@ -26,10 +27,15 @@ pub(crate) fn leading<'a>(runs: &[NamedRun<'a>]) -> Option<&'a Run> {
     runs().find(|run| run.pull_request().is_some()).or_else(|| runs().next())
 }
 
-/// Returns the block with the title of the runs, or else `fallback`, and the results of all. `end` follows on their last line.
-pub(crate) fn block(runs: &[NamedRun<'_>], fallback: &str, end: Vec<Value>) -> Value {
+/// Returns the block with the title of the runs, or else `fallback`, and the results of all. `end` follows on their last line, and
+/// then comes the next step.
+pub(crate) fn block(runs: &[NamedRun<'_>], fallback: &str, end: Vec<Value>, steps: &Checklist) -> Value {
     let has = |test: fn(&Run) -> bool| runs.iter().any(|(run, _)| test(run));
-    let sign = match (has(has_failed), has(|run| !run.status.is_terminal()), has(on_merge::is_set_aside)) {
+    let sign = match (
+        has(has_failed),
+        has(|run| !run.status.is_terminal() || (run.has_preview() && run.outdated().is_none())),
+        has(on_merge::is_set_aside),
+    ) {
         (true, ..) => "❌ ",
         (_, true, _) => "⏳ ",
         (_, _, true) => "➖ ",
@@ -37,8 +43,10 @@ pub(crate) fn block(runs: &[NamedRun<'_>], fallback: &str, end: Vec<Value>) -> V
     };
 
     let heading = leading(runs).map(|run| card::heading(run, fallback)).unwrap_or_default();
-    let lines = lines(runs).into_iter().map(|line| text(&format!("\n{line}")));
-    rich_text(&[vec![text(sign)], heading, lines.collect(), end].concat())
+    let lines = lines(runs);
+    let next = checklist::line(steps, lines.first().map_or("", String::as_str));
+    let lines = lines.into_iter().map(|line| text(&format!("\n{line}")));
+    rich_text(&[vec![text(sign)], heading, lines.collect(), end, next].concat())
 }
 
 /// Returns one line for all runs with the same result: `Applied in a, b. bob accepted 2 critical findings.`
@@ -61,6 +69,11 @@ pub(crate) fn lines(runs: &[NamedRun<'_>]) -> Vec<String> {
     lines.chain((more > 0).then(|| format!("And {}.", count(more as u64, "more run")))).collect()
 }
 
+/// Whether *See why* has something to show.
+pub(crate) fn has_errors(run: &Run) -> bool {
+    run.status == Status::Failed && run.fresh_run().is_none()
+}
+
 fn has_failed(run: &Run) -> bool {
     run.status.state() == State::Failed && !on_merge::is_set_aside(run) || on_merge::is_forbidden(run)
 }
@@ -70,6 +83,9 @@ fn status(run: &Run) -> String {
         Status::Proposed if !run.after.is_empty() => "waiting for an upstream workspace",
         Status::Expired if run.renewed_as.is_some() => "expired and planned again",
         Status::Queued => Status::Queued.in_words(),
+        Status::Failed if run.interruption().is_some() => "apply interrupted",
+        Status::Failed if run.decision.is_some() => "apply failed",
+        Status::Failed if run.guardrails.is_none() && run.after.is_empty() => "plan failed",
         Status::Approved => "waiting for the apply",
         // A run that awaits approval is here only while the other plans of its pull request are made.
         status if status <= Status::AwaitingApproval => Status::Planning.in_words(),
@@ -86,14 +102,15 @@ fn cause(run: &Run) -> String {
             (Some(person), _) => format!(" by {person}"),
             (None, reason) => reason.as_deref().map(inert).map(because).unwrap_or_default(),
         },
-        (.., Some(failure)) => because(failure_reason::describe(run, failure)),
+        (.., Some(failure)) => failure_reason::in_short(run, failure).map(because).unwrap_or_default(),
         _ => String::new(),
     }
 }
 
 /// The people who have approved the run, who are none if it was auto-approved.
 fn approvers(run: &Run) -> Option<Vec<String>> {
-    let is_decided = run.decision.is_some() && run.status != Status::Rejected && run.outdated().is_none();
+    let is_decided =
+        run.decision.is_some() && !matches!(run.status, Status::Rejected | Status::Failed) && run.outdated().is_none();
     let name = |approval: &DecisionRecord| {
         let is_review = run.on_merge.iter().flat_map(|one| &one.reviews).any(|review| review.decision == *approval);
         Some(format!("{}{}", approval.by.person()?, if is_review { " (review)" } else { "" }))

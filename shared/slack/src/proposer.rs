@@ -4,9 +4,9 @@ use plangate_base::display::inert;
 use plangate_records::run::lifecycle::Status;
 use serde_json::json;
 
-use crate::failure_reason;
-use crate::message::{Message, Subject, details, footer, is_harmless, next_steps};
+use crate::message::{Message, Subject, Surroundings, details, footer, is_harmless};
 use crate::text::{field, header, section};
+use crate::{checklist, failure_reason, run_card};
 
 /// The most characters of a reason. Slack may count each of them twice.
 const REASON: usize = 1400;
@@ -14,7 +14,7 @@ const REASON: usize = 1400;
 impl Message {
     /// Informs the proposer that the run was rejected or canceled and why, or that it failed before a decision. `None` after another end.
     #[must_use]
-    pub fn for_proposer(subject: &Subject<'_>) -> Option<Self> {
+    pub fn for_proposer(subject: &Subject<'_>, has_failure_links: bool) -> Option<Self> {
         let run = subject.run;
         let (headline, text) = match (run.status, &run.decision, &run.failure) {
             (Status::Rejected, Some(decision), _) => {
@@ -23,8 +23,7 @@ impl Message {
                 ("your change was rejected", format!("{} rejected it: {reason}", decision.by.name()))
             }
             (Status::Failed, None, Some(failure)) => {
-                let (why, next) = (failure_reason::describe(run, failure), failure.next_step());
-                ("your change failed before a decision", format!("Reason: {why}. Next: {next}"))
+                ("your change failed before a decision", format!("Reason: {}.", failure_reason::describe(run, failure)))
             }
             (Status::Canceled, ..) => {
                 let cancel = run.cancel.as_ref()?;
@@ -42,10 +41,12 @@ impl Message {
         fields.push(details(run));
         let place = if is_harmless(subject.workspace) { subject.workspace } else { run.workspace.as_str() };
         let title = header(&format!("{}: {headline}", subject.workspace));
-        let blocks = vec![title, json!({ "type": "section", "fields": fields }), section(&text)];
-        Some(Self {
-            text: format!("{place}: {headline}"),
-            blocks: [blocks, next_steps(subject), vec![footer(run, &[])]].concat(),
-        })
+        let mut blocks = vec![title, json!({ "type": "section", "fields": fields }), section(&text)];
+        // What a pull request needs is in its comment, which can change.
+        let steps = checklist::of(subject, &Surroundings::default());
+        blocks.extend(checklist::block(&steps, steps.state.in_words()).filter(|_| run.pull_request().is_none()));
+        blocks.push(footer(run, &[]));
+        blocks.extend(run_card::buttons_after_end(subject, has_failure_links));
+        Some(Self { text: format!("{place}: {headline}"), blocks })
     }
 }

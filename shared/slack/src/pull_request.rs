@@ -8,6 +8,7 @@ use plangate_overview::{Fact, GroupSummary, RunSummary, TextStyle, VerdictLine};
 use plangate_records::run::Run;
 use plangate_records::run::batch::{MAX_BATCH_RUNS, RunBatch};
 use plangate_records::run::lifecycle::Status;
+use plangate_wire::Checklist;
 use serde_json::Value;
 
 use crate::buttons::{self, Confirmation};
@@ -15,7 +16,7 @@ use crate::facts::{self, link, rich_text, text};
 use crate::interaction::{About, Target};
 use crate::message::{ApprovalRoute, Message, Subject, Surroundings, code_blocks, fits, summarize, view};
 use crate::text::{pieces, section};
-use crate::{card, on_merge, outcome};
+use crate::{card, checklist, outcome};
 
 /// For the runs that Approve does not cover.
 const MAX_NAMED_RUNS: usize = 5;
@@ -99,7 +100,8 @@ impl PullRequestRuns<'_> {
             ApprovalRoute::ReviewLink => layout.with_changes(&Vec::from_iter(unsigned)),
             ApprovalRoute::Console | ApprovalRoute::Cli => layout.with_most_changes(unsigned.collect()),
         };
-        let summary = || Some(layout.assemble(card::summary(&facts), &[])).filter(|built| fits(&built.message.blocks));
+        let summary =
+            || Some(layout.assemble(card::summary(&facts, route), &[])).filter(|built| fits(&built.message.blocks));
         whole.or_else(summary).unwrap_or_else(|| layout.assemble(Vec::new(), &[]))
     }
 
@@ -118,24 +120,33 @@ impl PullRequestRuns<'_> {
         let approved = Vec::from_iter(self.runs.iter().filter(|run| run.waits()).map(|run| run.subject.run));
         let has_review = self.runs.iter().any(|run| run.surroundings.route == ApprovalRoute::ReviewLink);
 
-        let is_ready = !approved.is_empty() && approved.len() == all.len();
-        let mut end = Vec::from_iter(is_ready.then(|| on_merge::nothing_more(&approved)));
-        end.extend(
-            self.console.filter(|_| !has_review).into_iter().flat_map(|url| [text(" "), link(url, "Open in console")]),
-        );
+        let console = self.console.filter(|_| !has_review);
+        let end = Vec::from_iter(console.into_iter().flat_map(|url| [text(" "), link(url, "Open in console")]));
 
-        let (mut row, mut batches): (Vec<_>, Vec<_>) = self.renewal().into_iter().unzip();
+        let (mut row, mut batches): (Vec<_>, Vec<_>) = self.failures().into_iter().chain(self.renewal()).unzip();
         if !approved.is_empty() {
             let batch = RunBatch::new(self.channel, approved);
             row.extend(buttons::before_merge(&about(&batch), &reject_label(&batch), has_review));
             batches.push(batch);
         }
 
-        let mut blocks = vec![outcome::block(&all, &self.about(), end)];
+        let mut blocks = vec![outcome::block(&all, &self.about(), end, &self.checklist())];
         blocks.extend((!row.is_empty()).then(|| buttons::row(&row)));
         let status = format!("{}: {}", self.about(), count(self.runs.len() as u64, "run"));
         let text = card::notification(None, outcome::leading(&all), &status);
         PullRequestMessage { message: Message { text, blocks }, batches }
+    }
+
+    fn checklist(&self) -> Checklist {
+        let each = Vec::from_iter(self.runs.iter().map(|run| checklist::of(&run.subject, run.surroundings)));
+        Checklist::combine(self.runs.iter().map(|run| run.subject.workspace).zip(&each))
+    }
+
+    fn failures(&self) -> Option<(Value, RunBatch)> {
+        let failed =
+            self.runs.iter().filter(|run| run.surroundings.has_failure_links && outcome::has_errors(run.subject.run));
+        let batch = RunBatch::of_ended(self.channel, failed.map(|run| run.subject.run));
+        (!batch.runs.is_empty()).then(|| (buttons::see_why(&about(&batch)), batch))
     }
 
     fn renewal(&self) -> Option<(Value, RunBatch)> {
@@ -229,8 +240,8 @@ impl Layout<'_> {
         let mut waiting = format!("{} awaiting approval", count((self.waiting.len() - approved) as u64, "run"));
         waiting.extend((approved > 0).then(|| format!(", {approved} approved")));
         let mut head = card::heading(self.first, &self.all.about());
-        head.extend([card::proposer(self.first), text(&format!("\n{waiting}. {}", self.verdict))]);
-        head.extend(on_merge::effect_of_approval(runs()));
+        head.extend([card::proposer(self.first), text(&format!("\n{waiting}"))]);
+        head.extend(card::counts(self.verdict));
 
         let mut others = Vec::from_iter(self.waiting.iter().copied().filter(|summary| !contains(covered, summary.run)));
         others.sort_by_key(|summary| summary.judgement.verdict.rank());
@@ -241,6 +252,7 @@ impl Layout<'_> {
         let mut blocks = [vec![rich_text(&head)], middle.concat()].concat();
         let lines = [self.advice(&others), outcome::lines(&self.all.not_waiting())].concat();
         blocks.extend((!lines.is_empty()).then(|| rich_text(&Vec::from_iter(on_lines(lines)))));
+        blocks.extend(self.all.number.and_then(|_| checklist::block(&self.all.checklist(), "")));
         let console = self.all.console.filter(|_| self.route != ApprovalRoute::ReviewLink);
         blocks.extend(facts::links(&[(console, "Open in console")]));
         let (row, batches) = self.buttons(covered);
@@ -277,14 +289,14 @@ impl Layout<'_> {
 
         let missing = count(unsigned.len() as u64, "run");
         let place = match self.route {
-            ApprovalRoute::ReviewLink => card::PRESS_REVIEW.to_owned(),
+            ApprovalRoute::ReviewLink => String::new(),
             ApprovalRoute::Console => format!("{missing} cannot be approved here. Use the console."),
             ApprovalRoute::Cli => format!(
                 "{missing} cannot be approved here. An approver with the CLI can use {command}. For a Review button, an \
                  administrator enables SlackReviewLinks."
             ),
         };
-        let too_long = (!unsigned.is_empty()).then_some(place);
+        let too_long = Some(place).filter(|place| !unsigned.is_empty() && !place.is_empty());
         let names =
             list_some(signed.iter().map(|summary| truncate(&summary.workspace, MAX_NAME_CHARS)), MAX_NAMED_RUNS);
         let signing = (!signed.is_empty()).then(|| format!("Needs a signed approval: {names}. Use {command}."));
@@ -315,9 +327,9 @@ impl Layout<'_> {
         row.push(buttons::reject(&about(&waiting), &reject_label(&waiting)));
         batches.push(waiting);
 
-        if let Some((button, expired)) = self.all.renewal() {
+        for (button, ended) in self.all.failures().into_iter().chain(self.all.renewal()) {
             row.push(button);
-            batches.push(expired);
+            batches.push(ended);
         }
         (row, batches)
     }

@@ -6,16 +6,15 @@ use plangate_overview::{FactKind, RunSummary, Waiting, Weight};
 use plangate_policy::apply_hours::HoursStatus;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
+use plangate_wire::Role;
 use serde_json::Value;
 
 use crate::buttons::{self, Confirmation};
 use crate::facts::{self, link, rich_text, text};
 use crate::interaction::{About, Target};
-use crate::message::{
-    ApprovalRoute, Message, Subject, Surroundings, change, fits, footer, next_steps, summarize, view,
-};
+use crate::message::{ApprovalRoute, Message, Subject, Surroundings, change, fits, footer, renewal, summarize, view};
 use crate::text::{date, section};
-use crate::{card, on_merge, outcome};
+use crate::{card, checklist, on_merge, outcome};
 
 const MAX_NAME_CHARS: usize = 150;
 
@@ -39,7 +38,7 @@ impl Message {
     }
 }
 
-fn untitled(subject: &Subject<'_>) -> String {
+pub(crate) fn untitled(subject: &Subject<'_>) -> String {
     format!("A change to {}", subject.workspace)
 }
 
@@ -52,6 +51,9 @@ fn request(subject: &Subject<'_>, mut summary: RunSummary<'_>, surroundings: &Su
     let assemble = |body: Vec<Value>, is_whole: bool| {
         let mut blocks = [vec![head.clone()], body].concat();
         blocks.extend(advice(subject, route, is_whole).as_deref().map(section));
+        let steps =
+            (run.on_merge.is_some() || run.pull_request().is_some()).then(|| checklist::of(subject, surroundings));
+        blocks.extend(steps.and_then(|steps| checklist::block(&steps, "")));
         // An approver who followed one of these instead of Review could not decide there.
         if route != ApprovalRoute::ReviewLink {
             blocks.extend(facts::links(&[
@@ -59,13 +61,13 @@ fn request(subject: &Subject<'_>, mut summary: RunSummary<'_>, surroundings: &Su
                 (surroundings.console.as_deref(), "Open in console"),
             ]));
         }
-        blocks.push(footer(run, &summary.findings));
+        blocks.extend((is_whole || route != ApprovalRoute::ReviewLink).then(|| footer(run, &summary.findings)));
         blocks.extend(decision(subject, &summary, surroundings, is_whole));
         blocks
     };
     let whole = summary.overview.as_ref().and_then(|overview| card::whole(&summary.facts, change(overview)?, route));
     let whole = whole.map(|body| assemble(body, true)).filter(|blocks| fits(blocks));
-    whole.unwrap_or_else(|| assemble(card::summary(&summary.facts), false))
+    whole.unwrap_or_else(|| assemble(card::summary(&summary.facts, route), false))
 }
 
 /// The title, what changes where, and the verdict.
@@ -79,8 +81,7 @@ fn head(subject: &Subject<'_>, summary: &RunSummary<'_>) -> Value {
     let mut parts = card::heading(subject.run, &untitled(subject));
     parts.push(card::proposer(subject.run));
     parts.push(text(&format!("\n{}{account}: {}", truncate(&summary.workspace, MAX_NAME_CHARS), summary.tally())));
-    parts.extend(summary.verdict().map(|verdict| text(&format!("\n{verdict}"))));
-    parts.extend(on_merge::effect_of_approval(std::iter::once(subject.run)));
+    parts.extend(summary.verdict().and_then(card::counts));
     rich_text(&parts)
 }
 
@@ -93,7 +94,7 @@ fn advice(subject: &Subject<'_>, route: ApprovalRoute, is_whole: bool) -> Option
             Some(format!("{summary}To approve, sign with your SSH key: {command}"))
         }
         _ if is_whole => None,
-        ApprovalRoute::ReviewLink => Some(card::PRESS_REVIEW.to_owned()),
+        ApprovalRoute::ReviewLink => None,
         ApprovalRoute::Console => Some(format!("{summary}Read the whole change and approve it in the console.")),
         ApprovalRoute::Cli => Some(format!(
             "{summary}An approver with the CLI can read the whole change and approve it: {command}. For a Review button \
@@ -135,12 +136,10 @@ fn approve(about: &About, summary: &RunSummary<'_>, waiting: Waiting) -> Value {
 /// The blocks for a run for which nobody is asked.
 fn result(subject: &Subject<'_>, surroundings: &Surroundings) -> Vec<Value> {
     let run = subject.run;
-    let mut end = match (run.status, surroundings.waiting.hours, &run.failure) {
-        (Status::Approved, Some(HoursStatus::Closed { until }), _) => {
+    let mut end = match (run.status, surroundings.waiting.hours) {
+        (Status::Approved, Some(HoursStatus::Closed { until })) => {
             vec![text(" It is not applied before "), date(until)]
         }
-        _ if run.is_ready_for_merge() => vec![on_merge::nothing_more(&[run])],
-        (.., Some(failure)) if run.outdated().is_none() => vec![text(&format!(" Next: {}.", failure.next_step()))],
         _ => Vec::new(),
     };
     // With review links, the console may have no other way in.
@@ -148,11 +147,25 @@ fn result(subject: &Subject<'_>, surroundings: &Surroundings) -> Vec<Value> {
     let console = surroundings.console.as_deref().filter(|_| !has_review);
     end.extend(console.into_iter().flat_map(|url| [text(" "), link(url, "Open in console")]));
 
-    let next = match about(run).filter(|_| run.is_ready_for_merge()) {
-        Some(about) => vec![buttons::row(&buttons::before_merge(&about, "Reject…", has_review))],
-        // The next push or the fresh run follows by itself.
-        None if run.awaits_merge() || run.outdated().is_some() => Vec::new(),
-        None => next_steps(subject),
+    let row = match about(run).filter(|_| run.is_ready_for_merge()) {
+        Some(about) => Some(buttons::row(&buttons::before_merge(&about, "Reject…", has_review))),
+        None => buttons_after_end(subject, surroundings.has_failure_links),
     };
-    [vec![outcome::block(&[(run, subject.workspace)], &untitled(subject), end)], next].concat()
+    let mut steps = checklist::of(subject, surroundings);
+    // Without a pull request, the line about the run says all that there is to wait for.
+    steps.steps.retain(|step| surroundings.checklist.is_some() || step.role != Role::Nobody);
+    [outcome::block(&[(run, subject.workspace)], &untitled(subject), end, &steps)].into_iter().chain(row).collect()
+}
+
+/// Names a run in a button that decides nothing.
+pub(crate) fn about_ended(run: &Run) -> About {
+    About { target: Target::Run(run.id.clone()), shown: run.bundle.digest }
+}
+
+pub(crate) fn buttons_after_end(subject: &Subject<'_>, has_failure_links: bool) -> Option<Value> {
+    let run = subject.run;
+    let see_why = (has_failure_links && outcome::has_errors(run)).then(|| buttons::see_why(&about_ended(run)));
+    // The next push or the fresh run follows by itself.
+    let renew = renewal(subject).filter(|_| !run.awaits_merge() && run.outdated().is_none());
+    Some(Vec::from_iter(see_why.into_iter().chain(renew))).filter(|row| !row.is_empty()).map(|row| buttons::row(&row))
 }

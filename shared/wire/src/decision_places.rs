@@ -11,7 +11,7 @@ use plangate_records::run::Run;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-const MAX_NAMED_PEOPLE: usize = 5;
+pub(crate) const MAX_NAMED_PEOPLE: usize = 5;
 
 /// A place where a person can approve or reject a run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
@@ -31,7 +31,9 @@ pub enum DecisionPlace {
 }
 
 impl DecisionPlace {
-    const fn in_words(self) -> &'static str {
+    /// The place as a sentence names it.
+    #[must_use]
+    pub const fn in_words(self) -> &'static str {
         match self {
             Self::Slack => "in Slack",
             Self::SlackMessage => "in Slack (if the message shows the whole change)",
@@ -49,6 +51,8 @@ pub struct DecisionSettings<'a> {
     pub slack: bool,
     /// The parameter `SlackReviewLinks`.
     pub slack_review_links: bool,
+    /// The parameter `SlackFailureLinks`.
+    pub slack_failure_links: bool,
     /// The parameter `PullRequestDecisions`.
     pub pull_requests: bool,
     /// Whether it has a console, with `ConsoleDecisions`.
@@ -144,7 +148,7 @@ impl ApproversAnswer {
 }
 
 /// `a, b and c`.
-fn series(words: &[&str], conjunction: &str) -> String {
+pub(crate) fn series(words: &[&str], conjunction: &str) -> String {
     match words {
         [first @ .., last] if !first.is_empty() => format!("{} {conjunction} {last}", first.join(", ")),
         _ => words.concat(),

@@ -102,6 +102,10 @@ impl Incident<'_> {
                 _ => lines.push(format!("in {names}: {text}")),
             }
         }
+        lines.extend(self.problems.iter().find_map(|one| {
+            let (id, checklist) = one.problem.pull_request.as_ref().zip(one.problem.checklist.as_ref())?;
+            Some(format!("#{}: {}. Next: {}", id.number, checklist.state.in_words(), checklist.next()?))
+        }));
         lines
     }
 

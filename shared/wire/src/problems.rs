@@ -14,7 +14,9 @@ use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use serde::Deserialize;
 
-use crate::{Document, FreezeScope, LockStatus, ProblemKind, StopKind, StopOrigin, UnappliedMerge, WorkspaceStatus};
+use crate::{
+    Checklist, Document, FreezeScope, LockStatus, ProblemKind, StopKind, StopOrigin, UnappliedMerge, WorkspaceStatus,
+};
 
 /// The text of a freeze.
 const FROZEN: &str = "frozen: no run can be planned or applied until an administrator lifts the freeze";
@@ -69,11 +71,14 @@ pub struct Problem {
     pub text: String,
     /// What the reader can do.
     pub steps: Vec<NextStep>,
+    /// What its pull request needs, if it is about a merge that is not applied.
+    pub checklist: Option<Checklist>,
 }
 
 impl Problem {
     fn new(kind: ProblemKind, run: Option<&RunId>, text: impl Into<String>, steps: Vec<NextStep>) -> Self {
         Self {
+            checklist: None,
             kind,
             state: kind.code(),
             run: run.cloned(),
@@ -299,7 +304,7 @@ impl WorkspaceStatus {
     }
 
     fn unapplied(&self, merge: &UnappliedMerge, adviser: &Adviser<'_>) -> Problem {
-        let UnappliedMerge { pull_request, run, why, is_unplanned, was_rolled_back, was_rejected } = merge;
+        let UnappliedMerge { pull_request, run, why, is_unplanned, was_rolled_back, was_rejected, checklist } = merge;
         // An expired run was proposed after the cancel, so someone wants the change again.
         let is_canceled = self.is_canceled(pull_request) && self.renewable.as_ref() != Some(run);
         let canceled = match self.last_run.as_ref().is_some_and(|last| last.id == *run && last.status == Status::Failed)
@@ -370,6 +375,7 @@ impl WorkspaceStatus {
         let text = format!("#{} is merged but not applied{remark}", pull_request.number);
         Problem {
             pull_request: Some(pull_request.clone()),
+            checklist: checklist.clone(),
             is_downstream: matches!(why, Unapplied::Ready { is_later: true, .. }) && !kind.is_withdrawn_merge(),
             ..Problem::of_run(kind, run, &text, adviser, steps)
         }

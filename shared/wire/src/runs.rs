@@ -1,5 +1,6 @@
 //! Runs: proposing, reading and cancelling them.
 
+use crate::Checklist;
 use plangate_base::digest::Digest;
 use plangate_base::ids::{Person, RequestId, RunId, WorkspaceId};
 use plangate_base::purpose::{CommitId, Message, PullRequestId, Purpose};
@@ -106,6 +107,10 @@ pub struct RunView {
     /// What the caller can do next, if the run did not succeed, or is urgent and waiting. Omitted in lists.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub next_steps: Vec<NextStep>,
+    /// The state of the run's pull request in this workspace, and the steps that it needs. Absent if the run's own status says it all.
+    #[serde(skip_serializing_if = "Option::is_none", default, deserialize_with = "Checklist::if_known")]
+    #[schemars(with = "Option<Checklist>")]
+    pub checklist: Option<Checklist>,
     /// The name of the workspace, until the record has it in `pinned`. Omitted in lists.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub workspace_name: Option<String>,
@@ -205,6 +210,7 @@ impl From<Run> for RunView {
             run,
             next_step,
             next_steps: Vec::new(),
+            checklist: None,
             workspace_name: None,
             missing_approvals,
             frozen: Vec::new(),
@@ -228,6 +234,12 @@ impl From<Run> for RunView {
 }
 
 impl RunView {
+    /// The state of the run, and the steps that it needs.
+    #[must_use]
+    pub fn to_checklist(&self) -> Checklist {
+        self.checklist.clone().unwrap_or_else(|| Checklist::from_run(&self.run, &self.next_steps))
+    }
+
     /// What the workspace waits for, if the run was asked for by itself.
     #[must_use]
     pub fn waiting(&self) -> Waiting {

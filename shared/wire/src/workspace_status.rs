@@ -111,6 +111,10 @@ pub struct UnappliedMerge {
     /// Whether a person has rejected `run`.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub was_rejected: bool,
+    /// The state of the pull request in this workspace, and the steps that it needs.
+    #[serde(skip_serializing_if = "Option::is_none", default, deserialize_with = "crate::Checklist::if_known")]
+    #[schemars(with = "Option<crate::Checklist>")]
+    pub checklist: Option<crate::Checklist>,
 }
 
 /// The last run of a workspace.

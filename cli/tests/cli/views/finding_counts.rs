@@ -44,7 +44,7 @@ fn changes([critical, high, medium]: [usize; 3]) -> Vec<Value> {
 
 /// Reads `3 critical, 9 high` at the start of `text`.
 fn stated(text: &str) -> Counts {
-    let words = Vec::from_iter(text.split([')', '|', '\n', '.']).next().unwrap().split([' ', ',']));
+    let words = Vec::from_iter(text.split([')', '|', '\n', '.', '"']).next().unwrap().split([' ', ',']));
     SEVERITIES.map(|name| words.windows(2).find(|pair| pair[1] == name).map_or(0, |pair| pair[0].parse().unwrap()))
 }
 
@@ -69,7 +69,9 @@ fn in_terminal(text: &str) -> Counts {
 }
 
 fn in_message(text: &str) -> Counts {
-    listed(text, |severity| format!(" {}{}:", severity[..1].to_uppercase(), &severity[1..]))
+    let rows: String = text.split_inclusive('\n').filter(|line| !line.starts_with(['|', '#'])).collect();
+    let signs = BTreeMap::from_iter(SEVERITIES.into_iter().zip(["🔴", "🟠", "🟡", "⚪"]));
+    listed(&rows, |severity| signs[severity].to_owned())
 }
 
 fn in_page(text: &str) -> Counts {
@@ -110,7 +112,7 @@ fn assert_review_counts(plans: &[[usize; 3]]) {
     assert_eq!(in_message(&outputs["--markdown"]), expected, "{}", outputs["--markdown"]);
     assert_eq!(in_page(&outputs["--html -"]), expected);
     let title = outputs["--markdown"].lines().next().unwrap();
-    assert_eq!(stated(title.rsplit(['(', ':']).next().unwrap()), expected, "{title}");
+    assert_eq!(stated(title.split(['·', ':']).nth(1).unwrap()), expected, "{title}");
 
     for (number, [critical, high, medium]) in plans.iter().enumerate() {
         let own = [*critical, *high, *medium, 0].map(|count| count as u64);
@@ -133,12 +135,14 @@ fn assert_run_counts(plan: [usize; 3]) {
     let short = run.show(&["--no-projection"]);
     assert_eq!(in_terminal(&short), expected);
     assert_eq!(run.without_plan().map(|text| in_message(&text)), [expected; 2]);
-    let others = [comment.clone(), run.slack(), run.show(&[]), run.show(&["--html", "-"])];
-    for text in run.without_plan().into_iter().chain(others) {
+    let [card, of_run] = run.without_plan();
+    for text in [of_run, run.show(&[]), run.show(&["--html", "-"])] {
         assert!(text.contains(short.lines().next_back().unwrap()), "{text}");
     }
+    for card in [card, run.slack()] {
+        assert_eq!(stated(card.split_once(" to change").unwrap().1.split_once(" · ").unwrap().1), expected, "{card}");
+    }
     assert_eq!(in_message(&comment), expected);
-    assert_eq!(stated(comment.split_once("### plangate: ").unwrap().1)[0], expected[0]);
 }
 
 proptest! {

@@ -160,9 +160,10 @@ fn slack_messages(runs: &[(&str, &Waiting)]) -> [String; 2] {
 
 fn comment(runs: &[(&str, &Waiting)]) -> String {
     let changes = Vec::from_iter(runs.iter().map(|(_, one)| one.projection.view().unwrap()));
+    let checklist = &runs[0].1.view.to_checklist();
     let workspaces = &Vec::from_iter(runs.iter().zip(&changes).map(|((name, one), change)| {
         let content = SectionContent::Run { view: &one.view, change: Some(change) };
-        Section { name, folder: "", content, next: None, can_decide: true, approvers: None, missing: &[] }
+        Section { can_decide: true, ..Section::new(name, content, checklist.state) }
     }));
     let commit = &"a".repeat(40).parse().unwrap();
     of_pull_request(&PullRequestComment {
@@ -170,12 +171,12 @@ fn comment(runs: &[(&str, &Waiting)]) -> String {
         some_lack_credentials: false,
         commit,
         workspaces,
-        unaffected: 0,
+        checklist,
         answers: &[],
         takes_commands: true,
         notice: None,
         warnings: &[],
-        is_merged: false,
+        shows_last_answer: false,
     })
 }
 
@@ -248,6 +249,7 @@ fn each_surface_begins_with_the_word_partial_and_hides_a_secret_key() {
             let text = text.rsplit("</style>").next().unwrap().to_lowercase();
             // The gate of this test has no events, and `show` warns of that before its output.
             let text = text.rsplit("your plangate administrators").next().unwrap();
+            let text = text.rsplit("### needs approval").next().unwrap();
             let first = text.find("partial").unwrap_or_else(|| panic!("{surface}: {text}"));
             for later in ["approval", "to add", "to create", "port 22", "move the orders"] {
                 assert!(text.find(later).is_none_or(|at| first < at), "{surface}: `{later}` comes first in\n{text}");
@@ -277,7 +279,7 @@ fn each_surface_names_the_gravity_and_the_folded_paths_and_has_the_settings_belo
     let waiting = Waiting::of(&[too_many(), vec![open_ssh()]].concat());
     for (surface, text, _) in waiting.surfaces().into_iter().filter(|(name, ..)| *name != "show --only") {
         let text = text.rsplit("</style>").next().unwrap().to_lowercase();
-        let text = Vec::from_iter(text.split_whitespace()).join(" ");
+        let text = Vec::from_iter(text.replace('🔴', "critical").replace('⚪', "low").split_whitespace()).join(" ");
         let mut rest = text.as_str();
         for word in ["critical", "port 22 opens", "low", "(12) is over", "threshold of 10"] {
             rest = rest.split_once(word).unwrap_or_else(|| panic!("{surface}: no `{word}` in\n{text}")).1;
@@ -389,21 +391,23 @@ fn each_first_screen_has_what_a_decision_needs() {
         let page = before(waiting.show(&["--html", "-"]), "</header>");
         assert!(page.contains(r#"<a href="https://forge.example/acme/shop/pull/2">"#));
         let slack = waiting.slack();
-        assert!(slack.contains("🟡 Medium: ") && slack.contains("applied to payments, immediately"));
+        assert!(slack.contains("🟡 ") && slack.contains("applied to payments, immediately"));
         assert!(slack.contains(r#""url":"https://forge.example/acme/shop/pull/2""#));
         let comments = [waiting.show(&["--markdown"]), waiting.pull_request()].map(|text| before(text, "```"));
         for first in [question.to_owned(), page, before(slack, "  - terraform_data")].into_iter().chain(comments) {
             let first = Vec::from_iter(first.split_whitespace()).join(" ");
             let first = Vec::from_iter(first.split_whitespace()).join(" ");
-            // A card with the whole diff has no summary.
-            assert!(first.contains(" 512 → 1024") || first.contains("rich_text"), "{first}");
+            // A card or comment whose whole diff is open has no summary.
+            let has_open_diff = first.contains("rich_text")
+                || (first.contains("### Needs approval") && !first.contains("<summary>Plan"));
+            assert!(first.contains(" 512 → 1024") || has_open_diff, "{first}");
             for answer in ["will be destroyed", "2 runs queued behind this one"] {
                 assert!(first.contains(answer), "no `{answer}` in\n{first}");
             }
             assert_eq!(first.find("threshold of 10") > first.find("will be destroyed"), count > 10, "{first}");
             // A pull request shows its author and title itself.
             let context = ["123456789012", "ana", "Move the orders", "06:00:00"];
-            assert!(first.contains("| Workspace |") || context.iter().all(|text| first.contains(text)), "{first}");
+            assert!(first.contains("### Needs approval") || context.iter().all(|text| first.contains(text)), "{first}");
             let links_to_diff = first.matches("href=\"#resource-").count();
             let in_summary = first.matches("Destroys resource").count();
             assert_eq!(first.matches("terraform_data.orders").count(), 1 + in_summary + links_to_diff, "{first}");
@@ -526,7 +530,7 @@ fn the_same_plan_comes_with_what_could_not_be_compared() {
     waiting.view.run.provenance = serde_json::from_value(json!({"renewal": renewal})).unwrap();
 
     let expected = "the same plan as before, but unknown or redacted values could not be compared: aws_s3_bucket_policy.logs (policy)";
-    assert!(waiting.slack().contains(expected) && waiting.pull_request().contains(expected));
+    assert!(waiting.slack().contains(expected) && waiting.pull_request().replace(['`', '\\'], "").contains(expected));
 }
 
 #[test]

@@ -95,10 +95,10 @@ async fn obstacle(visit: &Visit<'_>, view: &RunView) -> Result<Option<String>, E
     let (run, person) = (&view.run, visit.caller.person());
     if run.agreed().any(|name| name == person.as_str()) {
         let next = match run.is_ready_for_merge() {
-            true => "The merge of the pull request applies it.",
-            false => "It still needs approval from other people.",
+            true => "",
+            false => " It still needs approval from other people.",
         };
-        return Ok(Some(format!("You have approved this run. {next}")));
+        return Ok(Some(format!("You have approved this run.{next}")));
     }
     if run.approvers().is_some() {
         return Ok(Some(format!(

@@ -16,7 +16,7 @@ use super::log_access::LogAccess;
 use super::phase_log::PhaseLog;
 use super::words::Link;
 use crate::api::resource::may_read_resources;
-use crate::console::visit::Visit;
+use crate::console::visit::{Entry, Visit};
 
 /// The most resources that are listed.
 const LISTED: usize = 500;
@@ -72,7 +72,8 @@ impl Progress {
             Outcome::NotBegun => 2,
             Outcome::Done => 3,
         });
-        let linked = Some(&run.workspace).filter(|workspace| has_ended && may_read_resources(visit.caller, workspace));
+        let can_browse = has_ended && matches!(visit.entry, Entry::SignedIn(_));
+        let linked = Some(&run.workspace).filter(|workspace| can_browse && may_read_resources(visit.caller, workspace));
         Some(Self {
             remark: None,
             rows: resources.iter().take(LISTED).map(|resource| row(resource, linked)).collect(),

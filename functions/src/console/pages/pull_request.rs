@@ -8,14 +8,16 @@ use plangate_base::ids::RunId;
 use plangate_base::purpose::PullRequestId;
 use plangate_control::Error;
 use plangate_control::access::not_permitted;
+use plangate_control::pull_requests::checklists::Checklists;
 use plangate_overview::{GroupSummary, RunSummary};
 use plangate_page::{Badge, ContextFacts, Findings, GroupedDiff, ResourceLinks, VerdictBar};
 use plangate_projection::ProjectionView;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::RunView;
+use plangate_wire::{Checklist, RunView};
 
 use super::change::{self, Projection};
+use super::checklist::ChecklistBar;
 use super::offer::Offer;
 use super::pull_request_runs;
 use super::run_lines::{Ranked, RunLines, by_gravity};
@@ -37,6 +39,7 @@ struct PullRequestPage<'a> {
     /// The runs that verify migrated states have none.
     id: Option<PullRequestId>,
     heading: String,
+    checklist: Option<ChecklistBar>,
     /// How many runs are queued, planning or applying.
     in_progress: usize,
     group: &'a GroupSummary,
@@ -106,6 +109,15 @@ async fn of_runs(visit: &Visit<'_>, id: Option<PullRequestId>, runs: Vec<RunView
         .filter(|view| !view.run.status.is_terminal() && view.run.status != Status::AwaitingApproval)
         .count();
 
+    let stored = match &id {
+        Some(id) => Checklists::load(visit.api.store, id).await?,
+        None => Checklists::default(),
+    };
+    let of_workspace = |view: &RunView| stored.of_workspace(&view.run).cloned().unwrap_or_else(|| view.to_checklist());
+    let checklists = Vec::from_iter(runs.iter().map(of_workspace));
+    let checklist = Checklist::combine(runs.iter().map(|view| view.run.workspace_name()).zip(&checklists));
+    let checklist = id.as_ref().map(|_| ChecklistBar::new(&checklist));
+
     let (ids, others) = choose(visit, by_gravity(visit, runs).await);
     let mut loaded = Vec::new();
     for ids in ids.chunks(MAX_CONCURRENT_RUNS) {
@@ -140,6 +152,7 @@ async fn of_runs(visit: &Visit<'_>, id: Option<PullRequestId>, runs: Vec<RunView
         visit,
         heading: id.as_ref().map_or_else(|| title.clone(), |id| format!("#{}: {title}", id.number)),
         id,
+        checklist,
         in_progress,
         group: &group,
         findings: Findings::new(&group.facts).linked(&links),

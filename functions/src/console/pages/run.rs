@@ -8,15 +8,16 @@ use plangate_base::types::Phase;
 use plangate_control::Error;
 use plangate_control::console_urls::ConsoleUrls;
 use plangate_overview::{FactKind, RunSummary};
-use plangate_page::{Badge, ContextFacts, Diff, Findings, PolicySettings, Prose, ResourceLinks, Time, VerdictBar};
+use plangate_page::{ContextFacts, Diff, Findings, PolicySettings, Prose, ResourceLinks, Time, VerdictBar};
 use plangate_projection::ProjectionView;
 use plangate_records::config::grant::Action;
 use plangate_records::run::Run;
 use plangate_records::run::engine_log::failed_phase;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::RunView;
+use plangate_wire::{RunView, Step};
 
 use super::change::{self, Projection};
+use super::checklist::ChecklistBar;
 use super::failure::Failure;
 use super::log::is_growing;
 use super::log_access::LogAccess;
@@ -37,6 +38,7 @@ struct RunPage<'a> {
     run: &'a Run,
     summary: &'a RunSummary<'a>,
     title: String,
+    checklist: ChecklistBar,
     proposed: Time,
     expires: Option<Time>,
     workspace: Link,
@@ -76,7 +78,7 @@ impl Record {
             pull_request: Link::pull_request_of(run),
             related: related(view),
             failure: Failure::new(run, log.as_ref()),
-            rejection: rejection(run),
+            rejection: rejection(view),
             tail: log
                 .as_ref()
                 .filter(|log| visit.enabled.logs && is_growing(run, log.phase))
@@ -92,7 +94,8 @@ impl Record {
 struct Rejection {
     by: String,
     reason: Option<String>,
-    remedy: &'static str,
+    /// The next step, unless the checklist of its pull request is shown.
+    remedy: Option<String>,
 }
 
 pub(in crate::console) async fn page(visit: &Visit<'_>, id: &str) -> Result<Answer, Error> {
@@ -120,6 +123,7 @@ pub(in crate::console) async fn page(visit: &Visit<'_>, id: &str) -> Result<Answ
         run,
         summary: &summary,
         title,
+        checklist: ChecklistBar::of_run(&view),
         proposed: Time::from_now(run.proposed_at, visit.api.now),
         expires: run.plan.as_ref().map(|plan| Time::from_now(plan.expires_at, visit.api.now)),
         workspace: Link::workspace(run.workspace.as_str(), name),
@@ -159,16 +163,9 @@ fn linked_logs(visit: &Visit<'_>, run: &Run) -> Vec<Phase> {
     phases.into_iter().filter(|(_, has_begun)| *has_begun && may_read).map(|(phase, _)| phase).collect()
 }
 
-fn rejection(run: &Run) -> Option<Rejection> {
-    let decision = run.decision.as_ref().filter(|_| run.status == Status::Rejected)?;
-    let remedy = match run.pull_request() {
-        Some(source) if source.merged => "The change is merged. Revert or correct it in a new pull request.",
-        Some(_) => "Correct the change with a new commit.",
-        None if run.awaits_merge() => {
-            "The merge of this commit starts no apply here. Correct the change with a new commit."
-        }
-        None => "Correct the change, and propose it again.",
-    };
+fn rejection(view: &RunView) -> Option<Rejection> {
+    let decision = view.run.decision.as_ref().filter(|_| view.run.status == Status::Rejected)?;
+    let remedy = view.to_checklist().first_open().filter(|_| view.checklist.is_none()).map(Step::to_item);
     Some(Rejection { by: name(&decision.by).to_owned(), reason: decision.reason.as_deref().map(inert), remedy })
 }
 

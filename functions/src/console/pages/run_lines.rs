@@ -16,6 +16,7 @@ use plangate_records::run::change_counts::ChangeCounts;
 use plangate_records::run::lifecycle::Status;
 use plangate_wire::{Document, MOST_RUNS_OF_A_PAGE, RunView};
 
+use super::checklist::ChecklistBar;
 use super::words::{Link, title};
 use crate::api::run_list::{self, Filter};
 use crate::console::visit::Visit;
@@ -127,7 +128,7 @@ impl RunLines {
                 title: title(run),
                 is_urgent: run.urgent().is_some(),
                 is_frozen: !view.frozen.is_empty(),
-                status: Badge::from_run(run),
+                status: ChecklistBar::of_run(&view).badge,
                 workspace: names.get_key_value(run.workspace.as_str()).map(|(id, name)| Link::workspace(id, name)),
                 pull_request: Link::pull_request_of(run),
                 proposer: run.listed_author(),

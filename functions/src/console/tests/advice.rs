@@ -29,8 +29,14 @@ async fn with_three_approvers(edit: impl FnOnce(&mut Run)) -> (World, RunId) {
     (world, run)
 }
 
-const EVERYWHERE: DecisionSettings<'static> =
-    DecisionSettings { slack: true, slack_review_links: true, pull_requests: true, console: true, issuer: ISSUER };
+const EVERYWHERE: DecisionSettings<'static> = DecisionSettings {
+    slack: true,
+    slack_review_links: true,
+    slack_failure_links: true,
+    pull_requests: true,
+    console: true,
+    issuer: ISSUER,
+};
 
 #[tokio::test]
 async fn a_place_needs_the_installation_the_workspace_and_an_identity() {

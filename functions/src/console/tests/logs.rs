@@ -17,11 +17,11 @@ async fn with_logs() -> World {
 }
 
 impl World {
-    fn archive(&self, run: &RunId, phase: Phase, text: &str) {
+    pub(super) fn archive(&self, run: &RunId, phase: Phase, text: &str) {
         self.objects.replace(&log_part_key(&workspace(), run, phase, 1), text.as_bytes());
     }
 
-    async fn withhold_in(&self, run: &RunId) {
+    pub(super) async fn withhold_in(&self, run: &RunId) {
         let policy = self.pin(json!({ "withhold": [{ "types": ["*"], "paths": ["id"] }] })).await;
         edit_run(&self.store, run, |run| run.pinned.as_mut().unwrap().policy = policy).await;
     }

@@ -1,6 +1,7 @@
 //! What a link from Slack's Review button reaches, and what it does not. The function `slack` is the real one.
 
 use plangate_control::background::run_batches;
+use plangate_control::review_links::LinkKind;
 use plangate_records::audit::Chain;
 use plangate_records::run::Actor;
 use plangate_records::run::batch::RunBatch;
@@ -14,13 +15,13 @@ use crate::secret::Secret;
 use crate::testing::SLACK_TEAM;
 
 /// A browser that has got a link.
-struct Browser {
-    cookie: String,
-    link: String,
+pub(super) struct Browser {
+    pub(super) cookie: String,
+    pub(super) link: String,
 }
 
 impl Browser {
-    fn secrets(&self) -> (Secret, Secret) {
+    pub(super) fn secrets(&self) -> (Secret, Secret) {
         let [browser, link] =
             [&self.cookie, &self.link].map(|text| Secret::parse(text.rsplit('=').next().unwrap()).unwrap());
         (browser.combined_with(&link), link)
@@ -33,7 +34,7 @@ impl Browser {
 
 impl World {
     /// As the installer makes it: `dan` has only Slack, and the console itself takes no decisions. He may do everything in `payments`.
-    async fn with_review_links() -> Self {
+    pub(super) async fn with_review_links() -> Self {
         let mut world = Self::new().await;
         world.enabled = Enabled { decisions: false, actions: true, errors: true, logs: true };
         world.api.decisions.slack_review_links = true;
@@ -50,8 +51,12 @@ impl World {
         world
     }
 
-    fn slack(&self) -> SlackFunction<'_> {
-        SlackFunction { context: self.context(), has_review_links: self.decisions.slack_review_links }
+    pub(super) fn slack(&self) -> SlackFunction<'_> {
+        SlackFunction {
+            context: self.context(),
+            has_review_links: self.decisions.slack_review_links,
+            has_failure_links: self.decisions.slack_failure_links,
+        }
     }
 
     /// The place of the link that `dan` gets for the card of these runs.
@@ -64,21 +69,21 @@ impl World {
             run_batches::store(&self.store, &batch, self.now()).await.unwrap();
             About { target: Target::Batch, shown: batch.digest() }
         };
-        self.slack().link("dan", about).await.strip_prefix(ORIGIN).unwrap().to_owned()
+        self.slack().link("dan", about, LinkKind::Review).await.unwrap().strip_prefix(ORIGIN).unwrap().to_owned()
     }
 
     /// A new browser that has fetched the link, and not pressed its button.
-    async fn browser(&self, link: &str) -> Browser {
+    pub(super) async fn browser(&self, link: &str) -> Browser {
         let answer = self.send(Request::get("", link)).await;
         assert!(!answer.body.contains("terraform_data") && !answer.body.contains("payments"), "{}", content(&answer));
         Browser { cookie: cookie(&answer, BROWSER_COOKIE).unwrap(), link: link.to_owned() }
     }
 
-    async fn press_open(&self, browser: &Browser) -> u16 {
+    pub(super) async fn press_open(&self, browser: &Browser) -> u16 {
         self.send(Request::post(&browser.cookie, &browser.link, &[])).await.status_code
     }
 
-    async fn opened(&self, runs: &[&RunId]) -> Browser {
+    pub(super) async fn opened(&self, runs: &[&RunId]) -> Browser {
         let browser = self.browser(&self.review_link(runs).await).await;
         assert_eq!(self.press_open(&browser).await, 303);
         browser
@@ -94,7 +99,7 @@ impl World {
 }
 
 /// Every place to which a page leads within the console.
-fn places(page: &str) -> Vec<&str> {
+pub(super) fn places(page: &str) -> Vec<&str> {
     let of = |attribute| page.split(attribute).skip(1).map(|rest| rest.split('"').next().unwrap());
     of("href=\"").chain(of("action=\"")).filter(|place| place.starts_with('/')).collect()
 }

@@ -94,7 +94,7 @@ async fn a_card_names_a_workspace_whose_preview_has_failed_and_no_other_preview(
     for status in [Status::AwaitingApproval, Status::Applied] {
         world.reaches(&runs[0], status, 1).await.unwrap();
         let text = world.wall.text();
-        assert!(text.contains("Failed in team-11") && !text.contains("team-12") && !text.contains('✅'), "{text}");
+        assert!(text.contains("Plan failed in team-11") && !text.contains("team-12") && !text.contains('✅'), "{text}");
     }
 }
 

@@ -1,5 +1,6 @@
 //! Who gets a link from the Review button. `console/tests/review_links.rs` has what the link then does.
 
+use plangate_control::review_links::LinkKind;
 use plangate_control::{Refusal, StepContext};
 use plangate_slack::{About, Button, Pressed, Sender};
 
@@ -10,6 +11,7 @@ use crate::review_decisions::{ReviewDecider, ReviewDecision};
 pub(crate) struct SlackFunction<'a> {
     pub(crate) context: StepContext<'a>,
     pub(crate) has_review_links: bool,
+    pub(crate) has_failure_links: bool,
 }
 
 impl SlackFunction<'_> {
@@ -19,6 +21,7 @@ impl SlackFunction<'_> {
             context: self.context,
             web_api: slack,
             review_console: ConsoleUrls::new("https://console.example").filter(|_| self.has_review_links),
+            has_failure_links: self.has_failure_links,
             changes: Changes { rules: SECOND_PERSON, worker: &Calls::default(), call_until },
             deferral: None,
             refused_callers: &Default::default(),
@@ -26,8 +29,8 @@ impl SlackFunction<'_> {
         .await
     }
 
-    /// Presses Review as the Slack user `U0PERSON`, and returns the URL.
-    pub(crate) async fn link(&self, person: &str, about: About) -> String {
+    /// Presses Review or See why as the Slack user `U0PERSON`. Returns the URL, unless the press is refused.
+    pub(crate) async fn link(&self, person: &str, about: About, kind: LinkKind) -> Option<String> {
         let sender = Sender { team: TEAM.to_owned(), user: format!("U0{}", person.to_uppercase()) };
         let StepContext { store, now, .. } = self.context;
         let caller = plangate_control::access::identify_slack(store, TEAM, &sender.user, now).await.unwrap();
@@ -44,9 +47,9 @@ impl SlackFunction<'_> {
         };
 
         let slack = Opened::default();
-        let reply = self.with(&slack, async |function| function.send_review_link(&caller, &pressed).await).await;
-        assert_eq!(reply.unwrap(), None);
-        slack.links().remove(0).1
+        let reply = self.with(&slack, async |function| function.send_link(&caller, &pressed, kind).await).await;
+        assert_eq!(reply.unwrap().is_some(), slack.links().is_empty());
+        slack.links().pop().map(|(_, url)| url)
     }
 }
 

@@ -3,10 +3,8 @@
 use plangate_base::purpose::CommitId;
 use plangate_overview::RunSummary;
 use plangate_projection::ProjectionView;
-use plangate_records::advice::NextStep;
 use plangate_records::pull_request::CommandAnswer;
-use plangate_records::run::Run;
-use plangate_wire::{ApproversAnswer, RunView};
+use plangate_wire::{ApproversAnswer, ChangeState, Checklist, RunView};
 
 /// The most characters of a text from elsewhere in a summary.
 pub(super) const TEXT: usize = 1_000;
@@ -16,14 +14,14 @@ pub(super) const TEXT: usize = 1_000;
 pub struct PullRequestComment<'a> {
     /// The commit that the comment is about.
     pub commit: &'a CommitId,
-    /// Whether it is on the target branch already.
-    pub is_merged: bool,
+    /// The state of all workspaces together, and what is missing.
+    pub checklist: &'a Checklist,
     /// The workspaces that the commit affects, in the order of their names. The comment moves those with findings up.
     pub workspaces: &'a [Section<'a>],
-    /// The number of workspaces that it does not affect.
-    pub unaffected: usize,
     /// The commands that plangate has read, oldest first. The newest ones are shown.
     pub answers: &'a [CommandAnswer],
+    /// Whether the last of them is not folded.
+    pub shows_last_answer: bool,
     /// Whether plangate reads commands in this pull request now.
     pub takes_commands: bool,
     /// What holds for the whole pull request, for example that forks are not planned. Names in it stand in backticks.
@@ -44,7 +42,7 @@ impl PullRequestComment<'_> {
 }
 
 /// A workspace in the comment.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone)]
 pub struct Section<'a> {
     /// The name of the workspace.
     pub name: &'a str,
@@ -52,31 +50,49 @@ pub struct Section<'a> {
     pub folder: &'a str,
     /// The result.
     pub content: SectionContent<'a>,
-    /// The command that proposes the change, if that is possible now.
-    pub next: Option<&'a NextStep>,
+    /// Where its change stands.
+    pub state: ChangeState,
+    /// What there is to say in place of its run's result, as a clause.
+    pub remark: Option<String>,
+    /// What people should know, in sentences. Names in them stand in backticks.
+    pub notes: &'a [String],
     /// Whether people can approve and reject the run in a comment.
     pub can_decide: bool,
     /// Who can approve the run and where, if that is known.
     pub approvers: Option<&'a ApproversAnswer>,
-    /// What has to happen before the change can be applied, in sentences. Names in them stand in backticks.
-    pub missing: &'a [String],
+    /// The URL of its card in Slack.
+    pub card: Option<&'a str>,
+}
+
+impl<'a> Section<'a> {
+    /// A workspace of which nothing else is known.
+    #[must_use]
+    pub const fn new(name: &'a str, content: SectionContent<'a>, state: ChangeState) -> Self {
+        Self {
+            name,
+            folder: "",
+            content,
+            state,
+            remark: None,
+            notes: &[],
+            can_decide: false,
+            approvers: None,
+            card: None,
+        }
+    }
+
+    pub(super) const fn view(&self) -> Option<&'a RunView> {
+        if let SectionContent::Run { view, .. } = self.content { Some(view) } else { None }
+    }
 }
 
 /// The result for a workspace.
 #[derive(Debug, Clone, Copy)]
 pub enum SectionContent<'a> {
-    /// The pipeline has not proposed it yet.
-    Waiting,
+    /// It has no run to show.
+    NoRun,
     /// The pipeline could not propose it, for this reason.
     Failed(&'a str),
-    /// It can be planned only when these workspaces are applied. Their names are in backticks.
-    Deferred(&'a str),
-    /// The workspace runs a later commit: that of this run.
-    AppliedWith(&'a Run),
-    /// It was applied, and this run has applied a configuration without it since.
-    Undone(&'a Run),
-    /// This later merge or commit has taken the change back before it was applied.
-    Reverted(&'a str),
     /// A run, plan-only or applicable. Its failure names the file, the line and the resource, and nothing of the engine's text (`R54`).
     Run {
         /// The run.

@@ -1,21 +1,17 @@
-//! The table of workspaces. Those with the same change and status share a row.
+//! The table of several workspaces. Three columns fit a phone, and workspaces with the same cells share a row.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use plangate_base::display::{and_more, capital, count, inert, truncate};
+use plangate_base::display::{and_more, capital, count, inert};
 use plangate_overview::{RunSummary, SeverityCounts};
-use plangate_records::protocol::receipt::PhaseFailure;
-use plangate_records::run::Run;
-use plangate_records::run::lifecycle::Status;
-use plangate_records::run::wording::State;
-use relative_path::RelativePath;
+use plangate_wire::ChangeState;
 
-use super::model::{Entry, Section, SectionContent, TEXT};
+use super::model::Entry;
 use crate::facts::findings_cell;
-use crate::markdown::{cell, code, sentences, take_fitting};
+use crate::markdown::{cell, code, take_fitting};
 
-const HEADER: &str = "| Workspace | Changes | Findings | Status |\n|---|---|---|---|\n";
+const HEADER: &str = "| Workspace | Changes | Findings |\n|---|---|---|\n";
 /// Fewer equal workspaces keep their own rows.
 const MIN_SHARED_ROW: usize = 3;
 
@@ -24,18 +20,31 @@ const MIN_SHARED_ROW: usize = 3;
 struct Row {
     is_healthy: bool,
     severities: Reverse<SeverityCounts>,
-    state: State,
+    state: ChangeState,
     is_usual: bool,
-    cells: [String; 3],
+    cells: [String; 2],
 }
 
-pub(super) fn write(entries: &[Entry<'_>], room: usize) -> String {
+/// `overall` is the state in the heading, which no row repeats.
+pub(super) fn write(entries: &[Entry<'_>], overall: ChangeState, room: usize) -> String {
+    if entries.len() < 2 {
+        return String::new();
+    }
+    let is_uniform = entries.iter().all(|entry| entry.section.state == overall);
     let mut rows = BTreeMap::<Row, Vec<&str>>::new();
     for Entry { section, summary, is_outlier, .. } in entries {
-        let (state, status) = status(section);
+        let state = section.state;
         let severities = summary.and_then(RunSummary::verdict).unwrap_or_default().rank();
-        let cells = [summary.map(changes).unwrap_or_default(), summary.map(findings).unwrap_or_default(), status];
-        let row = Row { is_healthy: state != State::Failed, severities, state, is_usual: !is_outlier, cells };
+        let words = (!is_uniform || summary.is_none()).then(|| format!("{}{}", sign(state), state.in_words()));
+        let changes = Vec::from_iter(summary.map(changes).into_iter().chain(words)).join(" · ");
+        let findings = summary.and_then(RunSummary::verdict).map(findings_cell).unwrap_or_default();
+        let row = Row {
+            is_healthy: !state.is_failure(),
+            severities,
+            state,
+            is_usual: !is_outlier,
+            cells: [changes, findings],
+        };
         rows.entry(row).or_default().push(section.name);
     }
 
@@ -48,90 +57,29 @@ pub(super) fn write(entries: &[Entry<'_>], room: usize) -> String {
     });
 
     match take_fitting(lines, room) {
-        (text, _) if text.is_empty() => text,
         (text, 0) => format!("{HEADER}{text}\n"),
-        (text, more) => format!("{HEADER}{text}| {}, none more urgent | | | |\n\n", count(more as u64, "more row")),
+        (text, more) => format!("{HEADER}{text}| {}, none more urgent | | |\n\n", count(more as u64, "more row")),
     }
 }
 
 fn changes(summary: &RunSummary<'_>) -> String {
+    if let Some(progress) = summary.run.failure.as_ref().and_then(|failure| failure.progress) {
+        return progress.to_string();
+    }
     let counts = summary.overview.as_ref().map(|overview| overview.counts).or(summary.run.change_counts());
     // GitLab reads `~1` as a label.
-    match counts.unwrap_or_default().to_symbols().as_str() {
+    summary.run.qualified(&match counts.unwrap_or_default().to_symbols().as_str() {
         "" => capital(&summary.tally()),
         symbols => code(symbols),
-    }
+    })
 }
 
-fn findings(summary: &RunSummary<'_>) -> String {
-    summary.verdict().map(findings_cell).unwrap_or_default()
-}
-
-/// Returns the status in a few words. Only a change that is applied gets a check mark: a plan has not passed anything.
-pub(super) fn status(section: &Section<'_>) -> (State, String) {
-    let (state, text) = match section.content {
-        SectionContent::Waiting => (State::Running, "waiting for the pipeline".to_owned()),
-        SectionContent::Failed(why) => {
-            let first = why.lines().find(|line| !line.trim().is_empty()).unwrap_or("the pipeline gave no reason");
-            (State::Failed, format!("not planned: {}", sentences(&truncate(first, 200))))
-        }
-        SectionContent::Deferred(sources) => (
-            State::Passed,
-            format!("will be planned once the outputs of {} are applied", sentences(&truncate(sources, 200))),
-        ),
-        SectionContent::AppliedWith(run) => {
-            (State::Passed, format!("superseded by {}, which is applied", run.short_name()))
-        }
-        SectionContent::Reverted(by) => (State::Passed, format!("not applied: reverted by {}", inert(by))),
-        SectionContent::Undone(run) => {
-            (State::Waiting, format!("replaced by {}, which does not include this commit", run.short_name()))
-        }
-        SectionContent::Run { view, .. } => match view.run.forbidden_by() {
-            Some(entry) => (State::Failed, format!("forbidden by policy rule {}", code(&inert(&entry.name)))),
-            None => (view.run.state(), view.run.qualified(&run_status(&view.run, section))),
-        },
-    };
-
-    let sign = match (state, section.content) {
-        (State::Failed, _) => "❌ ",
-        (State::Running, _) => "⏳ ",
-        (_, SectionContent::Run { view, .. })
-            if view.run.status == Status::Applied && !view.run.options.is_partial() =>
-        {
-            "✅ "
-        }
+/// Only a change that is applied gets a check mark: a plan has not passed anything.
+pub(super) const fn sign(state: ChangeState) -> &'static str {
+    match state {
+        _ if state.is_failure() => "❌ ",
+        ChangeState::Applied => "✅ ",
+        ChangeState::Planning | ChangeState::Applying | ChangeState::Waiting => "⏳ ",
         _ => "",
-    };
-    let state = if section.next.is_some() { state.min(State::Waiting) } else { state };
-    (state, format!("{sign}{}", capital(&text)))
-}
-
-fn run_status(run: &Run, section: &Section<'_>) -> String {
-    let words = run.status.in_words();
-    match (run.status, &run.decision, &run.failure) {
-        (Status::Planned, ..) if section.next.is_some() => "planned, not applied yet".to_owned(),
-        (Status::Planned, ..) => "planned".to_owned(),
-        // Both stay true between the merge and the upload of the branch's job.
-        _ if run.is_ready_for_merge() => "approved, not applied yet".to_owned(),
-        _ if run.collects_approvals() => "planned, not approved yet".to_owned(),
-        _ if run.fresh_run().is_some() => "outdated, planning again".to_owned(),
-        (Status::Rejected, Some(decision), _) => format!("{words} by {}", code(&inert(decision.by.name()))),
-        (Status::Applied, Some(decision), _) if decision.by.person().is_none() => format!("{words}, auto-approved"),
-        (Status::Applied, Some(decision), _) => {
-            let people = std::iter::once(decision.by.name()).chain(run.agreed()).map(|name| code(&inert(name)));
-            format!("{words}, approved by {}", Vec::from_iter(people).join(", "))
-        }
-        (Status::Failed, _, Some(failure)) => {
-            let detail = from_top(failure, section.folder).unwrap_or_else(|| failure.detail.clone());
-            format!("{words}: {}", sentences(&truncate(&detail, TEXT)))
-        }
-        _ => sentences(&run.status_in_words()),
     }
-}
-
-/// A failure with the path of its file in the repository. The engine begins at the planned folder.
-fn from_top(failure: &PhaseFailure, folder: &str) -> Option<String> {
-    let file = failure.error_file().filter(|file| !file.starts_with('/'))?;
-    let path = RelativePath::new(folder).join_normalized(file);
-    (!path.starts_with("..")).then(|| failure.detail.replacen(file, path.as_str(), 1))
 }

@@ -2,11 +2,11 @@ use plangate_base::types::Kind;
 use plangate_plan::document::PlanDocument;
 use plangate_projection::Projection;
 use plangate_projection::ProjectionView;
-use plangate_records::advice::NextStep;
+use plangate_records::pull_request::CommandAnswer;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_secrets::RedactionPolicy;
-use plangate_wire::RunView;
+use plangate_wire::{Checklist, RunView, Step, StepCode};
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 use pulldown_cmark::{Event, Options, Parser, Tag};
@@ -97,40 +97,40 @@ fn change(count: usize, text: &str) -> Projection {
     Projection::from_plan(&PlanDocument::parse_untrusted(document.as_bytes()).unwrap(), &RedactionPolicy::default())
 }
 
-fn apply_in(name: &str) -> NextStep {
-    let id = plangate_records::pull_request::PullRequestId {
-        repository: "github.com/acme/shop".parse().unwrap(),
-        number: 1,
-    };
-    let workspace = plangate_base::ids::WorkspaceId::new([1; 10]);
-    plangate_records::advice::Adviser::new(&workspace, name, None).unapplied(&id, true).remove(0)
+fn section<'a>(name: &'a str, content: SectionContent<'a>) -> Section<'a> {
+    Section::new(name, content, checklist_of(content, None).state)
 }
 
-fn section<'a>(name: &'a str, content: SectionContent<'a>) -> Section<'a> {
-    Section { name, folder: "", content, next: None, can_decide: false, approvers: None, missing: &[] }
+fn checklist_of(content: SectionContent<'_>, approvers: Option<&plangate_wire::ApproversAnswer>) -> Checklist {
+    let step = match content {
+        SectionContent::Run { view, .. } if view.run.status == Status::AwaitingApproval => {
+            Step::approval(&view.run, approvers)
+        }
+        SectionContent::Run { view, .. } => return view.to_checklist(),
+        SectionContent::Failed(_) => Step::fix_pipeline(),
+        SectionContent::NoRun => Step::wait_for_plan(),
+    };
+    Checklist::from_steps(vec![step], ChangeState::Waiting)
 }
 
 fn comment(workspaces: &[Section<'_>]) -> String {
-    comment_for(workspaces, false)
+    comment_for(workspaces, false).0
 }
 
-fn comment_for(workspaces: &[Section<'_>], some_lack_credentials: bool) -> String {
-    of_pull_request(&PullRequestComment { workspaces, some_lack_credentials, ..empty(&COMMIT.parse().unwrap()) })
-}
-
-fn empty(commit: &plangate_base::purpose::CommitId) -> PullRequestComment<'_> {
-    PullRequestComment {
-        console: None,
-        some_lack_credentials: false,
-        commit,
-        workspaces: &[],
-        unaffected: 2,
+fn comment_for(workspaces: &[Section<'_>], some_lack_credentials: bool) -> (String, Vec<RunId>) {
+    let checklists = Vec::from_iter(workspaces.iter().map(|one| checklist_of(one.content, one.approvers)));
+    with_whole_plans(&PullRequestComment {
+        commit: &COMMIT.parse().unwrap(),
+        checklist: &Checklist::combine(workspaces.iter().map(|one| one.name).zip(&checklists)),
+        workspaces,
         answers: &[],
+        shows_last_answer: false,
         takes_commands: true,
         notice: None,
         warnings: &[],
-        is_merged: false,
-    }
+        console: None,
+        some_lack_credentials,
+    })
 }
 
 /// Checks that a comment contains only the markup of plangate, and that its folds and blocks are whole.
@@ -158,7 +158,7 @@ fn check(text: &str) -> Result<(), TestCaseError> {
                         || title.is_some_and(|title| title
                             .trim_start_matches("<summary>")
                             .chars()
-                            .all(|c| c.is_ascii_alphanumeric() || " ,</>".contains(c))
+                            .all(|c| c.is_ascii_alphanumeric() || " ,:</>".contains(c))
                             && title.matches('<').count() == 2)
                         || name.is_some_and(|name| !name.contains(['<', '>'])),
                     "{html}"
@@ -189,7 +189,9 @@ fn check(text: &str) -> Result<(), TestCaseError> {
             | Event::End(_)
             | Event::Text(_)
             | Event::Code(_)
-            | Event::SoftBreak => {}
+            | Event::SoftBreak
+            | Event::HardBreak => {}
+            Event::InlineHtml(html) => prop_assert!(["<sub>", "</sub>"].contains(&&*html), "{html}"),
             other => prop_assert!(false, "{other:?} in {text}"),
         }
     }
@@ -207,20 +209,25 @@ proptest! {
         [name, folder, missing, change_text, answer, notice] in prop::array::uniform6(hostile()),
         status in prop::sample::select(Status::ALL),
         kind in prop::sample::select(&[Kind::PlanOnly, Kind::Applicable][..]),
+        code in prop::sample::select(StepCode::ALL),
         count in 1_usize..40,
         (can_apply, can_decide, takes_commands) in any::<(bool, bool, bool)>(),
     ) {
         let (view, change) = (run(kind, status, &name), change(count, &change_text));
         let change = ProjectionView::parse(change.bytes()).unwrap();
-        let (missing, step) = ([missing], apply_in(&name));
+        let notes = [missing];
+        let step = Step::new(code, &notes[0]).with_detail(&notice);
+        let others = [Step::done(StepCode::Review, &answer), Step::new(StepCode::MergeThenApply, &folder)];
+        let steps = [step].into_iter().chain(others.into_iter().filter(|_| can_apply));
+        let checklist = Checklist::from_steps(steps.collect(), ChangeState::Waiting);
         let contents = [
             SectionContent::Run { view: &view, change: Some(&change) },
             SectionContent::Run { view: &view, change: None },
             SectionContent::Failed(&change_text),
-            SectionContent::Waiting,
+            SectionContent::NoRun,
         ];
         let workspaces = contents.map(|content| Section {
-            name: &name, folder: &folder, content, next: can_apply.then_some(&step), can_decide, approvers: None, missing: &missing
+            folder: &folder, can_decide, notes: &notes, remark: can_apply.then(|| answer.clone()), ..section(&name, content)
         });
         let at = "2026-11-30T05:00:00Z".parse().unwrap();
         let answer = CommandAnswer { by: answer.clone(), command: answer.clone(), at, done: can_apply, text: answer.clone() };
@@ -231,12 +238,12 @@ proptest! {
                 some_lack_credentials: can_decide,
                 commit: &commit,
                 workspaces,
-                unaffected: 0,
+                checklist: &checklist,
                 answers: std::slice::from_ref(&answer),
                 takes_commands,
                 notice: Some(&notice),
                 warnings: std::slice::from_ref(&notice),
-                is_merged: takes_commands,
+                shows_last_answer: takes_commands,
             }))?;
         }
     }
@@ -265,29 +272,18 @@ proptest! {
 }
 
 #[test]
-fn each_workspace_has_its_state_and_the_next_step() {
+fn each_workspace_has_its_state_and_the_most_urgent_has_the_next_step() {
     let planned = run(Kind::PlanOnly, Status::Planned, "");
-    let failed = run(
-        Kind::Applicable,
-        Status::Failed,
-        "`apply` failed; exit code 1: error in main.tf line 6, aws_s3_bucket.logs",
-    );
-    let missing = ["An apply needs an approving review.".to_owned()];
+    let error = "`apply` failed; exit code 1: error in main.tf line 6, aws_s3_bucket.logs";
+    let failed = run(Kind::Applicable, Status::Failed, error);
     let text = comment(&[
-        Section {
-            next: Some(&apply_in("production")),
-            missing: &missing,
-            folder: "envs/live",
-            ..section("production", SectionContent::Run { view: &planned, change: None })
-        },
-        Section {
-            next: Some(&apply_in("staging")),
-            ..section("staging", SectionContent::Run { view: &failed, change: None })
-        },
+        Section { folder: "envs/live", ..section("production", SectionContent::Run { view: &planned, change: None }) },
+        section("staging", SectionContent::Run { view: &failed, change: None }),
         section("test", SectionContent::Failed("no lock file\nrun `tofu init`")),
-        section("tools", SectionContent::Waiting),
+        section("tools", SectionContent::NoRun),
     ]);
-    assert_eq!(text, include_str!("tests/four_workspaces.txt"));
+    check(&text).unwrap();
+    insta::assert_snapshot!(text);
 }
 
 /// The run of an open pull request, which `bob` may have approved.
@@ -312,24 +308,18 @@ fn before_the_merge_the_comment_shows_the_whole_plan_and_says_where_to_approve_i
     let stages = [unmerged(Status::AwaitingApproval, false), unmerged(Status::AwaitingApproval, true), expired];
     let approvers = serde_json::json!({ "approvers": [{ "person": "bob", "places": ["slack", "cli"] }] });
     let approvers = serde_json::from_value(approvers).unwrap();
-    let (commit, missing) = (COMMIT.parse().unwrap(), ["The forecast.".to_owned()]);
 
-    let mut lines = String::new();
     for view in &stages {
         let content = SectionContent::Run { view, change: Some(&change) };
-        let section =
-            Section { can_decide: true, approvers: Some(&approvers), missing: &missing, ..section("shop", content) };
-        let (text, whole) = with_whole_plans(&PullRequestComment { workspaces: &[section], ..empty(&commit) });
+        let section = Section { can_decide: true, approvers: Some(&approvers), ..section("shop", content) };
+        let (text, whole) = comment_for(&[section], false);
         check(&text).unwrap();
         assert_eq!(whole, std::slice::from_ref(&view.run.id));
         assert!(!text.contains("bypasses") && !text.contains('❌') && !text.contains("Proposed by"), "{text}");
         let is_open = view.run.collects_approvals();
-        assert_eq!(text.contains("/plangate approve shop"), is_open && view.run.agreements.is_empty(), "{text}");
+        assert_eq!(text.contains("/plangate approve shop"), is_open, "{text}");
         assert_eq!(text.contains("/plangate reject shop"), is_open, "{text}");
-        let told = text.lines().filter(|line| line.starts_with("| `shop`") || line.starts_with("**Next"));
-        told.for_each(|line| lines += &format!("{}\n", line.split(" [Open").next().unwrap()));
     }
-    assert_eq!(lines, include_str!("tests/before_the_merge.txt"));
 }
 
 #[test]
@@ -383,11 +373,15 @@ fn a_command_of_the_cli_is_offered_only_if_an_approver_has_it() {
 
 #[test]
 fn a_reader_without_credentials_gets_the_error_and_learns_who_can_read_the_log() {
-    let mut view = run(Kind::PlanOnly, Status::Failed, "error in main.tf line 6 (Unsupported argument)");
+    let mut view = run(
+        Kind::PlanOnly,
+        Status::Failed,
+        "`plan` failed; exit code 1: error in main.tf line 6 (Unsupported argument)",
+    );
     view.run.failure.as_mut().unwrap().reason = plangate_records::failure::FailureReason::PlanErrored;
     for lacks in [true, false] {
-        let text = comment_for(&[section("shop", SectionContent::Run { view: &view, change: None })], lacks);
-        assert!(text.contains("`main.tf` line 6 (Unsupported argument)") && !text.contains("propose"), "{text}");
+        let text = comment_for(&[section("shop", SectionContent::Run { view: &view, change: None })], lacks).0;
+        assert!(text.contains("Unsupported argument · `main.tf:6`") && !text.contains("propose"), "{text}");
         assert_eq!(text.contains("AWS credentials"), lacks, "{text}");
     }
 }
@@ -409,7 +403,7 @@ fn a_signed_approval_is_offered_on_the_command_line_alone() {
 #[test]
 fn of_a_thousand_workspaces_the_most_urgent_are_named() {
     let names: Vec<String> = (0..1000).map(|number| format!("{number:03}-{}", "long-name-".repeat(10))).collect();
-    let content = |index| if index == 990 { SectionContent::Failed("no lock file") } else { SectionContent::Waiting };
+    let content = |index| if index == 990 { SectionContent::Failed("no lock file") } else { SectionContent::NoRun };
     let workspaces: Vec<_> = names.iter().enumerate().map(|(index, name)| section(name, content(index))).collect();
     let text = comment(&workspaces);
     check(&text).unwrap();

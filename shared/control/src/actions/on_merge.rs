@@ -6,10 +6,12 @@ mod reviews;
 use std::collections::BTreeSet;
 
 use plangate_base::ids::{Person, RunId};
+use plangate_base::record_format::Feature;
 use plangate_findings::{Finding, FindingRecord};
 use plangate_guardrails::add_required_approvals;
 use plangate_records::run::approvers::add_people;
-use plangate_records::run::on_merge::Outdated;
+use plangate_records::run::merges::{IncludedMerge, counted_separately};
+use plangate_records::run::on_merge::{ExpectedMerges, Outdated};
 use plangate_records::run::{Actor, Run};
 
 pub use self::merge::MergedPlan;
@@ -66,8 +68,9 @@ pub async fn start_fresh_run(context: &StepContext<'_>, run: &Run) {
     start(context.workflow, run).await;
 }
 
-/// Records the authors of an open pull request, so that they are not asked to approve its run. `None` has no principal. The merge
-/// determines the proposers anew, so no decision rests on this. It also confirms the run as the plan that the pull request shows.
+/// Records the authors of an open pull request and the `earlier` merges that its merge will apply too, so that the run asks the people
+/// whom it will need. `None` has no principal. The merge determines all of that anew, so no decision rests on this. It also confirms
+/// the run as the plan that the pull request shows.
 ///
 /// # Errors
 /// The table does not answer.
@@ -75,13 +78,24 @@ pub async fn record_authors(
     context: &StepContext<'_>,
     run: &Run,
     authors: &BTreeSet<Option<Person>>,
+    earlier: &[IncludedMerge],
 ) -> Result<Run, Error> {
+    let Some(on_merge) = &run.on_merge else { return Ok(run.clone()) };
+    let earlier = if context.format.allows(Feature::ExpectedMerges) { earlier } else { &[] };
+    let own = IncludedMerge::new(format!("#{}", on_merge.pull_request.number), authors.clone());
+    let all = || earlier.iter().chain([&own]);
+    let expected = (!earlier.is_empty()).then(|| ExpectedMerges {
+        names: earlier.iter().map(|merge| merge.name.clone()).collect(),
+        counted: counted_separately(all().cloned().collect()),
+        authors: own.people.iter().cloned().collect(),
+    });
+
     let with_authors = |run: &Run| {
         let mut proposer = run.proposer.clone();
-        proposer.changed_by = authors.iter().flatten().cloned().collect();
+        proposer.changed_by = BTreeSet::from_iter(all().flat_map(|merge| merge.people.clone())).into_iter().collect();
         proposer.unknown_person =
-            authors.contains(&None) || (proposer.unknown_person && proposer.on_behalf_of.is_some());
-        let is_news = proposer != run.proposer || run.is_only_claimed();
+            all().any(|merge| merge.unknown_person) || (proposer.unknown_person && proposer.on_behalf_of.is_some());
+        let is_news = proposer != run.proposer || run.is_only_claimed() || run.expected_merges() != expected.as_ref();
         (is_news && run.awaits_merge() && !run.status.is_terminal()).then_some(proposer)
     };
     if with_authors(run).is_none() {
@@ -102,6 +116,7 @@ pub async fn record_authors(
         }
         if let Some(on_merge) = &mut row.run.on_merge {
             on_merge.confirmed = true;
+            on_merge.expected_merges.clone_from(&expected);
         }
         let mut required = row.run.required_approvals.clone();
         add_people(&mut required, &row.run);

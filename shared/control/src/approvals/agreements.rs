@@ -195,7 +195,8 @@ pub(crate) async fn refusal(
     missing: &[MissingApproval],
 ) -> Result<Refusal, Error> {
     if run.awaits_merge() && (missing.is_empty() || run.has_enough_approvals()) {
-        let message = "your approval is recorded, and the merge of the pull request applies this plan";
+        let message =
+            "your approval is recorded for the merge of the pull request, whose comment lists what else that needs";
         let details = serde_json::json!({ "missing": [], "awaits_merge": true });
         return Ok(Refusal::new(Reason::ApprovalsMissing, message).with(details));
     }

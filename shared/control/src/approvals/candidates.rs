@@ -30,6 +30,7 @@ pub struct Candidates {
     people: BTreeSet<Person>,
     /// Those of them with an IAM role.
     with_role: BTreeSet<Person>,
+    pub(super) principals: Vec<PrincipalSpec>,
     grants: Vec<GrantSpec>,
     groups: BTreeMap<DocumentId, GroupSpec>,
 }
@@ -62,7 +63,7 @@ impl Candidates {
         people.insert(first_administrator()?);
         with_role.insert(first_administrator()?);
         grants.retain(|grant| !grant.has_ended(now));
-        Ok(Self { people, with_role, grants, groups })
+        Ok(Self { people, with_role, principals, grants, groups })
     }
 
     /// Whether every person can use the CLI.

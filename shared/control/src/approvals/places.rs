@@ -2,15 +2,17 @@
 
 use std::collections::BTreeSet;
 
-use plangate_base::ids::Person;
+use plangate_base::ids::{DocumentId, Person};
 use plangate_base::time::Timestamp;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::principal::PrincipalSpec;
+use plangate_records::config::workspace::WorkspaceSpec;
+use plangate_records::run::approval_rights::{ApprovalRights, Approver};
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, Run};
 use plangate_wire::{ApproversAnswer, DecisionPlace, DecisionSettings, RunApprover};
 
-use super::candidates::{awaited, specs};
+use super::candidates::{Candidates, specs};
 use crate::access::{Caller, first_administrator};
 use crate::documents::find_workspace;
 use crate::error::Error;
@@ -29,18 +31,34 @@ pub async fn find(
     if run.status != Status::AwaitingApproval {
         return Ok(ApproversAnswer::default());
     }
-    let principals: Vec<PrincipalSpec> = specs(store, DocumentKind::Principal).await?;
+    let candidates = Candidates::load(store, now).await?;
     let workspace = find_workspace(store, &run.workspace).await?;
-    let administrator = first_administrator()?;
+    of_people(&candidates, settings, run, workspace.as_ref(), candidates.with_groups(store, run).await?)
+}
 
-    let approver = |person: Person| {
-        let own = principals.iter().filter(|one| one.person == person && !one.bot);
-        let mut places = BTreeSet::from_iter(own.flat_map(|one| settings.places(run, workspace.as_ref(), one)));
+/// The same among `people`, who have the permission. Each comes with their groups.
+///
+/// # Errors
+/// The name of the first administrator is invalid.
+pub fn of_people(
+    candidates: &Candidates,
+    settings: &DecisionSettings<'_>,
+    run: &Run,
+    workspace: Option<&WorkspaceSpec>,
+    people: Vec<(Person, Vec<DocumentId>)>,
+) -> Result<ApproversAnswer, Error> {
+    let administrator = first_administrator()?;
+    let rights = ApprovalRights::of(run, workspace);
+    let awaited = people.into_iter().filter(|(person, groups)| rights.awaits(Approver::human(person), groups));
+
+    let approvers = awaited.map(|(person, _)| {
+        let own = candidates.principals.iter().filter(|one| one.person == person && !one.bot);
+        let mut places = BTreeSet::from_iter(own.flat_map(|one| settings.places(run, workspace, one)));
         // That role needs no principal.
         places.extend((person == administrator).then_some(DecisionPlace::Cli));
         RunApprover { person, places: places.into_iter().collect() }
-    };
-    Ok(ApproversAnswer { approvers: awaited(store, run, now).await?.into_iter().map(approver).collect() })
+    });
+    Ok(ApproversAnswer { approvers: approvers.collect() })
 }
 
 /// Whether the person has an IAM role, which the CLI needs.

@@ -609,6 +609,13 @@ pub fn pull_request_key(id: &PullRequestId) -> Key {
     Key::new(pull_request_partition(PULL_REQUESTS, id), "PULL")
 }
 
+/// The sort key of a pull request's checklists. `notify` follows the table's stream, and releases before 0.8 never read them.
+pub const CHECKLISTS: &str = "CHECKLISTS";
+
+pub(crate) fn checklists_key(id: &PullRequestId) -> Key {
+    Key::new(pull_request_partition(PULL_REQUESTS, id), CHECKLISTS)
+}
+
 /// The partition of the listing index that has the pull requests with work to do, by its time.
 pub(crate) const DUE_PULL_REQUESTS: &str = "PULLS";
 

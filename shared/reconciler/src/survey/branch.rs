@@ -105,7 +105,7 @@ impl Surveyor<'_> {
     }
 
     /// The changes of `landings` that count against an apply, newest first.
-    async fn unapplied_changes(
+    pub(super) async fn unapplied_changes(
         &mut self,
         situation: &Situation,
         workspace: &WorkspaceId,

@@ -64,6 +64,17 @@ impl Surveyor<'_> {
                 landings.list.push(landing);
             }
         }
+        Box::pin(self.contents_of(situation, workspace, &applies, landings)).await
+    }
+
+    /// The same for an apply that brings `landings`.
+    pub(super) async fn contents_of(
+        &mut self,
+        situation: &Situation,
+        workspace: &WorkspaceId,
+        applies: &ApplyHistory,
+        landings: Landings,
+    ) -> Result<Contents, ReconcileError> {
         let mut last_applies = Vec::new();
         for id in BTreeSet::from_iter(applies.latest().into_iter().chain(&applies.current)) {
             last_applies.extend(self.run(Some(id)).await?);
@@ -98,7 +109,7 @@ impl Surveyor<'_> {
         }
 
         let current = last_applies.iter().find(|run| Some(&run.id) == applies.current.as_ref());
-        for other in Box::pin(self.contained(situation, workspace, &applies, &landings)).await? {
+        for other in Box::pin(self.contained(situation, workspace, applies, &landings)).await? {
             // Like a merge without changes, a reverted one brings nothing.
             if !self.has_revert(situation, workspace, &landings, &other).await?
                 && !self.has_applied(current, &other.facts).await?

@@ -31,7 +31,8 @@ impl Surveyor<'_> {
         for workspace in &unapplied {
             let mut people = self.people_behind(situation, workspace, &situation.facts).await?;
             people.extend(self.maker_of_bundle(situation, workspace).await?.map(Some));
-            let Some(mut expected) = self.expected_approval(situation, workspace, &people).await? else { continue };
+            let Some(expected) = self.expected_approval(situation, workspace, &people).await? else { continue };
+            let mut expected = expected.with_earlier(situation.earlier_merges(workspace));
             let is_distinct = situation.workspaces.get(workspace).is_some_and(|spec| spec.distinct_approver);
             expected.excludes_merger = is_distinct && merging.contains(&workspace) && !free.contains(workspace);
             if let ([last], true) = (expected.approvers().as_slice(), is_distinct) {

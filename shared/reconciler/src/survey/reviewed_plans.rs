@@ -20,6 +20,7 @@ use plangate_records::run::Run;
 
 use super::{ReconcileError, Surveyor, unless_refused};
 use crate::expected_approval::ExpectedApproval;
+use crate::merge_effect::MergeForecast;
 use crate::requirements::is_approved;
 use crate::situation::Situation;
 
@@ -138,38 +139,32 @@ impl Surveyor<'_> {
             let Some(plan) = situation.newest_run(&workspace) else { continue };
             let Some(expected) = situation.survey.approvals.get(&workspace) else { continue };
             let is_bot = situation.survey.author.as_ref().is_some_and(|author| author.is_bot);
-            let of_bot = if is_bot { " A merge by a bot always needs one." } else { "" };
+            let of_bot = if is_bot { ", and no bot merges it" } else { "" };
             let of_merger = if expected.excludes_merger { " someone else merges it," } else { "" };
-            let after_review = format!(
-                "No second approval is expected if an approver reviews this plan,{of_merger} and no other change reaches the workspace first.{of_bot}"
-            );
-            let text = match self.needs_person(situation, plan).await? {
-                Some(why) => format!("Expect a second approval after the merge, because {why}."),
+            let none = |why: &str| (false, format!("No second approval is expected {why}{of_bot}."));
+            let second = |why: &str| (true, format!("Expect a second approval after the merge, {why}."));
+            let after_review =
+                none(&format!("if an approver reviews this plan,{of_merger} and no other change comes first"));
+
+            let (asks, outlook) = match self.needs_person(situation, plan).await? {
+                Some(why) => second(&format!("because {why}")),
                 None if plan.verdicts.as_ref().is_some_and(|verdicts| verdicts.unchecked_total == 0) => {
-                    format!("No second approval is expected, because the plan is routine.{of_bot}")
+                    none("if the plan stays routine")
                 }
                 None => match self.expected_reviewers(situation, plan, expected).await? {
-                    Ok(reviewers) => with_reviews(expected, &reviewers) + of_bot,
+                    Ok(reviewers) => none(&with_reviews(expected, &reviewers)),
                     Err(Doubt::NotShown) if shown_plan(situation, &workspace).is_ok_and(|(_, one)| !one.is_cut) => {
                         after_review
                     }
                     Err(Doubt::NotReviewed) => after_review,
                     Err(doubt @ (Doubt::ReviewedEarlier | Doubt::NotAnApprover)) => {
-                        format!(
-                            "Expect a second approval after the merge, unless an approver reviews now.{}",
-                            doubt.meaning()
-                        )
+                        second(&format!("unless an approver reviews now: {}", clause(doubt)))
                     }
-                    Err(doubt @ (Doubt::Redacted | Doubt::NotShown)) => {
-                        format!("Expect a second approval after the merge.{}", doubt.meaning())
-                    }
-                    Err(doubt) => format!(
-                        "Expect a second approval after the merge, unless a new commit is pushed.{}",
-                        doubt.meaning()
-                    ),
+                    Err(doubt @ (Doubt::Redacted | Doubt::NotShown)) => second(&format!("because {}", clause(doubt))),
+                    Err(doubt) => second(&format!("unless a new commit is pushed: {}", clause(doubt))),
                 },
             };
-            situation.survey.second_approval.insert(workspace, text);
+            situation.survey.merge_forecasts.insert(workspace, MergeForecast::PlansAgain { asks, outlook });
         }
         Ok(())
     }
@@ -231,16 +226,19 @@ impl Surveyor<'_> {
     }
 }
 
-/// The forecast for a plan whose `reviewers` suffice, unless merging voids a review.
+/// The condition on which the `reviewers` suffice. Merging can void a review.
 fn with_reviews(expected: &ExpectedApproval, reviewers: &BTreeSet<Person>) -> String {
     let needed = expected.must_not_merge(|person| reviewers.contains(person));
-    let start = match Vec::from_iter(needed.into_iter().map(Person::as_str)).as_slice() {
-        [] => "No second approval is expected".to_owned(),
-        names => format!("Expect a second approval if {} merges. Otherwise none is expected", listed(names)),
-    };
-    format!(
-        "{start}, because an approver has reviewed this plan. That holds while no other change reaches the workspace."
-    )
+    match Vec::from_iter(needed.into_iter().map(Person::as_str)).as_slice() {
+        [] => "if no other change comes first".to_owned(),
+        names => format!("if {} does not merge, and no other change comes first", listed(names)),
+    }
+}
+
+/// A doubt as a clause that can follow "because".
+pub(super) fn clause(doubt: Doubt) -> String {
+    let mut letters = doubt.meaning().trim().trim_end_matches('.').chars();
+    letters.next().into_iter().flat_map(char::to_lowercase).chain(letters).collect()
 }
 
 /// The first plan of the pull request's last commit, if reviews of it can count.

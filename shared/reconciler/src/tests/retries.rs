@@ -40,7 +40,7 @@ async fn failed_apply() -> (World, RunId) {
 async fn each_retry_applies_its_workspace_once_and_keeps_all_proposers() {
     let (world, mut failed) = failed_apply().await;
     let comment = world.forge.page().own_comments.values().next().cloned().unwrap();
-    assert!(comment.contains(&format!("[See why it failed](https://console.example/runs/{failed})")), "{comment}");
+    assert!(comment.contains(&format!("(https://console.example/runs/{failed})")), "{comment}");
     assert!(
         comment.contains("(https://console.example/pull-request?repository=github.com/acme/shop&number=42)"),
         "{comment}"

@@ -13,10 +13,10 @@ use super::world::{ANA, World, workspace};
 async fn a_pipeline_that_does_not_report_is_asked_for() {
     let world = World::new(2, json!({})).await;
     world.reconcile().await.unwrap();
-    assert_eq!(world.forge.summary(&commit('a'), "plangate"), "Waiting for the pipeline");
+    assert!(world.forge.summary(&commit('a'), "plangate").contains("wait for the pipeline"));
     world.schedule(900).await;
     let text = world.forge.summary(&commit('a'), "plangate");
-    assert!(text.contains("Check that it runs `plangate repo plan`"), "{text}");
+    assert!(text.contains("check that the pipeline runs `plangate repo plan`"), "{text}");
     assert_eq!(world.forge.states(&commit('a')), [("plangate".to_owned(), State::Waiting)].into());
     assert!(world.forge.page().own_comments.is_empty());
 }

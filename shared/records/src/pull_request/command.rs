@@ -11,7 +11,7 @@ use plangate_base::suggestion::nearest;
 use plangate_base::types::PlanOptions;
 
 /// What each command begins with.
-const PREFIX: &str = "/plangate";
+pub const PREFIX: &str = "/plangate";
 
 /// What stands for the reason in the commands that a comment offers.
 pub const REASON_PLACEHOLDER: &str = "REASON";

@@ -7,8 +7,9 @@
 use plangate_base::ids::{DocumentId, Person};
 
 use crate::config::workspace::WorkspaceSpec;
-use crate::run::approvers::{MissingApproval, missing_for_run};
+use crate::run::approvers::{MissingApproval, missing_for_merges, missing_for_run};
 use crate::run::lifecycle::Status;
+use crate::run::merges::IncludedMerge;
 use crate::run::{Choice, Run};
 
 /// A principal with a grant for `approve` in the workspace of the run.
@@ -113,6 +114,16 @@ impl<'a> ApprovalRights<'a> {
     pub fn awaits(&self, approver: Approver<'_>, groups: &[DocumentId]) -> bool {
         let has_approved = self.run.agreed().any(|name| name == approver.person.as_str());
         if has_approved || !self.allow(approver) || self.run.awaits_merge() && self.run.has_enough_approvals() {
+            return false;
+        }
+        let given = self.run.approving_people();
+        let lacks_approval = |merge: &&IncludedMerge| {
+            let given = given.iter().map(|(person, groups)| (person, groups.as_slice())).collect::<Vec<_>>();
+            !missing_for_merges(&self.run.required_approvals, std::slice::from_ref(merge), &given, true).is_empty()
+        };
+        let mut open = self.run.merges().iter().filter(lacks_approval).peekable();
+        if self.excludes_proposers && open.peek().is_some() && open.all(|merge| merge.people.contains(approver.person))
+        {
             return false;
         }
         match self.run.missing_approvals() {

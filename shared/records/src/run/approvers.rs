@@ -78,7 +78,7 @@ pub fn missing<'a>(
 }
 
 /// Who is missing for each of `merges`, taken together. Without `excludes_authors`, people may approve their own merges.
-fn missing_for_merges(
+pub(super) fn missing_for_merges(
     required: &[RequiredApproval],
     merges: &[IncludedMerge],
     given: &[(&Person, &[DocumentId])],

@@ -47,6 +47,17 @@ impl RunBatch {
         Self { channel: channel.to_owned(), runs: runs.take(MAX_BATCH_RUNS).collect() }
     }
 
+    /// Takes the first [`MAX_BATCH_RUNS`] of runs that have ended, with or without a plan. No decision can use such a batch.
+    pub fn of_ended<'r>(channel: &str, runs: impl IntoIterator<Item = &'r Run>) -> Self {
+        let runs = runs.into_iter().map(|run| BatchedRun {
+            id: run.id.clone(),
+            workspace: run.workspace_name().to_owned(),
+            projection: run.bundle.digest,
+            findings: 0,
+        });
+        Self { channel: channel.to_owned(), runs: runs.take(MAX_BATCH_RUNS).collect() }
+    }
+
     /// Identifies the batch by its content.
     #[must_use]
     pub fn digest(&self) -> Digest {

@@ -237,7 +237,8 @@ impl Run {
     /// The merges whose approvals are counted separately.
     #[must_use]
     pub fn merges(&self) -> &[IncludedMerge] {
-        self.pull_request().map_or(&[], |source| &source.merges)
+        let expected = || self.expected_merges().map(|expected| &expected.counted);
+        self.pull_request().map(|source| &source.merges).or_else(expected).map_or(&[], Vec::as_slice)
     }
 
     /// Whether the first approval may not be the decision.

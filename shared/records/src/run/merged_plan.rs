@@ -6,7 +6,7 @@ use plangate_base::types::Kind;
 use plangate_findings::Reason;
 
 use crate::run::lifecycle::Status;
-use crate::run::on_merge::{MAX_UNCHECKED_AGE_SECONDS, Outdated, PlanComparison, ReviewGap};
+use crate::run::on_merge::{ExpectedMerges, MAX_UNCHECKED_AGE_SECONDS, Outdated, PlanComparison, ReviewGap};
 use crate::run::{Actor, Agreement, DecisionRecord, Proposer, Run};
 
 impl Run {
@@ -56,6 +56,12 @@ impl Run {
     #[must_use]
     pub fn is_ready_for_merge(&self) -> bool {
         self.collects_approvals() && self.has_enough_approvals()
+    }
+
+    /// What the merge is expected to apply besides the pull request, until it has happened.
+    #[must_use]
+    pub fn expected_merges(&self) -> Option<&ExpectedMerges> {
+        self.on_merge.as_ref().filter(|_| self.awaits_merge())?.expected_merges.as_ref()
     }
 
     /// Whether a merge has proposed the run with the plan of its pull request.
@@ -127,10 +133,16 @@ impl Run {
         self.outdated().and(self.renewed_as.as_ref())
     }
 
+    /// Why no review counts as an approval of the run.
+    #[must_use]
+    pub fn review_gap(&self) -> Option<ReviewGap> {
+        self.on_merge.as_ref()?.review_gap.or(self.expected_merges().map(|_| ReviewGap::OtherMerge))
+    }
+
     /// The approvals that have not decided the run, one for each person. Reviews are among them until the evaluation after the
     /// merge, which moves those that count to `agreements` and `decision`.
     pub fn approvals(&self) -> impl Iterator<Item = &Agreement> {
-        let counted = self.on_merge.iter().filter(|one| one.review_gap.is_none() && one.evaluated_at.is_none());
+        let counted = self.on_merge.iter().filter(|one| self.review_gap().is_none() && one.evaluated_at.is_none());
         let is_only =
             |review: &&Agreement| self.agreements.iter().all(|one| one.decision.by.name() != review.decision.by.name());
         self.agreements.iter().chain(counted.flat_map(|one| &one.reviews).filter(is_only))

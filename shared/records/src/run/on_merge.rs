@@ -15,6 +15,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::failure::FailureReason;
 use crate::run::decision::Agreement;
+use crate::run::merges::IncludedMerge;
 
 /// How long a run waits with the lock in such a workspace, in seconds. Its plans live for days so that pull requests can stay open.
 pub const MAX_LOCKED_SECONDS: u32 = 24 * 3600;
@@ -51,6 +52,9 @@ pub struct OnMerge {
     /// The run that planned the same commit before. Absent before record format 8.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub earlier: Option<EarlierPlan>,
+    /// What the merge is expected to apply besides the pull request. Absent before record format 8.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub expected_merges: Option<ExpectedMerges>,
     /// Why the plan was not applied, if plangate ended the run.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub outdated: Option<Outdated>,
@@ -70,9 +74,24 @@ impl OnMerge {
             evaluated_at: None,
             recheck: None,
             earlier: None,
+            expected_merges: None,
             outdated: None,
         }
     }
+}
+
+/// The merges and pushes that are on the target branch and not applied, such as one whose apply has failed. They tell whom to ask before
+/// the merge. That determines them anew, so no decision rests on them.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "run.v1.expected_merges")]
+pub struct ExpectedMerges {
+    /// Their names: `#42`, or `commit 1a2b3c4d`.
+    pub names: Vec<String>,
+    /// Those of them, and the pull request itself, whose approvals are counted separately.
+    pub counted: Vec<IncludedMerge>,
+    /// The authors of the pull request itself.
+    pub authors: Vec<Person>,
 }
 
 /// An earlier plan of the same commit.
@@ -164,15 +183,15 @@ coded_enum! {
         /// The workspace has `manages_gate`.
         ManagesGate = "manages-gate" => "this workspace manages plangate",
         /// The plan has a critical finding.
-        Critical = "critical" => "it has a critical finding",
+        Critical = "critical" => "the plan has a critical finding",
         /// A changed value is redacted. This is a cause only before record format 8.
         Redacted = "redacted" => "a changed value is redacted",
         /// The workspace is paused.
         Paused = "paused" => "the workspace is paused after a failed, canceled or rolled-back change",
         /// A finding is about history, a failed check or plangate itself.
-        OtherFinding = "other-finding" => "it has a finding that only an approval covers, such as a stopped change",
+        OtherFinding = "other-finding" => "the plan has a finding that only an approval covers, such as a stopped change",
         /// The run also applies another merge or push.
-        OtherMerge = "other-merge" => "it also applies another merge or push",
+        OtherMerge = "other-merge" => "the plan also applies another merge or push",
         /// A finding arose after the comment showed the plan.
         LateFinding = "late-finding" => "a finding arose after the review",
     }

@@ -69,7 +69,7 @@ impl Run {
     #[must_use]
     pub fn listed_author(&self) -> String {
         const MAX_NAMES: usize = 3;
-        match self.proposer.changed_by.as_slice() {
+        match self.expected_merges().map_or(&self.proposer.changed_by, |expected| &expected.authors).as_slice() {
             authors @ [_, ..] if self.awaits_merge() => list_some(authors.iter().map(ToString::to_string), MAX_NAMES),
             _ => self.proposer.listed(),
         }
@@ -122,12 +122,12 @@ impl Run {
         }
     }
 
-    /// The state that goes with [`Self::status_in_words`]. The plan of a pull request that became outdated is no failure.
+    /// The state that goes with [`Self::status_in_words`]. The plan of a pull request that became outdated is neither a
+    /// failure nor a success.
     #[must_use]
     pub fn state(&self) -> State {
         match self.status.state() {
-            _ if self.outdated().is_some() => State::Passed,
-            _ if self.is_ready_for_merge() => State::Running,
+            _ if self.outdated().is_some() || self.is_ready_for_merge() => State::Running,
             state => state,
         }
     }

@@ -17,9 +17,10 @@ use plangate_records::run::{Actor, Run};
 
 use super::evaluation::{Evaluation, evaluate, refusal};
 use crate::approvals::{agreements, shown_findings};
+use crate::conditions::forecast;
 use crate::conditions::shown::ShownReasons;
 use crate::context::StepContext;
-use crate::documents::{pinned_policy, stored_policy, workspace};
+use crate::documents::{pinned_policy, workspace};
 use crate::error::Error;
 use crate::ports::store::{Store, Write};
 use crate::runs::terminate::{Termination, terminate};
@@ -30,7 +31,6 @@ use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::migration::MigrationRow;
 use crate::workspaces::owned_objects::{self, Relation};
 use crate::workspaces::pauses::WorkspacePause;
-use crate::workspaces::state_tracker::StateTrackerRow;
 use crate::workspaces::stops::Stops;
 use crate::workspaces::{outputs, upstream_comparisons};
 
@@ -110,21 +110,9 @@ pub(super) async fn outdated(
     run: &Run,
     spec: &WorkspaceSpec,
 ) -> Result<Option<Outdated>, Error> {
-    let StepContext { store, objects, now, .. } = *context;
-    let (Some(pinned), Some(plan)) = (&run.pinned, &run.plan) else { return Ok(Some(Outdated::Unfinished)) };
-    if run.plan_expired(now) {
-        return Ok(Some(Outdated::Expired));
-    }
-    if *spec != pinned.spec {
-        return Ok(Some(Outdated::OtherSettings));
-    }
-    if stored_policy(store, &spec.policy).await?.digest() != pinned.policy {
-        return Ok(Some(Outdated::OtherPolicy));
-    }
-    let seen = StateTrackerRow::load(store, &run.workspace).await?.tracker.seen;
-    if seen.is_none_or(|seen| seen.state != plan.state) {
-        return Ok(Some(Outdated::OtherState));
-    }
+    let StepContext { store, objects, .. } = *context;
+    let cause = forecast::outdated(context, run, spec).await?;
+    let (None, Some(plan)) = (cause, &run.plan) else { return Ok(cause) };
 
     // Where nothing was published, the plan can have used a mock or a default.
     let digest = |offer: &Offer| offer.outputs.get().ok().map(|published| published.digest);

@@ -201,7 +201,7 @@ async fn a_pushed_revert_is_noticed_behind_a_readme_whether_or_not_its_job_runs(
         }
         team.forge_returns().await;
         match runs_job {
-            true => has(&team.host.get().status(number), "Reverted by commit"),
+            true => has(&team.host.get().status(number), "Dropped: reverted by commit"),
             false => {
                 team.waits(31).await;
                 team.assert_lapsed("was pushed without a pull request");
@@ -232,7 +232,7 @@ async fn an_apply_waits_for_the_plan_of_a_later_merge_and_goes_on_only_if_that_k
         team.host.get().merge(later, BOB, Method::Squash);
         team.forge_returns().await;
         team.webhook(later).await;
-        shows(&team, number, "waiting for the plan of the later");
+        shows(&team, number, "wait for the plan of the later");
 
         if !runs_job {
             team.waits(31).await;

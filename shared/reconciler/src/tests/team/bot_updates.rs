@@ -127,7 +127,8 @@ async fn the_status_of_an_unregistered_bot_waits_until_it_is_registered_or_enoug
         team.counts_on_reviews().await;
         let number = team.reviewed_by_bob(STRANGER).await;
         assert!(!team.host.get().passes(number));
-        has(&team.host.get().status(number), "account-9 is registered");
+        has(&team.host.get().status(number), "register the account");
+        shows(&team, number, "account-9");
         shows(&team, number, "a bot under `bots`");
 
         match remedy {
@@ -185,10 +186,10 @@ async fn the_forecast_of_a_second_approval_is_true_whoever_merges() {
             }
             team.reviews(number, BOB).await;
             let shown = team.host.get().pull(number).shown.clone();
-            assert_eq!(shown.contains("No second approval is expected"), has_opted_in && !is_forged, "{shown}");
+            assert_eq!(shown.contains("if no other change comes first"), has_opted_in && !is_forged, "{shown}");
             let is_announced = match merger {
-                BOB => shown.contains("Expect a second approval if `bob` merges"),
-                RENOVATE => shown.contains("A merge by a bot always needs one"),
+                BOB => shown.contains("if `bob` does not merge"),
+                RENOVATE => shown.contains("no bot merges it"),
                 _ => false,
             };
 
@@ -207,6 +208,6 @@ async fn the_forecast_knows_that_a_merger_proposes_for_an_author_who_cannot() {
     let mut team = team_of_two(merge_rules(true), false).await;
     team.counts_on_reviews().await;
     let number = team.reviewed_by_bob(EVE).await;
-    shows(&team, number, "Expect a second approval if `bob` merges");
+    shows(&team, number, "if `bob` does not merge");
     assert!(!team.bob_merges(number).await);
 }

@@ -56,7 +56,7 @@ async fn an_older_merge_is_applied_with_the_newer_one_whose_approver_wrote_neith
             _ => assert_eq!(run.provenance, None),
         }
         assert!(!team.approves(ANA).await && team.approves(CLEO).await);
-        assert_eq!(team.host.get().status(1), "Included in the apply of #2");
+        assert_eq!(team.host.get().status(1), "Applied: included in the apply of #2");
         team.says(1, ANA, "apply").await;
         shows(&team, 1, "this older commit would undo that");
         assert_eq!((team.world.applies().len(), team.estate.len()), (1, 2));
@@ -70,10 +70,10 @@ async fn an_older_merge_that_waits_behind_a_newer_one_is_canceled() {
     team.merges(&[2], BOB, Method::Merge).await;
     team.says(2, BOB, "apply").await;
     team.says(1, ANA, "apply").await;
-    shows(&team, 1, "by `bob`");
-    assert_eq!(team.host.get().status(1), "Queued");
+    shows(&team, 1, "wait for `#2` by bob");
+    has(&team.host.get().status(1), "Waiting");
     assert!(team.approves(CLEO).await && !team.approves(CLEO).await);
-    assert_eq!(team.host.get().status(1), "Included in the apply of #2");
+    assert_eq!(team.host.get().status(1), "Applied: included in the apply of #2");
 }
 
 #[tokio::test]
@@ -90,7 +90,7 @@ async fn a_workspace_is_reserved_from_the_apply_to_the_merge() {
     assert_eq!(team.world.applies().len(), 2);
 
     team.merges(&[1], ANA, Method::Squash).await;
-    shows(&team, 1, "| `+1` | 1 not checked | ✅ Applied, approved by `cleo` |");
+    shows(&team, 1, "✅ Applied");
     team.pushes(2, BOB).await;
     team.reviews(2, DAN).await;
     team.says(2, BOB, "apply").await;
@@ -114,7 +114,7 @@ async fn closing_says_what_remains_and_the_apply_after_an_unlock_is_a_rollback()
     has(&text, "This is a rollback, which can undo #1");
     has(&text, "also destroys terraform_data.r1");
     team.approves(CLEO).await;
-    has(&team.host.get().status(1), "Replaced by #2");
+    has(&team.host.get().status(1), "replaced by #2");
 }
 
 #[tokio::test]
@@ -122,9 +122,9 @@ async fn who_has_pushed_neither_reviews_nor_approves() {
     let mut team = two(before_merge()).await;
     team.pushes(1, CLEO).await;
     team.reviews(1, CLEO).await;
-    shows(&team, 1, "needs a review");
+    shows(&team, 1, "Needs a review");
     team.reviews(1, DAN).await;
-    assert!(!team.host.get().pull(1).shown.contains("needs a review"));
+    assert!(!team.host.get().pull(1).shown.contains("Needs a review"));
     team.says(1, ANA, "apply").await;
     assert!(!team.approves(CLEO).await && team.approves(DAN).await);
 }
@@ -142,7 +142,7 @@ async fn the_forge_is_asked_again_after_the_approval_even_without_a_webhook() {
         "a draft",
         "has requested changes",
         "code owner",
-        "needs a review",
+        "Needs a review",
         "the target branch is now `wip`",
     ]) {
         let mut team = two(before_merge()).await;
@@ -174,7 +174,7 @@ async fn a_missing_review_of_a_code_owner_is_shown_before_the_merge() {
     team.opens(ANA).await;
     team.host.get().pull(1).review_required = true;
     team.reviews(1, BOB).await;
-    shows(&team, 1, "Before you merge");
+    shows(&team, 1, "Before the merge");
     shows(&team, 1, "code owner");
 }
 
@@ -209,9 +209,8 @@ async fn a_team_of_two_is_warned_before_the_merge_and_gets_no_run_that_nobody_ca
     team.may_approve("cleo", false).await;
     team.may_approve("dan", false).await;
     team.opens(ANA).await;
-    shows(&team, 1, "Before you merge");
-    shows(&team, 1, "Only `bob` can approve");
-    has(&team.host.get().status(1), "Do not merge yet");
+    shows(&team, 1, "someone other than bob merges");
+    has(&team.host.get().status(1), "Needs a review");
     team.reviews(1, BOB).await;
     team.merges(&[1], BOB, Method::Merge).await;
     team.says(1, ANA, "apply").await;
@@ -229,7 +228,10 @@ async fn quick_merges_propose_their_runs_in_turn_and_a_batch_proposes_one() {
     let mut team = two(json!({ "propose_on_merge": true })).await;
     team.merges(&[1, 2], BOB, Method::Rebase).await;
     assert!(!team.approves(ANA).await && team.approves(CLEO).await);
-    assert_eq!((team.world.applies().len(), team.host.get().status(1).as_str()), (1, "Included in the apply of #2"));
+    assert_eq!(
+        (team.world.applies().len(), team.host.get().status(1).as_str()),
+        (1, "Applied: included in the apply of #2")
+    );
 }
 
 #[tokio::test]
@@ -315,7 +317,7 @@ async fn a_revert_that_was_planned_before_the_apply_of_its_change_is_applied_aft
         team.settle().await;
         assert_eq!(team.estate.len(), 1);
         if !propose_on_merge {
-            has(&team.host.get().status(2), "Not applied yet");
+            has(&team.host.get().status(2), "Not applied");
             team.says(2, BOB, "apply").await;
         }
         assert!(team.approves(CLEO).await && team.estate.is_empty());
@@ -371,5 +373,5 @@ async fn a_rejection_is_shown_with_the_next_merge_and_ends_with_an_apply_of_its_
     team.world.propose("bob", &again, &RunId::new(team.world.now(), [9; 10]), team.world.now()).await;
     team.webhook(2).await;
     assert!(team.approves(DAN).await);
-    has(&team.host.get().status(2), "Included in the apply of");
+    has(&team.host.get().status(2), "Applied: included in the apply of");
 }

@@ -70,7 +70,7 @@ async fn a_later_merge_waits_for_the_checks_of_an_earlier_one() {
         team.checks(earlier, Checks::Pending(tests())).await;
         team.merges(&[earlier], ANA, Method::Squash).await;
         let later = team.lands(BOB, ANA).await;
-        shows(&team, later, "waiting for the CI jobs");
+        shows(&team, later, "wait for the CI jobs");
         team.checks(earlier, result.clone()).await;
         assert_eq!(team.estate.len(), if result == Checks::Passed { 3 } else { 1 });
         assert!(team.waiting().await.is_none());
@@ -93,7 +93,7 @@ async fn a_named_check_has_to_appear_and_pass() {
     let mut team = releasing_team(false).await;
     team.names_checks(&["scan"]).await;
     let number = team.lands(ANA, BOB).await;
-    shows(&team, number, "Checks are pending: `scan`");
+    shows(&team, number, "pending checks: `scan`");
     assert_eq!(team.listed_stops().await, "");
     team.merged_commit_has("scan", CheckState::Failed).await;
     has(&team.listed_stops().await, "without a required review or check");

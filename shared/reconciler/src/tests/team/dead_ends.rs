@@ -20,7 +20,8 @@ async fn team_without(people: &[&str]) -> Team {
 
 impl Team {
     pub(super) fn offers_apply(&self, number: u64) -> bool {
-        self.host.get().pull(number).shown.lines().any(|line| line.contains("Next") && line.contains("/plangate apply"))
+        let is_step = |line: &&str| line.starts_with("**Next") || line.starts_with('⬜');
+        self.host.get().pull(number).shown.lines().filter(is_step).any(|line| line.contains("/plangate apply"))
     }
 
     async fn status_text(&self) -> String {
@@ -79,7 +80,7 @@ async fn a_merge_that_nobody_can_approve_is_named_and_its_revert_is_the_way_out(
     let first = team.reviewed_pull_request(ANA).await;
     team.merges(&[first], BOB, Method::Squash).await;
     let second = team.lands(ANA, BOB).await;
-    shows(&team, second, "Add an approver, or revert");
+    shows(&team, second, "add an approver, or revert");
     assert!(!team.offers_apply(first) && !team.offers_apply(second) && team.world.applies().is_empty());
 
     let unwanted = team.resource_of(first);

@@ -22,8 +22,8 @@ async fn only_a_merge_that_proposes_the_apply_promises_it_and_none_is_green_unti
             let repository = team.host.get();
             let comment = &repository.pulls[&number].shown;
             assert!(repository.passes(number));
-            assert_eq!(comment.contains("Will be applied"), proposes, "{comment}");
-            assert_eq!(comment.contains("comment `/plangate apply` after"), !proposes, "{comment}");
+            assert_eq!(comment.contains("The merge makes a new plan"), proposes, "{comment}");
+            assert_eq!(comment.contains("starts no apply"), !proposes, "{comment}");
             for status in [&repository.status(number), &repository.overall(number).summary] {
                 assert_eq!(status.contains("starts no apply"), !proposes, "{status}");
             }
@@ -50,8 +50,8 @@ async fn a_merge_into_another_branch_promises_nothing() {
     team.host.get().pull(number).facts.target_branch = "develop".to_owned();
     team.pushes(number, ANA).await;
     let comment = team.host.get().pull(number).shown.clone();
-    assert!(comment.contains("starts no apply") && !comment.contains("Will be applied"), "{comment}");
-    has(&team.host.get().status(number), "starts no apply");
+    assert!(comment.contains("starts no apply") && !comment.contains("Next"), "{comment}");
+    has(&team.host.get().status(number), "Plan only");
 }
 
 #[tokio::test]

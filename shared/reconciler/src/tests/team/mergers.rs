@@ -120,7 +120,7 @@ async fn with_auto_approval_a_team_of_two_is_warned_and_the_advice_frees_it() {
     }
     let number = team.opens(ANA).await;
     team.reviews(number, BOB).await;
-    shows(&team, number, "someone else must merge");
+    shows(&team, number, "someone other than bob merges");
     team.merges(&[number], BOB, Method::Squash).await;
     assert_eq!(team.last_production_run().failure.unwrap().reason, FailureReason::NoApprover);
     shows(&team, number, "merge a revert");

@@ -147,7 +147,7 @@ async fn the_comment_promises_one_decision_only_after_the_first_apply() {
     // The branch has a commit from before plangate.
     team.opens(CLEO).await;
     team.host.get().push_directly(CLEO, Resources::new());
-    for (is_first, forecast) in [(true, "Expect to approve after the merge"), (false, "The merge applies this plan")] {
+    for (is_first, forecast) in [(true, "Expect to approve after the merge"), (false, "The merge applies the plan")] {
         let number = team.approved_pull_request().await;
         shows(&team, number, forecast);
         team.squashes(number).await;
@@ -172,7 +172,7 @@ async fn nobody_is_asked_about_a_plan_that_another_change_has_overtaken() {
     let other = team.reviewed_pull_request(CLEO).await;
     team.squashes(other).await;
     let number = team.approved_pull_request().await;
-    shows(&team, number, "Expect a new plan and its own approval");
+    shows(&team, number, "Expect to approve after the merge");
     assert!(team.plan_of(number).collects_approvals());
 
     assert!(team.approves(BOB).await);

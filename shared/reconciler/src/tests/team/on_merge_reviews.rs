@@ -202,7 +202,7 @@ async fn a_review_covers_redacted_values_if_the_comment_said_that_there_are_some
 
 impl Team {
     /// From now on, each plan opens port 22 to the internet.
-    fn opens_ssh(&mut self) {
+    pub(super) fn opens_ssh(&mut self) {
         self.further_change = Some(json!({
             "address": "aws_vpc_security_group_ingress_rule.ssh", "mode": "managed", "type": "aws_vpc_security_group_ingress_rule",
             "change": { "actions": ["create"], "before": null, "after_unknown": {},

@@ -134,7 +134,7 @@ async fn a_revert_also_cancels_an_apply_that_has_no_plan_yet() {
     team.host.get().reverts = true;
     team.merges(&[2], BOB, Method::Merge).await;
     assert_eq!(Vec::from_iter(team.world.applies().iter().map(|run| run.status)), [Status::Canceled; 2]);
-    has(&team.host.get().status(1), "Reverted by #2");
+    has(&team.host.get().status(1), "reverted by #2");
     team.says(1, ANA, "apply").await;
     shows(&team, 1, "This change was reverted by `#2`");
     assert!(team.waiting().await.is_none());

@@ -22,8 +22,12 @@ impl Team {
         is_taken
     }
 
+    pub(super) fn is_outdated(&self, number: u64) -> bool {
+        self.host.get().pull(number).shown.contains("### Out of date")
+    }
+
     /// The first line of the comment, if it is a warning.
-    pub(super) fn warning(&self, number: u64) -> Option<String> {
+    fn warning(&self, number: u64) -> Option<String> {
         let comment = self.host.get().pull(number).shown.clone();
         let first = comment.split_once("-->\n").unwrap().1.lines().next().unwrap();
         first.starts_with("**Warning:**").then(|| first.to_owned())
@@ -38,15 +42,15 @@ async fn a_preview_is_outdated_once_the_target_changes_its_workspace() {
     team.amends_report(slow, |report| report.base = Some(base)).await;
     team.pushes_readme(CLEO).await;
     team.webhook(slow).await;
-    assert_eq!(team.warning(slow), None);
+    assert!(!team.is_outdated(slow));
 
     team.lands(CLEO, BOB).await;
     team.webhook(slow).await;
-    assert!(team.warning(slow).unwrap().contains("`test`"), "also before the apply");
+    assert!(team.is_outdated(slow), "also before the apply");
 
     let base = team.host.get().tip();
     team.amends_report(slow, |report| report.base = Some(base)).await;
-    assert_eq!(team.warning(slow), None);
+    assert!(!team.is_outdated(slow));
 }
 
 #[tokio::test]
@@ -54,16 +58,16 @@ async fn a_command_that_plans_older_files_says_so_also_for_an_older_job() {
     let mut team = Team::new(json!({ "propose_on_merge": true })).await;
     let slow = team.opens(ANA).await;
     team.says(slow, ANA, "plan").await;
-    assert_eq!(team.warning(slow), None);
+    assert!(!team.is_outdated(slow));
 
     team.waits(1).await;
     team.lands(CLEO, BOB).await;
     assert!(team.approves(BOB).await);
     team.says(slow, ANA, "plan").await;
-    assert!(team.warning(slow).unwrap().contains("`test`"));
+    assert!(team.is_outdated(slow));
 
     team.pushes(slow, ANA).await;
-    assert_eq!(team.warning(slow), None);
+    assert!(!team.is_outdated(slow));
 }
 
 #[tokio::test]

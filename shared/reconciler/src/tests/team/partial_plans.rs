@@ -39,14 +39,14 @@ async fn the_status_passes_only_after_a_full_apply() {
     assert_eq!(run.options.target, ["terraform_data.r1"]);
     assert!(told(&run).starts_with("partial: the plan targets 1 address"));
     assert!(team.approves(BOB).await);
-    assert_eq!(team.host.get().status(1), "Partial: Applied: 1 to add. A full apply is still required");
+    has(&team.host.get().status(1), "Not applied: partial: 1 added");
     assert!(!team.host.get().passes(1));
-    shows(&team, 1, "For the whole change: `/plangate apply");
+    shows(&team, 1, "`/plangate apply test` to apply the whole change");
     assert!(team.problems(BOB).await.iter().any(|problem| problem.state == "partial"));
 
     // The part was the whole change, so this plan is empty.
     team.says(1, ANA, &format!("apply {TARGET}")).await;
-    assert_eq!(team.host.get().status(1), "Partial: No changes. A full apply is still required");
+    has(&team.host.get().status(1), "to apply the whole change");
     assert!(!team.host.get().passes(1));
 
     team.says(1, ANA, "apply").await;
@@ -59,8 +59,8 @@ async fn the_status_passes_only_after_a_full_apply() {
 async fn a_plain_apply_does_not_follow_a_partial_plan() {
     let mut team = reviewed().await;
     team.says(1, ANA, "plan --exclude module.b").await;
-    assert_eq!(team.host.get().status(1), "Partial: 1 to add. A full plan is still required");
-    shows(&team, 1, "For the whole change: `/plangate plan");
+    has(&team.host.get().status(1), "Not applied: partial: 1 to add");
+    shows(&team, 1, "comment `/plangate plan`. This plan is partial");
     team.says(1, ANA, "apply").await;
     shows(&team, 1, "The latest plan is partial.");
     assert!(team.world.applies().is_empty());
@@ -107,11 +107,11 @@ async fn a_partial_apply_of_a_later_merge_does_not_count_for_an_earlier_one() {
     team.says(2, ANA, &format!("apply {TARGET}")).await;
     assert!(team.approves(CLEO).await);
     team.webhook(1).await;
-    has(&team.host.get().status(1), "Not applied yet");
+    has(&team.host.get().status(1), "Not applied");
     team.says(2, ANA, "apply").await;
     assert!(team.approves(CLEO).await);
     team.webhook(1).await;
-    has(&team.host.get().status(1), "Included in the apply of #2");
+    has(&team.host.get().status(1), "included in the apply of #2");
 }
 
 #[tokio::test]
@@ -127,7 +127,7 @@ async fn a_merge_that_was_partly_applied_is_done_when_a_later_one_is_applied() {
     team.says(2, BOB, "apply").await;
     assert!(team.approves(CLEO).await);
     team.webhook(first).await;
-    has(&team.host.get().status(first), "Included in the apply of #2");
+    has(&team.host.get().status(first), "included in the apply of #2");
 }
 
 #[tokio::test]

@@ -89,7 +89,7 @@ async fn a_plan_without_the_changes_of_another_merge_takes_one_review_and_has_no
     assert_eq!(team.plan_of(other).status, Status::Applied);
 
     team.says(number, ANA, "plan").await;
-    assert_eq!((team.last_comparison(), team.warning(number)), (Some(PlanComparison::AddsNothing), None));
+    assert_eq!((team.last_comparison(), team.is_outdated(number)), (Some(PlanComparison::AddsNothing), false));
     team.reviews(number, BOB).await;
     team.squashes(number).await;
     assert_eq!(team.plan_of(number).status, Status::Applied);

@@ -89,7 +89,7 @@ async fn a_reviewed_plan_is_auto_approved_and_the_audit_log_names_it_with_its_re
         let plan = team.world.runs().pop().unwrap();
         team.reviews(number, BOB).await;
         team.reruns_job(number).await;
-        shows(&team, number, "Expect a second approval if `bob` merges. Otherwise none is expected");
+        shows(&team, number, "No second approval is expected if `bob` does not merge");
         team.merges(&[number], ANA, method).await;
 
         let run = team.last_production_run();
@@ -177,7 +177,11 @@ async fn a_redacted_change_needs_a_person() {
         let mut team = team().await;
         team.service_change = Some(update("old-password-1", "new-password-2", is_secret));
         let number = team.reviewed_pull_request(ANA).await;
-        shows(&team, number, if is_secret { "Expect a second approval after" } else { "none is expected" });
+        shows(
+            &team,
+            number,
+            if is_secret { "Expect a second approval after" } else { "No second approval is expected" },
+        );
         assert_eq!(team.doubt_after_merge(number).await, expected);
     }
 }

@@ -33,7 +33,7 @@ const MAX_STEPS: usize = 40;
 
 /// Whether a commit status says that the pull request was applied, by its own run or by a later one.
 fn reports_applied(status: &str) -> bool {
-    status.starts_with("Applied") || status.starts_with("Included in the apply of")
+    status.starts_with("Applied")
 }
 
 #[derive(Debug, PartialEq, Eq)]
@@ -430,7 +430,7 @@ impl Day {
                 || repository.pulls.values().any(|top| !own.is_disjoint(&top.inherited));
             reports_applied(&status)
                 || status.starts_with("No changes")
-                || is_withdrawn && status.starts_with("Reverted")
+                || is_withdrawn && status.starts_with("Dropped: reverted")
         };
         let stuck =
             repository.pulls.values().find(|pull| pull.facts.merged_as.is_some() && !is_done(pull.facts.number));

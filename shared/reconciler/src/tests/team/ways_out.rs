@@ -77,7 +77,7 @@ async fn the_approver_renews_both_environments_in_the_morning_and_approves_alone
         }
         assert_eq!((team.estate.len(), team.staging.as_ref()), (1, Some(&team.estate)));
         assert_eq!(team.problems(BOB).await, []);
-        shows(&team, 1, "approved by `bob`");
+        shows(&team, 1, "Approved by bob");
     }
 }
 
@@ -161,7 +161,7 @@ async fn a_waiting_run_whose_merge_is_reverted_is_canceled() {
         let run = team.run(&run.id).await;
         assert_eq!(run.status, Status::Canceled);
         has(&told(&run), "canceled: by plangate: This change was reverted by #2.");
-        shows(&team, 1, "Not applied: reverted by #2");
+        shows(&team, 1, "Reverted by `#2`");
         assert_eq!(team.problems(DAN).await, []);
         team.loses_webhooks = false;
         team.says(1, ANA, "apply").await;
@@ -287,7 +287,7 @@ async fn a_later_environment_names_what_it_waits_for() {
     let mut team = Team::new(on_merge()).await;
     team.adds_staging(on_merge()).await;
     team.lands(ANA, DAN).await;
-    assert_eq!(team.host.get().status(1), "Waiting for `production`");
+    has(&team.host.get().status(1), "wait for `production`");
 }
 
 #[tokio::test]

@@ -69,7 +69,8 @@ impl Day {
             _ => {
                 let method = [Method::Merge, Method::Squash, Method::Rebase][self.random.usize(..3)];
                 // They heed the comment, if it is up to date.
-                let is_warned = pull.shown.contains("someone else must merge") || !self.planned.contains(&number);
+                let is_warned =
+                    pull.shown.contains("because whoever merges cannot approve") || !self.planned.contains(&number);
                 let merger = writer(pull).filter(|_| is_warned).unwrap_or(person);
                 self.team.merges(&[number], merger, method).await;
             }

@@ -1,0 +1,231 @@
+//! The checklist of a pull request: its state in each workspace, and the steps that it needs there. It only computes.
+
+mod before_merge;
+mod ended;
+mod notes;
+mod whole;
+
+use plangate_base::ids::WorkspaceId;
+use plangate_control::workspaces::branch_facts::Arrival;
+use plangate_records::advice::{Adviser, NextStep};
+use plangate_records::pull_request::command::listed;
+use plangate_records::pull_request::requirements::Stage;
+use plangate_records::pull_request::status::Outcome;
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
+use plangate_wire::{ChangeState, Checklist, DecisionPlace, Step, StepCode};
+
+use crate::approval_places::ApprovalPlaces;
+use crate::situation::{Situation, is_open};
+
+/// What the installation offers, so that no step names anything else.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Offers<'a> {
+    pub(crate) commands: bool,
+    pub(crate) decisions: bool,
+    /// Whether the card of a failure has *See why*.
+    pub(crate) failure_links: bool,
+    /// Whether there is a console in which everybody can sign in.
+    pub(crate) open_console: bool,
+    /// Whether the CLI and the console need AWS credentials that some people do not have.
+    pub(crate) some_lack_credentials: bool,
+    pub(crate) places: &'a ApprovalPlaces,
+}
+
+/// Lists the steps of one workspace.
+#[derive(Clone, Copy)]
+pub(crate) struct Lister<'a> {
+    pub(crate) situation: &'a Situation,
+    pub(crate) workspace: &'a WorkspaceId,
+    pub(crate) offers: Offers<'a>,
+    /// The command that proposes the change, if that is possible now.
+    pub(crate) next: Option<&'a NextStep>,
+}
+
+const fn without_steps(state: ChangeState) -> Checklist {
+    Checklist { state, steps: Vec::new() }
+}
+
+fn only(step: Step) -> Checklist {
+    Checklist { state: step.code.state(), steps: vec![step] }
+}
+
+impl Lister<'_> {
+    pub(crate) fn checklist(&self) -> Checklist {
+        let Self { situation, workspace, .. } = *self;
+        let run = match situation.outcome(workspace) {
+            Outcome::Run(run) if !run.is_preview() && !run.status.is_terminal() => return self.of_open_apply(run),
+            outcome if situation.stage() == Stage::Closed => return self.of_closed(outcome),
+            Outcome::Unaffected | Outcome::Unassigned => return without_steps(ChangeState::NoChanges),
+            Outcome::Expected => return only(Step::new(StepCode::WaitForPlan, "wait for the pipeline.")),
+            Outcome::NotPlanned(_) => return only(Step::fix_pipeline()),
+            Outcome::AppliedWith(_) => return without_steps(ChangeState::Applied),
+            Outcome::Reverted(_) => return without_steps(ChangeState::Dropped),
+            Outcome::Undone(_) | Outcome::Deferred(_) => return self.of_unapplied(),
+            Outcome::Run(run) => run,
+        };
+
+        match run.status {
+            _ if run.forbidden_by().is_some() => Checklist::from_run(run, &[]),
+            _ if is_open(run) && !run.collects_approvals() => only(Step::wait_for_plan()),
+            Status::Failed if run.fresh_run().is_none() => self.of_failure(run),
+            _ if situation.is_unapplied(workspace) => self.of_unapplied(),
+            _ if situation.survey.outdated_previews.contains(workspace) => only(self.update_branch()),
+            Status::Applied => self.of_applied(),
+            Status::NoChanges => without_steps(ChangeState::NoChanges),
+            _ if run.has_preview() => without_steps(ChangeState::PlanOnly),
+            _ => Checklist { state: ChangeState::Canceled, steps: vec![self.plan_again()] },
+        }
+    }
+
+    fn of_open_apply(&self, run: &Run) -> Checklist {
+        let Self { situation, workspace, .. } = *self;
+        let survey = &situation.survey;
+        if let Some(spec) = situation.workspaces.get(workspace).filter(|_| survey.quarantined.contains(workspace)) {
+            let action = format!(
+                "ask an administrator to lift the quarantine, beginning with {}.",
+                Adviser::of(workspace, spec).inspect()
+            );
+            let why = "The workspace is quarantined, because the result of an apply is unknown.";
+            return only(Step::new(StepCode::LiftQuarantine, action).with_detail(why));
+        }
+        if run.status == Status::AwaitingApproval {
+            let (run, approvers) = self.offers.places.of(run);
+            let mut approval = Step::approval(run, approvers);
+            let trusts_reviews = situation.workspaces.get(workspace).is_some_and(|spec| spec.trusts_reviews());
+            let gap = run.review_gap().filter(|_| trusts_reviews);
+            approval.detail = approval
+                .detail
+                .or(gap.map(|gap| format!("The review does not count as an approval, because {}.", gap.clause())));
+            return Checklist::from_steps(
+                Step::approved(run).into_iter().chain([approval]).collect(),
+                ChangeState::Waiting,
+            );
+        }
+        self.wait().map_or_else(|| Checklist::from_run(run, &[]), only)
+    }
+
+    /// What comes first, and ends by itself.
+    fn wait(&self) -> Option<Step> {
+        let Self { situation, workspace, .. } = *self;
+        let ahead =
+            situation.survey.ahead.get(workspace).map(|run| format!("{} by {}", run.short_name(), run.proposer.person));
+        let awaited = situation.survey.awaited.get(workspace).map(|change| match change.arrival {
+            Arrival::ChecksRunning => format!("the CI jobs of {change}"),
+            Arrival::Pushed => format!("the CI job of the later {change}, which may affect this apply"),
+            _ => format!("the plan of the later {change}, which may revert this change"),
+        });
+        let in_batch = situation
+            .awaited_in_batch(workspace)
+            .map(|number| format!("#{number}, which was merged in the same push and has this apply"));
+        ahead.or(awaited).or(in_batch).map(|what| Step::new(StepCode::Wait, format!("wait for {what}.")))
+    }
+
+    fn of_applied(&self) -> Checklist {
+        let Self { situation, workspace, .. } = *self;
+        let until = match situation.enforces_reservation(workspace) {
+            true => "The workspace is reserved for it until the merge or `/plangate unlock`.",
+            false => "Until the merge, another apply can undo this change.",
+        };
+        let merge = Step::new(StepCode::Merge, "merge this pull request.");
+        let merge = if situation.holds(workspace) { merge.with_detail(until) } else { merge };
+        Checklist {
+            state: ChangeState::Applied,
+            steps: Vec::from_iter((situation.stage() == Stage::Open).then_some(merge)),
+        }
+    }
+
+    /// For a change that the workspace lacks, while no apply is on its way.
+    fn of_unapplied(&self) -> Checklist {
+        let Self { situation, workspace, .. } = *self;
+        if let Some(checklist) = self.of_withdrawn() {
+            return checklist;
+        }
+        if situation.has_partial_plan(workspace) {
+            let step = self.plan_again().with_detail("This plan is partial, and a full one is still required.");
+            return Checklist { state: ChangeState::NotApplied, steps: vec![step] };
+        }
+        if situation.awaits_merge(workspace) {
+            return self.before_merge();
+        }
+        if situation.stage() == Stage::Merged && situation.is_for_other_branch(workspace) {
+            return without_steps(ChangeState::Dropped);
+        }
+
+        let is_outdated = situation.survey.outdated_previews.contains(workspace);
+        let mut steps = Vec::from_iter(is_outdated.then(|| self.update_branch()));
+        steps.extend(self.obstacles());
+        steps.extend(self.wait());
+        let is_free = steps.is_empty();
+        steps.extend(self.apply());
+        if steps.is_empty() {
+            steps.push(Step::new(StepCode::Wait, "wait for the workspaces that come before this one."));
+        }
+
+        let ended = situation.newest_run(workspace).filter(|run| !run.is_preview() && is_free).map(|run| run.status);
+        match ended {
+            Some(Status::Expired) => Checklist { state: ChangeState::Expired, steps },
+            Some(Status::Canceled) => Checklist { state: ChangeState::Canceled, steps },
+            _ => Checklist::from_steps(steps, ChangeState::NotApplied),
+        }
+    }
+
+    /// All that keeps an apply from being proposed or approved.
+    fn obstacles(&self) -> Vec<Step> {
+        let Self { situation, workspace, .. } = *self;
+        let shortage = situation.lack_of_approvers(workspace).filter(|_| situation.has_too_few_approvers(workspace));
+        shortage.into_iter().chain(situation.obstacles(workspace)).collect()
+    }
+
+    /// The comment that proposes the apply, and who must write it.
+    fn apply_comment(&self) -> Option<(&str, String)> {
+        let NextStep { command: Some(command), by, .. } = self.next.filter(|_| self.offers.commands)? else {
+            return None;
+        };
+        let quoted = listed(&[command]);
+        Some((
+            command,
+            by.as_ref().map_or_else(|| format!("comment {quoted}"), |by| format!("have {by} comment {quoted}")),
+        ))
+    }
+
+    fn apply(&self) -> Option<Step> {
+        let Self { situation, workspace, .. } = *self;
+        let (command, words) = self.apply_comment()?;
+        let (aim, why) = match situation.newest_run(workspace) {
+            Some(run) if run.options.is_partial() => ("apply the whole change", None),
+            Some(run) if !run.is_preview() => ("try again", None),
+            _ if situation.survey.overtaken.contains(workspace) => {
+                ("apply", Some("An earlier merge was applied after this plan."))
+            }
+            _ if situation.stage() == Stage::Merged && !situation.proposes_on_merge(workspace) => {
+                ("apply", Some("The merge has started no apply."))
+            }
+            _ => ("apply", None),
+        };
+        let step = Step::new(StepCode::Apply, format!("{words} to {aim}.")).with_comment(Some(command));
+        Some(Step { detail: why.map(str::to_owned), ..step })
+    }
+
+    fn update_branch(&self) -> Step {
+        let branch = listed(&[&self.situation.facts.target_branch]);
+        let why = format!("{branch} has changed this workspace, and this plan can seem to undo that.");
+        Step::new(StepCode::UpdateBranch, "update the branch.").with_detail(why)
+    }
+
+    fn plan_again(&self) -> Step {
+        let command = self.offers.commands.then_some("/plangate plan");
+        let action = if self.offers.commands { "comment `/plangate plan`." } else { "run the CI job again." };
+        Step::new(StepCode::PlanAgain, action).with_comment(command)
+    }
+
+    /// Where people read why a run has failed.
+    fn log_place(&self) -> DecisionPlace {
+        let has_channel = self.situation.workspaces.get(self.workspace).is_some_and(|spec| spec.slack.is_some());
+        match self.offers {
+            Offers { failure_links: true, .. } if has_channel => DecisionPlace::Slack,
+            Offers { open_console: true, .. } => DecisionPlace::Console,
+            _ => DecisionPlace::Cli,
+        }
+    }
+}

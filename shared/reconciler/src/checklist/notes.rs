@@ -1,0 +1,86 @@
+//! What people should know about a workspace, and need not act on.
+
+use plangate_base::display::{capital, list_some};
+use plangate_findings::Reason;
+use plangate_records::pull_request::requirements::Stage;
+use plangate_records::pull_request::status::Outcome;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::on_merge::ReviewGap;
+use plangate_wire::Step;
+
+use super::Lister;
+
+const MAX_NAMED_MERGES: usize = 5;
+
+impl Lister<'_> {
+    /// In sentences, with names in backticks.
+    pub(crate) fn notes(&self) -> Vec<String> {
+        let Self { situation, workspace, .. } = *self;
+        let (stage, outcome) = (situation.stage(), situation.outcome(workspace));
+        let mut notes = Vec::new();
+        if stage != Stage::Closed && situation.holds(workspace) && matches!(outcome, Outcome::Expected) {
+            let text = "An earlier commit of this pull request is applied in the workspace, so pipelines on release 0.3 plan the workspace \
+                again. If the job has finished, rerun it or comment `/plangate unlock`.";
+            notes.push(text.to_owned());
+        }
+        if stage == Stage::Closed || !situation.is_unapplied(workspace) {
+            return notes;
+        }
+
+        if let (Some(sources), Outcome::Run(plan)) = (situation.survey.deferred.get(workspace), outcome)
+            && plan.status == Status::NoChanges
+        {
+            notes.push(format!("The workspace reads outputs of {sources}, so its plan may change after that apply."));
+        }
+        let run = situation.newest_run(workspace);
+        let has = |reason: Reason| {
+            run.into_iter().flat_map(|run| run.findings()).any(|finding| finding.reason == reason.code())
+        };
+        if situation.is_new(workspace) && has(Reason::DestroyRequested) {
+            notes.push(
+                "This plan destroys every resource. Proposing the apply requires the `destroy` permission.".to_owned(),
+            );
+        }
+        // Only a workspace with auto-approval has a finding for its pause.
+        if run.is_some_and(|run| run.collects_approvals() && run.review_gap() == Some(ReviewGap::Paused))
+            && !has(Reason::WorkspacePaused)
+        {
+            notes.push(format!("{}.", capital(ReviewGap::Paused.clause())));
+        }
+        if let earlier @ [_, ..] = situation.earlier_merges(workspace) {
+            let names = list_some(earlier.iter().map(|merge| &merge.name), MAX_NAMED_MERGES);
+            notes.push(format!("This plan also applies {names}, which the workspace lacks so far."));
+        }
+        if stage == Stage::Merged && situation.is_refused(workspace) {
+            notes.push("The apply of a later pull request also includes this one.".to_owned());
+        }
+        notes.extend(self.warnings());
+        notes
+    }
+
+    /// What would be an obstacle in a new workspace, or for a plan that is not auto-approved.
+    fn warnings(&self) -> Vec<String> {
+        let Self { situation, workspace, .. } = *self;
+        let mut warnings = Vec::new();
+        if let Some(text) = situation.other_target(workspace) {
+            warnings.push(match situation.insists_on_target(workspace) {
+                true => format!("{text} A merge into this branch starts no apply."),
+                false => format!("{text} To block such applies, set `pull_requests.branch` on the workspace."),
+            });
+        }
+        let holder = situation.holder(workspace);
+        if let Some(holder) =
+            holder.filter(|_| !situation.holds(workspace) && !situation.enforces_reservation(workspace))
+        {
+            warnings.push(format!(
+                "An apply can undo #{}, which is not merged. To block such applies, set `pull_requests.reserve` on the workspace.",
+                holder.number
+            ));
+        }
+        let shortage = situation.lack_of_approvers(workspace).filter(|_| !situation.has_too_few_approvers(workspace));
+        warnings.extend(
+            shortage.map(|step| format!("Only an auto-approval can apply this. {}", Step::to_refusal(&[step]))),
+        );
+        warnings
+    }
+}

@@ -1,0 +1,93 @@
+//! The links from a comment to the cards in Slack that its steps name.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use plangate_base::ids::WorkspaceId;
+use plangate_base::time::Timestamp;
+use plangate_control::Error;
+use plangate_control::background::notices::{self, Topic};
+use plangate_control::ports::store::Store;
+use plangate_records::pull_request::PullRequestId;
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
+use plangate_wire::DecisionPlace;
+
+use crate::display::{PullRequestView, Row};
+
+/// For so long after a failure its card is expected, in seconds. After that the link leads to the channel.
+const MAX_POSTING_SECONDS: u32 = 300;
+
+#[derive(Debug, Default)]
+pub(crate) struct SlackCards {
+    /// The URL for each workspace, and whether it is for a failure.
+    urls: BTreeMap<WorkspaceId, (String, bool)>,
+    /// Whether the card of a failure is not posted yet.
+    pub(crate) is_one_due: bool,
+}
+
+impl SlackCards {
+    /// Slack hears of a failure at the same moment as the pull request, so this waits for its card as long as `pauses`.
+    pub(crate) async fn find(
+        store: &dyn Store,
+        id: &PullRequestId,
+        display: &PullRequestView<'_>,
+        pauses: &[Duration],
+        now: Timestamp,
+    ) -> Result<Self, Error> {
+        let mut cards = Self::read(store, id, display, now).await?;
+        for pause in pauses {
+            if !cards.is_one_due {
+                break;
+            }
+            tokio::time::sleep(*pause).await;
+            cards = Self::read(store, id, display, now).await?;
+        }
+        Ok(cards)
+    }
+
+    async fn read(
+        store: &dyn Store,
+        id: &PullRequestId,
+        display: &PullRequestView<'_>,
+        now: Timestamp,
+    ) -> Result<Self, Error> {
+        let mut cards = Self::default();
+        let mut posted = BTreeMap::new();
+        for row in display.rows.iter().filter(|row| names_slack(row)) {
+            let (Some(run), Some(channel)) = (row.run(), row.channel) else { continue };
+            let topic = match run.has_failed_after_approval() {
+                true => Topic::FailedApply(&run.id),
+                false => Topic::PullRequest { id, channel, run: &run.id },
+            };
+            if !posted.contains_key(&topic.key()) {
+                posted.insert(topic.key(), notices::find(store, topic).await?.and_then(|notice| notice.posted));
+            }
+
+            let message = posted.get(&topic.key()).cloned().flatten();
+            cards.is_one_due |= message.is_none() && has_just_failed(run, now);
+            let message = message.map(|posted| format!("/p{}", posted.replace('.', ""))).unwrap_or_default();
+            let url = format!("https://slack.com/archives/{channel}{message}");
+            cards.urls.insert(row.id.clone(), (url, run.status == Status::Failed));
+        }
+        Ok(cards)
+    }
+
+    pub(crate) fn url(&self, workspace: &WorkspaceId) -> Option<&str> {
+        self.urls.get(workspace).map(|(url, _)| url.as_str())
+    }
+
+    /// Only these links are worth another write of the comment. A card that asks for an approval is the channel's newest anyway.
+    pub(crate) fn of_failures(&self) -> Vec<&str> {
+        self.urls.values().filter(|(_, has_failed)| *has_failed).map(|(url, _)| url.as_str()).collect()
+    }
+}
+
+fn names_slack(row: &Row<'_>) -> bool {
+    let mut places = row.checklist.open().flat_map(|step| &step.places);
+    places.any(|place| matches!(place, DecisionPlace::Slack | DecisionPlace::SlackMessage))
+}
+
+fn has_just_failed(run: &Run, now: Timestamp) -> bool {
+    run.status == Status::Failed && run.ended_at.is_some_and(|at| at.seconds_until(now) < MAX_POSTING_SECONDS)
+}

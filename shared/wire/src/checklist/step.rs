@@ -1,0 +1,106 @@
+//! One step of a checklist.
+
+use plangate_base::display::capital;
+use plangate_base::ids::Person;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::{Role, StepCode, name_workspaces};
+use crate::DecisionPlace;
+
+/// Something that a change needs.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "api.Step")]
+pub struct Step {
+    /// What is needed.
+    pub code: StepCode,
+    /// Whether that has happened.
+    pub is_done: bool,
+    /// Who takes the step.
+    pub role: Role,
+    /// The people who can take it, if they are known.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub people: Vec<Person>,
+    /// The people who must not take it, because their approval would then not count.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub excluded: Vec<Person>,
+    /// Where it is taken, if plangate offers a place for it.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub places: Vec<DecisionPlace>,
+    /// The pull request comment that takes it.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub comment: Option<String>,
+    /// One sentence for people, with names in backticks. The wording can change.
+    pub action: String,
+    /// A second sentence: why the step is needed, or what follows it.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub detail: Option<String>,
+    /// In the checklist of several workspaces, those that need the step, unless all do.
+    #[serde(skip)]
+    pub workspaces: Vec<String>,
+}
+
+impl Step {
+    /// An open step. `action` can follow "Next:", so it begins with a small letter or a name.
+    #[must_use]
+    pub fn new(code: StepCode, action: impl Into<String>) -> Self {
+        Self {
+            code,
+            is_done: false,
+            role: code.role(),
+            people: Vec::new(),
+            excluded: Vec::new(),
+            places: Vec::new(),
+            comment: None,
+            action: action.into(),
+            detail: None,
+            workspaces: Vec::new(),
+        }
+    }
+
+    /// A step that has happened.
+    #[must_use]
+    pub fn done(code: StepCode, text: impl Into<String>) -> Self {
+        Self { is_done: true, ..Self::new(code, text) }
+    }
+
+    /// Adds the second sentence.
+    #[must_use]
+    pub fn with_detail(self, detail: impl Into<String>) -> Self {
+        Self { detail: Some(detail.into()), ..self }
+    }
+
+    /// Adds the comment that takes the step.
+    #[must_use]
+    pub fn with_comment(self, comment: Option<&str>) -> Self {
+        Self { comment: comment.map(str::to_owned), ..self }
+    }
+
+    /// The action, after the workspaces that need it.
+    #[must_use]
+    pub fn scoped_action(&self) -> String {
+        match self.workspaces.as_slice() {
+            [] => self.action.clone(),
+            names => format!("for {}, {}", name_workspaces(names), self.action),
+        }
+    }
+
+    /// Both sentences as an item of a list.
+    #[must_use]
+    pub fn to_item(&self) -> String {
+        let begins_with_name =
+            self.workspaces.is_empty() && self.people.first().is_some_and(|one| self.action.starts_with(one.as_str()));
+        let action = if begins_with_name { self.scoped_action() } else { capital(&self.scoped_action()) };
+        Vec::from_iter([action].into_iter().chain(self.detail.clone())).join(" ")
+    }
+
+    /// Why a command is refused while `steps` are open, and what to do.
+    #[must_use]
+    pub fn to_refusal(steps: &[Self]) -> String {
+        let explain = |step: &Self| match &step.detail {
+            Some(why) => format!("{why} {}", capital(&step.action)),
+            None => format!("{}: {}", step.code.state().in_words(), step.action),
+        };
+        Vec::from_iter(steps.iter().map(explain)).join(" ")
+    }
+}
