@@ -5,6 +5,7 @@ mod approval_places;
 mod auto_approval;
 mod bot_updates;
 mod cases;
+mod checklists;
 mod checks;
 mod coding_bots;
 mod dead_ends;

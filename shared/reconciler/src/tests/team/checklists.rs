@@ -1,0 +1,6 @@
+//! All interfaces show one checklist, and a team gets on by following it.
+
+mod following;
+mod interfaces;
+mod layouts;
+mod recovery;
