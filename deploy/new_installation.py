@@ -8,18 +8,20 @@ from typing import Any
 # Where people approve. The first is the default answer.
 SLACK, SINGLE_SIGN_ON, CLI = PLACES = ("slack", "sso", "cli")
 REVIEW_LINKS = "SlackReviewLinks"
+FAILURE_LINKS = "SlackFailureLinks"
 # What lets an approver's review count as the approval: in the stack's parameters, and in each workspace's `pull_requests`.
 REVIEW_PARAMETERS, REVIEW_RULES = {"PullRequestDecisions": "ENABLED"}, {"decide": True}
 # What an installation has if it is older than the parameter. An upgrade opens no route, shows no log in a new place, takes no status from a branch
 # protection, and leaves the roles of workspaces in the shared paths.
-BEFORE_UPGRADE = {"Console": "DISABLED", "ConsoleErrors": "DISABLED", "ConsoleLogs": "DISABLED", REVIEW_LINKS: "DISABLED",
+BEFORE_UPGRADE = {"Console": "DISABLED", "ConsoleErrors": "DISABLED", "ConsoleLogs": "DISABLED", REVIEW_LINKS: "DISABLED", FAILURE_LINKS: "DISABLED",
                   "CondenseWidePullRequests": "DISABLED", "SharedRolePaths": "ENABLED"}
 
 
 def switches(has_slack: bool, given: dict[str, str]) -> dict[str, str]:
     """The parameters of a new stack whose settings do not name them. `given` are those of the settings."""
     has_links = has_slack and given.get("Console", "ENABLED") == "ENABLED"
-    return {"Console": "ENABLED", "ConsoleErrors": "ENABLED", "ConsoleLogs": "ENABLED", REVIEW_LINKS: "ENABLED" if has_links else "DISABLED",
+    links = "ENABLED" if has_links else "DISABLED"
+    return {"Console": "ENABLED", "ConsoleErrors": "ENABLED", "ConsoleLogs": "ENABLED", REVIEW_LINKS: links, FAILURE_LINKS: links,
             "CondenseWidePullRequests": "ALWAYS", "SharedRolePaths": "DISABLED"}
 
 

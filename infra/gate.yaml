@@ -259,6 +259,14 @@ Parameters:
       Whether a run's message in Slack is a short card whose Review button gives an approver a one-time link, to read the whole plan and decide in the web
       console. It needs Slack and Console, but not ConsoleDecisions. `plangate-install` enables this for a new installation with Slack. See
       docs/guides/approving.md#in-slack.
+  SlackFailureLinks:
+    Type: String
+    Default: DISABLED
+    AllowedValues: [ENABLED, DISABLED]
+    Description: >-
+      Whether the card of a failed run has the button See why, which gives a person with `read-logs` a one-time link to its errors and log, as far as
+      ConsoleErrors and ConsoleLogs allow. A pull request whose plan fails then gets a card too. It needs SlackReviewLinks. `plangate-install` enables this
+      for a new installation with Slack. See docs/guides/approving.md#see-why-a-run-failed.
   SlackApiUrl:
     Type: String
     Default: https://slack.com/api
@@ -456,6 +464,7 @@ Conditions:
   HasConsoleSecret: !Not [!Equals [!Ref ConsoleClientSecretParameter, ""]]
   HasSlack: !And [!Not [!Equals [!Ref SlackSigningSecretParameter, ""]], !Not [!Equals [!Ref SlackBotTokenParameter, ""]]]
   HasReviewLinks: !And [!Condition HasSlack, !Condition HasConsole, !Equals [!Ref SlackReviewLinks, ENABLED]]
+  HasFailureLinks: !And [!Condition HasReviewLinks, !Equals [!Ref SlackFailureLinks, ENABLED]]
   HasPreviousSecret: !Not [!Equals [!Ref SlackPreviousSecretParameter, ""]]
   HasReviewModels: !Not [!Equals [!Join ["", !Ref ReviewModelArns], ""]]
   HasGitHub: !And [!Not [!Equals [!Ref GitHubAppId, ""]], !Not [!Equals [!Ref GitHubWebhookSecretParameter, ""]]]
@@ -2115,6 +2124,7 @@ Resources:
           PLANGATE_PULL_REQUEST_DECISIONS: !Ref PullRequestDecisions
           PLANGATE_SLACK_BOT_TOKEN: !Ref SlackBotTokenParameter
           PLANGATE_SLACK_REVIEW_LINKS: !If [HasReviewLinks, ENABLED, DISABLED]
+          PLANGATE_SLACK_FAILURE_LINKS: !If [HasFailureLinks, ENABLED, DISABLED]
 
   # console: shows runs and workspaces to people who have signed in. It changes a run only with ConsoleDecisions or ConsoleActions, and never
   # a document.
@@ -2341,6 +2351,7 @@ Resources:
           PLANGATE_PULL_REQUEST_DECISIONS: !Ref PullRequestDecisions
           PLANGATE_SLACK_BOT_TOKEN: !Ref SlackBotTokenParameter
           PLANGATE_SLACK_REVIEW_LINKS: !If [HasReviewLinks, ENABLED, DISABLED]
+          PLANGATE_SLACK_FAILURE_LINKS: !If [HasFailureLinks, ENABLED, DISABLED]
           PLANGATE_ADMINISTRATOR: !Ref AdministratorRoleArn
           PLANGATE_MACHINE_PLAN_ONLY: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-plan-only
           PLANGATE_MACHINE_APPLICABLE: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-applicable
@@ -2709,6 +2720,7 @@ Resources:
           PLANGATE_SLACK_BOT_TOKEN: !Ref SlackBotTokenParameter
           PLANGATE_SLACK_API: !Ref SlackApiUrl
           PLANGATE_SLACK_REVIEW_LINKS: !If [HasReviewLinks, ENABLED, DISABLED]
+          PLANGATE_SLACK_FAILURE_LINKS: !If [HasFailureLinks, ENABLED, DISABLED]
           PLANGATE_CONSOLE: !If [HasConsole, !GetAtt ConsoleApi.ApiEndpoint, ""]
           PLANGATE_CONFIGURATION_REVIEW: !Ref ConfigurationReview
 
@@ -3374,6 +3386,7 @@ Resources:
           PLANGATE_SLACK_API: !Ref SlackApiUrl
           PLANGATE_SLACK_RETRY_SECONDS: !Ref SlackRetrySeconds
           PLANGATE_SLACK_REVIEW_LINKS: !If [HasReviewLinks, ENABLED, DISABLED]
+          PLANGATE_SLACK_FAILURE_LINKS: !If [HasFailureLinks, ENABLED, DISABLED]
           PLANGATE_CONSOLE_DECISIONS: !Ref ConsoleDecisions
           PLANGATE_CONFIGURATION_CHANNEL: !Ref ConfigurationChannel
           PLANGATE_LINK_KEY: !If [HasPages, !GetAtt PageKey.Arn, ""]
@@ -3564,6 +3577,7 @@ Resources:
           PLANGATE_CONSOLE_ISSUER: !Ref ConsoleIssuer
           PLANGATE_SLACK_BOT_TOKEN: !Ref SlackBotTokenParameter
           PLANGATE_SLACK_REVIEW_LINKS: !If [HasReviewLinks, ENABLED, DISABLED]
+          PLANGATE_SLACK_FAILURE_LINKS: !If [HasFailureLinks, ENABLED, DISABLED]
           PLANGATE_PULL_REQUEST_DECISIONS: !Ref PullRequestDecisions
           PLANGATE_CONDENSE_PULL_REQUESTS: !Ref CondenseWidePullRequests
 
@@ -3766,6 +3780,7 @@ Resources:
         Filters:
         - Pattern: '{"eventName":["INSERT","MODIFY"],"dynamodb":{"Keys":{"pk":{"S":[{"prefix":"RUN#"},{"prefix":"WORD#"},"CHANGES",{"prefix":"DEC#chg-"}]}}}}'
         - Pattern: '{"eventName":["INSERT"],"dynamodb":{"Keys":{"pk":{"S":[{"prefix":"WS#"}]},"sk":{"S":[{"prefix":"NEWS#"}]}}}}'
+        - Pattern: '{"eventName":["INSERT","MODIFY"],"dynamodb":{"Keys":{"pk":{"S":[{"prefix":"PULL#"}]},"sk":{"S":["CHECKLISTS"]}}}}'
 
   # pull-requests: reports of pipelines, wake-ups by webhooks, and changes of runs. Its schedule finds the pull requests of lost webhooks. The main table's stream
   # serves notify and pull-requests, and no third reader.

@@ -25,6 +25,8 @@ def show(settings: Settings, record_format: int) -> list[str]:
         "plans cannot read secrets in Secrets Manager (`PlanSecretArns`)": not any(each.get("parameters", {}).get("PlanSecretArns") for each in workspaces),
         "runs have no shell, so `local-exec` and `external` fail (`image.tools`)": not settings.image_has_libraries,
         "the Review button in Slack opens the whole plan in the console, where the approver decides (`SlackReviewLinks`)": has_links,
+        "the See why button in Slack opens the log of a failed run, for people with `read-logs` (`SlackFailureLinks`)":
+            bool(settings.slack) and parameters[new_installation.FAILURE_LINKS] == "ENABLED",
         "people sign in to the console with `plangate console` (`ConsoleIssuer`)": not parameters.get("ConsoleIssuer"),
         f"nobody {'else ' * has_links}can approve in the console (`ConsoleDecisions`)": parameters.get("ConsoleDecisions") != "ENABLED",
         "nobody can cancel or retry runs in the console (`ConsoleActions`)": parameters.get("ConsoleActions") != "ENABLED",

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from .. import changes
-from ..new_installation import REVIEW_LINKS
+from ..new_installation import FAILURE_LINKS, REVIEW_LINKS
 from . import secrets
 from .findings import Finding, Target
 
@@ -26,5 +26,7 @@ def sign_in(target: Target) -> Iterator[Finding]:
     elif given.get("Console") == "DISABLED" and given.get(REVIEW_LINKS, deployed.get(REVIEW_LINKS)) == "ENABLED":
         yield Finding(f"{REVIEW_LINKS} is enabled, but the console, in which these links open, is disabled.",
                       f"Set Console to ENABLED, or {REVIEW_LINKS} to DISABLED")
+    elif target.stack and given.get(FAILURE_LINKS) == "ENABLED" and given.get(REVIEW_LINKS, deployed.get(REVIEW_LINKS)) != "ENABLED":
+        yield Finding(f"{FAILURE_LINKS} is enabled, but has no effect without {REVIEW_LINKS}.", f"Set {REVIEW_LINKS} and Console to ENABLED")
     if given.get(SECRET):
         yield from secrets.stored(target, [given[SECRET]])

@@ -6,6 +6,7 @@ import secrets
 import time
 
 from advice import Advice
+from local.slack_review import REVIEW
 from local.stack import PATIENCE
 from test_connect_repository import run_on_github
 
@@ -110,9 +111,9 @@ class Team:
         self.reads(card.text)
         return card
 
-    def review_link(self, card, person):
-        """Presses *Review*. None if the private reply has no link."""
-        link = self.slack.review_link(self.clone.stacks()["plangatetrial"]["ApiUrl"], card, self.slack.user(person))
+    def review_link(self, card, person, action=REVIEW):
+        """Presses *Review*, or another button that sends a link. None if the private reply has no link."""
+        link = self.slack.review_link(self.clone.stacks()["plangatetrial"]["ApiUrl"], card, self.slack.user(person), action)
         print(f"(in Slack, only for {person})\n{self.reads(self.slack.told[-1][1])}")
         return link
 

@@ -127,7 +127,7 @@ def plan_side_by_side(team, browser):
     """The pull request needs a secret that nobody has stored."""
     pull = team.github.open(team.repository, "bob", "token", {"app/token.tf": SECRET.format("token")}, "Add a token")
     team.job(pull)
-    team.comment(pull, "Failed")
+    team.comment(pull, "Plan failed")
     look_around(team)
     team.follows("plangate-install secret", [("Value of token", TOKEN)], WORKSPACE="app", VARIABLE="token")
     team.job(pull)
@@ -164,7 +164,7 @@ def migrate(team, browser):
 def approve_by_a_review(team):
     pull = team.github.open(team.repository, "alice", "cache", {"app/cache.tf": RESOURCE % "large"}, "Add a cache")
     team.job(pull)
-    team.comment(pull, "`+1`")
+    team.comment(pull, "1 to add")
     reviewed, *earlier = team.runs("app")
     team.merges(pull)
     team.comment(pull, "✅ Applied")
@@ -183,7 +183,7 @@ def plan_a_small_change(team):
     """Its run goes on waiting, also when the commit is planned again."""
     pull = team.github.open(team.repository, "alice", "larger", {"network/main.tf": BACKEND % "network" + RESOURCE % "large"}, "Enlarge the network")
     team.job(pull)
-    team.comment(pull, "`~1`")
+    team.comment(pull, "1 to change")
     earlier = {each["id"] for each in team.runs("network")}
     first, repeats = newest_run(team, "network")["id"], []
     for command in team.advice.open("/plangate (plan|help)"):
@@ -202,7 +202,7 @@ def plan_200_resources(team):
     text = "".join(f'resource "terraform_data" "{address.partition(".")[2]}" {{\n  input = "input of {address}"\n}}\n' for address in sorted(QUEUES))
     pull = team.github.open(team.repository, "alice", "queues", {"app/queues.tf": text}, "Add the queues")
     team.job(pull)
-    team.comment(pull, "`+200`")
+    team.comment(pull, "200 to add")
 
     run, = (each["id"] for each in team.runs("app") if each["status"] == "awaiting_approval")
     card = team.card("Add the queues")
@@ -279,7 +279,7 @@ def conclude(team, waiting):
     team.comments(waiting, "/plangate cancel")
     unwanted = team.github.open(team.repository, "alice", "smaller-cache", {"app/cache.tf": RESOURCE % "tiny"}, "Shrink the cache")
     team.job(unwanted)
-    team.comment(unwanted, "`~1`")
+    team.comment(unwanted, "1 to change")
     team.comments(unwanted, "/plangate reject", by="bob")
     wait_for(lambda: [newest_run(team, name)["status"] for name in CONFIGURATIONS] == ["rejected", "canceled"], PATIENCE, "their ends", 1)
     team.follows("plangate repo leave", [("[y/N]", "y")])

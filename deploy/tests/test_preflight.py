@@ -224,6 +224,8 @@ CONSOLE = {"Console": "ENABLED", "ConsoleIssuer": "https://example.okta.com", "C
     ({}, {"ConsoleDecisions": "ENABLED"}, "the console is disabled"),
     ({}, {"SlackReviewLinks": "ENABLED"}, "the console is disabled"), ({}, {"SlackReviewLinks": "ENABLED", "Console": "ENABLED"}, None),
     ({}, {"SlackReviewLinks": "ENABLED", "Console": "DISABLED"}, "SlackReviewLinks is enabled"),
+    ({}, {"SlackFailureLinks": "ENABLED", "Console": "ENABLED"}, "has no effect without SlackReviewLinks"),
+    ({}, {"SlackFailureLinks": "ENABLED", "SlackReviewLinks": "ENABLED", "Console": "ENABLED"}, None),
     (secrets(KeyId="alias/aws/ssm"), CONSOLE, "/console/secret is not encrypted with this installation's KMS key"),
 ])
 def test_settings_of_the_console_that_cannot_work_stop_the_deployment(answers: dict[str, Any], parameters: dict[str, str], expected: str | None) -> None:

@@ -131,3 +131,11 @@ def test_only_a_new_installation_condenses_wide_pull_requests_unasked(monkeypatc
     monkeypatch.setattr(Release, "prefix", "releases/1")
     parameters = deployment({}).parameters(before, set())
     assert parameters["CondenseWidePullRequests"] == expected
+
+
+@pytest.mark.parametrize(("before", "settings", "expected"), [
+    (None, SLACK, "ENABLED"), (None, {}, "DISABLED"), (stack(Console="ENABLED", SlackReviewLinks="ENABLED"), SLACK, "DISABLED"),
+    (stack(SlackReviewLinks="ENABLED"), {**SLACK, "SlackFailureLinks": "ENABLED"}, "ENABLED")])
+def test_an_upgrade_opens_no_log_to_slack_without_asking(monkeypatch, before, settings, expected):
+    monkeypatch.setattr(Release, "prefix", "releases/1")
+    assert deployment(settings).parameters(before, set())["SlackFailureLinks"] == expected

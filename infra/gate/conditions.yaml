@@ -30,6 +30,7 @@ ChangesRunsInConsole: !Or [!Condition DecidesInConsole, !Condition ActsInConsole
 HasConsoleSecret: !Not [!Equals [!Ref ConsoleClientSecretParameter, ""]]
 HasSlack: !And [!Not [!Equals [!Ref SlackSigningSecretParameter, ""]], !Not [!Equals [!Ref SlackBotTokenParameter, ""]]]
 HasReviewLinks: !And [!Condition HasSlack, !Condition HasConsole, !Equals [!Ref SlackReviewLinks, ENABLED]]
+HasFailureLinks: !And [!Condition HasReviewLinks, !Equals [!Ref SlackFailureLinks, ENABLED]]
 HasPreviousSecret: !Not [!Equals [!Ref SlackPreviousSecretParameter, ""]]
 HasReviewModels: !Not [!Equals [!Join ["", !Ref ReviewModelArns], ""]]
 HasGitHub: !And [!Not [!Equals [!Ref GitHubAppId, ""]], !Not [!Equals [!Ref GitHubWebhookSecretParameter, ""]]]

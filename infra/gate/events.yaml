@@ -182,6 +182,7 @@ NotifySource:
       Filters:
       - Pattern: '{"eventName":["INSERT","MODIFY"],"dynamodb":{"Keys":{"pk":{"S":[{"prefix":"RUN#"},{"prefix":"WORD#"},"CHANGES",{"prefix":"DEC#chg-"}]}}}}'
       - Pattern: '{"eventName":["INSERT"],"dynamodb":{"Keys":{"pk":{"S":[{"prefix":"WS#"}]},"sk":{"S":[{"prefix":"NEWS#"}]}}}}'
+      - Pattern: '{"eventName":["INSERT","MODIFY"],"dynamodb":{"Keys":{"pk":{"S":[{"prefix":"PULL#"}]},"sk":{"S":["CHECKLISTS"]}}}}'
 
 # pull-requests: reports of pipelines, wake-ups by webhooks, and changes of runs. Its schedule finds the pull requests of lost webhooks. The main table's stream
 # serves notify and pull-requests, and no third reader.

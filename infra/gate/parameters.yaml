@@ -238,6 +238,14 @@ SlackReviewLinks:
     Whether a run's message in Slack is a short card whose Review button gives an approver a one-time link, to read the whole plan and decide in the web
     console. It needs Slack and Console, but not ConsoleDecisions. `plangate-install` enables this for a new installation with Slack. See
     docs/guides/approving.md#in-slack.
+SlackFailureLinks:
+  Type: String
+  Default: DISABLED
+  AllowedValues: [ENABLED, DISABLED]
+  Description: >-
+    Whether the card of a failed run has the button See why, which gives a person with `read-logs` a one-time link to its errors and log, as far as
+    ConsoleErrors and ConsoleLogs allow. A pull request whose plan fails then gets a card too. It needs SlackReviewLinks. `plangate-install` enables this
+    for a new installation with Slack. See docs/guides/approving.md#see-why-a-run-failed.
 SlackApiUrl:
   Type: String
   Default: https://slack.com/api

@@ -79,7 +79,8 @@ class Gate:
             "SlackPreviousSecretParameter": "/slack/previous-secret", "SlackBotTokenParameter": "/slack/bot-token",
             "GitHubAppId": "1", "GitHubWebhookSecretParameter": "/github/webhook-secret", "GitLabTokenParameter": "/gitlab/token",
             "GitLabWebhookSecretParameter": "/gitlab/webhook-secret", "PullRequestDecisions": "ENABLED", "ReviewModelArns": ",".join(MODELS),
-            "SlackReviewLinks": "ENABLED", "Console": "ENABLED", "ConsoleDecisions": "ENABLED", "ConsoleActions": "ENABLED", "ConsoleClientSecretParameter": "/console/client-secret",
+            "SlackReviewLinks": "ENABLED", "SlackFailureLinks": "ENABLED",
+            "Console": "ENABLED", "ConsoleDecisions": "ENABLED", "ConsoleActions": "ENABLED", "ConsoleClientSecretParameter": "/console/client-secret",
             "AuditorPrincipalArns": f"arn:aws:iam::{ACCOUNT}:root",
             "SecurityGroups": "sg-1a,sg-2b", "WitnessCopyBucket": f"plangate-witnesses-{SECOND_ACCOUNT}-{REGION}"})
         for name in [*SECRETS, "/slack/other"]:
