@@ -89,6 +89,10 @@ impl Lister<'_> {
             let why = "The workspace is quarantined, because the result of an apply is unknown.";
             return only(Step::new(StepCode::LiftQuarantine, action).with_detail(why));
         }
+        if survey.frozen.contains(workspace) {
+            let step = Step::new(StepCode::LiftFreeze, "ask an administrator to lift the freeze.");
+            return only(step.with_detail("The run then continues by itself."));
+        }
         if run.status == Status::AwaitingApproval {
             let (run, approvers) = self.offers.places.of(run);
             let mut approval = Step::approval(run, approvers);
@@ -123,15 +127,19 @@ impl Lister<'_> {
 
     fn of_applied(&self) -> Checklist {
         let Self { situation, workspace, .. } = *self;
-        let until = match situation.enforces_reservation(workspace) {
-            true => "The workspace is reserved for it until the merge or `/plangate unlock`.",
-            false => "Until the merge, another apply can undo this change.",
-        };
         let merge = Step::new(StepCode::Merge, "merge this pull request.");
-        let merge = if situation.holds(workspace) { merge.with_detail(until) } else { merge };
+        let merge = if situation.holds(workspace) { merge.with_detail(self.reservation()) } else { merge };
         Checklist {
             state: ChangeState::Applied,
             steps: Vec::from_iter((situation.stage() == Stage::Open).then_some(merge)),
+        }
+    }
+
+    /// For a pull request that is applied, and not merged.
+    fn reservation(&self) -> &'static str {
+        match self.situation.enforces_reservation(self.workspace) {
+            true => "The workspace is reserved for this pull request until the merge or `/plangate unlock`.",
+            false => "Until the merge, another apply can undo what this pull request has applied.",
         }
     }
 

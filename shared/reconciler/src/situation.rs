@@ -74,6 +74,8 @@ pub(crate) struct Survey {
     pub(crate) ahead: BTreeMap<WorkspaceId, Run>,
     /// Where the runs of the pull request wait for the end of a quarantine.
     pub(crate) quarantined: BTreeSet<WorkspaceId>,
+    /// Those in which a freeze holds the queued run back, or would hold the merge back.
+    pub(crate) frozen: BTreeSet<WorkspaceId>,
     /// The later merges or commits that have taken the change back.
     pub(crate) reverted: BTreeMap<WorkspaceId, String>,
     /// The workspaces that have gone on with a branch from which a force push has removed the merge.

@@ -34,6 +34,7 @@ use plangate_control::pull_requests::memos::Memo;
 use plangate_control::pull_requests::records::PullRequestRecord;
 use plangate_control::table::reports::find_report;
 use plangate_control::table::rows::{LockRow, RunRow};
+use plangate_control::waiting::freeze_state::active_freeze;
 use plangate_control::workspaces::apply_history::ApplyHistory;
 use plangate_control::workspaces::pauses::WorkspacePause;
 use plangate_control::{Error, StepContext, renewals};
@@ -136,7 +137,9 @@ impl<'a> Surveyor<'a> {
             self.find_earlier_inclusion(situation, workspace).await?;
             let Some(run) = situation.newest_run(workspace) else { continue };
             if run.status == Status::Queued {
-                match LockRow::load(self.store, workspace).await?.lock.lock {
+                let lock = LockRow::load(self.store, workspace).await?;
+                situation.survey.frozen.extend(active_freeze(self.store, &lock).await?.map(|_| workspace.clone()));
+                match lock.lock.lock {
                     LockState::Held { run } => {
                         situation.survey.ahead.insert(workspace.clone(), RunRow::load(self.store, &run).await?.run);
                     }

@@ -100,7 +100,10 @@ impl Lister<'_> {
         }
         match forecast {
             Some(MergeForecast::Approved | MergeForecast::NeedsApproval { .. } | MergeForecast::OutOfDate { .. }) => {
-                applies("The merge applies the plan.")
+                match situation.survey.frozen.contains(workspace) {
+                    true => applies("The workspace is frozen, so the apply waits until an administrator lifts that."),
+                    false => applies("The merge applies the plan."),
+                }
             }
             Some(MergeForecast::MayBeAutoApproved { is_routine: true }) => {
                 applies("The plan is routine, so expect the merge to auto-approve it.")

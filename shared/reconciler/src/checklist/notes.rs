@@ -27,6 +27,9 @@ impl Lister<'_> {
             return notes;
         }
 
+        if stage == Stage::Open && situation.holds(workspace) {
+            notes.push(self.reservation().to_owned());
+        }
         if let (Some(sources), Outcome::Run(plan)) = (situation.survey.deferred.get(workspace), outcome)
             && plan.status == Status::NoChanges
         {

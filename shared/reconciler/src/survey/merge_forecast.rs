@@ -6,6 +6,7 @@ use plangate_control::StepContext;
 use plangate_control::access::person_may;
 use plangate_control::conditions::forecast::{Staleness, finding_of_branch, staleness};
 use plangate_control::table::rows::LockRow;
+use plangate_control::waiting::freeze_state::active_freeze;
 use plangate_control::workspaces::branch_facts::{BranchFacts, BranchHead};
 use plangate_records::config::grant::Action;
 use plangate_records::config::reviewer::ReviewerBinding;
@@ -69,25 +70,27 @@ impl Surveyor<'_> {
         situation: &mut Situation,
         takes_decisions: bool,
     ) -> Result<(), ReconcileError> {
-        let mut forecasts = Vec::new();
+        let (mut forecasts, mut frozen) = (Vec::new(), Vec::new());
         for run in plans_for_merge(situation) {
-            forecasts
-                .push((run.workspace.clone(), self.foresee_merge(context, situation, run, takes_decisions).await?));
+            let lock = LockRow::load(self.store, &run.workspace).await?;
+            frozen.extend(active_freeze(self.store, &lock).await?.map(|_| run.workspace.clone()));
+            let forecast = match Box::pin(self.why_planned_again(context, situation, run, &lock.lock.lock)).await? {
+                Some(forecast) => forecast,
+                None => self.foresee_decision(situation, run, takes_decisions).await?,
+            };
+            forecasts.push((run.workspace.clone(), forecast));
         }
         situation.survey.merge_forecasts.extend(forecasts);
+        situation.survey.frozen.extend(frozen);
         Ok(())
     }
 
-    async fn foresee_merge(
+    async fn foresee_decision(
         &mut self,
-        context: &StepContext<'_>,
         situation: &Situation,
         run: &Run,
         takes_decisions: bool,
     ) -> Result<MergeForecast, ReconcileError> {
-        if let Some(forecast) = Box::pin(self.why_planned_again(context, situation, run)).await? {
-            return Ok(forecast);
-        }
         let branch = situation.survey.branch_forecasts.get(&run.workspace);
         if let Some(finding) = branch.and_then(|branch| branch.finding.clone()) {
             return Ok(MergeForecast::AsksAfterMerge(finding));
@@ -159,6 +162,7 @@ impl Surveyor<'_> {
         context: &StepContext<'_>,
         situation: &Situation,
         run: &Run,
+        lock: &LockState,
     ) -> Result<Option<MergeForecast>, ReconcileError> {
         let out_of_date =
             |remedy, why: &str| Ok(Some(MergeForecast::OutOfDate { remedy, why: format!("{}.", capital(why)) }));
@@ -178,7 +182,7 @@ impl Surveyor<'_> {
             let branch = listed(&[&situation.facts.target_branch]);
             return out_of_date(StepCode::UpdateBranch, &format!("{branch} has changed this workspace"));
         }
-        match LockRow::load(self.store, workspace).await?.lock.lock {
+        match lock {
             LockState::Held { .. } => return afterwards("another change is on its way to this workspace"),
             LockState::Quarantined { .. } => return afterwards("the workspace is quarantined"),
             LockState::Free => {}

@@ -133,6 +133,8 @@ coded_enum! {
         Configure = "configure" => (State::Blocked, Administrator),
         /// The workspace is quarantined, because the result of an apply is unknown.
         LiftQuarantine = "lift-quarantine" => (State::Blocked, Administrator),
+        /// The workspace or the whole installation is frozen.
+        LiftFreeze = "lift-freeze" => (State::Blocked, Administrator),
         /// The plan is being made.
         WaitForPlan = "wait-for-plan" => (State::Planning, Nobody),
         /// A check, another run or an upstream workspace comes first.

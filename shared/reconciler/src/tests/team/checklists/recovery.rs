@@ -1,10 +1,10 @@
-//! The fix of a failed apply says before its merge what it needs, and then the merge applies it.
+//! The fix of a failed apply, or a change in a frozen workspace, says before its merge what it needs.
 
 use plangate_base::ids::Person;
 use plangate_base::record_format::RecordFormat;
 use plangate_records::run::Choice;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::StepCode::{Approve, Merge, MergeThenApprove, Review};
+use plangate_wire::StepCode::{Approve, LiftFreeze, Merge, MergeThenApprove, Review};
 
 use crate::tests::team::cases::shows;
 use crate::tests::team::gate::{Mishap, Team};
@@ -96,4 +96,18 @@ async fn in_format_7_the_second_approval_is_announced_for_after_the_merge() {
     assert_eq!(team.open_steps(fix).await, [MergeThenApprove]);
     team.squashes(fix).await;
     assert!(!team.has_applied_main() && team.approves(ANA).await && team.has_applied_main());
+}
+
+#[tokio::test]
+async fn a_freeze_is_announced_before_the_merge_and_is_the_step_after_it() {
+    let mut team = on_merge_team(true, false).await;
+    team.freezes(true).await;
+    let number = team.reviewed_pull_request(ANA).await;
+    shows(&team, number, "frozen");
+
+    team.squashes(number).await;
+    team.assert_same_everywhere(number, "frozen").await;
+    assert_eq!(team.open_steps(number).await, [LiftFreeze]);
+    team.freezes(false).await;
+    assert!(team.open_steps(number).await.is_empty() && team.has_applied_main());
 }
