@@ -119,11 +119,17 @@ pub(crate) fn record(view: &RunView, now: Timestamp, paint: Paint) -> String {
             sheet.row("reason", &inert(reason));
         }
     }
-    if run.failure.is_some() || view.checklist.is_some() || view.next_step.is_some() || !view.next_steps.is_empty() {
+    if run.failure.is_some() || next_step(view).is_some() {
         sheet.heading("Outcome");
         add_outcome(&mut sheet, view);
     }
     sheet.into_text()
+}
+
+/// The checklist of a pull request knows more than the run, for example that a later merge has fixed it.
+fn next_step(view: &RunView) -> Option<String> {
+    let of_run = || view.next_step.clone().or_else(|| either(&view.next_steps));
+    view.checklist.as_ref().map_or_else(of_run, Checklist::next)
 }
 
 /// Why a run failed, and what to do next.
@@ -133,8 +139,7 @@ fn add_outcome(sheet: &mut Sheet, view: &RunView) {
         sheet.row("failure", &reason);
         sheet.row("detail", &inert(&failure.detail));
     }
-    let of_pull_request = view.checklist.as_ref().and_then(Checklist::next);
-    if let Some(next) = of_pull_request.or_else(|| view.next_step.clone()).or_else(|| either(&view.next_steps)) {
+    if let Some(next) = next_step(view) {
         sheet.row("next", &inert(&next));
     }
 }

@@ -1,6 +1,6 @@
 //! The links from a comment to the cards in Slack that its steps name.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, btree_map::Entry};
 use std::time::Duration;
 
 use plangate_base::ids::WorkspaceId;
@@ -17,6 +17,8 @@ use crate::display::{PullRequestView, Row};
 
 /// For so long after a failure its card is expected, in seconds. After that the link leads to the channel.
 const MAX_POSTING_SECONDS: u32 = 300;
+/// A card that takes longer gets its link with the next schedule.
+const WAITING_ROUNDS: usize = 3;
 
 #[derive(Debug, Default)]
 pub(crate) struct SlackCards {
@@ -27,7 +29,7 @@ pub(crate) struct SlackCards {
 }
 
 impl SlackCards {
-    /// Slack hears of a failure at the same moment as the pull request, so this waits for its card as long as `pauses`.
+    /// Slack hears of a failure at the same moment as the pull request, so this waits for its card. `pauses` are those of one round.
     pub(crate) async fn find(
         store: &dyn Store,
         id: &PullRequestId,
@@ -36,7 +38,7 @@ impl SlackCards {
         now: Timestamp,
     ) -> Result<Self, Error> {
         let mut cards = Self::read(store, id, display, now).await?;
-        for pause in pauses {
+        for pause in pauses.iter().cycle().take(pauses.len() * WAITING_ROUNDS) {
             if !cards.is_one_due {
                 break;
             }
@@ -60,13 +62,13 @@ impl SlackCards {
                 true => Topic::FailedApply(&run.id),
                 false => Topic::PullRequest { id, channel, run: &run.id },
             };
-            if !posted.contains_key(&topic.key()) {
-                posted.insert(topic.key(), notices::find(store, topic).await?.and_then(|notice| notice.posted));
-            }
+            let message = match posted.entry(topic.key()) {
+                Entry::Occupied(known) => known.into_mut(),
+                Entry::Vacant(new) => new.insert(notices::find(store, topic).await?.and_then(|notice| notice.posted)),
+            };
 
-            let message = posted.get(&topic.key()).cloned().flatten();
             cards.is_one_due |= message.is_none() && has_just_failed(run, now);
-            let message = message.map(|posted| format!("/p{}", posted.replace('.', ""))).unwrap_or_default();
+            let message = message.as_ref().map(|posted| format!("/p{}", posted.replace('.', ""))).unwrap_or_default();
             let url = format!("https://slack.com/archives/{channel}{message}");
             cards.urls.insert(row.id.clone(), (url, run.status == Status::Failed));
         }

@@ -159,7 +159,7 @@ impl PullRequestRuns<'_> {
     /// Tells the channel that `new` runs await approval, or that plans are `expiring`. An edit notifies nobody.
     #[must_use]
     pub fn news(number: u64, new: &[(&Run, &str)], expiring: &[(&Run, &str)]) -> Option<Message> {
-        let rows = [(new, "awaiting a new decision"), (expiring, "about to expire")];
+        let rows = [(new, "now awaiting a decision"), (expiring, "about to expire")];
         let rows = Vec::from_iter(rows.into_iter().filter(|(runs, _)| !runs.is_empty()).map(|(runs, what)| {
             let status = format!("Pull request {number}: {} {what}", count(runs.len() as u64, "run"));
             let names = list_some(runs.iter().map(|(_, name)| truncate(&inert(name), 100)), NAMES_PER_LINE);

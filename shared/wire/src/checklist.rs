@@ -58,7 +58,7 @@ impl Checklist {
             }
         }
         // Of several outlooks for the one merge, the least welcome comes first.
-        steps.sort_by_key(|(step, _)| step.code.is_merge().then(|| (step.excluded.is_empty(), step.code)));
+        steps.sort_by_key(|(step, _)| step.code.is_merge().then_some((step.excluded.is_empty(), step.code)));
 
         let with_steps = all.iter().filter(|(_, one)| !one.steps.is_empty()).count();
         let steps = steps.into_iter().map(|(step, names)| {

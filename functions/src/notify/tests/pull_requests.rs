@@ -3,8 +3,10 @@
 use plangate_base::purpose::PullRequestId;
 use plangate_control::background::run_batches;
 use plangate_control::ports::store::{Item, Key};
+use plangate_control::pull_requests::checklists::Checklists;
 use plangate_control::pull_requests::records;
 use plangate_records::run::{EarlierRun, PlanRecord};
+use plangate_wire::{ChangeState, Checklist, DecisionPlace, Step, StepCode};
 
 use super::*;
 use crate::testing::plan_to_sign;
@@ -54,6 +56,15 @@ impl World {
         edit_run(&self.store, id, |run| run.status = status).await;
         let run = RunRow::load(&self.store, id).await.unwrap().run;
         self.notifier("call", seconds, async || Ok(self.wall.clone())).update_run_message(&run).await
+    }
+
+    /// The reconciler stores a checklist for the run, and the stream brings that here.
+    async fn needs(&self, id: &RunId, step: Step, has_failure_links: bool) {
+        let run = RunRow::load(&self.store, id).await.unwrap().run;
+        let checklists = Checklists::new([(&run, Checklist::from_steps(vec![step], ChangeState::Waiting))]);
+        checklists.store(&self.store, &pull_request(), now()).await.unwrap();
+        let notifier = Notifier { has_failure_links, ..self.notifier("call", 2, async || Ok(self.wall.clone())) };
+        notifier.follow_checklists(&pull_request()).await.unwrap();
     }
 
     /// The runs behind the Approve button of the last message.
@@ -144,7 +155,7 @@ async fn a_slow_plan_holds_the_others_for_five_minutes_and_then_notifies_the_cha
     world.reaches(&runs[1], Status::AwaitingApproval, 301).await.unwrap_err();
     world.wall.calls();
     world.reaches(&runs[1], Status::AwaitingApproval, 302).await.unwrap();
-    assert_eq!(world.wall.calls()[1..], ["broadcast C0CHANGES/1.2: Pull request 42: 1 run awaiting a new decision"]);
+    assert_eq!(world.wall.calls()[1..], ["broadcast C0CHANGES/1.2: Pull request 42: 1 run now awaiting a decision"]);
     assert_eq!(world.approvable().await, runs);
 }
 
@@ -169,5 +180,34 @@ async fn a_channel_sees_nothing_of_an_upstream_workspace_that_posts_elsewhere() 
         for text in ["Same as applied in staging, except: a value of staging", "team-10"] {
             assert_eq!(world.wall.text().contains(text), is_shown, "{}", world.wall.text());
         }
+    }
+}
+
+#[tokio::test]
+async fn a_card_follows_its_checklist_although_no_run_has_changed() {
+    let (world, runs) = World::with_pull_request(&["C0CHANGES"]).await;
+    world.reaches(&runs[0], Status::AwaitingApproval, 1).await.unwrap();
+    world.wall.calls();
+
+    for calls in [1, 0] {
+        world.needs(&runs[0], Step::new(StepCode::Review, "cleo reviews it."), false).await;
+        assert_eq!((world.wall.calls().len(), world.wall.text().contains("cleo reviews it")), (calls, true));
+    }
+}
+
+#[tokio::test]
+async fn a_failed_plan_gets_a_card_only_where_that_has_see_why() {
+    for has_failure_links in [false, true] {
+        let (world, runs) = World::with_pull_request(&["C0CHANGES"]).await;
+        edit_run(&world.store, &runs[0], |run| {
+            (run.status, run.ended_at, run.plan) = (Status::Failed, Some(now()), None);
+            run.failure = serde_json::from_value(json!({ "reason": "plan-errored", "detail": "hunter2" })).unwrap();
+        })
+        .await;
+        let step = Step { places: vec![DecisionPlace::Slack], ..Step::new(StepCode::FixPlan, "see why in Slack.") };
+        world.needs(&runs[0], step, has_failure_links).await;
+
+        assert_eq!(world.wall.calls().len(), usize::from(has_failure_links));
+        assert!(!has_failure_links || world.wall.text().contains("See why") && !world.wall.text().contains("hunter2"));
     }
 }

@@ -92,6 +92,15 @@ pub struct PhaseFailure {
 /// What to do about a runner's image that is too old.
 pub const NEW_IMAGE: &str = "an administrator has to run `plangate-install`; then propose again";
 
+/// Turns `resource "terraform_data" "a"` into `terraform_data.a`. The engine names a block where it has no address.
+fn block_as_address(text: &str) -> String {
+    match Vec::from_iter(text.splitn(5, '"')).as_slice() {
+        ["resource ", kind, " ", name, rest] => format!("{kind}.{name}{rest}"),
+        ["data ", kind, " ", name, rest] => format!("data.{kind}.{name}{rest}"),
+        _ => text.to_owned(),
+    }
+}
+
 impl PhaseFailure {
     /// Returns the cause, if it is known not to be an error in the configuration.
     #[must_use]
@@ -127,7 +136,7 @@ impl PhaseFailure {
                 Some(RelativePath::new(directory).join_normalized(file)).filter(|path| !path.starts_with(".."))?;
 
             let error = match (rest.strip_prefix(", "), rest.strip_prefix(" (")) {
-                (Some(resource), _) => format!("error in {resource}"),
+                (Some(resource), _) => format!("error in {}", block_as_address(resource)),
                 (_, Some(title)) => title.replacen(')', "", 1),
                 _ => format!("error{rest}"),
             };

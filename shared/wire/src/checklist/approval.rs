@@ -118,7 +118,7 @@ fn why_needed(run: &Run) -> Option<String> {
     if !others.is_empty() {
         let names = list_some(others.into_iter().map(|name| inert(name)), MAX_NAMED_PEOPLE);
         return Some(format!(
-            "With {names} in it, a review is not enough, and no approval counts for its author's own merge."
+            "With {names} in it, a review is not enough, and each merge needs an approver who did not write it."
         ));
     }
     run.proposer.has_unknown_author().then(|| {

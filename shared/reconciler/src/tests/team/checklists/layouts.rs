@@ -48,7 +48,8 @@ fn visible_lines(text: &str) -> Vec<&str> {
 impl Team {
     async fn assert_layout(&self, name: &str, number: u64, max_words: usize) {
         self.assert_same_everywhere(number, name).await;
-        let (comment, card) = (self.host.get().pull(number).shown.clone(), self.card(number).await);
+        let card = self.card(number).await;
+        let comment = self.host.get().pull(number).shown.clone();
         let words = visible_lines(&comment).into_iter().flat_map(str::split_whitespace);
         let words = words.filter(|word| word.contains(char::is_alphanumeric)).count();
         let lines = visible_lines(&card).len();
@@ -135,7 +136,8 @@ async fn a_failed_apply_and_its_fix() {
     let failed = team.lands(ANA, BOB).await;
     edit_run(&team.world.store.table, &team.plan_of(failed).id, |run| {
         let failure = run.failure.as_mut().unwrap();
-        failure.detail = "`apply` failed; exit code 1: error in db.tf line 6, aws_db_instance.orders".to_owned();
+        failure.detail =
+            "`apply` failed; exit code 1: error in db.tf line 6, resource \"aws_db_instance\" \"orders\"".to_owned();
         failure.progress = serde_json::from_value(json!({ "done": 1, "total": 3, "not_begun": 1 })).unwrap();
     })
     .await;
